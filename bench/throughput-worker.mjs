@@ -43,14 +43,14 @@ process.on("message", (seconds) => {
   while (totals.seconds < Number(seconds)) {
     completed.clear();
     const scenario = scenarioOf(suite, plan, totals.runs++);
-    const { verdict, events, struck } = runScenario(counting, scenario);
+    const { verdict, events, faultCounts } = runScenario(counting, scenario);
     const { user, system } = process.cpuUsage(start);
     totals.seconds = (user + system) / 1e6;
     totals.events += events;
     if (verdict.kind === "unknown") continue;
     // Dry runs cost next to nothing, and would inflate the count.
     totals.operations += [...completed].filter((id) => !scenario.workload[Number(id.slice(2))].dryRun).length;
-    for (const count of Object.values(struck)) totals.faults += count;
+    for (const count of Object.values(faultCounts)) totals.faults += count;
   }
   process.send?.(totals);
 });

@@ -37,26 +37,26 @@ export function describeScenarios(suite: AnySuite, folder: string): (name: strin
       expect(list).toContain(`[${name}](${name}.yaml)`);
     });
 
-    test("does what it expects, the same when run twice, and all its faults strike", () => {
+    test("does what it expects, the same when run twice, and all its faults are injected", () => {
       const result = runScenario(suite, scenario);
       expect(mismatchOf(entry, result)).toBeNull();
       // mismatchOf accepts undecided runs, and runs that are unexpectedly excused from liveness. Here both are errors.
       expect(result.verdict.kind).toBe(scenario.expect!.verdict);
       expect(obstacleOf(result) !== null).toBe(scenario.expect!.excused ?? false);
-      expect(Object.values(result.struck).reduce((sum, count) => sum + count, 0)).toBe(scenario.faults.length);
+      expect(Object.values(result.faultCounts).reduce((sum, count) => sum + count, 0)).toBe(scenario.faults.length);
       expect(runScenario(suite, scenario).hash).toBe(result.hash);
     });
   });
 
   test("the example in the README does what it expects", () => {
     const examples = [...readme.matchAll(/```yaml\n([\s\S]*?)```/g)].map(([, example]) => parse(example!));
-    const flaws = validateScenario(
+    const checked = validateScenario(
       suite,
       examples.find((example) => example.suite === suite.name),
     );
-    if (flaws.kind === "flawed") throw new Error(JSON.stringify(flaws.flaws));
-    const entry = { kind: "scenario", file: "README.md", suite, scenario: flaws.value } as const;
-    expect(mismatchOf(entry, runScenario(suite, flaws.value))).toBeNull();
+    if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.errors));
+    const entry = { kind: "scenario", file: "README.md", suite, scenario: checked.value } as const;
+    expect(mismatchOf(entry, runScenario(suite, checked.value))).toBeNull();
   });
 
   return (name) => scenarios.find((entry) => entryName(entry) === name)!;

@@ -124,7 +124,7 @@ export function printHistory({ isList, transactions }: TestHistory): string {
     .join("");
 }
 
-/** Reads the text of a history. Throws if it has flaws. */
+/** Reads the text of a history. Throws if it has errors. */
 export function readLog(text: string): TransactionLog {
   const bytes = new TextEncoder().encode(text);
   const history = readCalls(bytes, READING_OPTIONS, (notation) => new TransactionCalls(notation, null));

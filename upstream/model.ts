@@ -1,6 +1,6 @@
 import { CONTROLLERS } from "../models/controllers/index.ts";
 import { mergedInformers } from "../models/controllers/manager.ts";
-import { Drill, type Ending } from "../models/controllers/testing/drill.ts";
+import { ControllerHarness, type Ending } from "../models/controllers/testing/harness.ts";
 import type { Micros } from "../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse } from "../models/machinery/api.ts";
 import { exponentialBackoff } from "../models/machinery/client/backoff.ts";
@@ -21,7 +21,7 @@ export interface Asked {
 }
 
 /** A controller that reads the calendar clock of the transcript. */
-class Follower extends Drill<unknown, unknown, unknown> {
+class Follower extends ControllerHarness<unknown, unknown, unknown> {
   override readonly skewUs = 0;
 
   /** Leaves the sync that waits to a worker of its own, and gives the way to answer it. */
@@ -51,7 +51,7 @@ const RESYNCED = mergedInformers(CONTROLLERS).flatMap(({ resource, resyncUs }) =
 /** Shows the model's controller a transcript, and gives what it asks for. */
 export function followModel(transcript: Transcript): readonly Asked[] {
   const controller = CONTROLLERS.find(({ name }) => name === transcript.controller)!;
-  const drill = new Follower(controller, transcript.settings ?? {}, transcript.startsAt);
+  const harness = new Follower(controller, transcript.settings ?? {}, transcript.startsAt);
   const { baseUs, maxUs } = controller.rateLimits ?? CONTROLLER_RATE_LIMITS;
   const versions = new Map<string, KubeObject>();
   const asked: Asked[] = [];
@@ -62,29 +62,29 @@ export function followModel(transcript: Transcript): readonly Asked[] {
     workers.delete(key);
     if ("verb" in next) {
       const request = titleOf(next);
-      asked.push({ at: drill.now, request, body: bodyOf(next, versions) });
-      workers.set(key, { key, request, resume: drill.park(), call: null });
+      asked.push({ at: harness.now, request, body: bodyOf(next, versions) });
+      workers.set(key, { key, request, resume: harness.park(), call: null });
     } else if (next.kind !== "retry") failures.delete(key);
     else {
       const failed = failures.get(key) ?? 0;
-      const due = drill.now + exponentialBackoff(baseUs, maxUs, failed);
+      const due = harness.now + exponentialBackoff(baseUs, maxUs, failed);
       failures.set(key, failed + 1);
-      drill.delayed.set(key, Math.min(due, drill.delayed.get(key) ?? due));
+      harness.delayed.set(key, Math.min(due, harness.delayed.get(key) ?? due));
     }
   };
   const work = (): void => {
     while (workers.size < controller.workers) {
-      const key = drill.queue.find((queued) => !workers.has(queued));
+      const key = harness.queue.find((queued) => !workers.has(queued));
       if (key === undefined) return;
-      drill.queue = drill.queue.filter((queued) => queued !== key);
-      take(key, drill.sync(key));
+      harness.queue = harness.queue.filter((queued) => queued !== key);
+      take(key, harness.sync(key));
     }
   };
   /** Delayed keys come at their own times. */
   const passTo = (at: Micros): void => {
     for (;;) {
-      const due = Math.min(at, ...drill.delayed.values());
-      drill.advance(Math.max(0, due - drill.now));
+      const due = Math.min(at, ...harness.delayed.values());
+      harness.advance(Math.max(0, due - harness.now));
       if (due === at) return;
       work();
     }
@@ -95,21 +95,21 @@ export function followModel(transcript: Transcript): readonly Asked[] {
     const isFirstList = step.at === transcript.startsAt && step.kind === "shows";
     if (!started && !isFirstList) {
       started = true;
-      drill.start();
+      harness.start();
     }
-    if (step.at > drill.now) work();
+    if (step.at > harness.now) work();
     passTo(step.at);
     if (step.kind === "shows" || (step.kind === "answers" && step.response?.kind === "object")) {
       const object = step.kind === "shows" ? step.object : (step.response as { readonly object: KubeObject }).object;
       versions.set(`${nameOf(object)}@${object.metadata.resourceVersion}`, object);
     }
-    if (step.kind === "shows") drill.show(step.object);
+    if (step.kind === "shows") harness.show(step.object);
     else if (step.kind === "hides") {
-      drill.reach(resourceOfKind(step.object.apiVersion, step.object.kind).name, revisionOf(step.object));
-      drill.hide(step.object);
+      harness.reach(resourceOfKind(step.object.apiVersion, step.object.kind).name, revisionOf(step.object));
+      harness.hide(step.object);
     } else if (step.kind === "lists") {
-      drill.reach(step.resource, Number(step.version));
-      if (RESYNCED.includes(step.resource)) drill.show(...drill.cached(step.resource));
+      harness.reach(step.resource, Number(step.version));
+      if (RESYNCED.includes(step.resource)) harness.show(...harness.cached(step.resource));
     } else if (step.kind === "answers") {
       const worker = [...workers.values()].find(({ call }) => call === step.call)!;
       take(worker.key, worker.resume(step.response));
@@ -121,7 +121,7 @@ export function followModel(transcript: Transcript): readonly Asked[] {
       worker.call = step.call;
     }
   }
-  if (!started) drill.start();
+  if (!started) harness.start();
   work();
   passTo(transcript.endsAt + (transcript.quietUs ?? 0));
   work();

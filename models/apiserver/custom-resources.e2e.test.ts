@@ -108,8 +108,8 @@ class World extends ServerWorld {
 }
 
 /** What a client knows after the events of a watch in version 2. */
-function replayed({ events, flaws }: Seen): Record<string, number> {
-  expect(flaws).toEqual([]);
+function replayed({ events, flaws: errors }: Seen): Record<string, number> {
+  expect(errors).toEqual([]);
   const known: Record<string, number> = {};
   let last = 0;
   for (const { type, object } of events as Loose) {

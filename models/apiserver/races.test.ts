@@ -192,24 +192,24 @@ function chance(seed: number): (below: number) => number {
 function follow(
   { events }: Seen,
   initial: number,
-): { readonly objects: ReadonlyMap<string, KubeObject>; readonly flaws: string[] } {
+): { readonly objects: ReadonlyMap<string, KubeObject>; readonly errors: string[] } {
   const objects = new Map<string, KubeObject>();
-  const flaws: string[] = [];
+  const errors: string[] = [];
   let version = 0;
   for (const [i, { type, object }] of (events as readonly WatchEvent[]).entries()) {
     const at = Number(object.metadata.resourceVersion);
     // The first events are sorted by key.
     if (i >= initial && type !== "BOOKMARK" && at <= version && version > 0)
-      flaws.push(`${type} at ${at} after ${version}`);
-    if (type === "BOOKMARK" && at < version) flaws.push(`bookmark at ${at} after ${version}`);
+      errors.push(`${type} at ${at} after ${version}`);
+    if (type === "BOOKMARK" && at < version) errors.push(`bookmark at ${at} after ${version}`);
     const key = keyOf(object);
-    if (type === "ADDED" && objects.has(key)) flaws.push(`${key} added twice`);
-    if ((type === "MODIFIED" || type === "DELETED") && !objects.has(key)) flaws.push(`${type} of unknown ${key}`);
+    if (type === "ADDED" && objects.has(key)) errors.push(`${key} added twice`);
+    if ((type === "MODIFIED" || type === "DELETED") && !objects.has(key)) errors.push(`${type} of unknown ${key}`);
     if (type === "DELETED") objects.delete(key);
     else if (type !== "BOOKMARK") objects.set(key, object);
     version = Math.max(version, at);
   }
-  return { objects, flaws };
+  return { objects, errors };
 }
 
 function stored(world: ServerWorld): readonly (readonly [string, unknown])[] {
@@ -271,8 +271,8 @@ describe("a walk", () => {
         expect(world.server(server)).toMatchObject({ writesInFlight: 0, flights: { size: 0 }, calls: { size: 0 } });
       }
       for (const { seen, initial } of watches) {
-        const { objects, flaws } = follow(seen, initial);
-        expect([...seen.flaws, ...flaws]).toEqual([]);
+        const { objects, errors } = follow(seen, initial);
+        expect([...seen.flaws, ...errors]).toEqual([]);
         expect([...objects].map(([key, { metadata }]) => [key, metadata.resourceVersion]).sort()).toEqual(truth);
       }
     },

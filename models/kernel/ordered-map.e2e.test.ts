@@ -72,23 +72,23 @@ function nodesOf(node: MapNode): readonly MapNode[] {
 }
 
 /** Says what is wrong with the tree below a node, whose keys ought to be from `low` up to but without `high`. */
-function flawsOf(node: MapNode, low: string, high: string | null, isRoot: boolean): readonly string[] {
+function errorsOf(node: MapNode, low: string, high: string | null, isRoot: boolean): readonly string[] {
   const { level, size, slots } = node;
-  const flaws: string[] = [];
+  const errors: string[] = [];
   const children = level === 0 ? [] : (slots as readonly MapNode[]);
   const leastWidth = !isRoot ? WIDTH_MIN : level === 0 ? 0 : 2;
-  if (slots.length < leastWidth || slots.length > WIDTH_MAX) flaws.push(`${slots.length} slots`);
-  if (node.keys.length !== slots.length - (level === 0 ? 0 : 1)) flaws.push(`${node.keys.length} keys`);
-  if (!node.keys.every((key, i) => (i === 0 ? low <= key : node.keys[i - 1]! < key))) flaws.push("keys out of order");
-  if (high !== null && node.keys.some((key) => key >= high)) flaws.push("a key at or after the upper end");
-  if (size !== (level === 0 ? slots.length : children.reduce((sum, child) => sum + child.size, 0))) flaws.push("size");
-  if (children.some((child) => child.level !== level - 1)) flaws.push("leaves at different depths");
+  if (slots.length < leastWidth || slots.length > WIDTH_MAX) errors.push(`${slots.length} slots`);
+  if (node.keys.length !== slots.length - (level === 0 ? 0 : 1)) errors.push(`${node.keys.length} keys`);
+  if (!node.keys.every((key, i) => (i === 0 ? low <= key : node.keys[i - 1]! < key))) errors.push("keys out of order");
+  if (high !== null && node.keys.some((key) => key >= high)) errors.push("a key at or after the upper end");
+  if (size !== (level === 0 ? slots.length : children.reduce((sum, child) => sum + child.size, 0))) errors.push("size");
+  if (children.some((child) => child.level !== level - 1)) errors.push("leaves at different depths");
   const bounds = [low, ...node.keys, high];
-  return flaws.concat(children.flatMap((child, i) => flawsOf(child, bounds[i]!, bounds[i + 1]!, false)));
+  return errors.concat(children.flatMap((child, i) => errorsOf(child, bounds[i]!, bounds[i + 1]!, false)));
 }
 
 function expectSound(map: OrderedMap<unknown>): void {
-  expect(flawsOf(map.root, "", null, true)).toEqual([]);
+  expect(errorsOf(map.root, "", null, true)).toEqual([]);
   expect(map.size).toBe(map.root.size);
   if (map.root.level > 0) expect(map.size).toBeGreaterThanOrEqual(2 * WIDTH_MIN ** map.root.level);
 }

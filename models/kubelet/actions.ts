@@ -165,7 +165,7 @@ function initActions(worker: PodWorker, snapshot: PodSnapshot, sandbox: RuntimeS
       continue;
     }
     if (isPassed && !isSidecar(container)) continue;
-    const next = judgeInit(worker, container, latest);
+    const next = evaluateInit(worker, container, latest);
     if (next.kind === "killPod") return { hasInitialized: false, killsPod: true, inits: [], kills: [] };
     if (next.kind === "kill") kills.push({ container, running: latest, why: next.why });
     if (next.kind === "start") inits.unshift(container);
@@ -183,7 +183,7 @@ type InitVerdict =
   | { readonly kind: "wait" | "start" | "done" | "killPod" }
   | { readonly kind: "kill"; readonly why: Kill["why"] };
 
-function judgeInit(worker: PodWorker, container: Container, latest: RuntimeContainer): InitVerdict {
+function evaluateInit(worker: PodWorker, container: Container, latest: RuntimeContainer): InitVerdict {
   const sidecar = isSidecar(container);
   switch (latest.state) {
     case "created":

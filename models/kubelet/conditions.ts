@@ -11,7 +11,7 @@ import type {
 import { isSidecar } from "../machinery/pods.ts";
 import { mayRestartAll } from "../machinery/restarts.ts";
 
-type Judgement = Pick<Condition, "status" | "reason" | "message">;
+type ConditionState = Pick<Condition, "status" | "reason" | "message">;
 
 /** The facts from the runtime that a pod's conditions depend on, in addition to its container statuses. */
 interface InRuntime {
@@ -34,7 +34,7 @@ export function podConditions(
   now: Time,
 ): readonly Condition[] {
   const containersReady = containersReadyOf(pod, phase, statuses, initStatuses);
-  const judged: readonly (readonly [string, Judgement])[] = [
+  const states: readonly (readonly [string, ConditionState])[] = [
     ["PodReadyToStartContainers", { status: hasSandbox ? "True" : "False" }],
     ["Initialized", initializedOf(pod, phase, statuses, initStatuses, before)],
     ["Ready", readyOf(pod, containersReady)],
@@ -42,10 +42,10 @@ export function podConditions(
     ["PodScheduled", { status: "True" }],
     ...(mayRestartAll(pod.spec) ? [["AllContainersRestarting", restartingOf(phase, restartsAll)] as const] : []),
   ];
-  return judged.map(([type, judgement]) => {
+  return states.map(([type, state]) => {
     const old = findCondition(before, type);
-    const since = old?.status === judgement.status ? (old.lastTransitionTime ?? now) : now;
-    return { type, lastTransitionTime: since, ...judgement };
+    const since = old?.status === state.status ? (old.lastTransitionTime ?? now) : now;
+    return { type, lastTransitionTime: since, ...state };
   });
 }
 
@@ -53,7 +53,7 @@ export function isRestartingAll({ conditions }: PodStatus): boolean {
   return findCondition(conditions, "AllContainersRestarting")?.status === "True";
 }
 
-function restartingOf(phase: PodPhase, restartsAll: boolean): Judgement {
+function restartingOf(phase: PodPhase, restartsAll: boolean): ConditionState {
   if (phase === "Succeeded") return { status: "False", reason: "PodCompleted" };
   if (phase === "Failed") return { status: "False", reason: "PodFailed" };
   if (!restartsAll) return { status: "False" };
@@ -69,7 +69,7 @@ function containersReadyOf(
   phase: PodPhase,
   statuses: readonly ContainerStatus[],
   initStatuses: readonly ContainerStatus[],
-): Judgement {
+): ConditionState {
   const sidecars = (pod.spec.initContainers ?? []).filter(isSidecar);
   const { unknown, unready } = lacking(
     [...sidecars, ...pod.spec.containers],
@@ -86,7 +86,7 @@ function containersReadyOf(
  * Computes the Ready condition: the containers must be ready, and the conditions of all readiness gates must be true
  * (GeneratePodReadyCondition).
  */
-function readyOf(pod: Pod, containersReady: Judgement): Judgement {
+function readyOf(pod: Pod, containersReady: ConditionState): ConditionState {
   if (containersReady.status !== "True") return containersReady;
   const closed = (pod.spec.readinessGates ?? []).flatMap(({ conditionType }) => {
     const status = findCondition(pod.status?.conditions, conditionType)?.status;
@@ -109,7 +109,7 @@ function initializedOf(
   statuses: readonly ContainerStatus[],
   initStatuses: readonly ContainerStatus[],
   before: readonly Condition[] | undefined,
-): Judgement {
+): ConditionState {
   const containers = pod.spec.initContainers ?? [];
   if (containers.length === 0) return { status: "True" };
   const { unknown, unready } = lacking(containers, initStatuses, (status, container) =>

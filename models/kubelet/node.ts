@@ -151,7 +151,7 @@ function nodeConditions(turn: KubeletTurn): readonly Condition[] {
   const { memoryPressure } = turn.state.node;
   const known = turn.ownNode?.status?.conditions;
   const now = timeOf(turn.wall);
-  const judge = (type: string, status: "True" | "False", reason: string, message: string): Condition => {
+  const conditionOf = (type: string, status: "True" | "False", reason: string, message: string): Condition => {
     const old = findCondition(known, type);
     const since = old?.status === status ? (old.lastTransitionTime ?? now) : now;
     return { type, status, lastHeartbeatTime: now, lastTransitionTime: since, reason, message };
@@ -159,13 +159,18 @@ function nodeConditions(turn: KubeletTurn): readonly Condition[] {
   const down = runtimeTrouble(turn);
   return [
     memoryPressure
-      ? judge("MemoryPressure", "True", "KubeletHasInsufficientMemory", "kubelet has insufficient memory available")
-      : judge("MemoryPressure", "False", "KubeletHasSufficientMemory", "kubelet has sufficient memory available"),
-    judge("DiskPressure", "False", "KubeletHasNoDiskPressure", "kubelet has no disk pressure"),
-    judge("PIDPressure", "False", "KubeletHasSufficientPID", "kubelet has sufficient PID available"),
+      ? conditionOf(
+          "MemoryPressure",
+          "True",
+          "KubeletHasInsufficientMemory",
+          "kubelet has insufficient memory available",
+        )
+      : conditionOf("MemoryPressure", "False", "KubeletHasSufficientMemory", "kubelet has sufficient memory available"),
+    conditionOf("DiskPressure", "False", "KubeletHasNoDiskPressure", "kubelet has no disk pressure"),
+    conditionOf("PIDPressure", "False", "KubeletHasSufficientPID", "kubelet has sufficient PID available"),
     down === null
-      ? judge("Ready", "True", "KubeletReady", "kubelet is posting ready status")
-      : judge("Ready", "False", "KubeletNotReady", down),
+      ? conditionOf("Ready", "True", "KubeletReady", "kubelet is posting ready status")
+      : conditionOf("Ready", "False", "KubeletNotReady", down),
   ];
 }
 

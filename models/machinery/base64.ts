@@ -29,7 +29,7 @@ const PLAIN = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/
  * The position of the first character that is not valid base64, as Go reports it, or -1 (encoding/base64
  * CorruptInputError).
  */
-export function base64Flaw(text: string): number {
+export function invalidBase64Offset(text: string): number {
   if (PLAIN.test(text)) return -1;
   let digits = 0;
   for (let at = 0; at < text.length; at++) {

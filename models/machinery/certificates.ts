@@ -28,7 +28,7 @@ export function parseCertificateRequest(encoded: string): { readonly organizatio
 }
 
 /** Why a text is not a chain of certificates, or null. */
-export function certificatesFlaw(encoded: string): string | null {
+export function certificatesError(encoded: string): string | null {
   const blocks = pemBlocks(encoded);
   for (const { type, hasHeaders, bytes } of blocks) {
     if (type !== "CERTIFICATE") return `only CERTIFICATE PEM blocks are allowed, found ${JSON.stringify(type)}`;

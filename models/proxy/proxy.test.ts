@@ -114,7 +114,7 @@ class Net extends NetworkBench {
   }
 }
 
-const asked = (net: Net, count: number, tuple: Partial<Tuple> = {}): readonly string[] =>
+const sendRequests = (net: Net, count: number, tuple: Partial<Tuple> = {}): readonly string[] =>
   Array.from({ length: count }, (_, at) => net.ask({ sourcePort: 100 + at, ...tuple }));
 
 describe("packets", () => {
@@ -123,7 +123,7 @@ describe("packets", () => {
     net.api.put(service());
     net.api.put(slice(["1.2", "2.3", "2.4"]));
     net.run(2 * SECOND);
-    expect(new Set(asked(net, 40))).toEqual(new Set(["pod-1.2", "pod-2.3", "pod-2.4"]));
+    expect(new Set(sendRequests(net, 40))).toEqual(new Set(["pod-1.2", "pod-2.3", "pod-2.4"]));
     expect(net.ask({ destination: "10.244.2.3" }), "a pod's own address").toBe("pod-2.3");
   });
 
@@ -191,11 +191,11 @@ describe("packets", () => {
     net.api.put(service({ sessionAffinity: "ClientIP", sessionAffinityConfig: { clientIP: { timeoutSeconds: 60 } } }));
     net.api.put(slice(["1.2", "1.3", "1.4", "1.5", "1.6"]));
     net.run(2 * SECOND);
-    const first = asked(net, 20);
+    const first = sendRequests(net, 20);
     expect(new Set(first).size).toBe(1);
     net.api.put(slice(["1.2", "1.3", "1.4", "1.5", "1.6"].filter((pod) => `pod-${pod}` !== first[0])));
     net.run(2 * SECOND);
-    const second = asked(net, 20, { destination: "10.96.0.9" });
+    const second = sendRequests(net, 20, { destination: "10.96.0.9" });
     expect(second[0]).not.toBe(first[0]);
     expect(new Set(second).size).toBe(1);
   });
@@ -357,7 +357,7 @@ describe("flows of datagrams", () => {
   test("expire after 30 s without an answer, and otherwise 120 s after their last use", () => {
     const net = ready(["1.2", "1.3"]);
     net.dead.add("10.244.1.2");
-    const answers = asked(net, 10);
+    const answers = sendRequests(net, 10);
     const silent = answers.filter((answer) => answer === "silence").length;
     expect(net.flows()).toHaveLength(10);
     net.run(65 * SECOND);
@@ -372,7 +372,7 @@ test("keeps the contract of a machine", () => {
   net.api.put(service({ sessionAffinity: "ClientIP" }));
   net.api.put(slice(["1.2", "2.3"]));
   net.run(2 * SECOND);
-  asked(net, 5);
+  sendRequests(net, 5);
   net.api.put(slice(["2.3"]));
   net.run(31 * SECOND);
   net.api.remove("services", "default/web");

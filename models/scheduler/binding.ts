@@ -91,7 +91,7 @@ function volumeWritten(turn: SchedulerTurn, cycle: BindingCycle, object: Written
  * The binding state of a claim or volume that was written for a pod: bound, pending, or the reason why it will never be
  * bound.
  */
-type Progress = "bound" | "pending" | { readonly flaw: string };
+type Progress = "bound" | "pending" | { readonly error: string };
 
 /** Binds the pod if all its volumes are bound, and gives up if one never will be (binder.go, checkBindings). */
 function checkVolumes(turn: SchedulerTurn, cycle: BindingCycle): void {
@@ -104,12 +104,12 @@ function checkVolumes(turn: SchedulerTurn, cycle: BindingCycle): void {
     return;
   }
   turn.note(note.volumesLost);
-  bindingFailed(turn, cycle, `running PreBind plugin "VolumeBinding": binding volumes: ${progress.flaw}`);
+  bindingFailed(turn, cycle, `running PreBind plugin "VolumeBinding": binding volumes: ${progress.error}`);
 }
 
 function progressOf(turn: SchedulerTurn, { written, node: name }: BindingCycle): Progress {
   const node = turn.api.view<Node>("nodes").byKey(name);
-  if (node === null) return { flaw: `failed to get node "${name}": node "${name}" not found` };
+  if (node === null) return { error: `failed to get node "${name}": node "${name}" not found` };
   let isPending = false;
   for (const object of written) {
     const progress =
@@ -125,18 +125,18 @@ function progressOf(turn: SchedulerTurn, { written, node: name }: BindingCycle):
 function volumeProgress(turn: SchedulerTurn, written: PersistentVolume, node: Node): Progress {
   const volume = turn.api.view<PersistentVolume>("persistentvolumes").byKey(keyOf(written));
   if (volume === null)
-    return { flaw: `failed to check binding: could not find v1.PersistentVolume "${written.metadata.name}"` };
+    return { error: `failed to check binding: could not find v1.PersistentVolume "${written.metadata.name}"` };
   const { claimRef } = written.spec;
   const claims = turn.api.view<PersistentVolumeClaim>("persistentvolumeclaims");
   const claim = claims.get(claimRef?.namespace ?? "", claimRef?.name ?? "");
   if (claim === null)
     return {
-      flaw: `failed to check binding: could not find v1.PersistentVolumeClaim "${claimRef?.namespace}/${claimRef?.name}"`,
+      error: `failed to check binding: could not find v1.PersistentVolumeClaim "${claimRef?.namespace}/${claimRef?.name}"`,
     };
   // The informer does not show yet what was written.
   if (revisionOf(volume) < revisionOf(written)) return "pending";
-  if (!isVolumeUsableAt(volume, node)) return { flaw: misplaced(volume, node) };
-  if ((volume.spec.claimRef?.uid ?? "") === "") return { flaw: `ClaimRef got reset for pv "${volume.metadata.name}"` };
+  if (!isVolumeUsableAt(volume, node)) return { error: misplaced(volume, node) };
+  if ((volume.spec.claimRef?.uid ?? "") === "") return { error: `ClaimRef got reset for pv "${volume.metadata.name}"` };
   return isClaimBound(claim) ? "bound" : "pending";
 }
 
@@ -148,16 +148,16 @@ function claimProgress(turn: SchedulerTurn, written: PersistentVolumeClaim, node
   const key = keyOf(written);
   const claim = turn.api.view<PersistentVolumeClaim>("persistentvolumeclaims").byKey(key);
   if (claim === null)
-    return { flaw: `failed to check provisioning pvc: could not find v1.PersistentVolumeClaim "${key}"` };
+    return { error: `failed to check provisioning pvc: could not find v1.PersistentVolumeClaim "${key}"` };
   if (revisionOf(claim) < revisionOf(written)) return "pending";
   // A provisioner removes the annotation when it cannot provide the volume on that node.
   if (annotationOf(claim, SELECTED_NODE) !== node.metadata.name)
-    return { flaw: `provisioning failed for PVC "${written.metadata.name}"` };
+    return { error: `provisioning failed for PVC "${written.metadata.name}"` };
   const { volumeName = "" } = claim.spec;
   if (volumeName !== "") {
     const volume = turn.api.view<PersistentVolume>("persistentvolumes").get("", volumeName);
     if (volume === null) return "pending";
-    if (!isVolumeUsableAt(volume, node)) return { flaw: misplaced(volume, node) };
+    if (!isVolumeUsableAt(volume, node)) return { error: misplaced(volume, node) };
   }
   return isClaimBound(claim) ? "bound" : "pending";
 }

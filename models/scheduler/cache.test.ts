@@ -15,7 +15,7 @@ import {
 import { podInfoOf } from "./framework/pod-info.ts";
 import { nodeNamed, nodesOf, podsOf } from "./framework/snapshot.ts";
 import { EMPTY_CACHED_SNAPSHOT, updatedSnapshot } from "./snapshot.ts";
-import { nodeOf, podOf } from "./testing/drill.ts";
+import { nodeOf, podOf } from "./testing/harness.ts";
 import type { CachedSnapshot, SchedulerCache } from "./types.ts";
 
 function aPod(name: string, node = ""): Pod {

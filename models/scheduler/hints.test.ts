@@ -3,7 +3,7 @@ import type { KubeObject, Node, Pod, PodSpec } from "../machinery/kinds/index.ts
 import { nodeEvents, podEvents } from "./changes.ts";
 import { listersOf } from "./framework/listers.ts";
 import { interestsIn, isOfInterest } from "./hints/index.ts";
-import { nodeOf, podOf } from "./testing/drill.ts";
+import { nodeOf, podOf } from "./testing/harness.ts";
 import type { ClusterEvent } from "./types.ts";
 
 const ZONE = "topology.kubernetes.io/zone";
@@ -76,12 +76,12 @@ describe("an event of a node helps if", () => {
   });
 
   test("its taints have changed, and the plugin has registered for new nodes but not for taints", () => {
-    const asked = (plugin: string) => helps(plugin, "node/updateTaint", named("p"), nodeOf("n"), withTaint("a"));
+    const isRequeued = (plugin: string) => helps(plugin, "node/updateTaint", named("p"), nodeOf("n"), withTaint("a"));
     const ofNodes = ["NodeName", "NodeAffinity", "NodePorts", "NodeResourcesFit", "InterPodAffinity"];
     const ofVolumes = ["VolumeRestrictions", "VolumeBinding", "VolumeZone"];
-    expect([...ofNodes, ...ofVolumes].filter((plugin) => !asked(plugin))).toEqual([]);
+    expect([...ofNodes, ...ofVolumes].filter((plugin) => !isRequeued(plugin))).toEqual([]);
     const others = ["TaintToleration", "NodeUnschedulable", "NodeVolumeLimits", "SchedulingGates"];
-    expect(others.filter(asked)).toEqual([]);
+    expect(others.filter(isRequeued)).toEqual([]);
   });
 
   test("it takes pods again, or is new", () => {
@@ -113,14 +113,14 @@ describe("an event of a node helps if", () => {
     const constraint = { maxSkew: 1, topologyKey: ZONE, whenUnsatisfiable: "DoNotSchedule", labelSelector } as const;
     const spread = named("p", { topologySpreadConstraints: [constraint] });
     const inZone = (zone: string) => nodeOf("n", "1", {}, { [ZONE]: zone });
-    const asked = (event: string, old: Node | null, node: Node | null) =>
+    const isRequeued = (event: string, old: Node | null, node: Node | null) =>
       helps("PodTopologySpread", event, spread, old, node);
-    expect(asked("node/updateLabel", inZone("a"), inZone("b"))).toBe(true);
-    expect(asked("node/updateLabel", inZone("a"), nodeOf("n"))).toBe(true);
-    expect(asked("node/updateLabel", inZone("a"), inZone("a"))).toBe(false);
-    expect(asked("node/add", null, inZone("a"))).toBe(true);
-    expect(asked("node/add", null, nodeOf("n"))).toBe(false);
-    expect(asked("node/delete", inZone("a"), null)).toBe(true);
+    expect(isRequeued("node/updateLabel", inZone("a"), inZone("b"))).toBe(true);
+    expect(isRequeued("node/updateLabel", inZone("a"), nodeOf("n"))).toBe(true);
+    expect(isRequeued("node/updateLabel", inZone("a"), inZone("a"))).toBe(false);
+    expect(isRequeued("node/add", null, inZone("a"))).toBe(true);
+    expect(isRequeued("node/add", null, nodeOf("n"))).toBe(false);
+    expect(isRequeued("node/delete", inZone("a"), null)).toBe(true);
   });
 });
 
@@ -170,13 +170,13 @@ describe("an event of another pod helps if", () => {
   test("the spread constraints of the pod count it", () => {
     const constraint = { maxSkew: 1, topologyKey: ZONE, whenUnsatisfiable: "DoNotSchedule", labelSelector } as const;
     const spread = named("p", { topologySpreadConstraints: [constraint] });
-    const asked = (event: string, old: Pod | null, pod: Pod | null) =>
+    const isRequeued = (event: string, old: Pod | null, pod: Pod | null) =>
       helps("PodTopologySpread", event, spread, old, pod);
-    expect(asked("assignedPod/delete", other, null)).toBe(true);
-    expect(asked("assignedPod/delete", stranger, null)).toBe(false);
-    expect(asked("assignedPod/updateLabel", other, stranger)).toBe(true);
+    expect(isRequeued("assignedPod/delete", other, null)).toBe(true);
+    expect(isRequeued("assignedPod/delete", stranger, null)).toBe(false);
+    expect(isRequeued("assignedPod/updateLabel", other, stranger)).toBe(true);
     const abroad = { ...other, metadata: { ...other.metadata, namespace: "b" } };
-    expect(asked("assignedPod/add", null, abroad)).toBe(false);
+    expect(isRequeued("assignedPod/add", null, abroad)).toBe(false);
   });
 
   test("it no longer shares the matchLabelKeys of a spread constraint", () => {

@@ -4,32 +4,32 @@ import { findCondition } from "../machinery/conditions.ts";
 import type { Lease, PersistentVolume, PersistentVolumeClaim, StorageClass } from "../machinery/kinds/index.ts";
 import { serviceUnavailable, statusResponse } from "../machinery/status.ts";
 import { nodesOf, podsOf } from "./framework/snapshot.ts";
-import { Drill, nodeOf, podOf } from "./testing/drill.ts";
+import { nodeOf, podOf, SchedulerHarness } from "./testing/harness.ts";
 
 const S = 1_000_000;
 
-function drillOf(...nodes: readonly ReturnType<typeof nodeOf>[]): Drill {
-  const drill = new Drill();
-  for (const node of nodes) drill.put(node);
-  drill.deliver();
-  return drill;
+function createHarness(...nodes: readonly ReturnType<typeof nodeOf>[]): SchedulerHarness {
+  const harness = new SchedulerHarness();
+  for (const node of nodes) harness.put(node);
+  harness.deliver();
+  return harness;
 }
 
 describe("a scheduler", () => {
   test("binds a pod to the node with the highest score, which is the emptiest", () => {
-    const drill = drillOf(nodeOf("node-2"), nodeOf("node-1"));
-    for (let i = 0; i < 4; i++) drill.put(podOf(`p${i}`, {}, "400m"));
-    drill.deliver();
-    const nodes = Object.values(drill.placement());
+    const harness = createHarness(nodeOf("node-2"), nodeOf("node-1"));
+    for (let i = 0; i < 4; i++) harness.put(podOf(`p${i}`, {}, "400m"));
+    harness.deliver();
+    const nodes = Object.values(harness.placement());
     expect(nodes.toSorted()).toEqual(["node-1", "node-1", "node-2", "node-2"]);
     expect(nodes[0]).not.toBe(nodes[1]);
   });
 
   test("records its last decision, and the snapshot that it was made on", () => {
-    const drill = drillOf(nodeOf("node-1"), nodeOf("node-2", "50m"));
-    drill.put(podOf("p"));
-    drill.deliver();
-    const { lastDecision } = drill.state;
+    const harness = createHarness(nodeOf("node-1"), nodeOf("node-2", "50m"));
+    harness.put(podOf("p"));
+    harness.deliver();
+    const { lastDecision } = harness.state;
     expect(lastDecision).toMatchObject({ number: 1, node: "node-1", scores: [], message: "", victims: [] });
     // The snapshot was taken before the pod was assumed.
     expect(podsOf(lastDecision!.snapshot)).toEqual([]);
@@ -37,134 +37,135 @@ describe("a scheduler", () => {
   });
 
   test("counts a pod on its node before the informer shows it there", () => {
-    const drill = drillOf(nodeOf("node-1"));
-    drill.put(podOf("p0", {}, "600m"));
-    drill.put(podOf("p1", {}, "600m"));
-    drill.deaf = true;
-    drill.deliver();
-    expect(drill.requests).toEqual(["bind p0 to node-1", "patch pods/status p1"]);
-    drill.hear();
-    expect(mapEntries(drill.state.cache.pods).map(([, { assumed }]) => assumed)).toEqual([false]);
+    const harness = createHarness(nodeOf("node-1"));
+    harness.put(podOf("p0", {}, "600m"));
+    harness.put(podOf("p1", {}, "600m"));
+    harness.deaf = true;
+    harness.deliver();
+    expect(harness.requests).toEqual(["bind p0 to node-1", "patch pods/status p1"]);
+    harness.hear();
+    expect(mapEntries(harness.state.cache.pods).map(([, { assumed }]) => assumed)).toEqual([false]);
   });
 
   test("says once why a pod fits nowhere, and tries it again when something has changed", () => {
-    const drill = drillOf(nodeOf("node-1", "100m"), nodeOf("node-2", "1", { unschedulable: true }));
-    drill.put(podOf("p", {}, "500m"));
-    drill.deliver();
-    expect(findCondition(drill.pod("p").status?.conditions, "PodScheduled")).toMatchObject({
+    const harness = createHarness(nodeOf("node-1", "100m"), nodeOf("node-2", "1", { unschedulable: true }));
+    harness.put(podOf("p", {}, "500m"));
+    harness.deliver();
+    expect(findCondition(harness.pod("p").status?.conditions, "PodScheduled")).toMatchObject({
       status: "False",
       reason: "Unschedulable",
       message:
         "0/2 nodes are available: 1 Insufficient cpu, 1 node(s) were unschedulable. " +
         "no new claims to deallocate, preemption: 0/2 nodes are available: 2 Preemption is not helpful for scheduling.",
     });
-    drill.pass(100 * S);
-    expect(drill.requests).toEqual(["patch pods/status p"]);
-    drill.put(nodeOf("node-2"));
-    drill.pass(1);
-    expect(drill.placement()).toEqual({ p: "node-2" });
+    harness.pass(100 * S);
+    expect(harness.requests).toEqual(["patch pods/status p"]);
+    harness.put(nodeOf("node-2"));
+    harness.pass(1);
+    expect(harness.placement()).toEqual({ p: "node-2" });
   });
 
   test("does not try a pod during its backoff, even if there is a new node", () => {
-    const drill = drillOf();
-    drill.put(podOf("p"));
-    drill.deliver();
-    drill.pass(S / 2);
-    drill.put(nodeOf("node-1"));
-    drill.pass(S / 4);
-    expect(drill.placement()).toEqual({ p: "" });
-    drill.pass(S / 2);
-    expect(drill.placement()).toEqual({ p: "node-1" });
+    const harness = createHarness();
+    harness.put(podOf("p"));
+    harness.deliver();
+    harness.pass(S / 2);
+    harness.put(nodeOf("node-1"));
+    harness.pass(S / 4);
+    expect(harness.placement()).toEqual({ p: "" });
+    harness.pass(S / 2);
+    expect(harness.placement()).toEqual({ p: "node-1" });
   });
 
   test("tries an unschedulable pod again after 5 min, and looks for such pods every 30 s since it leads", () => {
-    const drill = drillOf(nodeOf("node-1", "100m"));
-    const leadsAt = drill.now;
-    drill.pass(7 * S);
-    drill.put(podOf("p", {}, "500m"));
-    drill.deliver();
-    const count = () => drill.notes.filter((name) => name === "scheduler/unschedulable").length;
-    drill.pass(leadsAt + 330 * S - 1 - drill.now);
+    const harness = createHarness(nodeOf("node-1", "100m"));
+    const leadsAt = harness.now;
+    harness.pass(7 * S);
+    harness.put(podOf("p", {}, "500m"));
+    harness.deliver();
+    const count = () => harness.notes.filter((name) => name === "scheduler/unschedulable").length;
+    harness.pass(leadsAt + 330 * S - 1 - harness.now);
     expect(count()).toBe(1);
-    drill.pass(S);
+    harness.pass(S);
     expect(count()).toBe(2);
   });
 
   test("gives the room of a deleted pod to another one", () => {
-    const drill = drillOf(nodeOf("node-1"));
-    drill.put(podOf("p0", {}, "900m"));
-    drill.deliver();
-    drill.put(podOf("p1", {}, "900m"));
-    drill.pass(20 * S);
-    drill.remove("pods", "a/p0");
-    drill.pass(1);
-    expect(drill.placement()).toEqual({ p1: "node-1" });
+    const harness = createHarness(nodeOf("node-1"));
+    harness.put(podOf("p0", {}, "900m"));
+    harness.deliver();
+    harness.put(podOf("p1", {}, "900m"));
+    harness.pass(20 * S);
+    harness.remove("pods", "a/p0");
+    harness.pass(1);
+    expect(harness.placement()).toEqual({ p1: "node-1" });
   });
 
   test("ignores pods of other schedulers, gated pods, and pods that are being deleted", () => {
-    const drill = drillOf(nodeOf("node-1"));
-    drill.put(podOf("other", { schedulerName: "mine" }));
-    drill.put(podOf("gated", { schedulingGates: [{ name: "g" }] }));
+    const harness = createHarness(nodeOf("node-1"));
+    harness.put(podOf("other", { schedulerName: "mine" }));
+    harness.put(podOf("gated", { schedulingGates: [{ name: "g" }] }));
     const going = podOf("going");
-    drill.put({ ...going, metadata: { ...going.metadata, deletionTimestamp: "2026-01-01T00:00:00Z" } });
-    drill.deliver();
-    expect(drill.requests).toEqual([]);
-    drill.put({ ...podOf("gated"), metadata: drill.pod("gated").metadata });
-    drill.deliver();
-    expect(drill.placement()["gated"]).toBe("node-1");
+    harness.put({ ...going, metadata: { ...going.metadata, deletionTimestamp: "2026-01-01T00:00:00Z" } });
+    harness.deliver();
+    expect(harness.requests).toEqual([]);
+    harness.put({ ...podOf("gated"), metadata: harness.pod("gated").metadata });
+    harness.deliver();
+    expect(harness.placement()["gated"]).toBe("node-1");
   });
 
   test("schedules pods of higher priority first", () => {
-    const drill = new Drill();
-    drill.put(podOf("low", { priority: 0 }, "800m"));
-    drill.put(podOf("high", { priority: 1000 }, "800m"));
-    drill.deliver();
-    drill.pass(20 * S);
-    drill.put(nodeOf("node-1"));
-    drill.pass(11 * S);
-    expect(drill.placement()).toEqual({ high: "node-1", low: "" });
+    const harness = new SchedulerHarness();
+    harness.put(podOf("low", { priority: 0 }, "800m"));
+    harness.put(podOf("high", { priority: 1000 }, "800m"));
+    harness.deliver();
+    harness.pass(20 * S);
+    harness.put(nodeOf("node-1"));
+    harness.pass(11 * S);
+    expect(harness.placement()).toEqual({ high: "node-1", low: "" });
   });
 
   test("limits the number of bindings under way", () => {
-    const drill = new Drill({ bindingsMax: 2 });
-    drill.put(nodeOf("node-1"));
-    drill.intercept = (request) => (request.verb === "create" && request.subresource === "binding" ? null : undefined);
-    for (let i = 0; i < 5; i++) drill.put(podOf(`p${i}`));
-    drill.deliver();
-    expect(drill.state.bindings.size).toBe(2);
-    drill.intercept = null;
-    drill.pass(100 * S);
-    expect(new Set(Object.values(drill.placement()))).toEqual(new Set(["node-1"]));
+    const harness = new SchedulerHarness({ bindingsMax: 2 });
+    harness.put(nodeOf("node-1"));
+    harness.intercept = (request) =>
+      request.verb === "create" && request.subresource === "binding" ? null : undefined;
+    for (let i = 0; i < 5; i++) harness.put(podOf(`p${i}`));
+    harness.deliver();
+    expect(harness.state.bindings.size).toBe(2);
+    harness.intercept = null;
+    harness.pass(100 * S);
+    expect(new Set(Object.values(harness.placement()))).toEqual(new Set(["node-1"]));
   });
 });
 
 describe("a binding", () => {
   test("that fails frees the room, and the pod is tried again after a backoff", () => {
-    const drill = drillOf(nodeOf("node-1"));
-    drill.intercept = (request) => (request.verb === "create" ? statusResponse(serviceUnavailable("no")) : undefined);
-    drill.put(podOf("p"));
-    drill.deliver();
-    expect(drill.state.cache.pods.size).toBe(0);
-    drill.intercept = null;
-    drill.pass(S);
-    expect(drill.placement()).toEqual({ p: "node-1" });
+    const harness = createHarness(nodeOf("node-1"));
+    harness.intercept = (request) => (request.verb === "create" ? statusResponse(serviceUnavailable("no")) : undefined);
+    harness.put(podOf("p"));
+    harness.deliver();
+    expect(harness.state.cache.pods.size).toBe(0);
+    harness.intercept = null;
+    harness.pass(S);
+    expect(harness.placement()).toEqual({ p: "node-1" });
   });
 
   test("whose answer is lost may have happened: the pod counts where the informer shows it", () => {
-    const drill = drillOf(nodeOf("node-1"), nodeOf("node-2"));
-    drill.put(podOf("p"));
-    const [, binding] = [drill.deaf, drill.put(podOf("q", { nodeName: "node-2" }))];
+    const harness = createHarness(nodeOf("node-1"), nodeOf("node-2"));
+    harness.put(podOf("p"));
+    const [, binding] = [harness.deaf, harness.put(podOf("q", { nodeName: "node-2" }))];
     expect(binding.spec.nodeName).toBe("node-2");
-    drill.intercept = (request) => {
+    harness.intercept = (request) => {
       if (request.verb !== "create") return undefined;
-      drill.put({ ...drill.pod("p"), spec: { ...drill.pod("p").spec, nodeName: "node-2" } });
+      harness.put({ ...harness.pod("p"), spec: { ...harness.pod("p").spec, nodeName: "node-2" } });
       return null;
     };
-    drill.deliver();
-    drill.intercept = null;
-    drill.pass(100 * S);
-    expect(drill.placement()).toEqual({ p: "node-2", q: "node-2" });
-    const infos = mapEntries(drill.state.cache.nodes).map(([name, { pods }]) => [name, pods.length]);
+    harness.deliver();
+    harness.intercept = null;
+    harness.pass(100 * S);
+    expect(harness.placement()).toEqual({ p: "node-2", q: "node-2" });
+    const infos = mapEntries(harness.state.cache.nodes).map(([name, { pods }]) => [name, pods.length]);
     expect(infos).toEqual([
       ["node-1", 0],
       ["node-2", 2],
@@ -172,32 +173,32 @@ describe("a binding", () => {
   });
 
   test("does not bind a new pod that has the name of a deleted one", () => {
-    const drill = drillOf(nodeOf("node-1"));
-    drill.put(podOf("p"));
-    drill.intercept = (request) => {
-      if (request.verb !== "create" || drill.notes.includes("seen")) return undefined;
-      drill.notes.push("seen");
-      drill.remove("pods", "a/p");
-      drill.put(podOf("p"));
+    const harness = createHarness(nodeOf("node-1"));
+    harness.put(podOf("p"));
+    harness.intercept = (request) => {
+      if (request.verb !== "create" || harness.notes.includes("seen")) return undefined;
+      harness.notes.push("seen");
+      harness.remove("pods", "a/p");
+      harness.put(podOf("p"));
       return undefined;
     };
-    drill.deliver();
-    expect(drill.notes).toContain("scheduler/bind-failed");
-    drill.pass(5 * S);
-    expect(drill.placement()).toEqual({ p: "node-1" });
-    expect(drill.state.cache.pods.size).toBe(1);
+    harness.deliver();
+    expect(harness.notes).toContain("scheduler/bind-failed");
+    harness.pass(5 * S);
+    expect(harness.placement()).toEqual({ p: "node-1" });
+    expect(harness.state.cache.pods.size).toBe(1);
   });
 
   test("still counts after the deletion of its node, until the pod is deleted", () => {
-    const drill = drillOf(nodeOf("node-1"));
-    drill.put(podOf("p"));
-    drill.deliver();
-    drill.remove("nodes", "node-1");
-    drill.deliver();
-    expect(drill.state.cache.nodes.size).toBe(1);
-    drill.remove("pods", "a/p");
-    drill.deliver();
-    expect([drill.state.cache.nodes.size, drill.state.cache.present]).toEqual([0, 0]);
+    const harness = createHarness(nodeOf("node-1"));
+    harness.put(podOf("p"));
+    harness.deliver();
+    harness.remove("nodes", "node-1");
+    harness.deliver();
+    expect(harness.state.cache.nodes.size).toBe(1);
+    harness.remove("pods", "a/p");
+    harness.deliver();
+    expect([harness.state.cache.nodes.size, harness.state.cache.present]).toEqual([0, 0]);
   });
 });
 
@@ -228,75 +229,75 @@ describe("a claim", () => {
   };
 
   test("that waits for its consumer gets the node first, and the pod is bound after it", () => {
-    const drill = drillOf(nodeOf("node-1"));
-    drill.put(storageClass("late", "WaitForFirstConsumer"));
-    drill.put(claim("late"));
-    drill.deliver();
-    drill.put(pod);
-    drill.deliver();
-    expect(drill.requests).toEqual(["update persistentvolumeclaims data"]);
-    const told = drill.objects.get("persistentvolumeclaims:a/data") as PersistentVolumeClaim;
+    const harness = createHarness(nodeOf("node-1"));
+    harness.put(storageClass("late", "WaitForFirstConsumer"));
+    harness.put(claim("late"));
+    harness.deliver();
+    harness.put(pod);
+    harness.deliver();
+    expect(harness.requests).toEqual(["update persistentvolumeclaims data"]);
+    const told = harness.objects.get("persistentvolumeclaims:a/data") as PersistentVolumeClaim;
     expect(told.metadata.annotations).toEqual({ "volume.kubernetes.io/selected-node": "node-1" });
-    drill.put({ ...bound("late"), metadata: told.metadata });
-    drill.deliver();
+    harness.put({ ...bound("late"), metadata: told.metadata });
+    harness.deliver();
     // The informer must show the volume, too.
-    expect(drill.placement()).toEqual({ p: "" });
-    drill.put(volume);
-    drill.deliver();
-    expect(drill.placement()).toEqual({ p: "node-1" });
+    expect(harness.placement()).toEqual({ p: "" });
+    harness.put(volume);
+    harness.deliver();
+    expect(harness.placement()).toEqual({ p: "node-1" });
   });
 
   test("that is not bound within 10 min makes the pod start over", () => {
-    const drill = drillOf(nodeOf("node-1"));
-    drill.put(storageClass("late", "WaitForFirstConsumer"));
-    drill.put(claim("late"));
-    drill.put(pod);
-    drill.deliver();
-    drill.pass(602 * S);
-    expect(drill.notes).toContain("scheduler/volumes-timed-out");
-    expect(drill.state.waiting.size).toBe(1);
+    const harness = createHarness(nodeOf("node-1"));
+    harness.put(storageClass("late", "WaitForFirstConsumer"));
+    harness.put(claim("late"));
+    harness.put(pod);
+    harness.deliver();
+    harness.pass(602 * S);
+    expect(harness.notes).toContain("scheduler/volumes-timed-out");
+    expect(harness.state.waiting.size).toBe(1);
   });
 
   test("of another class must exist and be bound before its pod is scheduled", () => {
-    const drill = drillOf(nodeOf("node-1"));
-    drill.put(pod);
-    drill.deliver();
-    const message = () => findCondition(drill.pod("p").status?.conditions, "PodScheduled")?.message;
+    const harness = createHarness(nodeOf("node-1"));
+    harness.put(pod);
+    harness.deliver();
+    const message = () => findCondition(harness.pod("p").status?.conditions, "PodScheduled")?.message;
     expect(message()).toContain('0/1 nodes are available: persistentvolumeclaim "data" not found.');
-    drill.put(storageClass("now", "Immediate"));
-    drill.put(claim("now"));
-    drill.pass(5 * S);
+    harness.put(storageClass("now", "Immediate"));
+    harness.put(claim("now"));
+    harness.pass(5 * S);
     expect(message()).toContain("0/1 nodes are available: pod has unbound immediate PersistentVolumeClaims.");
-    drill.put(volume);
-    drill.put(bound("now"));
-    drill.pass(10 * S);
-    expect(drill.placement()).toEqual({ p: "node-1" });
+    harness.put(volume);
+    harness.put(bound("now"));
+    harness.pass(10 * S);
+    expect(harness.placement()).toEqual({ p: "node-1" });
   });
 });
 
 describe("leader election", () => {
   test("a follower binds nothing, but keeps its queue ready", () => {
-    const drill = new Drill();
-    const lease = drill.objects.get("leases:kube-system/kube-scheduler") as Lease;
-    drill.put({ ...lease, spec: { ...lease.spec, holderIdentity: "other" } });
-    drill.pass(11 * S);
-    expect(drill.state.phase).toBe("leading");
-    drill.pass(3 * S);
-    expect(drill.notes).toContain("scheduler/exited");
-    drill.put(nodeOf("node-1"));
-    drill.put(podOf("p"));
-    drill.pass(5 * S);
-    expect(drill.state.phase).toBe("standby");
-    expect([drill.placement(), drill.state.queue.active.size]).toEqual([{ p: "" }, 1]);
-    drill.pass(20 * S);
-    expect([drill.placement(), drill.state.phase]).toEqual([{ p: "node-1" }, "leading"]);
+    const harness = new SchedulerHarness();
+    const lease = harness.objects.get("leases:kube-system/kube-scheduler") as Lease;
+    harness.put({ ...lease, spec: { ...lease.spec, holderIdentity: "other" } });
+    harness.pass(11 * S);
+    expect(harness.state.phase).toBe("leading");
+    harness.pass(3 * S);
+    expect(harness.notes).toContain("scheduler/exited");
+    harness.put(nodeOf("node-1"));
+    harness.put(podOf("p"));
+    harness.pass(5 * S);
+    expect(harness.state.phase).toBe("standby");
+    expect([harness.placement(), harness.state.queue.active.size]).toEqual([{ p: "" }, 1]);
+    harness.pass(20 * S);
+    expect([harness.placement(), harness.state.phase]).toEqual([{ p: "node-1" }, "leading"]);
   });
 
   test("a scheduler with DelayCacheUntilActive works when it leads", () => {
-    const drill = new Drill({ delayCacheUntilActive: true });
-    drill.put(nodeOf("node-1"));
-    drill.put(podOf("p"));
-    drill.deliver();
-    expect(drill.placement()).toEqual({ p: "node-1" });
+    const harness = new SchedulerHarness({ delayCacheUntilActive: true });
+    harness.put(nodeOf("node-1"));
+    harness.put(podOf("p"));
+    harness.deliver();
+    expect(harness.placement()).toEqual({ p: "node-1" });
   });
 });

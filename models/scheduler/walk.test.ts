@@ -11,7 +11,7 @@ import { SCHEDULER_NOTES } from "./notes.ts";
 import { defaultProfile } from "./plugins/index.ts";
 import { scheduler } from "./scheduler.ts";
 import { updatedSnapshot } from "./snapshot.ts";
-import { Drill, nodeOf, podOf } from "./testing/drill.ts";
+import { nodeOf, podOf, SchedulerHarness } from "./testing/harness.ts";
 
 const S = 1_000_000;
 const ZONE = "topology.kubernetes.io/zone";
@@ -82,48 +82,48 @@ function someNode(name: string, draw: (below: number) => number): Node {
 }
 
 /** A random event. */
-function happen(drill: Drill, draw: (below: number) => number): void {
+function applyRandomEvent(harness: SchedulerHarness, draw: (below: number) => number): void {
   const [name, node] = [`p${draw(24)}`, `node-${draw(4)}`];
-  const pod = drill.pod(name) as Pod | undefined;
+  const pod = harness.pod(name) as Pod | undefined;
   switch (draw(12)) {
     case 0:
     case 1:
     case 2:
     case 3:
-      if (pod === undefined) drill.put(somePod(name, draw));
+      if (pod === undefined) harness.put(somePod(name, draw));
       return;
     case 4:
     case 5:
-      if (pod !== undefined) drill.remove("pods", `a/${name}`);
+      if (pod !== undefined) harness.remove("pods", `a/${name}`);
       return;
     case 6:
-      drill.put(someNode(node, draw));
+      harness.put(someNode(node, draw));
       return;
     case 7:
-      if (drill.objects.has(`nodes:${node}`)) drill.remove("nodes", node);
+      if (harness.objects.has(`nodes:${node}`)) harness.remove("nodes", node);
       return;
     case 8: {
       if (pod?.spec.schedulingGates === undefined) return;
       const { schedulingGates: _, ...spec } = pod.spec;
-      drill.put({ ...pod, spec });
+      harness.put({ ...pod, spec });
       return;
     }
     case 9:
-      drill.put(draw(2) === 0 ? claim(`data-${draw(3)}`) : volume(`pv-${draw(3)}`));
+      harness.put(draw(2) === 0 ? claim(`data-${draw(3)}`) : volume(`pv-${draw(3)}`));
       return;
     case 10:
       // Pods that are being deleted are gone now.
-      for (const [path, object] of [...drill.objects])
-        if (path.startsWith("pods:") && isDeleting(object)) drill.remove("pods", keyOf(object));
+      for (const [path, object] of [...harness.objects])
+        if (path.startsWith("pods:") && isDeleting(object)) harness.remove("pods", keyOf(object));
       return;
     default:
-      drill.deaf = !drill.deaf;
-      if (!drill.deaf) drill.hear();
+      harness.deaf = !harness.deaf;
+      if (!harness.deaf) harness.hear();
   }
 }
 
 /** Pods that the informer shows, and that are not in exactly one place. */
-function lostPods({ state }: Drill): readonly string[] {
+function lostPods({ state }: SchedulerHarness): readonly string[] {
   const { queue, attempt, bindings, waiting, cache, api } = state;
   const informer = api.informers.find(({ spec }) => spec.resource === "pods")!;
   return mapEntries(informer.objects).flatMap(([key, object]) => {
@@ -151,7 +151,7 @@ function contentOf(snapshot: Snapshot): unknown {
 }
 
 /** The updated snapshot and its tallies equal those that are made from scratch. */
-function expectTrueSnapshot({ state }: Drill): void {
+function expectTrueSnapshot({ state }: SchedulerHarness): void {
   const kept = updatedSnapshot(state.snapshot, state.cache).nodes;
   const nodes = mapEntries(state.cache.nodes).flatMap(([, { node }]) => node ?? []);
   const pods = mapEntries(state.cache.pods).map(([, { info }]) => info.pod);
@@ -171,42 +171,42 @@ function expectTrueSnapshot({ state }: Drill): void {
   }
 }
 
-function walked(seed: number, steps: number): Drill {
+function walked(seed: number, steps: number): SchedulerHarness {
   const draw = draws(seed);
-  const drill = new Drill({
+  const harness = new SchedulerHarness({
     attemptMinUs: 1000,
     attemptMaxUs: 1000,
     unschedulableFlushUs: 60 * S,
     bindTimeoutUs: 30 * S,
   });
-  drill.put(LATE);
+  harness.put(LATE);
   for (let i = 0; i < steps; i++) {
-    happen(drill, draw);
-    drill.intercept = (request) => {
+    applyRandomEvent(harness, draw);
+    harness.intercept = (request) => {
       if (request.verb === "list" || request.resource === "leases") return undefined;
       const dice = draw(16);
       if (dice === 0) return null;
       return dice < 3 ? statusResponse(serviceUnavailable("no")) : undefined;
     };
-    drill.pass([0, 1000, 500_000, 2 * S][draw(4)]!);
-    expect(lostPods(drill)).toEqual([]);
-    if (i % 10 === 0) expectTrueSnapshot(drill);
+    harness.pass([0, 1000, 500_000, 2 * S][draw(4)]!);
+    expect(lostPods(harness)).toEqual([]);
+    if (i % 10 === 0) expectTrueSnapshot(harness);
   }
-  drill.intercept = null;
-  drill.hear();
-  drill.pass(100 * S);
-  return drill;
+  harness.intercept = null;
+  harness.hear();
+  harness.pass(100 * S);
+  return harness;
 }
 
 test("random histories lose no pod, and keep the snapshot right", () => {
   const notes = new Set<string>();
   for (const seed of [1, 2, 3]) {
-    const drill = walked(seed, 400);
-    for (const name of drill.notes) notes.add(name);
-    const { cache, waiting } = drill.state;
+    const harness = walked(seed, 400);
+    for (const name of harness.notes) notes.add(name);
+    const { cache, waiting } = harness.state;
     // No controller binds volumes in this test, so pods that wait for them count as well.
     const coming = mapEntries(waiting).map(([, { node }]) => node);
-    const taken = [...Object.values(drill.placement()), ...coming];
+    const taken = [...Object.values(harness.placement()), ...coming];
     for (const [name, info] of mapEntries(cache.nodes))
       expect(info.pods.length, name).toBe(taken.filter((node) => node === name).length);
   }

@@ -9,7 +9,7 @@ import { awaitRead } from "./reads.ts";
 import type { MemberTurn } from "./turn.ts";
 import { isReadOnly, isSerializable, readTxn } from "./txn.ts";
 import type { Asker, Command, ErrorCode, LeaseId, PeerMessage, StoreRequest, StoreResponse, Wait } from "./types.ts";
-import { flawOf } from "./validate.ts";
+import { validateRequest } from "./validate.ts";
 
 export const CALLS_TIMER = "calls";
 export const NOBODY: Asker = { kind: "nobody", process: "" };
@@ -20,10 +20,10 @@ type Forward = Extract<PeerMessage, { kind: "forward" }>;
 /** Handles a request from a client or the operator (etcd, v3_server.go). */
 export function call(turn: MemberTurn, asker: Asker, id: RequestId, request: StoreRequest): void {
   const { config } = turn.state;
-  const flaw = flawOf(request, config.txnOpsMax);
-  if (flaw !== null) {
+  const error = validateRequest(request, config.txnOpsMax);
+  if (error !== null) {
     turn.note(note.callRefused);
-    turn.refuse(asker, id, flaw);
+    turn.refuse(asker, id, error);
     return;
   }
   switch (request.kind) {

@@ -10,7 +10,7 @@ import { INITIAL_STORE } from "./state.ts";
 import { compare, del, get, grant, put, TestStore, txn } from "./testing/commands.ts";
 import { isReadOnly, isSerializable, readTxn } from "./txn.ts";
 import type { Command, Compare, ErrorCode, StoreRequest, TxnOp } from "./types.ts";
-import { flawOf } from "./validate.ts";
+import { validateRequest } from "./validate.ts";
 
 function storeWith(...ops: readonly Command["op"][]): TestStore {
   const store = new TestStore();
@@ -268,7 +268,7 @@ describe("after a restart", () => {
   });
 });
 
-describe("flaws", () => {
+describe("validation", () => {
   const many = (count: number): readonly TxnOp[] => Array.from({ length: count }, (_, i) => put(`k${i}`, ""));
   const compares = Array.from({ length: 4 }, () => compare("a", "version", "equal", 0));
   test.each<[text: string, request: StoreRequest, code: ErrorCode | null]>([
@@ -293,7 +293,7 @@ describe("flaws", () => {
     ["a read of what is put", txn([], [put("a", "1"), get("a")]), null],
     ["a compaction", { kind: "compact", revision: 0 }, null],
   ])("%s: %s", (_, request, code) => {
-    expect(flawOf(request, 3)).toBe(code);
+    expect(validateRequest(request, 3)).toBe(code);
   });
 });
 

@@ -10,7 +10,7 @@ import { INITIAL_STORE } from "./state.ts";
 import { NaiveStore } from "./testing/naive-store.ts";
 import { isReadOnly, readTxn } from "./txn.ts";
 import type { Command, Compare, RangeRequest, StoreState, TxnOp, TxnRequest } from "./types.ts";
-import { flawOf } from "./validate.ts";
+import { validateRequest } from "./validate.ts";
 
 type Step =
   | { readonly kind: "apply"; readonly op: Command["op"] }
@@ -163,7 +163,7 @@ function run(list: readonly Step[]): void {
     switch (step.kind) {
       case "apply": {
         const command = deepFreeze({ id: `c${index}`, op: resolved(step.op, naive) });
-        if (command.op.kind !== "leaseCheckpoint" && flawOf(command.op, 128) !== null) continue;
+        if (command.op.kind !== "leaseCheckpoint" && validateRequest(command.op, 128) !== null) continue;
         index += 1 + (command.id.length % 2);
         last = command;
         if (command.op.kind === "txn" && isReadOnly(command.op))
@@ -210,21 +210,21 @@ describe("the store", () => {
   });
 
   it("refuses the same transactions as a naive check", () => {
-    const flaws = new Set<unknown>();
+    const errors = new Set<unknown>();
     fc.assert(
       fc.property(txn, (request) => {
-        const found = flawOf(request, 3);
-        flaws.add(found);
-        expect(found).toBe(naiveFlaw(request, 3));
+        const found = validateRequest(request, 3);
+        errors.add(found);
+        expect(found).toBe(naiveError(request, 3));
       }),
       { seed: 2, numRuns: 3000 },
     );
-    expect([...flaws].sort()).toEqual(["duplicateKey", "tooManyOps", null].sort());
+    expect([...errors].sort()).toEqual(["duplicateKey", "tooManyOps", null].sort());
   });
 });
 
 /** Whether some key would change twice, found by trying every key. */
-function naiveFlaw({ compare: compares, success, failure }: TxnRequest, opsMax: number): string | null {
+function naiveError({ compare: compares, success, failure }: TxnRequest, opsMax: number): string | null {
   if ([compares, success, failure].some((part) => part.length > opsMax)) return "tooManyOps";
   const changes = (one: TxnOp, candidate: string): boolean =>
     one.kind !== "range" &&

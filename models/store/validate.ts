@@ -5,20 +5,20 @@ import type { DeleteRangeRequest, ErrorCode, Key, StoreRequest, TxnOp, TxnReques
  * Validates a request without looking at the store's content (etcd, v3rpc/key.go). Returns the error code, or null if
  * the request is valid.
  */
-export function flawOf(request: StoreRequest, txnOpsMax: number): ErrorCode | null {
+export function validateRequest(request: StoreRequest, txnOpsMax: number): ErrorCode | null {
   switch (request.kind) {
     case "put":
     case "range":
     case "deleteRange":
       return request.key === "" ? "emptyKey" : null;
     case "txn":
-      return flawOfTxn(request, txnOpsMax);
+      return validateTxn(request, txnOpsMax);
     default:
       return null;
   }
 }
 
-function flawOfTxn({ compare, success, failure }: TxnRequest, txnOpsMax: number): ErrorCode | null {
+function validateTxn({ compare, success, failure }: TxnRequest, txnOpsMax: number): ErrorCode | null {
   if (Math.max(compare.length, success.length, failure.length) > txnOpsMax) return "tooManyOps";
   for (const { key } of compare) if (key === "") return "emptyKey";
   for (const { key } of success) if (key === "") return "emptyKey";

@@ -3,7 +3,7 @@ import { type Policies, refuserOf } from "../cluster/admission.ts";
 import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { isDeleting } from "../cluster/objects.ts";
-import { isJudgedRefusal } from "./admission/index.ts";
+import { isCheckedRefusal } from "./admission/index.ts";
 import { type Admission, admissionListenersOf } from "./admissions.ts";
 import { versionsSince } from "./history.ts";
 import { isRefusedByPodSecurity } from "./pod-security-is-enforced.ts";
@@ -53,7 +53,7 @@ export const admissionRefusesWhenDue: ClusterProperty = {
  */
 function isForbiddenByPolicy({ call, request, response }: Admission): boolean {
   if (response.kind !== "status" || response.status.code !== 403 || call.user.startsWith("system:node:")) return false;
-  if (isRefusedByPodSecurity(response) || isJudgedRefusal(response.status.message)) return false;
+  if (isRefusedByPodSecurity(response) || isCheckedRefusal(response.status.message)) return false;
   const spec = request.resource === "pods" ? (request.object as Pod).spec : undefined;
   return spec?.priority === undefined && spec?.preemptionPolicy === undefined;
 }

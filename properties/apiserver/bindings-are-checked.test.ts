@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { bindRequest } from "../../models/machinery/client/requests.ts";
 import { conflict, statusResponse } from "../../models/machinery/status.ts";
-import { ClusterDrill, type Loose, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, podOf } from "../cluster/testing.ts";
 import { bindingsAreChecked } from "./bindings-are-checked.ts";
 import { podA } from "./testing.ts";
 
@@ -9,7 +9,7 @@ const SUCCESS: Loose = { status: "Success", code: 201 };
 
 test("a second binding is refused", () => {
   const second = (status: Loose) => {
-    const run = new ClusterDrill(bindingsAreChecked).put(podOf("a")).put(podA);
+    const run = new ClusterHarness(bindingsAreChecked).put(podOf("a")).put(podA);
     for (const one of [SUCCESS, status])
       run.answer(run.call("scheduler-1", bindRequest(podA, "node-1")), statusResponse(one));
     return run.violated;
@@ -19,7 +19,8 @@ test("a second binding is refused", () => {
 });
 
 test("a pod that is gated or being deleted gets no node", () => {
-  const binding = (options: Loose) => new ClusterDrill(bindingsAreChecked).put(podOf("a", options)).put(podA).violated;
+  const binding = (options: Loose) =>
+    new ClusterHarness(bindingsAreChecked).put(podOf("a", options)).put(podA).violated;
   expect(binding({ deleting: true })).toMatch(/being deleted/);
   expect(binding({ spec: { schedulingGates: [{ name: "hold" }] } })).toMatch(/scheduling gates/);
 });

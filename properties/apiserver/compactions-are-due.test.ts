@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { orderedMapFrom } from "../../models/kernel/index.ts";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose } from "../cluster/testing.ts";
 import { compactionsAreDue } from "./compactions-are-due.ts";
 
 const competition = { kind: "txn", compare: [{ key: "compact_rev_key" }] };
@@ -9,11 +9,11 @@ const competition = { kind: "txn", compare: [{ key: "compact_rev_key" }] };
 function server() {
   const calls = orderedMapFrom([["round", { resumeAt: 0, request: competition }]]);
   const state = { calls, wakeAt: 10, compactor: { dueAt: 10, revision: 0 }, config: { compactionIntervalUs: 10 } };
-  const drill = new ClusterDrill(compactionsAreDue, ["api-1"], { "api-1": state });
-  const ask = (request: Loose) => drill.send("api-1", "m1", { kind: "call", id: "", request });
+  const harness = new ClusterHarness(compactionsAreDue, ["api-1"], { "api-1": state });
+  const ask = (request: Loose) => harness.send("api-1", "m1", { kind: "call", id: "", request });
   const answer = (now: number, id = "other", response: Loose = { kind: "range" }) =>
-    drill.step("api-1", {}, { kind: "receive", now, message: { kind: "answer", id, response } } as Loose);
-  const plan = (dueAt: number) => drill.step("api-1", { compactor: { dueAt } });
+    harness.step("api-1", {}, { kind: "receive", now, message: { kind: "answer", id, response } } as Loose);
+  const plan = (dueAt: number) => harness.step("api-1", { compactor: { dueAt } });
   const round = (now: number, revision: number, succeeded: boolean) => {
     plan(now + 10);
     ask(competition);

@@ -10,7 +10,7 @@ import { cachedDefinitionOf, versionsSince } from "./history.ts";
  * Returns why a response is wrong if the request was applied to the version `before` (null if the object did not
  * exist), or null if the response is correct.
  */
-type Judge = (request: ApiRequest, before: KubeObject | null, response: ApiResponse) => string | null;
+type WriteCheck = (request: ApiRequest, before: KubeObject | null, response: ApiResponse) => string | null;
 
 /**
  * Returns a monitor that requires the response to each ConfigMap write to be correct for some version of the object
@@ -18,7 +18,11 @@ type Judge = (request: ApiRequest, before: KubeObject | null, response: ApiRespo
  *
  * @param custom custom resources without defaults, whose writes are checked too
  */
-export function judgeConfigMapWrites(context: ClusterContext, judge: Judge, custom: readonly ResourceName[] = []) {
+export function checkConfigMapWrites(
+  context: ClusterContext,
+  checkWrite: WriteCheck,
+  custom: readonly ResourceName[] = [],
+) {
   const calls = callLedgerOf(context);
   /** The custom resources that a server may have written without knowing their schema. */
   const untyped = new Set<ResourceName>();
@@ -40,7 +44,9 @@ export function judgeConfigMapWrites(context: ClusterContext, judge: Judge, cust
       const all = versionsSince(calls.ledger, request.resource, key, sentAt) ?? [];
       // Most patches change nothing the second time, so the request's own write would explain a wrong result.
       const versions = racing.has(call) ? all : all.slice(-1);
-      const reasons = versions.map(({ object }) => judge(request, request.verb === "create" ? null : object, response));
+      const reasons = versions.map(({ object }) =>
+        checkWrite(request, request.verb === "create" ? null : object, response),
+      );
       if (reasons.length > 0 && !reasons.includes(null))
         context.violate(`${server} answers a ${request.verb} of ${request.resource} ${key} ${reasons.at(-1)}`);
     },

@@ -39,8 +39,8 @@ export const conflictsAreDue: ClusterProperty = {
 function whyUndue(ledger: ClusterLedger, { request, sentAt }: ApiCall, response: ApiResponse): string | null {
   const reason =
     response.kind === "status" && response.status.status === "Failure" ? response.status.reason : "Success";
-  const misjudged = whyWrongWithoutVersion(request, response, reason);
-  if (misjudged !== null) return misjudged;
+  const wrongRefusal = whyWrongWithoutVersion(request, response, reason);
+  if (wrongRefusal !== null) return wrongRefusal;
   if (missesNamespace(request, response) && !hasWebhooks(ledger)) {
     const versions = versionsSince(ledger, "namespaces", request.namespace, sentAt);
     const wasThere = versions?.every(({ object }) => object !== null);

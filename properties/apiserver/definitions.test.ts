@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { ClusterDrill, type Loose, objectOf, withMeta } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, withMeta } from "../cluster/testing.ts";
 import { CLEANUP, definitionsOutliveTheirObjects } from "./definitions-outlive-their-objects.ts";
 import { definitionsSettle } from "./definitions-settle.ts";
 
@@ -19,18 +19,18 @@ const widget = objectOf("Widget", "a", {}, "example.com/v1");
 
 describe("definitions-outlive-their-objects", () => {
   const SAID = "definition widgets.example.com is released while it has the object default/a";
-  const drill = () =>
-    new ClusterDrill(definitionsOutliveTheirObjects).put(definition).put(widget).put(deleted(definition, CLEANUP));
+  const harness = () =>
+    new ClusterHarness(definitionsOutliveTheirObjects).put(definition).put(widget).put(deleted(definition, CLEANUP));
 
   test("a definition goes, or loses its finalizer, only after its objects", () => {
-    expect(drill().remove(widget).remove(definition).violated).toBeNull();
-    expect(drill().put(deleted(definition, CLEANUP, "example.com/other")).violated).toBeNull();
-    expect(drill().remove(definition).violated).toBe(SAID);
-    expect(drill().put(deleted(definition, "example.com/other")).violated).toBe(SAID);
+    expect(harness().remove(widget).remove(definition).violated).toBeNull();
+    expect(harness().put(deleted(definition, CLEANUP, "example.com/other")).violated).toBeNull();
+    expect(harness().remove(definition).violated).toBe(SAID);
+    expect(harness().put(deleted(definition, "example.com/other")).violated).toBe(SAID);
   });
 
   test("an object that was created during the deletion may stay", () => {
-    const run = drill()
+    const run = harness()
       .remove(widget)
       .put(withMeta(widget, { uid: "late" }));
     expect(run.put(deleted(definition, CLEANUP)).remove(definition).violated).toBeNull();
@@ -39,7 +39,7 @@ describe("definitions-outlive-their-objects", () => {
 
 describe("definitions-settle", () => {
   const pending = (...objects: readonly Loose[]) =>
-    objects.reduce((run: ClusterDrill, object) => run.put(object), new ClusterDrill(definitionsSettle)).pending;
+    objects.reduce((run: ClusterHarness, object) => run.put(object), new ClusterHarness(definitionsSettle)).pending;
 
   test("a definition gets its names, unless another of its group has one of them", () => {
     const SAID = "definition widgets.example.com does not get its names, although they are free";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
-import { ClusterDrill, type Loose, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, podOf } from "../cluster/testing.ts";
 import { deleteDecidedOnThatUid } from "./delete-decided-on-that-uid.ts";
 
 const claim = objectOf("PersistentVolumeClaim", "a");
@@ -16,7 +16,7 @@ const ofClaim = (options: Loose = {}) => ({
 });
 
 function deletes(from: string, request: Loose, hit: Loose): string | null {
-  const run = new ClusterDrill(deleteDecidedOnThatUid).put(hit).step("controller-manager-1", { api: { informers } });
+  const run = new ClusterHarness(deleteDecidedOnThatUid).put(hit).step("controller-manager-1", { api: { informers } });
   return run.done(run.call(from, request), hit).violated;
 }
 
@@ -46,7 +46,7 @@ test.each([
 ])("holds when a controller deletes %s by name, as in Kubernetes", (kind, resource) => {
   const seen = objectOf(kind, "a");
   const cached = [{ spec: { resource }, objects: mapSet(emptyOrderedMap<Loose>(), "default/a", seen) }];
-  const run = new ClusterDrill(deleteDecidedOnThatUid).step("controller-manager-1", { api: { informers: cached } });
+  const run = new ClusterHarness(deleteDecidedOnThatUid).step("controller-manager-1", { api: { informers: cached } });
   const id = run.call("controller-manager-1", { ...ofClaim(), resource });
   expect(run.done(id, objectOf(kind, "a", { metadata: { uid: "new" } })).violated).toBeNull();
 });

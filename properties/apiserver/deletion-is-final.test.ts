@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, podOf, withMeta } from "../cluster/testing.ts";
+import { ClusterHarness, podOf, withMeta } from "../cluster/testing.ts";
 import { deletionIsFinal } from "./deletion-is-final.ts";
 
 const going = podOf("a", { deleting: true, metadata: { finalizers: ["x"] } });
-const drill = () => new ClusterDrill(deletionIsFinal).put(podOf("a", { metadata: { finalizers: ["x"] } })).put(going);
-const changed = (metadata: object) => drill().put(withMeta(going, metadata)).violated;
+const harness = () =>
+  new ClusterHarness(deletionIsFinal).put(podOf("a", { metadata: { finalizers: ["x"] } })).put(going);
+const changed = (metadata: object) => harness().put(withMeta(going, metadata)).violated;
 
 test("holds when the deletion moves forward, loses finalizers, or gets another propagation policy", () => {
   expect(changed({ deletionTimestamp: "2026-01-01T00:00:01Z", finalizers: [] })).toBeNull();

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { deleteRequest } from "../../models/machinery/client/requests.ts";
-import { ClusterDrill, type Loose, withMeta } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, withMeta } from "../cluster/testing.ts";
 import { deletionsFollowOptions } from "./deletions-follow-options.ts";
 import { podA, podB } from "./testing.ts";
 
@@ -8,7 +8,7 @@ test("grace period and propagation are those of a request", () => {
   const marked = (seconds: number, finalizers: readonly string[] = []) =>
     withMeta(podA, { deletionTimestamp: "2026-01-01T00:00:30Z", deletionGracePeriodSeconds: seconds, finalizers });
   const deleting = (options: Loose) => {
-    const run = new ClusterDrill(deletionsFollowOptions).put(podA);
+    const run = new ClusterHarness(deletionsFollowOptions).put(podA);
     run.call("kubectl", deleteRequest("pods", "default", "a", options));
     return run;
   };

@@ -70,8 +70,8 @@ function whyIgnored({ request }: ApiCall, response: ApiResponse): string | null 
  */
 function whyWrongCollection(ledger: ClusterLedger, { request, sentAt }: ApiCall, response: ApiResponse): string | null {
   if (request.verb !== "deletecollection") return null;
-  const misjudged = whyWrongRefusal(request, response.kind === "status" ? response.status : null, true);
-  if (misjudged !== null) return `are answered ${misjudged}`;
+  const wrongRefusal = whyWrongRefusal(request, response.kind === "status" ? response.status : null, true);
+  if (wrongRefusal !== null) return `are answered ${wrongRefusal}`;
   const filter = filterOf(request);
   if (filter === null || response.kind !== "list") return null;
   const { resource, options } = request;

@@ -10,11 +10,11 @@ import { raftRules } from "../../models/raft/index.ts";
 import { storeMember } from "../../models/store/index.ts";
 import { testConfig } from "../../models/store/testing/cluster.ts";
 import { API_SERVER_WITH_CEL } from "../../src/kubernetes/cluster/system/api-server-machine.ts";
-import { ClusterDrill } from "../cluster/testing.ts";
+import { ClusterHarness } from "../cluster/testing.ts";
 import { dryRunsFollowTheRules } from "./dry-runs-follow-the-rules.ts";
+import { merged } from "./kinds/evaluate.ts";
 import { KINDS, manifestsOfRules, patchesOf, resourceOfRules, subjectOf } from "./kinds/index.ts";
 import { JOB_STATES } from "./kinds/job-status.ts";
-import { merged } from "./kinds/judge.ts";
 
 const ended = {
   name: "a",
@@ -41,7 +41,7 @@ test.each(KINDS)("the model answers each example of a $kind as the rules say", (
   world.start("m1", storeMember(raftRules), testConfig("m1", ["m1"], { watchWindow: 1000 }));
   world.start("a", rules.needsCel ? API_SERVER_WITH_CEL : apiServer, apiServerConfig("a", ["m1"]));
   world.advance(5_000_000);
-  const run = new ClusterDrill(dryRunsFollowTheRules);
+  const run = new ClusterHarness(dryRunsFollowTheRules);
   if (rules.needsCel) Object.assign(run.process("api-1").config, { disableAdmissionPlugins: [] });
   if (rules.definition !== undefined) {
     const definition = withoutVersion(world.object("a", createRequest(rules.definition)));

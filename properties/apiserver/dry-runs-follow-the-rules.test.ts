@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { createRequest, patchRequest } from "../../models/machinery/client/requests.ts";
-import { ClusterDrill, type Loose, objectOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf } from "../cluster/testing.ts";
 import { dryRunsFollowTheRules } from "./dry-runs-follow-the-rules.ts";
 
 const REFUSED = { kind: "status", status: { code: 422, message: "no" } } as never;
@@ -12,26 +12,26 @@ const secret = (more: Loose = {}) => ({
 });
 
 /** The violation if a dry run is answered with this object, or refused. */
-function judge(request: Loose, answer: Loose, run = new ClusterDrill(dryRunsFollowTheRules)): string | null {
+function violationOf(request: Loose, answer: Loose, run = new ClusterHarness(dryRunsFollowTheRules)): string | null {
   const id = run.call("kubectl", { ...request, dryRun: true });
   return (answer === REFUSED ? run.answer(id, REFUSED) : run.done(id, answer)).violated;
 }
 
 test("an invalid object must be refused, and a valid one accepted with its defaults", () => {
   const invalid = secret({ type: "Opaque", data: { "a/b": "" } });
-  expect(judge(createRequest(invalid), REFUSED)).toBeNull();
-  expect(judge(createRequest(invalid), invalid)).toBe(
+  expect(violationOf(createRequest(invalid), REFUSED)).toBeNull();
+  expect(violationOf(createRequest(invalid), invalid)).toBe(
     "api-1 answers a dry run of a create of secrets default/a with success, although data has a key that is wrong: it must be a file name",
   );
-  expect(judge(createRequest(secret()), secret({ type: "Opaque" }))).toBeNull();
-  expect(judge(createRequest(secret()), secret())).toMatch('type is nothing, where "Opaque" is due');
-  expect(judge(createRequest(secret()), REFUSED)).toMatch("although it is valid");
+  expect(violationOf(createRequest(secret()), secret({ type: "Opaque" }))).toBeNull();
+  expect(violationOf(createRequest(secret()), secret())).toMatch('type is nothing, where "Opaque" is due');
+  expect(violationOf(createRequest(secret()), REFUSED)).toMatch("although it is valid");
 });
 
-test("the refusal of an example must name the field with the flaw", () => {
+test("the refusal of an example must name the invalid field", () => {
   const request = createRequest(secret({ metadata: { name: "A", namespace: "default" } }));
   const refusedAt = (field: string, sent = request) => {
-    const run = new ClusterDrill(dryRunsFollowTheRules);
+    const run = new ClusterHarness(dryRunsFollowTheRules);
     const status = { code: 422, message: "no", details: { causes: [{ field }] } };
     return run.answer(run.call("kubectl", { ...sent, dryRun: true }), { kind: "status", status } as never).violated;
   };
@@ -43,26 +43,28 @@ test("the refusal of an example must name the field with the flaw", () => {
 test("partial rules judge only their examples", () => {
   const runtimeClass = (name: string) =>
     createRequest({ apiVersion: "node.k8s.io/v1", kind: "RuntimeClass", metadata: { name }, handler: "a" } as Loose);
-  expect(judge(runtimeClass("sample"), REFUSED)).toMatch("although it is valid");
-  expect(judge(runtimeClass("other"), REFUSED)).toBeNull();
+  expect(violationOf(runtimeClass("sample"), REFUSED)).toMatch("although it is valid");
+  expect(violationOf(runtimeClass("other"), REFUSED)).toBeNull();
 });
 
 test("a refusal may be about a field that the rules do not know", () => {
-  expect(judge(createRequest(secret({ other: 1 })), REFUSED)).toBeNull();
+  expect(violationOf(createRequest(secret({ other: 1 })), REFUSED)).toBeNull();
 });
 
 test("a patch is judged by some version that it may have met", () => {
   const [frozen, open] = [true, false].map((immutable) => objectOf("ConfigMap", "a", { immutable }));
   const request = patchRequest("configmaps", "default", "a", { data: { a: "b" } });
   const result = { ...open, data: { a: "b" } };
-  expect(judge(request, result, new ClusterDrill(dryRunsFollowTheRules).put(frozen))).toMatch("once it is immutable");
-  const run = new ClusterDrill(dryRunsFollowTheRules).put(open);
+  expect(violationOf(request, result, new ClusterHarness(dryRunsFollowTheRules).put(frozen))).toMatch(
+    "once it is immutable",
+  );
+  const run = new ClusterHarness(dryRunsFollowTheRules).put(open);
   const id = run.call("kubectl", { ...request, dryRun: true });
   expect(run.put(frozen).done(id, result).violated).toBeNull();
 });
 
 test("an empty map may be left out of the answer", () => {
   const labelled = (labels: Loose) => createRequest(secret({ metadata: { name: "a", namespace: "default", labels } }));
-  expect(judge(labelled({}), secret({ type: "Opaque" }))).toBeNull();
-  expect(judge(labelled({ a: "b" }), secret({ type: "Opaque" }))).toMatch("metadata.labels is nothing");
+  expect(violationOf(labelled({}), secret({ type: "Opaque" }))).toBeNull();
+  expect(violationOf(labelled({ a: "b" }), secret({ type: "Opaque" }))).toMatch("metadata.labels is nothing");
 });

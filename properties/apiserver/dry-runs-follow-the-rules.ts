@@ -6,8 +6,9 @@ import type { ClusterLedger } from "../cluster/ledger.ts";
 import { namespaceOf, same } from "../cluster/objects.ts";
 import { hasWebhooks } from "./admissions.ts";
 import { cachedDefinitionOf, versionsSince } from "./history.ts";
-import { namesFlaw } from "./kinds/causes.ts";
-import { firstStatusFlawOf } from "./kinds/first-status.ts";
+import { namesErrorPath } from "./kinds/causes.ts";
+import { differenceOf } from "./kinds/evaluate.ts";
+import { firstStatusErrorOf } from "./kinds/first-status.ts";
 import {
   KINDS,
   manifestsOfRules,
@@ -17,7 +18,6 @@ import {
   verdictOfCreate,
   verdictOfPatch,
 } from "./kinds/index.ts";
-import { differenceOf } from "./kinds/judge.ts";
 import type { KindRules, Value } from "./kinds/shape.ts";
 
 /** The admission plugins that change new pods. Separate properties check those changes. */
@@ -127,8 +127,8 @@ function whyWrong(
     // Upstream's paths have many exceptions, and only those of the examples are known.
     if (code === 422 && request.verb === "create" && due.kind === "invalid" && due.path !== undefined) {
       const fields = details?.causes?.map(({ field = "" }) => field) ?? [];
-      if (namesFlaw(fields, due.path) || !isExample(rules, request)) return null;
-      return `with a refusal for the fields [${fields.join(", ")}], although ${due.flaw}`;
+      if (namesErrorPath(fields, due.path) || !isExample(rules, request)) return null;
+      return `with a refusal for the fields [${fields.join(", ")}], although ${due.error}`;
     }
     const isRefused = code === 400 || code === 422;
     return isRefused && due.kind === "valid" && due.isCertain
@@ -136,10 +136,10 @@ function whyWrong(
       : null;
   }
   if (response.kind !== "object") return null;
-  if (due.kind === "invalid") return `with success, although ${due.flaw}`;
+  if (due.kind === "invalid") return `with success, although ${due.error}`;
   if (due.object === null) return null;
   const difference =
     differenceOf(rules.shape, due.object, response.object) ??
-    (request.verb === "create" ? firstStatusFlawOf(response.object) : null);
+    (request.verb === "create" ? firstStatusErrorOf(response.object) : null);
   return difference === null ? null : `with an object in which ${difference}`;
 }

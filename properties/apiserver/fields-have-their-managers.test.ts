@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { patchRequest } from "../../models/machinery/client/requests.ts";
 import { failure, objectResponse, statusResponse } from "../../models/machinery/status.ts";
-import { ClusterDrill, type Loose, objectOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf } from "../cluster/testing.ts";
 import { fieldsHaveTheirManagers } from "./fields-have-their-managers.ts";
 
 /** A ConfigMap, with the keys that each manager has applied. */
@@ -18,7 +18,7 @@ const CONFLICT = statusResponse(failure("Conflict", 409, "", { causes: [{ reason
 
 /** The manager `one` applies these data. `after` null: there is a conflict. */
 function violation(data: Loose, after: Loose, force = false) {
-  const run = new ClusterDrill(fieldsHaveTheirManagers).put(managed({ x: "1", y: "1" }, { one: ["x"], two: ["y"] }));
+  const run = new ClusterHarness(fieldsHaveTheirManagers).put(managed({ x: "1", y: "1" }, { one: ["x"], two: ["y"] }));
   const patch = patchRequest("configmaps", "default", "a", objectOf("ConfigMap", "a", { data }));
   const id = run.call("kubectl", { ...patch, type: "apply", fieldManager: "one", force });
   return run.answer(id, after === null ? CONFLICT : objectResponse(after)).violated;
@@ -40,7 +40,7 @@ test("only force changes a field of another manager", () => {
 
 test("an apply is refused as invalid only if what it applies may make the object so", () => {
   const refused = (finalizer: string) => {
-    const run = new ClusterDrill(fieldsHaveTheirManagers).put(managed({ x: "1" }, { one: ["x"] }));
+    const run = new ClusterHarness(fieldsHaveTheirManagers).put(managed({ x: "1" }, { one: ["x"] }));
     const metadata = { name: "a", namespace: "default", finalizers: [finalizer] };
     const patch = patchRequest("configmaps", "default", "a", { apiVersion: "v1", kind: "ConfigMap", metadata });
     const id = run.call("kubectl", { ...patch, type: "apply", fieldManager: "one" });
@@ -53,7 +53,7 @@ test("an apply is refused as invalid only if what it applies may make the object
 
 test("an apply creates a missing object, unless it names a UID", () => {
   const refused = (metadata: Loose) => {
-    const run = new ClusterDrill(fieldsHaveTheirManagers);
+    const run = new ClusterHarness(fieldsHaveTheirManagers);
     const patch = patchRequest("configmaps", "default", "a", { apiVersion: "v1", kind: "ConfigMap", metadata });
     const id = run.call("kubectl", { ...patch, type: "apply", fieldManager: "one" });
     return run.answer(id, statusResponse(failure("Conflict", 409, "", { name: "a", kind: "configmaps" }))).violated;

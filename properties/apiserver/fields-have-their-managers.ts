@@ -2,7 +2,7 @@ import type { ApiRequest, ApiResponse, PatchRequest } from "../../models/machine
 import type { KubeObject } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Fields, same } from "../cluster/objects.ts";
-import { judgeConfigMapWrites } from "./config-map-writes.ts";
+import { checkConfigMapWrites } from "./config-map-writes.ts";
 import { CONFIG_MAP } from "./kinds/core.ts";
 import { verdictOfCreate } from "./kinds/index.ts";
 import type { Value } from "./kinds/shape.ts";
@@ -29,7 +29,7 @@ export const fieldsHaveTheirManagers: ClusterProperty = {
   summary:
     "A server-side apply to a ConfigMap or a custom resource creates it if it is missing, sets its fields, removes those that only it had before, and conflicts exactly where it changes a field of another manager. Any other write takes over the fields that it changes.",
   source: "kubernetes reference, Server-Side Apply: Field management, Conflicts, Transferring ownership",
-  monitor: (context) => judgeConfigMapWrites(context, whyWrong, [BOARDS]),
+  monitor: (context) => checkConfigMapWrites(context, whyWrong, [BOARDS]),
 };
 
 function whyWrong(request: ApiRequest, before: KubeObject | null, response: ApiResponse): string | null {
@@ -52,9 +52,9 @@ function whyWrongApply(request: PatchRequest, before: KubeObject | null, respons
   const causes = response.kind === "status" ? (response.status.details?.causes ?? []) : [];
   if (before === null && isRefusedAsMissing(request, response)) return "with a refusal, although it must create it";
   const isInvalid = response.kind === "status" && response.status.code === 422;
-  const flawed = isInvalid ? causes.find(({ field = "" }) => MERGED_FIELD.test(field)) : undefined;
-  if (flawed !== undefined && isValidMerge(before, request.patch as unknown as KubeObject))
-    return `with a refusal for ${flawed.field}, although the object and what is applied are valid`;
+  const invalid = isInvalid ? causes.find(({ field = "" }) => MERGED_FIELD.test(field)) : undefined;
+  if (invalid !== undefined && isValidMerge(before, request.patch as unknown as KubeObject))
+    return `with a refusal for ${invalid.field}, although the object and what is applied are valid`;
   // A write that is not decoded may leave an empty map or list, which is then a field of its own.
   const conflicts = causes.filter(
     ({ reason, field = "" }) => reason === "FieldManagerConflict" && !HOLDER.test(field),

@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import { createRequest } from "../../models/machinery/client/requests.ts";
 import { internalError, statusResponse } from "../../models/machinery/status.ts";
-import { ClusterDrill, objectOf } from "../cluster/testing.ts";
+import { ClusterHarness, objectOf } from "../cluster/testing.ts";
 import { fullRangesAreFull } from "./full-ranges-are-full.ts";
 
 /** Both addresses of the range are taken, or one. */
 const [FULL, HALF] = ["Aw==", "AQ=="];
 
 function refused(before: readonly string[], meanwhile: readonly string[] = []): string | null {
-  const run = new ClusterDrill(fullRangesAreFull);
+  const run = new ClusterHarness(fullRangesAreFull);
   const write = (data: string) =>
     run.write("/registry/ranges/serviceips", JSON.stringify({ range: "10.96.0.0/30", data }));
   before.forEach(write);

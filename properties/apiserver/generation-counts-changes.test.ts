@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, objectOf, podOf } from "../cluster/testing.ts";
 import { generationCountsChanges } from "./generation-counts-changes.ts";
 
 const web = (replicas: number, generation: number, more = {}) =>
   objectOf("Deployment", "web", { spec: { replicas }, metadata: { generation, ...more }, status: { replicas } });
-const drill = () => new ClusterDrill(generationCountsChanges).put(web(1, 1));
+const harness = () => new ClusterHarness(generationCountsChanges).put(web(1, 1));
 const deletionTimestamp = "2026-01-01T00:00:30Z";
 
 test("holds when the generation grows with the spec, the annotations and the deletion, and for objects without one", () => {
-  const run = drill()
+  const run = harness()
     .put(web(2, 2))
     .put(web(2, 3, { annotations: { a: "1" } }));
   expect(run.put(web(2, 4, { annotations: { a: "1" }, deletionTimestamp, labels: { b: "1" } })).violated).toBeNull();
@@ -23,15 +23,15 @@ test("holds when a pod is bound, whether its generation grows or not", () => {
   const pending = { phase: "Pending", uid: "u" };
   for (const generation of [1, 2]) {
     const bound = podOf("a", { ...pending, node: "node-1", metadata: { generation } });
-    expect(drill().put(podOf("a", pending)).put(bound).violated).toBeNull();
+    expect(harness().put(podOf("a", pending)).put(bound).violated).toBeNull();
   }
 });
 
 test("violated when the generation stays after a change, or grows without one", () => {
-  expect(drill().put(web(2, 1)).violated).toBe(
+  expect(harness().put(web(2, 1)).violated).toBe(
     "deployments default/web keeps its generation 1 though its spec changed",
   );
-  expect(drill().put(web(1, 2)).violated).toMatch(/from generation 1 to 2 though neither/);
-  expect(drill().put(web(2, 3)).violated).toMatch(/from generation 1 to 3/);
-  expect(drill().put(web(1, 1, { deletionTimestamp })).violated).toMatch(/though its deletion began/);
+  expect(harness().put(web(1, 2)).violated).toMatch(/from generation 1 to 2 though neither/);
+  expect(harness().put(web(2, 3)).violated).toMatch(/from generation 1 to 3/);
+  expect(harness().put(web(1, 1, { deletionTimestamp })).violated).toMatch(/though its deletion began/);
 });

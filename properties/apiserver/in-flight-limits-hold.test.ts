@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
 import { updateRequest } from "../../models/machinery/client/requests.ts";
 import { statusResponse, tooManyRequests } from "../../models/machinery/status.ts";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose } from "../cluster/testing.ts";
 import { inFlightLimitsHold } from "./in-flight-limits-hold.ts";
 import { podA } from "./testing.ts";
 
@@ -14,7 +14,7 @@ test("a write is refused exactly at the limit", () => {
     const config = { writesInFlightMax: 2, readsInFlightMax: 2 };
     const state = { config, reflector: { phase: "ready" }, flights: flights(before) };
     const input = { kind: "receive", message: { kind: "apiCall", id: "kubectl-1", request } } as Loose;
-    return new ClusterDrill(inFlightLimitsHold, undefined, { "api-1": state }).step(
+    return new ClusterHarness(inFlightLimitsHold, undefined, { "api-1": state }).step(
       "api-1",
       { flights: flights(after) },
       input,

@@ -1,37 +1,37 @@
 import { expect, test } from "vitest";
 import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
-import { ClusterDrill, type Loose, podOf, withMeta } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, podOf, withMeta } from "../cluster/testing.ts";
 import { informersCatchUp } from "./informers-catch-up.ts";
 
-function drill(names: readonly string[], more: Loose = {}): ClusterDrill {
+function harness(names: readonly string[], more: Loose = {}): ClusterHarness {
   let objects = emptyOrderedMap<Loose>();
   for (const name of names)
     objects = mapSet(objects, `default/${name}`, withMeta(podOf(name), { resourceVersion: "2" }));
   const spec = { resource: "pods", labelSelector: "", fieldSelector: "" };
   const informer = { spec, phase: "watching", objects, synced: true, resourceVersion: "2", ...more };
-  return new ClusterDrill(informersCatchUp)
+  return new ClusterHarness(informersCatchUp)
     .put(podOf("a"))
     .step("scheduler-1", { api: { bootedAt: 0, informers: [informer] } });
 }
 
 test("nothing is pending when all informers are up to date, or a change is on its way", () => {
-  expect(drill(["a"]).after(60).pending).toBeNull();
-  expect(drill([]).after(1).pending).toBeNull();
-  expect(drill([], { phase: "idle", synced: false }).after(60).pending).toBeNull();
+  expect(harness(["a"]).after(60).pending).toBeNull();
+  expect(harness([]).after(1).pending).toBeNull();
+  expect(harness([], { phase: "idle", synced: false }).after(60).pending).toBeNull();
 });
 
 test("pending while an informer lacks a change, or fails again and again", () => {
-  expect(drill([]).after(60).pending).toBe(
+  expect(harness([]).after(60).pending).toBe(
     "the informer of scheduler-1 for pods, watching at version 2, has not seen the last change of default/a",
   );
-  expect(drill(["a"]).remove(podOf("a")).after(60).pending).toMatch(/last change of default\/a/);
-  expect(drill(["a"], { phase: "listing", failures: 7 }).pending).toMatch(/has failed to list and watch 7 times/);
-  expect(drill([], { phase: "listing", synced: false }).pending).toMatch(/has not completed its first list/);
+  expect(harness(["a"]).remove(podOf("a")).after(60).pending).toMatch(/last change of default\/a/);
+  expect(harness(["a"], { phase: "listing", failures: 7 }).pending).toMatch(/has failed to list and watch 7 times/);
+  expect(harness([], { phase: "listing", synced: false }).pending).toMatch(/has not completed its first list/);
 });
 
 test("an informer that was complete is compared again when the store or its cache changes", () => {
   const spec = { resource: "pods", labelSelector: "", fieldSelector: "" };
-  const [stale, forgetful] = [drill(["a"]).after(60), drill(["a"], { spec }).after(60)];
+  const [stale, forgetful] = [harness(["a"]).after(60), harness(["a"], { spec }).after(60)];
   expect([stale.pending, forgetful.pending]).toEqual([null, null]);
   expect(stale.put(podOf("b")).pending).toBeNull();
   expect(stale.after(60).pending).toMatch(/last change of default\/b/);

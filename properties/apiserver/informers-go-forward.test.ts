@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
-import { ClusterDrill, type Loose, podOf, withMeta } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, podOf, withMeta } from "../cluster/testing.ts";
 import { informersGoForward } from "./informers-go-forward.ts";
 
 function informer(version: number, objects: Readonly<Record<string, number>>, more: Loose = {}): Loose {
@@ -14,7 +14,7 @@ function informer(version: number, objects: Readonly<Record<string, number>>, mo
 
 /** The store has had a at 2, b at 3, a changed at 4, b gone at 5; an informer goes from one state to another. */
 function goes(from: Loose, to: Loose): string | null {
-  const run = new ClusterDrill(informersGoForward);
+  const run = new ClusterHarness(informersGoForward);
   run
     .put(podOf("a"))
     .put(podOf("b"))

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, podOf } from "../cluster/testing.ts";
 import { invalidChangesAreRefused } from "./invalid-changes-are-refused.ts";
 
 function changing(object: Loose, spec: Loose): string | null {
   const after = { ...object, spec: { ...object.spec, ...spec } };
-  return new ClusterDrill(invalidChangesAreRefused).put(object).put(after).violated;
+  return new ClusterHarness(invalidChangesAreRefused).put(object).put(after).violated;
 }
 
 const labelled = (app: string) => ({ metadata: { labels: { app } } });
@@ -33,7 +33,7 @@ test("the resources of a container change only through the subresource resize", 
   const sized = (cpu: string) =>
     podOf("a", { spec: { containers: [{ name: "main", resources: { limits: { cpu } } }] } });
   const after = (asked: Loose) => {
-    const run = new ClusterDrill(invalidChangesAreRefused).put(sized("1"));
+    const run = new ClusterHarness(invalidChangesAreRefused).put(sized("1"));
     run.call("kubectl", {
       verb: "update",
       resource: "pods",
@@ -52,7 +52,7 @@ test("the resources of a container change only through the subresource resize", 
 test("an immutable ConfigMap keeps its data, but may leave out an empty map", () => {
   const map = (fields: Loose) => objectOf("ConfigMap", "settings", { immutable: true, ...fields });
   const becoming = (fields: Loose) =>
-    new ClusterDrill(invalidChangesAreRefused).put(map({ data: {} })).put(map(fields)).violated;
+    new ClusterHarness(invalidChangesAreRefused).put(map({ data: {} })).put(map(fields)).violated;
   expect(becoming({})).toBeNull();
   expect(becoming({ data: { a: "1" } })).toMatch(/immutable/);
   expect(becoming({ immutable: false })).toMatch(/immutable/);

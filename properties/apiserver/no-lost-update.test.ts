@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, podOf, withMeta } from "../cluster/testing.ts";
+import { ClusterHarness, podOf, withMeta } from "../cluster/testing.ts";
 import { noLostUpdate } from "./no-lost-update.ts";
 
 const update = (resourceVersion: string) => ({
@@ -10,10 +10,10 @@ const update = (resourceVersion: string) => ({
   subresource: "",
   object: withMeta(podOf("a"), { resourceVersion }),
 });
-const drill = () => new ClusterDrill(noLostUpdate).put(podOf("a"));
+const harness = () => new ClusterHarness(noLostUpdate).put(podOf("a"));
 
 test("holds when the named version is replaced, when nothing changes, and when no version is named", () => {
-  const run = drill();
+  const run = harness();
   const id = run.call("kubectl", update("2"));
   const changed = podOf("a", { phase: "Failed" });
   expect(run.put(changed).done(id, changed).violated).toBeNull();
@@ -23,7 +23,7 @@ test("holds when the named version is replaced, when nothing changes, and when n
 });
 
 test("violated when a version in between is overwritten", () => {
-  const run = drill();
+  const run = harness();
   const id = run.call("kubectl", update("2"));
   run
     .put(podOf("a", { phase: "Failed" }))

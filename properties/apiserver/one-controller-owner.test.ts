@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, podOf } from "../cluster/testing.ts";
 import { oneControllerOwner } from "./one-controller-owner.ts";
 
 const owner = (name: string, controller: boolean) => ({
@@ -10,14 +10,14 @@ const owner = (name: string, controller: boolean) => ({
   controller,
 });
 const pod = (...ownerReferences: readonly unknown[]) => podOf("a", { metadata: { ownerReferences } });
-const drill = () => new ClusterDrill(oneControllerOwner);
+const harness = () => new ClusterHarness(oneControllerOwner);
 
 test("holds with one controller among the owners", () => {
-  expect(drill().put(pod(owner("x", true), owner("y", false))).violated).toBeNull();
+  expect(harness().put(pod(owner("x", true), owner("y", false))).violated).toBeNull();
 });
 
 test("violated by two controllers", () => {
-  expect(drill().put(pod(owner("x", true), owner("y", true))).violated).toBe(
+  expect(harness().put(pod(owner("x", true), owner("y", true))).violated).toBe(
     "pods default/a is controlled by ReplicaSet x and ReplicaSet y",
   );
 });

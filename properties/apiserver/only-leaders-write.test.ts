@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { ClusterDrill } from "../cluster/testing.ts";
+import { ClusterHarness } from "../cluster/testing.ts";
 import { onlyLeadersWrite } from "./only-leaders-write.ts";
 import { MANAGER } from "./testing.ts";
 
 test("a candidate that does not lead writes only its lease", () => {
   const writing = (resource: string, leading: boolean) => {
-    const run = new ClusterDrill(onlyLeadersWrite).step(MANAGER, { election: { leading } });
+    const run = new ClusterHarness(onlyLeadersWrite).step(MANAGER, { election: { leading } });
     run.call(MANAGER, { verb: "update", resource });
     return run.violated;
   };

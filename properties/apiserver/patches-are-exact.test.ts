@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import { patchRequest } from "../../models/machinery/client/requests.ts";
 import { failure, objectResponse, statusResponse } from "../../models/machinery/status.ts";
-import { ClusterDrill, type Loose, objectOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf } from "../cluster/testing.ts";
 import { patchesAreExact } from "./patches-are-exact.ts";
 
 const having = (...finalizers: readonly string[]) => objectOf("ConfigMap", "a", { metadata: { finalizers } });
 
 /** `after` null: the patch is unprocessable. */
 function violation(type: Loose, patch: Loose, after: Loose) {
-  const run = new ClusterDrill(patchesAreExact).put(having("a", "b"));
+  const run = new ClusterHarness(patchesAreExact).put(having("a", "b"));
   const id = run.call("kubectl", patchRequest("configmaps", "default", "a", patch, { type }));
   return run.answer(id, after === null ? statusResponse(failure("Invalid", 422, "")) : objectResponse(after)).violated;
 }

@@ -2,7 +2,7 @@ import type { ApiRequest, ApiResponse } from "../../models/machinery/api.ts";
 import type { KubeObject } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Fields, same } from "../cluster/objects.ts";
-import { judgeConfigMapWrites } from "./config-map-writes.ts";
+import { checkConfigMapWrites } from "./config-map-writes.ts";
 import { sameOrEmpty } from "./effects.ts";
 import { afterJsonPatch, afterMergePatch, afterStrategicPatch } from "./patching.ts";
 
@@ -15,7 +15,7 @@ export const patchesAreExact: ClusterProperty = {
   summary:
     "A JSON, merge or strategic patch of a ConfigMap gives exactly the result that its standard defines. A JSON patch is unprocessable if one of its operations fails, and only then.",
   source: "RFC 6902; RFC 7386; kubernetes apimachinery util/strategicpatch; apiserver endpoints/handlers/patch.go",
-  monitor: (context) => judgeConfigMapWrites(context, whyWrong),
+  monitor: (context) => checkConfigMapWrites(context, whyWrong),
 };
 
 function whyWrong(request: ApiRequest, before: KubeObject | null, response: ApiResponse): string | null {

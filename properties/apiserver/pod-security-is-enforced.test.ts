@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { ApiRequest } from "../../models/machinery/api.ts";
 import { createRequest, patchRequest } from "../../models/machinery/client/requests.ts";
 import { forbidden, statusResponse } from "../../models/machinery/status.ts";
-import { ClusterDrill, type Loose, objectOf, podOf, withMeta } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, podOf, withMeta } from "../cluster/testing.ts";
 import { podSecurityIsEnforced } from "./pod-security-is-enforced.ts";
 
 const labelsOf = (modes: object) =>
@@ -14,7 +14,7 @@ const PRIVILEGED = podWith({ privileged: true });
 /** The answer is a refusal with this message, or the object with these warnings. */
 function violation(modes: object, request: ApiRequest, answer: string | readonly string[]) {
   const namespace = withMeta(objectOf("Namespace", "default"), { labels: labelsOf(modes) });
-  const run = new ClusterDrill(podSecurityIsEnforced).put(namespace).put(PRIVILEGED);
+  const run = new ClusterHarness(podSecurityIsEnforced).put(namespace).put(PRIVILEGED);
   Object.assign(run.process("api-1").config, { disableAdmissionPlugins: [] });
   run.step("api-1", { reflector: { revision: run.revision } });
   const response: Loose =

@@ -40,7 +40,7 @@ export const podSecurityIsEnforced: ClusterProperty = {
     isForAllClients: true,
     isAbout: ({ subresource }) => subresource !== "status",
     refusal: /violates PodSecurity|metadata\.labels\[pod-security\./,
-    flawOf(write, known) {
+    violationOf(write, known) {
       const { request, old, asked } = write;
       if (request.subresource !== "") return undefined;
       if (request.resource === "namespaces") {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose, objectOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf } from "../cluster/testing.ts";
 import { MISTYPED } from "./admission/expressions.ts";
 import { policiesAreTypeChecked } from "./policies-are-type-checked.ts";
 
@@ -15,8 +15,8 @@ function policy(status: Loose, version = "v1"): Loose {
   return objectOf("ValidatingAdmissionPolicy", "p", more, "admissionregistration.k8s.io/v1");
 }
 
-function cluster(): ClusterDrill {
-  const run = new ClusterDrill(policiesAreTypeChecked);
+function cluster(): ClusterHarness {
+  const run = new ClusterHarness(policiesAreTypeChecked);
   Object.assign(run.process("api-1").config, { disableAdmissionPlugins: [] });
   return run;
 }

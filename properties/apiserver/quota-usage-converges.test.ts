@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { EMPTY_QUEUE } from "../../models/machinery/client/workqueue.ts";
-import { ClusterDrill } from "../cluster/testing.ts";
+import { ClusterHarness } from "../cluster/testing.ts";
 import { quotaUsageConverges } from "./quota-usage-converges.ts";
 import { MANAGER, manager, pod, quota } from "./testing.ts";
 
 test("the status converges, unless its recount is far away", () => {
   const run = (resyncUs: number) =>
-    new ClusterDrill(quotaUsageConverges, undefined, { [MANAGER]: manager([], EMPTY_QUEUE, resyncUs) }).put(
+    new ClusterHarness(quotaUsageConverges, undefined, { [MANAGER]: manager([], EMPTY_QUEUE, resyncUs) }).put(
       quota("100m"),
     );
   expect(run(10_000_000).put(pod()).pending).toBeNull();

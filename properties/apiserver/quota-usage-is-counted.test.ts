@@ -2,12 +2,12 @@ import { expect, test } from "vitest";
 import { updateRequest } from "../../models/machinery/client/requests.ts";
 import { EMPTY_QUEUE, queueAdd } from "../../models/machinery/client/workqueue.ts";
 import { microsOf } from "../cluster/objects.ts";
-import { ClusterDrill, type Loose, withMeta } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, withMeta } from "../cluster/testing.ts";
 import { quotaUsageIsCounted } from "./quota-usage-is-counted.ts";
 import { MANAGER, manager, pod, quota } from "./testing.ts";
 
 const counting = () =>
-  new ClusterDrill(quotaUsageIsCounted, undefined, { [MANAGER]: manager([pod()]) }).put(quota("100m"));
+  new ClusterHarness(quotaUsageIsCounted, undefined, { [MANAGER]: manager([pod()]) }).put(quota("100m"));
 
 test("the controller writes what its caches show", () => {
   const written = (used: string) => {

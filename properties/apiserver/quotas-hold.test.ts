@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { createRequest } from "../../models/machinery/client/requests.ts";
-import { ClusterDrill, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, objectOf, podOf } from "../cluster/testing.ts";
 import { quotasHold } from "./quotas-hold.ts";
 
 const quota = (used: number, hard = 3) =>
@@ -8,14 +8,14 @@ const quota = (used: number, hard = 3) =>
     spec: { hard: { pods: hard } },
     status: { hard: { pods: String(hard) }, used: { pods: String(used) } },
   });
-const drill = () => new ClusterDrill(quotasHold).put(quota(1));
+const harness = () => new ClusterHarness(quotasHold).put(quota(1));
 
 test("holds while each pod is counted before it is created, and within the limit", () => {
-  expect(drill().put(quota(2)).put(podOf("a")).put(quota(3)).put(podOf("b")).violated).toBeNull();
+  expect(harness().put(quota(2)).put(podOf("a")).put(quota(3)).put(podOf("b")).violated).toBeNull();
 });
 
 test("holds when a pod that was admitted under earlier limits is stored late", () => {
-  const run = drill();
+  const run = harness();
   run.step("api-1", { reflector: { revision: run.revision } }).call("kubectl", createRequest(podOf("late")));
   run
     .put(quota(2))
@@ -27,7 +27,7 @@ test("holds when a pod that was admitted under earlier limits is stored late", (
 });
 
 test("holds when the controller finds more pods than are allowed, even if its call has timed out", () => {
-  const one = drill();
+  const one = harness();
   const id = one.call("controller-manager-1", {
     verb: "update",
     resource: "resourcequotas",
@@ -40,8 +40,8 @@ test("holds when the controller finds more pods than are allowed, even if its ca
 });
 
 test("violated by a pod that is not counted, or one too many", () => {
-  expect(drill().put(quota(2)).put(podOf("a")).put(podOf("b")).violated).toBe(
+  expect(harness().put(quota(2)).put(podOf("a")).put(podOf("b")).violated).toBe(
     "pod default/b is created, but quota default/team has not counted it",
   );
-  expect(drill().put(quota(4)).violated).toBe("quota default/team allows 3 pods, and an API server admits number 4");
+  expect(harness().put(quota(4)).violated).toBe("quota default/team allows 3 pods, and an API server admits number 4");
 });

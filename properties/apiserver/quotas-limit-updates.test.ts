@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { updateRequest } from "../../models/machinery/client/requests.ts";
-import { ClusterDrill, objectOf } from "../cluster/testing.ts";
+import { ClusterHarness, objectOf } from "../cluster/testing.ts";
 import { quotasLimitUpdates } from "./quotas-limit-updates.ts";
 
 const service = (type: string) => objectOf("Service", "web", { spec: { type, ports: [{ port: 80 }] } });
@@ -11,7 +11,7 @@ const quota = (used: string) =>
 
 test("a service gets a node port only if a version of the quota that the server may have has room", () => {
   const updating = (cached: number) => {
-    const run = new ClusterDrill(quotasLimitUpdates).put(service("ClusterIP")).put(quota("0")).put(quota("1"));
+    const run = new ClusterHarness(quotasLimitUpdates).put(service("ClusterIP")).put(quota("0")).put(quota("1"));
     run.step("api-1", { reflector: { revision: cached } }).call("kubectl", updateRequest(service("NodePort")));
     return run.put(service("NodePort")).violated;
   };

@@ -1,15 +1,15 @@
 import { expect, test } from "vitest";
 import { getRequest, listRequest } from "../../models/machinery/client/requests.ts";
 import { statusResponse, tooLargeResourceVersion } from "../../models/machinery/status.ts";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose } from "../cluster/testing.ts";
 import { readsAreFreshAndComplete } from "./reads-are-fresh-and-complete.ts";
 import { at, podA, podB } from "./testing.ts";
 
-const drill = () => new ClusterDrill(readsAreFreshAndComplete).put(podA).put(podB).put(podA);
+const harness = () => new ClusterHarness(readsAreFreshAndComplete).put(podA).put(podB).put(podA);
 
 test("a get must not be older than its request", () => {
   const got = (revision: number) => {
-    const run = drill();
+    const run = harness();
     return run.done(run.call("kubectl", getRequest("pods", "default", "a")), podA, revision).violated;
   };
   expect(got(4)).toBeNull();
@@ -18,7 +18,7 @@ test("a get must not be older than its request", () => {
 
 test("a list has exactly the selected objects of a fresh version", () => {
   const listed = (version: number, items: readonly Loose[]) => {
-    const run = drill();
+    const run = harness();
     const id = run.call("kubectl", listRequest("pods", { fieldSelector: "spec.nodeName=node-1" }));
     const resourceVersion = String(version);
     return run.answer(id, { kind: "list", items, resourceVersion, continue: "", remainingItemCount: -1 }).violated;
@@ -31,7 +31,7 @@ test("a list has exactly the selected objects of a fresh version", () => {
 
 test("the pages of a list have one version, and are complete together", () => {
   const second = (resourceVersion: string, items: readonly Loose[]) => {
-    const run = drill();
+    const run = harness();
     const page = (token: string, response: Loose) =>
       run.answer(run.call("kubectl", listRequest("pods", { limit: 1, continue: token })), {
         kind: "list",
@@ -48,7 +48,7 @@ test("the pages of a list have one version, and are complete together", () => {
 
 test("only a list that names a version may be refused because that is too large", () => {
   const refused = (resourceVersion: string) => {
-    const run = drill();
+    const run = harness();
     const id = run.call("kubectl", listRequest("pods", { resourceVersion }));
     return run.answer(id, statusResponse(tooLargeResourceVersion(4, 3))).violated;
   };

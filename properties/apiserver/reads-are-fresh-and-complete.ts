@@ -97,12 +97,12 @@ function whyWrongList(
   oldest: Revision,
   response: ApiResponse,
 ) {
-  const misjudged = whyWrongRefusal(
+  const wrongRefusal = whyWrongRefusal(
     request,
     response.kind === "status" ? response.status : null,
     isWellFormed(request),
   );
-  if (misjudged !== null) return misjudged;
+  if (wrongRefusal !== null) return wrongRefusal;
   if (response.kind === "status") {
     // A server whose cache lags must read the store instead (cacher/delegator.go, GetList).
     const isTooLarge = response.status.details?.causes?.some(({ reason }) => reason === "ResourceVersionTooLarge");

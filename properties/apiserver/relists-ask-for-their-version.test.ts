@@ -2,12 +2,12 @@ import { expect, test } from "vitest";
 import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
 import { listRequest } from "../../models/machinery/client/requests.ts";
 import { statusResponse, tooLargeResourceVersion } from "../../models/machinery/status.ts";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose } from "../cluster/testing.ts";
 import { relistsAskForTheirVersion } from "./relists-ask-for-their-version.ts";
 
 /** An informer at version 7 lists these versions. The server has none of them. */
 function listing(...versions: readonly string[]): string | null {
-  const run = new ClusterDrill(relistsAskForTheirVersion);
+  const run = new ClusterHarness(relistsAskForTheirVersion);
   const response = statusResponse(tooLargeResourceVersion(7, 5));
   for (const resourceVersion of versions) {
     const request = listRequest("pods", { resourceVersion });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, objectOf, withMeta } from "../cluster/testing.ts";
+import { ClusterHarness, objectOf, withMeta } from "../cluster/testing.ts";
 import { statusApartFromSpec } from "./status-apart-from-spec.ts";
 
 const web = (replicas: number, ready: number) =>
@@ -7,7 +7,7 @@ const web = (replicas: number, ready: number) =>
 
 /** An update of the object or its status that turns 1 and 1 into this. */
 function after(subresource: string, replicas: number, ready: number): string | null {
-  const run = new ClusterDrill(statusApartFromSpec).put(web(1, 1));
+  const run = new ClusterHarness(statusApartFromSpec).put(web(1, 1));
   const object = web(replicas, ready);
   const id = run.call("kubectl", {
     verb: "update",
@@ -34,7 +34,7 @@ const target = { resource: "deployments", namespace: "default", name: "web" };
 const patch = { ...target, verb: "patch", subresource: "", type: "merge", patch: { status: { replicas: 2 } } };
 
 test("violated when a patch of the object sets its status", () => {
-  const run = new ClusterDrill(statusApartFromSpec).put(web(1, 1));
+  const run = new ClusterHarness(statusApartFromSpec).put(web(1, 1));
   const id = run.call("kubectl", patch);
   expect(run.put(web(1, 2)).done(id, web(1, 2)).violated).toBe(
     "patch of deployments default/web by kubectl has changed its status",
@@ -42,10 +42,10 @@ test("violated when a patch of the object sets its status", () => {
 });
 
 test("holds when a patch without effect is answered with the version that a controller has written", () => {
-  const earlier = new ClusterDrill(statusApartFromSpec).put(web(1, 1)).put(web(1, 2));
+  const earlier = new ClusterHarness(statusApartFromSpec).put(web(1, 1)).put(web(1, 2));
   expect(earlier.done(earlier.call("kubectl", patch), web(1, 2)).violated).toBeNull();
 
-  const meanwhile = new ClusterDrill(statusApartFromSpec).put(web(1, 1));
+  const meanwhile = new ClusterHarness(statusApartFromSpec).put(web(1, 1));
   const id = meanwhile.call("kubectl", patch);
   meanwhile.call("controller-manager-1", { ...target, verb: "update", subresource: "status", object: web(1, 2) });
   expect(meanwhile.put(web(1, 2)).done(id, web(1, 2)).violated).toBeNull();

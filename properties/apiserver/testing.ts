@@ -4,7 +4,7 @@ import { createRequest } from "../../models/machinery/client/requests.ts";
 import { EMPTY_QUEUE } from "../../models/machinery/client/workqueue.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { keyOf } from "../cluster/objects.ts";
-import { ClusterDrill, type Loose, objectOf, podOf, withMeta } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, podOf, withMeta } from "../cluster/testing.ts";
 
 export const podA = podOf("a", { node: "node-1" });
 export const podB = podOf("b", { node: "node-2" });
@@ -21,7 +21,7 @@ export const range = (item: Loose) =>
 
 /** Sets up a test in which kubectl asks to create a pod, at a server that has the given policy object in its cache. */
 export function creating(property: ClusterProperty, policy: Loose) {
-  const run = new ClusterDrill(property).put(objectOf("Namespace", "default")).put(policy);
+  const run = new ClusterHarness(property).put(objectOf("Namespace", "default")).put(policy);
   run.step("api-1", { reflector: { revision: run.revision } });
   return { run, id: run.call("kubectl", createRequest(pod())) };
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose, podOf, withMeta } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, podOf, withMeta } from "../cluster/testing.ts";
 import { versionsAreTrue } from "./versions-are-true.ts";
 
 const told = (pod: Loose, version: number, type = "MODIFIED") =>
@@ -9,26 +9,26 @@ const told = (pod: Loose, version: number, type = "MODIFIED") =>
     sequence: 0,
     events: [{ type, object: withMeta(pod, { resourceVersion: String(version) }) }],
   }) as Loose;
-const drill = () =>
-  new ClusterDrill(versionsAreTrue)
+const harness = () =>
+  new ClusterHarness(versionsAreTrue)
     .put(podOf("a"))
     .put(podOf("a", { phase: "Failed" }))
     .remove(podOf("a"));
 
 test("holds for old versions, and for deleted objects", () => {
-  const run = drill().send("api-1", "kubelet-1", told(podOf("a"), 2));
+  const run = harness().send("api-1", "kubelet-1", told(podOf("a"), 2));
   run.send("api-1", "kubelet-1", told(podOf("a", { phase: "Failed" }), 3));
   expect(run.send("api-1", "kubelet-1", told(podOf("a", { phase: "Failed" }), 4, "DELETED")).violated).toBeNull();
 });
 
 test("violated by a version that belongs to another state, or does not exist", () => {
-  expect(drill().send("api-1", "kubelet-1", told(podOf("a"), 3)).violated).toBe(
+  expect(harness().send("api-1", "kubelet-1", told(podOf("a"), 3)).violated).toBe(
     "api-1 returns pods default/a at version 3, which is not what was stored at that version",
   );
-  expect(drill().send("api-1", "kubelet-1", told(podOf("a"), 9)).violated).toMatch(
+  expect(harness().send("api-1", "kubelet-1", told(podOf("a"), 9)).violated).toMatch(
     /but nothing was written to it at that version/,
   );
-  expect(drill().send("api-1", "kubelet-1", told(podOf("b"), 2)).violated).toMatch(
+  expect(harness().send("api-1", "kubelet-1", told(podOf("b"), 2)).violated).toMatch(
     /but nothing was written to it at that version/,
   );
 });

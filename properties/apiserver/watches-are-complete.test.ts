@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { listRequest } from "../../models/machinery/client/requests.ts";
-import { ClusterDrill, type Loose, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, podOf } from "../cluster/testing.ts";
 import { at, podA } from "./testing.ts";
 import { watchesAreComplete } from "./watches-are-complete.ts";
 
@@ -12,7 +12,7 @@ test("each selected change comes once, with its type", () => {
       allowWatchBookmarks: true,
     };
     const sent = events.map(([type, revision]) => ({ type, object: at(podA, revision) }));
-    return new ClusterDrill(watchesAreComplete)
+    return new ClusterHarness(watchesAreComplete)
       .put(podOf("a"))
       .put(podA)
       .put(podA)
@@ -28,7 +28,7 @@ test("each selected change comes once, with its type", () => {
 
 test("a watch expires only before the server's list, or beyond its cache", () => {
   const expiring = (listRevision: number, ringEventsMin: number) =>
-    new ClusterDrill(watchesAreComplete)
+    new ClusterHarness(watchesAreComplete)
       .put(podA)
       .put(podA)
       .step("api-1", { reflector: { listRevision, revision: 3 }, config: { ringEventsMin } })

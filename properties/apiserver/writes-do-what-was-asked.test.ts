@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { bindRequest, deleteRequest, patchRequest, updateRequest } from "../../models/machinery/client/requests.ts";
-import { ClusterDrill, type Loose, podOf, withMeta } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, podOf, withMeta } from "../cluster/testing.ts";
 import { at } from "./testing.ts";
 import { writesDoWhatWasAsked } from "./writes-do-what-was-asked.ts";
 
 const pod = podOf("a", { metadata: { finalizers: ["x"] } });
 
 function isExplained(request: Loose, after: Loose): boolean {
-  const run = new ClusterDrill(writesDoWhatWasAsked).put(pod);
+  const run = new ClusterHarness(writesDoWhatWasAsked).put(pod);
   run.call("kubectl", request);
   return run.put(after).violated === null;
 }
@@ -38,7 +38,7 @@ test("only a strategic patch merges lists", () => {
 test("a strategic patch may only reorder the owners", () => {
   const owned = (...uids: string[]) => withMeta(pod, { ownerReferences: uids.map((uid) => ({ uid })) });
   const violated = (metadata: Loose, after: Loose) => {
-    const run = new ClusterDrill(writesDoWhatWasAsked).put(owned("x", "y"));
+    const run = new ClusterHarness(writesDoWhatWasAsked).put(owned("x", "y"));
     run.call("kubectl", patch({ metadata }, { type: "strategic" }));
     return run.put(after).violated;
   };
@@ -75,7 +75,7 @@ test("only a quantity may be stored in another notation", () => {
 
 test("a patch may leave a repeated finalizer as it is", () => {
   const twice = (object: Loose) => withMeta(object, { finalizers: ["x", "x"] });
-  const run = new ClusterDrill(writesDoWhatWasAsked).put(twice(pod));
+  const run = new ClusterHarness(writesDoWhatWasAsked).put(twice(pod));
   run.call("kubectl", patch({ metadata: { labels: { tier: "a" } } }, { type: "strategic" }));
   expect(run.put(twice(labelled)).violated).toBeNull();
 });

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import type { ClusterProperty } from "./cluster-property.ts";
 import { type Change, type ClusterLedger, clusterLedgerOf, placeOf } from "./ledger.ts";
-import { ClusterDrill, objectOf, podOf } from "./testing.ts";
+import { ClusterHarness, objectOf, podOf } from "./testing.ts";
 
-/** A drill, its ledger, and the pod changes that a listener gets. */
+/** A harness, its ledger, and the pod changes that a listener gets. */
 function followed() {
   let ledger: ClusterLedger | undefined;
   const told: Change[] = [];
@@ -17,15 +17,15 @@ function followed() {
       return ledger.with();
     },
   };
-  const drill = new ClusterDrill(property);
-  return { drill, ledger: ledger!, told };
+  const harness = new ClusterHarness(property);
+  return { harness, ledger: ledger!, told };
 }
 
 const set = objectOf("ReplicaSet", "web");
 
 test("each revision is reported once, with the state before it, however many members apply it", () => {
-  const { drill, told } = followed();
-  drill
+  const { harness, told } = followed();
+  harness
     .put(podOf("a"))
     .put(set)
     .after(1)
@@ -51,23 +51,23 @@ test("each revision is reported once, with the state before it, however many mem
 });
 
 test("indexes follow the objects", () => {
-  const { drill, ledger } = followed();
-  drill
+  const { harness, ledger } = followed();
+  harness
     .put(set)
     .put(podOf("a", { owner: set, node: "n1" }))
     .put(podOf("b", { node: "n1" }));
   expect([...ledger.podsOn("n1").keys()]).toEqual(["default/a", "default/b"]);
   expect([...ledger.controlledBy("ReplicaSet-web", "pods")].map(({ key }) => key)).toEqual(["default/a"]);
   expect(ledger.byUid("Pod-a")?.key).toBe("default/a");
-  drill.put(podOf("a", { node: "n1" })).remove(podOf("b"));
+  harness.put(podOf("a", { node: "n1" })).remove(podOf("b"));
   expect([...ledger.podsOn("n1").keys()]).toEqual(["default/a"]);
   expect([...ledger.dependentsOf("ReplicaSet-web")]).toEqual([]);
   expect(ledger.byUid("Pod-b")).toBeUndefined();
 });
 
 test("the state of a key at an earlier revision is found across deletions", () => {
-  const { drill, ledger } = followed();
-  drill
+  const { harness, ledger } = followed();
+  harness
     .put(podOf("a"))
     .put(set)
     .remove(podOf("a"))
@@ -93,8 +93,8 @@ test("keys of the store are those of Kubernetes", () => {
 });
 
 test("the changes of a resource between two revisions", () => {
-  const { drill, ledger } = followed();
-  drill.put(podOf("a")).put(podOf("b")).put(set).remove(podOf("a")).put(podOf("c"));
+  const { harness, ledger } = followed();
+  harness.put(podOf("a")).put(podOf("b")).put(set).remove(podOf("a")).put(podOf("c"));
   expect(ledger.changesBetween("pods", 2, 5).map(({ revision }) => revision)).toEqual([3, 5]);
   expect(ledger.changesBetween("nodes", 0, 6)).toEqual([]);
 });

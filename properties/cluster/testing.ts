@@ -38,7 +38,7 @@ const KINDS: Readonly<Record<string, string>> = {
 const TICK = { kind: "timer", now: 0, wall: 0, name: "tick" } as const;
 
 /** A test harness that feeds a scripted sequence of cluster events to the monitor of one property. */
-export class ClusterDrill {
+export class ClusterHarness {
   readonly violations: string[] = [];
   reached = false;
   undecided: string | null = null;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, podOf } from "../cluster/testing.ts";
 import { replicaSetsConverge } from "../workloads/replicasets-converge.ts";
 
 const TAINT = { key: "maintenance", effect: "NoExecute" };
@@ -10,10 +10,10 @@ const node = (...taints: Loose[]) => objectOf("Node", "node-1", { spec: { taints
 const owner = objectOf("ReplicaSet", "web", { spec: { replicas: 1, template: { spec: { containers: [] } } } });
 const pod = (name: string, toleration: Loose, status: Loose = {}) =>
   podOf(name, { owner, node: "node-1", ready: false, spec: { tolerations: [toleration] }, status });
-const tainted = () => new ClusterDrill(replicaSetsConverge).put(node(TAINT)).put(owner);
+const tainted = () => new ClusterHarness(replicaSetsConverge).put(node(TAINT)).put(owner);
 
 /** A pod is evicted, and its successor with this toleration gets the same node. */
-function returned(toleration: Loose): ClusterDrill {
+function returned(toleration: Loose): ClusterHarness {
   const evicted = pod("a", TIMED, EVICTED);
   return tainted().put(evicted).remove(evicted).put(pod("b", toleration));
 }

@@ -3,7 +3,7 @@ import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
 import { updateRequest } from "../../models/machinery/client/requests.ts";
 import { EMPTY_QUEUE, queueAddRateLimited } from "../../models/machinery/client/workqueue.ts";
 import { forbidden, statusResponse } from "../../models/machinery/status.ts";
-import { ClusterDrill, type Loose, objectOf, ownedBy, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, ownedBy, podOf } from "../cluster/testing.ts";
 import { daemonSetsConverge } from "../workloads/daemonsets-converge.ts";
 import { replicaSetsConverge } from "../workloads/replicasets-converge.ts";
 
@@ -19,10 +19,10 @@ const set = (name: string, replicas: number, status: Loose) =>
 const web = set("web", 2, { replicas: 2, readyReplicas: 1 });
 const running = podOf("a", { owner: web, node: "node-1" });
 const waiting = (spec: Loose) => podOf("b", { owner: web, phase: "Pending", spec });
-const drill = () => new ClusterDrill(replicaSetsConverge).put(node()).put(web).put(running);
+const harness = () => new ClusterHarness(replicaSetsConverge).put(node()).put(web).put(running);
 
 describe("a pod that fits on no node", () => {
-  const blocked = () => drill().put(waiting({ nodeSelector: { disk: "fast" } }));
+  const blocked = () => harness().put(waiting({ nodeSelector: { disk: "fast" } }));
 
   test("is exempt until it fits", () => {
     expect(blocked().pending).toBeNull();
@@ -43,7 +43,7 @@ describe("a pod that fits on no node", () => {
 test("a pod that is never restarted is exempt only if its image cannot be pulled", () => {
   const pendingWith = (imagePullPolicy: string) => {
     const spec = { restartPolicy: "Never", containers: [{ name: "main", image: "job", imagePullPolicy }] };
-    return drill().put(podOf("b", { owner: web, node: "node-1", phase: "Pending", spec })).pending;
+    return harness().put(podOf("b", { owner: web, node: "node-1", phase: "Pending", spec })).pending;
   };
   expect(pendingWith("Never")).toBeNull();
   expect(pendingWith("Always")).toMatch(/pod default\/b/);
@@ -52,7 +52,7 @@ test("a pod that is never restarted is exempt only if its image cannot be pulled
 test("a pod with an unbound claim is exempt only if no volume suits the claim", () => {
   const claim = objectOf("PersistentVolumeClaim", "data", { spec: { resources: { requests: { storage: "2Gi" } } } });
   const volume = (storage: string) => objectOf("PersistentVolume", "disk", { spec: { capacity: { storage } } });
-  const cluster = drill()
+  const cluster = harness()
     .put(claim)
     .put(waiting({ volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] }));
   expect(cluster.put(volume("1Gi")).exemptions).toMatchObject([{ reason: "a claim has no volume" }]);
@@ -69,7 +69,7 @@ describe("a pod that a quota refuses", () => {
   };
   /** The controller has failed this many times in a row, the last time at the quota. */
   const refused = (failures: number) => {
-    const cluster = drill()
+    const cluster = harness()
       .put(set("web", 2, { replicas: 1, readyReplicas: 1 }))
       .put(quota("1"));
     const request = { verb: "create", resource: "pods", subresource: "", namespace: "default", object: waiting({}) };
@@ -86,7 +86,7 @@ describe("a pod that a quota refuses", () => {
       objectOf("ResourceQuota", "team", {
         status: { hard: { "requests.storage": hard }, used: { "requests.storage": "1Gi" } },
       });
-    const cluster = drill()
+    const cluster = harness()
       .put(set("web", 2, { replicas: 1, readyReplicas: 1 }))
       .put(claim("1Gi"))
       .put(room("2Gi"));
@@ -117,7 +117,7 @@ describe("a pod that a quota refuses", () => {
       status: { observedGeneration: 1, desiredNumberScheduled: 2 },
     });
     const pendingWith = (cached: string) => {
-      const cluster = new ClusterDrill(daemonSetsConverge).put(node()).put(daemons).put(quota("1"));
+      const cluster = new ClusterHarness(daemonSetsConverge).put(node()).put(daemons).put(quota("1"));
       const request = { verb: "create", resource: "pods", subresource: "", namespace: "default", object: waiting({}) };
       const id = cluster.call(MANAGER, request);
       const calls = mapSet(emptyOrderedMap<object>(), id, { tag: { slot: 0, key: "default/web" } });
@@ -138,7 +138,7 @@ describe("a pod that a quota refuses", () => {
 describe("a workload whose pod a CronJob preempts", () => {
   const cronJob = (suspend: boolean) => objectOf("CronJob", "report", { spec: { suspend } });
   const preempted = (times: number, priority = 10) => {
-    const cluster = drill().put(cronJob(false));
+    const cluster = harness().put(cronJob(false));
     for (let i = 0; i < times; i++) {
       const job = objectOf("Job", `report-${i}`, { metadata: ownedBy(cronJob(false)) });
       const preemptor = podOf("urgent", { owner: job, phase: "Pending", spec: { priority } });
@@ -166,7 +166,7 @@ describe("a workload whose pods are preempted on the node that their template na
   const preemptor = podOf("urgent", { phase: "Pending", spec: { priority: 10 } });
   const preempted = (times: number, nodeName = "node-1") => {
     const pinned = { ...web, spec: { ...web.spec, template: { spec: { containers: [], nodeName } } } };
-    const cluster = drill().put(pinned).put(preemptor);
+    const cluster = harness().put(pinned).put(preemptor);
     const conditions = [{ type: "DisruptionTarget", status: "True", reason: "PreemptionByScheduler" }];
     for (let i = 0; i < times; i++) cluster.put(running).put({ ...running, status: { ...running.status, conditions } });
     return cluster;

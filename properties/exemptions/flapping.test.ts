@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { timeOf } from "../../models/machinery/time.ts";
-import { ClusterDrill, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, objectOf, podOf } from "../cluster/testing.ts";
 import { writesCease } from "../workloads/writes-cease.ts";
 
 const labels = { app: "web" };
@@ -8,17 +8,17 @@ const set = objectOf("ReplicaSet", "web", { spec: { selector: { matchLabels: lab
 const spec = { scaleTargetRef: { kind: "ReplicaSet", name: "web" } };
 
 /** The autoscaler scales down every six seconds, each time this long after the readiness of a pod has changed. */
-function scaledDown(times: number, readySeconds: number, ready = "True"): ClusterDrill {
-  const drill = new ClusterDrill(writesCease).after(100).put(set);
-  drill.put(objectOf("HorizontalPodAutoscaler", "web", { spec }));
+function scaledDown(times: number, readySeconds: number, ready = "True"): ClusterHarness {
+  const harness = new ClusterHarness(writesCease).after(100).put(set);
+  harness.put(objectOf("HorizontalPodAutoscaler", "web", { spec }));
   for (let i = 0; i < times; i++) {
-    const lastTransitionTime = timeOf(drill.after(6).now - readySeconds * 1_000_000);
+    const lastTransitionTime = timeOf(harness.after(6).now - readySeconds * 1_000_000);
     const conditions = [{ type: "Ready", status: ready, lastTransitionTime }];
-    drill.put(podOf("a", { owner: set, labels, status: { conditions } }));
-    const status = { currentReplicas: 2, desiredReplicas: 1, lastScaleTime: timeOf(drill.now) };
-    drill.put(objectOf("HorizontalPodAutoscaler", "web", { spec, status }));
+    harness.put(podOf("a", { owner: set, labels, status: { conditions } }));
+    const status = { currentReplicas: 2, desiredReplicas: 1, lastScaleTime: timeOf(harness.now) };
+    harness.put(objectOf("HorizontalPodAutoscaler", "web", { spec, status }));
   }
-  return drill;
+  return harness;
 }
 
 test("a workload is exempt while its autoscaler keeps removing pods that warm up", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { ClusterDrill } from "../cluster/testing.ts";
+import { ClusterHarness } from "../cluster/testing.ts";
 import { clientsStayWithTheirEndpoint } from "./clients-stay-with-their-endpoint.ts";
 import { EMPTY_KERNEL, flow, PROCESSES, rule, service, slice, synced } from "./testing.ts";
 
@@ -9,21 +9,21 @@ const STICKY = { ...UDP, sessionAffinity: "ClientIP", sessionAffinityConfig: { c
 
 /** A client of `web` has come to A, and now comes from another port, so many seconds later, to B. */
 class Client {
-  readonly drill = new ClusterDrill(clientsStayWithTheirEndpoint, PROCESSES, EMPTY_KERNEL);
+  readonly harness = new ClusterHarness(clientsStayWithTheirEndpoint, PROCESSES, EMPTY_KERNEL);
 
   constructor(spec: object = STICKY) {
-    this.drill.put(service("web", spec)).put(slice([A, "ready"], [B, "ready"]));
+    this.harness.put(service("web", spec)).put(slice([A, "ready"], [B, "ready"]));
     this.rules(A, B).comes(A, 0);
   }
 
   rules(...to: readonly string[]): this {
-    synced(this.drill, [rule(to)]);
+    synced(this.harness, [rule(to)]);
     return this;
   }
 
   comes(to: string, seconds: number, source = "10.0.1.1"): this {
     const one = flow(to);
-    synced(this.drill, [rule([A, B])], {
+    synced(this.harness, [rule([A, B])], {
       ...one,
       tuple: { ...one.tuple, source, sourcePort: 1000 + seconds },
       at: seconds * 1_000_000,
@@ -32,7 +32,7 @@ class Client {
   }
 
   get violated(): string | null {
-    return this.drill.violated;
+    return this.harness.violated;
   }
 }
 
@@ -58,7 +58,7 @@ describe("a client of a service with affinity", () => {
 
   test("may go anywhere after a crash of the node, or without affinity", () => {
     const crashed = new Client();
-    crashed.drill.restart("proxy-1");
+    crashed.harness.restart("proxy-1");
     expect(crashed.comes(B, 1).violated).toBeNull();
     expect(new Client(UDP).comes(B, 1).violated).toBeNull();
   });

@@ -7,8 +7,8 @@ import {
 import { keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { isDeleting, isReady, keyOf, same } from "../cluster/objects.ts";
-import { expectInTime } from "../workloads/lifecycle/duties.ts";
-import { eachTerm } from "../workloads/lifecycle/terms.ts";
+import { expectInTime } from "../workloads/lifecycle/expected-actions.ts";
+import { eachSession } from "../workloads/lifecycle/leader-sessions.ts";
 import type { Views } from "../workloads/lifecycle/views.ts";
 import { rowsOf, rowsOfEndpoints, wrongRow } from "./address-rows.ts";
 import { hasSlices, podsBehind, portsFor } from "./wanted-endpoints.ts";
@@ -26,10 +26,10 @@ export const endpointsMatchTheView: ClusterProperty = {
     "Endpoints are written exactly when a service or its pods change, with the addresses, ports and labels that the controller's caches call for.",
   source:
     "kubernetes concepts, Service: Endpoints, Over-capacity endpoints; pkg/controller/endpoint/endpoints_controller.go, syncService, truncateEndpoints",
-  monitor: eachTerm((term) => {
-    if (term.slot(CONTROLLER) === undefined) return;
-    const addressesMax = term.setting(CONTROLLER, "addressesMax", 1000);
-    term.judge(CONTROLLER, (request, { views }) => {
+  monitor: eachSession((session) => {
+    if (session.slot(CONTROLLER) === undefined) return;
+    const addressesMax = session.setting(CONTROLLER, "addressesMax", 1000);
+    session.checkRequests(CONTROLLER, (request, { views }) => {
       const isWrite = request.verb === "create" || request.verb === "update";
       const key = isWrite ? keyOf(request.object) : keyOfRequest(request);
       const service = views.get<Service>("services", key);
@@ -43,13 +43,13 @@ export const endpointsMatchTheView: ClusterProperty = {
     });
     /** For each service, the content that its Endpoints should have had when the controller last saw them change. */
     const settled = new Map<string, Wanted>();
-    term.onSeen("endpoints", (key, _before, after) => {
-      const service = term.views.get<Service>("services", key);
+    session.onSeen("endpoints", (key, _before, after) => {
+      const service = session.views.get<Service>("services", key);
       if (after === undefined || service === undefined) settled.delete(key);
-      else settled.set(key, wantedFor(term.views, service));
+      else settled.set(key, wantedFor(session.views, service));
     });
-    expectInTime(term, CONTROLLER, ["services", "pods", "endpoints"], function* () {
-      const { views, ledger } = term;
+    expectInTime(session, CONTROLLER, ["services", "pods", "endpoints"], function* () {
+      const { views, ledger } = session;
       for (const service of views.all<Service>("services").filter(hasSlices)) {
         const [key, wanted] = [keyOf(service), wantedFor(views, service)];
         const namespace = ledger.get("namespaces", service.metadata.namespace ?? "")?.object;
@@ -57,7 +57,7 @@ export const endpointsMatchTheView: ClusterProperty = {
         const present = views.get<Endpoints>("endpoints", key);
         const wrong = present === undefined ? "is missing" : wrongEndpoints(present, wanted, addressesMax);
         if (wrong === null) continue;
-        const withinUs = term.setting(CONTROLLER, "updatesBatchUs", 0);
+        const withinUs = session.setting(CONTROLLER, "updatesBatchUs", 0);
         yield {
           what: `written the Endpoints object ${key}, which ${wrong}`,
           version: JSON.stringify(wanted),

@@ -2,7 +2,7 @@ import type { Node } from "../../models/machinery/kinds/index.ts";
 import type { CidrSet } from "../../models/machinery/net/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { uidOf } from "../cluster/objects.ts";
-import { eachTerm, type Term } from "../workloads/lifecycle/terms.ts";
+import { eachSession, type LeaderSession } from "../workloads/lifecycle/leader-sessions.ts";
 import { numberOf } from "./ranges.ts";
 import { blocksOf, isWithin } from "./targets.ts";
 
@@ -18,42 +18,46 @@ export const givenBlocksStayTaken: ClusterProperty = {
   kind: "always",
   summary: "The block of a node counts as taken, once, if the controller has seen it there or has put it there.",
   source: "kubernetes pkg/controller/nodeipam/ipam/range_allocator.go; kubernetes#21458, #96416",
-  monitor: eachTerm((term) => {
-    const violate = term.reporter();
+  monitor: eachSession((session) => {
+    const violate = session.reporter();
     /** The pod CIDRs that this leader has assigned to each node that is still in its cache. */
     const sent = new Map<string, Set<string>>();
-    term.onSeen("nodes", (name, before, after) => {
+    session.onSeen("nodes", (name, before, after) => {
       if (before?.metadata.uid !== after?.metadata.uid) sent.delete(name);
     });
-    term.judge(IPAM, (request) => {
+    session.checkRequests(IPAM, (request) => {
       if (request.verb !== "patch") return null;
       const { name } = request;
       const [block = ""] = blocksOf(request.patch as unknown as Node);
       sent.set(name, (sent.get(name) ?? new Set<string>()).add(block));
-      const why = wrongBlock(term, block);
+      const why = wrongBlock(session, block);
       return why === null ? null : `gives node ${name} the block ${block}, ${why}`;
     });
     let checked: readonly unknown[] = [];
-    term.onStep(() => {
-      const set = (term.slot(IPAM)?.state as { readonly blocks: CidrSet | null } | undefined)?.blocks;
-      const nodes = term.views.objects("nodes");
+    session.onStep(() => {
+      const set = (session.slot(IPAM)?.state as { readonly blocks: CidrSet | null } | undefined)?.blocks;
+      const nodes = session.views.objects("nodes");
       if (!set || (set === checked[0] && nodes === checked[1])) return;
       checked = [set, nodes];
-      const why = wrongSet(term, set, sent);
+      const why = wrongSet(session, set, sent);
       if (why !== null) violate(why);
     });
   }),
 };
 
-function wrongBlock(term: Term, block: string): string | null {
+function wrongBlock(session: LeaderSession, block: string): string | null {
   const [base = "", bits] = block.split("/");
-  const services = term.setting<string>(IPAM, "serviceCIDR", "10.96.0.0/12");
-  if (Number(bits) !== term.setting(IPAM, "nodeMaskSize", 24)) return "which has another size than configured";
-  if (!isWithin(term.setting(IPAM, "clusterCIDR", "10.244.0.0/16"), base)) return "which is outside of the cluster";
+  const services = session.setting<string>(IPAM, "serviceCIDR", "10.96.0.0/12");
+  if (Number(bits) !== session.setting(IPAM, "nodeMaskSize", 24)) return "which has another size than configured";
+  if (!isWithin(session.setting(IPAM, "clusterCIDR", "10.244.0.0/16"), base)) return "which is outside of the cluster";
   return services !== "" && isWithin(services, base) ? "which is for services" : null;
 }
 
-function wrongSet({ views, ledger }: Term, set: CidrSet, sent: ReadonlyMap<string, Set<string>>): string | null {
+function wrongSet(
+  { views, ledger }: LeaderSession,
+  set: CidrSet,
+  sent: ReadonlyMap<string, Set<string>>,
+): string | null {
   const bits = set.used.words.map((word) => [...word.toString(2).padStart(32, "0")].reverse().join("")).join("");
   const count = bits.replaceAll("0", "").length;
   if (count !== set.used.count) return `counts ${set.used.count} blocks as taken, but has marked ${count}`;

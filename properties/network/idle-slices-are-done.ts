@@ -3,7 +3,7 @@ import type { WorkQueue } from "../../models/machinery/client/workqueue.ts";
 import type { EndpointSlice, Service } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { isDeleting, keyOf, uidOf } from "../cluster/objects.ts";
-import { eachTerm, type Term } from "../workloads/lifecycle/terms.ts";
+import { eachSession, type LeaderSession } from "../workloads/lifecycle/leader-sessions.ts";
 import type { Views } from "../workloads/lifecycle/views.ts";
 import { hasSlices, lacksNode, managedSlices, podsBehind, SLICE_CONTROLLER, wrongSlice } from "./wanted-endpoints.ts";
 
@@ -16,14 +16,14 @@ export const idleSlicesAreDone: ClusterProperty = {
   kind: "always",
   summary: "A service for which no write is planned has slices that list each of its pods once, as it is now.",
   source: "kubernetes pkg/controller/endpointslice/endpointslice_controller.go, event handlers; kubernetes#107927",
-  monitor: eachTerm((term) => {
-    const violate = term.reporter();
+  monitor: eachSession((session) => {
+    const violate = session.reporter();
     let queueBefore: WorkQueue | undefined;
     let checked: readonly unknown[] = [];
-    term.onStep(() => {
-      const { views, ledger } = term;
+    session.onStep(() => {
+      const { views, ledger } = session;
       if (views.objects("services").size === 0) return;
-      const slot = term.slot(SLICE_CONTROLLER);
+      const slot = session.slot(SLICE_CONTROLLER);
       const before = queueBefore;
       queueBefore = slot?.queue;
       if (!slot?.started || before === undefined || !views.isCurrent("endpointslices", ledger)) return;
@@ -31,14 +31,19 @@ export const idleSlicesAreDone: ClusterProperty = {
       if (inputs.every((input, i) => input === checked[i])) return;
       checked = inputs;
       for (const service of views.all<Service>("services")) {
-        const why = workLeft(term, service, before, slot.queue);
+        const why = workLeft(session, service, before, slot.queue);
         if (why !== null) violate(`plans no write for service ${keyOf(service)}, but ${why}`);
       }
     });
   }),
 };
 
-function workLeft({ views, ledger }: Term, service: Service, before: WorkQueue, queue: WorkQueue): string | null {
+function workLeft(
+  { views, ledger }: LeaderSession,
+  service: Service,
+  before: WorkQueue,
+  queue: WorkQueue,
+): string | null {
   const key = keyOf(service);
   if (!hasSlices(service) || isDeleting(service) || mapHas(queue.dirty, key) || mapHas(queue.processing, key))
     return null;

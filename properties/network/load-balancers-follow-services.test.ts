@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { LOAD_BALANCER_FINALIZER } from "../../models/machinery/well-known.ts";
-import { ClusterDrill, type Loose, withMeta } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, withMeta } from "../cluster/testing.ts";
 import { loadBalancersFollowServices } from "./load-balancers-follow-services.ts";
 import { service } from "./testing.ts";
 
-const pending = (object: Loose) => new ClusterDrill(loadBalancersFollowServices).put(object).pending;
+const pending = (object: Loose) => new ClusterHarness(loadBalancersFollowServices).put(object).pending;
 const held = (spec: Loose) => withMeta(service("web", spec), { finalizers: [LOAD_BALANCER_FINALIZER] });
 const BALANCED = { type: "LoadBalancer" };
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill } from "../cluster/testing.ts";
+import { ClusterHarness } from "../cluster/testing.ts";
 import { localTrafficStays } from "./local-traffic-stays.ts";
 import { EMPTY_KERNEL, flow, PROCESSES, rule, service, slice, syncedOn } from "./testing.ts";
 
@@ -8,13 +8,13 @@ function comes(
   spec: object,
   { node = "node-2", source = "10.0.1.1", to = "10.0.0.1", destination = "10.96.0.9" } = {},
 ) {
-  const drill = new ClusterDrill(localTrafficStays, PROCESSES, EMPTY_KERNEL)
+  const harness = new ClusterHarness(localTrafficStays, PROCESSES, EMPTY_KERNEL)
     .put(service("web", spec))
     .put(slice(["10.0.0.1", "ready"]));
-  syncedOn(node, drill, [rule(["10.0.0.1"])]);
+  syncedOn(node, harness, [rule(["10.0.0.1"])]);
   const one = flow(to, destination);
-  syncedOn(node, drill, [rule(["10.0.0.1"])], { ...one, tuple: { ...one.tuple, source } });
-  return drill.violated;
+  syncedOn(node, harness, [rule(["10.0.0.1"])], { ...one, tuple: { ...one.tuple, source } });
+  return harness.violated;
 }
 
 const UDP = { ports: [{ port: 80, protocol: "UDP" }] };

@@ -11,8 +11,8 @@ import {
 import { keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, keyOf, same, uidOf } from "../cluster/objects.ts";
-import { type Duty, expectInTime } from "../workloads/lifecycle/duties.ts";
-import { eachTerm, type Term } from "../workloads/lifecycle/terms.ts";
+import { type ExpectedAction, expectInTime } from "../workloads/lifecycle/expected-actions.ts";
+import { eachSession, type LeaderSession } from "../workloads/lifecycle/leader-sessions.ts";
 import { type Views, versionOf } from "../workloads/lifecycle/views.ts";
 import { rowsOfEndpoints, rowsOfSlice, wrongRow } from "./address-rows.ts";
 import { serviceOfSlice } from "./slices.ts";
@@ -31,13 +31,13 @@ export const mirroredSlicesMatchTheView: ClusterProperty = {
     "Exactly the Endpoints that are to be mirrored have slices, at once, with their addresses, ports, labels and annotations.",
   source:
     "kubernetes concepts, EndpointSlices: EndpointSlice mirroring; pkg/controller/endpointslicemirroring: syncEndpoints, reconcile, newEndpointSlice",
-  monitor: eachTerm((term) => {
-    term.judge(CONTROLLER, (request, { views }) => {
+  monitor: eachSession((session) => {
+    session.checkRequests(CONTROLLER, (request, { views }) => {
       const cached = views.get<EndpointSlice>("endpointslices", keyOfRequest(request));
       const why = wrongRequest(views, request, cached);
       return why === null ? null : `${request.verb}s a mirrored slice, but ${why}`;
     });
-    expectInTime(term, CONTROLLER, ["services", "endpoints", "endpointslices"], () => dutiesOf(term));
+    expectInTime(session, CONTROLLER, ["services", "endpoints", "endpointslices"], () => expectedActionsOf(session));
   }),
 };
 
@@ -94,8 +94,8 @@ function wrongSlice(slice: EndpointSlice, source: Endpoints): string | null {
   return stray === undefined ? null : `has the surplus address "${stray}"`;
 }
 
-function* dutiesOf(term: Term): Iterable<Duty> {
-  const { views, ledger } = term;
+function* expectedActionsOf(session: LeaderSession): Iterable<ExpectedAction> {
+  const { views, ledger } = session;
   const slices = views.all<EndpointSlice>("endpointslices").filter((one) => isMirrored(one) && !isDeleting(one));
   for (const slice of slices) {
     const source = sourceOf(views, serviceOfSlice(slice));
@@ -107,7 +107,7 @@ function* dutiesOf(term: Term): Iterable<Duty> {
     const namespace = ledger.get("namespaces", endpoints.metadata.namespace ?? "")?.object;
     if (sourceOf(views, key) === undefined || isDeleting(endpoints) || (namespace && isDeleting(namespace))) continue;
     const wanted = wantedRows(endpoints);
-    if (wanted.length > term.setting(CONTROLLER, "maxEndpointsPerSlice", 1000)) continue;
+    if (wanted.length > session.setting(CONTROLLER, "maxEndpointsPerSlice", 1000)) continue;
     const wrong = wrongRow(slices.filter((one) => serviceOfSlice(one) === key).flatMap(rowsOfSlice), wanted);
     if (wrong !== null) yield { what: `completed the mirror of ${key}, which ${wrong}`, version: versionOf(endpoints) };
   }

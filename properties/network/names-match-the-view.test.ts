@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose, objectOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf } from "../cluster/testing.ts";
 import { namesMatchTheView } from "./names-match-the-view.ts";
 import { service, slice } from "./testing.ts";
 import { cachesOf, receiving } from "./view-testing.ts";
@@ -7,7 +7,7 @@ import { cachesOf, receiving } from "./view-testing.ts";
 const WEB = "web.default.svc.cluster.local";
 
 /** The service `web` has this address and one ready endpoint. The server answers with a code, or with one value. */
-function judged(clusterIP: string, type: string, name: string, answer: string, synced = true) {
+function violationOf(clusterIP: string, type: string, name: string, answer: string, synced = true) {
   const objects = [
     objectOf("Namespace", "default"),
     service("web", { clusterIP }),
@@ -16,7 +16,7 @@ function judged(clusterIP: string, type: string, name: string, answer: string, s
   const state = { kind: "dns", config: { domain: "cluster.local" }, api: cachesOf(objects, synced) };
   const isCode = /^[A-Z]+$/.test(answer);
   const result = isCode ? { code: answer, records: [] } : { code: "NOERROR", records: [{ type, value: answer }] };
-  return new ClusterDrill(namesMatchTheView, ["dns-1"], { "dns-1": state })
+  return new ClusterHarness(namesMatchTheView, ["dns-1"], { "dns-1": state })
     .step("dns-1", {}, receiving({ kind: "dnsQuery", name, type }))
     .send("dns-1", "client-1", { kind: "dnsAnswer", result } as Loose)
     .step("dns-1", {}).violated;
@@ -30,11 +30,11 @@ test.each([
   ["None", "A", WEB, "10.0.0.1", "10.0.0.2"],
   ["None", "A", `10-0-0-2.${WEB}`, "NXDOMAIN", "10.0.0.2"],
 ])("with the address %s, %s %s is %s, and not %s", (clusterIP, type, name, right, wrong) => {
-  expect(judged(clusterIP, type, name, right)).toBeNull();
-  expect(judged(clusterIP, type, name, wrong)).toMatch(`answers ${type} ${name} with`);
+  expect(violationOf(clusterIP, type, name, right)).toBeNull();
+  expect(violationOf(clusterIP, type, name, wrong)).toMatch(`answers ${type} ${name} with`);
 });
 
 test("a server without its lists fails", () => {
-  expect(judged("None", "A", WEB, "SERVFAIL", false)).toBeNull();
-  expect(judged("None", "A", WEB, "NXDOMAIN", false)).toMatch("instead of SERVFAIL");
+  expect(violationOf("None", "A", WEB, "SERVFAIL", false)).toBeNull();
+  expect(violationOf("None", "A", WEB, "NXDOMAIN", false)).toMatch("instead of SERVFAIL");
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { emptyOrderedMap, orderedMapFrom } from "../../models/kernel/index.ts";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose } from "../cluster/testing.ts";
 import { proxiesSyncInTime } from "./proxies-sync-in-time.ts";
 import { PROCESSES } from "./testing.ts";
 
@@ -9,14 +9,14 @@ const SECOND = 1_000_000;
 describe("syncs of a proxy", () => {
   /** At these times, by its clock, it has something to write, or nothing. */
   const seen = (syncs: number, isPending: boolean, ...times: readonly number[]) => {
-    const drill = new ClusterDrill(proxiesSyncInTime, PROCESSES);
+    const harness = new ClusterHarness(proxiesSyncInTime, PROCESSES);
     const pending = isPending ? orderedMapFrom([["default/web", true]]) : emptyOrderedMap();
     const config = { minSyncUs: SECOND, maxSyncUs: 30 * SECOND };
     for (const time of times) {
       const input: Loose = { kind: "timer", name: "api", now: time * SECOND, wall: 0 };
-      drill.step("proxy-1", { syncs, syncedAt: 0, pending, isFullDue: false, config }, input);
+      harness.step("proxy-1", { syncs, syncedAt: 0, pending, isFullDue: false, config }, input);
     }
-    return drill;
+    return harness;
   };
 
   test("hold after the minimum interval, or before it", () => {

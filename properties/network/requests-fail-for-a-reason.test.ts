@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { mapSet, orderedMapFrom } from "../../models/kernel/index.ts";
 import { flowKey } from "../../models/proxy/index.ts";
-import { ClusterDrill, type Loose, objectOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf } from "../cluster/testing.ts";
 import { requestsFailForAReason } from "./requests-fail-for-a-reason.ts";
 import { flow, PROCESSES, rule, service, slice, synced } from "./testing.ts";
 
@@ -27,8 +27,8 @@ const packet = (protocol: "TCP" | "UDP" = "TCP") => ({
 });
 
 /** A client has asked; all know the service and its slices as they are. */
-function drill(...endpoints: readonly (readonly [address: string, state: string])[]) {
-  const run = new ClusterDrill(requestsFailForAReason, PROCESSES, { "client-1": { results: [] } })
+function harness(...endpoints: readonly (readonly [address: string, state: string])[]) {
+  const run = new ClusterHarness(requestsFailForAReason, PROCESSES, { "client-1": { results: [] } })
     .put(service("web"))
     .put(slice(...endpoints))
     .step("client-1", {
@@ -40,13 +40,13 @@ function drill(...endpoints: readonly (readonly [address: string, state: string]
 }
 
 /** The request of a client ends. */
-function ends(run: ClusterDrill, outcome: string): ClusterDrill {
+function ends(run: ClusterHarness, outcome: string): ClusterHarness {
   const result: Loose = { number: 1, plan: "web", outcome, tuple: tuple(), network: "proxy-1", pod: "" };
   return run.step("client-1", { results: [result], pending: orderedMapFrom([]) });
 }
 
 /** The proxy turns it away. */
-function rejected(run: ClusterDrill): ClusterDrill {
+function rejected(run: ClusterHarness): ClusterHarness {
   run.send("client-1", "proxy-1", { kind: "netPacket", packet: packet() });
   run.send("proxy-1", "client-1", { kind: "netReply", id: "p1", outcome: "refused", pod: "", peer: "" });
   return ends(run, "refused");
@@ -54,19 +54,19 @@ function rejected(run: ClusterDrill): ClusterDrill {
 
 describe("a refused request", () => {
   test("holds if the proxy's version had no ready endpoint", () => {
-    expect(rejected(drill(["10.0.0.1", "leaving"])).violated).toBeNull();
-    expect(rejected(drill().put(slice(["10.0.0.1", "ready"]))).violated, "it is not told yet").toBeNull();
+    expect(rejected(harness(["10.0.0.1", "leaving"])).violated).toBeNull();
+    expect(rejected(harness().put(slice(["10.0.0.1", "ready"]))).violated, "it is not told yet").toBeNull();
   });
 
   test("violated if it had one", () => {
-    expect(rejected(drill(["10.0.0.1", "ready"])).violated).toMatch(
+    expect(rejected(harness(["10.0.0.1", "ready"])).violated).toMatch(
       /request 1 of client-1 to default\/web was refused by proxy-1, which had 10.0.0.1 as a ready endpoint/,
     );
   });
 });
 
 describe("a forwarded request", () => {
-  const sent = (run: ClusterDrill, address: string) => {
+  const sent = (run: ClusterHarness, address: string) => {
     run.send("client-1", "proxy-1", { kind: "netPacket", packet: packet() });
     return run.send("proxy-1", "runtime-1", {
       kind: "netDeliver",
@@ -78,18 +78,18 @@ describe("a forwarded request", () => {
   };
 
   test("holds if it went to an endpoint, even if it is lost or refused there", () => {
-    const run = sent(drill(["10.0.0.1", "ready"], ["10.0.0.2", "dead"]), "10.0.0.1");
+    const run = sent(harness(["10.0.0.1", "ready"], ["10.0.0.2", "dead"]), "10.0.0.1");
     expect(ends(run, "timedOut").violated).toBeNull();
   });
 
   test("violated if it went to another address", () => {
-    expect(sent(drill(["10.0.0.1", "ready"]), "10.0.0.3").violated).toMatch(/to 10.0.0.3, which is not an endpoint/);
+    expect(sent(harness(["10.0.0.1", "ready"]), "10.0.0.3").violated).toMatch(/to 10.0.0.3, which is not an endpoint/);
   });
 });
 
 test("violated if a datagram uses a flow that began without a rule", () => {
   const run = (target: string | null, protocol: "TCP" | "UDP") => {
-    const own = drill(["10.0.0.1", "ready"]);
+    const own = harness(["10.0.0.1", "ready"]);
     synced(own, [rule(["10.0.0.1"], { protocol })]);
     const { kernel } = own.process("proxy-1").state as Loose;
     const one = flow(target);
@@ -109,7 +109,7 @@ test("violated if a DNS server does not find a service that it knows", () => {
       resourceVersion: String(resource === "namespaces" ? namespaces : version),
     }));
   const unnamed = (version: number, code: string, namespaces = 9) => {
-    const run = new ClusterDrill(requestsFailForAReason, [...PROCESSES, "dns-1"], {
+    const run = new ClusterHarness(requestsFailForAReason, [...PROCESSES, "dns-1"], {
       "client-1": { results: [] },
       "dns-1": { kind: "dns", api: { informers: informers(version, namespaces) } },
     });

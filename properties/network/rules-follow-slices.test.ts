@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
-import { ClusterDrill, type Loose, objectOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf } from "../cluster/testing.ts";
 import { rulesFollowSlices } from "./rules-follow-slices.ts";
 import { PROCESSES, rule, service, slice, synced } from "./testing.ts";
 
 describe("the rules of a proxy", () => {
-  const drill = () => new ClusterDrill(rulesFollowSlices, PROCESSES).put(service("web"));
+  const harness = () => new ClusterHarness(rulesFollowSlices, PROCESSES).put(service("web"));
 
   test("lead to ready endpoints, or else to terminating ones, and go with their service", () => {
-    const run = drill().put(slice(["10.0.0.1", "ready"], ["10.0.0.2", "leaving"]));
+    const run = harness().put(slice(["10.0.0.1", "ready"], ["10.0.0.2", "leaving"]));
     expect(synced(run, [rule(["10.0.0.1"])]).pending).toBeNull();
     expect(synced(run.put(slice(["10.0.0.2", "leaving"])), [rule(["10.0.0.2"])]).pending).toBeNull();
     expect(run.remove(service("web")).pending).toMatch(/rules for default\/web, which is gone/);
@@ -18,7 +18,7 @@ describe("the rules of a proxy", () => {
     const hinted = (...hints: readonly (Loose | undefined)[]) => {
       const both = slice(["10.0.0.1", "ready"], ["10.0.0.2", "ready"]);
       const endpoints = both.endpoints.map((one: Loose, i: number) => ({ ...one, hints: hints[i] }));
-      return drill()
+      return harness()
         .put(objectOf("Node", "node-1", { metadata: { labels: zone } }))
         .put({ ...both, endpoints });
     };
@@ -37,9 +37,9 @@ describe("the rules of a proxy", () => {
     const both = slice(["10.0.0.1", "ready", "old"], ["10.0.0.1", "ready", "new"]);
     const endpoints = [{ ...both.endpoints[0], nodeName: "node-2" }, both.endpoints[1]];
     const local = [rule([], { internalLocal: true })];
-    expect(synced(drill().put(both).after(2), local).pending).toMatch(/on its node, but should go to 10.0.0.1/);
+    expect(synced(harness().put(both).after(2), local).pending).toMatch(/on its node, but should go to 10.0.0.1/);
     const run = synced(
-      drill()
+      harness()
         .put({ ...both, endpoints })
         .after(2),
       local,
@@ -49,13 +49,13 @@ describe("the rules of a proxy", () => {
   });
 
   test("may lag behind a slice for the time between two syncs", () => {
-    const run = synced(drill().put(slice(["10.0.0.1", "ready"])), [rule(["10.0.0.1"])]).after(5);
+    const run = synced(harness().put(slice(["10.0.0.1", "ready"])), [rule(["10.0.0.1"])]).after(5);
     expect(run.put(slice(["10.0.0.2", "ready"])).after(1).pending).toBeNull();
     expect(run.put(slice(["10.0.0.3", "ready"])).after(0.2).pending).toMatch(/should go to 10.0.0.3/);
   });
 
   test("are pending while they differ", () => {
-    const run = drill().put(slice(["10.0.0.1", "ready"]));
+    const run = harness().put(slice(["10.0.0.1", "ready"]));
     expect(synced(run, []).pending).toBe("proxy-1: it has rules for 0 of 1 ports of default/web");
     expect(synced(run, [rule(["10.0.0.2"])]).pending).toMatch(/goes to 10.0.0.2, but should go to 10.0.0.1/);
   });

@@ -1,28 +1,31 @@
 import { describe, expect, test } from "vitest";
 import { orderedMapFrom } from "../../models/kernel/index.ts";
-import { ClusterDrill } from "../cluster/testing.ts";
+import { ClusterHarness } from "../cluster/testing.ts";
 import { rulesHaveRealEndpoints } from "./rules-have-real-endpoints.ts";
 import { flow, PROCESSES, rule, service, slice, synced } from "./testing.ts";
 
 describe("rules and flows after a sync", () => {
-  const drill = () =>
-    new ClusterDrill(rulesHaveRealEndpoints, PROCESSES)
+  const harness = () =>
+    new ClusterHarness(rulesHaveRealEndpoints, PROCESSES)
       .put(service("web"))
       .put(slice(["10.0.0.1", "ready"], ["10.0.0.2", "leaving"], ["10.0.0.3", "dead"]));
 
   test("hold if they lead to endpoints", () => {
-    expect(synced(drill(), [rule(["10.0.0.1", "10.0.0.2"])], flow("10.0.0.2")).violated).toBeNull();
-    expect(synced(drill(), [rule(["10.0.0.1"])], flow(null, "10.0.0.77")).violated, "a packet of nobody's").toBeNull();
+    expect(synced(harness(), [rule(["10.0.0.1", "10.0.0.2"])], flow("10.0.0.2")).violated).toBeNull();
+    expect(
+      synced(harness(), [rule(["10.0.0.1"])], flow(null, "10.0.0.77")).violated,
+      "a packet of nobody's",
+    ).toBeNull();
   });
 
   test("violated by a rule to an unknown address, or to one of another pod", () => {
-    expect(synced(drill(), [rule(["10.0.0.3"])]).violated).toMatch(/not a usable endpoint/);
+    expect(synced(harness(), [rule(["10.0.0.3"])]).violated).toMatch(/not a usable endpoint/);
     const other = rule(["10.0.0.1"], { cluster: [{ ip: "10.0.0.1", port: 1, node: "node-1", pod: "old" }] });
-    expect(synced(drill(), [other]).violated).toMatch(/of pod old, but the address belongs to pod Pod-10.0.0.1/);
+    expect(synced(harness(), [other]).violated).toMatch(/of pod old, but the address belongs to pod Pod-10.0.0.1/);
   });
 
   test("violated by a rule without endpoints while one serves, even a terminating one", () => {
-    const leaving = () => new ClusterDrill(rulesHaveRealEndpoints, PROCESSES).put(service("web"));
+    const leaving = () => new ClusterHarness(rulesHaveRealEndpoints, PROCESSES).put(service("web"));
     expect(synced(leaving().put(slice(["10.0.0.3", "dead"])), [rule([])]).violated).toBeNull();
     const run = () => leaving().put(slice(["10.0.0.2", "leaving"]));
     expect(synced(run(), [rule([])]).violated).toBe("proxy-1 refuses clients of default/web:, but 10.0.0.2 serves");
@@ -32,7 +35,7 @@ describe("rules and flows after a sync", () => {
   });
 
   test("if several pods have the same address, the ready ones count", () => {
-    const both = new ClusterDrill(rulesHaveRealEndpoints, PROCESSES)
+    const both = new ClusterHarness(rulesHaveRealEndpoints, PROCESSES)
       .put(service("web"))
       .put(slice(["10.0.0.1", "ready", "new"], ["10.0.0.1", "leaving", "old"], ["10.0.0.1", "ready", "other"]));
     const to = (pod: string) => rule(["10.0.0.1"], { cluster: [{ ip: "10.0.0.1", port: 1, node: "node-1", pod }] });
@@ -42,18 +45,18 @@ describe("rules and flows after a sync", () => {
   });
 
   test("violated by a flow of datagrams to an endpoint that does not serve, or is gone", () => {
-    expect(synced(drill(), [rule(["10.0.0.1"])], flow("10.0.0.3")).violated).toMatch(/which no longer serves/);
-    expect(synced(drill().put(slice()), [rule([])], flow("10.0.0.1")).violated).toMatch(/which no longer serves/);
-    const served = synced(drill(), [rule(["10.0.0.1"])]);
+    expect(synced(harness(), [rule(["10.0.0.1"])], flow("10.0.0.3")).violated).toMatch(/which no longer serves/);
+    expect(synced(harness().put(slice()), [rule([])], flow("10.0.0.1")).violated).toMatch(/which no longer serves/);
+    const served = synced(harness(), [rule(["10.0.0.1"])]);
     expect(synced(served, [], flow("10.0.0.1")).violated).toMatch(/which belongs to no service/);
   });
 
   test("a flow may stay if its rule was gone before the sync", () => {
-    expect(synced(synced(drill(), []), [], flow("10.0.0.1")).violated).toBeNull();
+    expect(synced(synced(harness(), []), [], flow("10.0.0.1")).violated).toBeNull();
   });
 
   test("changes after the proxy's version do not count", () => {
-    const run = drill();
+    const run = harness();
     const at = run.revision;
     run.put(slice());
     run.step("proxy-1", {

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose } from "../cluster/testing.ts";
 import { serviceAddressesAreUnique } from "./service-addresses-are-unique.ts";
 import { service } from "./testing.ts";
 
 describe("addresses of services", () => {
-  const drill = () => new ClusterDrill(serviceAddressesAreUnique);
+  const harness = () => new ClusterHarness(serviceAddressesAreUnique);
   const ported = (name: string, clusterIP: string, ...ports: readonly Loose[]) =>
     service(name, {
       type: "NodePort",
@@ -13,7 +13,7 @@ describe("addresses of services", () => {
     });
 
   test("hold if all are different", () => {
-    const run = drill()
+    const run = harness()
       .put(ported("a", "10.96.0.9", { nodePort: 30_080 }))
       .put(ported("b", "10.96.0.10", { nodePort: 30_080, protocol: "UDP" }))
       .put(service("c", { clusterIP: "None" }))
@@ -24,14 +24,14 @@ describe("addresses of services", () => {
   });
 
   test("are violated by an address, a node port or a health check port that occurs twice", () => {
-    expect(drill().put(service("a")).put(service("b")).violated).toBe(
+    expect(harness().put(service("a")).put(service("b")).violated).toBe(
       "services default/a and default/b both have the address 10.96.0.9",
     );
-    const run = drill().put(ported("a", "10.96.0.1", { nodePort: 30_080 }));
+    const run = harness().put(ported("a", "10.96.0.1", { nodePort: 30_080 }));
     expect(run.put(ported("b", "10.96.0.2", { nodePort: 30_080 })).violated).toMatch(/the node port 30080\/TCP/);
     const checked = service("b", { clusterIP: "10.96.0.2", type: "LoadBalancer", healthCheckNodePort: 30_080 });
     expect(
-      drill()
+      harness()
         .put(ported("a", "10.96.0.1", { nodePort: 30_080 }))
         .put(checked).violated,
     ).toMatch(/30080\/TCP/);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose } from "../cluster/testing.ts";
 import { servicesAnswer } from "./services-answer.ts";
 import { node, PROCESSES, service, slice } from "./testing.ts";
 
@@ -18,8 +18,8 @@ describe("a service with a ready endpoint", () => {
     tuple: { protocol: "UDP", sourcePort: 7 },
     pod: outcome === "answered" ? uid : "",
   });
-  const drill = (...results: readonly Loose[]) =>
-    new ClusterDrill(servicesAnswer, PROCESSES)
+  const harness = (...results: readonly Loose[]) =>
+    new ClusterHarness(servicesAnswer, PROCESSES)
       .put(node("node-1", "10.0.0.0/24"))
       .put(service("web"))
       .put(slice(["10.0.0.1", "ready"]))
@@ -27,8 +27,8 @@ describe("a service with a ready endpoint", () => {
 
   test("holds if its endpoints answered the last three requests", () => {
     const good = [1, 2, 3, 4].map((number) => result(number, number === 1 ? "timedOut" : "answered"));
-    expect(drill(...good).pending).toBeNull();
-    expect(drill().put(slice(["10.0.0.1", "leaving"])).pending, "no ready endpoint").toBeNull();
+    expect(harness(...good).pending).toBeNull();
+    expect(harness().put(slice(["10.0.0.1", "leaving"])).pending, "no ready endpoint").toBeNull();
   });
 
   test("holds if an old connection keeps its endpoint", () => {
@@ -36,27 +36,27 @@ describe("a service with a ready endpoint", () => {
       ...result(number, "answered", "gone"),
       tuple: { protocol: "TCP", sourcePort: 7 },
     });
-    expect(drill(old(1), old(2), old(3), old(4)).pending).toBeNull();
+    expect(harness(old(1), old(2), old(3), old(4)).pending).toBeNull();
   });
 
   test("holds if datagrams to a headless service keep their pod", () => {
     const old = [1, 2, 3, 4].map((number) => result(number, "answered", "gone"));
-    expect(drill(...old).pending).toMatch(/which is not an endpoint/);
+    expect(harness(...old).pending).toMatch(/which is not an endpoint/);
     const headless = service("web", { clusterIP: "None" });
-    expect(drill(...old).put(headless).pending).toBeNull();
+    expect(harness(...old).put(headless).pending).toBeNull();
     const anew = { ...result(5, "answered", "gone"), tuple: { protocol: "UDP", sourcePort: 8 } };
-    expect(drill(...old, anew).put(headless).pending).toMatch(/request 5 of web was answered by pod gone/);
+    expect(harness(...old, anew).put(headless).pending).toMatch(/request 5 of web was answered by pod gone/);
   });
 
   test("exempts a service whose endpoint has no route", () => {
-    expect(drill().put(node("node-1", "10.0.7.0/24")).pending).toBeNull();
-    expect(drill().remove(node("node-1")).pending).toBeNull();
-    expect(drill().remove(node("node-1")).exemptions).toHaveLength(1);
-    expect(drill().exemptions).toEqual([]);
+    expect(harness().put(node("node-1", "10.0.7.0/24")).pending).toBeNull();
+    expect(harness().remove(node("node-1")).pending).toBeNull();
+    expect(harness().remove(node("node-1")).exemptions).toHaveLength(1);
+    expect(harness().exemptions).toEqual([]);
   });
 
   test("exempts a service while it publishes a pod that is not ready", () => {
-    const published = () => drill(result(1, "refused")).put(service("web", { publishNotReadyAddresses: true }));
+    const published = () => harness(result(1, "refused")).put(service("web", { publishNotReadyAddresses: true }));
     const unready = slice(["10.0.0.1", "ready"]);
     unready.endpoints[0].conditions.serving = false;
     expect(published().put(unready).pending).toBeNull();
@@ -64,14 +64,14 @@ describe("a service with a ready endpoint", () => {
       { object: "Service default/web", reason: "a service publishes a pod that is not ready" },
     ]);
     expect(published().pending).toMatch(/ended as refused/);
-    expect(drill(result(1, "refused")).put(unready).pending).toMatch(/ended as refused/);
+    expect(harness(result(1, "refused")).put(unready).pending).toMatch(/ended as refused/);
   });
 
   test("holds if the load balancer does not allow all sources", () => {
     const by = (spec: Loose) => {
       const status = { loadBalancer: { ingress: [{ ip: "198.18.0.9" }] } };
       const target = { kind: "address", address: "198.18.0.9" };
-      return drill()
+      return harness()
         .put({ ...service("web", { ports: [{ port: 80, protocol: "UDP" }], type: "LoadBalancer", ...spec }), status })
         .step("client-1", { config: { plans: [{ ...plan, target }], networks: [{ id: "proxy-1" }] } }).pending;
     };
@@ -80,14 +80,14 @@ describe("a service with a ready endpoint", () => {
   });
 
   test("holds for a client whose proxy is down", () => {
-    expect(drill().crash("proxy-1").pending).toBeNull();
+    expect(harness().crash("proxy-1").pending).toBeNull();
   });
 
   test("is pending otherwise", () => {
-    expect(drill().pending).toBe("client-1: web has only 0 results");
-    expect(drill(result(1, "answered"), result(2, "timedOut")).pending).toMatch(
+    expect(harness().pending).toBe("client-1: web has only 0 results");
+    expect(harness(result(1, "answered"), result(2, "timedOut")).pending).toMatch(
       /request 2 of web .* ended as timedOut/,
     );
-    expect(drill(result(1, "answered", "stranger")).pending).toMatch(/by pod stranger, which is not an endpoint/);
+    expect(harness(result(1, "answered", "stranger")).pending).toMatch(/by pod stranger, which is not an endpoint/);
   });
 });

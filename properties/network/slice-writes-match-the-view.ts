@@ -3,8 +3,8 @@ import type { EndpointSlice, Service } from "../../models/machinery/kinds/index.
 import { keyOfRequest, objectAnswered } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, keyOf, same, uidOf } from "../cluster/objects.ts";
+import { eachSession } from "../workloads/lifecycle/leader-sessions.ts";
 import type { Sync } from "../workloads/lifecycle/sync.ts";
-import { eachTerm } from "../workloads/lifecycle/terms.ts";
 import type { Views } from "../workloads/lifecycle/views.ts";
 import { serviceOfSlice } from "./slices.ts";
 import { hasSlices, isManaged, SLICE_CONTROLLER, wrongSlice } from "./wanted-endpoints.ts";
@@ -19,15 +19,15 @@ export const sliceWritesMatchTheView: ClusterProperty = {
   summary:
     "A written EndpointSlice has the owner, labels, size, ports, conditions, names and hints that the controller's caches call for.",
   source: "kubernetes, EndpointSlices; staging/src/k8s.io/endpointslice/reconciler.go, utils.go, trafficdist.go",
-  monitor: eachTerm((term) => {
-    const sizeMax = term.setting(SLICE_CONTROLLER, "maxEndpointsPerSlice", 100);
+  monitor: eachSession((session) => {
+    const sizeMax = session.setting(SLICE_CONTROLLER, "maxEndpointsPerSlice", 100);
     const lastSyncs = new Map<string, Sync>();
     // The controller forgets what it has written when the service or the slice is gone.
-    term.onSeen("services", (key, _before, after) => after === undefined && lastSyncs.delete(key));
-    term.onSeen<EndpointSlice>("endpointslices", (_key, before, after) => {
+    session.onSeen("services", (key, _before, after) => after === undefined && lastSyncs.delete(key));
+    session.onSeen<EndpointSlice>("endpointslices", (_key, before, after) => {
       if (after === undefined) lastSyncs.delete(serviceOfSlice(before!));
     });
-    term.judge(SLICE_CONTROLLER, (request, sync) => {
+    session.checkRequests(SLICE_CONTROLLER, (request, sync) => {
       const { views } = sync;
       const cached = views.get<EndpointSlice>("endpointslices", keyOfRequest(request));
       const written = "object" in request ? (request.object as EndpointSlice) : undefined;

@@ -2,7 +2,7 @@ import { mapSet, orderedMapFrom } from "../../models/kernel/index.ts";
 import { SERVICE_NAME_LABEL, SLICE_MANAGED_BY_LABEL } from "../../models/machinery/well-known.ts";
 import { flowKey } from "../../models/proxy/index.ts";
 import type { Flow, PortRule } from "../../models/proxy/types.ts";
-import { type ClusterDrill, type Loose, objectOf, podOf } from "../cluster/testing.ts";
+import { type ClusterHarness, type Loose, objectOf, podOf } from "../cluster/testing.ts";
 
 /** A node, with a block of pod addresses or without one. */
 export const node = (name: string, podCIDR?: string) =>
@@ -74,20 +74,20 @@ export const EMPTY_KERNEL = {
 };
 
 /** Lets the proxy of node-1 sync at the latest version, with these rules and flows. */
-export function synced(drill: ClusterDrill, rules: readonly PortRule[], ...flows: readonly Flow[]): ClusterDrill {
-  return syncedOn("node-1", drill, rules, ...flows);
+export function synced(harness: ClusterHarness, rules: readonly PortRule[], ...flows: readonly Flow[]): ClusterHarness {
+  return syncedOn("node-1", harness, rules, ...flows);
 }
 
 export function syncedOn(
   node: string,
-  drill: ClusterDrill,
+  harness: ClusterHarness,
   rules: readonly PortRule[],
   ...flows: readonly Flow[]
-): ClusterDrill {
-  const before = (drill.process("proxy-1").state as Loose).syncs ?? 0;
-  return drill.step("proxy-1", {
+): ClusterHarness {
+  const before = (harness.process("proxy-1").state as Loose).syncs ?? 0;
+  return harness.step("proxy-1", {
     syncs: before + 1,
-    syncedVersions: { services: drill.revision, slices: drill.revision },
+    syncedVersions: { services: harness.revision, slices: harness.revision },
     config: { id: "proxy-1", node, address: "192.168.0.1", clusterCIDR: "10.0.0.0/16", minSyncUs: 1_000_000 },
     kernel: {
       rules: orderedMapFrom(rules.length === 0 ? [] : [["default/web", rules]]),

@@ -4,7 +4,7 @@ import { resourceOfKind } from "../../models/machinery/resources.ts";
 import type { Flow, PortRule } from "../../models/proxy/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { keyOf } from "../cluster/objects.ts";
-import { ClusterDrill, type Loose, ownedBy, withMeta } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, ownedBy, withMeta } from "../cluster/testing.ts";
 import { keyOfFlow } from "./kernel.ts";
 import { PROCESSES, service, slice } from "./testing.ts";
 
@@ -29,7 +29,7 @@ export function kernelOf(rules: readonly PortRule[], ...flows: readonly Flow[]):
 }
 
 /** Returns a test harness in which the proxy of node-1 has synced once, and has the given kernel. */
-export function proxyDrill(property: ClusterProperty, kernel: Loose): ClusterDrill {
+export function proxyHarness(property: ClusterProperty, kernel: Loose): ClusterHarness {
   const config = {
     node: "node-1",
     address: "192.168.0.1",
@@ -40,11 +40,11 @@ export function proxyDrill(property: ClusterProperty, kernel: Loose): ClusterDri
     tcpOpenTimeoutUs: 120e6,
     tcpTimeoutUs: 3600e6,
   };
-  const drill = new ClusterDrill(property, PROCESSES, { "proxy-1": { kind: "starting" } });
-  const proxy: Loose = drill.process("proxy-1");
+  const harness = new ClusterHarness(property, PROCESSES, { "proxy-1": { kind: "starting" } });
+  const proxy: Loose = harness.process("proxy-1");
   proxy.state = { kind: "proxy", config, kernel, syncs: 1, pending: orderedMapFrom([]), isFullDue: false };
   proxy.durable = kernel;
-  return drill;
+  return harness;
 }
 
 /** The input with which a process receives a message. */

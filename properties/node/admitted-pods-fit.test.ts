@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import type { Loose } from "../cluster/testing.ts";
 import { admittedPodsFit } from "./admitted-pods-fit.ts";
-import { KubeletDrill, requesting } from "./kubelet/testing.ts";
+import { KubeletHarness, requesting } from "./kubelet/testing.ts";
 
 /** A kubelet with 4 CPUs admits a pod that requests 2. */
 const admitsBeside = (cpu: string, fields: Loose = {}) =>
-  new KubeletDrill(admittedPodsFit, null)
+  new KubeletHarness(admittedPodsFit, null)
     .pod({ spec: requesting(cpu) }, fields)
     .pod({ spec: requesting("2") }, {}, "late").violated;
 

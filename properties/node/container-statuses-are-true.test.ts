@@ -1,22 +1,22 @@
 import { expect, test } from "vitest";
 import type { Loose } from "../cluster/testing.ts";
 import { containerStatusesAreTrue } from "./container-statuses-are-true.ts";
-import { exited, KubeletDrill, real, S, START, shown, spec } from "./kubelet/testing.ts";
+import { exited, KubeletHarness, real, S, START, shown, spec } from "./kubelet/testing.ts";
 
-const reported = (run: KubeletDrill, more: Loose = {}) => run.report({ containerStatuses: [shown("main", more)] });
+const reported = (run: KubeletHarness, more: Loose = {}) => run.report({ containerStatuses: [shown("main", more)] });
 
 test("a status has the state, exit code and restart count of its container", () => {
-  const drill = (container: Loose) => new KubeletDrill(containerStatusesAreTrue).runs(container);
+  const harness = (container: Loose) => new KubeletHarness(containerStatusesAreTrue).runs(container);
   const ended = {
     state: { terminated: { exitCode: 1, startedAt: START, finishedAt: START } },
     ready: false,
     started: false,
   };
-  expect(reported(drill(exited("main", 1)), ended).violated).toBeNull();
-  expect(reported(drill(exited("main", 2)), ended).violated).toMatch(/with exit code 1, but it has ended with 2/);
-  expect(reported(drill(real("main", { attempt: 1 }))).violated).toMatch(/with 0 restarts instead of 1/);
+  expect(reported(harness(exited("main", 1)), ended).violated).toBeNull();
+  expect(reported(harness(exited("main", 2)), ended).violated).toMatch(/with exit code 1, but it has ended with 2/);
+  expect(reported(harness(real("main", { attempt: 1 }))).violated).toMatch(/with 0 restarts instead of 1/);
   expect(
-    reported(drill(real("main")))
+    reported(harness(real("main")))
       .runs(exited("main", 1))
       .tick(1).violated,
   ).toBe("kubelet-1 reports container main of pod default/web as running, but it is not");
@@ -26,7 +26,7 @@ test("readiness changes at the thresholds", () => {
   const readinessProbe = { successThreshold: 2, failureThreshold: 2 };
   const after = (ready: boolean, ...outcomes: boolean[]) =>
     reported(
-      new KubeletDrill(containerStatusesAreTrue, { containers: [spec("main", { readinessProbe })] })
+      new KubeletHarness(containerStatusesAreTrue, { containers: [spec("main", { readinessProbe })] })
         .runs(real("main"))
         .probed("main", "readiness", ...outcomes),
       { ready },
@@ -37,9 +37,9 @@ test("readiness changes at the thresholds", () => {
 });
 
 test("a status has the start of its container, and the end of the one before", () => {
-  const drill = (...containers: Loose[]) => new KubeletDrill(containerStatusesAreTrue).runs(...containers);
-  expect(reported(drill(real("main", { startedAt: 2 * S }))).violated).toMatch(/wrong time/);
-  const restarted = () => drill(exited("main", 1, { id: "old" }), real("main"));
+  const harness = (...containers: Loose[]) => new KubeletHarness(containerStatusesAreTrue).runs(...containers);
+  expect(reported(harness(real("main", { startedAt: 2 * S }))).violated).toMatch(/wrong time/);
+  const restarted = () => harness(exited("main", 1, { id: "old" }), real("main"));
   expect(reported(restarted(), { lastState: { terminated: { containerID: "docker://old" } } }).violated).toBeNull();
   expect(reported(restarted()).violated).toMatch(/without the end of its last run/);
 });
@@ -47,7 +47,7 @@ test("a status has the start of its container, and the end of the one before", (
 test("a container of a terminating pod stays started", () => {
   const terminating = () =>
     reported(
-      new KubeletDrill(containerStatusesAreTrue, { containers: [spec("main", { startupProbe: {} })] })
+      new KubeletHarness(containerStatusesAreTrue, { containers: [spec("main", { startupProbe: {} })] })
         .runs(real("main"))
         .probed("main", "startup", true),
     ).worker({ phase: "terminating" });
@@ -57,10 +57,10 @@ test("a container of a terminating pod stays started", () => {
 
 test("a container that does not exist counts a restart only when it is lost", () => {
   const waiting = (restartCount: number) => ({ state: { waiting: {} }, ready: false, started: false, restartCount });
-  const drill = () => new KubeletDrill(containerStatusesAreTrue);
-  expect(reported(drill().runs(), waiting(0)).violated).toBeNull();
-  expect(reported(drill().runs(), waiting(1)).violated).toMatch(/with 1 restarts instead of 0/);
-  const lost = () => reported(reported(drill().runs(real("main"))).runs(), waiting(1));
+  const harness = () => new KubeletHarness(containerStatusesAreTrue);
+  expect(reported(harness().runs(), waiting(0)).violated).toBeNull();
+  expect(reported(harness().runs(), waiting(1)).violated).toMatch(/with 1 restarts instead of 0/);
+  const lost = () => reported(reported(harness().runs(real("main"))).runs(), waiting(1));
   expect(lost().violated).toBeNull();
   expect(reported(lost(), waiting(2)).violated).toMatch(/with 2 restarts instead of 1/);
 });

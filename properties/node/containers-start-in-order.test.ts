@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import type { Loose } from "../cluster/testing.ts";
 import { containersStartInOrder } from "./containers-start-in-order.ts";
-import { exited, KubeletDrill, real, S, spec } from "./kubelet/testing.ts";
+import { exited, KubeletHarness, real, S, spec } from "./kubelet/testing.ts";
 
-const create = (run: KubeletDrill, container: string) =>
+const create = (run: KubeletHarness, container: string) =>
   run.ask("createContainer", { container, sandboxId: "Pod-web-0" }).violated;
 const withInit = (more: Loose = {}) =>
-  new KubeletDrill(containersStartInOrder, { initContainers: [spec("init", more)] });
+  new KubeletHarness(containersStartInOrder, { initContainers: [spec("init", more)] });
 
 test("a main container waits for the success of an init container, which runs once", () => {
   expect(create(withInit().runs(exited("init", 0)), "main")).toBeNull();
@@ -28,7 +28,7 @@ test("a main container waits for the startup probe of a sidecar", () => {
 test("a postStart hook begins when its container has started", () => {
   const answered = (hookSeconds: number | null) => {
     const containers = [spec("main", { lifecycle: { postStart: { sleep: { seconds: 3 } } } })];
-    const run = new KubeletDrill(containersStartInOrder, { containers })
+    const run = new KubeletHarness(containersStartInOrder, { containers })
       .runs(real("main"))
       .ask("startContainer", { containerId: "main" });
     const hook = { what: "postStart", about: "main", deadlineNow: (hookSeconds ?? 0) * S };

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
-import { ClusterDrill } from "../cluster/testing.ts";
+import { ClusterHarness } from "../cluster/testing.ts";
 import { crashLoopsBackOff } from "./crash-loops-back-off.ts";
 import { containerOf, runs } from "./testing.ts";
 
 const S = 1_000_000;
 
 /** A container that has ended after a second, each time, and was made again after so long. */
-function crashes(waitsUs: readonly number[], between: (run: ClusterDrill) => void = () => {}): string | null {
-  const run = new ClusterDrill(crashLoopsBackOff).step("runtime-1", { config: { runtime: "containerd" } });
+function crashes(waitsUs: readonly number[], between: (run: ClusterHarness) => void = () => {}): string | null {
+  const run = new ClusterHarness(crashLoopsBackOff).step("runtime-1", { config: { runtime: "containerd" } });
   let at = 100 * S;
   let attempt = 0;
   runs(run, "runtime-1", containerOf("a", { createdAt: at }));
@@ -40,7 +40,7 @@ test("violated by a wait that does not double", () => {
 });
 
 test("a new image has a backoff of its own", () => {
-  const run = new ClusterDrill(crashLoopsBackOff).step("runtime-1", { config: { runtime: "containerd" } });
+  const run = new ClusterHarness(crashLoopsBackOff).step("runtime-1", { config: { runtime: "containerd" } });
   for (const [attempt, hash] of [
     [0, "old"],
     [2, "new"],
@@ -52,7 +52,7 @@ test("a new image has a backoff of its own", () => {
 });
 
 test("a container whose kill the runtime has lost does not restart a second time", () => {
-  const run = new ClusterDrill(crashLoopsBackOff).step("runtime-1", { config: { runtime: "containerd" } });
+  const run = new ClusterHarness(crashLoopsBackOff).step("runtime-1", { config: { runtime: "containerd" } });
   const dead = containerOf("a", { state: "exited", finishedAt: S });
   for (const state of ["running", "exited", "running"] as const)
     runs(run, "runtime-1", dead, containerOf("a", { attempt: 1, createdAt: S, state }));

@@ -6,8 +6,8 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { isTrue, joinKey } from "../cluster/objects.ts";
 import { runningLedgerOf } from "../cluster/running.ts";
+import { eachSession } from "../workloads/lifecycle/leader-sessions.ts";
 import type { Sync } from "../workloads/lifecycle/sync.ts";
-import { eachTerm } from "../workloads/lifecycle/terms.ts";
 
 /** How stale the controller's view of a node may be. */
 const KNOWN_US: Micros = 30_000_000;
@@ -50,15 +50,15 @@ export const disksStayWhileUsed: ClusterProperty = {
      * first deleted the attachment.
      */
     const ranBefore = new Map<Uid, readonly Uid[]>();
-    const asking = eachTerm((term) => {
+    const asking = eachSession((session) => {
       const ran = new WeakMap<Sync, readonly Uid[]>();
-      term.judge("persistentvolume-attach-detach", (request, sync) => {
+      session.checkRequests("persistentvolume-attach-detach", (request, sync) => {
         if (request.verb === "get")
           ran.set(
             sync,
             runningOn(request.name).map(({ podUid }) => podUid),
           );
-        const uid = request.verb === "delete" ? term.views.get(ATTACHMENTS, request.name)?.metadata.uid : undefined;
+        const uid = request.verb === "delete" ? session.views.get(ATTACHMENTS, request.name)?.metadata.uid : undefined;
         if (uid !== undefined && ran.has(sync) && !ranBefore.has(uid)) ranBefore.set(uid, ran.get(sync)!);
         return null;
       });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { emptyOrderedMap, mapSet, type OrderedMap } from "../../models/kernel/index.ts";
-import { ClusterDrill, type Loose, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, podOf } from "../cluster/testing.ts";
 import { evictionTakesTheFirst } from "./eviction-takes-the-first.ts";
 
 interface Eater {
@@ -36,7 +36,7 @@ function evicts(eaters: readonly Eater[], ...victims: readonly string[]): string
     after = mapSet(after, uid, worker(eater, victims.includes(eater.name)));
     pods = mapSet(pods, uid, { containers: [{ memoryBytes: eater.usedMi * 1024 * 1024 }] });
   }
-  const run = new ClusterDrill(evictionTakesTheFirst).step("kubelet-1", { workers, runtime: { pods } });
+  const run = new ClusterHarness(evictionTakesTheFirst).step("kubelet-1", { workers, runtime: { pods } });
   return run.step("kubelet-1", { workers: after }).violated;
 }
 

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { evictionsAreDue } from "./evictions-are-due.ts";
-import { KubeletDrill, real } from "./kubelet/testing.ts";
+import { KubeletHarness, real } from "./kubelet/testing.ts";
 
 /** The node has 8192 MiB, of which the system uses 256, and the threshold is 100. */
 const uses = (mebibytes: number, priority = 0) =>
-  new KubeletDrill(evictionsAreDue, { priority }).runs(real("main", { memoryBytes: mebibytes * 2 ** 20 }));
+  new KubeletHarness(evictionsAreDue, { priority }).runs(real("main", { memoryBytes: mebibytes * 2 ** 20 }));
 const evicted = { phase: "terminating", cause: "evicted" };
 
 test("a pod is evicted only below the threshold, and not if it is critical", () => {

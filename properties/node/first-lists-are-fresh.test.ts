@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, podOf } from "../cluster/testing.ts";
 import { firstListsAreFresh } from "./first-lists-are-fresh.ts";
 
 /** A pod of the node changes at revision 2, before the kubelet restarts, and at revision 3. */
 function listed(resourceVersion: string): string | null {
   const pod = podOf("web", { node: "node-1" });
   const informers = [{ spec: { resource: "pods" }, synced: true, resourceVersion }];
-  const run = new ClusterDrill(firstListsAreFresh).put(pod).restart("kubelet-1").remove(pod);
+  const run = new ClusterHarness(firstListsAreFresh).put(pod).restart("kubelet-1").remove(pod);
   return run.step("kubelet-1", { api: { informers } }).violated;
 }
 

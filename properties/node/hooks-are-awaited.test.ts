@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
-import { ClusterDrill, type Loose, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, podOf } from "../cluster/testing.ts";
 import { hooksAreAwaited } from "./hooks-are-awaited.ts";
 import { containerOf, runs } from "./testing.ts";
 
@@ -17,10 +17,12 @@ function stopped(afterSeconds: number, cause = "deleted"): string | null {
   const preStop = { preStop: { sleep: { seconds: 5 } } };
   const deleted = web(preStop, { deleting: true });
   const worker = { pod: deleted, cause, namespace: "default", name: "web" };
-  const drill = runs(new ClusterDrill(hooksAreAwaited).put(web(preStop)), "runtime-1", containerOf("web")).put(deleted);
-  drill.step("kubelet-1", { workers: mapSet(emptyOrderedMap(), "Pod-web", worker) }).after(afterSeconds);
+  const harness = runs(new ClusterHarness(hooksAreAwaited).put(web(preStop)), "runtime-1", containerOf("web")).put(
+    deleted,
+  );
+  harness.step("kubelet-1", { workers: mapSet(emptyOrderedMap(), "Pod-web", worker) }).after(afterSeconds);
   const request = { kind: "stopContainer", podUid: "Pod-web", containerId: "Pod-web-main-0", graceUs: 1 };
-  return drill.send("kubelet-1", "runtime-1", { kind: "criCall", id: "1", request } as never).violated;
+  return harness.send("kubelet-1", "runtime-1", { kind: "criCall", id: "1", request } as never).violated;
 }
 
 test("SIGTERM comes after the preStop hook, unless the pod ends for another reason", () => {
@@ -32,7 +34,7 @@ test("SIGTERM comes after the preStop hook, unless the pod ends for another reas
 test("a pod is ready after the postStart hook, unless its kubelet has restarted or has no answer to the start", () => {
   const hook = { postStart: { sleep: { seconds: 5 } } };
   const unanswered = () =>
-    runs(new ClusterDrill(hooksAreAwaited).put(web(hook, { ready: false })), "runtime-1", containerOf("web"));
+    runs(new ClusterHarness(hooksAreAwaited).put(web(hook, { ready: false })), "runtime-1", containerOf("web"));
   const calls = mapSet(emptyOrderedMap(), "1", { what: "startContainer", about: "main" });
   const message = { kind: "criAnswer", id: "1", result: { kind: "done" }, pod: { containers: [containerOf("web")] } };
   const started = () =>

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose } from "../cluster/testing.ts";
 import { killsWaitForTheGracePeriod } from "./kills-wait-for-the-grace-period.ts";
 import { containerOf, runs } from "./testing.ts";
 
@@ -8,7 +8,7 @@ function stopped(seconds: number, state: "running" | "exited"): string | null {
   const request = { kind: "stopContainer", containerId: containerOf("web").id, graceUs: 5_000_000 };
   const input: Loose = { kind: "receive", now: 0, message: { kind: "criCall", id: "1", request } };
   const later: Loose = { kind: "timer", now: seconds * 1_000_000 };
-  return runs(new ClusterDrill(killsWaitForTheGracePeriod), "runtime-1", containerOf("web"))
+  return runs(new ClusterHarness(killsWaitForTheGracePeriod), "runtime-1", containerOf("web"))
     .step("runtime-1", {}, input)
     .step("runtime-1", { containers: [containerOf("web", { state })] }, later).violated;
 }

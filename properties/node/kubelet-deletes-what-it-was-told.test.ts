@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, podOf } from "../cluster/testing.ts";
 import { kubeletDeletesWhatItWasTold } from "./kubelet-deletes-what-it-was-told.ts";
 
 function deletes(from: string, options: Loose, pod: Loose = {}): string | null {
-  const run = new ClusterDrill(kubeletDeletesWhatItWasTold).put(
+  const run = new ClusterHarness(kubeletDeletesWhatItWasTold).put(
     podOf("a", { node: "node-1", deleting: true, phase: "Failed", ...pod }),
   );
   run.call(from, { verb: "delete", resource: "pods", namespace: "default", name: "a", options });
@@ -28,7 +28,7 @@ test("violated by a delete of a pod that nobody has deleted, or whose end the AP
 
 test("holds for a pod that the write of its last status has removed", () => {
   const pod = podOf("a", { node: "node-1", deleting: true });
-  const run = new ClusterDrill(kubeletDeletesWhatItWasTold).put(pod).remove(pod);
+  const run = new ClusterHarness(kubeletDeletesWhatItWasTold).put(pod).remove(pod);
   const options = { preconditions: { uid: "Pod-a" } };
   run.call("kubelet-1", { verb: "delete", resource: "pods", namespace: "default", name: "a", options });
   expect(run.violated).toBeNull();

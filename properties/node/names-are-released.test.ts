@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { ClusterDrill } from "../cluster/testing.ts";
+import { ClusterHarness } from "../cluster/testing.ts";
 import { namesAreReleased } from "./names-are-released.ts";
 
 test("a name is released when its creation ends", () => {
   const operations = [{ request: { kind: "createContainer" } }];
-  const creating = () => new ClusterDrill(namesAreReleased).step("runtime-1", { reserved: ["web"], operations });
+  const creating = () => new ClusterHarness(namesAreReleased).step("runtime-1", { reserved: ["web"], operations });
   expect(creating().step("runtime-1", { reserved: [], operations: [] }).violated).toBeNull();
   expect(creating().step("runtime-1", { operations: [] }).violated).toBe(
     "runtime-1 has reserved the names [web] for 0 creations",

@@ -1,21 +1,21 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, podOf } from "../cluster/testing.ts";
 import { nodeNameSetOnce } from "./node-name-set-once.ts";
 
-const drill = () => new ClusterDrill(nodeNameSetOnce).put(podOf("a")).put(podOf("a", { node: "node-1" }));
+const harness = () => new ClusterHarness(nodeNameSetOnce).put(podOf("a")).put(podOf("a", { node: "node-1" }));
 
 test("holds for a pod that is bound once, and for a new pod of the same name", () => {
-  expect(drill().put(podOf("a", { node: "node-1", phase: "Failed" })).violated).toBeNull();
+  expect(harness().put(podOf("a", { node: "node-1", phase: "Failed" })).violated).toBeNull();
   expect(
-    drill()
+    harness()
       .remove(podOf("a"))
       .put(podOf("a", { uid: "x", node: "node-2" })).violated,
   ).toBeNull();
 });
 
 test("violated by a second binding", () => {
-  expect(drill().put(podOf("a", { node: "node-2" })).violated).toBe(
+  expect(harness().put(podOf("a", { node: "node-2" })).violated).toBe(
     "pod default/a was bound to node-1, and is then bound to node-2",
   );
-  expect(drill().put(podOf("a")).violated).toMatch(/is then bound to none/);
+  expect(harness().put(podOf("a")).violated).toMatch(/is then bound to none/);
 });

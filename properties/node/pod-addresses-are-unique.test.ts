@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose, objectOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf } from "../cluster/testing.ts";
 import { podAddressesAreUnique } from "./pod-addresses-are-unique.ts";
 import { containerOf } from "./testing.ts";
 
@@ -14,14 +14,14 @@ const sandbox = (pod: string, ip: string, state = "ready"): Loose => ({
 
 const node = (podCIDR: string) => objectOf("Node", "node-1", { spec: { podCIDR } });
 
-function drill(): ClusterDrill {
-  const run = new ClusterDrill(podAddressesAreUnique).put(node("10.244.1.0/24"));
+function harness(): ClusterHarness {
+  const run = new ClusterHarness(podAddressesAreUnique).put(node("10.244.1.0/24"));
   const runtime: Loose = run.process("runtime-1");
   return run.step("runtime-1", { config: { ...runtime.config, node: "node-1", podCIDR: "" } });
 }
 
 function runsWith(...sandboxes: readonly Loose[]): string | null {
-  return drill().step("runtime-1", { sandboxes, containers: [containerOf("a")] }).violated;
+  return harness().step("runtime-1", { sandboxes, containers: [containerOf("a")] }).violated;
 }
 
 test("holds when each pod has its own address, has released it, or uses the host's", () => {
@@ -38,7 +38,7 @@ test("violated by the address of another pod, or of another node's block", () =>
 });
 
 test("holds when a sandbox keeps its address although its node got another block", () => {
-  const run = drill().put(node("10.244.2.0/24"));
+  const run = harness().put(node("10.244.2.0/24"));
   const sandboxes = [sandbox("a", "10.244.1.2"), sandbox("b", "10.244.2.2")];
   expect(run.step("runtime-1", { sandboxes, containers: [containerOf("a"), containerOf("b")] }).violated).toBeNull();
 });

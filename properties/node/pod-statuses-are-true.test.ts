@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Loose } from "../cluster/testing.ts";
-import { KubeletDrill, shown } from "./kubelet/testing.ts";
+import { KubeletHarness, shown } from "./kubelet/testing.ts";
 import { podStatusesAreTrue } from "./pod-statuses-are-true.ts";
 
 const TYPES = ["ContainersReady", "Ready", "Initialized", "PodReadyToStartContainers"];
@@ -18,37 +18,37 @@ function status(more: Loose = {}, lastTransitionTime = "2026-01-01T00:00:00Z"): 
   };
 }
 
-const drill = (podSpec: Loose = {}) => new KubeletDrill(podStatusesAreTrue, podSpec);
+const harness = (podSpec: Loose = {}) => new KubeletHarness(podStatusesAreTrue, podSpec);
 
 test("the phase and the address follow from the containers and the sandbox", () => {
-  expect(drill().report(status()).violated).toBeNull();
-  expect(drill().report(status({ phase: "Pending" })).violated).toBe(
+  expect(harness().report(status()).violated).toBeNull();
+  expect(harness().report(status({ phase: "Pending" })).violated).toBe(
     "kubelet-1 reports pod default/web with the phase Pending instead of Running",
   );
-  expect(drill().report(status({ podIP: "10.0.0.3" })).violated).toMatch(/the addresses 10.0.0.3/);
+  expect(harness().report(status({ podIP: "10.0.0.3" })).violated).toMatch(/the addresses 10.0.0.3/);
 });
 
 test("a pod is ready only with all containers and gates", () => {
   const unready = { containerStatuses: [shown("main", { ready: false })] };
-  expect(drill().report(status(unready)).violated).toMatch(/ContainersReady true/);
-  expect(drill({ readinessGates: [{ conditionType: "gate" }] }).report(status()).violated).toMatch(/ Ready true/);
+  expect(harness().report(status(unready)).violated).toMatch(/ContainersReady true/);
+  expect(harness({ readinessGates: [{ conditionType: "gate" }] }).report(status()).violated).toMatch(/ Ready true/);
 });
 
 test("a transition time changes only with its condition", () => {
-  expect(drill().report(status()).after(5).report(status()).violated).toBeNull();
-  expect(drill().report(status()).after(5).report(status({}, "2026-01-01T00:00:05Z")).violated).toMatch(
+  expect(harness().report(status()).after(5).report(status()).violated).toBeNull();
+  expect(harness().report(status()).after(5).report(status({}, "2026-01-01T00:00:05Z")).violated).toMatch(
     /a transition time/,
   );
 });
 
 test("a condition may change and change back within one step", () => {
-  const twice = (time: string) => drill().report(status()).after(5).report(status({}, time), 3).violated;
+  const twice = (time: string) => harness().report(status()).after(5).report(status({}, time), 3).violated;
   expect(twice("2026-01-01T00:00:05Z")).toBeNull();
   expect(twice("2026-01-01T00:00:02Z")).toMatch(/a transition time/);
 });
 
 test("a pod keeps the phase and the reason with which the API shows its end", () => {
-  const ended = () => drill().pod({ phase: "Failed", status: { reason: "Evicted" } }, { phase: "terminating" });
+  const ended = () => harness().pod({ phase: "Failed", status: { reason: "Evicted" } }, { phase: "terminating" });
   expect(ended().report(status({ phase: "Failed", reason: "Evicted" })).violated).toBeNull();
   expect(ended().report(status({ phase: "Succeeded" })).violated).toMatch(/Succeeded instead of Failed/);
   expect(ended().report(status({ phase: "Failed" })).violated).toMatch(/another reason than that of its end/);

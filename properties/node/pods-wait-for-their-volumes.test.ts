@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import { ATTACHMENTS, NO_ATTACHER } from "../../models/machinery/attachments.ts";
 import type { Loose } from "../cluster/testing.ts";
-import { KubeletDrill } from "./kubelet/testing.ts";
+import { KubeletHarness } from "./kubelet/testing.ts";
 import { podsWaitForTheirVolumes } from "./pods-wait-for-their-volumes.ts";
 
 function starts(attachment: Loose, volumesInUse = ["default/data"], attacher = "csi"): string | null {
   const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }];
   const claim = { metadata: { namespace: "default", name: "data" }, spec: { volumeName: "disk" } };
   const spec = { attacher, nodeName: "node-1", source: { persistentVolumeName: "disk" } };
-  return new KubeletDrill(podsWaitForTheirVolumes, { volumes }, { awaitsVolumes: true })
+  return new KubeletHarness(podsWaitForTheirVolumes, { volumes }, { awaitsVolumes: true })
     .node({ status: { volumesInUse } })
     .answered({ resource: "persistentvolumeclaims" }, 1, claim)
     .answered({ resource: ATTACHMENTS }, 2, { spec, status: { attached: true }, ...attachment })

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
 import { type Loose, objectOf } from "../cluster/testing.ts";
 import { hostPortsAreExclusive } from "./host-ports-are-exclusive.ts";
-import { KubeletDrill, spec } from "./kubelet/testing.ts";
+import { KubeletHarness, spec } from "./kubelet/testing.ts";
 import { podsWaitForTheirSecrets } from "./pods-wait-for-their-secrets.ts";
 
 describe("host-ports-are-exclusive", () => {
@@ -13,8 +13,8 @@ describe("host-ports-are-exclusive", () => {
     containers: [spec("main", { ports: [{ hostPort: 80, protocol: "TCP", ...port }] })],
   });
   const beside = (podSpec: Loose = listening(), checksHostPorts = true) =>
-    new KubeletDrill(hostPortsAreExclusive, podSpec, { checksHostPorts });
-  const arrives = (run: KubeletDrill, port: Loose = {}, fields: Loose = {}) =>
+    new KubeletHarness(hostPortsAreExclusive, podSpec, { checksHostPorts });
+  const arrives = (run: KubeletHarness, port: Loose = {}, fields: Loose = {}) =>
     run.pod({ spec: listening(port) }, fields, "late").violated;
 
   test("two running pods differ in port, protocol or address", () => {
@@ -44,8 +44,8 @@ describe("host-ports-are-exclusive", () => {
 
 describe("pods-wait-for-their-secrets", () => {
   const secret = (data: Loose) => objectOf("Secret", "login", { data });
-  const drill = (podSpec: Loose, awaitsSecrets = true) =>
-    new KubeletDrill(podsWaitForTheirSecrets, podSpec, { awaitsSecrets });
+  const harness = (podSpec: Loose, awaitsSecrets = true) =>
+    new KubeletHarness(podsWaitForTheirSecrets, podSpec, { awaitsSecrets });
 
   test("a container is created only when an informer shows the keys of its variables", () => {
     const SAID = "kubelet-1 creates container main of pod default/web without secrets login";
@@ -53,28 +53,28 @@ describe("pods-wait-for-their-secrets", () => {
       containers: [spec("main", { env: [{ valueFrom: { secretKeyRef: { name: "login", key: "user", optional } } }] })],
     });
     const informed = (data: Loose) => {
-      const run = drill(reading());
+      const run = harness(reading());
       const { api } = run.state;
       const objects = mapSet(emptyOrderedMap(), "default/login", secret(data));
       return run.step({ api: { ...api, informers: [...api.informers, { spec: { resource: "secrets" }, objects }] } });
     };
-    const creates = (run: KubeletDrill) => run.ask("createContainer", { container: "main" }).violated;
+    const creates = (run: KubeletHarness) => run.ask("createContainer", { container: "main" }).violated;
     expect(creates(informed({ user: "" }))).toBeNull();
     expect(creates(informed({ other: "" }))).toBe(SAID);
-    expect(creates(drill(reading()))).toBe(SAID);
-    expect(creates(drill(reading(true)))).toBeNull();
-    expect(creates(drill(reading(), false))).toBeNull();
+    expect(creates(harness(reading()))).toBe(SAID);
+    expect(creates(harness(reading(true)))).toBeNull();
+    expect(creates(harness(reading(), false))).toBeNull();
   });
 
   test("a pod gets a sandbox only if the store has had the keys of its mounted volumes", () => {
     const SAID = "kubelet-1 starts pod default/web without secrets login";
     const volumes = [{ name: "files", secret: { secretName: "login", items: [{ key: "user" }] } }];
-    const mounting = () => drill({ volumes, containers: [spec("main", { volumeMounts: [{ name: "files" }] })] });
-    const starts = (run: KubeletDrill) => run.ask("runPodSandbox", {}).violated;
+    const mounting = () => harness({ volumes, containers: [spec("main", { volumeMounts: [{ name: "files" }] })] });
+    const starts = (run: KubeletHarness) => run.ask("runPodSandbox", {}).violated;
     expect(starts(mounting().put(secret({ user: "" })))).toBeNull();
     expect(starts(mounting().put(secret({ user: "" }), secret({})))).toBeNull();
     expect(starts(mounting().put(secret({ other: "" })))).toBe(SAID);
     expect(starts(mounting())).toBe(SAID);
-    expect(starts(drill({ volumes }))).toBeNull();
+    expect(starts(harness({ volumes }))).toBeNull();
   });
 });

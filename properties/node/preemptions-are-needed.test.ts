@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Loose } from "../cluster/testing.ts";
-import { KubeletDrill, requesting } from "./kubelet/testing.ts";
+import { KubeletHarness, requesting } from "./kubelet/testing.ts";
 import { preemptionsAreNeeded } from "./preemptions-are-needed.ts";
 
 const podWith = (cpu: string, qosClass: string, priority = 0) => ({
@@ -10,7 +10,7 @@ const podWith = (cpu: string, qosClass: string, priority = 0) => ({
 
 /** A critical pod comes to a node with four CPUs, of which two pods request three. */
 function arrives(cpu: string, fields: Loose): string | null {
-  return new KubeletDrill(preemptionsAreNeeded, null)
+  return new KubeletHarness(preemptionsAreNeeded, null)
     .pod(podWith("1", "Burstable"), {}, "small")
     .pod(podWith("2", "Guaranteed"), {}, "large")
     .pod(podWith(cpu, "Burstable", 2_000_000_000), fields).violated;
@@ -33,7 +33,7 @@ test("a critical pod is refused only if no preemption makes room", () => {
 
 test("of one class, the smallest pod that makes enough room is preempted alone", () => {
   const preempts = (...waitsFor: string[]) =>
-    new KubeletDrill(preemptionsAreNeeded, null)
+    new KubeletHarness(preemptionsAreNeeded, null)
       .pod(podWith("1", "Burstable"), {}, "small")
       .pod(podWith("2", "Burstable"), {}, "large")
       .pod(podWith("2", "Burstable", 2_000_000_000), { waitsFor }).violated;
@@ -45,7 +45,7 @@ test("of one class, the smallest pod that makes enough room is preempted alone",
 test("of two pods with the same sum of requests, either may be preempted", () => {
   const [first, second] = ["100m", "200m"].map((cpu) => ({ ...requesting(cpu).containers[0], name: cpu }));
   const split = { spec: { containers: [first, second] }, status: { qosClass: "Burstable" } };
-  const run = new KubeletDrill(preemptionsAreNeeded, null)
+  const run = new KubeletHarness(preemptionsAreNeeded, null)
     .pod(podWith("300m", "Burstable"), {}, "whole")
     .pod(split, {}, "split")
     .pod(podWith("3500m", "Burstable", 2_000_000_000), { waitsFor: ["Pod-split"] });

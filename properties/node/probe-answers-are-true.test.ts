@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose } from "../cluster/testing.ts";
 import { probeAnswersAreTrue } from "./probe-answers-are-true.ts";
 import { containerOf } from "./testing.ts";
 
@@ -9,7 +9,7 @@ function isAccepted(probe: string, now: number, success: boolean, more: Loose): 
   const container = containerOf("web", { image: "web:slow", startedNow: 0, ...more });
   const message = { kind: "criCall", id: "1", request: { kind: "probe", probe, containerId: container.id } };
   return (
-    new ClusterDrill(probeAnswersAreTrue)
+    new ClusterHarness(probeAnswersAreTrue)
       .step("runtime-1", { containers: [container], config: { behaviours } }, {
         kind: "receive",
         now,

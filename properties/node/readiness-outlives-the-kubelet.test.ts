@@ -1,16 +1,16 @@
 import { expect, test } from "vitest";
-import { exited, KubeletDrill, real, S, shown, spec } from "./kubelet/testing.ts";
+import { exited, KubeletHarness, real, S, shown, spec } from "./kubelet/testing.ts";
 import { readinessOutlivesTheKubelet } from "./readiness-outlives-the-kubelet.ts";
 
 /** A kubelet that has just started finds a pod that the API shows as ready. */
-function restarted(ageSeconds: number): KubeletDrill {
+function restarted(ageSeconds: number): KubeletHarness {
   const containers = [spec("main", { readinessProbe: { failureThreshold: 2 } })];
-  return new KubeletDrill(readinessOutlivesTheKubelet, null)
+  return new KubeletHarness(readinessOutlivesTheKubelet, null)
     .pod({ ready: true, spec: { containers }, status: { containerStatuses: [shown("main")] } })
     .runs(real("main", { startedAt: -ageSeconds * S }));
 }
 
-const reports = (run: KubeletDrill, ready: boolean) => run.report({ containerStatuses: [shown("main", { ready })] });
+const reports = (run: KubeletHarness, ready: boolean) => run.report({ containerStatuses: [shown("main", { ready })] });
 
 test("a restart of the kubelet makes only young containers unready", () => {
   expect(reports(restarted(11), true).violated).toBeNull();
@@ -29,7 +29,7 @@ test("a container becomes unready when it ends, or after enough failed probes", 
 
 test("a container of an unready pod needs a probe to become ready, however old it is", () => {
   const unready = () =>
-    new KubeletDrill(readinessOutlivesTheKubelet, { containers: [spec("main", { readinessProbe: {} })] }).runs(
+    new KubeletHarness(readinessOutlivesTheKubelet, { containers: [spec("main", { readinessProbe: {} })] }).runs(
       real("main", { startedAt: -11 * S }),
     );
   expect(reports(unready().probed("main", "readiness", true), true).violated).toBeNull();

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
 import { type Loose, podOf } from "../cluster/testing.ts";
-import { KubeletDrill, real, requesting } from "./kubelet/testing.ts";
+import { KubeletHarness, real, requesting } from "./kubelet/testing.ts";
 import { refusalsAreDue } from "./refusals-are-due.ts";
 
 const REFUSED = { phase: "terminating", cause: "rejected", verdict: { reason: "OutOfcpu" } };
@@ -9,8 +9,8 @@ const SAID = "kubelet-1 refuses pod default/late for lack of cpu, but its other 
 
 /** A kubelet with 4 CPUs has a pod that requests some. */
 const beside = (cpu: string, fields: Loose = {}) =>
-  new KubeletDrill(refusalsAreDue, null).pod({ spec: requesting(cpu) }, fields);
-const refuses = (run: KubeletDrill) => run.pod({ spec: requesting("2") }, REFUSED, "late").violated;
+  new KubeletHarness(refusalsAreDue, null).pod({ spec: requesting(cpu) }, fields);
+const refuses = (run: KubeletHarness) => run.pod({ spec: requesting("2") }, REFUSED, "late").violated;
 
 test("holds when the other pods request too much, or are still stopping", () => {
   expect(refuses(beside("3"))).toBeNull();
@@ -25,7 +25,7 @@ test("violated when there is room beside the running pods", () => {
 
 test("after a restart, only older pods that have not ended count", () => {
   const listed = (creationTimestamp: string, phase = "Running") => {
-    const run = new KubeletDrill(refusalsAreDue, null);
+    const run = new KubeletHarness(refusalsAreDue, null);
     const { api } = run.state;
     const other = { uid: "a", pod: podOf("a", { phase, spec: requesting("3"), metadata: { creationTimestamp } }) };
     const pod = podOf("late", { spec: requesting("2"), metadata: { creationTimestamp: "2026-01-01T00:00:05Z" } });

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
-import { ClusterDrill, type Loose, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, podOf } from "../cluster/testing.ts";
 import { restartsFollowPolicy } from "./restarts-follow-policy.ts";
 import { containerOf, runs } from "./testing.ts";
 
 function again(restartPolicy: string, exitCode: number, own: Loose = {}): string | null {
-  const run = new ClusterDrill(restartsFollowPolicy).put(
+  const run = new ClusterHarness(restartsFollowPolicy).put(
     podOf("a", { spec: { restartPolicy, containers: [{ name: "main", ...own }] } }),
   );
   runs(run, "runtime-1", containerOf("a"));
@@ -33,7 +33,7 @@ test("a container's own policy and its rules for exit codes take precedence", ()
 test("violated when a restart count decreases", () => {
   const pod = (restartCount: number) =>
     podOf("a", { status: { containerStatuses: [{ name: "main", ready: true, restartCount }] } });
-  const run = new ClusterDrill(restartsFollowPolicy).put(pod(1)).put(pod(2));
+  const run = new ClusterHarness(restartsFollowPolicy).put(pod(1)).put(pod(2));
   expect(run.violated).toBeNull();
   expect(run.put(pod(1)).violated).toBe("the restart count of container main of pod default/a goes from 2 to 1");
 });
@@ -41,7 +41,7 @@ test("violated when a restart count decreases", () => {
 test("a restart count may decrease when an earlier status arrives after a later one", () => {
   const pod = (restartCount: number) =>
     podOf("a", { status: { containerStatuses: [{ name: "main", ready: true, restartCount }] } });
-  const run = new ClusterDrill(restartsFollowPolicy).put(pod(1));
+  const run = new ClusterHarness(restartsFollowPolicy).put(pod(1));
   run.call("kubelet-1", {
     verb: "patch",
     resource: "pods",
@@ -56,7 +56,7 @@ test("a restart count may decrease when an earlier status arrives after a later 
 });
 
 function daemonRestarts(config: Loose, after: Loose): string | null {
-  const run = new ClusterDrill(restartsFollowPolicy);
+  const run = new ClusterHarness(restartsFollowPolicy);
   runs(run, "runtime-1", containerOf("a")).step("runtime-1", { config });
   return run.restart("runtime-1", after).violated;
 }
@@ -72,14 +72,14 @@ test("containers must survive a restart of their daemon, except with docker with
 });
 
 test("a container does not survive a restart of its host that the runtime could not record at first", () => {
-  const run = new ClusterDrill(restartsFollowPolicy).step("runtime-1", { config: { runtime: "containerd" } });
+  const run = new ClusterHarness(restartsFollowPolicy).step("runtime-1", { config: { runtime: "containerd" } });
   const lost = { hostBoots: 2, containers: [containerOf("a", { state: "exited" })] };
   runs(run, "runtime-1", containerOf("a"));
   expect(run.restart("runtime-1", lost).restart("runtime-1", lost).violated).toBeNull();
 });
 
 test("a container whose start was not on disk yet need not survive", () => {
-  const run = new ClusterDrill(restartsFollowPolicy).step("runtime-1", {
+  const run = new ClusterHarness(restartsFollowPolicy).step("runtime-1", {
     config: { runtime: "containerd", liveRestore: false },
     containers: [],
   });
@@ -94,7 +94,7 @@ test("a container that was killed for a failed probe restarts although it exits 
     });
     const byUid = (value: Loose) => mapSet(emptyOrderedMap(), "Pod-a", value);
     const request = { kind: "stopContainer", podUid: "Pod-a", containerId: containerOf("a").id, graceUs: 1 } as const;
-    const run = runs(new ClusterDrill(restartsFollowPolicy).put(pod), "runtime-1", containerOf("a"))
+    const run = runs(new ClusterHarness(restartsFollowPolicy).put(pod), "runtime-1", containerOf("a"))
       .step("kubelet-1", { workers: byUid({ pod }), runtime: { pods: byUid({ containers: [containerOf("a")] }) } })
       .send("kubelet-1", "runtime-1", { kind: "criCall", id: "1", request });
     return runs(run, "runtime-1", containerOf("a", { state: "exited" }), containerOf("a", { attempt: 1 })).violated;

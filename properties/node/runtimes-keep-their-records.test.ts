@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose } from "../cluster/testing.ts";
 import { runtimesKeepTheirRecords } from "./runtimes-keep-their-records.ts";
 import { containerOf } from "./testing.ts";
 
@@ -9,7 +9,7 @@ const sandbox = { id: "s", podNamespace: "default", podName: "a", state: "ready"
 /** The last step of the runtime has created another container. */
 function restarted(state: Loose): string | null {
   const config = { runtime: "containerd" };
-  return new ClusterDrill(runtimesKeepTheirRecords)
+  return new ClusterHarness(runtimesKeepTheirRecords)
     .step("runtime-1", { config, containers: [ended], sandboxes: [sandbox], images: ["web:1"] })
     .step("runtime-1", { containers: [ended, containerOf("b")] })
     .restart("runtime-1", state).violated;

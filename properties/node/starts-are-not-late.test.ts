@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { exited, KubeletDrill, real, spec } from "./kubelet/testing.ts";
+import { exited, KubeletHarness, real, spec } from "./kubelet/testing.ts";
 import { startsAreNotLate } from "./starts-are-not-late.ts";
 
 test("the first restart is due at once, and the second after 10 s", () => {
-  const crashed = () => new KubeletDrill(startsAreNotLate).runs(exited("main", 1));
+  const crashed = () => new KubeletHarness(startsAreNotLate).runs(exited("main", 1));
   expect(crashed().tick(1).violated).toBe("kubelet-1 does not start container main of pod default/web, which is due");
   const again = () => crashed().ask("createContainer", { container: "main" }).answer({ kind: "container" });
   expect(again().tick(9).violated).toBeNull();
@@ -11,14 +11,14 @@ test("the first restart is due at once, and the second after 10 s", () => {
 });
 
 test("a main container is due when the init container has succeeded", () => {
-  const drill = () => new KubeletDrill(startsAreNotLate, { initContainers: [spec("init")] });
-  expect(drill().runs(real("init")).tick(1).violated).toBeNull();
-  expect(drill().runs(exited("init", 0)).tick(1).violated).toMatch(/does not start container main/);
+  const harness = () => new KubeletHarness(startsAreNotLate, { initContainers: [spec("init")] });
+  expect(harness().runs(real("init")).tick(1).violated).toBeNull();
+  expect(harness().runs(exited("init", 0)).tick(1).violated).toMatch(/does not start container main/);
 });
 
 test("a container that is killed for a new image starts again, even under the policy Never", () => {
   const ends = (image: string) =>
-    new KubeletDrill(startsAreNotLate, { restartPolicy: "Never", containers: [spec("main", { image })] })
+    new KubeletHarness(startsAreNotLate, { restartPolicy: "Never", containers: [spec("main", { image })] })
       .runs(real("main"))
       .ask("stopContainer", { containerId: "main" })
       .answer({ kind: "done" })
@@ -28,7 +28,7 @@ test("a container that is killed for a new image starts again, even under the po
 });
 
 test("a backoff that begins above its limit may be that long again", () => {
-  const run = new KubeletDrill(startsAreNotLate, {}, { imageBackoffMaxUs: 2_000_000 });
+  const run = new KubeletHarness(startsAreNotLate, {}, { imageBackoffMaxUs: 2_000_000 });
   for (let i = 0; i < 2; i++) run.after(10).ask("pullImage", { image: "web:1" }).answer({ kind: "error" });
   expect(run.tick(9).violated).toBeNull();
   expect(run.tick(2).violated).not.toBeNull();

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
-import { ClusterDrill, type Loose, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, podOf } from "../cluster/testing.ts";
 import { startupProbesDecide } from "./startup-probes-decide.ts";
 
 const HTTP = { httpGet: { port: 80 } };
@@ -16,13 +16,13 @@ function told(startupProbe: object | undefined, phase = "sync", id = "c0"): Loos
   };
 }
 
-function probed(success: boolean, probe = "startup"): ClusterDrill {
+function probed(success: boolean, probe = "startup"): ClusterHarness {
   const request: Loose = { kind: "probe", podUid: "Pod-a", containerId: "c0", probe };
   const result: Loose = { kind: "probed", success };
-  const drill = new ClusterDrill(startupProbesDecide);
+  const harness = new ClusterHarness(startupProbesDecide);
   // They are processes of one host.
-  (drill.process("runtime-1") as Loose).host = drill.process("kubelet-1").host;
-  return drill
+  (harness.process("runtime-1") as Loose).host = harness.process("kubelet-1").host;
+  return harness
     .send("kubelet-1", "runtime-1", { kind: "criCall", id: "p", request })
     .send("runtime-1", "kubelet-1", { kind: "criAnswer", id: "p", incarnation: 1, version: 1, result, pod: null });
 }

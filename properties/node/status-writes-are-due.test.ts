@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Loose } from "../cluster/testing.ts";
-import { KubeletDrill } from "./kubelet/testing.ts";
+import { KubeletHarness } from "./kubelet/testing.ts";
 import { statusWritesAreDue } from "./status-writes-are-due.ts";
 
 const READY = { phase: "Running", conditions: [{ type: "Ready", status: "True" }] };
@@ -17,8 +17,8 @@ function write(status: Loose = READY, metadata: Loose = { uid: "Pod-web" }): Loo
 }
 
 /** The API shows the pod as unready at this version. */
-const unready = (run: KubeletDrill, version: number) => run.pod({ metadata: { resourceVersion: `${version}` } });
-const computed = () => unready(new KubeletDrill(statusWritesAreDue, null), 1).report(READY);
+const unready = (run: KubeletHarness, version: number) => run.pod({ metadata: { resourceVersion: `${version}` } });
+const computed = () => unready(new KubeletHarness(statusWritesAreDue, null), 1).report(READY);
 
 test("a write has the UID and the latest status", () => {
   expect(computed().call(write()).violated).toBeNull();

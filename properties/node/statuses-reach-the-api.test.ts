@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
-import { ClusterDrill, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, podOf } from "../cluster/testing.ts";
 import { shown } from "./kubelet/testing.ts";
 import { statusesReachTheApi } from "./statuses-reach-the-api.ts";
 import { containerOf, runs } from "./testing.ts";
@@ -8,9 +8,9 @@ import { containerOf, runs } from "./testing.ts";
 const pod = (ready: boolean) => podOf("web", { node: "node-1", ready, status: { containerStatuses: [shown("main")] } });
 
 /** The kubelet has computed that the pod is ready. */
-function drill(isReadyInApi: boolean): ClusterDrill {
+function harness(isReadyInApi: boolean): ClusterHarness {
   const one = (value: object) => mapSet(emptyOrderedMap(), "Pod-web", value);
-  const run = new ClusterDrill(statusesReachTheApi).put(pod(isReadyInApi)).step("kubelet-1", {
+  const run = new ClusterHarness(statusesReachTheApi).put(pod(isReadyInApi)).step("kubelet-1", {
     config: { node: "node-1", runtime: "runtime-1" },
     workers: one({ calls: [], waitsFor: [] }),
     reports: one({ status: pod(true).status }),
@@ -19,9 +19,9 @@ function drill(isReadyInApi: boolean): ClusterDrill {
 }
 
 test("pending while the API, the kubelet and the runtime disagree", () => {
-  expect(drill(true).pending).toBeNull();
-  expect(drill(false).pending).toBe(
+  expect(harness(true).pending).toBeNull();
+  expect(harness(false).pending).toBe(
     "the status of pod default/web has another phase or readiness than its kubelet has computed",
   );
-  expect(runs(drill(true), "runtime-1").pending).toMatch(/wrong about whether container main runs/);
+  expect(runs(harness(true), "runtime-1").pending).toMatch(/wrong about whether container main runs/);
 });

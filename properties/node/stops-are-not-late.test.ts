@@ -1,38 +1,38 @@
 import { expect, test } from "vitest";
 import type { Loose } from "../cluster/testing.ts";
-import { KubeletDrill, real, spec } from "./kubelet/testing.ts";
+import { KubeletHarness, real, spec } from "./kubelet/testing.ts";
 import { stopsAreNotLate } from "./stops-are-not-late.ts";
 
 test("a pod is terminated at its deadline, and when it is deleted", () => {
-  const drill = () =>
-    new KubeletDrill(stopsAreNotLate, { activeDeadlineSeconds: 5 }).report({ startTime: "2026-01-01T00:00:00Z" });
-  expect(drill().tick(4).violated).toBeNull();
-  expect(drill().tick(6).violated).toBe("kubelet-1 does not terminate pod default/web, which is past its deadline");
-  expect(drill().pod({ deleting: true }).tick(1).violated).toMatch(/shows as deleted/);
+  const harness = () =>
+    new KubeletHarness(stopsAreNotLate, { activeDeadlineSeconds: 5 }).report({ startTime: "2026-01-01T00:00:00Z" });
+  expect(harness().tick(4).violated).toBeNull();
+  expect(harness().tick(6).violated).toBe("kubelet-1 does not terminate pod default/web, which is past its deadline");
+  expect(harness().pod({ deleting: true }).tick(1).violated).toMatch(/shows as deleted/);
 });
 
 test("a container with a new image is stopped", () => {
-  const drill = () => new KubeletDrill(stopsAreNotLate).runs(real("main", { image: "web:0" }));
-  expect(drill().ask("stopContainer", { containerId: "main" }).tick(1).violated).toBeNull();
-  expect(drill().tick(1).violated).toMatch(/does not stop container main .* for its new image/);
+  const harness = () => new KubeletHarness(stopsAreNotLate).runs(real("main", { image: "web:0" }));
+  expect(harness().ask("stopContainer", { containerId: "main" }).tick(1).violated).toBeNull();
+  expect(harness().tick(1).violated).toMatch(/does not stop container main .* for its new image/);
 });
 
 test("containers without a pod are found by the next housekeeping", () => {
-  const drill = () => new KubeletDrill(stopsAreNotLate, null).runs(real("main"));
-  expect(drill().tick(1, 2).violated).toBeNull();
-  expect(drill().tick(1, 4).violated).toMatch(/which has no pod/);
+  const harness = () => new KubeletHarness(stopsAreNotLate, null).runs(real("main"));
+  expect(harness().tick(1, 2).violated).toBeNull();
+  expect(harness().tick(1, 4).violated).toMatch(/which has no pod/);
 });
 
 test("a container is stopped after its postStart hook has failed", () => {
   const hooked = (kind: string) =>
-    new KubeletDrill(stopsAreNotLate).runs(real("main")).ask("postStart", { containerId: "main" }).answer({ kind });
+    new KubeletHarness(stopsAreNotLate).runs(real("main")).ask("postStart", { containerId: "main" }).answer({ kind });
   expect(hooked("done").tick(1).violated).toBeNull();
   expect(hooked("error").tick(1).violated).toMatch(/for its failed postStart hook/);
 });
 
 test("the main containers of a terminating pod stop together, before its sidecars", () => {
   const stopsMain = (podSpec: Loose) =>
-    new KubeletDrill(stopsAreNotLate, podSpec)
+    new KubeletHarness(stopsAreNotLate, podSpec)
       .runs(real("main"), real("other"))
       .worker({ phase: "terminating" })
       .ask("stopContainer", { containerId: "main" })

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import type { Loose } from "../cluster/testing.ts";
-import { KubeletDrill, real, S, spec } from "./kubelet/testing.ts";
+import { KubeletHarness, real, S, spec } from "./kubelet/testing.ts";
 import { stopsKeepToTheGracePeriod } from "./stops-keep-to-the-grace-period.ts";
 
 const deleted = (podSpec: Loose, ...names: string[]) =>
-  new KubeletDrill(stopsKeepToTheGracePeriod, podSpec)
+  new KubeletHarness(stopsKeepToTheGracePeriod, podSpec)
     .runs(...names.map((name) => real(name)))
     .pod({ spec: podSpec, deleting: true }, { phase: "terminating", cause: "deleted" });
-const stop = (run: KubeletDrill, containerId: string, seconds: number) =>
+const stop = (run: KubeletHarness, containerId: string, seconds: number) =>
   run.ask("stopContainer", { containerId, graceUs: seconds * S }).violated;
 
 test("a container gets what its preStop hook has left of the grace period, and at least 2 s", () => {
@@ -30,16 +30,16 @@ test("a preStop hook that takes no time need not be seen", () => {
 
 test("sidecars stop in reverse order, until the grace period is over", () => {
   const initContainers = ["one", "two"].map((name) => spec(name, { restartPolicy: "Always" }));
-  const drill = () => deleted({ initContainers }, "one", "two");
-  expect(stop(drill(), "two", 30)).toBeNull();
-  expect(stop(drill().after(30), "one", 2)).toBeNull();
-  expect(stop(drill(), "one", 30)).toMatch(/while container two still runs/);
+  const harness = () => deleted({ initContainers }, "one", "two");
+  expect(stop(harness(), "two", 30)).toBeNull();
+  expect(stop(harness().after(30), "one", 2)).toBeNull();
+  expect(stop(harness(), "one", 30)).toMatch(/while container two still runs/);
 });
 
 test("a container that has survived the stop for its postStart hook gets the grace period of a failed probe", () => {
   const livenessProbe = { failureThreshold: 1, terminationGracePeriodSeconds: 4 };
   const survivor = () => {
-    const run = new KubeletDrill(stopsKeepToTheGracePeriod, { containers: [spec("main", { livenessProbe })] });
+    const run = new KubeletHarness(stopsKeepToTheGracePeriod, { containers: [spec("main", { livenessProbe })] });
     run.runs(real("main")).ask("postStart", { containerId: "main" }).answer({ kind: "error" });
     expect(stop(run, "main", 30)).toBeNull();
     return run.answer({ kind: "error" }).probed("main", "liveness", false);

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
-import { ClusterDrill, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, podOf } from "../cluster/testing.ts";
 import { terminalPhaseAbsorbing } from "./terminal-phase-absorbing.ts";
 
-const drill = () => new ClusterDrill(terminalPhaseAbsorbing).put(podOf("a")).put(podOf("a", { phase: "Failed" }));
+const harness = () => new ClusterHarness(terminalPhaseAbsorbing).put(podOf("a")).put(podOf("a", { phase: "Failed" }));
 
 test("holds when the phase stays, or another pod takes the name", () => {
   expect(
-    drill()
+    harness()
       .put(podOf("a", { phase: "Failed", deleting: true }))
       .remove(podOf("a"))
       .put(podOf("a", { uid: "x" })).violated,
@@ -15,18 +15,18 @@ test("holds when the phase stays, or another pod takes the name", () => {
 });
 
 test("violated when the phase changes", () => {
-  expect(drill().put(podOf("a", { phase: "Succeeded" })).violated).toBe(
+  expect(harness().put(podOf("a", { phase: "Succeeded" })).violated).toBe(
     "the phase of pod default/a goes from Failed to Succeeded",
   );
-  expect(drill().put(podOf("a")).violated).toMatch(/from Failed to Running/);
+  expect(harness().put(podOf("a")).violated).toMatch(/from Failed to Running/);
 });
 
-function sends(run: ClusterDrill, from: string, phase: string): ClusterDrill {
+function sends(run: ClusterHarness, from: string, phase: string): ClusterHarness {
   const patch = { metadata: { uid: "Pod-a" }, status: { phase } };
   run.call(from, { verb: "patch", resource: "pods", namespace: "default", name: "a", subresource: "status", patch });
   return run;
 }
-const running = () => new ClusterDrill(terminalPhaseAbsorbing).put(podOf("a"));
+const running = () => new ClusterHarness(terminalPhaseAbsorbing).put(podOf("a"));
 
 test("a status may change the phase if it was sent before the pod ended", () => {
   const run = sends(sends(running(), "kubelet-1", "Running"), "kubelet-1", "Failed");
@@ -34,10 +34,10 @@ test("a status may change the phase if it was sent before the pod ended", () => 
 });
 
 test("a kubelet may overwrite an end, unless that is its own or from before its start", () => {
-  const revives = (run: ClusterDrill) => sends(run, "kubelet-1", "Running").put(podOf("a")).violated;
-  expect(revives(drill())).toBeNull();
-  expect(revives(drill().restart("kubelet-1"))).toMatch(/from Failed to Running/);
-  expect(revives(sends(drill(), "kubelet-1", "Failed"))).toMatch(/from Failed to Running/);
+  const revives = (run: ClusterHarness) => sends(run, "kubelet-1", "Running").put(podOf("a")).violated;
+  expect(revives(harness())).toBeNull();
+  expect(revives(harness().restart("kubelet-1"))).toMatch(/from Failed to Running/);
+  expect(revives(sends(harness(), "kubelet-1", "Failed"))).toMatch(/from Failed to Running/);
 });
 
 test("a controller may fail a pod that has succeeded only if its cache does not show that", () => {

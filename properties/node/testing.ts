@@ -1,5 +1,5 @@
 import type { RuntimeContainer } from "../../models/runtime/types.ts";
-import type { ClusterDrill } from "../cluster/testing.ts";
+import type { ClusterHarness } from "../cluster/testing.ts";
 
 /** A container of a pod. The pod's UID is `Pod-<pod>` by default. */
 export function containerOf(pod: string, more: Partial<RuntimeContainer> = {}): RuntimeContainer {
@@ -30,6 +30,10 @@ export function containerOf(pod: string, more: Partial<RuntimeContainer> = {}): 
 }
 
 /** Gives a runtime these containers, and no others. */
-export function runs(drill: ClusterDrill, runtime: string, ...containers: readonly RuntimeContainer[]): ClusterDrill {
-  return drill.step(runtime, { containers });
+export function runs(
+  harness: ClusterHarness,
+  runtime: string,
+  ...containers: readonly RuntimeContainer[]
+): ClusterHarness {
+  return harness.step(runtime, { containers });
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { acknowledgedEntriesStay } from "./acknowledged-entries-stay.ts";
-import { compacted, Drill, logOf } from "./testing.ts";
+import { compacted, logOf, RaftHarness } from "./testing.ts";
 
 const ack = {
   kind: "appendEntriesReply",
@@ -13,7 +13,7 @@ const ack = {
 } as const;
 const log = logOf(1, 2, 2);
 const acknowledged = () =>
-  new Drill(acknowledgedEntriesStay, ["m1", "m2"]).step("m2", { currentTerm: 2, log }).send("m2", "m1", ack);
+  new RaftHarness(acknowledgedEntriesStay, ["m1", "m2"]).step("m2", { currentTerm: 2, log }).send("m2", "m1", ack);
 
 test("holds when the log grows, is compacted, and comes back after a restart", () => {
   const run = acknowledged()
@@ -33,7 +33,7 @@ test("violated by a truncation in the same term", () => {
 });
 
 test("violated by a restart that loses acknowledged entries", () => {
-  const run = new Drill(acknowledgedEntriesStay, ["m1", "m2"]).step("m2", { currentTerm: 2, log: logOf(1) });
+  const run = new RaftHarness(acknowledgedEntriesStay, ["m1", "m2"]).step("m2", { currentTerm: 2, log: logOf(1) });
   expect(run.stepUnwritten("m2", { log }).send("m2", "m1", ack).crash("m2").boot("m2").violated).toMatch(
     /^m2 restarts/,
   );

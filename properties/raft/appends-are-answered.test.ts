@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { appendsAreAnswered } from "./appends-are-answered.ts";
-import { appendOf, appendReplyOf, Drill, logOf, received } from "./testing.ts";
+import { appendOf, appendReplyOf, logOf, RaftHarness, received } from "./testing.ts";
 
 const run = (success: boolean, commitIndex: number) =>
-  new Drill(appendsAreAnswered, ["a", "b", "c"])
+  new RaftHarness(appendsAreAnswered, ["a", "b", "c"])
     .follow("a", "b", 1, { log: logOf(1, 1) })
     .step(
       "a",
@@ -11,7 +11,7 @@ const run = (success: boolean, commitIndex: number) =>
       received("b", appendOf({ prevLogIndex: 1, prevLogTerm: 1, leaderCommit: 2 })),
     )
     .send("a", "b", appendReplyOf(1, { success }))
-    .judged("a");
+    .auditLastStep("a");
 
 test("an append that fits is accepted, and commits", () => {
   expect(run(true, 1)).toBeNull();

@@ -1,14 +1,16 @@
 import { expect, test } from "vitest";
 import { campaignsFollowVotes } from "./campaigns-follow-votes.ts";
-import { Drill, received } from "./testing.ts";
+import { RaftHarness, received } from "./testing.ts";
 
 function run(voteGranted: boolean, role: "leader" | "candidate") {
-  const drill = new Drill(campaignsFollowVotes, ["a", "b", "c"])
+  const harness = new RaftHarness(campaignsFollowVotes, ["a", "b", "c"])
     .configure({ preVote: false })
     .step("a", { role: "candidate", currentTerm: 1 });
   for (const to of ["b", "c"])
-    drill.send("a", to, { kind: "requestVote", term: 1, lastLogIndex: 0, lastLogTerm: 0, transfer: false });
-  return drill.step("a", { role }, received("b", { kind: "requestVoteReply", term: 1, voteGranted })).judged("a");
+    harness.send("a", to, { kind: "requestVote", term: 1, lastLogIndex: 0, lastLogTerm: 0, transfer: false });
+  return harness
+    .step("a", { role }, received("b", { kind: "requestVoteReply", term: 1, voteGranted }))
+    .auditLastStep("a");
 }
 
 test("a candidate leads exactly with a quorum", () => {

@@ -1,15 +1,15 @@
 import { expect, test } from "vitest";
 import { changesAreFinished } from "./changes-are-finished.ts";
-import { appendReplyOf, configurationOf, Drill, logOf, received } from "./testing.ts";
+import { appendReplyOf, configurationOf, logOf, RaftHarness, received } from "./testing.ts";
 
 function run(autoLeave: boolean, leaves: boolean) {
   const joint = { index: 1, configuration: configurationOf(["a", "b"], ["a", "b", "c"]) };
   const left = { index: 2, configuration: configurationOf(["a", "b"]) };
-  return new Drill(changesAreFinished, ["a", "b", "c"])
+  return new RaftHarness(changesAreFinished, ["a", "b", "c"])
     .configure({ autoLeave })
     .lead("a", 1, { log: logOf(1), configurations: [joint] })
     .step("a", { commitIndex: 1, configurations: leaves ? [joint, left] : [joint] }, received("b", appendReplyOf(1)))
-    .judged("a");
+    .auditLastStep("a");
 }
 
 test("a committed joint configuration is left exactly with autoLeave", () => {

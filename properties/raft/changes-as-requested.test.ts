@@ -1,13 +1,17 @@
 import { expect, test } from "vitest";
 import { changesAsRequested } from "./changes-as-requested.ts";
-import { asked, configurationEntry, configurationOf, Drill, logOf } from "./testing.ts";
+import { clientRequest, configurationEntry, configurationOf, logOf, RaftHarness } from "./testing.ts";
 
 function run(member: string, voters: string[]) {
   const log = logOf(1, configurationEntry(1, configurationOf(voters)));
-  return new Drill(changesAsRequested, ["a", "b", "c"])
+  return new RaftHarness(changesAsRequested, ["a", "b", "c"])
     .lead("a", 1, { log: logOf(1), commitIndex: 1 })
-    .step("a", { log }, asked({ kind: "changeMembership", changes: [{ kind: "removeMember", member }], joint: false }))
-    .judged("a");
+    .step(
+      "a",
+      { log },
+      clientRequest({ kind: "changeMembership", changes: [{ kind: "removeMember", member }], joint: false }),
+    )
+    .auditLastStep("a");
 }
 
 test("the appended configuration is the requested one", () => {

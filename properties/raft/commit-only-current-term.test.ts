@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { commitOnlyCurrentTerm } from "./commit-only-current-term.ts";
-import { Drill, logOf } from "./testing.ts";
+import { logOf, RaftHarness } from "./testing.ts";
 
 const leader = () =>
-  new Drill(commitOnlyCurrentTerm, ["m1", "m2", "m3"]).step("m1", { log: logOf(1, 2, 4) }).lead("m1", 4);
+  new RaftHarness(commitOnlyCurrentTerm, ["m1", "m2", "m3"]).step("m1", { log: logOf(1, 2, 4) }).lead("m1", 4);
 
 test("holds when a leader commits an entry of its term, and with it all earlier ones", () => {
   expect(leader().step("m1", { commitIndex: 3 }).violated).toBeNull();

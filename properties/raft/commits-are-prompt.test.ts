@@ -1,15 +1,15 @@
 import { expect, test } from "vitest";
 import { commitsArePrompt } from "./commits-are-prompt.ts";
-import { appendOf, appendReplyOf, Drill, leaderOf, logOf, received } from "./testing.ts";
+import { appendOf, appendReplyOf, leaderOf, logOf, RaftHarness, received } from "./testing.ts";
 
 function run(commitIndex: number, told: string[]) {
-  const drill = new Drill(commitsArePrompt, ["a", "b", "c"]).lead("a", 1, {
+  const harness = new RaftHarness(commitsArePrompt, ["a", "b", "c"]).lead("a", 1, {
     log: logOf(1),
     leader: leaderOf({ b: 0, c: 0 }),
   });
-  drill.step("a", { commitIndex, leader: leaderOf({ b: 1, c: 0 }) }, received("b", appendReplyOf(1)));
-  for (const to of told) drill.send("a", to, appendOf({ leaderCommit: 1 }));
-  return drill.judged("a");
+  harness.step("a", { commitIndex, leader: leaderOf({ b: 1, c: 0 }) }, received("b", appendReplyOf(1)));
+  for (const to of told) harness.send("a", to, appendOf({ leaderCommit: 1 }));
+  return harness.auditLastStep("a");
 }
 
 test("what a quorum has is committed and announced", () => {

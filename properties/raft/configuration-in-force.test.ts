@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { configurationInForce } from "./configuration-in-force.ts";
-import { compacted, configurationEntry, configurationOf, Drill, logOf, received, snapshotOf } from "./testing.ts";
+import { compacted, configurationEntry, configurationOf, logOf, RaftHarness, received, snapshotOf } from "./testing.ts";
 
 const ids = ["m1", "m2", "m3"];
 const old = configurationOf(ids);
@@ -8,15 +8,15 @@ const joint = configurationOf(["m1", "m2"], ids);
 const first = { index: 0, configuration: old };
 const second = { index: 2, configuration: joint };
 const log = logOf(1, configurationEntry(1, joint), 1);
-const drill = () => new Drill(configurationInForce, ids);
-const changed = () => drill().step("m1", { log, configurations: [first, second] });
+const harness = () => new RaftHarness(configurationInForce, ids);
+const changed = () => harness().step("m1", { log, configurations: [first, second] });
 
 test("holds when a configuration is in force for as long as its entry is in the log", () => {
   expect(changed().step("m1", { log: logOf(1, 2), configurations: [first] }).violated).toBeNull();
 });
 
 test("violated when a configuration comes into force later", () => {
-  expect(drill().step("m1", { log }).violated).toBe(
+  expect(harness().step("m1", { log }).violated).toBe(
     "m1 goes by configuration (m1 m2 m3), but the latest in its log, at index 2, is (m1 m2)&&(m1 m2 m3)",
   );
 });
@@ -45,7 +45,7 @@ test("violated by a snapshot that drops the outgoing half", () => {
 test("holds when a snapshot covers a configuration that has replaced other entries in the same step", () => {
   const log = logOf(1, configurationEntry(2, joint), 2);
   const taken = { log: compacted(log, 3), snapshot: { ...snapshotOf(3, 2, []), configuration: joint } };
-  const run = drill().step("m1", { log: logOf(1, 1, 1, 1) });
+  const run = harness().step("m1", { log: logOf(1, 1, 1, 1) });
   expect(run.step("m1", { ...taken, configurations: [second] }).violated).toBeNull();
 });
 
@@ -57,10 +57,10 @@ test("violated by an installed or restored snapshot without its outgoing half", 
     configurations: [{ index: 3, configuration: configurationOf(["m1", "m2"]) }],
   };
   const message = { kind: "installSnapshot", term: 1, snapshot, round: 0 } as const;
-  expect(drill().step("m2", restored, received("m1", message)).violated).toMatch(
+  expect(harness().step("m2", restored, received("m1", message)).violated).toMatch(
     /but that of the snapshot at index 3 is/,
   );
-  const run = drill();
+  const run = harness();
   run.member("m2").durable = { ...run.member("m2").durable, log: restored.log, snapshot };
   expect(run.boot("m2", { configurations: restored.configurations }).violated).toMatch(
     /but that of the snapshot at index 3 is/,

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { durableAcknowledgements } from "./durable-acknowledgements.ts";
-import { configurationOf, Drill, logOf } from "./testing.ts";
+import { configurationOf, logOf, RaftHarness } from "./testing.ts";
 
 const ids = ["m1", "m2", "m3"];
 const log = logOf(1, 1);
 const leader = (configuration = configurationOf(ids)) =>
-  new Drill(durableAcknowledgements, ids, configuration).lead("m1", 1).step("m1", { log });
+  new RaftHarness(durableAcknowledgements, ids, configuration).lead("m1", 1).step("m1", { log });
 
 test("holds when a quorum of disks has the entry", () => {
   const run = leader().step("m2", { log }).step("m1", { commitIndex: 2 }).committed("m1", "r1", 2, 1);
@@ -27,7 +27,7 @@ test("violated when one half of a joint configuration has no quorum", () => {
 });
 
 test("violated when the only voter answers before its write", () => {
-  const run = new Drill(durableAcknowledgements, ["m1"]).lead("m1", 1);
+  const run = new RaftHarness(durableAcknowledgements, ["m1"]).lead("m1", 1);
   run.stepUnwritten("m1", { log, commitIndex: 2 });
   expect(run.violated).toBeNull();
   expect(run.committed("m1", "r1", 2, 1).violated).toBe(
@@ -36,12 +36,12 @@ test("violated when the only voter answers before its write", () => {
 });
 
 test("holds when the only voter answers after its write", () => {
-  const run = new Drill(durableAcknowledgements, ["m1"]).lead("m1", 1).step("m1", { log, commitIndex: 2 });
+  const run = new RaftHarness(durableAcknowledgements, ["m1"]).lead("m1", 1).step("m1", { log, commitIndex: 2 });
   expect(run.committed("m1", "r1", 2, 1).violated).toBeNull();
 });
 
 test("violated by an acknowledgement of an entry that no leader has committed", () => {
-  expect(new Drill(durableAcknowledgements, ids).committed("m2", "r1", 4, 1).violated).toBe(
+  expect(new RaftHarness(durableAcknowledgements, ids).committed("m2", "r1", 4, 1).violated).toBe(
     "m2 answers that index 4 is committed, which no leader has committed",
   );
 });

@@ -1,10 +1,16 @@
 import { expect, test } from "vitest";
 import { electionTimeout } from "./election-timeout.ts";
-import { Drill, fired } from "./testing.ts";
+import { fired, RaftHarness } from "./testing.ts";
 
 function run(now: number, campaigns: boolean) {
-  const drill = new Drill(electionTimeout, ["a", "b", "c"]).step("a", { leaderContactAt: 50_000 }, fired("other"));
-  return drill.step("a", campaigns ? { role: "candidate", currentTerm: 1 } : {}, fired("election", now)).judged("a");
+  const harness = new RaftHarness(electionTimeout, ["a", "b", "c"]).step(
+    "a",
+    { leaderContactAt: 50_000 },
+    fired("other"),
+  );
+  return harness
+    .step("a", campaigns ? { role: "candidate", currentTerm: 1 } : {}, fired("election", now))
+    .auditLastStep("a");
 }
 
 test("a voter campaigns one election timeout after it heard from a leader", () => {

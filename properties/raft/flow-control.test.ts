@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { flowControl } from "./flow-control.ts";
-import { appendOf, commandOf, Drill } from "./testing.ts";
+import { appendOf, commandOf, RaftHarness } from "./testing.ts";
 
 function run(appends: number, size: number) {
-  const drill = new Drill(flowControl, ["a", "b", "c"]).lead("a", 1);
+  const harness = new RaftHarness(flowControl, ["a", "b", "c"]).lead("a", 1);
   const entries = Array.from({ length: size }, () => commandOf(1, "x"));
-  for (let i = 0; i < appends; i++) drill.send("a", "b", appendOf({ prevLogIndex: i * size, entries }));
-  return drill.judged("a");
+  for (let i = 0; i < appends; i++) harness.send("a", "b", appendOf({ prevLogIndex: i * size, entries }));
+  return harness.auditLastStep("a");
 }
 
 test("appends keep to the window and to their size", () => {

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { heartbeatsReachAll } from "./heartbeats-reach-all.ts";
-import { appendOf, Drill, fired } from "./testing.ts";
+import { appendOf, fired, RaftHarness } from "./testing.ts";
 
 function run(...peers: string[]) {
-  const drill = new Drill(heartbeatsReachAll, ["a", "b", "c"]).lead("a", 1).step("a", {}, fired("heartbeat"));
-  for (const to of peers) drill.send("a", to, appendOf());
-  return drill.judged("a");
+  const harness = new RaftHarness(heartbeatsReachAll, ["a", "b", "c"]).lead("a", 1).step("a", {}, fired("heartbeat"));
+  for (const to of peers) harness.send("a", to, appendOf());
+  return harness.auditLastStep("a");
 }
 
 test("every peer gets the heartbeat", () => {

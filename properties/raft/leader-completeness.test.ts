@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { leaderCompleteness } from "./leader-completeness.ts";
-import { compacted, Drill, logOf, snapshotOf } from "./testing.ts";
+import { compacted, logOf, RaftHarness, snapshotOf } from "./testing.ts";
 
 const ids = ["m1", "m2", "m3"];
 const committed = () =>
-  new Drill(leaderCompleteness, ids)
+  new RaftHarness(leaderCompleteness, ids)
     .step("m1", { log: logOf(1, 1) })
     .lead("m1", 1)
     .step("m1", { commitIndex: 2 });
@@ -33,7 +33,7 @@ test("violated by a later leader with another entry at that index", () => {
 });
 
 test("holds for a leader of an earlier term that is elected late, by delayed votes", () => {
-  const run = new Drill(leaderCompleteness, ids).step("m1", { log: logOf(1, 5) }).lead("m1", 5);
+  const run = new RaftHarness(leaderCompleteness, ids).step("m1", { log: logOf(1, 5) }).lead("m1", 5);
   expect(
     run
       .step("m1", { commitIndex: 2 })
@@ -43,7 +43,7 @@ test("holds for a leader of an earlier term that is elected late, by delayed vot
 });
 
 test("violated when a deposed leader commits an entry that its successor lacks", () => {
-  const run = new Drill(leaderCompleteness, ids).step("m1", { log: logOf(1, 1) }).lead("m1", 1);
+  const run = new RaftHarness(leaderCompleteness, ids).step("m1", { log: logOf(1, 1) }).lead("m1", 1);
   expect(run.lead("m2", 2).violated).toBeNull();
   expect(run.step("m1", { commitIndex: 2 }).violated).toBe(
     "m2 leads term 2 without index 2 of term 1, which m1 committed in term 1",
@@ -51,7 +51,7 @@ test("violated when a deposed leader commits an entry that its successor lacks",
 });
 
 test("violated when the only voter commits an entry before it is written, and loses it in a crash", () => {
-  const run = new Drill(leaderCompleteness, ["m1"]).lead("m1", 1);
+  const run = new RaftHarness(leaderCompleteness, ["m1"]).lead("m1", 1);
   run
     .stepUnwritten("m1", { log: logOf(1), commitIndex: 1 })
     .crash("m1")

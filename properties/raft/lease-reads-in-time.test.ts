@@ -1,14 +1,16 @@
 import { expect, test } from "vitest";
 import { leaseReadsInTime } from "./lease-reads-in-time.ts";
-import { appendReplyOf, asked, Drill, leaderOf, logOf, received } from "./testing.ts";
+import { appendReplyOf, clientRequest, leaderOf, logOf, RaftHarness, received } from "./testing.ts";
 
 function run(now: number, answers: boolean) {
-  const drill = new Drill(leaseReadsInTime, ["a", "b", "c"])
+  const harness = new RaftHarness(leaseReadsInTime, ["a", "b", "c"])
     .configure({ readMode: "lease" })
     .lead("a", 1, { log: logOf(1), commitIndex: 1, leader: { ...leaderOf(), round: 1 } });
-  drill.step("a", {}, received("b", appendReplyOf(1, { round: 1 }))).step("a", {}, asked({ kind: "read" }, now));
-  if (answers) drill.reply("a", "r", { kind: "read", readIndex: 1, appliedIndex: 1, result: "" });
-  return drill.judged("a");
+  harness
+    .step("a", {}, received("b", appendReplyOf(1, { round: 1 })))
+    .step("a", {}, clientRequest({ kind: "read" }, now));
+  if (answers) harness.reply("a", "r", { kind: "read", readIndex: 1, appliedIndex: 1, result: "" });
+  return harness.auditLastStep("a");
 }
 
 test("reads are answered at once exactly while the lease lasts", () => {

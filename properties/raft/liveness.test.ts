@@ -4,11 +4,11 @@ import { membersConverge } from "./members-converge.ts";
 import { membershipChangeCompletes } from "./membership-change-completes.ts";
 import { proposalsSettle } from "./proposals-settle.ts";
 import type { RaftProperty } from "./raft-property.ts";
-import { configurationOf, Drill, leaderOf, logOf } from "./testing.ts";
+import { configurationOf, leaderOf, logOf, RaftHarness } from "./testing.ts";
 
 const ids = ["m1", "m2", "m3"];
 const steady = (property: RaftProperty) =>
-  new Drill(property, ids).lead("m1", 4).follow("m2", "m1", 4).follow("m3", "m1", 4);
+  new RaftHarness(property, ids).lead("m1", 4).follow("m2", "m1", 4).follow("m3", "m1", 4);
 
 describe("leader-is-elected", () => {
   test("holds when all members that are up follow one leader", () => {
@@ -16,7 +16,7 @@ describe("leader-is-elected", () => {
   });
 
   test("pending without a leader", () => {
-    expect(new Drill(leaderIsElected, ["m1", "m2"]).crash("m2").pending).toBe(
+    expect(new RaftHarness(leaderIsElected, ["m1", "m2"]).crash("m2").pending).toBe(
       "no member leads: m1 follower in term 0, m2 down",
     );
   });
@@ -37,7 +37,9 @@ describe("leader-is-elected", () => {
   });
 
   test("holds whatever a process outside the cluster does", () => {
-    const run = new Drill(leaderIsElected, ids, configurationOf(["m1", "m2"])).lead("m1", 4).follow("m2", "m1", 4);
+    const run = new RaftHarness(leaderIsElected, ids, configurationOf(["m1", "m2"]))
+      .lead("m1", 4)
+      .follow("m2", "m1", 4);
     expect(run.step("m3", { role: "candidate", currentTerm: 9 }).pending).toBeNull();
   });
 });

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { oneChangePending } from "./one-change-pending.ts";
-import { configurationEntry, configurationOf, Drill, logOf } from "./testing.ts";
+import { configurationEntry, configurationOf, logOf, RaftHarness } from "./testing.ts";
 
 const ids = ["m1", "m2", "m3"];
 const four = configurationOf([...ids, "m4"]);
 const five = configurationOf([...ids, "m4", "m5"]);
 const first = { index: 0, configuration: configurationOf(ids) };
-const leader = () => new Drill(oneChangePending, ids).step("m1", { log: logOf(1, 2) }).lead("m1", 2);
+const leader = () => new RaftHarness(oneChangePending, ids).step("m1", { log: logOf(1, 2) }).lead("m1", 2);
 const one = {
   log: logOf(1, 2, configurationEntry(2, four)),
   configurations: [first, { index: 3, configuration: four }],
@@ -38,6 +38,6 @@ test("violated by a change before the leader has committed an entry of its term"
 });
 
 test("holds when a new leader finds several changes in its log, and does not know whether they are committed", () => {
-  const run = new Drill(oneChangePending, ids).step("m1", two);
+  const run = new RaftHarness(oneChangePending, ids).step("m1", two);
   expect(run.lead("m1", 3).violated).toBeNull();
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { promotionCaughtUp } from "./promotion-caught-up.ts";
-import { configurationOf, Drill, logOf } from "./testing.ts";
+import { configurationOf, logOf, RaftHarness } from "./testing.ts";
 
 const learning = configurationOf(["m1", "m2"], [], ["m3"]);
 const promoted = [
@@ -8,7 +8,7 @@ const promoted = [
   { index: 21, configuration: configurationOf(["m1", "m2", "m3"]) },
 ];
 const log = logOf(...Array.from({ length: 20 }, () => 1));
-const leader = () => new Drill(promotionCaughtUp, ["m1", "m2", "m3"], learning).lead("m1", 1, { log });
+const leader = () => new RaftHarness(promotionCaughtUp, ["m1", "m2", "m3"], learning).lead("m1", 1, { log });
 
 test("holds when the learner lacks a few entries", () => {
   const run = leader().step("m3", { log: logOf(...Array.from({ length: 12 }, () => 1)) });

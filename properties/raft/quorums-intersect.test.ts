@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { disjointQuorum } from "./quorum.ts";
 import { quorumsIntersect } from "./quorums-intersect.ts";
-import { configurationOf, Drill } from "./testing.ts";
+import { configurationOf, RaftHarness } from "./testing.ts";
 
 const ids = ["m1", "m2", "m3"];
 const old = configurationOf(ids);
 const after = (...configurations: ReturnType<typeof configurationOf>[]) =>
-  new Drill(quorumsIntersect, ids).step("m1", {
+  new RaftHarness(quorumsIntersect, ids).step("m1", {
     configurations: [old, ...configurations].map((configuration, index) => ({ index, configuration })),
   });
 
@@ -24,7 +24,7 @@ test("violated by two voters more in one step", () => {
 });
 
 test("holds for a member that joins and does not know earlier configurations", () => {
-  const run = new Drill(quorumsIntersect, ["m4"], configurationOf([]));
+  const run = new RaftHarness(quorumsIntersect, ["m4"], configurationOf([]));
   const configurations = [configurationOf([]), old].map((configuration, index) => ({ index, configuration }));
   expect(run.step("m4", { configurations }).violated).toBeNull();
 });

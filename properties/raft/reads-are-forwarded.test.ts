@@ -1,15 +1,15 @@
 import { expect, test } from "vitest";
 import { readsAreForwarded } from "./reads-are-forwarded.ts";
-import { asked, Drill } from "./testing.ts";
+import { clientRequest, RaftHarness } from "./testing.ts";
 
 function run(forwardReads: boolean, forwards: boolean) {
-  const drill = new Drill(readsAreForwarded, ["a", "b", "c"])
+  const harness = new RaftHarness(readsAreForwarded, ["a", "b", "c"])
     .configure({ forwardReads })
     .follow("a", "b", 1)
-    .step("a", {}, asked({ kind: "read" }));
-  if (forwards) drill.send("a", "b", { kind: "readIndex", term: 1, id: "r" });
-  else drill.reply("a", "r", { kind: "notLeader", leaderHint: "b" });
-  return drill.judged("a");
+    .step("a", {}, clientRequest({ kind: "read" }));
+  if (forwards) harness.send("a", "b", { kind: "readIndex", term: 1, id: "r" });
+  else harness.reply("a", "r", { kind: "notLeader", leaderHint: "b" });
+  return harness.auditLastStep("a");
 }
 
 test("a follower passes a read on exactly with forwardReads", () => {

@@ -1,23 +1,23 @@
 import { expect, test } from "vitest";
 import { readsEnd } from "./reads-end.ts";
-import { configurationOf, Drill, received } from "./testing.ts";
+import { configurationOf, RaftHarness, received } from "./testing.ts";
 
 const readIndex = { kind: "readIndex", term: 4, id: "r" } as const;
 const readIndexReply = { kind: "readIndexReply", term: 4, id: "r", readIndex: 1 } as const;
 const answer = { kind: "read", readIndex: 1, appliedIndex: 1, result: "" } as const;
 
 /** m2 follows m1, m3 is a learner. */
-function cluster(): Drill {
-  const run = new Drill(readsEnd, ["m1", "m2", "m3"], configurationOf(["m1", "m2"], [], ["m3"]));
+function cluster(): RaftHarness {
+  const run = new RaftHarness(readsEnd, ["m1", "m2", "m3"], configurationOf(["m1", "m2"], [], ["m3"]));
   return run.lead("m1", 4).follow("m2", "m1", 4).follow("m3", "m1", 4);
 }
 
 /** A read that m3 has handed to m1. */
-function forwarded(): Drill {
+function forwarded(): RaftHarness {
   return cluster().request("m3", "r", { kind: "read" }).send("m3", "m1", readIndex);
 }
 
-function late(run: Drill): string | null {
+function late(run: RaftHarness): string | null {
   run.now = 400_001;
   return run.pending;
 }

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { readsWaitForCommit } from "./reads-wait-for-commit.ts";
-import { Drill, leaderOf, logOf } from "./testing.ts";
+import { leaderOf, logOf, RaftHarness } from "./testing.ts";
 
 function run(commitIndex: number, readIndex: number) {
   const leader = { ...leaderOf(), pendingReads: [{ id: "r", from: "a", readIndex, round: 1 }] };
-  return new Drill(readsWaitForCommit, ["a", "b", "c"]).lead("a", 2, { log: logOf(1, 2), commitIndex, leader })
+  return new RaftHarness(readsWaitForCommit, ["a", "b", "c"]).lead("a", 2, { log: logOf(1, 2), commitIndex, leader })
     .violated;
 }
 

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { snapshotsAreDue } from "./snapshots-are-due.ts";
-import { compacted, Drill, logOf, snapshotOf } from "./testing.ts";
+import { compacted, logOf, RaftHarness, snapshotOf } from "./testing.ts";
 
 function run(lastApplied: number, compactedTo: number | null) {
   const log = logOf(1, 1, 1);
   const taken =
     compactedTo === null ? {} : { snapshot: snapshotOf(lastApplied, 1, ["a"]), log: compacted(log, compactedTo) };
-  return new Drill(snapshotsAreDue, ["a", "b", "c"])
+  return new RaftHarness(snapshotsAreDue, ["a", "b", "c"])
     .configure({ snapshotEntries: 3, snapshotCatchUpEntries: 1 })
     .step("a", { log, lastApplied, ...taken }).violated;
 }

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { snapshotsAreInstalled } from "./snapshots-are-installed.ts";
-import { compacted, Drill, logOf, received, snapshotOf } from "./testing.ts";
+import { compacted, logOf, RaftHarness, received, snapshotOf } from "./testing.ts";
 
 const snapshot = snapshotOf(2, 1, ["a", "b", "c"]);
 const run = (changes: object) =>
-  new Drill(snapshotsAreInstalled, ["a", "b", "c"])
+  new RaftHarness(snapshotsAreInstalled, ["a", "b", "c"])
     .step("a", { log: logOf(1, 1, 1) })
     .step("a", changes, received("b", { kind: "installSnapshot", term: 1, snapshot, round: 0 })).violated;
 

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { termsAreRespected } from "./terms-are-respected.ts";
-import { appendReplyOf, Drill, received } from "./testing.ts";
+import { appendReplyOf, RaftHarness, received } from "./testing.ts";
 
 const run = (term: number, changes: object) =>
-  new Drill(termsAreRespected, ["a", "b", "c"])
+  new RaftHarness(termsAreRespected, ["a", "b", "c"])
     .follow("a", null, 2)
     .step("a", changes, received("b", appendReplyOf(1, { term })))
-    .judged("a");
+    .auditLastStep("a");
 
 test("a higher term is adopted, and an earlier one changes nothing", () => {
   expect(run(3, { currentTerm: 3 })).toBeNull();

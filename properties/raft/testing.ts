@@ -104,7 +104,7 @@ export function fired(name: string, now = 0): RaftInput {
 }
 
 /** Returns the input with which a client's request with the ID `r` arrives. */
-export function asked(body: RaftRequest, now = 0): RaftInput {
+export function clientRequest(body: RaftRequest, now = 0): RaftInput {
   return { kind: "request", now, wall: 0, id: "r", body };
 }
 
@@ -140,7 +140,7 @@ export function appendReplyOf(matchIndex: number, changes: Partial<AppendReply> 
 }
 
 /** A test harness that feeds scripted steps of Raft members to the monitor of one property. */
-export class Drill {
+export class RaftHarness {
   /** Explanations of all violations, in their order. */
   readonly violations: string[] = [];
   reached = false;
@@ -276,8 +276,13 @@ export class Drill {
    * Lets a member take another step, and returns the first violation, or null. The extra step is needed because a step
    * is checked only when the member takes its next one.
    */
-  judged(id: string): string | null {
+  auditLastStep(id: string): string | null {
     return this.step(id, {}, fired("next")).violated;
+  }
+
+  /** @deprecated Use `auditLastStep`. */
+  judged(id: string): string | null {
+    return this.auditLastStep(id);
   }
 
   /** Changes the settings of all members. */

@@ -1,15 +1,15 @@
 import { expect, test } from "vitest";
-import { asked, Drill, leaderOf, logOf } from "./testing.ts";
+import { clientRequest, leaderOf, logOf, RaftHarness } from "./testing.ts";
 import { transferHandsOver } from "./transfer-hands-over.ts";
 
 function run(matchIndex: number, tells: boolean) {
   const leader = leaderOf({ b: matchIndex });
-  const drill = new Drill(transferHandsOver, ["a", "b", "c"]).lead("a", 1, { log: logOf(1, 1), leader });
-  drill
-    .step("a", { leader: { ...leader, leadTransferee: "b" } }, asked({ kind: "transferLeadership", to: "b" }))
+  const harness = new RaftHarness(transferHandsOver, ["a", "b", "c"]).lead("a", 1, { log: logOf(1, 1), leader });
+  harness
+    .step("a", { leader: { ...leader, leadTransferee: "b" } }, clientRequest({ kind: "transferLeadership", to: "b" }))
     .reply("a", "r", { kind: "transferStarted", to: "b" });
-  if (tells) drill.send("a", "b", { kind: "timeoutNow", term: 1 });
-  return drill.judged("a");
+  if (tells) harness.send("a", "b", { kind: "timeoutNow", term: 1 });
+  return harness.auditLastStep("a");
 }
 
 test("the target is told exactly when it has the whole log", () => {

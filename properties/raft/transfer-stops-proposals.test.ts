@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { asked, Drill, leaderOf, logOf } from "./testing.ts";
+import { clientRequest, leaderOf, logOf, RaftHarness } from "./testing.ts";
 import { transferStopsProposals } from "./transfer-stops-proposals.ts";
 
 const run = (leadTransferee: string | null) =>
-  new Drill(transferStopsProposals, ["a", "b", "c"])
+  new RaftHarness(transferStopsProposals, ["a", "b", "c"])
     .lead("a", 1, { leader: { ...leaderOf(), leadTransferee } })
-    .step("a", { log: logOf(1) }, asked({ kind: "propose", command: "x" })).violated;
+    .step("a", { log: logOf(1) }, clientRequest({ kind: "propose", command: "x" })).violated;
 
 test("the log grows only while there is no transfer", () => {
   expect(run(null)).toBeNull();

@@ -1,13 +1,17 @@
 import { expect, test } from "vitest";
-import { asked, Drill, fired, leaderOf } from "./testing.ts";
+import { clientRequest, fired, leaderOf, RaftHarness } from "./testing.ts";
 import { transferTimesOut } from "./transfer-times-out.ts";
 
 function run(heartbeats: number, abortAt: number) {
-  const drill = new Drill(transferTimesOut, ["a", "b", "c"])
+  const harness = new RaftHarness(transferTimesOut, ["a", "b", "c"])
     .lead("a", 1)
-    .step("a", { leader: { ...leaderOf(), leadTransferee: "b" } }, asked({ kind: "transferLeadership", to: "b" }));
-  for (let i = 0; i < heartbeats; i++) drill.step("a", {}, fired("heartbeat"));
-  return drill.step("a", { leader: leaderOf() }, fired("transfer", abortAt)).judged("a");
+    .step(
+      "a",
+      { leader: { ...leaderOf(), leadTransferee: "b" } },
+      clientRequest({ kind: "transferLeadership", to: "b" }),
+    );
+  for (let i = 0; i < heartbeats; i++) harness.step("a", {}, fired("heartbeat"));
+  return harness.step("a", { leader: leaderOf() }, fired("transfer", abortAt)).auditLastStep("a");
 }
 
 test("a transfer lasts for one election timeout", () => {

@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
-import { Drill, logOf, received } from "./testing.ts";
+import { logOf, RaftHarness, received } from "./testing.ts";
 import { votesAreAnswered } from "./votes-are-answered.ts";
 
 function run(lastLogIndex: number, voteGranted: boolean) {
   const request = received("b", { kind: "requestVote", term: 2, lastLogIndex, lastLogTerm: 1, transfer: true });
-  return new Drill(votesAreAnswered, ["a", "b", "c"])
+  return new RaftHarness(votesAreAnswered, ["a", "b", "c"])
     .follow("a", "c", 1, { log: logOf(1, 1) })
     .step("a", { currentTerm: 2 }, request)
     .send("a", "b", { kind: "requestVoteReply", term: 2, voteGranted })
-    .judged("a");
+    .auditLastStep("a");
 }
 
 test("a vote is granted exactly to a log that is up-to-date", () => {

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { ClusterDrill } from "../cluster/testing.ts";
+import { ClusterHarness } from "../cluster/testing.ts";
 import { boundPodsPassedFilters } from "./bound-pods-passed-filters.ts";
 import { decided, nodeOf, pendingPod, schedulerState } from "./testing.ts";
 
 const nodes = [nodeOf("n1"), nodeOf("n2", { unschedulable: true })];
 const state = schedulerState(nodes, [pendingPod("x", { node: "n1", cpu: "1" })]);
 const after = (pod: unknown, more: object) =>
-  new ClusterDrill(boundPodsPassedFilters).step("scheduler-1", decided(state, pod, more)).violated;
+  new ClusterHarness(boundPodsPassedFilters).step("scheduler-1", decided(state, pod, more)).violated;
 
 test("holds if the node fits, or if there is none", () => {
   expect(after(pendingPod("a"), { node: "n1" })).toBeNull();
@@ -37,7 +37,7 @@ test("the anti-affinity of nominated pods counts only if a pod on a node has som
   ];
   expect(after(pendingPod("a", { cpu: "100m" }), { node: "n1", nominations })).toBeNull();
   const there = pendingPod("c", { node: "n2", cpu: "100m", labels: { app: "c" }, spec: { affinity } });
-  const run = new ClusterDrill(boundPodsPassedFilters);
+  const run = new ClusterHarness(boundPodsPassedFilters);
   const decision = decided(schedulerState(nodes, [there]), pendingPod("a", { cpu: "100m" }), {
     node: "n1",
     nominations,
@@ -56,7 +56,7 @@ test("the filter is also skipped if the only pod with anti-affinity is on a node
   const violated = (labels: object) => {
     const known = schedulerState([nodeOf("n1"), nodeOf("n2", { labels })], [there]);
     const decision = decided(known, pendingPod("a"), { node: "n1", nominations });
-    return new ClusterDrill(boundPodsPassedFilters).step("scheduler-1", decision).violated;
+    return new ClusterHarness(boundPodsPassedFilters).step("scheduler-1", decision).violated;
   };
   expect(violated({})).toBeNull();
   expect(violated({ rack: "r1" })).toContain("InterPodAffinity, with nominated pods");

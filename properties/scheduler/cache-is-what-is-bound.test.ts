@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { orderedMapFrom } from "../../models/kernel/index.ts";
 import { podInfoOf } from "../../models/scheduler/framework/pod-info.ts";
-import { ClusterDrill, type Loose, objectOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf } from "../cluster/testing.ts";
 import { cacheIsWhatIsBound } from "./cache-is-what-is-bound.ts";
 import { nodeOf, pendingPod, schedulerState } from "./testing.ts";
 
@@ -11,8 +11,10 @@ const assumed = pendingPod("y", { node: "n1" });
 const waits = pendingPod("y");
 const good = schedulerState([n1], [bound, waits], { assumed: [assumed] });
 const seen = (state: Loose) =>
-  new ClusterDrill(cacheIsWhatIsBound, undefined, { "scheduler-1": schedulerState([], []) }).step("scheduler-1", state)
-    .violated;
+  new ClusterHarness(cacheIsWhatIsBound, undefined, { "scheduler-1": schedulerState([], []) }).step(
+    "scheduler-1",
+    state,
+  ).violated;
 
 test("holds for bound pods, and for assumed ones that are being bound", () => {
   expect(seen(good)).toBeNull();

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { ClusterDrill } from "../cluster/testing.ts";
+import { ClusterHarness } from "../cluster/testing.ts";
 import { decisionsAreTheNaiveOnes } from "./decisions-are-the-naive-ones.ts";
 import { decided, nodeOf, pendingPod, schedulerState } from "./testing.ts";
 
 const state = schedulerState([nodeOf("n1"), nodeOf("n2")], [pendingPod("x", { node: "n1", cpu: "1" })]);
 const after = (pod: unknown, more: object) =>
-  new ClusterDrill(decisionsAreTheNaiveOnes).step("scheduler-1", decided(state, pod, more)).violated;
+  new ClusterHarness(decisionsAreTheNaiveOnes).step("scheduler-1", decided(state, pod, more)).violated;
 
 test("holds for the best node, or for none if none fits", () => {
   expect(after(pendingPod("a"), { node: "n2" })).toBeNull();

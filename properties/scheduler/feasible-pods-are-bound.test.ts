@@ -1,32 +1,32 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, objectOf } from "../cluster/testing.ts";
+import { ClusterHarness, objectOf } from "../cluster/testing.ts";
 import { feasiblePodsAreBound } from "./feasible-pods-are-bound.ts";
 import { nodeOf, pendingPod } from "./testing.ts";
 
-const drill = () => new ClusterDrill(feasiblePodsAreBound).put(nodeOf("n1")).put(nodeOf("n2", { zone: "b" }));
+const harness = () => new ClusterHarness(feasiblePodsAreBound).put(nodeOf("n1")).put(nodeOf("n2", { zone: "b" }));
 
 test("pending while a waiting pod fits on a node, whatever its condition says", () => {
   const status = { conditions: [{ type: "PodScheduled", status: "False", message: "0/2 nodes are available" }] };
-  expect(drill().put(pendingPod("a", { status })).pending).toBe(
+  expect(harness().put(pendingPod("a", { status })).pending).toBe(
     "pod default/a is not bound, although n1 can take it: 0/2 nodes are available",
   );
 });
 
 test("not pending if the pod fits nowhere, is gated, is being deleted, or belongs to another scheduler", () => {
-  expect(drill().put(pendingPod("a", { cpu: "3" })).pending).toBeNull();
-  const full = drill()
+  expect(harness().put(pendingPod("a", { cpu: "3" })).pending).toBeNull();
+  const full = harness()
     .put(pendingPod("x", { node: "n1", cpu: "2" }))
     .put(pendingPod("y", { node: "n2", cpu: "2" }));
   expect(full.put(pendingPod("a")).pending).toBeNull();
   expect(full.put(pendingPod("x", { node: "n1", cpu: "2", phase: "Failed" })).pending).toContain("n1 can take it");
-  expect(drill().put(pendingPod("a", { spec: { schedulingGates: [{ name: "g" }] } })).pending).toBeNull();
-  expect(drill().put(pendingPod("a", { deleting: true })).pending).toBeNull();
-  expect(drill().put(pendingPod("a", { spec: { schedulerName: "other" } })).pending).toBeNull();
+  expect(harness().put(pendingPod("a", { spec: { schedulingGates: [{ name: "g" }] } })).pending).toBeNull();
+  expect(harness().put(pendingPod("a", { deleting: true })).pending).toBeNull();
+  expect(harness().put(pendingPod("a", { spec: { schedulerName: "other" } })).pending).toBeNull();
 });
 
 test("room of a nominated pod does not count as free", () => {
   const kept = pendingPod("b", { cpu: "2", priority: 5, status: { nominatedNodeName: "n1" } });
-  const run = drill()
+  const run = harness()
     .put(pendingPod("y", { node: "n2", cpu: "2" }))
     .put(kept);
   expect(run.put(pendingPod("a", { priority: 0 })).pending).toContain("pod default/b is not bound");
@@ -52,7 +52,7 @@ test("claims limit the nodes on which a pod fits", () => {
       nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
     },
   });
-  const run = drill()
+  const run = harness()
     .put(storageClass)
     .put(pendingPod("a", { spec: { volumes } }));
   expect(run.pending).toBeNull();
@@ -67,7 +67,7 @@ test("not pending for a nominated pod whose anti-affinity selects the replacemen
     const terms = [{ topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: { app } } }];
     const spec = { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } } };
     const preemptor = pendingPod("a", { priority: 5, spec, status: { nominatedNodeName: "n1" } });
-    return drill().put(preemptor).put(pendingPod("low"));
+    return harness().put(preemptor).put(pendingPod("low"));
   };
   expect(avoiding("web").pending).toBeNull();
   expect(avoiding("web").exemptions.map(({ object }) => object)).toEqual(["Pod default/a", "Pod default/low"]);

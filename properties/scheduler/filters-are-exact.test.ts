@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose } from "../cluster/testing.ts";
 import { filtersAreExact } from "./filters-are-exact.ts";
 import { decided, nodeOf, pendingPod, schedulerState } from "./testing.ts";
 
 const state = schedulerState([nodeOf("n1"), nodeOf("n2"), nodeOf("n3", { unschedulable: true })], []);
-const after = (next: Loose) => new ClusterDrill(filtersAreExact).step("scheduler-1", next).violated;
+const after = (next: Loose) => new ClusterHarness(filtersAreExact).step("scheduler-1", next).violated;
 
 test("exactly the nodes that pass are scored", () => {
   const scored = (...nodes: readonly string[]) =>

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { orderedMapFrom } from "../../models/kernel/index.ts";
 import { HOSTNAME_LABEL } from "../../models/machinery/well-known.ts";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose } from "../cluster/testing.ts";
 import { helpfulEventsRequeue } from "./helpful-events-requeue.ts";
 import { nodeOf, pendingPod, queued, schedulerState } from "./testing.ts";
 
@@ -25,7 +25,7 @@ function stateOf(node: Loose, others: readonly Loose[], plugin: string, place = 
 }
 
 function after(first: Loose, ...states: readonly Loose[]): string | null {
-  const run = new ClusterDrill(helpfulEventsRequeue, undefined, { "scheduler-1": first });
+  const run = new ClusterHarness(helpfulEventsRequeue, undefined, { "scheduler-1": first });
   for (const state of states) run.step("scheduler-1", state);
   return run.violated;
 }

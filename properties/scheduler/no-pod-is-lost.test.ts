@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { orderedMapFrom } from "../../models/kernel/index.ts";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose } from "../cluster/testing.ts";
 import { noPodIsLost } from "./no-pod-is-lost.ts";
 import { nodeOf, pendingPod, queued, schedulerState } from "./testing.ts";
 
 const a = pendingPod("a");
 const state = schedulerState([nodeOf("n1")], [a]);
 const seen = (after: Loose) =>
-  new ClusterDrill(noPodIsLost, undefined, { "scheduler-1": schedulerState([], []) }).step("scheduler-1", after)
+  new ClusterHarness(noPodIsLost, undefined, { "scheduler-1": schedulerState([], []) }).step("scheduler-1", after)
     .violated;
 
 test("violated by a waiting pod that is in none of the places", () => {

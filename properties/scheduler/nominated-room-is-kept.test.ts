@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill } from "../cluster/testing.ts";
+import { ClusterHarness } from "../cluster/testing.ts";
 import { nominatedRoomIsKept } from "./nominated-room-is-kept.ts";
 import { decided, nodeOf, pendingPod, schedulerState } from "./testing.ts";
 
@@ -8,7 +8,7 @@ const first = pendingPod("first", { cpu: "1500m", priority: 10 });
 const later = (cpu: string, priority: number) => pendingPod("later", { cpu, priority });
 const begin = (pods: readonly object[] = [first]) => {
   const state = schedulerState(nodes, pods);
-  const run = new ClusterDrill(nominatedRoomIsKept);
+  const run = new ClusterHarness(nominatedRoomIsKept);
   return { run: run.step("scheduler-1", decided(state, first, { nominated: "n1" })), state };
 };
 const takes = ({ run, state }: ReturnType<typeof begin>, pod: object, more: object = {}) =>

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose, objectOf, ownedBy, withMeta } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, ownedBy, withMeta } from "../cluster/testing.ts";
 import { nominationsEnd } from "./nominations-end.ts";
 import { pendingPod } from "./testing.ts";
 
 test("pending while a waiting pod is nominated", () => {
-  const run = new ClusterDrill(nominationsEnd).put(pendingPod("a"));
+  const run = new ClusterHarness(nominationsEnd).put(pendingPod("a"));
   expect(run.pending).toBeNull();
   run.put(pendingPod("a", { status: { nominatedNodeName: "n1" } }));
   expect(run.pending).toBe("pod default/a is nominated to n1, but neither bound nor released");
@@ -18,12 +18,12 @@ test("not pending if anti-affinity keeps the pod out of its zone", () => {
   });
   const status = { nominatedNodeName: "n1" };
   const pending = (...pods: readonly object[]) =>
-    pods.reduce<ClusterDrill>((run, pod) => run.put(pod), new ClusterDrill(nominationsEnd)).pending;
+    pods.reduce<ClusterHarness>((run, pod) => run.put(pod), new ClusterHarness(nominationsEnd)).pending;
   const ZONE = "topology.kubernetes.io/zone";
   expect(pending(pendingPod("a", { status, spec: apart(ZONE) }))).toBeNull();
   expect(pending(pendingPod("a", { status }), pendingPod("b", { node: "n2", spec: apart(ZONE) }))).toBeNull();
   expect(pending(pendingPod("a", { status, spec: apart("kubernetes.io/hostname") }))).toContain("is nominated to n1");
-  expect(new ClusterDrill(nominationsEnd).put(pendingPod("a", { status, spec: apart(ZONE) })).exemptions).toEqual([
+  expect(new ClusterHarness(nominationsEnd).put(pendingPod("a", { status, spec: apart(ZONE) })).exemptions).toEqual([
     { object: "Pod default/a", reason: "the victims of a preemption may keep returning" },
   ]);
 });
@@ -36,7 +36,7 @@ test("not pending if a replaced victim can take the pod's claim, or its place in
   const bare = withMeta(pendingPod("b", { node: "n1", spec: { volumes } }), { labels: { app: "web" } });
   const replaced = withMeta(bare, ownedBy(objectOf("ReplicaSet", "web")));
   const pending = (victim: Loose, spec: Loose, mode = "ReadWriteOnce") =>
-    new ClusterDrill(nominationsEnd)
+    new ClusterHarness(nominationsEnd)
       .put(objectOf("PersistentVolumeClaim", "data", { spec: { accessModes: [mode] } }))
       .put(victim)
       .put(nominated(spec)).pending;
@@ -52,7 +52,7 @@ test("not pending if a replaced victim can take the pod's claim, or its place in
 
 test("not pending if a victim terminates on a node without a kubelet", () => {
   const runOn = (node: string) =>
-    new ClusterDrill(nominationsEnd)
+    new ClusterHarness(nominationsEnd)
       .put(withMeta(pendingPod("b", { node }), { deletionTimestamp: "2026-01-01T00:00:00Z" }))
       .put(nominated({}, node));
   expect(runOn("node-1").pending).toContain("is nominated");

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { orderedMapFrom } from "../../models/kernel/index.ts";
-import { ClusterDrill } from "../cluster/testing.ts";
+import { ClusterHarness } from "../cluster/testing.ts";
 import { nominationsFollowStatuses } from "./nominations-follow-statuses.ts";
 import { pendingPod, schedulerState } from "./testing.ts";
 
@@ -11,7 +11,7 @@ function stateWith(said: string, kept: string) {
 }
 
 const after = (before: object, now: object) =>
-  new ClusterDrill(nominationsFollowStatuses, ["scheduler-1"], { "scheduler-1": before }).step("scheduler-1", now)
+  new ClusterHarness(nominationsFollowStatuses, ["scheduler-1"], { "scheduler-1": before }).step("scheduler-1", now)
     .violated;
 
 test("holds if the scheduler follows a change, or is ahead of the status", () => {

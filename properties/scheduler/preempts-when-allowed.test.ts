@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose } from "../cluster/testing.ts";
 import { preemptsWhenAllowed } from "./preempts-when-allowed.ts";
 import { decided, nodeOf, pendingPod, schedulerState } from "./testing.ts";
 
 const low = pendingPod("low", { node: "n1", cpu: "2" });
 const preempting = { nominated: "n1", victims: [low] };
 const after = (there: Loose, more: Loose, decision: Loose) =>
-  new ClusterDrill(preemptsWhenAllowed).step(
+  new ClusterHarness(preemptsWhenAllowed).step(
     "scheduler-1",
     decided(schedulerState([nodeOf("n1")], [there]), pendingPod("a", { priority: 10, ...more }), decision),
   ).violated;

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { orderedMapFrom } from "../../models/kernel/index.ts";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose } from "../cluster/testing.ts";
 import { queueIsInOrder } from "./queue-is-in-order.ts";
 import { pendingPod, queued, schedulerState } from "./testing.ts";
 
 /** The pods enter the queue one after the other. Then the last one is tried. */
 function lastTried(...pods: readonly Loose[]): string | null {
   const state = schedulerState([], pods);
-  const run = new ClusterDrill(queueIsInOrder, ["scheduler-1"], { "scheduler-1": state });
+  const run = new ClusterHarness(queueIsInOrder, ["scheduler-1"], { "scheduler-1": state });
   const step = (count: number, now: number, attempt: Loose = null) => {
     const queue = { ...state.queue, pods: orderedMapFrom(pods.slice(0, count).map((pod) => queued(pod))) };
     run.step("scheduler-1", { queue, attempt }, { kind: "timer", now, wall: 0, name: "tick" });
@@ -32,7 +32,7 @@ test("no pod is tried before all informers have their first list", () => {
   const pod = pendingPod("a");
   const state = schedulerState([], [pod]);
   const informers = state.api.informers.map((one: Loose) => ({ ...one, synced: one.spec.resource === "pods" }));
-  const run = new ClusterDrill(queueIsInOrder, ["scheduler-1"], { "scheduler-1": state });
+  const run = new ClusterHarness(queueIsInOrder, ["scheduler-1"], { "scheduler-1": state });
   run.step("scheduler-1", { api: { informers }, attempt: { queued: queued(pod)[1], pod: { pod } } });
   expect(run.violated).toBe("scheduler-1 tries default/a, although it has not listed the nodes yet");
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose } from "../cluster/testing.ts";
 import { requestsFollowDecisions } from "./requests-follow-decisions.ts";
 import { decided, nodeOf, pendingPod, schedulerState } from "./testing.ts";
 
@@ -8,7 +8,7 @@ const pod = pendingPod("a", { priority: 10 });
 
 function after(decision: Loose, request: Loose, stored: Loose = low): string | null {
   const state = decided(schedulerState([nodeOf("n1")], [low]), pod, decision);
-  const run = new ClusterDrill(requestsFollowDecisions).put(stored).step("scheduler-1", state);
+  const run = new ClusterHarness(requestsFollowDecisions).put(stored).step("scheduler-1", state);
   run.call("scheduler-1", { resource: "pods", namespace: "default", ...request });
   return run.violated;
 }

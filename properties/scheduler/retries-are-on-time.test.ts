@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { orderedMapFrom } from "../../models/kernel/index.ts";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose } from "../cluster/testing.ts";
 import { retriesAreOnTime } from "./retries-are-on-time.ts";
 import { decided, pendingPod, queued, schedulerState } from "./testing.ts";
 
@@ -10,8 +10,8 @@ const queueWith = (entry: Loose) => ({ queue: { ...state.queue, pods: orderedMap
 const at = (seconds: number, name = "tick") => ({ kind: "timer", now: seconds * 1e6, wall: 0, name }) as const;
 
 /** The pod is rejected at 0 s, and gets this place. Then the scheduler takes steps at these times. */
-function rejected(entry: Loose, ...seconds: readonly number[]): ClusterDrill {
-  const run = new ClusterDrill(retriesAreOnTime, ["scheduler-1"], { "scheduler-1": state });
+function rejected(entry: Loose, ...seconds: readonly number[]): ClusterHarness {
+  const run = new ClusterHarness(retriesAreOnTime, ["scheduler-1"], { "scheduler-1": state });
   run.step("scheduler-1", queueWith({})).step("scheduler-1", { ...decided(state, pod), ...queueWith(entry) });
   for (const second of seconds) run.step("scheduler-1", {}, at(second));
   return run;
@@ -38,7 +38,7 @@ test("a pod without gates is not held back", () => {
 
 test("a rejected pod waits for an event, unless one has come during its attempt", () => {
   const rejectedAfter = (during: Loose, entry: Loose) =>
-    new ClusterDrill(retriesAreOnTime, ["scheduler-1"], { "scheduler-1": state })
+    new ClusterHarness(retriesAreOnTime, ["scheduler-1"], { "scheduler-1": state })
       .step("scheduler-1", { attempt: { queued: queued(pod)[1] } })
       .step("scheduler-1", during)
       .step("scheduler-1", { lastDecision: decided(state, pod).lastDecision, attempt: null, ...queueWith(entry) })

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { ClusterDrill } from "../cluster/testing.ts";
+import { ClusterHarness } from "../cluster/testing.ts";
 import { retriesBackOff } from "./retries-back-off.ts";
 import { decided, nodeOf, pendingPod, schedulerState } from "./testing.ts";
 
-function tried(...seconds: readonly number[]): ClusterDrill {
-  const run = new ClusterDrill(retriesBackOff);
+function tried(...seconds: readonly number[]): ClusterHarness {
+  const run = new ClusterHarness(retriesBackOff);
   let state = schedulerState([nodeOf("n1")], []);
   for (const second of seconds) {
     state = decided(state, pendingPod("a", { cpu: "9" }));

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { ClusterDrill } from "../cluster/testing.ts";
+import { ClusterHarness } from "../cluster/testing.ts";
 import { scoresAreExact } from "./scores-are-exact.ts";
 import { decided, nodeOf, pendingPod, schedulerState } from "./testing.ts";
 
 const state = schedulerState([nodeOf("n1"), nodeOf("n2")], [pendingPod("x", { node: "n1", cpu: "1" })]);
 const after = (scores: readonly { node: string; total: number }[]) =>
-  new ClusterDrill(scoresAreExact).step("scheduler-1", decided(state, pendingPod("a"), { node: "n2", scores }))
+  new ClusterHarness(scoresAreExact).step("scheduler-1", decided(state, pendingPod("a"), { node: "n2", scores }))
     .violated;
 
 test("holds for the sum of the formulas, and is violated by any other number", () => {

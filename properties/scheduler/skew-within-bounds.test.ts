@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill } from "../cluster/testing.ts";
+import { ClusterHarness } from "../cluster/testing.ts";
 import { skewWithinBounds } from "./skew-within-bounds.ts";
 import { decided, nodeOf, pendingPod, schedulerState } from "./testing.ts";
 
@@ -15,7 +15,8 @@ const state = schedulerState(nodes, [
   pendingPod("y", { node: "n1", labels: { app: "b" } }),
 ]);
 const after = (spec: object, node: string) =>
-  new ClusterDrill(skewWithinBounds).step("scheduler-1", decided(state, pendingPod("a", { spec }), { node })).violated;
+  new ClusterHarness(skewWithinBounds).step("scheduler-1", decided(state, pendingPod("a", { spec }), { node }))
+    .violated;
 
 test("holds if no domain is ahead by more than maxSkew", () => {
   expect(after(spread(ZONE), "n3")).toBeNull();

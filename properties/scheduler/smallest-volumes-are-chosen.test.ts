@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { orderedMapFrom } from "../../models/kernel/index.ts";
-import { ClusterDrill, type Loose, objectOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf } from "../cluster/testing.ts";
 import { smallestVolumesAreChosen } from "./smallest-volumes-are-chosen.ts";
 import { decided, nodeOf, pendingPod, schedulerState } from "./testing.ts";
 
@@ -21,7 +21,7 @@ function after(chosen: Loose): string | null {
   const toWrite = [{ ...chosen, spec: { ...chosen.spec, claimRef: claim.metadata } }];
   const bindings = orderedMapFrom([["Pod-a", { toWrite, written: [] }]]);
   const state = decided(schedulerState([nodeOf("n1")], [], { others, bindings }), pod, { node: "n1" });
-  return new ClusterDrill(smallestVolumesAreChosen).step("scheduler-1", state).violated;
+  return new ClusterHarness(smallestVolumesAreChosen).step("scheduler-1", state).violated;
 }
 
 test("holds for the smallest volume, and is violated by a larger one", () => {
@@ -42,7 +42,7 @@ test("a volume that two pods have shared is free again when the binding of one h
     });
   const shared = decided(stateWith(["Pod-b", cycle(second)], ["Pod-c", cycle(second)]), pendingPod("c"));
   const takesSmall = decided(stateWith(["Pod-a", cycle(first)], ["Pod-c", cycle(second)]), pod, { node: "n1" });
-  const drill = () => new ClusterDrill(smallestVolumesAreChosen);
-  expect(drill().step("scheduler-1", shared).step("scheduler-1", takesSmall).violated).toBeNull();
-  expect(drill().step("scheduler-1", takesSmall).violated).toContain("gets small instead of large");
+  const harness = () => new ClusterHarness(smallestVolumesAreChosen);
+  expect(harness().step("scheduler-1", shared).step("scheduler-1", takesSmall).violated).toBeNull();
+  expect(harness().step("scheduler-1", takesSmall).violated).toContain("gets small instead of large");
 });

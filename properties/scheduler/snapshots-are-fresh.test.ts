@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose } from "../cluster/testing.ts";
 import { snapshotsAreFresh } from "./snapshots-are-fresh.ts";
 import { nodeOf, pendingPod, schedulerState } from "./testing.ts";
 
@@ -7,7 +7,7 @@ const attempt = { queued: { key: "default/a" } };
 const n1 = nodeOf("n1");
 const good = schedulerState([n1], [pendingPod("x", { node: "n1" })]);
 const taken = (state: Loose) =>
-  new ClusterDrill(snapshotsAreFresh, undefined, { "scheduler-1": good }).step("scheduler-1", { ...state, attempt })
+  new ClusterHarness(snapshotsAreFresh, undefined, { "scheduler-1": good }).step("scheduler-1", { ...state, attempt })
     .violated;
 
 test("holds if the snapshot equals the cache", () => {

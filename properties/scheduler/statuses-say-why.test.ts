@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { orderedMapFrom } from "../../models/kernel/index.ts";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose } from "../cluster/testing.ts";
 import { statusesSayWhy } from "./statuses-say-why.ts";
 import { decided, nodeOf, pendingPod, schedulerState } from "./testing.ts";
 
@@ -15,7 +15,7 @@ function after(status: Loose, patched: Loose, decision: Loose = {}, kept = decis
   const request = { verb: "patch", resource: "pods", subresource: "status", patch };
   const api = { ...state.api, calls: orderedMapFrom([["1", { deadline: 0, request }]]) };
   const queue = { nominator: { byPod: orderedMapFrom([["Pod-a", { node: kept }]]) } };
-  return new ClusterDrill(statusesSayWhy).step("scheduler-1", { ...state, api, queue }).violated;
+  return new ClusterHarness(statusesSayWhy).step("scheduler-1", { ...state, api, queue }).violated;
 }
 
 test("the condition is written, unless the pod has it", () => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, objectOf } from "../cluster/testing.ts";
+import { ClusterHarness, objectOf } from "../cluster/testing.ts";
 import { decided, nodeOf, pendingPod, schedulerState } from "./testing.ts";
 import { victimsAreNeeded } from "./victims-are-needed.ts";
 
@@ -10,7 +10,7 @@ const low = on("n1", "low", "1", 1);
 const tiny = on("n1", "tiny", "500m", 2);
 const high = on("n2", "high", "2", 9);
 const after = (pods: readonly object[], more: object, others = {}) =>
-  new ClusterDrill(victimsAreNeeded).step(
+  new ClusterHarness(victimsAreNeeded).step(
     "scheduler-1",
     decided(schedulerState(nodes, pods, { others }), pendingPod("a", { cpu: "1", priority: 10 }), more),
   ).violated;

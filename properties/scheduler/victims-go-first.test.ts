@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill } from "../cluster/testing.ts";
+import { ClusterHarness } from "../cluster/testing.ts";
 import { decided, nodeOf, pendingPod, schedulerState } from "./testing.ts";
 import { victimsGoFirst } from "./victims-go-first.ts";
 
@@ -7,10 +7,10 @@ const low = pendingPod("low", { node: "n1", cpu: "2" });
 const pod = pendingPod("a", { priority: 10 });
 const state = schedulerState([nodeOf("n1")], [low]);
 const preempted = (more = {}) =>
-  new ClusterDrill(victimsGoFirst)
+  new ClusterHarness(victimsGoFirst)
     .put(low)
     .step("scheduler-1", decided(state, pod, { nominated: "n1", victims: [low], ...more }));
-const retried = (run: ClusterDrill) => run.step("scheduler-1", decided(state, pod)).violated;
+const retried = (run: ClusterHarness) => run.step("scheduler-1", decided(state, pod)).violated;
 
 test("victims are deleted first, unless the preemption has failed", () => {
   expect(retried(preempted().remove(low))).toBeNull();

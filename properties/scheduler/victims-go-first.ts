@@ -8,7 +8,7 @@ import { priorityOf } from "./feasible.ts";
 import { statusPatchIn } from "./status-patches.ts";
 
 /** The actions that a scheduler must still complete after deciding to preempt. */
-interface Duties {
+interface ExpectedActions {
   readonly victims: readonly Pod[];
   /** The UIDs of pods whose nomination must be cleared. */
   readonly outranked: Set<Uid>;
@@ -31,7 +31,7 @@ export const victimsGoFirst: ClusterProperty = {
     const ledger = clusterLedgerOf(context);
     const decisions = decisionsOf(context);
     /** The unfinished preemptions, by scheduler and then by the UID of the preemptor. */
-    const open = new Map<ProcessId, Map<Uid, Duties>>();
+    const open = new Map<ProcessId, Map<Uid, ExpectedActions>>();
     const stays = (victim: Pod) => {
       const stored = ledger.byUid(uidOf(victim))?.object as Pod | undefined;
       return stored !== undefined && !isDeleting(stored) && !isTerminal(stored);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { orderedMapFrom } from "../../models/kernel/index.ts";
-import { ClusterDrill, type Loose, withMeta } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, withMeta } from "../cluster/testing.ts";
 import { nodeOf, pendingPod, queued, schedulerState } from "./testing.ts";
 import { waitingPodsFitNowhere } from "./waiting-pods-fit-nowhere.ts";
 
@@ -12,7 +12,7 @@ function waiting(cpu: string, more: Loose = {}): Loose {
   return { ...state, queue: { ...state.queue, pods: orderedMapFrom([entry]), unschedulable } };
 }
 const flushed = (state: Loose, seconds: number) =>
-  new ClusterDrill(waitingPodsFitNowhere, undefined, { "scheduler-1": state }).step(
+  new ClusterHarness(waitingPodsFitNowhere, undefined, { "scheduler-1": state }).step(
     "scheduler-1",
     { ...state, queue: schedulerState([], []).queue },
     { kind: "timer", now: seconds * 1e6, wall: 0, name: "queue" },
@@ -21,7 +21,7 @@ const flushed = (state: Loose, seconds: number) =>
 test("violated by a fitting pod that is flushed, or still unschedulable at the end", () => {
   const said = "default/a fits on n1, but scheduler-1 still has it as unschedulable, and does not try it again";
   expect(flushed(waiting("1"), 300)).toBe(said);
-  const run = new ClusterDrill(waitingPodsFitNowhere, undefined, { "scheduler-1": waiting("1") });
+  const run = new ClusterHarness(waitingPodsFitNowhere, undefined, { "scheduler-1": waiting("1") });
   expect(run.atEnd().violated).toBe(said);
 });
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { orderedMapFrom } from "../../models/kernel/index.ts";
-import { ClusterDrill, type Loose, objectOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf } from "../cluster/testing.ts";
 import { nodeOf, pendingPod, queued, schedulerState } from "./testing.ts";
 import { waitsEnd } from "./waits-end.ts";
 
@@ -12,7 +12,7 @@ test("a pod waits for its claim only while that is neither bound nor gone", () =
     const waiting = orderedMapFrom([["Pod-a", { queued: queued(pod)[1], node: "n1", written: [volume] }]]);
     const others = { persistentvolumeclaims, persistentvolumes: [volume] };
     const state = schedulerState([nodeOf("n1")], [pod], { others, waiting });
-    return new ClusterDrill(waitsEnd, undefined, { "scheduler-1": schedulerState([], []) }).step("scheduler-1", state)
+    return new ClusterHarness(waitsEnd, undefined, { "scheduler-1": schedulerState([], []) }).step("scheduler-1", state)
       .violated;
   };
   const claim = (more: Loose) => objectOf("PersistentVolumeClaim", "c", more);
@@ -29,7 +29,7 @@ test("a preemptor is tried again if its preemption ends before a victim is delet
     const state = schedulerState([nodeOf("n1")], [pod, victim]);
     const preemptions = orderedMapFrom([["Pod-a", { key: "default/a", victims: [{ pod: victim }] }]]);
     const queue = { ...state.queue, pods: orderedMapFrom([queued(pod, { place })]) };
-    const run = new ClusterDrill(waitsEnd, undefined, { "scheduler-1": { ...state, preemptions } });
+    const run = new ClusterHarness(waitsEnd, undefined, { "scheduler-1": { ...state, preemptions } });
     return run.put(victim).step("scheduler-1", { ...state, queue }).violated;
   };
   expect(ended("active", false)).toBeNull();

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { TxnRequest } from "../../models/store/types.ts";
 import { accountsBalance } from "./accounts-balance.ts";
-import { newWork, putOf, StoreDrill } from "./testing.ts";
+import { newWork, putOf, StoreHarness } from "./testing.ts";
 
 const transfer = { kind: "transfer" as const, session: 0, from: "a", to: "b", amount: 5 };
 const same = (key: string, operand: number) => ({ key, target: "mod", result: "equal", operand }) as const;
@@ -12,12 +12,12 @@ const swap = (a: string, b: string): TxnRequest => ({
   failure: [],
 });
 const opened = () =>
-  new StoreDrill(accountsBalance).ask("c1", "t", transfer).run(putOf("a", "10")).run(putOf("b", "10"));
+  new StoreHarness(accountsBalance).ask("c1", "t", transfer).run(putOf("a", "10")).run(putOf("b", "10"));
 /** A client that moves money makes a call for it, which is applied. */
-const move = (drill: StoreDrill, txn: TxnRequest) => {
+const move = (harness: StoreHarness, txn: TxnRequest) => {
   const work = { ...newWork("t", transfer), step: "swap", call: txn };
-  const [session] = drill.client("c1").state.sessions;
-  return drill.stepClient("c1", { sessions: [{ ...session!, work }] }).write("c1", "m1", "t.1", txn);
+  const [session] = harness.client("c1").state.sessions;
+  return harness.stepClient("c1", { sessions: [{ ...session!, work }] }).write("c1", "m1", "t.1", txn);
 };
 
 test("holds for deposits, and for transfers that take from one account what they add to the other", () => {

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { logOf } from "../raft/testing.ts";
 import { acknowledgedWritesSurvive } from "./acknowledged-writes-survive.ts";
-import { putOf, StoreDrill } from "./testing.ts";
+import { putOf, StoreHarness } from "./testing.ts";
 
-const written = () => new StoreDrill(acknowledgedWritesSurvive).write("c1", "m1", "w1", putOf("a", "1"));
+const written = () => new StoreHarness(acknowledgedWritesSurvive).write("c1", "m1", "w1", putOf("a", "1"));
 
 test("holds when the write is kept, overwritten or deleted", () => {
   expect(written().lead("m2", 2).atEnd().violated).toBeNull();
@@ -13,7 +13,7 @@ test("holds when the write is kept, overwritten or deleted", () => {
 });
 
 test("violated by an acknowledged write that no member has applied", () => {
-  const run = new StoreDrill(acknowledgedWritesSurvive).call("c1", "m1", "w1", putOf("a", "1"));
+  const run = new StoreHarness(acknowledgedWritesSurvive).call("c1", "m1", "w1", putOf("a", "1"));
   expect(run.answer("m1", "c1", "w1", { kind: "put", revision: 2, prevKv: null }).violated).toBe(
     `c1's put a="1" at m1 (w1) is acknowledged, but no member has applied it`,
   );
@@ -28,7 +28,7 @@ test("violated by a later leader without the write", () => {
 
 test("violated when the write is missing at the end", () => {
   const run = written();
-  const other = new StoreDrill(acknowledgedWritesSurvive).run(putOf("b", "1")).contentAt();
+  const other = new StoreHarness(acknowledgedWritesSurvive).run(putOf("b", "1")).contentAt();
   expect(
     run
       .lead("m2", 2)

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { INITIAL_STORE } from "../../models/store/state.ts";
 import { appliedOnce } from "./applied-once.ts";
-import { putOf, StoreDrill } from "./testing.ts";
+import { putOf, StoreHarness } from "./testing.ts";
 
-const written = () => new StoreDrill(appliedOnce).run(putOf("a", "1"), "w1").run(putOf("a", "2"), "w2");
+const written = () => new StoreHarness(appliedOnce).run(putOf("a", "1"), "w1").run(putOf("a", "2"), "w2");
 
 test("holds when a member restarts with old content, and applies what it lacks", () => {
   const run = written().commitBackend("m1").run(putOf("a", "3"), "w3").crash("m1").boot("m1");

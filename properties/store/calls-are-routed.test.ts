@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { callsAreRouted } from "./calls-are-routed.ts";
-import { answerOf, called, putOf, StoreDrill } from "./testing.ts";
+import { answerOf, called, putOf, StoreHarness } from "./testing.ts";
 
 function run(leaderId: string | null, refuses: boolean) {
-  const drill = new StoreDrill(callsAreRouted)
+  const harness = new StoreHarness(callsAreRouted)
     .step("m1", { raft: { leaderId } })
     .step("m1", {}, called(putOf("a", "1")));
-  if (refuses) drill.send("m1", "c1", answerOf("noLeader"));
-  return drill.judged("m1");
+  if (refuses) harness.send("m1", "c1", answerOf("noLeader"));
+  return harness.auditLastStep("m1");
 }
 
 test("a write is refused exactly without a leader", () => {

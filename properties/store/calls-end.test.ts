@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { callsEnd } from "./calls-end.ts";
-import { putOf, StoreDrill } from "./testing.ts";
+import { putOf, StoreHarness } from "./testing.ts";
 
 const call = { kind: "call" as const, session: 0, request: putOf("a", "1"), endpoint: null };
-const asked = () => new StoreDrill(callsEnd).ask("c1", "old", call);
+const withOpenCall = () => new StoreHarness(callsEnd).ask("c1", "old", call);
 
 test("holds when all work has ended, and new work has succeeded", () => {
-  const run = asked();
+  const run = withOpenCall();
   expect(run.pending).toBe("c1 has not ended old, call, asked for 0 ms ago");
   run.done("c1", "old", null, "unknown");
   expect(run.pending).toBe("nothing that a client was asked to do since the heal has succeeded yet");
@@ -14,7 +14,7 @@ test("holds when all work has ended, and new work has succeeded", () => {
 });
 
 test("pending again when new work takes longer than its deadlines", () => {
-  const run = asked().done("c1", "old");
+  const run = withOpenCall().done("c1", "old");
   expect(run.pending).toMatch(/^nothing/);
   run.now = 1;
   run.ask("c2", "new", call).done("c2", "new").ask("c1", "late", call);
@@ -26,8 +26,8 @@ test("pending again when new work takes longer than its deadlines", () => {
 });
 
 test("requires nothing of clients that crashed, and of calls that must go to a lost member", () => {
-  expect(asked().crash("c1").pending).toMatch(/^nothing/);
-  const run = asked();
+  expect(withOpenCall().crash("c1").pending).toMatch(/^nothing/);
+  const run = withOpenCall();
   const request = { ...call, endpoint: "m1" };
   const work = {
     id: "old",

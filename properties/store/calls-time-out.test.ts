@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { callsTimeOut } from "./calls-time-out.ts";
-import { answerOf, called, fired, putOf, StoreDrill } from "./testing.ts";
+import { answerOf, called, fired, putOf, StoreHarness } from "./testing.ts";
 
 function run(now: number, timesOut: boolean) {
-  const drill = new StoreDrill(callsTimeOut)
+  const harness = new StoreHarness(callsTimeOut)
     .step("m1", { server: { timers: ["calls"] } }, called(putOf("a", "1")))
     .step("m1", {}, fired("calls", now));
-  if (timesOut) drill.send("m1", "c1", answerOf("timeout"));
-  return drill.judged("m1");
+  if (timesOut) harness.send("m1", "c1", answerOf("timeout"));
+  return harness.auditLastStep("m1");
 }
 
 test("a call times out at the first check after its deadline", () => {

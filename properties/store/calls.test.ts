@@ -2,12 +2,12 @@ import { describe, expect, test } from "vitest";
 import { storeLedgerOf } from "./ledger.ts";
 import { linearizableHistory } from "./linearizable-history.ts";
 import type { StoreContext } from "./store-property.ts";
-import { putOf, rangeOf, StoreDrill } from "./testing.ts";
+import { putOf, rangeOf, StoreHarness } from "./testing.ts";
 
-/** A drill, and what the ledger has recorded of it. */
+/** A harness, and what the ledger has recorded of it. */
 function recorded() {
   let context: StoreContext | undefined;
-  const run = new StoreDrill({
+  const run = new StoreHarness({
     ...linearizableHistory,
     monitor(given) {
       context = given;

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { clientKeepsLeases } from "./client-keeps-leases.ts";
-import { fired, StoreDrill } from "./testing.ts";
+import { fired, StoreHarness } from "./testing.ts";
 
 function run(now: number, renews: boolean) {
-  const drill = new StoreDrill(clientKeepsLeases);
+  const harness = new StoreHarness(clientKeepsLeases);
   const lease = {
     id: 1,
     ttlUs: 900,
@@ -15,9 +15,9 @@ function run(now: number, renews: boolean) {
     failures: 0,
   };
   const renewal = { id: "r", endpoint: "m1", request: { kind: "leaseKeepAlive", id: 1 } as const, sentAt: now };
-  const session = { ...drill.client("c1").state.sessions[0]!, lease };
+  const session = { ...harness.client("c1").state.sessions[0]!, lease };
   const next = renews ? { ...session, lease: { ...lease, renewal } } : session;
-  return drill.stepClient("c1", { sessions: [session] }).stepClient("c1", { sessions: [next] }, fired("renew/0", now))
+  return harness.stepClient("c1", { sessions: [session] }).stepClient("c1", { sessions: [next] }, fired("renew/0", now))
     .violated;
 }
 

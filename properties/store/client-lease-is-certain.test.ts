@@ -1,13 +1,17 @@
 import { expect, test } from "vitest";
 import { clientLeaseIsCertain } from "./client-lease-is-certain.ts";
-import { fired, StoreDrill } from "./testing.ts";
+import { fired, StoreHarness } from "./testing.ts";
 
 function run(validUntil: number, now: number, holds: string | null = "l") {
-  const drill = new StoreDrill(clientLeaseIsCertain).call("c1", "m1", "r", { kind: "leaseGrant", id: 1, ttlUs: 1100 });
+  const harness = new StoreHarness(clientLeaseIsCertain).call("c1", "m1", "r", {
+    kind: "leaseGrant",
+    id: 1,
+    ttlUs: 1100,
+  });
   const lease = { id: 1, ttlUs: 1100, validUntil, holds, renewal: null, keepUntil: 0, endpoint: 0, failures: 0 };
-  const session = drill.client("c1").state.sessions[0]!;
+  const session = harness.client("c1").state.sessions[0]!;
   const work = { ...session.work, request: { kind: "lock", name: "l" }, call: null } as never;
-  return drill.stepClient("c1", { sessions: [{ ...session, lease, work }] }, fired("t", now)).violated;
+  return harness.stepClient("c1", { sessions: [{ ...session, lease, work }] }, fired("t", now)).violated;
 }
 
 test("a lease counts from when it was asked for", () => {

@@ -1,16 +1,16 @@
 import { expect, test } from "vitest";
 import { clientRetries } from "./client-retries.ts";
-import { newWork, rangeOf, StoreDrill } from "./testing.ts";
+import { newWork, rangeOf, StoreHarness } from "./testing.ts";
 
 function run(attempts: number, repeats: boolean) {
-  const drill = new StoreDrill(clientRetries);
+  const harness = new StoreHarness(clientRetries);
   const request = rangeOf("a");
   const work = { ...newWork("w", { kind: "call", session: 0, request, endpoint: null }), call: request, attempts };
-  const session = { ...drill.client("c1").state.sessions[0]!, work };
+  const session = { ...harness.client("c1").state.sessions[0]!, work };
   const attempt = { id: "r", endpoint: "m1", request, sentAt: 0 };
   const next = repeats ? { ...session, attempt } : { ...session, work: null };
-  const others = drill.client("c1").state.sessions.slice(1);
-  return drill.stepClient("c1", { sessions: [session, ...others] }).stepClient("c1", { sessions: [next, ...others] })
+  const others = harness.client("c1").state.sessions.slice(1);
+  return harness.stepClient("c1", { sessions: [session, ...others] }).stepClient("c1", { sessions: [next, ...others] })
     .violated;
 }
 

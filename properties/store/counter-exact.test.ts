@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { counterExact } from "./counter-exact.ts";
-import { putOf, StoreDrill } from "./testing.ts";
+import { putOf, StoreHarness } from "./testing.ts";
 
 const increment = { kind: "increment" as const, session: 0, key: "n" };
 const two = (value: string) =>
-  new StoreDrill(counterExact)
+  new StoreHarness(counterExact)
     .ask("c1", "i1", increment)
     .done("c1", "i1", 1)
     .ask("c2", "i2", increment)

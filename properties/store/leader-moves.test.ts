@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { leaderMoves } from "./leader-moves.ts";
-import { StoreDrill } from "./testing.ts";
+import { StoreHarness } from "./testing.ts";
 
 function run(leaderId: string) {
-  const drill = new StoreDrill(leaderMoves);
-  const steps = () => drill.step("m1", { raft: { leaderId } });
-  return drill.operate("m1", { kind: "moveLeader", to: "m2" }, steps, { kind: "moveLeader", revision: 1 }).violated;
+  const harness = new StoreHarness(leaderMoves);
+  const steps = () => harness.step("m1", { raft: { leaderId } });
+  return harness.operate("m1", { kind: "moveLeader", to: "m2" }, steps, { kind: "moveLeader", revision: 1 }).violated;
 }
 
 test("a move succeeds only when its target leads", () => {

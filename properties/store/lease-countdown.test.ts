@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { leaseCountdown } from "./lease-countdown.ts";
-import { answerOf, called, StoreDrill } from "./testing.ts";
+import { answerOf, called, StoreHarness } from "./testing.ts";
 
 const lessor = (expiresAt: number) => ({
   primaryTerm: 1,
@@ -8,7 +8,7 @@ const lessor = (expiresAt: number) => ({
   confirming: null,
 });
 const granted = () =>
-  new StoreDrill(leaseCountdown)
+  new StoreHarness(leaseCountdown)
     .run({ kind: "leaseGrant", id: 1, ttlUs: 500_000 })
     .lead("m1", 1)
     .step("m1", { server: { lessor: lessor(500_000) } });
@@ -17,7 +17,7 @@ const run = (now: number, expiresAt: number) =>
   granted()
     .step("m1", { server: { lessor: lessor(expiresAt) } }, called({ kind: "leaseKeepAlive", id: 1 }, now))
     .send("m1", "c1", answerOf({ kind: "leaseKeepAlive", revision: 1, id: 1, ttlUs: 500_000 }))
-    .judged("m1");
+    .auditLastStep("m1");
 
 test("a renewal gives a live lease its TTL", () => {
   expect(run(200_000, 700_000)).toBeNull();

@@ -27,7 +27,7 @@ test("holds when a client has revoked the lease, or when no renewal was answered
 
 test("violated when a leader has answered a forwarded renewal, and the next leader does not know of it", () => {
   const run = story().grant(7).at(900_000).ask(7, "k1");
-  run.drill.send("m1", "m2", {
+  run.harness.send("m1", "m2", {
     kind: "leaseAnswer",
     id: "k1",
     response: { kind: "leaseKeepAlive", revision: 1, id: 7, ttlUs: TTL_US },
@@ -37,17 +37,17 @@ test("violated when a leader has answered a forwarded renewal, and the next lead
 
 test("a key that a client moves off a lease does not belong to the lease any more", () => {
   const run = story().grant(7, "a", "b", "c").grant(8);
-  run.drill.run(putOf("a", "x", { lease: 8 })).run(putOf("b", "x"));
-  run.drill.run({ kind: "deleteRange", key: "c", rangeEnd: "", prevKv: false });
+  run.harness.run(putOf("a", "x", { lease: 8 })).run(putOf("b", "x"));
+  run.harness.run({ kind: "deleteRange", key: "c", rangeEnd: "", prevKv: false });
   expect(run.at(2_000_000).end(7).violated).toBeNull();
   expect(run.end(8).violated).toBeNull();
 });
 
 /** The end of lease 7 leaves this content, whatever the model makes of it. */
 function ended(run: LeaseStory, changes: (content: StoreState) => Partial<StoreState>): string | null {
-  const before = run.drill.contentAt();
+  const before = run.harness.contentAt();
   const after = { ...before, leases: mapDelete(before.leases, "7"), consistentIndex: before.consistentIndex + 1 };
-  run.at(2_000_000).drill.step("m1", { raft: { application: { ...after, ...changes(before) } } });
+  run.at(2_000_000).harness.step("m1", { raft: { application: { ...after, ...changes(before) } } });
   return run.violated;
 }
 

@@ -11,7 +11,7 @@ test("holds when the lease existed when the client asked to renew it", () => {
 
 test("violated when a client asked for the renewal after a member had applied the end of the lease", () => {
   const run = story().grant(7);
-  run.drill.commit({ kind: "leaseRevoke", id: 7 }).apply("m2");
+  run.harness.commit({ kind: "leaseRevoke", id: 7 }).apply("m2");
   expect(run.at(5).ask(7, "k1").at(9).renewed(7, "k1").violated).toBe(
     "m1 tells c1 that lease 7 is renewed, but the lease was gone before c1 asked",
   );

@@ -3,55 +3,60 @@ import type { HeldLease } from "../../models/client/types.ts";
 import type { Micros } from "../../models/kernel/index.ts";
 import type { LeaseClock, StoreResponse } from "../../models/store/types.ts";
 import type { StoreProperty } from "./store-property.ts";
-import { putOf, StoreDrill } from "./testing.ts";
+import { putOf, StoreHarness } from "./testing.ts";
 
 /** The TTL of the test leases. Clocks may run 10 % faster than true time, so a lease of 1.1 s must last for 1 s. */
 export const TTL_US: Micros = 1_100_000;
 
 /** A test helper that scripts the life of leases with a TTL of 1.1 s, in a store whose leader is m1. */
 export class LeaseStory {
-  readonly drill: StoreDrill;
+  readonly harness: StoreHarness;
   #calls = 0;
 
   constructor(property: StoreProperty) {
-    this.drill = new StoreDrill(property).lead("m1", 1);
+    this.harness = new StoreHarness(property).lead("m1", 1);
+  }
+
+  /** @deprecated Use `harness`. */
+  get drill(): StoreHarness {
+    return this.harness;
   }
 
   /** All members apply the grant of a lease and puts of keys on it. */
   grant(id: number, ...keys: string[]): this {
-    this.drill.run({ kind: "leaseGrant", id, ttlUs: TTL_US });
-    for (const key of keys) this.drill.run(putOf(key, "", { lease: id }));
+    this.harness.run({ kind: "leaseGrant", id, ttlUs: TTL_US });
+    for (const key of keys) this.harness.run(putOf(key, "", { lease: id }));
     return this;
   }
 
   /** Lets all members apply the end of a lease, without a client's request to revoke it. */
   end(id: number): this {
-    this.drill.run({ kind: "leaseRevoke", id });
+    this.harness.run({ kind: "leaseRevoke", id });
     return this;
   }
 
   /** Lets a client revoke a lease. */
   revoke(id: number, client = "c1"): this {
-    this.drill.write(client, "m1", `r${++this.#calls}`, { kind: "leaseRevoke", id });
+    this.harness.write(client, "m1", `r${++this.#calls}`, { kind: "leaseRevoke", id });
     return this;
   }
 
   /** A client asks for a renewal. */
   ask(id: number, call: string, client = "c1"): this {
-    this.drill.call(client, "m1", call, { kind: "leaseKeepAlive", id });
+    this.harness.call(client, "m1", call, { kind: "leaseKeepAlive", id });
     return this;
   }
 
   /** Lets a member answer that the lease is renewed. */
   renewed(id: number, call: string, { ttlUs = TTL_US, member = "m1", client = "c1" } = {}): this {
     const response: StoreResponse = { kind: "leaseKeepAlive", revision: 1, id, ttlUs };
-    this.drill.answer(member, client, call, response);
+    this.harness.answer(member, client, call, response);
     return this;
   }
 
   /** Sets the current time. */
   at(now: Micros): this {
-    this.drill.now = now;
+    this.harness.now = now;
     return this;
   }
 
@@ -61,7 +66,7 @@ export class LeaseStory {
       ([id, expiresAt]): LeaseClock => ({ id, expiresAt, revokingUntil: 0, checkpointAt: 0 }),
     );
     const lessor = { primaryTerm: term, clocks, confirming: null };
-    this.drill.step(member, { server: { lessor } }, { kind: "timer", now, wall: now, name: "lease" });
+    this.harness.step(member, { server: { lessor } }, { kind: "timer", now, wall: now, name: "lease" });
     return this;
   }
 
@@ -78,13 +83,13 @@ export class LeaseStory {
       lease === null
         ? null
         : { ttlUs: TTL_US, holds: null, renewal: null, keepUntil: 0, endpoint: 0, failures: 0, ...lease };
-    const [first, ...others] = this.drill.client(client).state.sessions;
+    const [first, ...others] = this.harness.client(client).state.sessions;
     const sessions = [{ ...first!, lease: held }, ...others];
-    this.drill.stepClient(client, { sessions }, { kind: "timer", now, wall: now, name: "" });
+    this.harness.stepClient(client, { sessions }, { kind: "timer", now, wall: now, name: "" });
     return this;
   }
 
   get violated(): string | null {
-    return this.drill.violated;
+    return this.harness.violated;
   }
 }

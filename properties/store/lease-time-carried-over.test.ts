@@ -6,7 +6,7 @@ const story = () => new LeaseStory(leaseTimeCarriedOver);
 
 const checkpointed = () => {
   const run = story().grant(7);
-  run.drill.run({ kind: "leaseCheckpoint", checkpoints: [{ id: 7, remainingTtlUs: 300_000 }] });
+  run.harness.run({ kind: "leaseCheckpoint", checkpoints: [{ id: 7, remainingTtlUs: 300_000 }] });
   return run;
 };
 
@@ -31,7 +31,7 @@ test("holds when a renewal that waited for the same confirmation gives the full 
   const run = checkpointed();
   const asker = { kind: "client", process: "c1" } as const;
   const read = { id: "k", asker, request: { kind: "leaseKeepAlive", id: 7 }, deadline: 1_000_000 } as const;
-  run.drill.step("m2", { server: { reads: { asked: { id: "r", at: 0, reads: [read] }, waiting: [] } } });
+  run.harness.step("m2", { server: { reads: { asked: { id: "r", at: 0, reads: [read] }, waiting: [] } } });
   expect(run.takeOver("m2", 2, 50_000, [7, 50_000 + TTL_US]).violated).toBeNull();
 });
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { leaseTimeToLive } from "./lease-time-to-live.ts";
-import { answerOf, called, putOf, StoreDrill } from "./testing.ts";
+import { answerOf, called, putOf, StoreHarness } from "./testing.ts";
 
 const lessor = (expiresAt: number) => ({
   primaryTerm: 1,
@@ -8,7 +8,7 @@ const lessor = (expiresAt: number) => ({
   confirming: null,
 });
 const granted = () =>
-  new StoreDrill(leaseTimeToLive)
+  new StoreHarness(leaseTimeToLive)
     .run({ kind: "leaseGrant", id: 1, ttlUs: 500_000 })
     .lead("m1", 1)
     .step("m1", { server: { lessor: lessor(500_000) } });
@@ -18,7 +18,7 @@ const run = (ttlUs: number, keys: string[]) =>
     .run(putOf("a", "1", { lease: 1 }))
     .step("m1", {}, called({ kind: "leaseTimeToLive", id: 1 }, 200_000))
     .send("m1", "c1", answerOf({ kind: "leaseTimeToLive", revision: 2, id: 1, grantedTtlUs: 500_000, ttlUs, keys }))
-    .judged("m1");
+    .auditLastStep("m1");
 
 test("the answer has the time that is left, and the keys", () => {
   expect(run(300_000, ["a"])).toBeNull();

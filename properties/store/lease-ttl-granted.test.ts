@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { leaseTtlGranted } from "./lease-ttl-granted.ts";
-import { answerOf, StoreDrill } from "./testing.ts";
+import { answerOf, StoreHarness } from "./testing.ts";
 
 const run = (askedUs: number, ttlUs: number) =>
-  new StoreDrill(leaseTtlGranted)
+  new StoreHarness(leaseTtlGranted)
     .call("c1", "m1", "r", { kind: "leaseGrant", id: 1, ttlUs: askedUs })
     .send("m1", "c1", answerOf({ kind: "leaseGrant", revision: 1, id: 1, ttlUs })).violated;
 

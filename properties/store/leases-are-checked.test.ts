@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { commandOf, logOf } from "../raft/testing.ts";
 import { leasesAreChecked } from "./leases-are-checked.ts";
-import { fired, StoreDrill } from "./testing.ts";
+import { fired, StoreHarness } from "./testing.ts";
 
 const lessor = (expiresAt: number) => ({
   primaryTerm: 1,
@@ -9,17 +9,19 @@ const lessor = (expiresAt: number) => ({
   confirming: null,
 });
 const granted = () =>
-  new StoreDrill(leasesAreChecked)
+  new StoreHarness(leasesAreChecked)
     .run({ kind: "leaseGrant", id: 1, ttlUs: 500_000 })
     .lead("m1", 1)
     .step("m1", { server: { lessor: lessor(500_000) } });
 
 function run(now: number, revokes: boolean) {
-  const drill = granted();
-  const member = drill.member("m1");
+  const harness = granted();
+  const member = harness.member("m1");
   member.state = { ...member.state, tickedAt: now };
   const revocation = commandOf(1, JSON.stringify({ id: "e", op: { kind: "leaseRevoke", id: 1 } }));
-  return drill.step("m1", revokes ? { raft: { log: logOf(1, revocation) } } : {}, fired("lease", now)).judged("m1");
+  return harness
+    .step("m1", revokes ? { raft: { log: logOf(1, revocation) } } : {}, fired("lease", now))
+    .auditLastStep("m1");
 }
 
 test("exactly the expired leases are revoked", () => {

@@ -16,7 +16,7 @@ test("violated by two holders, even if one of them is paused, or has crashed sin
   const second = { id: 8, validUntil: 900, holds: "l" };
   expect(held().at(500).session("c2", 0, second).violated).toBe('c1 and c2 both hold "l", by leases 7 and 8');
   const run = held().at(500);
-  run.drill.crash("c1");
+  run.harness.crash("c1");
   expect(run.session("c2", 0, second).violated).toMatch(/both hold/);
 });
 
@@ -38,7 +38,7 @@ test("violated by a running client that holds on after its lease has ended, unti
   expect(late().session("c2", 0, second).violated).toBe('c1 and c2 both hold "l", by leases 7 and 8');
   expect(late().session("c1", 3100, null).session("c2", 0, second).violated).toBeNull();
   const run = late();
-  run.drill.crash("c1");
+  run.harness.crash("c1");
   expect(run.session("c2", 0, second).violated).toBeNull();
 });
 
@@ -46,6 +46,6 @@ test("a session whose lease was revoked, or whose key was deleted, has no claim"
   const second = { id: 8, validUntil: 900, holds: "l" };
   expect(held().revoke(7, "c2").session("c2", 0, second).violated).toBeNull();
   const run = held();
-  run.drill.run({ kind: "deleteRange", key: "l/7", rangeEnd: "", prevKv: false });
+  run.harness.run({ kind: "deleteRange", key: "l/7", rangeEnd: "", prevKv: false });
   expect(run.session("c2", 0, second).violated).toBeNull();
 });

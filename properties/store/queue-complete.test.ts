@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { queueComplete } from "./queue-complete.ts";
-import { putOf, StoreDrill } from "./testing.ts";
+import { putOf, StoreHarness } from "./testing.ts";
 
 const enqueue = (value: string) => ({ kind: "enqueue" as const, session: 0, queue: "q", value });
 const dequeue = { kind: "dequeue" as const, session: 0, queue: "q" };
 const put = (value: string) =>
-  new StoreDrill(queueComplete).ask("c1", "e", enqueue(value)).done("c1", "e").lead("m1", 1);
+  new StoreHarness(queueComplete).ask("c1", "e", enqueue(value)).done("c1", "e").lead("m1", 1);
 
 test("holds when values are taken out once, stay in, or may have been taken out", () => {
   expect(put("x").ask("c2", "d", dequeue).done("c2", "d", "x").atEnd().violated).toBeNull();

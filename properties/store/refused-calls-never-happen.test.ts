@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { refusedCallsNeverHappen } from "./refused-calls-never-happen.ts";
-import { putOf, StoreDrill } from "./testing.ts";
+import { putOf, StoreHarness } from "./testing.ts";
 
 const put = putOf("a", "1");
-const called = () => new StoreDrill(refusedCallsNeverHappen).call("c1", "m1", "w1", put);
+const called = () => new StoreHarness(refusedCallsNeverHappen).call("c1", "m1", "w1", put);
 
 test("holds when a call with an unknown outcome happens, and a refused one does not", () => {
   expect(called().refuse("m1", "c1", "w1", "timeout").run(put, "w1").violated).toBeNull();

@@ -1,15 +1,15 @@
 import { expect, test } from "vitest";
 import { requestsAreValidated } from "./requests-are-validated.ts";
-import { answerOf, called, putOf, StoreDrill } from "./testing.ts";
+import { answerOf, called, putOf, StoreHarness } from "./testing.ts";
 
 function run(keys: string[], code: "duplicateKey" | "emptyKey" | null) {
-  const drill = new StoreDrill(requestsAreValidated).step(
+  const harness = new StoreHarness(requestsAreValidated).step(
     "m1",
     {},
     called({ kind: "txn", compare: [], success: keys.map((key) => putOf(key, "1")), failure: [] }),
   );
-  if (code !== null) drill.send("m1", "c1", answerOf(code));
-  return drill.judged("m1");
+  if (code !== null) harness.send("m1", "c1", answerOf(code));
+  return harness.auditLastStep("m1");
 }
 
 test("exactly the invalid requests are refused", () => {

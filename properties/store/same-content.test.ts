@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import { INITIAL_STORE } from "../../models/store/state.ts";
 import { sameContent } from "./same-content.ts";
-import { putOf, StoreDrill } from "./testing.ts";
+import { putOf, StoreHarness } from "./testing.ts";
 
-const drill = () => new StoreDrill(sameContent);
+const harness = () => new StoreHarness(sameContent);
 /** Another content after as many commands. */
-const otherwise = (value: string) => new StoreDrill(sameContent).run(putOf("a", value)).contentAt();
+const otherwise = (value: string) => new StoreHarness(sameContent).run(putOf("a", value)).contentAt();
 
 test("holds when members apply in different steps, restart, and remove history at different times", () => {
-  const run = drill().commit(putOf("a", "1")).apply("m1").commit({ kind: "leaseGrant", id: 7, ttlUs: 9 }).apply("m1");
+  const run = harness().commit(putOf("a", "1")).apply("m1").commit({ kind: "leaseGrant", id: 7, ttlUs: 9 }).apply("m1");
   run
     .apply("m2")
     .apply("m3", 1)
@@ -25,7 +25,7 @@ test("holds when members apply in different steps, restart, and remove history a
 });
 
 test("violated by members with different values after the same index", () => {
-  const run = drill()
+  const run = harness()
     .commit(putOf("a", "1"))
     .apply("m1")
     .apply("m2", 1, { application: otherwise("x") });
@@ -33,7 +33,7 @@ test("violated by members with different values after the same index", () => {
 });
 
 test("violated by a restart with other content", () => {
-  const run = drill()
+  const run = harness()
     .run(putOf("a", "1"))
     .crash("m2")
     .boot("m2", { raft: { application: otherwise("x") } });
@@ -41,12 +41,12 @@ test("violated by a restart with other content", () => {
 });
 
 test("violated by leases or compactions that differ", () => {
-  const granted = drill().run({ kind: "leaseGrant", id: 7, ttlUs: 9 });
+  const granted = harness().run({ kind: "leaseGrant", id: 7, ttlUs: 9 });
   const without = { ...INITIAL_STORE, consistentIndex: 1 };
   expect(granted.step("m2", { raft: { application: without } }).violated).toMatch(/: lease 7 is \{.*\} and null$/);
   const compacted = { ...otherwise("1"), compactRevision: 2 };
   expect(
-    drill()
+    harness()
       .run(putOf("a", "1"))
       .step("m2", { raft: { application: compacted } }).violated,
   ).toMatch(/compacted up to revision 0 \(m1\) and 2 \(m2\)$/);

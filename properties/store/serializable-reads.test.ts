@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import type { RangeResponse } from "../../models/store/types.ts";
 import { serializableReads } from "./serializable-reads.ts";
-import { putOf, rangeOf, StoreDrill } from "./testing.ts";
+import { putOf, rangeOf, StoreHarness } from "./testing.ts";
 
 const read = rangeOf("a", { serializable: true });
-const written = () => new StoreDrill(serializableReads).write("c1", "m1", "w1", putOf("a", "1")).run(putOf("a", "2"));
+const written = () => new StoreHarness(serializableReads).write("c1", "m1", "w1", putOf("a", "1")).run(putOf("a", "2"));
 const answer = (revision: number, value: string | null): RangeResponse => {
   const kv = {
     key: "a",
@@ -16,7 +16,7 @@ const answer = (revision: number, value: string | null): RangeResponse => {
   };
   return { kind: "range", revision, kvs: value === null ? [] : [kv], count: value === null ? 0 : 1, more: false };
 };
-const answered = (run: StoreDrill, response: RangeResponse) =>
+const answered = (run: StoreHarness, response: RangeResponse) =>
   run.call("c2", "m2", "r1", read).answer("m2", "c2", "r1", response).violated;
 
 test("holds for the latest content, and for any older one", () => {

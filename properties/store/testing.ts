@@ -113,7 +113,7 @@ export function watchResponseOf(sequence: number, changes: Partial<WatchResponse
 const TICK: StoreInput = { kind: "timer", now: 0, wall: 0, name: "tick" };
 
 /** A test harness that feeds scripted steps of a store's members and clients to the monitor of one property. */
-export class StoreDrill {
+export class StoreHarness {
   /** Explanations of all violations, in their order. */
   readonly violations: string[] = [];
   reached = false;
@@ -381,8 +381,13 @@ export class StoreDrill {
    * Lets a member take another step, and returns the first violation, or null. The extra step is needed because a step
    * is checked only when the member takes its next one.
    */
-  judged(id: string): string | null {
+  auditLastStep(id: string): string | null {
     return this.step(id, {}).violated;
+  }
+
+  /** @deprecated Use `auditLastStep`. */
+  judged(id: string): string | null {
+    return this.auditLastStep(id);
   }
 
   /** The first violation, or null. */

@@ -20,7 +20,7 @@ test("violated by a part of a revision, and by two responses for one", () => {
   expect(
     run()
       .respond({ events: [b!] })
-      .respond({ events: [a!] }).drill.violations,
+      .respond({ events: [a!] }).harness.violations,
   ).toContain("stream w1 of c1 at m1 is told of revision 2 in two responses that are not fragments of one");
 });
 

@@ -27,5 +27,5 @@ test("violated by a response ahead of its member, and by one older than its even
 
 test("violated by an event from before a promised revision", () => {
   const run = story().open().put("a").promise();
-  expect(run.tell(2).drill.violations.at(-1)).toMatch(/after the promise that all up to 2 was told/);
+  expect(run.tell(2).harness.violations.at(-1)).toMatch(/after the promise that all up to 2 was told/);
 });

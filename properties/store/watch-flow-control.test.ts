@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
-import { StoreDrill, watcherWith, watchResponseOf } from "./testing.ts";
+import { StoreHarness, watcherWith, watchResponseOf } from "./testing.ts";
 import { watchFlowControl } from "./watch-flow-control.ts";
 
 const run = (sequence: number) =>
-  new StoreDrill(watchFlowControl)
+  new StoreHarness(watchFlowControl)
     .step("m1", { server: { watchers: [watcherWith({ sequence })] } })
     .step("m1", { server: { watchers: [watcherWith({ sequence: sequence + 1 })] } })
     .send("m1", "c1", watchResponseOf(sequence))
-    .judged("m1");
+    .auditLastStep("m1");
 
 test("a response needs room in the window", () => {
   expect(run(16)).toBeNull();

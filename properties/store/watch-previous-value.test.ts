@@ -4,7 +4,7 @@ import { eventOf, WatchStory } from "./watch-testing.ts";
 
 const story = () => new WatchStory(watchPreviousValue);
 
-const asked = () => story().open({ prevKv: true }).put("a", "a").delete("a").put("a");
+const withWatch = () => story().open({ prevKv: true }).put("a", "a").delete("a").put("a");
 const before = (run: WatchStory, revision: number) => run.events(revision)[0]!.kv;
 const told = (run: WatchStory) => [
   eventOf(before(run, 2)),
@@ -14,17 +14,17 @@ const told = (run: WatchStory) => [
 ];
 
 test("holds when it is the value at the revision before, and missing for a new key", () => {
-  const run = asked();
+  const run = withWatch();
   expect(run.respond({ events: told(run) }).violated).toBeNull();
 });
 
 test("violated when it is wrong, is missing, or was not asked for", () => {
-  const run = asked();
+  const run = withWatch();
   const [created, , deleted] = told(run);
   expect(run.respond({ events: [created!, eventOf(before(run, 3))] }).violated).toMatch(
     /is not told the previous value of "a"/,
   );
-  const other = asked();
+  const other = withWatch();
   const wrong = eventOf(deleted!.kv, before(run, 2));
   expect(other.respond({ events: [...told(run).slice(0, 2), wrong] }).violated).toMatch(
     /a wrong previous value of "a"/,
@@ -36,7 +36,7 @@ test("violated when it is wrong, is missing, or was not asked for", () => {
 });
 
 test("may be missing only if it is compacted", () => {
-  const run = asked().compact(3);
+  const run = withWatch().compact(3);
   expect(run.respond({ events: [eventOf(before(run, 3))] }).violated).toBeNull();
   expect(run.respond({ events: [eventOf(before(run, 4))] }).violated).toMatch(/is not told the previous value of "a"/);
 });

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { fired, received, StoreDrill, watcherWith, watchResponseOf } from "./testing.ts";
+import { fired, received, StoreHarness, watcherWith, watchResponseOf } from "./testing.ts";
 import { watchProgressOnRequest } from "./watch-progress-on-request.ts";
 
 function run(asks: boolean, tells: boolean) {
-  const drill = new StoreDrill(watchProgressOnRequest).step("m1", { server: { watchers: [watcherWith()] } });
-  drill.step("m1", {}, asks ? received("c1", { kind: "watchProgress", watchId: "w" }) : fired("watchProgress"));
-  if (tells) drill.send("m1", "c1", watchResponseOf(1));
-  return drill.judged("m1");
+  const harness = new StoreHarness(watchProgressOnRequest).step("m1", { server: { watchers: [watcherWith()] } });
+  harness.step("m1", {}, asks ? received("c1", { kind: "watchProgress", watchId: "w" }) : fired("watchProgress"));
+  if (tells) harness.send("m1", "c1", watchResponseOf(1));
+  return harness.auditLastStep("m1");
 }
 
 test("progress is told exactly on request", () => {

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { fired, StoreDrill, watcherWith } from "./testing.ts";
+import { fired, StoreHarness, watcherWith } from "./testing.ts";
 import { watchStreamsEnd } from "./watch-streams-end.ts";
 
 const run = (now: number, drops: boolean) =>
-  new StoreDrill(watchStreamsEnd)
+  new StoreHarness(watchStreamsEnd)
     .step("m1", { server: { watchers: [watcherWith({ sequence: 2 })] } })
     .step("m1", drops ? { server: { watchers: [] } } : {}, fired("watchProgress", now))
-    .judged("m1");
+    .auditLastStep("m1");
 
 test("a stream is dropped exactly after its timeout", () => {
   expect(run(1_000_000, true)).toBeNull();

@@ -11,7 +11,7 @@ import type {
   WatchResponse,
 } from "../../models/store/types.ts";
 import type { StoreProperty } from "./store-property.ts";
-import { putOf, StoreDrill } from "./testing.ts";
+import { putOf, StoreHarness } from "./testing.ts";
 
 /** A watch of all keys, from now on. */
 export function createOf(more: Partial<WatchCreate> = {}): WatchCreate {
@@ -32,13 +32,18 @@ export function createOf(more: Partial<WatchCreate> = {}): WatchCreate {
  * open.
  */
 export class WatchStory {
-  readonly drill: StoreDrill;
+  readonly harness: StoreHarness;
   #streams = 0;
   #member = "m1";
   #sequence = 0;
 
   constructor(property: StoreProperty) {
-    this.drill = new StoreDrill(property);
+    this.harness = new StoreHarness(property);
+  }
+
+  /** @deprecated Use `harness`. */
+  get drill(): StoreHarness {
+    return this.harness;
   }
 
   /** All members apply a put of each key, each at a revision of its own; the first in a run is revision 2. */
@@ -61,12 +66,12 @@ export class WatchStory {
   }
 
   run(op: Command["op"]): this {
-    this.drill.run(op);
+    this.harness.run(op);
     return this;
   }
 
   get revision(): Revision {
-    return this.drill.contentAt().revision;
+    return this.harness.contentAt().revision;
   }
 
   /** Lets the client open the next stream of its watch, and the member confirm its creation. */
@@ -74,8 +79,8 @@ export class WatchStory {
     this.#member = member;
     this.#sequence = 0;
     const watch = this.#watch(`w${++this.#streams}`, createOf(create));
-    this.drill.stepClient("c1", { watches: [watch] });
-    this.drill.send("c1", member, { kind: "watchCreate", watchId: watch.watchId, create: watch.create });
+    this.harness.stepClient("c1", { watches: [watch] });
+    this.harness.send("c1", member, { kind: "watchCreate", watchId: watch.watchId, create: watch.create });
     return this.respond({ created: true });
   }
 
@@ -92,13 +97,13 @@ export class WatchStory {
   /** The member sends the next response, and the client takes it in. */
   respond(response: Partial<WatchResponse>): this {
     const message = this.send(response);
-    const watch = this.drill.client("c1").state.watches[0]!;
+    const watch = this.harness.client("c1").state.watches[0]!;
     const sequence = watch.sequence + 1;
     const events = [...watch.partial, ...(response.events ?? [])];
     const input = { kind: "receive", now: 0, wall: 0, from: this.#member, message } as const;
     const partial = response.fragment ? events : [];
     const handedOn = response.fragment || events.length === 0 ? {} : { batch: events, batches: watch.batches + 1 };
-    this.drill.stepClient("c1", { watches: [{ ...watch, sequence, partial, ...handedOn }] }, input);
+    this.harness.stepClient("c1", { watches: [{ ...watch, sequence, partial, ...handedOn }] }, input);
     return this;
   }
 
@@ -116,20 +121,20 @@ export class WatchStory {
       fragment: false,
       ...response,
     };
-    this.drill.send(this.#member, "c1", message);
+    this.harness.send(this.#member, "c1", message);
     return message;
   }
 
   /** The changes of a revision. */
   events(revision: Revision): readonly StoreEvent[] {
-    const { events, eventsFrom } = this.drill.contentAt();
+    const { events, eventsFrom } = this.harness.contentAt();
     const [changes] = slice(events, revision - eventsFrom, revision - eventsFrom + 1);
     return changes!.map((kv) => eventOf(kv));
   }
 
   /** The first violation, or null. */
   get violated(): string | null {
-    return this.drill.violated;
+    return this.harness.violated;
   }
 
   #watch(watchId: string, create: WatchCreate): OpenWatch {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, podOf } from "../cluster/testing.ts";
 import { autoscalersConverge } from "./autoscalers-converge.ts";
 
 const labels = { app: "web" };
@@ -20,7 +20,7 @@ const autoscaler = (load: string) =>
     },
   });
 const pending = (replicas: number, load: string) =>
-  new ClusterDrill(autoscalersConverge).put(web(replicas)).put(autoscaler(load)).pending;
+  new ClusterHarness(autoscalersConverge).put(web(replicas)).put(autoscaler(load)).pending;
 
 test("nothing is pending when the replicas fit the load and the limits", () => {
   expect(pending(3, "1200m")).toBeNull();
@@ -40,7 +40,7 @@ test("pending while there are too many or too few", () => {
 
 test("only the limits hold beside a pod that has succeeded, or that has no request", () => {
   const beside = (pod: Loose) =>
-    new ClusterDrill(autoscalersConverge)
+    new ClusterHarness(autoscalersConverge)
       .put(web(4))
       .put(autoscaler("800m"))
       .put(podOf("old", { labels, ...pod })).pending;

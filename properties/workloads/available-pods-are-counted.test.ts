@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { microTimeOf, timeOf } from "../../models/machinery/time.ts";
-import { ClusterDrill, type Loose, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, podOf } from "../cluster/testing.ts";
 import { availablePodsAreCounted } from "./available-pods-are-counted.ts";
 
 const SECOND = 1_000_000;
@@ -16,38 +16,38 @@ const readySince = (name: string, second: number): Loose =>
   });
 
 /** The controller manager, whose clock is this many seconds ahead, renews its lease. */
-const renewed = (drill: ClusterDrill, aheadSeconds = 0): ClusterDrill =>
-  drill.put(
+const renewed = (harness: ClusterHarness, aheadSeconds = 0): ClusterHarness =>
+  harness.put(
     objectOf("Lease", "kube-controller-manager", {
       metadata: { namespace: "kube-system" },
-      spec: { holderIdentity: "one", renewTime: microTimeOf(drill.now + aheadSeconds * SECOND) },
+      spec: { holderIdentity: "one", renewTime: microTimeOf(harness.now + aheadSeconds * SECOND) },
     }),
   );
 
-const drill = (available: number) =>
-  new ClusterDrill(availablePodsAreCounted).put(web(available)).put(readySince("a", 10)).put(readySince("b", 20));
+const harness = (available: number) =>
+  new ClusterHarness(availablePodsAreCounted).put(web(available)).put(readySince("a", 10)).put(readySince("b", 20));
 
 test("pending until each ready pod is counted, even while other pods are missing", () => {
-  expect(drill(1).pending).toMatch("ReplicaSet default/web says 1 available, but 2 of its pods are ready");
-  expect(drill(2).pending).toBeNull();
+  expect(harness(1).pending).toMatch("ReplicaSet default/web says 1 available, but 2 of its pods are ready");
+  expect(harness(2).pending).toBeNull();
 });
 
 test("violated at the end of a run with a liveness exemption if a pod was due long ago", () => {
-  expect(renewed(drill(0).after(150)).atEnd().violated).toBeNull();
-  expect(renewed(drill(0).after(195)).atEnd().violated).toMatch(
+  expect(renewed(harness(0).after(150)).atEnd().violated).toBeNull();
+  expect(renewed(harness(0).after(195)).atEnd().violated).toMatch(
     "says 0 available, but 1 of its pods are ready, longer",
   );
-  expect(renewed(drill(2).after(300)).atEnd().violated).toBeNull();
+  expect(renewed(harness(2).after(300)).atEnd().violated).toBeNull();
 });
 
 test("nothing is due while no controller manager leads, and a leader's own calendar decides", () => {
-  expect(renewed(drill(0)).after(300).atEnd().violated).toBeNull();
-  expect(renewed(drill(0).after(300), -3600).atEnd().violated).toBeNull();
+  expect(renewed(harness(0)).after(300).atEnd().violated).toBeNull();
+  expect(renewed(harness(0).after(300), -3600).atEnd().violated).toBeNull();
 });
 
 test("a timer that was set while the leader's clock was an hour behind may be late, until the set is written", () => {
   const run = renewed(
-    renewed(drill(0).after(4000).put(readySince("a", 3900)).put(readySince("b", 3900)), -3600).after(1),
+    renewed(harness(0).after(4000).put(readySince("a", 3900)).put(readySince("b", 3900)), -3600).after(1),
   );
   expect(run.pending).toBeNull();
   expect(run.after(1).put(web(1)).pending).toMatch("says 1 available");

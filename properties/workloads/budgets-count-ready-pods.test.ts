@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, objectOf, podOf } from "../cluster/testing.ts";
 import { budgetsCountReadyPods } from "./budgets-count-ready-pods.ts";
 import { ManagerStory } from "./testing.ts";
 
@@ -10,7 +10,7 @@ function counted(currentHealthy: number): string | null {
     status: { currentHealthy },
   });
   const budget = { resource: "poddisruptionbudgets", namespace: "default", name: "web", subresource: "status" };
-  return new ManagerStory(new ClusterDrill(budgetsCountReadyPods))
+  return new ManagerStory(new ClusterHarness(budgetsCountReadyPods))
     .sees("pods", podOf("a", {}))
     .sees("pods", podOf("b", { ready: false }))
     .sees("pods", podOf("c", { labels: { app: "other" } }))

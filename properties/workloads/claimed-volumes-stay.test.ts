@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, objectOf } from "../cluster/testing.ts";
+import { ClusterHarness, objectOf } from "../cluster/testing.ts";
 import { claimedVolumesStay } from "./claimed-volumes-stay.ts";
 
 const claim = (volumeName?: string) =>
@@ -9,15 +9,16 @@ const volume = (phase: string) =>
     spec: { claimRef: { namespace: "default", name: "data", uid: "PersistentVolumeClaim-data" } },
     status: { phase },
   });
-const drill = (volumeName?: string) => new ClusterDrill(claimedVolumesStay).put(claim(volumeName)).put(volume("Bound"));
+const harness = (volumeName?: string) =>
+  new ClusterHarness(claimedVolumesStay).put(claim(volumeName)).put(volume("Bound"));
 
 test("violated when a volume is released while its claim exists", () => {
   const message = "volume v is released, but its claim data still exists";
-  expect(drill("v").put(volume("Released")).violated).toBe(message);
-  expect(drill().put(volume("Released")).violated).toBe(message);
+  expect(harness("v").put(volume("Released")).violated).toBe(message);
+  expect(harness().put(volume("Released")).violated).toBe(message);
 });
 
 test("holds when the claim is gone, or has another volume", () => {
-  expect(drill("v").remove(claim()).put(volume("Released")).violated).toBeNull();
-  expect(drill("w").put(volume("Released")).violated).toBeNull();
+  expect(harness("v").remove(claim()).put(volume("Released")).violated).toBeNull();
+  expect(harness("w").put(volume("Released")).violated).toBeNull();
 });

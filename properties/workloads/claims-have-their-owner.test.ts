@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose, objectOf, ownedBy, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, ownedBy, podOf } from "../cluster/testing.ts";
 import { claimsHaveTheirOwner } from "./claims-have-their-owner.ts";
 
 const set = (whenDeleted = "Delete") =>
@@ -13,19 +13,20 @@ const set = (whenDeleted = "Delete") =>
 const pod = (ordinal: number, more: Loose = {}) => podOf(`db-${ordinal}`, { owner: set(), node: "node-1", ...more });
 const claim = (ordinal: number, metadata: Loose = {}) =>
   objectOf("PersistentVolumeClaim", `data-db-${ordinal}`, { metadata });
-const drill = (policy?: string) => new ClusterDrill(claimsHaveTheirOwner).put(set(policy)).put(claim(0)).put(claim(1));
+const harness = (policy?: string) =>
+  new ClusterHarness(claimsHaveTheirOwner).put(set(policy)).put(claim(0)).put(claim(1));
 const PENDING = "claim default/data-db-0 does not belong to StatefulSet default/db, and would outlive it";
 
 test("pending while a claim of a Pending or ready pod has no owner", () => {
-  expect(drill().put(pod(0, { phase: "Pending" })).pending).toBe(PENDING);
-  expect(drill().put(pod(0)).pending).toBe(PENDING);
+  expect(harness().put(pod(0, { phase: "Pending" })).pending).toBe(PENDING);
+  expect(harness().put(pod(0)).pending).toBe(PENDING);
   expect(
-    drill()
+    harness()
       .put(pod(0))
       .put(claim(0, ownedBy(set()))).pending,
   ).toBeNull();
   expect(
-    drill()
+    harness()
       .put(pod(0))
       .put(pod(1))
       .put(claim(0, ownedBy(set()))).pending,
@@ -33,7 +34,7 @@ test("pending while a claim of a Pending or ready pod has no owner", () => {
 });
 
 test("nothing is pending when claims are to stay, or an earlier pod is not ready", () => {
-  expect(drill("Retain").put(pod(0)).pending).toBeNull();
-  const owned = drill().put(claim(0, ownedBy(set())));
+  expect(harness("Retain").put(pod(0)).pending).toBeNull();
+  const owned = harness().put(claim(0, ownedBy(set())));
   expect(owned.put(pod(0, { phase: "Pending" })).put(pod(1)).pending).toBeNull();
 });

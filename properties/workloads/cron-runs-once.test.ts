@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, objectOf, ownedBy } from "../cluster/testing.ts";
+import { ClusterHarness, objectOf, ownedBy } from "../cluster/testing.ts";
 import { runOf, SyncStory } from "./batch/testing.ts";
 import { cronRunsOnce } from "./cron-runs-once.ts";
 
@@ -9,15 +9,15 @@ const job = (name: string, at: string) =>
     metadata: { ...ownedBy(hourly), annotations: { "batch.kubernetes.io/cronjob-scheduled-timestamp": at } },
   });
 const [one, two] = ["2026-01-01T01:00:00Z", "2026-01-01T02:00:00Z"];
-const drill = () => new ClusterDrill(cronRunsOnce).put(job("a", one));
+const harness = () => new ClusterHarness(cronRunsOnce).put(job("a", one));
 
 test("holds for one Job at each time, and when a deleted one is created again", () => {
-  expect(drill().put(job("a", one)).put(job("b", two)).violated).toBeNull();
-  expect(drill().remove(job("a", one)).put(job("b", one)).violated).toBeNull();
+  expect(harness().put(job("a", one)).put(job("b", two)).violated).toBeNull();
+  expect(harness().remove(job("a", one)).put(job("b", one)).violated).toBeNull();
 });
 
 test("violated by a second Job for the same time", () => {
-  expect(drill().put(job("b", one)).violated).toBe(
+  expect(harness().put(job("b", one)).violated).toBe(
     "CronJob hourly has two Jobs for 2026-01-01T01:00:00Z: default/b and default/a",
   );
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, objectOf, podOf } from "../cluster/testing.ts";
 import { daemonPodsDeletedOnce } from "./daemon-pods-deleted-once.ts";
 import { ManagerStory } from "./testing.ts";
 
@@ -8,15 +8,15 @@ const pod = podOf("agent-a", { owner: set, node: "node-1" });
 const deletion = { verb: "delete", resource: "pods", namespace: "default", name: "agent-a", options: {} };
 
 function story(): ManagerStory {
-  const made = new ManagerStory(new ClusterDrill(daemonPodsDeletedOnce).put(pod));
-  made.drill.step("controller-manager-1", { slots: [{ name: "daemonset" }], election: { identity: "one" } });
+  const made = new ManagerStory(new ClusterHarness(daemonPodsDeletedOnce).put(pod));
+  made.harness.step("controller-manager-1", { slots: [{ name: "daemonset" }], election: { identity: "one" } });
   return made.sees("pods", pod);
 }
 
 test("holds when the first deletion was not answered, or another leader requests the second", () => {
   expect(story().sends(deletion, 0).givesUp().sends(deletion, 0).violated).toBeNull();
   const run = story().sends(deletion, 0).told(pod);
-  run.drill.step("controller-manager-1", { election: { identity: "two" } });
+  run.harness.step("controller-manager-1", { election: { identity: "two" } });
   expect(run.sends(deletion, 0).violated).toBeNull();
 });
 

@@ -6,7 +6,7 @@ import { isActive } from "../cluster/objects.ts";
 import { count, isAvailable } from "./apps/counts.ts";
 import { byPlacements, changesPods, isSurplus, type Placements, updateBoundsOf } from "./apps/daemonsets.ts";
 import { hasRevision, unlessClaimingRevisions, updateRevisionIn } from "./apps/revisions.ts";
-import { createdBy, deletedBy, judgeRequests, type Moment, type Sync } from "./apps/syncs.ts";
+import { checkRequests, createdBy, deletedBy, type Moment, type Sync } from "./apps/syncs.ts";
 import { nodeOf } from "./one-daemon-pod-on-a-node.ts";
 
 /**
@@ -21,10 +21,15 @@ export const daemonSetUpdateWithinBounds: ClusterProperty = {
   source:
     'kubernetes API, RollingUpdateDaemonSet: "maxUnavailable: the maximum number of DaemonSet pods that can be unavailable during the update"; pkg/controller/daemon/update.go, rollingUpdate',
   monitor: (context) =>
-    judgeRequests(context, { daemonset: unlessClaimingRevisions(byPlacements(changesPods, judge)) }),
+    checkRequests(context, { daemonset: unlessClaimingRevisions(byPlacements(changesPods, checkRequest)) }),
 };
 
-function judge(placements: Placements, sync: Sync<DaemonSet>, request: ApiRequest, { wall }: Moment): string | null {
+function checkRequest(
+  placements: Placements,
+  sync: Sync<DaemonSet>,
+  request: ApiRequest,
+  { wall }: Moment,
+): string | null {
   const { owner: set } = sync;
   const { wanted, surges, surge, unavailable } = updateBoundsOf(set, placements);
   const update = updateRevisionIn(sync);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, objectOf, podOf } from "../cluster/testing.ts";
 import { daemonSetsConverge } from "./daemonsets-converge.ts";
 
 const set = (ready: number) =>
@@ -9,27 +9,27 @@ const set = (ready: number) =>
   });
 const node = (name: string, disk: string) => objectOf("Node", name, { metadata: { labels: { disk } }, spec: {} });
 const pod = (name: string, on: string, more = {}) => podOf(name, { owner: set(0), node: on, ...more });
-const drill = (ready: number) =>
-  new ClusterDrill(daemonSetsConverge).put(set(ready)).put(node("n1", "ssd")).put(node("n2", "hdd"));
+const harness = (ready: number) =>
+  new ClusterHarness(daemonSetsConverge).put(set(ready)).put(node("n1", "ssd")).put(node("n2", "hdd"));
 
 test("nothing is pending with one ready pod on each matching node", () => {
-  expect(drill(1).put(pod("a", "n1")).pending).toBeNull();
+  expect(harness(1).put(pod("a", "n1")).pending).toBeNull();
 });
 
 test("pending while a pod is missing, not ready, or superfluous", () => {
-  expect(drill(1).pending).toBe("DaemonSet default/log has no pod on n1");
-  expect(drill(1).put(pod("a", "n1", { phase: "Pending" })).pending).toMatch(
+  expect(harness(1).pending).toBe("DaemonSet default/log has no pod on n1");
+  expect(harness(1).put(pod("a", "n1", { phase: "Pending" })).pending).toMatch(
     /is not complete: pod default\/a is Pending/,
   );
-  expect(drill(1).put(pod("a", "n1")).put(pod("b", "n2")).pending).toMatch(/has pod default\/b on n2/);
-  expect(drill(1).put(pod("a", "n1")).put(pod("b", "n1")).pending).toMatch(/has pod default\/b on n1/);
-  expect(drill(0).put(pod("a", "n1")).pending).toMatch(/says 0 ready of 0, but there should be 1/);
+  expect(harness(1).put(pod("a", "n1")).put(pod("b", "n2")).pending).toMatch(/has pod default\/b on n2/);
+  expect(harness(1).put(pod("a", "n1")).put(pod("b", "n1")).pending).toMatch(/has pod default\/b on n1/);
+  expect(harness(0).put(pod("a", "n1")).pending).toMatch(/says 0 ready of 0, but there should be 1/);
 });
 
 test("a pod may stay on a node with a NoSchedule taint, and must leave one with a NoExecute taint", () => {
   const tainted = (effect: string) => ({ ...node("n1", "ssd"), spec: { taints: [{ key: "busy", effect }] } });
-  expect(drill(0).put(tainted("NoSchedule")).put(pod("a", "n1")).pending).toBeNull();
-  expect(drill(0).put(tainted("NoExecute")).put(pod("a", "n1")).pending).toMatch(/has pod default\/a on n1/);
+  expect(harness(0).put(tainted("NoSchedule")).put(pod("a", "n1")).pending).toBeNull();
+  expect(harness(0).put(tainted("NoExecute")).put(pod("a", "n1")).pending).toMatch(/has pod default\/a on n1/);
 });
 
 test("a failed pod must be replaced, unless its successors will fail, too", () => {
@@ -37,7 +37,7 @@ test("a failed pod must be replaced, unless its successors will fail, too", () =
     const containers = [{ name: "main", resources: { requests: { cpu } } }];
     const roomy = { ...node("n1", "ssd"), status: { allocatable: { cpu: "4", pods: 110 } } };
     const template = { spec: { ...set(1).spec.template.spec, ...spec, containers } };
-    return drill(1)
+    return harness(1)
       .put(roomy)
       .put({ ...set(1), spec: { template } })
       .put(pod("a", "n1", { phase: "Failed", spec: { containers } }));
@@ -49,7 +49,7 @@ test("a failed pod must be replaced, unless its successors will fail, too", () =
 
 test("an unreachable node keeps its pod, but gets no new one", () => {
   const taints = ["NoSchedule", "NoExecute"].map((effect) => ({ key: "node.kubernetes.io/unreachable", effect }));
-  const lost = () => drill(0).put({ ...node("n1", "ssd"), spec: { taints } });
+  const lost = () => harness(0).put({ ...node("n1", "ssd"), spec: { taints } });
   expect(lost().pending).toBeNull();
   expect(lost().put(pod("a", "n1", { ready: false })).pending).toBeNull();
 });

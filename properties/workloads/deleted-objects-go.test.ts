@@ -1,36 +1,38 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, objectOf, podOf } from "../cluster/testing.ts";
 import { jobOf, jobPodOf } from "./batch/testing.ts";
 import { deletedObjectsGo } from "./deleted-objects-go.ts";
 
 const going = (...finalizers: readonly string[]) => podOf("a", { deleting: true, metadata: { finalizers } });
-const drill = () => new ClusterDrill(deletedObjectsGo).put(podOf("a"));
+const harness = () => new ClusterHarness(deletedObjectsGo).put(podOf("a"));
 
 test("nothing is pending when a deleted object is gone, or a foreign finalizer holds it", () => {
-  expect(drill().after(20).pending).toBeNull();
-  expect(drill().put(going()).after(5).pending).toBeNull();
-  expect(drill().put(going()).remove(going()).pending).toBeNull();
-  expect(drill().put(going("example.com/mine")).after(20).pending).toBeNull();
+  expect(harness().after(20).pending).toBeNull();
+  expect(harness().put(going()).after(5).pending).toBeNull();
+  expect(harness().put(going()).remove(going()).pending).toBeNull();
+  expect(harness().put(going("example.com/mine")).after(20).pending).toBeNull();
 });
 
 test("pending while a deleted object still exists", () => {
-  expect(drill().put(going()).after(20).pending).toBe(
+  expect(harness().put(going()).after(20).pending).toBe(
     "pods default/a is being deleted, and should have been gone by 2026-01-01T00:00:30Z",
   );
-  expect(drill().put(going("foregroundDeletion")).after(20).pending).toMatch(/with finalizers foregroundDeletion/);
+  expect(harness().put(going("foregroundDeletion")).after(20).pending).toMatch(/with finalizers foregroundDeletion/);
 });
 
 test("a failed pod may stay while its index waits for the next one", () => {
   const failed = jobPodOf("a", { index: 0, exitCode: 1, deleting: true });
   const job = jobOf({ completionMode: "Indexed", backoffLimitPerIndex: 1 });
-  const run = new ClusterDrill(deletedObjectsGo).put(job).put(failed).after(60);
+  const run = new ClusterHarness(deletedObjectsGo).put(job).put(failed).after(60);
   expect(run.pending).toBeNull();
   expect(run.put(jobPodOf("b", { index: 0 })).pending).toMatch(/default\/a is being deleted/);
 });
 
 test("a failed pod must not wait for the next one in a namespace that is being deleted", () => {
   const job = jobOf({ completionMode: "Indexed", backoffLimitPerIndex: 1, suspend: true });
-  const run = new ClusterDrill(deletedObjectsGo).put(job).put(jobPodOf("a", { index: 0, exitCode: 1, deleting: true }));
+  const run = new ClusterHarness(deletedObjectsGo)
+    .put(job)
+    .put(jobPodOf("a", { index: 0, exitCode: 1, deleting: true }));
   expect(run.put(objectOf("Namespace", "default")).after(60).pending).toBeNull();
   const metadata = { deletionTimestamp: "2026-01-01T00:00:00Z" };
   expect(run.put(objectOf("Namespace", "default", { metadata })).after(60).pending).toMatch(/is being deleted/);
@@ -48,7 +50,9 @@ test("an owner may wait for a claim that a pod of somebody else uses", () => {
     node: "a",
     spec: { volumes: [{ name: "d", persistentVolumeClaim: { claimName: "data" } }] },
   });
-  const run = new ClusterDrill(deletedObjectsGo).put(set).put(objectOf("PersistentVolumeClaim", "data", { metadata }));
+  const run = new ClusterHarness(deletedObjectsGo)
+    .put(set)
+    .put(objectOf("PersistentVolumeClaim", "data", { metadata }));
   expect(run.put(user).after(20).pending).toBeNull();
   expect(run.remove(user).pending).toMatch(/^statefulsets default\/db is being deleted/);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose, objectOf, ownedBy, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, ownedBy, podOf } from "../cluster/testing.ts";
 import { deploymentsConverge } from "./deployments-converge.ts";
 
 const template = (image: string, hash?: string) => ({
@@ -13,36 +13,36 @@ const web = (replicas: number, available: number, more: Loose = {}) =>
   });
 const set = (name: string, image: string, replicas: number) =>
   objectOf("ReplicaSet", name, { metadata: ownedBy(web(0, 0)), spec: { replicas, template: template(image, name) } });
-const drill = () => new ClusterDrill(deploymentsConverge);
+const harness = () => new ClusterHarness(deploymentsConverge);
 
 test("nothing is pending when all replicas have the template and are available, or the Deployment is paused", () => {
   expect(
-    drill()
+    harness()
       .put(web(2, 2))
       .put(set("new", "web:2", 2))
       .put(set("old", "web:1", 0)).pending,
   ).toBeNull();
-  expect(drill().put(web(2, 0, { paused: true })).pending).toBeNull();
+  expect(harness().put(web(2, 0, { paused: true })).pending).toBeNull();
 });
 
 test("pending while the rollout is not complete", () => {
   expect(
-    drill()
+    harness()
       .put(web(2, 2))
       .put(set("old", "web:1", 2)).pending,
   ).toBe("Deployment default/web has no ReplicaSet of its template");
   expect(
-    drill()
+    harness()
       .put(web(2, 2))
       .put(set("new", "web:2", 2))
       .put(set("old", "web:1", 1)).pending,
   ).toMatch(/still has ReplicaSet default\/old/);
   expect(
-    drill()
+    harness()
       .put(web(2, 2))
       .put(set("new", "web:2", 1)).pending,
   ).toMatch(/wants 2 replicas/);
-  const run = drill()
+  const run = harness()
     .put(web(2, 1))
     .put(set("new", "web:2", 2));
   run.put(objectOf("Node", "node-1", { status: { allocatable: { pods: 110 } } })).put(
@@ -59,7 +59,7 @@ test("pending while the rollout is not complete", () => {
 
 test("a rollout to a program that never gets ready is named as exempt before its first pod, and stays pending", () => {
   const stuck = (more: Loose) =>
-    drill()
+    harness()
       .put(web(1, 1, more))
       .put(set("old", "web:1", 1));
   const gated = { ...template("web:2"), spec: { containers: [], readinessGates: [{ conditionType: "never" }] } };

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, podOf } from "../cluster/testing.ts";
 import { endpointsFollowPods } from "./endpoints-follow-pods.ts";
 
 const service = objectOf("Service", "web", { spec: { selector: { app: "web" } } });
@@ -14,11 +14,11 @@ const slice = (name: string, ...endpoints: readonly (readonly [string, boolean])
       targetRef: { name: address === "10.0.0.2" ? "b" : "a" },
     })),
   });
-const drill = () => new ClusterDrill(endpointsFollowPods).put(service).put(pod("a", "10.0.0.1"));
+const harness = () => new ClusterHarness(endpointsFollowPods).put(service).put(pod("a", "10.0.0.1"));
 
 test("nothing is pending when the slices match the pods", () => {
-  expect(drill().put(slice("s", ["10.0.0.1", true])).pending).toBeNull();
-  const run = drill()
+  expect(harness().put(slice("s", ["10.0.0.1", true])).pending).toBeNull();
+  const run = harness()
     .put(pod("b", "10.0.0.2", { deleting: true }))
     .put(pod("c", ""))
     .put(podOf("d", { phase: "Failed", status: { podIP: "10.0.0.4" } }));
@@ -26,20 +26,20 @@ test("nothing is pending when the slices match the pods", () => {
 });
 
 test("pending while slices and pods differ", () => {
-  expect(drill().pending).toBe("service default/web has no endpoint for pod a at 10.0.0.1");
-  expect(drill().put(slice("s", ["10.0.0.1", false])).pending).toBe(
+  expect(harness().pending).toBe("service default/web has no endpoint for pod a at 10.0.0.1");
+  expect(harness().put(slice("s", ["10.0.0.1", false])).pending).toBe(
     "service default/web lists pod a as not ready, but it is",
   );
-  expect(drill().put(slice("s", ["10.0.0.1", true], ["10.0.0.9", true])).pending).toMatch(
+  expect(harness().put(slice("s", ["10.0.0.1", true], ["10.0.0.9", true])).pending).toMatch(
     /which is not one of its pods/,
   );
   expect(
-    drill()
+    harness()
       .put(slice("s", ["10.0.0.1", true]))
       .put(slice("t", ["10.0.0.1", true])).pending,
   ).toMatch(/twice/);
   expect(
-    drill()
+    harness()
       .put(slice("s", ["10.0.0.1", true]))
       .remove(service).pending,
   ).toBe("service default/web is gone, but still has endpoints");

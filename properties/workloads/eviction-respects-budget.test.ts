@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose, objectOf, podOf, withMeta } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, podOf, withMeta } from "../cluster/testing.ts";
 import { SyncStory } from "./batch/testing.ts";
 import { evictionRespectsBudget } from "./eviction-respects-budget.ts";
 
@@ -10,11 +10,11 @@ const budget = (disruptionsAllowed: number, disruptedPods: Loose = {}, more: Loo
     status: { observedGeneration: 1, disruptionsAllowed, currentHealthy: 3, desiredHealthy: 2, disruptedPods },
   });
 const evicted = { a: "2026-01-01T00:00:00Z" };
-const drill = () => new ClusterDrill(evictionRespectsBudget).put(podOf("a")).put(budget(1));
+const harness = () => new ClusterHarness(evictionRespectsBudget).put(podOf("a")).put(budget(1));
 
 test("holds when each eviction is counted, and remembered until the pod goes", () => {
   expect(
-    drill()
+    harness()
       .put(budget(0, evicted))
       .put(podOf("a", { deleting: true }))
       .put(budget(0)).violated,
@@ -22,23 +22,23 @@ test("holds when each eviction is counted, and remembered until the pod goes", (
 });
 
 test("violated by an eviction that is not counted, by too many allowed ones, and by an outdated status", () => {
-  expect(drill().put(budget(1, evicted)).violated).toBe(
+  expect(harness().put(budget(1, evicted)).violated).toBe(
     "budget default/web lets a be evicted, but allows 1 more evictions after 1",
   );
-  expect(drill().put(budget(0)).put(budget(-1, evicted)).violated).toMatch(/allows -1 disruptions/);
-  expect(drill().put(budget(2)).violated).toMatch(/has 3 healthy pods and needs 2/);
+  expect(harness().put(budget(0)).put(budget(-1, evicted)).violated).toMatch(/allows -1 disruptions/);
+  expect(harness().put(budget(2)).violated).toMatch(/has 3 healthy pods and needs 2/);
   expect(
-    drill()
+    harness()
       .put(budget(1, {}, { generation: 2 }))
       .put(budget(0, evicted, { generation: 2 })).violated,
   ).toMatch(/by a status for generation 1/);
 });
 
 test("violated when an eviction is forgotten too early, or granted without a deletion", () => {
-  expect(drill().put(budget(0, evicted)).put(budget(1)).violated).toBe(
+  expect(harness().put(budget(0, evicted)).put(budget(1)).violated).toBe(
     "budget default/web forgets that a was evicted, but the pod still exists",
   );
-  const run = drill();
+  const run = harness();
   const id = run.call("kubectl", {
     verb: "create",
     resource: "pods",
@@ -53,7 +53,7 @@ test("violated when an eviction is forgotten too early, or granted without a del
 });
 
 test("a pod that was created after the eviction was sent is a successor of the evicted one", () => {
-  const run = drill();
+  const run = harness();
   const id = run.call("kubectl", {
     verb: "create",
     resource: "pods",
@@ -71,16 +71,16 @@ test("a pod that was created after the eviction was sent is a successor of the e
 test("violated if the last disruption is taken and the condition still allows one", () => {
   const taken = budget(0, evicted);
   const status = { ...taken.status, conditions: [{ type: "DisruptionAllowed", status: "True" }] };
-  expect(drill().put({ ...taken, status }).violated).toMatch(/keeps the condition DisruptionAllowed/);
+  expect(harness().put({ ...taken, status }).violated).toMatch(/keeps the condition DisruptionAllowed/);
 });
 
 test("a controller may forget an eviction only if its cache lacks the pod, or the time is over by its clock", () => {
   const forgets = (cached: string, aheadSeconds: number) => {
     const run = new SyncStory(evictionRespectsBudget, "disruption", "default/web").jumps(aheadSeconds);
-    run.drill.put(podOf("a")).put(budget(1));
+    run.harness.put(podOf("a")).put(budget(1));
     run.sees(podOf(cached));
-    run.sees(withMeta(budget(0, evicted), { resourceVersion: `${run.drill.revision + 1}` }));
-    return run.writes(budget(0, evicted), budget(1).status).drill.put(budget(1)).violated;
+    run.sees(withMeta(budget(0, evicted), { resourceVersion: `${run.harness.revision + 1}` }));
+    return run.writes(budget(0, evicted), budget(1).status).harness.put(budget(1)).violated;
   };
   expect(forgets("b", 0)).toBeNull();
   expect(forgets("a", 120)).toBeNull();

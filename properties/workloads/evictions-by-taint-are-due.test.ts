@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, podOf } from "../cluster/testing.ts";
 import { evictionsByTaintAreDue } from "./evictions-by-taint-are-due.ts";
 import { ManagerStory } from "./testing.ts";
 
@@ -11,7 +11,7 @@ const tolerations = [
 ];
 
 function evicted(...taints: readonly Loose[]): string | null {
-  const run = new ClusterDrill(evictionsByTaintAreDue);
+  const run = new ClusterHarness(evictionsByTaintAreDue);
   const conditions = [{ type: "DisruptionTarget", status: "True", reason: "DeletionByTaintManager" }];
   const patch = { verb: "patch", resource: "pods", namespace: "default", name: "a", subresource: "status" };
   new ManagerStory(run)

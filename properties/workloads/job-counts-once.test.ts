@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, podOf } from "../cluster/testing.ts";
 import { at, jobOf, jobPodOf, SyncStory } from "./batch/testing.ts";
 import { jobCountsOnce } from "./job-counts-once.ts";
 import { ManagerStory } from "./testing.ts";
@@ -7,18 +7,18 @@ import { ManagerStory } from "./testing.ts";
 const job = (status: Loose = {}) => objectOf("Job", "sum", { spec: { completions: 2, parallelism: 2 }, status });
 const complete = job({ succeeded: 2, conditions: [{ type: "Complete", status: "True" }] });
 const pod = (name: string, phase = "Running", more = {}) => podOf(name, { owner: job(), phase, ...more });
-const drill = () => new ClusterDrill(jobCountsOnce).put(job()).put(pod("a", "Succeeded"));
+const harness = () => new ClusterHarness(jobCountsOnce).put(job()).put(pod("a", "Succeeded"));
 
 test("holds while the counts match the pods", () => {
-  expect(drill().put(job({ succeeded: 1 })).violated).toBeNull();
+  expect(harness().put(job({ succeeded: 1 })).violated).toBeNull();
   expect(
-    drill()
+    harness()
       .put(pod("b"))
       .remove(pod("b"))
       .put(job({ succeeded: 1, failed: 1 })).violated,
   ).toBeNull();
-  expect(drill().put(pod("b", "Succeeded")).put(complete).violated).toBeNull();
-  const deleted = drill()
+  expect(harness().put(pod("b", "Succeeded")).put(complete).violated).toBeNull();
+  const deleted = harness()
     .put(pod("b", "Running", { deleting: true }))
     .put(pod("b", "Succeeded", { deleting: true }));
   expect(deleted.put(job({ succeeded: 1, failed: 1 })).violated).toBeNull();
@@ -30,10 +30,10 @@ test("holds when a former leader has created one pod too many", () => {
     spec: { holderIdentity: "controller-manager-2_x" },
   });
   const story = (answered: boolean) => {
-    const one = new ManagerStory(new ClusterDrill(jobCountsOnce).put(job())).asks(pod("c"));
+    const one = new ManagerStory(new ClusterHarness(jobCountsOnce).put(job())).asks(pod("c"));
     if (answered) one.told();
-    one.restarts().drill.put(lease).put(pod("a", "Succeeded")).put(pod("b", "Succeeded")).put(pod("c", "Succeeded"));
-    return one.drill.put(job({ succeeded: 3 })).violated;
+    one.restarts().harness.put(lease).put(pod("a", "Succeeded")).put(pod("b", "Succeeded")).put(pod("c", "Succeeded"));
+    return one.harness.put(job({ succeeded: 3 })).violated;
   };
   expect(story(false)).toBeNull();
   expect(story(true)).toMatch(/counts 3 successes, but wants only 2/);
@@ -43,7 +43,7 @@ test("holds when a pod fails that belonged to the Job until it was orphaned", ()
   const orphan = podOf("b", { phase: "Running" });
   const deleted = podOf("b", { phase: "Running", deleting: true });
   expect(
-    drill()
+    harness()
       .put(pod("b"))
       .put(orphan)
       .put(deleted)
@@ -52,18 +52,18 @@ test("holds when a pod fails that belonged to the Job until it was orphaned", ()
 });
 
 test("violated when a pod is counted twice, or a count or the end is taken back", () => {
-  expect(drill().put(job({ succeeded: 2 })).violated).toBe(
+  expect(harness().put(job({ succeeded: 2 })).violated).toBe(
     "Job default/sum counts 2 successes, but only 1 of its pods succeeded",
   );
-  expect(drill().put(job({ failed: 1 })).violated).toMatch(/counts 1 failures, but only 0 of its pods/);
-  expect(drill().put(job({ succeeded: 3 })).violated).toMatch(/counts 3 successes, but wants only 2/);
+  expect(harness().put(job({ failed: 1 })).violated).toMatch(/counts 1 failures, but only 0 of its pods/);
+  expect(harness().put(job({ succeeded: 3 })).violated).toMatch(/counts 3 successes, but wants only 2/);
   expect(
-    drill()
+    harness()
       .put(job({ succeeded: 1 }))
       .put(job()).violated,
   ).toMatch(/counted 1 successes, and now only 0/);
   expect(
-    drill()
+    harness()
       .put(pod("b", "Succeeded"))
       .put(complete)
       .put(job({ succeeded: 2 })).violated,
@@ -71,7 +71,7 @@ test("violated when a pod is counted twice, or a count or the end is taken back"
 });
 
 test("violated by a pod for an index that has succeeded or failed", () => {
-  const story = new ManagerStory(new ClusterDrill(jobCountsOnce).put(job()));
+  const story = new ManagerStory(new ClusterHarness(jobCountsOnce).put(job()));
   const indexed = (index: number) =>
     pod("", "Pending", { metadata: { annotations: { "batch.kubernetes.io/job-completion-index": `${index}` } } });
   story.sees("jobs", job({ completedIndexes: "0-2", failedIndexes: "4" }));
@@ -80,7 +80,7 @@ test("violated by a pod for an index that has succeeded or failed", () => {
 });
 
 test("violated by a superfluous pod, or a new one after the end", () => {
-  const story = (seen: Loose) => new ManagerStory(new ClusterDrill(jobCountsOnce).put(job())).sees("jobs", seen);
+  const story = (seen: Loose) => new ManagerStory(new ClusterHarness(jobCountsOnce).put(job())).sees("jobs", seen);
   expect(story(job({ succeeded: 1 })).asks(pod("")).violated).toBeNull();
   expect(
     story(job({ succeeded: 1 }))
@@ -93,7 +93,7 @@ test("violated by a superfluous pod, or a new one after the end", () => {
 /** The violation after the controller has requested a pod. */
 function creates(story: SyncStory): string | null {
   const request = { verb: "create", resource: "pods", namespace: "default", subresource: "", object: jobPodOf("") };
-  story.sends(request).drill.call("controller-manager-1", request);
+  story.sends(request).harness.call("controller-manager-1", request);
   return story.violated;
 }
 
@@ -108,7 +108,7 @@ test("a pod that appears during a sync does not count against it", () => {
 
 test("a leader has to know only those unseen pods that came before its first sync", () => {
   const unseen = (story: SyncStory) => {
-    story.drill.put(jobPodOf("a", { metadata: { creationTimestamp: at(0) } })).after(10);
+    story.harness.put(jobPodOf("a", { metadata: { creationTimestamp: at(0) } })).after(10);
     return story;
   };
   expect(creates(unseen(reads(single()).ends()))).toBeNull();
@@ -116,12 +116,12 @@ test("a leader has to know only those unseen pods that came before its first syn
 });
 
 test("a success too many may come from a creation without a clear answer, or from a deleted pod", () => {
-  const surplus = (run: ClusterDrill) =>
+  const surplus = (run: ClusterHarness) =>
     ["a", "b", "c"]
       .reduce((next, name) => next.put(jobPodOf(name, { exitCode: 0 })), run)
       .put(jobOf({}, { succeeded: 3 })).violated;
   const story = () => new SyncStory(jobCountsOnce, "job").sees(jobOf());
-  expect(surplus(story().creates(jobPodOf("a")).refused(504, "Timeout").drill)).toBeNull();
-  expect(surplus(story().creates(jobPodOf("a")).refused(403, "Forbidden").drill)).toMatch(/wants only 2/);
-  expect(surplus(story().drill.put(jobPodOf("a", { deleting: true })))).toBeNull();
+  expect(surplus(story().creates(jobPodOf("a")).refused(504, "Timeout").harness)).toBeNull();
+  expect(surplus(story().creates(jobPodOf("a")).refused(403, "Forbidden").harness)).toMatch(/wants only 2/);
+  expect(surplus(story().harness.put(jobPodOf("a", { deleting: true })))).toBeNull();
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose, objectOf, ownedBy, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, ownedBy, podOf } from "../cluster/testing.ts";
 import { at, jobPodOf } from "./batch/testing.ts";
 import { jobsEnd } from "./jobs-end.ts";
 
@@ -9,8 +9,8 @@ const job = (image: string, status: Loose = {}, spec: Loose = {}) =>
     status,
   });
 
-function drill(): ClusterDrill {
-  const run = new ClusterDrill(jobsEnd);
+function harness(): ClusterHarness {
+  const run = new ClusterHarness(jobsEnd);
   const runtime = run.process("runtime-1");
   runtime.config = {
     ...runtime.config,
@@ -24,60 +24,60 @@ function drill(): ClusterDrill {
 }
 
 test("nothing is pending when the Job has ended, is suspended, or can never end", () => {
-  expect(drill().put(job("job:1", { conditions: [{ type: "Failed", status: "True" }] })).pending).toBeNull();
-  expect(drill().put(job("job:1", {}, { suspend: true })).pending).toBeNull();
+  expect(harness().put(job("job:1", { conditions: [{ type: "Failed", status: "True" }] })).pending).toBeNull();
+  expect(harness().put(job("job:1", {}, { suspend: true })).pending).toBeNull();
   const ofCronJob = {
     ...job("job:1"),
     metadata: { ...job("job:1").metadata, ...ownedBy(objectOf("CronJob", "each-minute")) },
   };
-  expect(drill().put(ofCronJob).after(60).pending).toBeNull();
-  expect(drill().put(job("web:1")).pending).toBeNull();
+  expect(harness().put(ofCronJob).after(60).pending).toBeNull();
+  expect(harness().put(job("web:1")).pending).toBeNull();
 });
 
 test("nothing is pending for a Job without parallelism, or with another controller", () => {
-  expect(drill().put(job("job:1", {}, { parallelism: 0 })).pending).toBeNull();
-  expect(drill().put(job("job:1", {}, { managedBy: "example.com/queue" })).pending).toBeNull();
+  expect(harness().put(job("job:1", {}, { parallelism: 0 })).pending).toBeNull();
+  expect(harness().put(job("job:1", {}, { managedBy: "example.com/queue" })).pending).toBeNull();
 });
 
 test("pending for a Job that never ends by itself, once its deadline is near", () => {
   const limited = job("web:1", { startTime: "2026-01-01T00:00:00Z" }, { activeDeadlineSeconds: 100 });
-  const run = drill().put(limited).step("controller-manager-1", { slots: [] });
+  const run = harness().put(limited).step("controller-manager-1", { slots: [] });
   expect(run.pending).toBeNull();
   expect(run.after(80).pending).toMatch(/0 of 2 completions/);
 });
 
 test("pending while the Job runs, or a pod keeps its finalizer", () => {
-  expect(drill().put(job("job:1", { succeeded: 1 })).pending).toBe(
+  expect(harness().put(job("job:1", { succeeded: 1 })).pending).toBe(
     "Job default/sum has 1 of 2 completions, 0 failures and 0 pods",
   );
 });
 
 /** The clock of the manager is ahead of true time by so much. */
-const managed = (run: ClusterDrill, seconds: number) =>
+const managed = (run: ClusterHarness, seconds: number) =>
   run.step("controller-manager-1", { slots: [] }, { kind: "timer", now: 0, wall: run.now + seconds * 1e6 } as never);
 
 test("nothing is pending while the backoff counts from a time far in the manager's future", () => {
   const failedAt = (endedAt: number) => {
     const pod = jobPodOf("a", { owner: job("job:1"), exitCode: 1, endedAt });
-    return drill().put(job("job:1")).put(pod).remove(pod);
+    return harness().put(job("job:1")).put(pod).remove(pod);
   };
   expect(managed(failedAt(0), -59).pending).toMatch(/0 pods/);
   expect(managed(failedAt(0), -61).pending).toBeNull();
   expect(managed(failedAt(3600), 0).pending).toBeNull();
-  expect(managed(drill().put(job("job:1")), -61).pending, "it has not failed").toMatch(/0 failures/);
+  expect(managed(harness().put(job("job:1")), -61).pending, "it has not failed").toMatch(/0 failures/);
 });
 
 test("nothing is pending while a Job that ignores failures has started far in the manager's future", () => {
   const withRule = (action: string) => {
     const spec = { activeDeadlineSeconds: 10, podFailurePolicy: { rules: [{ action }] } };
-    return managed(drill().put(job("job:1", { startTime: at(3600) }, spec)), 0).pending;
+    return managed(harness().put(job("job:1", { startTime: at(3600) }, spec)), 0).pending;
   };
   expect(withRule("Ignore")).toBeNull();
   expect(withRule("Count")).toMatch(/0 of 2 completions/);
 });
 
 test("a Job without pods whose template fits on no node is named as exempt, and stays pending", () => {
-  const stuck = drill().put(job("job:1"));
+  const stuck = harness().put(job("job:1"));
   expect(stuck.pending).toMatch(/0 pods/);
   expect(stuck.exemptions).toMatchObject([{ reason: "a pod fits on no node" }]);
 });
@@ -85,7 +85,7 @@ test("a Job without pods whose template fits on no node is named as exempt, and 
 test("a Job is exempt while it has an adopted pod that never ends", () => {
   const having = (image: string, restartPolicy = "Never") => {
     const spec = { restartPolicy, containers: [{ image }] };
-    return drill()
+    return harness()
       .put(job("job:1"))
       .put(podOf("old", { owner: job("job:1"), node: "node-1", spec })).pending;
   };

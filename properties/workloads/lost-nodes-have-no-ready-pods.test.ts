@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, objectOf, podOf } from "../cluster/testing.ts";
 import { lostNodesHaveNoReadyPods } from "./lost-nodes-have-no-ready-pods.ts";
 import { ManagerStory } from "./testing.ts";
 
@@ -10,12 +10,12 @@ const pod = (status: string) =>
 const renews = (run: ManagerStory) =>
   run.sends({ verb: "update", resource: "leases", namespace: "kube-system", name: "x", subresource: "", object: {} });
 const story = (other: string) =>
-  new ManagerStory(new ClusterDrill(lostNodesHaveNoReadyPods))
+  new ManagerStory(new ClusterHarness(lostNodesHaveNoReadyPods))
     .sees("nodes", node("node-1", "Unknown"))
     .sees("nodes", node("node-2", other))
     .sees("pods", pod("True"));
 function later(run: ManagerStory): string | null {
-  run.drill.after(60);
+  run.harness.after(60);
   return renews(run).violated;
 }
 

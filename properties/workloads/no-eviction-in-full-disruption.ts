@@ -2,9 +2,9 @@ import type { Micros } from "../../models/kernel/index.ts";
 import type { Node, Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { keyOf } from "../cluster/objects.ts";
+import { eachSession, type LeaderSession } from "./lifecycle/leader-sessions.ts";
 import { isCounted, NODE_LIFECYCLE, nodeHealthOf, zoneOf } from "./lifecycle/node-health.ts";
 import { evicts, taintChangeOf, taintsOf } from "./lifecycle/taint-changes.ts";
-import { eachTerm, type Term } from "./lifecycle/terms.ts";
 
 /**
  * Checks that no node is tainted for eviction while no node is ready, and otherwise at most one per zone and interval.
@@ -21,9 +21,9 @@ export const noEvictionInFullDisruption: ClusterProperty = {
   summary: "No node is tainted for eviction while no node is ready; otherwise at most one per zone and interval is.",
   source:
     'kubernetes pkg/controller/nodelifecycle/node_lifecycle_controller.go, handleDisruption: "We\'re switching to full disruption mode: stop all evictions"; --node-eviction-rate 0.1; kubernetes#28832, #77864',
-  monitor: eachTerm((term) => {
-    watchTaints(term);
-    watchPods(term);
+  monitor: eachSession((session) => {
+    watchTaints(session);
+    watchPods(session);
   }),
 };
 
@@ -31,24 +31,24 @@ export const noEvictionInFullDisruption: ClusterProperty = {
  * Checks the controller's first attempt to add a NoExecute taint to a node that has none. Replacing one such taint by
  * the other is not rate-limited.
  */
-function watchTaints(term: Term): void {
-  const health = nodeHealthOf(term);
-  const intervalUs = term.setting(NODE_LIFECYCLE, "evictionIntervalUs", 10_000_000);
+function watchTaints(session: LeaderSession): void {
+  const health = nodeHealthOf(session);
+  const intervalUs = session.setting(NODE_LIFECYCLE, "evictionIntervalUs", 10_000_000);
   /** By zone: the node that was tainted last, and when. */
   const last = new Map<string, { readonly name: string; readonly atUs: Micros }>();
-  term.judge(NODE_LIFECYCLE, (request, sync) => {
+  session.checkRequests(NODE_LIFECYCLE, (request, sync) => {
     const change = sync.isFirstRequest ? taintChangeOf(request, sync) : null;
     if (change === null || !change.added.some(evicts) || taintsOf(change.node).some(evicts)) return null;
     const { name } = change.node.metadata;
     const zone = zoneOf(change.node);
-    const counted = term.views.all<Node>("nodes").filter(isCounted);
+    const counted = session.views.all<Node>("nodes").filter(isCounted);
     if (!counted.some((other) => zoneOf(other) === zone)) return null;
     const before = last.get(zone);
-    last.set(zone, { name, atUs: term.nowUs });
+    last.set(zone, { name, atUs: session.nowUs });
     if (!health.knowsZones(name)) return null;
     if (health.isFullDisruption()) return `taints ${name} to evict its pods, but no node is ready`;
-    if (before === undefined || before.name === name || term.nowUs - before.atUs >= intervalUs) return null;
-    return `taints ${name} ${Math.round((term.nowUs - before.atUs) / 1_000)} ms after ${before.name} in the same zone, but may taint only one node in ${Math.round(intervalUs / 1_000)} ms`;
+    if (before === undefined || before.name === name || session.nowUs - before.atUs >= intervalUs) return null;
+    return `taints ${name} ${Math.round((session.nowUs - before.atUs) / 1_000)} ms after ${before.name} in the same zone, but may taint only one node in ${Math.round(intervalUs / 1_000)} ms`;
   });
 }
 
@@ -56,9 +56,9 @@ function watchTaints(term: Term): void {
  * Checks that the controller does not begin to mark a node's pods as not ready while no node is ready. It decides
  * before the first pod of a node, and does not stop after that.
  */
-function watchPods(term: Term): void {
-  const health = nodeHealthOf(term);
-  term.judge(NODE_LIFECYCLE, (request, sync) => {
+function watchPods(session: LeaderSession): void {
+  const health = nodeHealthOf(session);
+  session.checkRequests(NODE_LIFECYCLE, (request, sync) => {
     if (request.verb !== "update" || request.resource !== "pods" || !sync.isFirstRequest) return null;
     const pod = request.object as Pod;
     const isCertain = health.knowsZones(pod.spec.nodeName ?? "") && health.isFullDisruption();

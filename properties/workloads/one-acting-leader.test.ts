@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, objectOf } from "../cluster/testing.ts";
+import { ClusterHarness, objectOf } from "../cluster/testing.ts";
 import { oneActingLeader } from "./one-acting-leader.ts";
 
 const lease = (holderIdentity: string) =>
   objectOf("Lease", "kube-controller-manager", { metadata: { namespace: "kube-system" }, spec: { holderIdentity } });
-const writes = (run: ClusterDrill, id: string, resource = "pods") => {
+const writes = (run: ClusterHarness, id: string, resource = "pods") => {
   run.call(id, {
     verb: "create",
     resource,
@@ -15,8 +15,8 @@ const writes = (run: ClusterDrill, id: string, resource = "pods") => {
   });
   return run;
 };
-function drill(): ClusterDrill {
-  const run = new ClusterDrill(oneActingLeader);
+function harness(): ClusterHarness {
+  const run = new ClusterHarness(oneActingLeader);
   for (const id of ["controller-manager-1", "controller-manager-2"]) {
     const process = run.process(id);
     process.config = {
@@ -29,14 +29,14 @@ function drill(): ClusterDrill {
 }
 
 test("holds for the holder, for attempts to take the lease, and when nobody holds it", () => {
-  expect(writes(drill(), "controller-manager-1").violated).toBeNull();
-  expect(writes(drill(), "controller-manager-2", "leases").violated).toBeNull();
-  expect(writes(drill().remove(lease("")), "controller-manager-2").violated).toBeNull();
-  expect(writes(drill(), "kubectl").violated).toBeNull();
+  expect(writes(harness(), "controller-manager-1").violated).toBeNull();
+  expect(writes(harness(), "controller-manager-2", "leases").violated).toBeNull();
+  expect(writes(harness().remove(lease("")), "controller-manager-2").violated).toBeNull();
+  expect(writes(harness(), "kubectl").violated).toBeNull();
 });
 
 test("violated by a write after another process took over, unless a process was paused", () => {
-  const over = () => drill().put(lease("controller-manager-2_x"));
+  const over = () => harness().put(lease("controller-manager-2_x"));
   expect(writes(over(), "controller-manager-1").violated).toBe(
     "controller-manager-1 sends a request to create pods, but controller-manager-2_x holds the lease kube-system/kube-controller-manager",
   );

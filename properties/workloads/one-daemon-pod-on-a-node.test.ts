@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, objectOf, podOf } from "../cluster/testing.ts";
 import { oneDaemonPodOnANode } from "./one-daemon-pod-on-a-node.ts";
 import { ManagerStory } from "./testing.ts";
 
@@ -13,7 +13,7 @@ const pod = (name: string, node: string, more = {}) => {
 };
 const story = (rollingUpdate = {}) => {
   const daemonSet = set(rollingUpdate);
-  return new ManagerStory(new ClusterDrill(oneDaemonPodOnANode).put(daemonSet)).sees("daemonsets", daemonSet);
+  return new ManagerStory(new ClusterHarness(oneDaemonPodOnANode).put(daemonSet)).sees("daemonsets", daemonSet);
 };
 
 test("holds with one pod per node, and with two during a surge", () => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, podOf } from "../cluster/testing.ts";
 import { operatorDatabasesConverge } from "./operator-databases-converge.ts";
 import { claim, database, labels } from "./operator-testing.ts";
 
@@ -12,15 +12,15 @@ const instance = (ordinal: number, storage = "2Gi", more: Loose = {}): Loose => 
   return { ...pod, metadata: { ...pod.metadata, labels, annotations: { "example.com/storage": storage } } };
 };
 
-function drill(isOn = true): ClusterDrill {
-  const run = new ClusterDrill(operatorDatabasesConverge);
+function harness(isOn = true): ClusterHarness {
+  const run = new ClusterHarness(operatorDatabasesConverge);
   const manager: Loose = run.process("controller-manager-1");
   manager.config = { ...manager.config, controllers: isOn ? ["*", "database-operator"] : ["*"] };
   return run.put(objectOf("StorageClass", "disk"));
 }
 
 test("nothing is pending when a database has what it wants", () => {
-  const run = drill().put(database(1)).put(claim(0)).put(instance(0));
+  const run = harness().put(database(1)).put(claim(0)).put(instance(0));
   expect(run.pending).toBeNull();
   expect(run.put(claim(1)).pending).toBe(
     "database default/orders wants 1 instances, but default/data-orders-1 of persistentvolumeclaims exists",
@@ -29,21 +29,21 @@ test("nothing is pending when a database has what it wants", () => {
 });
 
 test("pending while an instance lags behind its claim, or a claim behind its database", () => {
-  const run = drill().put(database(1)).put(claim(0)).put(instance(0, "1Gi"));
+  const run = harness().put(database(1)).put(claim(0)).put(instance(0, "1Gi"));
   expect(run.pending).toBe("database default/orders has instance orders-0 started with 1Gi, where its claim has 2Gi");
   expect(run.put(claim(0, "1Gi")).pending).toMatch(/with a claim of 1Gi, where 2Gi is wanted/);
 });
 
 test("nothing is pending when claims cannot get volumes", () => {
-  expect(drill().remove(objectOf("StorageClass", "disk")).put(database(1)).pending).toBeNull();
+  expect(harness().remove(objectOf("StorageClass", "disk")).put(database(1)).pending).toBeNull();
 });
 
 test("pending while a claim of a deleted database is left, but only where an operator runs", () => {
-  const gone = (isOn: boolean) => drill(isOn).put(database(1)).put(claim(0)).remove(database(1)).pending;
+  const gone = (isOn: boolean) => harness(isOn).put(database(1)).put(claim(0)).remove(database(1)).pending;
   expect(gone(true)).toBe("claim default/data-orders-0 is left of database orders, which is gone");
   expect(gone(false)).toBeNull();
 });
 
 test("nothing is pending if a claim is larger than its database now asks for", () => {
-  expect(drill().put(database(1)).put(claim(0, "3Gi")).put(instance(0, "3Gi")).pending).toBeNull();
+  expect(harness().put(database(1)).put(claim(0, "3Gi")).put(instance(0, "3Gi")).pending).toBeNull();
 });

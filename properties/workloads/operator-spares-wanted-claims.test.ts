@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose } from "../cluster/testing.ts";
 import { operatorSparesWantedClaims } from "./operator-spares-wanted-claims.ts";
 import { claim, database } from "./operator-testing.ts";
 
 function deletes(replicas: number, asks: "before" | "after" | "never", more: Loose = {}): string | null {
-  const run = new ClusterDrill(operatorSparesWantedClaims).put(database(1)).put(claim(1));
+  const run = new ClusterHarness(operatorSparesWantedClaims).put(database(1)).put(claim(1));
   const ask = () => {
     if (asks === "never") return;
     const resource = "databases.example.com";

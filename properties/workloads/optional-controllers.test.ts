@@ -8,14 +8,14 @@ import {
   SLICE_MANAGED_BY_LABEL,
 } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { ClusterDrill, type Loose, objectOf, podOf, withMeta } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, podOf, withMeta } from "../cluster/testing.ts";
 import { endpointsAreMirrored } from "./endpoints-are-mirrored.ts";
 import { endpointsObjectsFollowPods } from "./endpoints-objects-follow-pods.ts";
 import { replicationControllersConverge } from "./replication-controllers-converge.ts";
 
 /** What is pending when the manager runs these controllers and the store has these objects. */
 function pendingOf(property: ClusterProperty, controllers: readonly string[], ...objects: readonly Loose[]) {
-  const run = new ClusterDrill(property, ["m1", "m2", "controller-manager-1"]);
+  const run = new ClusterHarness(property, ["m1", "m2", "controller-manager-1"]);
   const manager = run.process("controller-manager-1");
   manager.config = { ...manager.config, controllers } as Loose;
   for (const object of objects) run.put(object);

@@ -1,15 +1,15 @@
 import { expect, test } from "vitest";
 import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
-import { ClusterDrill, type Loose, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, podOf } from "../cluster/testing.ts";
 import { orphansAreKept } from "./orphans-are-kept.ts";
 
 const set = (metadata: Loose = {}) => objectOf("ReplicaSet", "web", { metadata });
 const going = (finalizer: string) => set({ deletionTimestamp: "2026-01-01T00:00:00Z", finalizers: [finalizer] });
 function collected(finalizer: string, seconds: number): string | null {
-  const run = new ClusterDrill(orphansAreKept).put(set()).put(podOf("a", { owner: set() }));
+  const run = new ClusterHarness(orphansAreKept).put(set()).put(podOf("a", { owner: set() }));
   return collect(run.after(seconds).put(going(finalizer)).remove(set()));
 }
-function collect(run: ClusterDrill, namespace = "default", controller = "garbage-collector"): string | null {
+function collect(run: ClusterHarness, namespace = "default", controller = "garbage-collector"): string | null {
   const options = { preconditions: { uid: "Pod-a" }, propagationPolicy: "Background" };
   const request = { verb: "delete", resource: "pods", namespace, name: "a", options };
   const calls = mapSet(emptyOrderedMap(), "call", { tag: { slot: 0 } });
@@ -20,7 +20,7 @@ function collect(run: ClusterDrill, namespace = "default", controller = "garbage
 
 test("holds under another policy, and for dependents that came after the deletion began", () => {
   expect(collected("foregroundDeletion", 60)).toBeNull();
-  const run = new ClusterDrill(orphansAreKept)
+  const run = new ClusterHarness(orphansAreKept)
     .put(going("orphan"))
     .after(1)
     .put(podOf("a", { owner: set() }));
@@ -28,7 +28,7 @@ test("holds under another policy, and for dependents that came after the deletio
 });
 
 test("holds when someone has also deleted the owner with another policy", () => {
-  const run = new ClusterDrill(orphansAreKept)
+  const run = new ClusterHarness(orphansAreKept)
     .put(set())
     .put(podOf("a", { owner: set() }))
     .after(60);
@@ -40,7 +40,7 @@ test("holds when someone has also deleted the owner with another policy", () => 
 
 test("holds when a user has replaced the owner, and so removed its finalizer", () => {
   const replacedBy = (process: string) => {
-    const run = new ClusterDrill(orphansAreKept).put(set()).put(podOf("a", { owner: set() }));
+    const run = new ClusterHarness(orphansAreKept).put(set()).put(podOf("a", { owner: set() }));
     run.after(60).put(going("orphan"));
     const named = { resource: "replicasets", namespace: "default", name: "web", subresource: "" };
     run.call(process, { verb: "update", ...named, object: set() });
@@ -56,13 +56,13 @@ test("holds when the reference has the wrong name or names an owner in another n
     { ...podOf("a").metadata, ownerReferences, namespace: "kube-public" },
     { ...podOf("a").metadata, ownerReferences: [{ ...ownerReferences![0], name: "old" }] },
   ]) {
-    const run = new ClusterDrill(orphansAreKept).put(set()).put({ ...podOf("a"), metadata });
+    const run = new ClusterHarness(orphansAreKept).put(set()).put({ ...podOf("a"), metadata });
     expect(collect(run.after(60).put(going("orphan")).remove(set()), metadata.namespace)).toBeNull();
   }
 });
 
 test("holds when another controller deletes the object", () => {
-  const run = new ClusterDrill(orphansAreKept).put(set()).put(podOf("a", { owner: set() }));
+  const run = new ClusterHarness(orphansAreKept).put(set()).put(podOf("a", { owner: set() }));
   expect(collect(run.after(60).put(going("orphan")).remove(set()), "default", "ttl-after-finished")).toBeNull();
 });
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
-import { ClusterDrill, type Loose } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose } from "../cluster/testing.ts";
 import { refusedTaintsAreTriedAgain } from "./refused-taints-are-tried-again.ts";
 
 const MANAGER = "controller-manager-1";
@@ -13,23 +13,23 @@ const answer = (id: string, reason: string): Loose => {
 };
 
 /** The manager asks for a taint and is told this. */
-function refused(run: ClusterDrill, reason = "Conflict", tag = "health"): ClusterDrill {
+function refused(run: ClusterHarness, reason = "Conflict", tag = "health"): ClusterHarness {
   const id = run.call(MANAGER, patch);
   const calls = mapSet(emptyOrderedMap<Loose>(), id, { tag });
   return run.step(MANAGER, { api: { bootedAt: 1, calls } }).step(MANAGER, {}, answer(id, reason));
 }
 
-const drill = () => new ClusterDrill(refusedTaintsAreTriedAgain);
+const harness = () => new ClusterHarness(refusedTaintsAreTriedAgain);
 
 test("holds when the manager reads the node again at once, or there was no conflict", () => {
-  const run = refused(drill());
+  const run = refused(harness());
   run.call(MANAGER, { ...node, verb: "get" });
   expect(run.after(10).step(MANAGER, {}).violated).toBeNull();
-  expect(refused(drill(), "NotFound").after(10).step(MANAGER, {}).violated).toBeNull();
+  expect(refused(harness(), "NotFound").after(10).step(MANAGER, {}).violated).toBeNull();
 });
 
 test("violated when the manager goes on without trying again", () => {
-  const run = refused(drill());
+  const run = refused(harness());
   expect(run.after(1).step(MANAGER, {}).violated).toBeNull();
   expect(run.after(9).step(MANAGER, {}).violated).toBe(
     "controller-manager-1 met a conflict when it changed the taints of node-1, and does not try again at once",
@@ -37,14 +37,14 @@ test("violated when the manager goes on without trying again", () => {
 });
 
 test("holds after a restart of the manager, and after five conflicts", () => {
-  expect(refused(drill()).after(10).restart(MANAGER, {}).step(MANAGER, {}).violated).toBeNull();
-  const run = drill();
+  expect(refused(harness()).after(10).restart(MANAGER, {}).step(MANAGER, {}).violated).toBeNull();
+  const run = harness();
   for (let i = 0; i < 5; i++) refused(run);
   expect(run.after(10).step(MANAGER, {}).violated).toBeNull();
 });
 
 test("the answers to another sync for the same node do not count", () => {
-  const run = drill();
+  const run = harness();
   for (let i = 0; i < 5; i++) refused(refused(run, "NotFound", "conditions"));
   expect(run.after(10).step(MANAGER, {}).violated).toBeNull();
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, objectOf, podOf, withMeta } from "../cluster/testing.ts";
+import { ClusterHarness, objectOf, podOf, withMeta } from "../cluster/testing.ts";
 import { replicaSetNoOvershoot } from "./replicaset-no-overshoot.ts";
 import { ManagerStory } from "./testing.ts";
 
@@ -8,7 +8,7 @@ const set = (replicas: number, metadata = {}) =>
   objectOf("ReplicaSet", "web", { spec: { replicas, selector: { matchLabels: labels } }, metadata });
 const pod = (name: string, more = {}) => podOf(name, { owner: set(0), labels, ...more });
 const story = (replicas: number) =>
-  new ManagerStory(new ClusterDrill(replicaSetNoOvershoot).put(set(replicas))).sees("replicasets", set(replicas));
+  new ManagerStory(new ClusterHarness(replicaSetNoOvershoot).put(set(replicas))).sees("replicasets", set(replicas));
 
 test("holds up to the wanted replicas, without counting pods that have ended", () => {
   expect(story(2).sees("pods", pod("a")).asks(pod("")).violated).toBeNull();

@@ -4,7 +4,7 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { sum } from "./apps/counts.ts";
 import { availableOf, boundsOf, isRecreate, isScaling, newSetOf, resizeBy } from "./apps/deployments.ts";
 import { sizeOf } from "./apps/replicasets.ts";
-import { judgeRequests, membersIn, type Sync } from "./apps/syncs.ts";
+import { checkRequests, membersIn, type Sync } from "./apps/syncs.ts";
 
 /**
  * Checks that a rollout respects `maxSurge` and `maxUnavailable`, according to the view with which a sync began. Pods
@@ -18,10 +18,10 @@ export const rollingUpdateWithinBounds: ClusterProperty = {
     "A rollout creates at most replicas + maxSurge pods, and leaves at least replicas - maxUnavailable available.",
   source:
     'kubernetes concepts, Deployment: "maxUnavailable: the maximum number of Pods that can be unavailable during the update process; maxSurge: the maximum number that can be created over the desired number"; pkg/controller/deployment/rolling.go; kubernetes#19299, #22719',
-  monitor: (context) => judgeRequests(context, { deployment: judge }),
+  monitor: (context) => checkRequests(context, { deployment: checkRequest }),
 };
 
-function judge(sync: Sync<Deployment>, request: ApiRequest): string | null {
+function checkRequest(sync: Sync<Deployment>, request: ApiRequest): string | null {
   const { owner } = sync;
   const resize = resizeBy(sync, request);
   if (resize === null || isRecreate(owner) || isScaling(owner, membersIn(sync, "replicasets"))) return null;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose, objectOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf } from "../cluster/testing.ts";
 import { slicesAreMadeOnce } from "./slices-are-made-once.ts";
 import { ManagerStory } from "./testing.ts";
 
@@ -12,8 +12,8 @@ const slice = (name: string, address: string, owner: Loose = service): Loose =>
     endpoints: [{ addresses: [address] }],
   });
 const story = () => {
-  const run = new ManagerStory(new ClusterDrill(slicesAreMadeOnce).put(service));
-  run.asks(slice("a", "10.0.0.1"), "endpointslices").drill.put(slice("a", "10.0.0.1"));
+  const run = new ManagerStory(new ClusterHarness(slicesAreMadeOnce).put(service));
+  run.asks(slice("a", "10.0.0.1"), "endpointslices").harness.put(slice("a", "10.0.0.1"));
   return run;
 };
 
@@ -39,6 +39,6 @@ test("holds for another pod that has got the same address", () => {
 test("holds if a write of which the manager was not told has added the endpoint", () => {
   const run = story().told();
   const changed = slice("a", "10.0.0.2");
-  run.drill.put({ ...changed, metadata: { ...changed.metadata, generation: 2 } });
+  run.harness.put({ ...changed, metadata: { ...changed.metadata, generation: 2 } });
   expect(run.asks(slice("b", "10.0.0.2"), "endpointslices").violated).toBeNull();
 });

@@ -4,7 +4,7 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { isTerminal } from "../cluster/objects.ts";
 import { unlessClaimingRevisions } from "./apps/revisions.ts";
 import { firstUnavailable, isOrdered, ordinalOf, ordinalsOf, podsIn } from "./apps/statefulsets.ts";
-import { createdBy, deletedBy, judgeRequests, type Moment, type Sync } from "./apps/syncs.ts";
+import { checkRequests, createdBy, deletedBy, type Moment, type Sync } from "./apps/syncs.ts";
 
 /**
  * Checks that a StatefulSet creates its pods in ascending order and removes them in descending order, according to the
@@ -17,10 +17,10 @@ export const statefulSetOrdered: ClusterProperty = {
     "A StatefulSet creates pods from the lowest ordinal up, each when those below are available, and removes the highest first.",
   source:
     'kubernetes concepts, StatefulSet: "Before a scaling operation is applied to a Pod, all of its predecessors must be Running and Ready. Before a Pod is terminated, all of its successors must be completely shutdown"',
-  monitor: (context) => judgeRequests(context, { statefulset: unlessClaimingRevisions(judge) }),
+  monitor: (context) => checkRequests(context, { statefulset: unlessClaimingRevisions(checkRequest) }),
 };
 
-function judge(sync: Sync<StatefulSet>, request: ApiRequest, { wall }: Moment): string | null {
+function checkRequest(sync: Sync<StatefulSet>, request: ApiRequest, { wall }: Moment): string | null {
   const { owner: set } = sync;
   const name = createdBy(request, "pods")?.metadata.name ?? deletedBy(request, "pods");
   if (name === null || !isOrdered(set)) return null;

@@ -14,7 +14,7 @@ import {
   podsIn,
   whyUnavailable,
 } from "./apps/statefulsets.ts";
-import { deletedBy, judgeRequests, type Moment, type Sync } from "./apps/syncs.ts";
+import { checkRequests, deletedBy, type Moment, type Sync } from "./apps/syncs.ts";
 
 /**
  * Checks that a StatefulSet's update replaces a pod only when those above it are updated and available, according to
@@ -26,10 +26,10 @@ export const statefulSetUpdatesInTurn: ClusterProperty = {
   summary: "An update of a StatefulSet takes the next pod only when those above it are updated and available.",
   source:
     'kubernetes tutorials, StatefulSet Basics: "it will wait until an updated Pod is Running and Ready prior to updating its predecessor"; kubernetes#112307, kubernetes#119234',
-  monitor: (context) => judgeRequests(context, { statefulset: unlessClaimingRevisions(judge) }),
+  monitor: (context) => checkRequests(context, { statefulset: unlessClaimingRevisions(checkRequest) }),
 };
 
-function judge(sync: Sync<StatefulSet>, request: ApiRequest, { wall }: Moment): string | null {
+function checkRequest(sync: Sync<StatefulSet>, request: ApiRequest, { wall }: Moment): string | null {
   const { owner: set } = sync;
   const name = deletedBy(request, "pods");
   if (name === null) return null;

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, objectOf } from "../cluster/testing.ts";
+import { ClusterHarness, objectOf } from "../cluster/testing.ts";
 import { statusesAreValid } from "./statuses-are-valid.ts";
 
 function refused(from: string, reason: "Invalid" | "Conflict", subresource = "status"): string | null {
-  const run = new ClusterDrill(statusesAreValid);
+  const run = new ClusterHarness(statusesAreValid);
   const object = objectOf("Job", "sum");
   const request = { verb: "update", resource: "jobs", namespace: "default", name: "sum", subresource, object };
   const status = { kind: "Status", apiVersion: "v1", status: "Failure", message: "no", reason, code: 422 } as const;

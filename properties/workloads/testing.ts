@@ -1,6 +1,6 @@
 import { emptyOrderedMap, mapDelete, mapGet, mapSet } from "../../models/kernel/index.ts";
 import { controllerOf, joinKey } from "../cluster/objects.ts";
-import type { ClusterDrill, Loose } from "../cluster/testing.ts";
+import type { ClusterHarness, Loose } from "../cluster/testing.ts";
 
 const MANAGER = "controller-manager-1";
 
@@ -9,15 +9,20 @@ const MANAGER = "controller-manager-1";
  * which responses it gets.
  */
 export class ManagerStory {
-  readonly drill: ClusterDrill;
+  readonly harness: ClusterHarness;
   #api: Loose;
   #ids = 1_000;
   #asked: readonly [id: string, object: Loose] | null = null;
 
-  constructor(drill: ClusterDrill) {
-    this.drill = drill;
-    this.#api = { bootedAt: drill.now, calls: emptyOrderedMap(), informers: [] };
+  constructor(harness: ClusterHarness) {
+    this.harness = harness;
+    this.#api = { bootedAt: harness.now, calls: emptyOrderedMap(), informers: [] };
     this.#step({});
+  }
+
+  /** @deprecated Use `harness`. */
+  get drill(): ClusterHarness {
+    return this.harness;
   }
 
   /** Lets the manager's informer of a resource show this object. */
@@ -31,7 +36,7 @@ export class ManagerStory {
       spec: { resource, labelSelector: "", fieldSelector: "" },
       phase: "watching",
       synced: true,
-      resourceVersion: String(this.drill.revision),
+      resourceVersion: String(this.harness.revision),
       objects: mapSet(informer?.objects ?? emptyOrderedMap(), key, object),
       indexes: { byController: mapSet(known, uid, mapSet(keys, key, true)) },
     };
@@ -43,7 +48,7 @@ export class ManagerStory {
   sends(request: Loose, slot = 0): this {
     const id = `${MANAGER}-${++this.#ids}`;
     this.#step({ calls: mapSet(this.#api.calls, id, { id, request, tag: { slot, key: "" } }) });
-    this.drill.call(MANAGER, request, "api-1", id);
+    this.harness.call(MANAGER, request, "api-1", id);
     this.#asked = [id, request.object];
     return this;
   }
@@ -56,7 +61,7 @@ export class ManagerStory {
   /** Lets the manager receive this object as the response to its last request. */
   told(object: Loose = this.#asked![1]): this {
     const [id] = this.#asked!;
-    this.drill.done(id, object);
+    this.harness.done(id, object);
     const message = { kind: "apiAnswer", id, response: { kind: "object", object, warnings: [] } };
     this.#step({ calls: mapDelete(this.#api.calls, id) }, { kind: "receive", now: 0, wall: 0, from: "api-1", message });
     return this;
@@ -64,7 +69,7 @@ export class ManagerStory {
 
   /** Lets the manager create an object and receive the response. Its informer does not show the object yet. */
   makes(object: Loose): this {
-    this.asks(object).drill.put(object);
+    this.asks(object).harness.put(object);
     return this.told(object);
   }
 
@@ -75,24 +80,24 @@ export class ManagerStory {
 
   /** Restarts the manager with an empty state. */
   restarts(): this {
-    this.#api = { bootedAt: ++this.drill.now, calls: emptyOrderedMap(), informers: [] };
-    this.drill.restart(MANAGER, { api: this.#api });
+    this.#api = { bootedAt: ++this.harness.now, calls: emptyOrderedMap(), informers: [] };
+    this.harness.restart(MANAGER, { api: this.#api });
     return this;
   }
 
   /** Lets the manager lose its lease and exit, and then lead again in the same incarnation under another identity. */
   leadsAgain(): this {
-    this.drill.step(MANAGER, { election: { identity: `${MANAGER}_${++this.#ids}` } });
+    this.harness.step(MANAGER, { election: { identity: `${MANAGER}_${++this.#ids}` } });
     return this.#step({ calls: emptyOrderedMap(), informers: [] });
   }
 
   get violated(): string | null {
-    return this.drill.violated;
+    return this.harness.violated;
   }
 
   #step(changes: Loose, input?: Loose): this {
     this.#api = { ...this.#api, ...changes };
-    this.drill.step(MANAGER, { api: this.#api }, ...(input === undefined ? [] : [input]));
+    this.harness.step(MANAGER, { api: this.#api }, ...(input === undefined ? [] : [input]));
     return this;
   }
 }

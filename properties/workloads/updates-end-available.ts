@@ -3,7 +3,7 @@ import type { StatefulSet } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { isDeleting } from "../cluster/objects.ts";
 import { revisionsIn } from "./apps/revisions.ts";
-import { judgeRequests, type Sync, updatedBy } from "./apps/syncs.ts";
+import { checkRequests, type Sync, updatedBy } from "./apps/syncs.ts";
 
 /**
  * Checks that a StatefulSet reports an update as done only when all of its pods are available; ready pods are not
@@ -15,10 +15,10 @@ export const updatesEndAvailable: ClusterProperty = {
   summary: "A StatefulSet reports an update as done only when all of its pods are available.",
   source:
     'kubernetes concepts, StatefulSet, minReadySeconds: "This is used to check progression of a rollout"; kubernetes#136831',
-  monitor: (context) => judgeRequests(context, { statefulset: judge }),
+  monitor: (context) => checkRequests(context, { statefulset: checkRequest }),
 };
 
-function judge(sync: Sync<StatefulSet>, request: ApiRequest): string | null {
+function checkRequest(sync: Sync<StatefulSet>, request: ApiRequest): string | null {
   const status = updatedBy<StatefulSet>(request, "statefulsets")?.status;
   const before = sync.owner.status?.currentRevision;
   if (status === undefined || status.currentRevision === before || isDeleting(sync.owner)) return null;

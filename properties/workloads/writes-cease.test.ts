@@ -1,18 +1,18 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, objectOf, podOf } from "../cluster/testing.ts";
 import { writesCease } from "./writes-cease.ts";
 
 const node = (beat: string) =>
   objectOf("Node", "n", { spec: {}, status: { conditions: [{ lastHeartbeatTime: beat }] } });
-const drill = () => new ClusterDrill(writesCease).put(podOf("a")).put(node("1"));
+const harness = () => new ClusterHarness(writesCease).put(podOf("a")).put(node("1"));
 
 test("nothing is pending some time after the last write, whatever signs of life follow", () => {
-  expect(drill().after(11).put(node("2")).put(objectOf("Lease", "l")).pending).toBeNull();
+  expect(harness().after(11).put(node("2")).put(objectOf("Lease", "l")).pending).toBeNull();
 });
 
 test("pending while somebody writes", () => {
   expect(
-    drill()
+    harness()
       .after(11)
       .put(podOf("a", { phase: "Failed" }))
       .after(1).pending,

@@ -7,7 +7,7 @@ faults: pause, leader change
 edits:
   - file: models/apiserver/rest/binding.ts
     find: |2
-        const flaw = flawOf(pod);
+        const error = errorOf(pod);
     replace: |2
         if (pod.spec.nodeName) return { kind: "put", object: pod, thenRemove: false };
-        const flaw = flawOf(pod);
+        const error = errorOf(pod);

@@ -113,12 +113,13 @@ function targetsOf(kind: Fault["kind"], { ids, deployed = ids }: FaultScope): re
 }
 
 function contextOf(kind: Fault["kind"], scope: FaultScope, chaosMs: number): Omit<FaultContext, "electionTimeoutMs"> {
-  const { roles = [], habits, graceMs } = scope;
+  const { roles = [], habits: faultFreeRun, graceMs } = scope;
   const ids = targetsOf(kind, scope);
   const process = fc.constantFrom(...ids);
   const target = roles.length === 0 ? process : fc.oneof(process, fc.constantFrom(...roles));
   // If the fault-free run had no sends or writes, trigger faults on any message.
-  const points = habits.points.length > 0 ? habits.points : [{ effect: "send", detail: "message" } as const];
+  const points =
+    faultFreeRun.points.length > 0 ? faultFreeRun.points : [{ effect: "send", detail: "message" } as const];
   return {
     chaosMs,
     processes: ids,

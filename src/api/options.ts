@@ -98,6 +98,6 @@ export function checkRequestTo({ requestTo = [] }: Options, hosts: readonly stri
 export function check(schema: Decoder, value: unknown, ...under: readonly string[]): void {
   const checked = validate(schema, value);
   if (checked.kind === "fits") return;
-  const lines = checked.flaws.map(({ path, message }) => printable(`${renderPath([...under, ...path])}: ${message}`));
+  const lines = checked.errors.map(({ path, message }) => printable(`${renderPath([...under, ...path])}: ${message}`));
   throw new Error(lines.join("\n"));
 }

@@ -139,11 +139,12 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       observed ??= observeFaultFreeRun(suite, scenarioWith({ workload: workload.faultFree(chaosMs) }), generator);
       const {
         faults: kinds = DEFAULT_FAULTS,
-        struck,
+        struck: faultTargets,
         roles = simulation.raft === undefined ? [] : ["leader"],
       } = simulation;
-      const habits = struck === undefined ? observed : { ...observed, points: faultPointsIn(observed.points, struck) };
-      const scope = { ids: struck ?? ids, asked, roles, kinds, habits };
+      const faultFreeRun =
+        faultTargets === undefined ? observed : { ...observed, points: faultPointsIn(observed.points, faultTargets) };
+      const scope = { ids: faultTargets ?? ids, asked, roles, kinds, habits: faultFreeRun };
       const runs = generator?.arbitrary(profile, scope, (within) => workload.arbitrary(within));
       return (runs ?? requestsAndFaults(profile, scope, workload.arbitrary(profile))).map(scenarioWith);
     },

@@ -97,19 +97,23 @@ spec:
 
   test("starts nothing that lacks a ConfigMap or a key of one, and takes those of others to exist", async () => {
     const config = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: colours}\ndata: {sky: blue}\n---\n";
-    const invalid = config.replace("colours", "flawed").replace("blue", "blue, no/key: a");
+    const invalid = config.replace("colours", "invalid").replace("blue", "blue, no/key: a");
     const valueFrom = (name: string, key: string) =>
       `main, env: [{name: A, valueFrom: {configMapKeyRef: {name: ${name}, key: ${key}}}}]`;
     const needing = (name: string, from: string, key: string) =>
       deployment(name, "", 1).replace("main", valueFrom(from, key));
     const { result } = await checked(
-      config + invalid + needing("a", "colours", "sea") + needing("b", "flawed", "sky") + needing("c", "others", "sky"),
+      config +
+        invalid +
+        needing("a", "colours", "sea") +
+        needing("b", "invalid", "sky") +
+        needing("c", "others", "sky"),
     );
     expect(
       result.loaded.filter(({ kind }) => kind === "Deployment").map(({ state, reason }) => [state, reason]),
     ).toEqual([
       ["not started", "couldn't find key sea in ConfigMap default/colours"],
-      ["not started", 'configmap "flawed" not found, because the API refuses it'],
+      ["not started", 'configmap "invalid" not found, because the API refuses it'],
       ["running", ""],
     ]);
     expect(result.findings).toMatchObject([{ kind: "ConfigMap", name: "others", id: "taken-to-exist" }]);

@@ -64,9 +64,9 @@ describe.skipIf(CHROMIUM === "")("the page of a living cluster", () => {
     await tab.getByText("faults: 1 × crash").waitFor();
     // As `seatrial replay` does it, without its worker.
     const { scenario } = loadScenario(SUITES, file);
-    const { hash, struck } = runScenario(networkSuite, scenario);
+    const { hash, faultCounts } = runScenario(networkSuite, scenario);
     expect(readFileSync(file, "utf8")).toContain(`its run has the hash ${hash},`);
-    expect(struck).toEqual({ crash: 1 });
+    expect(faultCounts).toEqual({ crash: 1 });
   }, 120_000);
 
   test("suggests a command for a workload that the cluster has", async () => {

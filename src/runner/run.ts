@@ -166,7 +166,7 @@ export async function runOnWorkers(
     reports.writeUnfinished(campaignResultOf(plans, [], { ...replay, workers, interrupted: true }), output);
     // Import the coverage module only when needed, because its parser takes a while to load.
     const coverage = options.coverage === true ? await import("./campaign/coverage.ts") : undefined;
-    const unjudged = await runSuites(plans, {
+    const ungated = await runSuites(plans, {
       ...session,
       pool,
       work: coordinator ?? localBackend(pool),
@@ -185,7 +185,7 @@ export async function runOnWorkers(
         options.guided === true || options.searchCorpus !== undefined ? { corpus: options.searchCorpus } : undefined,
       coverage: coverage?.createCoverageMeter(pool, modules, (suite) => coordinator?.takeCoverage(suite) ?? []),
     });
-    const result = reports.judge(unjudged);
+    const result = reports.applyGates(ungated);
     reports.writeFiles(result, output);
     isDone = !result.interrupted;
     if (coordinator !== undefined && !isDone)

@@ -14,7 +14,7 @@ describe("check shows what a real control plane shows, within seconds", () => {
     (name) => {
       const { real, model } = compared(name, PAIRS[name]!);
       for (const timeline of [real, model]) {
-        const [, [markedAt] = [0]] = timeline.get("struck nodes: ready")!;
+        const [, [markedAt] = [0]] = timeline.get("affected nodes: ready")!;
         expect(markedAt).toBeGreaterThanOrEqual(50);
         expect(markedAt).toBeLessThan(55.5);
       }

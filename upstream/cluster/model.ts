@@ -5,7 +5,7 @@ import { applyManifests, INCIDENTS } from "../../src/kubernetes/check/index.ts";
 import type { KubectlCommand } from "../../src/kubernetes/cluster/index.ts";
 import { readManifests } from "../../src/kubernetes/cluster/manifests/index.ts";
 import { HELP_AFTER_SECONDS, OUT_OF_SERVICE, type Pair } from "./pairs.ts";
-import { struckNodes } from "./target.ts";
+import { affectedNodes } from "./target.ts";
 import { Recording, type Timeline } from "./timeline.ts";
 import { viewOf } from "./view.ts";
 
@@ -36,20 +36,20 @@ export function calmClusterOf(pair: Pair): Calm {
   return applyManifests(readManifests([{ path: pair.manifests, text: manifestsOf(pair) }]), nodesOf(pair, "node"));
 }
 
-/** What `check` sees when the incident strikes just after a heartbeat. */
+/** What `check` sees when the incident begins just after a heartbeat. */
 export function followModel(pair: Pair, calm: Calm): Timeline {
   const trial = calm.trial.copy();
   const incident = INCIDENTS.find(({ name }) => name === pair.incident)!;
   const [kind = "", name = ""] = pair.at.split(" ");
-  const struck = struckNodes(pair, trial.nodes, trial.pods);
+  const affected = affectedNodes(pair, trial.nodes, trial.pods);
   const workload = incident.strikes === "workload" ? { kind, namespace: "default", name } : null;
   const heartbeat = (node: string) =>
     trial.objects<Lease>("leases").find(({ metadata }) => metadata.name === node)?.spec?.renewTime;
-  const before = struck.map(heartbeat);
-  trial.cluster.runUntil(() => struck.every((node, i) => heartbeat(node) !== before[i]), 20_000);
+  const before = affected.map(heartbeat);
+  trial.cluster.runUntil(() => affected.every((node, i) => heartbeat(node) !== before[i]), 20_000);
   const start = trial.nowMs;
   const recording = new Recording();
-  const course = incident.course(trial, { name: pair.at, nodes: struck, workload, equal: [] }, []);
+  const course = incident.course(trial, { name: pair.at, nodes: affected, workload, equal: [] }, []);
   const look = () => {
     const near = <O extends KubeObject>(resource: string) =>
       trial.objects<O>(resource).filter(({ metadata }) => metadata.namespace === "default");
@@ -58,7 +58,7 @@ export function followModel(pair: Pair, calm: Calm): Timeline {
       slices: near<EndpointSlice>("endpointslices").filter(({ metadata }) => metadata.name !== "kubernetes"),
       deployments: near<Deployment>("deployments"),
       attachments: trial.objects<VolumeAttachment>(ATTACHMENTS),
-      nodes: trial.nodes.filter((node) => struck.includes(node.metadata.name)),
+      nodes: trial.nodes.filter((node) => affected.includes(node.metadata.name)),
       lost: trial.lost,
     });
     recording.add((trial.nowMs - start) / 1000, view);
@@ -69,7 +69,7 @@ export function followModel(pair: Pair, calm: Calm): Timeline {
   while (trial.nowMs - start < pair.seconds * 1000) {
     while (waiting.done !== true && waiting.value()) waiting = course.next();
     if (help !== undefined && trial.nowMs - start >= HELP_AFTER_SECONDS * 1000) {
-      for (const command of helpWith(help, struck, trial.pods)) trial.kubectl(command);
+      for (const command of helpWith(help, affected, trial.pods)) trial.kubectl(command);
       help = undefined;
     }
     look();

@@ -6,7 +6,7 @@ export interface Pair {
   readonly zones: readonly number[];
   /** As `check` names it. */
   readonly incident: string;
-  /** The workload that it strikes. A node or a zone is struck where this one has its first pod. */
+  /** The workload that the incident affects. An incident of a node or a zone happens where this workload has its first pod. */
   readonly at: string;
   /**
    * What somebody does about the lost node 100 s later: say with a taint that it is out of service, or delete its pods by force. Left out:

@@ -3,8 +3,8 @@ import type { Pair } from "./pairs.ts";
 
 const ZONE = "topology.kubernetes.io/zone";
 
-/** The names of the nodes that an incident strikes: where the workload has its first pod, in the order of names of nodes. */
-export function struckNodes({ incident, at }: Pair, nodes: readonly Node[], pods: readonly Pod[]): readonly string[] {
+/** The names of the nodes that an incident affects: where the workload has its first pod, in the order of names of nodes. */
+export function affectedNodes({ incident, at }: Pair, nodes: readonly Node[], pods: readonly Pod[]): readonly string[] {
   const names = nodes.map(({ metadata }) => metadata.name).sort();
   if (incident === "nodes-upgraded") return names;
   if (!/^(node|zone)-/.test(incident)) return [];

@@ -10,13 +10,13 @@ export interface Shown {
   readonly deployments: readonly Deployment[];
   /** The attachments of disks to any node of the pair. */
   readonly attachments: readonly VolumeAttachment[];
-  /** The nodes that the incident strikes. */
+  /** The nodes that the incident affects. */
   readonly nodes: readonly Node[];
   /** The names of nodes without power or network. */
   readonly lost: ReadonlySet<string>;
 }
 
-/** Everything that is compared, as numbers: `web: ready pods`, `web: available`, `struck nodes: ready`. */
+/** Everything that is compared, as numbers: `web: ready pods`, `web: available`, `affected nodes: ready`. */
 export function viewOf({ pods, slices, deployments, attachments, nodes, lost }: Shown): ReadonlyMap<string, number> {
   const view = new Map<string, number>();
   const add = (name: string, count: number) => view.set(name, (view.get(name) ?? 0) + count);
@@ -39,12 +39,12 @@ export function viewOf({ pods, slices, deployments, attachments, nodes, lost }: 
     add(`${metadata.name}: progressing`, Number(isConditionTrue(status?.conditions, "Progressing")));
   }
   for (const { spec, status } of attachments) {
-    const isStruck = nodes.some(({ metadata }) => metadata.name === spec.nodeName);
-    add(`${isStruck ? "struck" : "other"} nodes: disks`, Number(status?.attached === true));
+    const isAffected = nodes.some(({ metadata }) => metadata.name === spec.nodeName);
+    add(`${isAffected ? "affected" : "other"} nodes: disks`, Number(status?.attached === true));
   }
   for (const { status, spec } of nodes) {
-    add("struck nodes: ready", Number(isConditionTrue(status?.conditions, "Ready")));
-    add("struck nodes: evicting", Number((spec?.taints ?? []).some(({ effect }) => effect === "NoExecute")));
+    add("affected nodes: ready", Number(isConditionTrue(status?.conditions, "Ready")));
+    add("affected nodes: evicting", Number((spec?.taints ?? []).some(({ effect }) => effect === "NoExecute")));
   }
   return view;
 }

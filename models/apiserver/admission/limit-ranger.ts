@@ -34,9 +34,9 @@ export const limitRanger: AdmissionPlugin = {
     if (!isCreateOf("pods", request) && !(isClaim && "subresource" in request && request.subresource === ""))
       return null;
     for (const range of rangesOf(context, object)) {
-      const flaws = (range.spec?.limits ?? []).flatMap((item) => flawsOf(item, object));
-      if (flaws.length === 0) continue;
-      const all = flaws.length === 1 ? flaws[0]! : `[${[...new Set(flaws)].join(", ")}]`;
+      const errors = (range.spec?.limits ?? []).flatMap((item) => errorsOf(item, object));
+      if (errors.length === 0) continue;
+      const all = errors.length === 1 ? errors[0]! : `[${[...new Set(errors)].join(", ")}]`;
       return forbidden(request.resource, object.metadata.name, all);
     }
     return null;
@@ -85,7 +85,7 @@ interface Amounts {
   readonly limits: ResourceList | null;
 }
 
-function flawsOf(item: LimitRangeItem, object: KubeObject): readonly string[] {
+function errorsOf(item: LimitRangeItem, object: KubeObject): readonly string[] {
   return amountsOf(item, object).flatMap((amounts) =>
     [
       Object.entries(item.min ?? {}).map(([name, least]) => tooLittle(item.type, name, least, amounts)),
@@ -93,7 +93,7 @@ function flawsOf(item: LimitRangeItem, object: KubeObject): readonly string[] {
       Object.entries(item.maxLimitRequestRatio ?? {}).map(([name, most]) => tooFar(item.type, name, most, amounts)),
     ]
       .flat()
-      .filter((flaw) => flaw !== null),
+      .filter((error) => error !== null),
   );
 }
 

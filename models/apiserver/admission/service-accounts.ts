@@ -58,7 +58,7 @@ export const serviceAccountToken: AdmissionPlugin = {
   validate(context, request, object) {
     if (!isCreateOf("pods", request)) return null;
     const pod = object as AccountPod;
-    const why = isMirror(pod) ? mirrorFlaw(pod) : accountFlaw(context, request.namespace, pod);
+    const why = isMirror(pod) ? mirrorError(pod) : accountError(context, request.namespace, pod);
     return why === null ? null : refusedCreate(request, why);
   },
 };
@@ -96,7 +96,7 @@ function withToken({ metadata, spec }: Pod): PodSpec {
   };
 }
 
-function accountFlaw(context: AdmissionContext, namespace: string, pod: AccountPod): string | null {
+function accountError(context: AdmissionContext, namespace: string, pod: AccountPod): string | null {
   const name = pod.spec.serviceAccountName ?? "";
   if (name === "") return `no service account specified for pod ${namespace}/${pod.metadata.name}`;
   const account = accountNamed(context, namespace, name);
@@ -110,7 +110,7 @@ function accountFlaw(context: AdmissionContext, namespace: string, pod: AccountP
   return `${use.where}="${use.secret}" is not allowed because service account ${name} does not reference that ${kind}`;
 }
 
-function mirrorFlaw(pod: AccountPod): string | null {
+function mirrorError(pod: AccountPod): string | null {
   if (pod.spec.serviceAccountName) return "a mirror pod may not reference service accounts";
   const sources = (pod.spec.volumes ?? []).flatMap(projectedSources);
   if (secretUses(pod).length > 0 || sources.some((source) => "secret" in source))

@@ -127,15 +127,15 @@ interface Response {
 }
 
 function verified(webhook: Webhook, phase: Phase, { uid, outcome }: Answered): ReviewOutcome {
-  const flaw = outcome.kind === "answered" ? responseFlaw(webhook, phase, uid, outcome.review) : null;
-  return flaw === null ? outcome : { kind: "failed", message: `received invalid webhook response: ${flaw}` };
+  const error = outcome.kind === "answered" ? responseError(webhook, phase, uid, outcome.review) : null;
+  return error === null ? outcome : { kind: "failed", message: `received invalid webhook response: ${error}` };
 }
 
 /**
  * Returns an error message if a webhook's response is malformed, or null. A v1 AdmissionReview response must state its
  * kind, the request's UID and the type of its patch (VerifyAdmissionResponse).
  */
-function responseFlaw(webhook: Webhook, phase: Phase, uid: string, review: Json): string | null {
+function responseError(webhook: Webhook, phase: Phase, uid: string, review: Json): string | null {
   const { apiVersion = "", kind = "", response } = (review ?? {}) as Answer;
   const wanted = { apiVersion: reviewVersionOf(webhook), kind: "AdmissionReview" };
   if (!response || !wanted.apiVersion.endsWith("/v1") || isPlainHttp(webhook)) return null;

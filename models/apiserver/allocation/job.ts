@@ -163,15 +163,15 @@ function grant(range: Range, wish: Wish, service: Service): Grant {
 /** Returns the error status for a specific address or port that the client requested, but that cannot be allocated. */
 function wishRefused({ place, item }: Wish, service: Service, message: string): Status {
   const { name } = service.metadata;
-  const flaw = (field: string, value: unknown, detail: string): Status =>
+  const error = (field: string, value: unknown, detail: string): Status =>
     invalid("services", "Service", name, [
       { field, reason: "FieldValueInvalid", message: `Invalid value: ${JSON.stringify(value)}: ${detail}` },
     ]);
   switch (place.kind) {
     case "clusterIP":
-      return flaw("spec.clusterIPs", service.spec.clusterIPs ?? [item], `failed to allocate IP ${item}: ${message}`);
+      return error("spec.clusterIPs", service.spec.clusterIPs ?? [item], `failed to allocate IP ${item}: ${message}`);
     case "nodePort":
-      return flaw(`spec.ports[${place.ports[0]}].nodePort`, Number(item), message);
+      return error(`spec.ports[${place.ports[0]}].nodePort`, Number(item), message);
     case "healthCheckNodePort":
       return internalError(`failed to allocate requested HealthCheck NodePort ${item}: ${message}`);
   }

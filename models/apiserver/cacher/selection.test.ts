@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { selectionFlaw } from "./selection.ts";
+import { selectionError } from "./selection.ts";
 
 test.each([
   ["pods", "spec.nodeName=a,status.phase!=Failed", null],
@@ -13,6 +13,6 @@ test.each([
     '"status.replicas" is not a known field selector: only "metadata.name", "metadata.namespace"',
   ],
   ["configmaps", "metadata.name", "invalid selector: 'metadata.name'; can't understand 'metadata.name'"],
-])("%s by %s", (resource, fieldSelector, flaw) => {
-  expect(selectionFlaw(resource, { labelSelector: "", fieldSelector })).toBe(flaw);
+])("%s by %s", (resource, fieldSelector, error) => {
+  expect(selectionError(resource, { labelSelector: "", fieldSelector })).toBe(error);
 });

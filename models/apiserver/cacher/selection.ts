@@ -56,7 +56,7 @@ const FIELDS: Readonly<Record<ResourceName, readonly string[]>> = {
  *
  * @param definition the CustomResourceDefinition, if the resource is a custom one
  */
-export function selectionFlaw(
+export function selectionError(
   resource: ResourceName,
   { labelSelector, fieldSelector, apiVersion }: Selection & { readonly apiVersion?: string },
   definition?: KubeObject,

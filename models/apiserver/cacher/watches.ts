@@ -20,7 +20,7 @@ import type { ApiWatcher, Cache } from "../types.ts";
 import { oldestVersion, ringPositionAfter } from "./cache.ts";
 import { beyondTrigger, eventFor, type Filter, filterOf, passes, triggerOf, watchEvent } from "./matching.ts";
 import { rangeInCache } from "./reading.ts";
-import { selectionFlaw } from "./selection.ts";
+import { selectionError } from "./selection.ts";
 import { sendEvents, unregister } from "./sending.ts";
 
 const SECOND_US = 1_000_000;
@@ -39,9 +39,9 @@ export function openWatch(turn: ServerTurn, client: ProcessId, watchId: WatchId,
   const position = turn.positionOf(request.resource);
   const cache = turn.state.caches[position]!;
   const refuse = (status: Status) => endOf(turn, client, watchId, 0, status);
-  const flaw = selectionFlaw(request.resource, request, turn.definitionOf(request.resource));
-  if (flaw !== null) {
-    refuse(badRequest(flaw));
+  const error = selectionError(request.resource, request, turn.definitionOf(request.resource));
+  if (error !== null) {
+    refuse(badRequest(error));
     return;
   }
   const { phase, revision, listRevision } = turn.reflector;

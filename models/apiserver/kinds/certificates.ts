@@ -1,5 +1,5 @@
 /** CertificateSigningRequests (kubernetes pkg/apis/certificates/validation, pkg/registry/certificates/certificates). */
-import { certificatesFlaw, parseCertificateRequest } from "../../machinery/certificates.ts";
+import { certificatesError, parseCertificateRequest } from "../../machinery/certificates.ts";
 import { deepEqual } from "../../machinery/equality.ts";
 import type { KubeObject, Time } from "../../machinery/kinds/index.ts";
 import type { UserInfo } from "../../machinery/users.ts";
@@ -103,7 +103,7 @@ function validateSignerName(name: string, field: string, errors: Errors): void {
           errors,
           field,
           part,
-          check(label).map((flaw) => `validating label ${JSON.stringify(label)}: ${flaw}`),
+          check(label).map((error) => `validating label ${JSON.stringify(label)}: ${error}`),
         );
     };
     if (domain.length > DOMAIN_MAX) errors.push(tooLong(field, DOMAIN_MAX));
@@ -139,8 +139,8 @@ function validateConditions(csr: SigningRequest, old: SigningRequest, errors: Er
 
 function validateCertificate(certificate: string, old: string, errors: Errors): void {
   if (certificate === old) return;
-  const flaw = certificate === "" ? null : certificatesFlaw(certificate);
-  if (flaw !== null) errors.push(invalid("status.certificate", "<certificate data>", flaw));
+  const error = certificate === "" ? null : certificatesError(certificate);
+  if (error !== null) errors.push(invalid("status.certificate", "<certificate data>", error));
   if (old !== "") errors.push(forbidden("status.certificate", "updates may not modify existing certificate content"));
 }
 

@@ -1,4 +1,4 @@
-import { base64Flaw } from "../../machinery/base64.ts";
+import { invalidBase64Offset } from "../../machinery/base64.ts";
 import type { FieldType, Struct } from "../../machinery/types/index.ts";
 import type { FieldError } from "../strategy.ts";
 import { typeInvalid } from "./fields.ts";
@@ -175,7 +175,7 @@ function zeroOf(type: FieldType): unknown {
  */
 function mistyped(value: unknown, type: FieldType, path: string, owner: string): FieldError {
   if (type.kind === "basic" && type.name === "bytes" && typeof value === "string")
-    return typeInvalid(path, `illegal base64 data at input byte ${base64Flaw(value)}`);
+    return typeInvalid(path, `illegal base64 data at input byte ${invalidBase64Offset(value)}`);
   const jsonKind = Array.isArray(value)
     ? "array"
     : typeof value === "object"

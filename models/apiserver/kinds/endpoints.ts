@@ -1,7 +1,7 @@
 /** Endpoints and EndpointSlices (kubernetes pkg/apis/core/validation, pkg/apis/discovery/validation). */
 import { deepEqual } from "../../machinery/equality.ts";
 import type { EndpointSlice } from "../../machinery/kinds/index.ts";
-import { cidrContains, cidrOf, ipFlaws, parseAddressSloppy } from "../../machinery/net/index.ts";
+import { cidrContains, cidrOf, ipErrors, parseAddressSloppy } from "../../machinery/net/index.ts";
 import type { KindRules } from "./base.ts";
 import { filled, mappedAt } from "./fill.ts";
 import { dnsLabel, dnsSubdomain, ipAddress, labelValue, portNumber, qualifiedName } from "./names.ts";
@@ -105,7 +105,7 @@ function validateAddress(address: Place, list: Place, type: string): void {
     const isDomain = address.require() && address.check(() => dnsSubdomain(name));
     if (isDomain && !name.includes("."))
       address.invalid("should be a domain with at least two segments separated by dots");
-  } else if ((type === "IPv4" || type === "IPv6") && address.check(type === "IPv4" ? ipAddress : ipFlaws)) {
+  } else if ((type === "IPv4" || type === "IPv6") && address.check(type === "IPv4" ? ipAddress : ipErrors)) {
     if (address.text.includes(":") !== (type === "IPv6")) list.invalid(`must be an ${type} address`, address.text);
     // The addresses of pods are in 10.0.0.0/8.
     if (!address.text.startsWith("10.")) address.check(endpointAddress);

@@ -72,7 +72,7 @@ function validateRule(rule: Place): void {
       continue;
     for (const name of namespaces.items)
       name.check((text) =>
-        dnsLabel(text).map((flaw) => `each member of this list must be '*' or a DNS-1123 label; ${flaw}`),
+        dnsLabel(text).map((error) => `each member of this list must be '*' or a DNS-1123 label; ${error}`),
       );
   }
   for (const urls of others.items.map((one) => one.at("nonResourceURLs")))

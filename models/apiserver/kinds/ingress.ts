@@ -1,7 +1,7 @@
 /** The rules for Ingresses (networking/validation ValidateIngress). */
 
 import type { KubeObject } from "../../machinery/kinds/index.ts";
-import { legacyIpFlaws } from "../../machinery/net/index.ts";
+import { legacyIpErrors } from "../../machinery/net/index.ts";
 import { INGRESS_CLASS_ANNOTATION } from "../../machinery/well-known.ts";
 import { type KindRules, specChanged } from "./base.ts";
 import { type Errors, invalid, invalidAll, notSupported, required } from "./fields.ts";
@@ -80,7 +80,7 @@ export function validateBalancer(balancer: Place): void {
   balancer.at("ip").checkUnlessEmpty(ipAddress);
   const host = balancer.at("hostname");
   host.checkUnlessEmpty(dnsSubdomain);
-  if (legacyIpFlaws(host.text, false).length === 0) host.invalid("must be a DNS name, not an IP address");
+  if (legacyIpErrors(host.text, false).length === 0) host.invalid("must be a DNS name, not an IP address");
 }
 
 /** Checks a reference to an object of any kind (validateIngressTypedLocalObjectReference). */
@@ -91,7 +91,7 @@ export function validateReference(reference: Place): void {
 }
 
 function validateHost(host: string, at: string, errors: Errors): void {
-  if (legacyIpFlaws(host, false).length === 0) errors.push(invalid(at, host, "must be a DNS name, not an IP address"));
+  if (legacyIpErrors(host, false).length === 0) errors.push(invalid(at, host, "must be a DNS name, not an IP address"));
   validateName(host, at, errors);
 }
 

@@ -2,7 +2,7 @@
  * Checks of names, labels and similar texts, with the messages of the API (apimachinery util/validation). Each check
  * returns its messages; an empty list means that the text is valid.
  */
-import { legacyIpFlaws } from "../../machinery/net/index.ts";
+import { legacyIpErrors } from "../../machinery/net/index.ts";
 
 const NONE: readonly string[] = [];
 
@@ -206,7 +206,7 @@ export function percent(value: string): readonly string[] {
  * (IsValidIPForLegacyField).
  */
 export function ipAddress(value: string): readonly string[] {
-  return legacyIpFlaws(value);
+  return legacyIpErrors(value);
 }
 
 /**

@@ -1,10 +1,10 @@
 /** NetworkPolicies, IngressClasses, IPAddresses and ServiceCIDRs (kubernetes pkg/apis/networking). */
 import {
   cidrContains,
-  cidrFlaws,
+  cidrErrors,
   firstAddress,
-  ipFlaws,
-  legacyCidrFlaws,
+  ipErrors,
+  legacyCidrErrors,
   parseCidrSloppy,
 } from "../../machinery/net/index.ts";
 import { type KindRules, specChanged, withMetaForStatus } from "./base.ts";
@@ -75,10 +75,10 @@ function validatePeer(peer: Place): void {
   if (given.length === 0) peer.missing("must specify a peer");
   if (!given.includes("ipBlock")) return;
   const cidr = peer.at("ipBlock").at("cidr");
-  cidr.requireValid(legacyCidrFlaws);
+  cidr.requireValid(legacyCidrErrors);
   const whole = parseCidrSloppy(cidr.text)?.cidr;
   for (const except of whole === undefined ? [] : peer.at("ipBlock").at("except").items) {
-    except.check(legacyCidrFlaws);
+    except.check(legacyCidrErrors);
     const part = parseCidrSloppy(except.text)?.cidr;
     if (part !== undefined && !(cidrContains(whole!, firstAddress(part)) && part.prefix > whole!.prefix))
       except.invalid("must be a strict subset of `cidr`");
@@ -108,7 +108,7 @@ export const INGRESS_CLASS: KindRules = {
 };
 
 export const IP_ADDRESS: KindRules = {
-  name: ipFlaws,
+  name: ipErrors,
   validateCreate(object, errors) {
     const parent = top(object, errors).at("spec").at("parentRef");
     if (!parent.isSet) {
@@ -129,7 +129,7 @@ export const SERVICE_CIDR: KindRules = {
     const cidrs = top(object, errors).at("spec").at("cidrs");
     if (!cidrs.require("at least one CIDR required")) return;
     if (cidrs.texts.length > 2) cidrs.invalid("may only hold up to 2 values");
-    else for (const cidr of cidrs.items) cidr.check(cidrFlaws);
+    else for (const cidr of cidrs.items) cidr.check(cidrErrors);
     const [one, two] = cidrs.texts.map((text) => parseCidrSloppy(text)?.cidr.family);
     if (cidrs.texts.length === 2 && one !== undefined && one === two)
       cidrs.invalid("may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64");

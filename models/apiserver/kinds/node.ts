@@ -1,6 +1,6 @@
 import { deepEqual } from "../../machinery/equality.ts";
 import type { Node, NodeSpec, Taint } from "../../machinery/kinds/index.ts";
-import { legacyCidrFlaws } from "../../machinery/net/index.ts";
+import { legacyCidrErrors } from "../../machinery/net/index.ts";
 import type { KindRules } from "./base.ts";
 import { validateAmount, validateOneOf } from "./common.ts";
 import { duplicate, type Errors, forbidden, invalid, invalidAll, required } from "./fields.ts";
@@ -64,7 +64,7 @@ function validateBlocks(spec: NodeSpec | undefined, errors: Errors): void {
   const listed = spec?.podCIDRs ?? [];
   const blocks = listed.length > 0 || !spec?.podCIDR ? listed : [spec.podCIDR];
   blocks.forEach((block, index) => {
-    invalidAll(errors, `spec.podCIDRs[${index}]`, block, legacyCidrFlaws(block));
+    invalidAll(errors, `spec.podCIDRs[${index}]`, block, legacyCidrErrors(block));
   });
   const families = new Set(blocks.map((block) => block.includes(":")));
   if (blocks.length > families.size)

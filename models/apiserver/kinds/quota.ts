@@ -153,9 +153,9 @@ const ORDER = [
 
 /** Checks the names of an item, and that its amounts are in order (ValidateLimitRange). */
 function validateItem(item: LimitRangeItem, field: string, errors: Errors): void {
-  const flaws = qualifiedName(item.type ?? "");
-  invalidAll(errors, `${field}.type`, item.type ?? "", flaws);
-  if (flaws.length === 0 && !TYPES.includes(item.type) && !item.type.includes("/"))
+  const problems = qualifiedName(item.type ?? "");
+  invalidAll(errors, `${field}.type`, item.type ?? "", problems);
+  if (problems.length === 0 && !TYPES.includes(item.type) && !item.type.includes("/"))
     errors.push(invalid(`${field}.type`, item.type ?? "", "must be a standard limit type or fully qualified"));
   for (const name of ["default", "defaultRequest"] as const)
     if (item.type === "Pod" && Object.keys(item[name] ?? {}).length > 0)
@@ -175,8 +175,8 @@ function validateItem(item: LimitRangeItem, field: string, errors: Errors): void
     for (const [name, least] of Object.entries(item[low] ?? {})) {
       const most = item[high]?.[name];
       if (most === undefined || compareQuantities(least, most) <= 0) continue;
-      const flaw = `${lowName} ${least} is greater than ${highName} ${most}`;
-      errors.push(invalid(`${field}.${at}[${name}]`, String(item[at]![name]), flaw));
+      const error = `${lowName} ${least} is greater than ${highName} ${most}`;
+      errors.push(invalid(`${field}.${at}[${name}]`, String(item[at]![name]), error));
     }
   for (const [name, ratio] of Object.entries(item.maxLimitRequestRatio ?? {})) {
     const at = `${field}.maxLimitRequestRatio[${name}]`;

@@ -79,14 +79,14 @@ function windowsUser(text: string): readonly string[] {
   if (parts.length > 2) return ["runAsUserName cannot contain more than one backslash"];
   const [user = "", domain] = parts.toReversed();
   const isDomain = domain === undefined || NETBIOS.test(domain) || dnsSubdomain(domain.toLowerCase()).length === 0;
-  const flaws = [
+  const errors = [
     !isDomain && "Domain doesn't match the NetBios nor the DNS format",
     user === "" && "User cannot be empty",
     user.length > 104 && "User length must not be longer than 104 characters",
     /^[. ]+$/.test(user) && "User cannot contain only periods or spaces",
     /["/\\:;|=,+*?<>@[\]]/.test(user) && 'User cannot contain the following characters: "/\\:;|=,+*?<>@[]',
   ];
-  return flaws.filter((flaw) => flaw !== false).map((flaw) => `runAsUserName's ${flaw}`);
+  return errors.filter((error) => error !== false).map((error) => `runAsUserName's ${error}`);
 }
 
 /** Validates the pod-level security context, including its group IDs and sysctls (validatePodSpecSecurityContext). */

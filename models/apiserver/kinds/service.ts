@@ -1,6 +1,6 @@
 import { deepEqual } from "../../machinery/equality.ts";
 import type { Service, ServicePort, ServiceSpec } from "../../machinery/kinds/index.ts";
-import { legacyCidrFlaws } from "../../machinery/net/index.ts";
+import { legacyCidrErrors } from "../../machinery/net/index.ts";
 import { needsHealthCheck, withAllocated, withoutTypeDependent } from "../allocation/index.ts";
 import type { KindRules } from "./base.ts";
 import { validateOneOf } from "./common.ts";
@@ -102,8 +102,13 @@ function validateService(service: Service, errors: Errors): void {
   validateOneOf(spec.internalTrafficPolicy, ["Cluster", "Local"], "spec.internalTrafficPolicy", errors);
   validateExternalTraffic(spec, errors);
   (spec.externalIPs ?? []).forEach((address, index) => {
-    const flaws = ipAddress(address);
-    invalidAll(errors, `spec.externalIPs[${index}]`, address, flaws.length > 0 ? flaws : endpointAddress(address));
+    const problems = ipAddress(address);
+    invalidAll(
+      errors,
+      `spec.externalIPs[${index}]`,
+      address,
+      problems.length > 0 ? problems : endpointAddress(address),
+    );
   });
   validateSourceRanges(spec, type, errors);
 }
@@ -139,7 +144,7 @@ function validateSourceRanges(
   if (blocks.length > 0 && type !== "LoadBalancer")
     errors.push(forbidden("spec.LoadBalancerSourceRanges", "may only be used when `type` is 'LoadBalancer'"));
   blocks.forEach((block, index) => {
-    invalidAll(errors, `spec.LoadBalancerSourceRanges[${index}]`, block.trim(), legacyCidrFlaws(block.trim()));
+    invalidAll(errors, `spec.LoadBalancerSourceRanges[${index}]`, block.trim(), legacyCidrErrors(block.trim()));
   });
 }
 

@@ -27,10 +27,10 @@ export function bindingOf(turn: ServerTurn, flight: Flight, existing: KubeObject
   }
   if (resourceVersion !== undefined && resourceVersion !== pod.metadata.resourceVersion)
     return refusal(versionConflict("pods", request.name, resourceVersion, pod.metadata.resourceVersion ?? ""));
-  const flaw = flawOf(pod);
-  if (flaw !== null) {
+  const error = errorOf(pod);
+  if (error !== null) {
     turn.note(note.bindingRefused);
-    const message = `Operation cannot be fulfilled on pods/binding "${request.name}": ${flaw}`;
+    const message = `Operation cannot be fulfilled on pods/binding "${request.name}": ${error}`;
     return refusal(failure("Conflict", 409, message, { name: request.name, kind: "pods/binding" }));
   }
   const refused = admissionRefusal(turn, flight, binding, pod);
@@ -41,7 +41,7 @@ export function bindingOf(turn: ServerTurn, flight: Flight, existing: KubeObject
   return { kind: "put", object: bound(turn, pod, said.object as Binding), thenRemove: false };
 }
 
-function flawOf({ metadata, spec }: Pod): string | null {
+function errorOf({ metadata, spec }: Pod): string | null {
   if (metadata.deletionTimestamp !== undefined)
     return `pod ${metadata.name} is being deleted, cannot be assigned to a host`;
   if (spec.nodeName !== undefined && spec.nodeName !== "")

@@ -3,7 +3,7 @@ import { keyOf } from "../../machinery/meta.ts";
 import { resourceNamed } from "../../machinery/resources.ts";
 import { badRequest } from "../../machinery/status.ts";
 import { filterOf, passes } from "../cacher/matching.ts";
-import { selectionFlaw } from "../cacher/selection.ts";
+import { selectionError } from "../cacher/selection.ts";
 import { note } from "../notes.ts";
 import { askStore, type CallOutcome } from "../storage/calls.ts";
 import { rangeOf } from "../storage/keys.ts";
@@ -19,8 +19,8 @@ import { beginWrite } from "./write.ts";
  */
 export function startCollection(turn: ServerTurn, flight: FlightDraft, request: DeleteCollectionRequest): Next | null {
   const { resource, namespace } = request;
-  const flaw = selectionFlaw(resource, request, turn.definitionOf(resource));
-  if (flaw !== null) return refusal(badRequest(flaw));
+  const error = selectionError(resource, request, turn.definitionOf(resource));
+  if (error !== null) return refusal(badRequest(error));
   const refused = admissionRefusal(turn, flight, null, null);
   if (refused !== null) return refusal(refused);
   return askStore(turn, flight, { kind: "collect" }, readRange(rangeOf(resourceNamed(resource), namespace), 0, 0));

@@ -63,8 +63,8 @@ export function startCreate(turn: ServerTurn, flight: FlightDraft, request: Crea
   if (resource === "pods" && subresource === "eviction") return startEviction(turn, flight, request);
   if (resource !== "pods" || subresource !== "binding") return refusal(methodNotAllowed(resource, "create"));
   if (object.metadata.name !== name) return refusal(badRequest("name in URL does not match name in Binding object"));
-  const flaw = isSent(request) ? targetFlaw(object as Binding) : null;
-  if (flaw !== null) return refusal(plainFailure(500, flaw));
+  const error = isSent(request) ? targetError(object as Binding) : null;
+  if (error !== null) return refusal(plainFailure(500, error));
   return beginWrite(turn, flight, "pods", requestKey(resourceNamed("pods"), namespace, name));
 }
 
@@ -72,7 +72,7 @@ export function startCreate(turn: ServerTurn, flight: FlightDraft, request: Crea
  * Returns an error message if the target of a Binding has no name or is not a Node, or null (core/validation,
  * ValidatePodBinding).
  */
-function targetFlaw({ target }: Partial<Binding>): string | null {
+function targetError({ target }: Partial<Binding>): string | null {
   if (target?.kind && target.kind !== "Node")
     return `target.kind: Unsupported value: ${JSON.stringify(target.kind)}: supported values: "Node", "<empty>"`;
   return target?.name ? null : "target.name: Required value";
@@ -93,8 +93,8 @@ export function createInstead(turn: ServerTurn, flight: FlightDraft, object: Kub
 
 function createObject(turn: ServerTurn, flight: FlightDraft, request: CreateRequest): Next | null {
   const { namespace } = request;
-  const flaw = createFlaw(request);
-  if (flaw !== null) return refusal(flaw);
+  const error = creationError(request);
+  if (error !== null) return refusal(error);
   if (!isPlaced(request) || mapGet(turn.cacheOf("namespaces")!.objects, namespace) !== undefined)
     return createNow(turn, flight);
   // The cache may be behind the store, so the store is asked (plugin/pkg/admission/namespace/lifecycle, "live lookup").
@@ -107,7 +107,7 @@ function isPlaced({ resource, namespace }: CreateRequest): boolean {
   return resourceNamed(resource).namespaced && (namespace !== "" || !resource.includes("."));
 }
 
-function createFlaw(request: CreateRequest): Status | null {
+function creationError(request: CreateRequest): Status | null {
   const { object, namespace } = request;
   const given = object.metadata.namespace;
   if (isPlaced(request) && given && given !== namespace)

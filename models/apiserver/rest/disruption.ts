@@ -41,13 +41,13 @@ export function checkAndDecrement(turn: ServerTurn, flight: Flight, pod: string,
     return refusal(unprocessed(name));
   }
   const disruptedPods = status.disruptedPods ?? {};
-  const flaw =
+  const error =
     status.disruptionsAllowed < 0
       ? "pdb disruptions allowed is negative"
       : Object.keys(disruptedPods).length > DISRUPTED_PODS_MAX
         ? "DisruptedPods map too big - too many evictions not confirmed by PDB controller"
         : null;
-  if (flaw !== null) return refusal(forbidden("poddisruptionbudget.policy", name, flaw));
+  if (error !== null) return refusal(forbidden("poddisruptionbudget.policy", name, error));
   if (status.disruptionsAllowed === 0) {
     turn.note(note.evictionRefused);
     return refusal(tooManyRequests(CANNOT, 0, [{ reason: "DisruptionBudget", message: whyRefused(name, status) }]));

@@ -13,7 +13,7 @@ function dryRunIn({ object }: CreateRequest): readonly string[] {
 }
 
 /** Why the request is refused before its pod is read, or null (Create, propagateDryRun). */
-export function evictionFlaw(request: CreateRequest): Status | null {
+export function evictionError(request: CreateRequest): Status | null {
   if (top(request.object).at("deleteOptions").at(UNSAFE).value === true) {
     const why = "can not be set for pod eviction, try after removing the option";
     return invalidObject("evictions.policy", "Eviction", request.name, [invalid(`deleteOptions.${UNSAFE}`, true, why)]);
@@ -32,7 +32,7 @@ export function isDryEviction(request: CreateRequest): boolean {
 }
 
 /** Why the pod cannot be deleted with these options, or null (meta/v1/validation, ValidateDeleteOptions). */
-export function deleteOptionsFlaw(request: CreateRequest): Status | null {
+export function deleteOptionsError(request: CreateRequest): Status | null {
   const errors: FieldError[] = [];
   const options = top(request.object).at("deleteOptions");
   const policy = new Place(options.at("propagationPolicy").value, "propagationPolicy", errors);

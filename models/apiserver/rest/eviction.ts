@@ -19,7 +19,7 @@ import { answer, plainFailure, refusal, storeFailure } from "./answers.ts";
 import { admissionRefusal } from "./chain.ts";
 import { preconditionFailure } from "./deletion.ts";
 import { TRIES_MAX, unprocessed } from "./disruption.ts";
-import { deleteOptionsFlaw, evictionFlaw, isDryEviction } from "./eviction-options.ts";
+import { deleteOptionsError, evictionError, isDryEviction } from "./eviction-options.ts";
 import { askWebhook, reviewedAtOnce } from "./reviews.ts";
 import { isSent } from "./sent.ts";
 import { attempt, beginWrite } from "./write.ts";
@@ -31,8 +31,8 @@ export function startEviction(turn: ServerTurn, flight: FlightDraft, request: Cr
   if (request.object.metadata.name !== request.name)
     return refusal(badRequest("name in URL does not match name in Eviction object"));
   if (isSent(request)) {
-    const flaw = evictionFlaw(request);
-    if (flaw !== null) return refusal(flaw);
+    const error = evictionError(request);
+    if (error !== null) return refusal(error);
     if (isDryEviction(request)) flight.request = { ...request, dryRun: true };
   }
   const refused = admissionRefusal(turn, flight, request.object, null);
@@ -63,8 +63,8 @@ export function evictionPodRead(turn: ServerTurn, flight: FlightDraft, response:
   const { name, namespace } = flight.request as CreateRequest;
   const [kv] = response.kvs;
   if (kv === undefined) return refusal(notFound(PODS, name));
-  const flaw = isSent(flight.request) ? deleteOptionsFlaw(flight.request as CreateRequest) : null;
-  if (flaw !== null) return refusal(flaw);
+  const error = isSent(flight.request) ? deleteOptionsError(flight.request as CreateRequest) : null;
+  if (error !== null) return refusal(error);
   const pod = turn.decode(kv) as Pod;
   const failed = preconditionFailure(turn, PODS, optionsOf(flight), pod);
   if (failed !== null) return refusal(failed);

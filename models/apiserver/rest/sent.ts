@@ -42,8 +42,8 @@ export function decodedObject(
   const request = flight.request.verb === "create" ? (flight.request.instead ?? flight.request) : flight.request;
   const struct = structOfKind(asked.apiVersion, asked.kind);
   const { object, unknown, unparsed, hasDisabled } = canonical(asked);
-  const flaw = (struct === undefined ? undefined : typeErrorsOf(struct, asked)[0]?.message) ?? unparsed[0];
-  if (flaw !== undefined) return undecodable(request, asked, flaw);
+  const error = (struct === undefined ? undefined : typeErrorsOf(struct, asked)[0]?.message) ?? unparsed[0];
+  if (error !== undefined) return undecodable(request, asked, error);
   // The HTTP layer has removed those of other bodies.
   if (request.verb === "patch" && request.type === "json" && request.fieldValidation !== "Ignore") {
     const texts = (undeclaredFields(turn, request, asked) ?? unknown).map((field) => `unknown field "${field}"`);
@@ -87,15 +87,15 @@ function undeclaredFields(turn: ServerTurn, request: ApiRequest, object: KubeObj
 }
 
 /** The answer to an object that Go cannot read (endpoints/handlers: rest.go, transformDecodeError; patch.go). */
-export function undecodable(request: ApiRequest, object: KubeObject, flaw: string): Status {
+export function undecodable(request: ApiRequest, object: KubeObject, error: string): Status {
   const { apiVersion, kind, metadata } = object;
   if (request.verb !== "patch")
-    return badRequest(`${kind} in version "${apiVersion.split("/").at(-1)}" cannot be handled as a ${kind}: ${flaw}`);
+    return badRequest(`${kind} in version "${apiVersion.split("/").at(-1)}" cannot be handled as a ${kind}: ${error}`);
   if (request.type === "apply") {
     const place = `${metadata.namespace ?? ""}/${metadata.name}; ${apiVersion}, Kind=${kind}`;
-    return failure("", 500, `failed to convert new object (${place}) to proper version: ${flaw}`);
+    return failure("", 500, `failed to convert new object (${place}) to proper version: ${error}`);
   }
-  const message = `Invalid value: ${JSON.stringify(JSON.stringify(object))}: ${flaw}`;
+  const message = `Invalid value: ${JSON.stringify(JSON.stringify(object))}: ${error}`;
   return invalid("", "", "", [{ field: "patch", reason: "FieldValueInvalid", message }]);
 }
 

@@ -4,7 +4,7 @@ import { resourceNamed } from "../../machinery/resources.ts";
 import { badRequest } from "../../machinery/status.ts";
 import { awaitFresh } from "../cacher/fresh.ts";
 import { isEverything } from "../cacher/matching.ts";
-import { selectionFlaw } from "../cacher/selection.ts";
+import { selectionError } from "../cacher/selection.ts";
 import { notReady } from "../cacher/watches.ts";
 import { note } from "../notes.ts";
 import { askStore, type CallOutcome } from "../storage/calls.ts";
@@ -36,9 +36,9 @@ export function startGet(turn: ServerTurn, flight: FlightDraft, request: GetRequ
 export function startList(turn: ServerTurn, flight: FlightDraft, request: ListRequest): Next | null {
   const { resource, resourceVersion, resourceVersionMatch, limit } = request;
   const version = versionOf(resourceVersion);
-  const flaw = listFlaw(turn, request, version);
-  if (flaw !== null || version === null)
-    return refusal(badRequest(flaw ?? `Invalid value: "${resourceVersion}": resourceVersion`));
+  const error = listError(turn, request, version);
+  if (error !== null || version === null)
+    return refusal(badRequest(error ?? `Invalid value: "${resourceVersion}": resourceVersion`));
   const isExact = resourceVersionMatch === "Exact";
   if (isExact || request.continue !== "" || (limit > 0 && resourceVersion !== "0")) return readFromStore(turn, flight);
   if (turn.reflector.phase !== "ready") {
@@ -52,9 +52,9 @@ export function startList(turn: ServerTurn, flight: FlightDraft, request: ListRe
   return awaitFresh(turn, flight, version, false);
 }
 
-function listFlaw(turn: ServerTurn, request: ListRequest, version: number | null): string | null {
-  const flaw = selectionFlaw(request.resource, request, turn.definitionOf(request.resource));
-  if (flaw !== null) return flaw;
+function listError(turn: ServerTurn, request: ListRequest, version: number | null): string | null {
+  const error = selectionError(request.resource, request, turn.definitionOf(request.resource));
+  if (error !== null) return error;
   if (request.continue !== "" && decodeContinue(request.continue) === null) return "continue key is not valid";
   if (request.continue !== "" && request.resourceVersion !== "" && request.resourceVersion !== "0")
     return "specifying resource version is not allowed when using continue";

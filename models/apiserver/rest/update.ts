@@ -69,7 +69,7 @@ export function updateOf(turn: ServerTurn, flight: Flight, request: Updating, ex
     ? decodedObject(turn, flight, strategy, asked, { stored: existing, encoded: live })
     : completed(turn, flight, strategy, asked, existing);
   if (isStatus(given)) return refusal(given);
-  const misnamed = nameFlaw(request, given);
+  const misnamed = nameError(request, given);
   if (misnamed !== null) return refusal(misnamed);
   const changed = reviewed(turn, flight, "mutating", "UPDATE", admit(turn, flight, given, existing), existing);
   if (changed.kind === "ask") return changed;
@@ -81,8 +81,8 @@ export function updateOf(turn: ServerTurn, flight: Flight, request: Updating, ex
   const object = stamped(turn, flight, strategy, ready, existing);
   const found = errorsOf(request, strategy, object, existing);
   const errors = withSentErrors(flight, strategy, object, existing, found, asked);
-  const flaw = invalidity(turn, object, resource, errors);
-  if (flaw !== null) return refusal(flaw);
+  const error = invalidity(turn, object, resource, errors);
+  if (error !== null) return refusal(error);
   const refused = admissionRefusal(turn, flight, object, existing);
   if (refused !== null) return refusal(refused);
   const said = reviewed(turn, flight, "validating", "UPDATE", object, existing);
@@ -122,7 +122,7 @@ function withoutObject(turn: ServerTurn, flight: Flight, request: Updating): Out
   const { resource, name, namespace, subresource } = request;
   if (request.verb !== "update" || !isSent(request) || subresource !== "") return refusal(notFound(resource, name));
   const { object } = request;
-  const misnamed = nameFlaw(request, withMeta(object, { namespace: object.metadata.namespace || namespace }));
+  const misnamed = nameError(request, withMeta(object, { namespace: object.metadata.namespace || namespace }));
   if (misnamed !== null) return refusal(misnamed);
   return turn.strategyFor(resource, object).createsOnUpdate === true
     ? { kind: "create", object }
@@ -168,7 +168,7 @@ function appliedAnew(turn: ServerTurn, flight: Flight, request: ApplyRequest): O
     const message = `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`;
     return refusal(conflict(request.resource, request.name, message));
   }
-  const misnamed = nameFlaw(request, namespace === "" ? object : withMeta(object, { namespace }));
+  const misnamed = nameError(request, namespace === "" ? object : withMeta(object, { namespace }));
   if (request.subresource !== "") return refusal(notFound(request.resource, request.name));
   return misnamed === null ? { kind: "create", object } : refusal(misnamed);
 }
@@ -262,7 +262,7 @@ const APPLY: Readonly<Record<PatchRequest["type"], Apply>> = {
  * Returns a BadRequest status if the object's name or namespace differs from the URL, or null. A request cannot rename
  * or move an object (endpoints/handlers/rest.go, checkName).
  */
-function nameFlaw({ name, namespace, resource }: Updating, { metadata }: KubeObject): Status | null {
+function nameError({ name, namespace, resource }: Updating, { metadata }: KubeObject): Status | null {
   if (metadata.name !== name) return wrongName(metadata.name, name);
   if (resourceNamed(resource).namespaced && namespace !== "" && metadata.namespace !== namespace)
     return badRequest(
@@ -287,9 +287,9 @@ function versionConflictOf(
   const version = object.metadata.resourceVersion ?? "";
   if (version === "" || version === "0") {
     if (verb === "patch" || subresource === "scale" || strategy.resource.unconditionalUpdate) return null;
-    const flaw = { field: "metadata.resourceVersion", reason: "FieldValueInvalid", message: "" };
+    const error = { field: "metadata.resourceVersion", reason: "FieldValueInvalid", message: "" };
     const message = "Invalid value: 0: must be specified for an update";
-    return invalid(resource, resource.split(".")[0]!, name, [{ ...flaw, message }]);
+    return invalid(resource, resource.split(".")[0]!, name, [{ ...error, message }]);
   }
   if (version === existing.metadata.resourceVersion) return null;
   if (isSent(request) && !/^\d+$/.test(version)) return malformedVersion(version);

@@ -56,7 +56,7 @@ export interface WalkResult {
   readonly nextRevisions: ReadonlyMap<string, Revision>;
 }
 
-interface Happening {
+interface ScheduledEvent {
   readonly at: Micros;
   readonly order: number;
   readonly run: () => void;
@@ -108,7 +108,7 @@ export class Walk {
    * order.
    */
   readonly #arrivals = new Map<string, Micros>();
-  #happenings: Happening[] = [];
+  #scheduled: ScheduledEvent[] = [];
   #orders = 0;
   #random: number;
 
@@ -127,9 +127,9 @@ export class Walk {
     for (let n = 0; n < 60; n++) this.#later(this.#below(15) * 2_000_000 + this.#below(30_000), () => this.#ask(n));
     for (let n = 0; n < 2; n++) this.#later(this.#below(TROUBLE_US), () => this.#crash(this.#below(3)));
     for (let us = 0; us < END_US; us += 250_000) this.#later(us, () => this.#tick());
-    while (this.#happenings.length > 0) {
-      this.#happenings.sort((left, right) => left.at - right.at || left.order - right.order);
-      const { at, run } = this.#happenings.shift()!;
+    while (this.#scheduled.length > 0) {
+      this.#scheduled.sort((left, right) => left.at - right.at || left.order - right.order);
+      const { at, run } = this.#scheduled.shift()!;
       if (at > END_US) break;
       this.now = at;
       run();
@@ -166,7 +166,7 @@ export class Walk {
   }
 
   #later(us: Micros, run: () => void): void {
-    this.#happenings.push({ at: this.now + us, order: this.#orders++, run });
+    this.#scheduled.push({ at: this.now + us, order: this.#orders++, run });
   }
 
   #overLink(from: string, to: string, run: () => void): void {

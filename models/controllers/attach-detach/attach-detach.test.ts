@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { ATTACHMENTS, type VolumeAttachment } from "../../machinery/attachments.ts";
 import type { KubeObject, Node, Pod } from "../../machinery/kinds/index.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { attachDetach } from "./index.ts";
 
 const MINUTE = 60_000_000;
@@ -25,8 +25,8 @@ const pod = (name: string, nodeName: string, more: object = {}): Pod =>
     status: { phase: "Running", containerStatuses: [{ name: "c", state: { running: {} } }] },
   }) as unknown as Pod;
 
-function drill(accessMode = "ReadWriteOnce", source: object = { csi: { driver: "csi.example.com" } }) {
-  const made = new Drill(attachDetach, { attachlessDrivers: ["nfs.example.com"] });
+function harness(accessMode = "ReadWriteOnce", source: object = { csi: { driver: "csi.example.com" } }) {
+  const made = new ControllerHarness(attachDetach, { attachlessDrivers: ["nfs.example.com"] });
   const claimRef = { namespace: "default", name: "data", uid: "claim" };
   const spec = { accessModes: [accessMode], ...source, claimRef };
   made.api.put({
@@ -48,14 +48,14 @@ function drill(accessMode = "ReadWriteOnce", source: object = { csi: { driver: "
   return made;
 }
 /** Lets the driver attach and detach. */
-function driven(d: Pick<ReturnType<typeof drill>, "settle" | "advance">) {
+function driven(d: Pick<ReturnType<typeof harness>, "settle" | "advance">) {
   for (let i = 0; i < 4; i++) {
     d.settle();
     d.advance(5_000_000);
   }
   d.settle();
 }
-const attached = (d: ReturnType<typeof drill>) =>
+const attached = (d: ReturnType<typeof harness>) =>
   d.api
     .list<VolumeAttachment>(ATTACHMENTS)
     .filter(({ status }) => status?.attached === true)
@@ -63,7 +63,7 @@ const attached = (d: ReturnType<typeof drill>) =>
 
 describe("a volume", () => {
   test("is not attached for a new claim that has the name of its former one", () => {
-    const d = drill();
+    const d = harness();
     const metadata = { namespace: "default", name: "data", uid: "successor" };
     d.api.remove("persistentvolumeclaims", "default/data");
     d.api.put({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec: {} } as KubeObject);
@@ -73,7 +73,7 @@ describe("a volume", () => {
   });
 
   test("is attached to one node, and moves when a ready node has unmounted it", () => {
-    const d = drill();
+    const d = harness();
     expect(attached(d)).toEqual(["a"]);
     d.api.put(pod("new", "b"));
     driven(d);
@@ -89,7 +89,7 @@ describe("a volume", () => {
   });
 
   test("stays at a node that has mounted it, even if the cache does not show that yet", () => {
-    const d = drill();
+    const d = harness();
     d.api.put(node("a", "True", [], []));
     d.settle();
     d.api.put(node("a", "True"));
@@ -100,7 +100,7 @@ describe("a volume", () => {
   });
 
   test("leaves its node when a list shows another claim in the place of its own", () => {
-    const d = drill();
+    const d = harness();
     d.api.put(node("a", "True", [], []));
     d.settle();
     const metadata = { namespace: "default", name: "data", uid: "successor" };
@@ -111,7 +111,7 @@ describe("a volume", () => {
   });
 
   test("takes its time: the driver detaches it for 5 s, and attaches it for 5 s", () => {
-    const d = drill();
+    const d = harness();
     d.api.remove("pods", "default/old");
     d.api.put(node("a", "True", [], []));
     d.api.put(pod("new", "b"));
@@ -127,7 +127,7 @@ describe("a volume", () => {
   });
 
   test("for many nodes is attached to all of them", () => {
-    const d = drill("ReadWriteMany");
+    const d = harness("ReadWriteMany");
     d.api.put(pod("new", "b"));
     driven(d);
     expect(attached(d).toSorted()).toEqual(["a", "b"]);
@@ -139,7 +139,7 @@ describe("a volume", () => {
     [{ iscsi: {} }, ["a"]],
     [{ fc: {} }, ["a"]],
   ])("from %j with ReadWriteOnce can be used on %j", (source, nodes) => {
-    const d = drill("ReadWriteOnce", source);
+    const d = harness("ReadWriteOnce", source);
     d.api.put(pod("new", "b"));
     driven(d);
     expect(attached(d).toSorted()).toEqual(nodes);
@@ -149,7 +149,7 @@ describe("a volume", () => {
     [[], ["b"]],
     [["default/data"], ["a"]],
   ])("whose deleted node last used %j is soon at %j", (inUse, nodes) => {
-    const d = drill();
+    const d = harness();
     d.api.put(node("a", "Unknown", [], inUse));
     driven(d);
     d.api.remove("nodes", "a");
@@ -161,7 +161,7 @@ describe("a volume", () => {
   });
 
   test("stays at a lost node while its pod is there, and for six minutes after that", () => {
-    const d = drill();
+    const d = harness();
     d.api.put(node("a", "Unknown"));
     d.api.put(pod("old", "a", { deletionTimestamp: "2026-01-01T00:00:00Z" }));
     d.api.put(pod("new", "b"));
@@ -180,7 +180,7 @@ describe("a volume", () => {
   });
 
   test("leaves a node at once that is said to be out of service", () => {
-    const d = drill();
+    const d = harness();
     d.api.put(node("a", "Unknown", OUT_OF_SERVICE));
     d.api.remove("pods", "default/old");
     d.api.put(pod("new", "b"));

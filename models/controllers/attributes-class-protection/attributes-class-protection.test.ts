@@ -2,11 +2,11 @@ import { expect, test } from "vitest";
 import type { KubeObject } from "../../machinery/kinds/index.ts";
 import { withMeta } from "../../machinery/meta.ts";
 import { ATTRIBUTES_CLASSES } from "../../machinery/well-known.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { attributesClassProtection } from "./index.ts";
 
 test("a class gets its finalizer, and keeps it until it is being deleted and no claim names it", () => {
-  const d = new Drill(attributesClassProtection);
+  const d = new ControllerHarness(attributesClassProtection);
   const settled = () => {
     for (let round = 0; round < 3; round++) {
       d.deliver();

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { CLUSTER_ROLES, type Role } from "../../machinery/rbac.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { clusterRoleAggregation } from "./index.ts";
 
 function role(name: string, into: string, verbs: readonly string[]): Role {
@@ -15,7 +15,7 @@ function role(name: string, into: string, verbs: readonly string[]): Role {
 }
 
 test("a role has each rule of the roles that it selects once, also of those that aggregate, until they go", () => {
-  const d = new Drill(clusterRoleAggregation);
+  const d = new ControllerHarness(clusterRoleAggregation);
   const verbsOf = (name: string) => {
     for (let round = 0; round < 3; round++) {
       d.deliver();

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { CronJob, CronJobSpec, Job } from "../../machinery/kinds/index.ts";
 import { timeOf, wallOf } from "../../machinery/time.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { cronJob } from "./index.ts";
 import { nextAfter, parseSchedule } from "./schedule.ts";
 
@@ -40,8 +40,8 @@ describe("schedules", () => {
   ])("%j is none", (text) => expect(parseSchedule(text)).toBeNull());
 });
 
-function drill(spec: Partial<CronJobSpec> = {}) {
-  const made = new Drill(cronJob);
+function harness(spec: Partial<CronJobSpec> = {}) {
+  const made = new ControllerHarness(cronJob);
   const jobTemplate = { spec: { template: { spec: { containers: [] } } } };
   const cron: CronJob = {
     apiVersion: "batch/v1",
@@ -53,7 +53,7 @@ function drill(spec: Partial<CronJobSpec> = {}) {
   made.settle();
   return made;
 }
-type D = ReturnType<typeof drill>;
+type D = ReturnType<typeof harness>;
 const pass = (d: D, minutes: number) => {
   for (let i = 0; i < minutes; i++) {
     d.advance(MINUTE);
@@ -70,7 +70,7 @@ const finish = (d: D, job: Job, type = "Complete") =>
 
 describe("cron job", () => {
   test("runs every 90 s if its schedule is @every 1.5m", () => {
-    const d = drill({ schedule: "@every 1.5m" });
+    const d = harness({ schedule: "@every 1.5m" });
     for (let i = 0; i < 21; i++) {
       d.advance(MINUTE / 6);
       d.settle();
@@ -79,7 +79,7 @@ describe("cron job", () => {
   });
 
   test("creates a Job every minute, named after the minute", () => {
-    const d = drill();
+    const d = harness();
     pass(d, 2);
     expect(jobs(d).map(({ metadata }) => metadata.name)).toEqual(["tick-29455201", "tick-29455202"]);
     expect(status(d)?.active).toHaveLength(2);
@@ -91,20 +91,20 @@ describe("cron job", () => {
   });
 
   test("waits for the running Job with Forbid, and replaces it with Replace", () => {
-    const forbid = drill({ concurrencyPolicy: "Forbid" });
+    const forbid = harness({ concurrencyPolicy: "Forbid" });
     pass(forbid, 3);
     expect(jobs(forbid)).toHaveLength(1);
     finish(forbid, jobs(forbid)[0]!);
     pass(forbid, 1);
     expect(jobs(forbid)).toHaveLength(2);
-    const replace = drill({ concurrencyPolicy: "Replace" });
+    const replace = harness({ concurrencyPolicy: "Replace" });
     pass(replace, 3);
     expect(jobs(replace)).toHaveLength(1);
     expect(status(replace)?.active).toHaveLength(1);
   });
 
   test("creates no Job while suspended, and then only the last missed one", () => {
-    const d = drill({ suspend: true });
+    const d = harness({ suspend: true });
     pass(d, 10);
     expect(jobs(d)).toEqual([]);
     d.api.edit<CronJob>("cronjobs", "default/tick", (one) => ({ ...one, spec: { ...one.spec, suspend: false } }));
@@ -113,7 +113,7 @@ describe("cron job", () => {
   });
 
   test("reports more than a hundred missed runs, and runs one", () => {
-    const d = drill({ suspend: true });
+    const d = harness({ suspend: true });
     d.advance(200 * MINUTE);
     d.api.edit<CronJob>("cronjobs", "default/tick", (one) => ({ ...one, spec: { ...one.spec, suspend: false } }));
     d.settle();
@@ -122,7 +122,7 @@ describe("cron job", () => {
   });
 
   test("does not start a run after its deadline", () => {
-    const d = drill({ suspend: true, schedule: "0 * * * *", startingDeadlineSeconds: 30 });
+    const d = harness({ suspend: true, schedule: "0 * * * *", startingDeadlineSeconds: 30 });
     d.advance(61 * MINUTE);
     d.api.edit<CronJob>("cronjobs", "default/tick", (one) => ({ ...one, spec: { ...one.spec, suspend: false } }));
     d.settle();
@@ -130,7 +130,7 @@ describe("cron job", () => {
   });
 
   test("keeps three successful Jobs and a failed one", () => {
-    const d = drill();
+    const d = harness();
     for (let i = 0; i < 6; i++) {
       pass(d, 1);
       finish(d, jobs(d).at(-1)!, i < 4 ? "Complete" : "Failed");
@@ -142,8 +142,8 @@ describe("cron job", () => {
   });
 
   test("keeps the times of an interval after a restart", () => {
-    const d = drill({ schedule: "@every 90s" });
-    const next = new Drill(cronJob);
+    const d = harness({ schedule: "@every 90s" });
+    const next = new ControllerHarness(cronJob);
     Object.assign(next, { api: d.api });
     next.now = d.now + MINUTE;
     next.settle();
@@ -153,7 +153,7 @@ describe("cron job", () => {
   });
 
   test("records the success of a Job that its history limit deletes", () => {
-    const d = drill({ successfulJobsHistoryLimit: 0 });
+    const d = harness({ successfulJobsHistoryLimit: 0 });
     pass(d, 1);
     const [job] = jobs(d);
     finish(d, job!);
@@ -164,7 +164,7 @@ describe("cron job", () => {
   });
 
   test("counts a run whose Job exists and has finished", () => {
-    const d = drill();
+    const d = harness();
     pass(d, 1);
     const { lastScheduleTime } = status(d)!;
     finish(d, jobs(d)[0]!);
@@ -174,7 +174,7 @@ describe("cron job", () => {
   });
 
   test("does not replace a Job before its cache shows it", () => {
-    const d = drill({ concurrencyPolicy: "Replace" });
+    const d = harness({ concurrencyPolicy: "Replace" });
     for (let i = 0; i < 2; i++) {
       d.advance(MINUTE);
       d.deliver("cronjobs");
@@ -184,13 +184,13 @@ describe("cron job", () => {
   });
 
   test("creates the Job once, even if it crashes before it writes the status", () => {
-    const d = drill();
+    const d = harness();
     d.advance(MINUTE);
     d.deliver();
     const asked = d.sync("default/tick");
     expect(asked).toMatchObject({ verb: "create" });
     d.api.call(asked as never);
-    const next = new Drill(cronJob);
+    const next = new ControllerHarness(cronJob);
     Object.assign(next, { api: d.api });
     next.now = d.now;
     next.settle();

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { KubeObject } from "../../machinery/kinds/index.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { customResourceCleanup } from "./index.ts";
 
 test("objects of a custom resource go with its definition, unless it is defined again", () => {
@@ -10,12 +10,12 @@ test("objects of a custom resource go with its definition, unless it is defined 
     kind: "CustomResourceDefinition",
     metadata: { name },
   };
-  const d = new Drill(customResourceCleanup);
+  const d = new ControllerHarness(customResourceCleanup);
   d.show(definition);
   d.hide(definition);
   expect(d.queue).toEqual([name]);
   expect(d.sync(name)).toMatchObject({ verb: "deletecollection", resource: name, namespace: "" });
-  const again = new Drill(customResourceCleanup);
+  const again = new ControllerHarness(customResourceCleanup);
   again.show(definition);
   expect(again.sync(name)).toEqual({ kind: "done" });
 });

@@ -4,7 +4,7 @@ import type { DaemonSet, Node, Pod, Taint } from "../../machinery/kinds/index.ts
 import { isDeleting, keyOf, withMeta } from "../../machinery/meta.ts";
 import { failure, forbidden, statusResponse } from "../../machinery/status.ts";
 import { timeOf } from "../../machinery/time.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { daemonSet, inPhase, node, template } from "../testing/objects.ts";
 import { changeSpec, converge, imagesOf, kubelets, podsOf, revisionsOf } from "../testing/surroundings.ts";
 import { daemonset } from "./index.ts";
@@ -12,22 +12,22 @@ import { fitnessOf, targetNodeOf } from "./nodes.ts";
 
 const KEY = "default/agent";
 
-type SetDrill = ReturnType<typeof drillOf>;
+type SetHarness = ReturnType<typeof createHarness>;
 
-function drillOf(count: number, spec: Partial<DaemonSet["spec"]> = {}) {
-  const drill = new Drill(daemonset);
-  for (let at = 1; at <= count; at++) drill.api.put(node(`node-${at}`));
-  drill.api.put(daemonSet("agent", spec));
-  return drill;
+function createHarness(count: number, spec: Partial<DaemonSet["spec"]> = {}) {
+  const harness = new ControllerHarness(daemonset);
+  for (let at = 1; at <= count; at++) harness.api.put(node(`node-${at}`));
+  harness.api.put(daemonSet("agent", spec));
+  return harness;
 }
 
-const targets = (drill: SetDrill): string[] => podsOf(drill).map(targetNodeOf).sort();
-const current = (drill: SetDrill): DaemonSet => drill.api.get<DaemonSet>("daemonsets", KEY)!;
-const change = (drill: SetDrill, spec: Partial<DaemonSet["spec"]>): void =>
-  changeSpec<DaemonSet>(drill, "daemonsets", KEY, spec);
-const run = (drill: SetDrill, isReady: (pod: Pod) => boolean = () => true): void =>
-  kubelets(drill, { nodeOf: targetNodeOf, isReady });
-const settle = (drill: SetDrill, rounds = 15): void => converge(drill, () => run(drill), rounds);
+const targets = (harness: SetHarness): string[] => podsOf(harness).map(targetNodeOf).sort();
+const current = (harness: SetHarness): DaemonSet => harness.api.get<DaemonSet>("daemonsets", KEY)!;
+const change = (harness: SetHarness, spec: Partial<DaemonSet["spec"]>): void =>
+  changeSpec<DaemonSet>(harness, "daemonsets", KEY, spec);
+const run = (harness: SetHarness, isReady: (pod: Pod) => boolean = () => true): void =>
+  kubelets(harness, { nodeOf: targetNodeOf, isReady });
+const settle = (harness: SetHarness, rounds = 15): void => converge(harness, () => run(harness), rounds);
 
 const taint = (key: string, effect: Taint["effect"]): Taint => ({ key, effect });
 const tainted = (...taints: readonly Taint[]): Node => node("node-1", { spec: { taints } });
@@ -87,166 +87,168 @@ describe("which nodes", () => {
 
 describe("one pod on each node", () => {
   test("is limited to it by affinity, and has the tolerations of daemon pods and the hash of the revision", () => {
-    const drill = drillOf(3);
-    drill.settle();
-    expect(targets(drill)).toEqual(["node-1", "node-2", "node-3"]);
-    const [pod] = podsOf(drill);
+    const harness = createHarness(3);
+    harness.settle();
+    expect(targets(harness)).toEqual(["node-1", "node-2", "node-3"]);
+    const [pod] = podsOf(harness);
     expect(pod!.spec.nodeName).toBeUndefined();
     expect(pod!.spec.tolerations).toHaveLength(6);
     expect(pod!.metadata.labels).toMatchObject({
       app: "agent",
-      "controller-revision-hash": revisionsOf(drill)[0]!.metadata.labels!["controller-revision-hash"],
+      "controller-revision-hash": revisionsOf(harness)[0]!.metadata.labels!["controller-revision-hash"],
     });
-    expect(current(drill).status).toMatchObject({
+    expect(current(harness).status).toMatchObject({
       desiredNumberScheduled: 3,
       currentNumberScheduled: 3,
       numberReady: 0,
       numberUnavailable: 3,
     });
-    settle(drill);
-    expect(current(drill).status).toMatchObject({
+    settle(harness);
+    expect(current(harness).status).toMatchObject({
       numberReady: 3,
       numberAvailable: 3,
       updatedNumberScheduled: 3,
       observedGeneration: 1,
     });
-    expect(current(drill).status!.numberUnavailable).toBeUndefined();
-    drill.requests.length = 0;
-    drill.run(KEY);
-    expect(drill.requests).toEqual([]);
+    expect(current(harness).status!.numberUnavailable).toBeUndefined();
+    harness.requests.length = 0;
+    harness.run(KEY);
+    expect(harness.requests).toEqual([]);
   });
 
   test("pods that are not bound yet count, and none is created twice while the cache lags", () => {
-    const drill = drillOf(3);
-    drill.deliver();
-    drill.run(KEY);
+    const harness = createHarness(3);
+    harness.deliver();
+    harness.run(KEY);
     for (let again = 0; again < 3; again++) {
-      drill.deliver("daemonsets", "controllerrevisions");
-      drill.run(KEY);
+      harness.deliver("daemonsets", "controllerrevisions");
+      harness.run(KEY);
     }
-    expect(podsOf(drill)).toHaveLength(3);
-    expect(drill.notes).toContain("controllers/daemonset/expectations-unmet");
+    expect(podsOf(harness)).toHaveLength(3);
+    expect(harness.notes).toContain("controllers/daemonset/expectations-unmet");
     // And once they are seen, though the scheduler is slow.
-    drill.settle();
-    drill.advance(400_000_000);
-    drill.deliver();
-    drill.run(KEY);
-    expect(podsOf(drill)).toHaveLength(3);
+    harness.settle();
+    harness.advance(400_000_000);
+    harness.deliver();
+    harness.run(KEY);
+    expect(podsOf(harness)).toHaveLength(3);
   });
 
   test("a new node gets a pod, and a node that does not fit any more loses it", () => {
-    const drill = drillOf(1);
-    settle(drill);
-    drill.api.put(node("node-2"));
-    settle(drill);
-    expect(targets(drill)).toEqual(["node-1", "node-2"]);
-    drill.api.edit<Node>("nodes", "node-1", (one) => ({ ...one, spec: { taints: [taint("mine", "NoExecute")] } }));
-    drill.settle();
-    expect(podsOf(drill).filter(isDeleting).map(targetNodeOf)).toEqual(["node-1"]);
-    settle(drill);
-    expect(targets(drill)).toEqual(["node-2"]);
+    const harness = createHarness(1);
+    settle(harness);
+    harness.api.put(node("node-2"));
+    settle(harness);
+    expect(targets(harness)).toEqual(["node-1", "node-2"]);
+    harness.api.edit<Node>("nodes", "node-1", (one) => ({ ...one, spec: { taints: [taint("mine", "NoExecute")] } }));
+    harness.settle();
+    expect(podsOf(harness).filter(isDeleting).map(targetNodeOf)).toEqual(["node-1"]);
+    settle(harness);
+    expect(targets(harness)).toEqual(["node-2"]);
   });
 
   test("a heartbeat of a node enqueues no DaemonSet", () => {
-    const drill = drillOf(1);
-    settle(drill);
-    drill.api.edit<Node>("nodes", "node-1", (one) => ({ ...one, status: { capacity: { cpu: "4" } } }));
-    drill.deliver();
-    expect(drill.queue).toEqual([]);
+    const harness = createHarness(1);
+    settle(harness);
+    harness.api.edit<Node>("nodes", "node-1", (one) => ({ ...one, status: { capacity: { cpu: "4" } } }));
+    harness.deliver();
+    expect(harness.queue).toEqual([]);
   });
 
   test("the older one of two pods on a node stays", () => {
-    const drill = drillOf(1);
-    settle(drill);
-    const [pod] = podsOf(drill);
-    const younger = timeOf(drill.wall + 60_000_000);
-    drill.api.put({ ...pod!, metadata: { ...pod!.metadata, name: "twin", uid: "twin", creationTimestamp: younger } });
-    drill.settle();
+    const harness = createHarness(1);
+    settle(harness);
+    const [pod] = podsOf(harness);
+    const younger = timeOf(harness.wall + 60_000_000);
+    harness.api.put({ ...pod!, metadata: { ...pod!.metadata, name: "twin", uid: "twin", creationTimestamp: younger } });
+    harness.settle();
     expect(
-      podsOf(drill)
+      podsOf(harness)
         .filter(isDeleting)
         .map(({ metadata }) => metadata.name),
     ).toEqual(["twin"]);
   });
 
   test("a pod that is being deleted is not deleted again, and keeps its place until it is gone", () => {
-    const drill = drillOf(1);
-    settle(drill);
-    drill.api.edit("pods", keyOf(podsOf(drill)[0]!), (pod) => withMeta(pod, { deletionTimestamp: timeOf(drill.wall) }));
-    drill.requests.length = 0;
-    drill.settle();
-    expect(drill.requests.filter(({ resource }) => resource === "pods")).toEqual([]);
-    expect(podsOf(drill)).toHaveLength(1);
-    drill.api.remove("pods", keyOf(podsOf(drill)[0]!));
-    drill.settle();
-    expect(podsOf(drill)).toHaveLength(1);
+    const harness = createHarness(1);
+    settle(harness);
+    harness.api.edit("pods", keyOf(podsOf(harness)[0]!), (pod) =>
+      withMeta(pod, { deletionTimestamp: timeOf(harness.wall) }),
+    );
+    harness.requests.length = 0;
+    harness.settle();
+    expect(harness.requests.filter(({ resource }) => resource === "pods")).toEqual([]);
+    expect(podsOf(harness)).toHaveLength(1);
+    harness.api.remove("pods", keyOf(podsOf(harness)[0]!));
+    harness.settle();
+    expect(podsOf(harness)).toHaveLength(1);
   });
 
   test("a failed pod that is being deleted is not deleted again", () => {
-    const drill = drillOf(1);
-    settle(drill);
-    drill.api.edit<Pod>("pods", keyOf(podsOf(drill)[0]!), (pod) => ({
-      ...inPhase(pod, "Failed", timeOf(drill.wall)),
-      metadata: { ...pod.metadata, deletionTimestamp: timeOf(drill.wall), finalizers: ["example.com/hold"] },
+    const harness = createHarness(1);
+    settle(harness);
+    harness.api.edit<Pod>("pods", keyOf(podsOf(harness)[0]!), (pod) => ({
+      ...inPhase(pod, "Failed", timeOf(harness.wall)),
+      metadata: { ...pod.metadata, deletionTimestamp: timeOf(harness.wall), finalizers: ["example.com/hold"] },
     }));
-    drill.requests.length = 0;
-    drill.settle();
-    expect(drill.requests.filter(({ verb }) => verb === "delete")).toEqual([]);
+    harness.requests.length = 0;
+    harness.settle();
+    expect(harness.requests.filter(({ verb }) => verb === "delete")).toEqual([]);
   });
 
   test("a pod whose deletion shows while the sync writes its revision is not deleted again", () => {
-    const drill = drillOf(1);
-    settle(drill);
-    const { metadata, spec } = current(drill).spec.template;
-    change(drill, { template: { metadata: metadata!, spec: { ...spec, nodeSelector: { disk: "ssd" } } } });
-    drill.deliver();
-    const creation = drill.sync(KEY) as CreateRequest;
+    const harness = createHarness(1);
+    settle(harness);
+    const { metadata, spec } = current(harness).spec.template;
+    change(harness, { template: { metadata: metadata!, spec: { ...spec, nodeSelector: { disk: "ssd" } } } });
+    harness.deliver();
+    const creation = harness.sync(KEY) as CreateRequest;
     expect(creation.resource).toBe("controllerrevisions");
-    drill.show(withMeta(podsOf(drill)[0]!, { deletionTimestamp: timeOf(drill.wall), resourceVersion: "999" }));
-    expect(drill.answer({ kind: "object", object: creation.object, warnings: [] })).toMatchObject({
+    harness.show(withMeta(podsOf(harness)[0]!, { deletionTimestamp: timeOf(harness.wall), resourceVersion: "999" }));
+    expect(harness.answer({ kind: "object", object: creation.object, warnings: [] })).toMatchObject({
       subresource: "status",
     });
   });
 
   test("an unbound pod of a deleted node is deleted", () => {
-    const drill = drillOf(2);
-    drill.settle();
-    drill.api.remove("nodes", "node-2");
-    drill.deliver();
-    drill.run(KEY);
-    expect(targets(drill)).toEqual(["node-1"]);
+    const harness = createHarness(2);
+    harness.settle();
+    harness.api.remove("nodes", "node-2");
+    harness.deliver();
+    harness.run(KEY);
+    expect(targets(harness)).toEqual(["node-1"]);
   });
 
   test("a failed pod is replaced at once, later ones after a time that doubles", () => {
-    const drill = drillOf(1);
-    settle(drill);
+    const harness = createHarness(1);
+    settle(harness);
     const fail = (): void =>
-      podsOf(drill).forEach(
-        (pod) => void drill.api.edit<Pod>("pods", keyOf(pod), (one) => inPhase(one, "Failed", timeOf(drill.wall))),
+      podsOf(harness).forEach(
+        (pod) => void harness.api.edit<Pod>("pods", keyOf(pod), (one) => inPhase(one, "Failed", timeOf(harness.wall))),
       );
     fail();
-    drill.settle();
-    expect(podsOf(drill)[0]!.status?.phase).toBeUndefined();
-    run(drill);
+    harness.settle();
+    expect(podsOf(harness)[0]!.status?.phase).toBeUndefined();
+    run(harness);
     fail();
-    drill.settle();
-    expect(podsOf(drill)[0]!.status?.phase).toBe("Failed");
-    drill.advance(1_000_000);
-    drill.settle();
-    expect(podsOf(drill)[0]!.status?.phase).toBeUndefined();
-    run(drill);
+    harness.settle();
+    expect(podsOf(harness)[0]!.status?.phase).toBe("Failed");
+    harness.advance(1_000_000);
+    harness.settle();
+    expect(podsOf(harness)[0]!.status?.phase).toBeUndefined();
+    run(harness);
     fail();
-    drill.settle();
-    drill.advance(1_000_000);
-    drill.settle();
-    expect(podsOf(drill)[0]!.status?.phase).toBe("Failed");
-    drill.advance(1_000_000);
-    drill.settle();
-    expect(podsOf(drill)[0]!.status?.phase).toBeUndefined();
+    harness.settle();
+    harness.advance(1_000_000);
+    harness.settle();
+    expect(podsOf(harness)[0]!.status?.phase).toBe("Failed");
+    harness.advance(1_000_000);
+    harness.settle();
+    expect(podsOf(harness)[0]!.status?.phase).toBeUndefined();
   });
 
   test("creations start slowly, with at most 250 in a sync", () => {
-    const refusing = drillOf(10);
+    const refusing = createHarness(10);
     refusing.api.intercept = ({ verb, resource }) =>
       verb === "create" && resource === "pods" ? statusResponse(forbidden("pods", "", "quota")) : undefined;
     refusing.deliver();
@@ -256,7 +258,7 @@ describe("one pod on each node", () => {
     refusing.settle();
     expect(podsOf(refusing)).toHaveLength(10);
 
-    const many = drillOf(260);
+    const many = createHarness(260);
     many.deliver();
     many.run(KEY);
     expect(podsOf(many)).toHaveLength(250);
@@ -265,17 +267,17 @@ describe("one pod on each node", () => {
 
 describe("updates", () => {
   test("make one pod unavailable at a time", () => {
-    const drill = drillOf(3);
-    settle(drill);
-    change(drill, { template: template("agent", "image:2") });
+    const harness = createHarness(3);
+    settle(harness);
+    change(harness, { template: template("agent", "image:2") });
     for (let round = 0; round < 10; round++) {
-      drill.settle();
-      const available = podsOf(drill).filter((pod) => !isDeleting(pod) && pod.status?.phase === "Running").length;
+      harness.settle();
+      const available = podsOf(harness).filter((pod) => !isDeleting(pod) && pod.status?.phase === "Running").length;
       expect(available).toBeGreaterThanOrEqual(2);
-      run(drill);
+      run(harness);
     }
-    expect(imagesOf(drill)).toEqual(["image:2", "image:2", "image:2"]);
-    expect(current(drill).status).toMatchObject({
+    expect(imagesOf(harness)).toEqual(["image:2", "image:2", "image:2"]);
+    expect(current(harness).status).toMatchObject({
       updatedNumberScheduled: 3,
       numberAvailable: 3,
       observedGeneration: 2,
@@ -283,81 +285,83 @@ describe("updates", () => {
   });
 
   test("replace unavailable old pods first, and wait for an unavailable new one", () => {
-    const drill = drillOf(3);
-    settle(drill);
-    drill.api.edit<Pod>("pods", keyOf(podsOf(drill)[0]!), (pod) => inPhase(pod, "Running", timeOf(drill.wall), false));
-    change(drill, { template: template("agent", "image:2") });
-    drill.settle();
-    expect(podsOf(drill).filter(isDeleting)).toHaveLength(1);
-    run(drill);
-    drill.settle();
-    run(drill, (pod) => pod.spec.containers[0]!.image === "image:1");
-    for (let round = 0; round < 5; round++) drill.settle();
-    expect(imagesOf(drill).filter((image) => image === "image:1")).toHaveLength(2);
+    const harness = createHarness(3);
+    settle(harness);
+    harness.api.edit<Pod>("pods", keyOf(podsOf(harness)[0]!), (pod) =>
+      inPhase(pod, "Running", timeOf(harness.wall), false),
+    );
+    change(harness, { template: template("agent", "image:2") });
+    harness.settle();
+    expect(podsOf(harness).filter(isDeleting)).toHaveLength(1);
+    run(harness);
+    harness.settle();
+    run(harness, (pod) => pod.spec.containers[0]!.image === "image:1");
+    for (let round = 0; round < 5; round++) harness.settle();
+    expect(imagesOf(harness).filter((image) => image === "image:1")).toHaveLength(2);
   });
 
   test("with a surge, delete the old pod when the new one is available", () => {
-    const drill = drillOf(2, {
+    const harness = createHarness(2, {
       updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } },
     });
-    settle(drill);
-    change(drill, { template: template("agent", "image:2") });
-    drill.settle();
-    expect(imagesOf(drill).sort()).toEqual(["image:1", "image:1", "image:2"]);
-    settle(drill);
-    expect(imagesOf(drill)).toEqual(["image:2", "image:2"]);
+    settle(harness);
+    change(harness, { template: template("agent", "image:2") });
+    harness.settle();
+    expect(imagesOf(harness).sort()).toEqual(["image:1", "image:1", "image:2"]);
+    settle(harness);
+    expect(imagesOf(harness)).toEqual(["image:2", "image:2"]);
   });
 
   test("with a surge, create no pod on a node that should have none, and delete an available one there last", () => {
-    const drill = drillOf(2, {
+    const harness = createHarness(2, {
       updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } },
     });
-    settle(drill);
-    const broken = podsOf(drill)[0]!;
-    drill.api.edit<Pod>("pods", keyOf(broken), (pod) => inPhase(pod, "Running", timeOf(drill.wall), false));
+    settle(harness);
+    const broken = podsOf(harness)[0]!;
+    harness.api.edit<Pod>("pods", keyOf(broken), (pod) => inPhase(pod, "Running", timeOf(harness.wall), false));
     // What runs there may stay, but no other may come.
     const taints = [{ key: "mine", effect: "NoSchedule" as const }];
-    for (const node of drill.api.list<Node>("nodes"))
-      drill.api.edit<Node>("nodes", keyOf(node), (one) => ({ ...one, spec: { taints } }));
-    change(drill, { template: template("agent", "image:2") });
-    drill.deliver();
-    drill.run("default/agent");
-    expect(imagesOf(drill)).toEqual(["image:1", "image:1"]);
+    for (const node of harness.api.list<Node>("nodes"))
+      harness.api.edit<Node>("nodes", keyOf(node), (one) => ({ ...one, spec: { taints } }));
+    change(harness, { template: template("agent", "image:2") });
+    harness.deliver();
+    harness.run("default/agent");
+    expect(imagesOf(harness)).toEqual(["image:1", "image:1"]);
     // The broken one goes; the other goes as well, for no node wants one.
-    expect(podsOf(drill).filter(isDeleting)).toHaveLength(2);
+    expect(podsOf(harness).filter(isDeleting)).toHaveLength(2);
   });
 
   test("wait until pods are deleted, if the strategy is OnDelete", () => {
-    const drill = drillOf(2, { updateStrategy: { type: "OnDelete" } });
-    settle(drill);
-    change(drill, { template: template("agent", "image:2") });
-    settle(drill);
-    expect(imagesOf(drill)).toEqual(["image:1", "image:1"]);
-    drill.api.remove("pods", keyOf(podsOf(drill)[0]!));
-    settle(drill);
-    expect(imagesOf(drill).sort()).toEqual(["image:1", "image:2"]);
+    const harness = createHarness(2, { updateStrategy: { type: "OnDelete" } });
+    settle(harness);
+    change(harness, { template: template("agent", "image:2") });
+    settle(harness);
+    expect(imagesOf(harness)).toEqual(["image:1", "image:1"]);
+    harness.api.remove("pods", keyOf(podsOf(harness)[0]!));
+    settle(harness);
+    expect(imagesOf(harness).sort()).toEqual(["image:1", "image:2"]);
   });
 });
 
 describe("revisions", () => {
   test("an earlier template gets its old revision under a new number, and revisions beyond the limit are deleted", () => {
-    const drill = drillOf(1, { revisionHistoryLimit: 1 });
+    const harness = createHarness(1, { revisionHistoryLimit: 1 });
     for (const image of ["image:1", "image:2", "image:1", "image:3"]) {
-      change(drill, { template: template("agent", image) });
-      settle(drill);
+      change(harness, { template: template("agent", image) });
+      settle(harness);
     }
     expect(
-      revisionsOf(drill)
+      revisionsOf(harness)
         .map(({ revision }) => revision)
         .sort(),
     ).toEqual([3, 4]);
   });
 
   test("a taken name with other content counts as a collision, and leads to another name", () => {
-    const drill = drillOf(1);
-    drill.settle();
-    const [made] = revisionsOf(drill);
-    const other = drillOf(1);
+    const harness = createHarness(1);
+    harness.settle();
+    const [made] = revisionsOf(harness);
+    const other = createHarness(1);
     other.api.put({ ...made!, data: { other: true }, metadata: { name: made!.metadata.name, namespace: "default" } });
     settle(other);
     expect(current(other).status!.collisionCount).toBe(1);
@@ -365,10 +369,10 @@ describe("revisions", () => {
   });
 
   test("the later one of two equal revisions stays, and pods get its label", () => {
-    const drill = drillOf(1);
-    settle(drill);
-    const [made] = revisionsOf(drill);
-    drill.api.put({
+    const harness = createHarness(1);
+    settle(harness);
+    const [made] = revisionsOf(harness);
+    harness.api.put({
       ...made!,
       revision: 7,
       metadata: {
@@ -378,56 +382,56 @@ describe("revisions", () => {
         labels: { ...made!.metadata.labels, "controller-revision-hash": "twin" },
       },
     });
-    drill.deliver();
-    drill.run(KEY);
-    settle(drill);
-    expect(revisionsOf(drill).map(({ metadata }) => metadata.name)).toEqual(["agent-twin"]);
-    expect(podsOf(drill)[0]!.metadata.labels).toMatchObject({ "controller-revision-hash": "twin" });
+    harness.deliver();
+    harness.run(KEY);
+    settle(harness);
+    expect(revisionsOf(harness).map(({ metadata }) => metadata.name)).toEqual(["agent-twin"]);
+    expect(podsOf(harness)[0]!.metadata.labels).toMatchObject({ "controller-revision-hash": "twin" });
   });
 });
 
 describe("trouble", () => {
   test("a DaemonSet that is being deleted changes nothing", () => {
-    const drill = drillOf(1);
-    drill.api.edit("daemonsets", KEY, (one) =>
-      withMeta(one, { deletionTimestamp: timeOf(drill.wall), finalizers: ["foregroundDeletion"] }),
+    const harness = createHarness(1);
+    harness.api.edit("daemonsets", KEY, (one) =>
+      withMeta(one, { deletionTimestamp: timeOf(harness.wall), finalizers: ["foregroundDeletion"] }),
     );
-    drill.settle();
-    expect(drill.requests).toEqual([]);
+    harness.settle();
+    expect(harness.requests).toEqual([]);
   });
 
   test("after a conflict, the status is written on the live object", () => {
-    const drill = drillOf(0);
-    drill.settle();
-    change(drill, { minReadySeconds: 5 });
-    drill.deliver();
-    drill.api.edit("daemonsets", KEY, (one) => withMeta(one, { annotations: { a: "b" } }));
-    expect(drill.run(KEY)).toMatchObject({ kind: "done" });
-    expect(current(drill).status!.observedGeneration).toBe(2);
+    const harness = createHarness(0);
+    harness.settle();
+    change(harness, { minReadySeconds: 5 });
+    harness.deliver();
+    harness.api.edit("daemonsets", KEY, (one) => withMeta(one, { annotations: { a: "b" } }));
+    expect(harness.run(KEY)).toMatchObject({ kind: "done" });
+    expect(current(harness).status!.observedGeneration).toBe(2);
   });
 
   test("a failed deletion is not expected any more, and is tried again", () => {
-    const drill = drillOf(1);
-    settle(drill);
-    drill.api.edit<Node>("nodes", "node-1", (one) => ({ ...one, spec: { taints: [taint("mine", "NoExecute")] } }));
-    drill.api.intercept = ({ verb }) =>
+    const harness = createHarness(1);
+    settle(harness);
+    harness.api.edit<Node>("nodes", "node-1", (one) => ({ ...one, spec: { taints: [taint("mine", "NoExecute")] } }));
+    harness.api.intercept = ({ verb }) =>
       verb === "delete" ? statusResponse(failure("InternalError", 500, "no")) : undefined;
-    drill.deliver();
-    expect(drill.run(KEY)).toMatchObject({ kind: "retry", error: "no" });
-    drill.api.intercept = null;
-    settle(drill);
-    expect(podsOf(drill)).toEqual([]);
+    harness.deliver();
+    expect(harness.run(KEY)).toMatchObject({ kind: "retry", error: "no" });
+    harness.api.intercept = null;
+    settle(harness);
+    expect(podsOf(harness)).toEqual([]);
   });
 });
 
 test("a pod that is being deleted is replaced as soon as it has ended", () => {
-  const drill = drillOf(1);
-  settle(drill);
-  const [key, now] = [keyOf(podsOf(drill)[0]!), timeOf(drill.wall)];
-  drill.api.edit<Pod>("pods", key, (pod) => withMeta(pod, { deletionTimestamp: now }));
-  drill.settle();
-  expect(drill.api.list("pods")).toHaveLength(1);
-  drill.api.edit<Pod>("pods", key, (pod) => inPhase(pod, "Succeeded", now));
-  drill.settle();
-  expect(drill.api.list("pods")).toHaveLength(2);
+  const harness = createHarness(1);
+  settle(harness);
+  const [key, now] = [keyOf(podsOf(harness)[0]!), timeOf(harness.wall)];
+  harness.api.edit<Pod>("pods", key, (pod) => withMeta(pod, { deletionTimestamp: now }));
+  harness.settle();
+  expect(harness.api.list("pods")).toHaveLength(1);
+  harness.api.edit<Pod>("pods", key, (pod) => inPhase(pod, "Succeeded", now));
+  harness.settle();
+  expect(harness.api.list("pods")).toHaveLength(2);
 });

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { ApiRequest } from "../../machinery/api.ts";
 import type { KubeObject, Pod } from "../../machinery/kinds/index.ts";
 import { isDeleting, keyOf } from "../../machinery/meta.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { databaseOperator } from "./index.ts";
 import { sizeOf, startedWith } from "./objects.ts";
 import { type Claim, DATABASES, type Database } from "./types.ts";
@@ -16,7 +16,7 @@ function database(spec: Partial<Database["spec"]> = {}): Database {
   };
 }
 
-class Run extends Drill<null, never, never> {
+class Run extends ControllerHarness<null, never, never> {
   constructor(spec: Partial<Database["spec"]> = {}) {
     super(databaseOperator as never);
     this.api.put(database(spec));

@@ -4,7 +4,7 @@ import type { Deployment, IntOrString, Pod, ReplicaSet } from "../../machinery/k
 import { controllerReference, keyOf, withMeta } from "../../machinery/meta.ts";
 import { failure, forbidden, statusResponse } from "../../machinery/status.ts";
 import { timeOf } from "../../machinery/time.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { deployment as deploymentOf, inPhase, replicaSet, template } from "../testing/objects.ts";
 import { changeSpec, converge } from "../testing/surroundings.ts";
 import { deployment } from "./index.ts";
@@ -14,27 +14,27 @@ import { reconcileOld } from "./rolling.ts";
 const KEY = "default/web";
 const SECOND = 1_000_000;
 
-type DeploymentDrill = ReturnType<typeof drillOf>;
+type DeploymentHarness = ReturnType<typeof createHarness>;
 
-function drillOf(spec: Partial<Deployment["spec"]> = {}) {
-  const drill = new Drill(deployment);
-  drill.api.put(deploymentOf("web", spec));
-  return drill;
+function createHarness(spec: Partial<Deployment["spec"]> = {}) {
+  const harness = new ControllerHarness(deployment);
+  harness.api.put(deploymentOf("web", spec));
+  return harness;
 }
 
-const change = (drill: DeploymentDrill, spec: Partial<Deployment["spec"]>): void =>
-  changeSpec<Deployment>(drill, "deployments", KEY, spec);
-const sets = (drill: DeploymentDrill): readonly ReplicaSet[] => drill.api.list<ReplicaSet>("replicasets");
-const setOf = (drill: DeploymentDrill, image: string): ReplicaSet =>
-  sets(drill).find(({ spec }) => spec.template.spec.containers[0]!.image === image)!;
-const size = (drill: DeploymentDrill, image: string): number => setOf(drill, image).spec.replicas!;
-const current = (drill: DeploymentDrill): Deployment => drill.api.get<Deployment>("deployments", KEY)!;
-const condition = (drill: DeploymentDrill, type: string) =>
-  current(drill).status!.conditions!.find((one) => one.type === type);
+const change = (harness: DeploymentHarness, spec: Partial<Deployment["spec"]>): void =>
+  changeSpec<Deployment>(harness, "deployments", KEY, spec);
+const sets = (harness: DeploymentHarness): readonly ReplicaSet[] => harness.api.list<ReplicaSet>("replicasets");
+const setOf = (harness: DeploymentHarness, image: string): ReplicaSet =>
+  sets(harness).find(({ spec }) => spec.template.spec.containers[0]!.image === image)!;
+const size = (harness: DeploymentHarness, image: string): number => setOf(harness, image).spec.replicas!;
+const current = (harness: DeploymentHarness): Deployment => harness.api.get<Deployment>("deployments", KEY)!;
+const condition = (harness: DeploymentHarness, type: string) =>
+  current(harness).status!.conditions!.find((one) => one.type === type);
 
 /** What the controller of sets would report: so many of each are there and available. */
-function report(drill: DeploymentDrill, image: string, replicas: number, available = replicas): void {
-  drill.api.edit<ReplicaSet>("replicasets", keyOf(setOf(drill, image)), (set) => ({
+function report(harness: DeploymentHarness, image: string, replicas: number, available = replicas): void {
+  harness.api.edit<ReplicaSet>("replicasets", keyOf(setOf(harness, image)), (set) => ({
     ...set,
     status: {
       replicas,
@@ -46,18 +46,18 @@ function report(drill: DeploymentDrill, image: string, replicas: number, availab
 }
 
 /** All sets have as many pods as they ask for, all available. */
-function reportAll(drill: DeploymentDrill): void {
-  for (const { spec } of sets(drill)) report(drill, spec.template.spec.containers[0]!.image!, spec.replicas!);
+function reportAll(harness: DeploymentHarness): void {
+  for (const { spec } of sets(harness)) report(harness, spec.template.spec.containers[0]!.image!, spec.replicas!);
 }
 
-const rollOut = (drill: DeploymentDrill): void => converge(drill, () => reportAll(drill), 30);
+const rollOut = (harness: DeploymentHarness): void => converge(harness, () => reportAll(harness), 30);
 
 describe("a first rollout", () => {
   test("creates a ReplicaSet named by hash, with revision 1 and the wanted size", () => {
-    const drill = drillOf({ replicas: 4 });
-    drill.settle();
-    expect(sets(drill)).toHaveLength(1);
-    const [set] = sets(drill);
+    const harness = createHarness({ replicas: 4 });
+    harness.settle();
+    expect(sets(harness)).toHaveLength(1);
+    const [set] = sets(harness);
     const hash = set!.metadata.labels!["pod-template-hash"]!;
     expect(set!.metadata.name).toBe(`web-${hash}`);
     expect(set!.metadata.annotations).toMatchObject({
@@ -70,134 +70,134 @@ describe("a first rollout", () => {
       selector: { matchLabels: { app: "web", "pod-template-hash": hash } },
       template: { metadata: { labels: { app: "web", "pod-template-hash": hash } } },
     });
-    expect(condition(drill, "Available")).toMatchObject({ status: "False", reason: "MinimumReplicasUnavailable" });
+    expect(condition(harness, "Available")).toMatchObject({ status: "False", reason: "MinimumReplicasUnavailable" });
   });
 
   test("is complete when all replicas are available", () => {
-    const drill = drillOf({ replicas: 2 });
-    drill.settle();
-    report(drill, "image:1", 2, 1);
-    drill.settle();
-    expect(condition(drill, "Progressing")).toMatchObject({ status: "True", reason: "ReplicaSetUpdated" });
-    report(drill, "image:1", 2);
-    drill.settle();
-    expect(condition(drill, "Progressing")).toMatchObject({ status: "True", reason: "NewReplicaSetAvailable" });
-    expect(condition(drill, "Available")).toMatchObject({ status: "True" });
-    expect(current(drill).status).toMatchObject({
+    const harness = createHarness({ replicas: 2 });
+    harness.settle();
+    report(harness, "image:1", 2, 1);
+    harness.settle();
+    expect(condition(harness, "Progressing")).toMatchObject({ status: "True", reason: "ReplicaSetUpdated" });
+    report(harness, "image:1", 2);
+    harness.settle();
+    expect(condition(harness, "Progressing")).toMatchObject({ status: "True", reason: "NewReplicaSetAvailable" });
+    expect(condition(harness, "Available")).toMatchObject({ status: "True" });
+    expect(current(harness).status).toMatchObject({
       replicas: 2,
       updatedReplicas: 2,
       availableReplicas: 2,
       observedGeneration: 1,
     });
-    drill.requests.length = 0;
-    drill.run(KEY);
-    expect(drill.requests).toEqual([]);
+    harness.requests.length = 0;
+    harness.run(KEY);
+    expect(harness.requests).toEqual([]);
   });
 
   test("reports once that its deadline has passed", () => {
-    const drill = drillOf({ replicas: 2, progressDeadlineSeconds: 60 });
-    drill.settle();
-    report(drill, "image:1", 2, 0);
-    drill.settle();
-    expect(drill.delayed.get(KEY)).toBeLessThanOrEqual(drill.now + 62 * SECOND);
-    drill.advance(62 * SECOND);
-    drill.settle();
-    expect(condition(drill, "Progressing")).toMatchObject({ status: "False", reason: "ProgressDeadlineExceeded" });
-    expect(drill.delayed.size).toBe(0);
-    report(drill, "image:1", 2);
-    drill.settle();
-    expect(condition(drill, "Progressing")).toMatchObject({ status: "True", reason: "NewReplicaSetAvailable" });
+    const harness = createHarness({ replicas: 2, progressDeadlineSeconds: 60 });
+    harness.settle();
+    report(harness, "image:1", 2, 0);
+    harness.settle();
+    expect(harness.delayed.get(KEY)).toBeLessThanOrEqual(harness.now + 62 * SECOND);
+    harness.advance(62 * SECOND);
+    harness.settle();
+    expect(condition(harness, "Progressing")).toMatchObject({ status: "False", reason: "ProgressDeadlineExceeded" });
+    expect(harness.delayed.size).toBe(0);
+    report(harness, "image:1", 2);
+    harness.settle();
+    expect(condition(harness, "Progressing")).toMatchObject({ status: "True", reason: "NewReplicaSetAvailable" });
   });
 
   test("reports that the ReplicaSet cannot be created, and tries again", () => {
-    const drill = drillOf();
+    const harness = createHarness();
     let refusals = 2;
-    drill.api.intercept = ({ verb }) =>
+    harness.api.intercept = ({ verb }) =>
       verb === "create" && refusals-- > 0 ? statusResponse(forbidden("replicasets", "", "quota")) : undefined;
-    drill.deliver();
-    expect(drill.run(KEY)).toMatchObject({ kind: "retry" });
-    expect(condition(drill, "Progressing")).toMatchObject({ status: "False", reason: "ReplicaSetCreateError" });
-    drill.settle();
-    expect(sets(drill)).toHaveLength(1);
+    harness.deliver();
+    expect(harness.run(KEY)).toMatchObject({ kind: "retry" });
+    expect(condition(harness, "Progressing")).toMatchObject({ status: "False", reason: "ReplicaSetCreateError" });
+    harness.settle();
+    expect(sets(harness)).toHaveLength(1);
   });
 
   test("does not try again in a namespace that is being deleted", () => {
-    const drill = drillOf();
-    drill.api.intercept = ({ verb }) =>
+    const harness = createHarness();
+    harness.api.intercept = ({ verb }) =>
       verb === "create"
         ? statusResponse(forbidden("replicasets", "", "ending", [{ reason: "NamespaceTerminating" }]))
         : undefined;
-    drill.deliver();
-    expect(drill.run(KEY)).toEqual({ kind: "done" });
+    harness.deliver();
+    expect(harness.run(KEY)).toEqual({ kind: "done" });
   });
 });
 
 describe("a rolling update", () => {
   test("respects surge and availability at every step, and finishes", () => {
-    const drill = drillOf({
+    const harness = createHarness({
       replicas: 10,
       strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 3, maxUnavailable: 2 } },
     });
-    rollOut(drill);
-    change(drill, { template: template("web", "image:2") });
+    rollOut(harness);
+    change(harness, { template: template("web", "image:2") });
     for (let round = 0; round < 40; round++) {
-      drill.settle();
-      const total = sets(drill).reduce((sum, { spec }) => sum + spec.replicas!, 0);
+      harness.settle();
+      const total = sets(harness).reduce((sum, { spec }) => sum + spec.replicas!, 0);
       expect(total).toBeLessThanOrEqual(13);
       // One pod at a time becomes available, so that available pods lag behind.
       let available = 0;
-      for (const set of sets(drill)) {
+      for (const set of sets(harness)) {
         const ready = Math.min(set.spec.replicas!, (set.status?.availableReplicas ?? 0) + 1);
         available += ready;
-        report(drill, set.spec.template.spec.containers[0]!.image!, set.spec.replicas!, ready);
+        report(harness, set.spec.template.spec.containers[0]!.image!, set.spec.replicas!, ready);
       }
       expect(available).toBeGreaterThanOrEqual(8);
     }
-    expect([size(drill, "image:1"), size(drill, "image:2")]).toEqual([0, 10]);
-    expect(condition(drill, "Progressing")).toMatchObject({ reason: "NewReplicaSetAvailable" });
-    expect(setOf(drill, "image:2").metadata.annotations).toMatchObject({ "deployment.kubernetes.io/revision": "2" });
-    expect(current(drill).metadata.annotations).toMatchObject({ "deployment.kubernetes.io/revision": "2" });
+    expect([size(harness, "image:1"), size(harness, "image:2")]).toEqual([0, 10]);
+    expect(condition(harness, "Progressing")).toMatchObject({ reason: "NewReplicaSetAvailable" });
+    expect(setOf(harness, "image:2").metadata.annotations).toMatchObject({ "deployment.kubernetes.io/revision": "2" });
+    expect(current(harness).metadata.annotations).toMatchObject({ "deployment.kubernetes.io/revision": "2" });
   });
 
   test("scales up or down once in each sync", () => {
-    const drill = drillOf({
+    const harness = createHarness({
       replicas: 4,
       strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 1 } },
     });
-    rollOut(drill);
-    change(drill, { template: template("web", "image:2") });
-    drill.settle();
+    rollOut(harness);
+    change(harness, { template: template("web", "image:2") });
+    harness.settle();
     // 4 old + 1 new, and then one old less: 3 available are enough.
-    expect([size(drill, "image:1"), size(drill, "image:2")]).toEqual([3, 2]);
+    expect([size(harness, "image:1"), size(harness, "image:2")]).toEqual([3, 2]);
   });
 
   test("keeps old replicas while new ones are not available", () => {
-    const drill = drillOf({
+    const harness = createHarness({
       replicas: 4,
       strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } },
     });
-    rollOut(drill);
-    change(drill, { template: template("web", "image:2") });
-    drill.settle();
-    report(drill, "image:2", 1, 0);
-    drill.settle();
-    expect([size(drill, "image:1"), size(drill, "image:2")]).toEqual([4, 1]);
-    report(drill, "image:2", 1);
-    drill.settle();
-    expect([size(drill, "image:1"), size(drill, "image:2")]).toEqual([3, 2]);
+    rollOut(harness);
+    change(harness, { template: template("web", "image:2") });
+    harness.settle();
+    report(harness, "image:2", 1, 0);
+    harness.settle();
+    expect([size(harness, "image:1"), size(harness, "image:2")]).toEqual([4, 1]);
+    report(harness, "image:2", 1);
+    harness.settle();
+    expect([size(harness, "image:1"), size(harness, "image:2")]).toEqual([3, 2]);
   });
 
   test("removes unavailable old replicas first", () => {
-    const drill = drillOf({
+    const harness = createHarness({
       replicas: 4,
       strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 0, maxUnavailable: 2 } },
     });
-    rollOut(drill);
-    change(drill, { template: template("web", "image:2") });
-    report(drill, "image:1", 4, 2);
-    drill.settle();
-    expect([size(drill, "image:1"), size(drill, "image:2")]).toEqual([2, 2]);
-    expect(drill.notes).toContain("controllers/deployment/unhealthy-scaled-down");
+    rollOut(harness);
+    change(harness, { template: template("web", "image:2") });
+    report(harness, "image:1", 4, 2);
+    harness.settle();
+    expect([size(harness, "image:1"), size(harness, "image:2")]).toEqual([2, 2]);
+    expect(harness.notes).toContain("controllers/deployment/unhealthy-scaled-down");
   });
 
   test("scales nothing if an old set reports more available replicas than it has", () => {
@@ -225,61 +225,61 @@ describe("a rolling update", () => {
   });
 
   test("succeeds even if an old set cannot be scaled down, and does not try again", () => {
-    const drill = drillOf({
+    const harness = createHarness({
       replicas: 4,
       strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 0, maxUnavailable: 2 } },
     });
-    rollOut(drill);
-    change(drill, { template: template("web", "image:2") });
-    const before = drill.endings.length;
-    drill.api.intercept = (request) =>
+    rollOut(harness);
+    change(harness, { template: template("web", "image:2") });
+    const before = harness.endings.length;
+    harness.api.intercept = (request) =>
       request.verb === "update" && request.resource === "replicasets" ? null : undefined;
-    drill.settle();
-    expect(size(drill, "image:1")).toBe(4);
-    expect(drill.notes).toContain("controllers/deployment/scale-down-failed");
+    harness.settle();
+    expect(size(harness, "image:1")).toBe(4);
+    expect(harness.notes).toContain("controllers/deployment/scale-down-failed");
     // The sync that makes the new set has a conflict at its second write, and is tried again.
-    expect(drill.endings.slice(before).map(({ ending }) => ending.kind)).toEqual(["retry", "done", "after"]);
+    expect(harness.endings.slice(before).map(({ ending }) => ending.kind)).toEqual(["retry", "done", "after"]);
   });
 
   test("continues from the existing sets when the template changes again", () => {
-    const drill = drillOf({
+    const harness = createHarness({
       replicas: 4,
       strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 1 } },
     });
-    rollOut(drill);
-    change(drill, { template: template("web", "image:2") });
-    drill.settle();
-    change(drill, { template: template("web", "image:3") });
-    rollOut(drill);
-    expect(["image:1", "image:2", "image:3"].map((image) => size(drill, image))).toEqual([0, 0, 4]);
+    rollOut(harness);
+    change(harness, { template: template("web", "image:2") });
+    harness.settle();
+    change(harness, { template: template("web", "image:3") });
+    rollOut(harness);
+    expect(["image:1", "image:2", "image:3"].map((image) => size(harness, image))).toEqual([0, 0, 4]);
   });
 });
 
 describe("a return to an earlier template", () => {
   test("uses its old set with the next revision, and remembers the previous one", () => {
-    const drill = drillOf({ replicas: 2 });
-    rollOut(drill);
-    change(drill, { template: template("web", "image:2") });
-    rollOut(drill);
-    change(drill, { template: template("web", "image:1") });
-    rollOut(drill);
-    expect(sets(drill)).toHaveLength(2);
-    expect([size(drill, "image:1"), size(drill, "image:2")]).toEqual([2, 0]);
-    expect(setOf(drill, "image:1").metadata.annotations).toMatchObject({
+    const harness = createHarness({ replicas: 2 });
+    rollOut(harness);
+    change(harness, { template: template("web", "image:2") });
+    rollOut(harness);
+    change(harness, { template: template("web", "image:1") });
+    rollOut(harness);
+    expect(sets(harness)).toHaveLength(2);
+    expect([size(harness, "image:1"), size(harness, "image:2")]).toEqual([2, 0]);
+    expect(setOf(harness, "image:1").metadata.annotations).toMatchObject({
       "deployment.kubernetes.io/revision": "3",
       "deployment.kubernetes.io/revision-history": "1",
     });
   });
 
   test("keeps only as many old sets as the history limit allows", () => {
-    const drill = drillOf({ replicas: 1, revisionHistoryLimit: 2 });
-    rollOut(drill);
+    const harness = createHarness({ replicas: 1, revisionHistoryLimit: 2 });
+    rollOut(harness);
     for (const number of [2, 3, 4, 5]) {
-      change(drill, { template: template("web", `image:${number}`) });
-      rollOut(drill);
+      change(harness, { template: template("web", `image:${number}`) });
+      rollOut(harness);
     }
     expect(
-      sets(drill)
+      sets(harness)
         .map(({ spec }) => spec.template.spec.containers[0]!.image)
         .sort(),
     ).toEqual(["image:3", "image:4", "image:5"]);
@@ -288,37 +288,37 @@ describe("a return to an earlier template", () => {
 
 describe("scaling", () => {
   test("of a settled deployment scales its set", () => {
-    const drill = drillOf({ replicas: 2 });
-    rollOut(drill);
-    change(drill, { replicas: 5 });
-    drill.settle();
-    expect(size(drill, "image:1")).toBe(5);
-    expect(sets(drill)[0]!.metadata.annotations).toMatchObject({ "deployment.kubernetes.io/desired-replicas": "5" });
+    const harness = createHarness({ replicas: 2 });
+    rollOut(harness);
+    change(harness, { replicas: 5 });
+    harness.settle();
+    expect(size(harness, "image:1")).toBe(5);
+    expect(sets(harness)[0]!.metadata.annotations).toMatchObject({ "deployment.kubernetes.io/desired-replicas": "5" });
   });
 
   test("is distributed in proportion during a rollout, the rest to the largest set", () => {
-    const drill = drillOf({
+    const harness = createHarness({
       replicas: 10,
       strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 3, maxUnavailable: 2 } },
     });
-    rollOut(drill);
-    change(drill, { template: template("web", "image:2") });
-    drill.settle();
-    expect([size(drill, "image:1"), size(drill, "image:2")]).toEqual([8, 5]);
-    change(drill, { replicas: 15 });
+    rollOut(harness);
+    change(harness, { template: template("web", "image:2") });
+    harness.settle();
+    expect([size(harness, "image:1"), size(harness, "image:2")]).toEqual([8, 5]);
+    change(harness, { replicas: 15 });
     // The example of the documentation: 5 more; with the surge 18 in all.
-    drill.deliver();
-    drill.run(KEY);
-    expect([size(drill, "image:1"), size(drill, "image:2")]).toEqual([11, 7]);
+    harness.deliver();
+    harness.run(KEY);
+    expect([size(harness, "image:1"), size(harness, "image:2")]).toEqual([11, 7]);
   });
 
   test("to nothing", () => {
-    const drill = drillOf({ replicas: 3 });
-    rollOut(drill);
-    change(drill, { replicas: 0 });
-    rollOut(drill);
-    expect(size(drill, "image:1")).toBe(0);
-    expect(condition(drill, "Available")).toMatchObject({ status: "True" });
+    const harness = createHarness({ replicas: 3 });
+    rollOut(harness);
+    change(harness, { replicas: 0 });
+    rollOut(harness);
+    expect(size(harness, "image:1")).toBe(0);
+    expect(condition(harness, "Available")).toMatchObject({ status: "True" });
   });
 });
 
@@ -336,60 +336,60 @@ describe("recreate", () => {
   });
 
   test("creates the new set when the last old pod is gone", () => {
-    const drill = drillOf({ replicas: 2, strategy: { type: "Recreate" } });
-    rollOut(drill);
-    const old = setOf(drill, "image:1");
-    for (const name of ["a", "b"]) drill.api.put(inPhase(podOf(old, name), "Running", timeOf(drill.wall)));
-    drill.settle();
-    change(drill, { template: template("web", "image:2") });
-    drill.settle();
-    expect(sets(drill)).toHaveLength(1);
-    expect(size(drill, "image:1")).toBe(0);
-    report(drill, "image:1", 0);
-    drill.api.remove("pods", "default/a");
-    drill.api.edit("pods", "default/b", (pod) => withMeta(pod, { deletionTimestamp: timeOf(drill.wall) }));
-    drill.settle();
-    expect(sets(drill)).toHaveLength(1);
-    drill.api.remove("pods", "default/b");
-    drill.settle();
-    expect(size(drill, "image:2")).toBe(2);
+    const harness = createHarness({ replicas: 2, strategy: { type: "Recreate" } });
+    rollOut(harness);
+    const old = setOf(harness, "image:1");
+    for (const name of ["a", "b"]) harness.api.put(inPhase(podOf(old, name), "Running", timeOf(harness.wall)));
+    harness.settle();
+    change(harness, { template: template("web", "image:2") });
+    harness.settle();
+    expect(sets(harness)).toHaveLength(1);
+    expect(size(harness, "image:1")).toBe(0);
+    report(harness, "image:1", 0);
+    harness.api.remove("pods", "default/a");
+    harness.api.edit("pods", "default/b", (pod) => withMeta(pod, { deletionTimestamp: timeOf(harness.wall) }));
+    harness.settle();
+    expect(sets(harness)).toHaveLength(1);
+    harness.api.remove("pods", "default/b");
+    harness.settle();
+    expect(size(harness, "image:2")).toBe(2);
   });
 });
 
 describe("paused", () => {
   test("scales, but does not roll out until it is resumed", () => {
-    const drill = drillOf({ replicas: 2 });
-    rollOut(drill);
-    change(drill, { paused: true, template: template("web", "image:2") });
-    drill.settle();
-    change(drill, { replicas: 3 });
-    drill.settle();
-    expect(sets(drill)).toHaveLength(1);
-    expect(size(drill, "image:1")).toBe(3);
-    change(drill, { paused: false });
-    rollOut(drill);
-    expect(size(drill, "image:2")).toBe(3);
+    const harness = createHarness({ replicas: 2 });
+    rollOut(harness);
+    change(harness, { paused: true, template: template("web", "image:2") });
+    harness.settle();
+    change(harness, { replicas: 3 });
+    harness.settle();
+    expect(sets(harness)).toHaveLength(1);
+    expect(size(harness, "image:1")).toBe(3);
+    change(harness, { paused: false });
+    rollOut(harness);
+    expect(size(harness, "image:2")).toBe(3);
   });
 
   test("is recorded, so that the pause does not count for the deadline", () => {
-    const drill = drillOf({ replicas: 2 });
-    drill.settle();
-    change(drill, { paused: true });
-    drill.settle();
-    expect(condition(drill, "Progressing")).toMatchObject({ status: "Unknown", reason: "DeploymentPaused" });
-    change(drill, { paused: false });
-    drill.deliver();
-    drill.run(KEY);
-    expect(condition(drill, "Progressing")).toMatchObject({ reason: "DeploymentResumed" });
+    const harness = createHarness({ replicas: 2 });
+    harness.settle();
+    change(harness, { paused: true });
+    harness.settle();
+    expect(condition(harness, "Progressing")).toMatchObject({ status: "Unknown", reason: "DeploymentPaused" });
+    change(harness, { paused: false });
+    harness.deliver();
+    harness.run(KEY);
+    expect(condition(harness, "Progressing")).toMatchObject({ reason: "DeploymentResumed" });
   });
 });
 
 describe("sets of the same name, orphans, and deletion", () => {
   test("a collision of hashes leads to another name", () => {
-    const drill = drillOf({ replicas: 1 });
-    drill.settle();
-    const [mine] = sets(drill);
-    const other = drillOf({ replicas: 1 });
+    const harness = createHarness({ replicas: 1 });
+    harness.settle();
+    const [mine] = sets(harness);
+    const other = createHarness({ replicas: 1 });
     // A set of somebody else has the name that the deployment's would get.
     other.api.put({
       ...replicaSet("foreign"),
@@ -402,66 +402,66 @@ describe("sets of the same name, orphans, and deletion", () => {
   });
 
   test("a set that the cache does not show yet is not created twice", () => {
-    const drill = drillOf({ replicas: 1 });
-    drill.deliver();
-    drill.run(KEY);
-    drill.deliver("deployments");
-    expect(drill.run(KEY)).toMatchObject({ kind: "retry" });
-    expect(sets(drill)).toHaveLength(1);
-    expect(current(drill).status?.collisionCount).toBeUndefined();
+    const harness = createHarness({ replicas: 1 });
+    harness.deliver();
+    harness.run(KEY);
+    harness.deliver("deployments");
+    expect(harness.run(KEY)).toMatchObject({ kind: "retry" });
+    expect(sets(harness)).toHaveLength(1);
+    expect(current(harness).status?.collisionCount).toBeUndefined();
   });
 
   test("a matching orphan is adopted, and used if it has the template", () => {
-    const drill = drillOf({ replicas: 2 });
+    const harness = createHarness({ replicas: 2 });
     const orphan = replicaSet("orphan", {
       replicas: 2,
       selector: { matchLabels: { app: "web" } },
       template: template("web", "image:1"),
     });
-    drill.api.put({ ...orphan, metadata: { ...orphan.metadata, labels: { app: "web" } } });
-    drill.settle();
-    expect(sets(drill)).toHaveLength(1);
-    expect(sets(drill)[0]!.metadata.ownerReferences).toMatchObject([{ kind: "Deployment", name: "web" }]);
+    harness.api.put({ ...orphan, metadata: { ...orphan.metadata, labels: { app: "web" } } });
+    harness.settle();
+    expect(sets(harness)).toHaveLength(1);
+    expect(sets(harness)[0]!.metadata.ownerReferences).toMatchObject([{ kind: "Deployment", name: "web" }]);
   });
 
   test("the revision after that of an adopted set is exact, even above 2^53", () => {
-    const drill = drillOf();
+    const harness = createHarness();
     const annotation = "deployment.kubernetes.io/revision";
     const orphan = replicaSet("orphan", {
       selector: { matchLabels: { app: "web" } },
       template: template("web", "old"),
     });
-    drill.api.put(withMeta(orphan, { labels: { app: "web" }, annotations: { [annotation]: "3546343826724305832" } }));
-    drill.settle();
-    for (const { metadata } of [current(drill), setOf(drill, "image:1")])
+    harness.api.put(withMeta(orphan, { labels: { app: "web" }, annotations: { [annotation]: "3546343826724305832" } }));
+    harness.settle();
+    for (const { metadata } of [current(harness), setOf(harness, "image:1")])
       expect(metadata.annotations?.[annotation]).toBe("3546343826724305833");
   });
 
   test("a Deployment that is being deleted only writes its status", () => {
-    const drill = drillOf({ replicas: 2 });
-    drill.api.edit("deployments", KEY, (one) =>
-      withMeta(one, { deletionTimestamp: timeOf(drill.wall), finalizers: ["foregroundDeletion"] }),
+    const harness = createHarness({ replicas: 2 });
+    harness.api.edit("deployments", KEY, (one) =>
+      withMeta(one, { deletionTimestamp: timeOf(harness.wall), finalizers: ["foregroundDeletion"] }),
     );
-    drill.settle();
-    expect(sets(drill)).toHaveLength(0);
-    expect(current(drill).status).toMatchObject({ observedGeneration: 1 });
+    harness.settle();
+    expect(sets(harness)).toHaveLength(0);
+    expect(current(harness).status).toMatchObject({ observedGeneration: 1 });
   });
 
   test("after a conflict, the sync starts from the current objects", () => {
-    const drill = drillOf({ replicas: 1 });
-    drill.deliver();
-    drill.api.edit("deployments", KEY, (one) => withMeta(one, { annotations: { a: "b" } }));
-    expect(drill.run(KEY)).toMatchObject({ kind: "retry" });
-    drill.settle();
-    expect(setOf(drill, "image:1").metadata.annotations).toMatchObject({ a: "b" });
+    const harness = createHarness({ replicas: 1 });
+    harness.deliver();
+    harness.api.edit("deployments", KEY, (one) => withMeta(one, { annotations: { a: "b" } }));
+    expect(harness.run(KEY)).toMatchObject({ kind: "retry" });
+    harness.settle();
+    expect(setOf(harness, "image:1").metadata.annotations).toMatchObject({ a: "b" });
   });
 
   test("a missing answer counts as an error", () => {
-    const drill = drillOf({ replicas: 1 });
-    drill.deliver();
-    drill.sync(KEY);
-    expect(drill.answer(null)).toMatchObject({ verb: "update" });
-    expect(drill.answer(statusResponse(failure("InternalError", 500, "no")))).toMatchObject({ kind: "retry" });
+    const harness = createHarness({ replicas: 1 });
+    harness.deliver();
+    harness.sync(KEY);
+    expect(harness.answer(null)).toMatchObject({ verb: "update" });
+    expect(harness.answer(statusResponse(failure("InternalError", 500, "no")))).toMatchObject({ kind: "retry" });
   });
 });
 

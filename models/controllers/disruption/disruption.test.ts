@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Pod, PodDisruptionBudget, ReplicaSet } from "../../machinery/kinds/index.ts";
 import { controllerReference, withMeta } from "../../machinery/meta.ts";
 import { timeOf } from "../../machinery/time.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { replicaSet } from "../testing/objects.ts";
 import { disruption } from "./index.ts";
 
@@ -25,15 +25,15 @@ function pod(name: string, owner: ReplicaSet, ready = true): Pod {
   };
 }
 
-function drill(spec: Partial<PodDisruptionBudget["spec"]>, ready: number, replicas = 4) {
-  const made = new Drill(disruption);
+function harness(spec: Partial<PodDisruptionBudget["spec"]>, ready: number, replicas = 4) {
+  const made = new ControllerHarness(disruption);
   const set = made.api.put(replicaSet("web", { replicas }));
   for (let i = 0; i < 4; i++) made.api.put(pod(`p${i}`, set, i < ready));
   made.api.put(budget(spec));
   made.settle();
   return made;
 }
-const status = (d: ReturnType<typeof drill>) =>
+const status = (d: ReturnType<typeof harness>) =>
   d.api.get<PodDisruptionBudget>("poddisruptionbudgets", "default/web")!.status!;
 
 describe("disruption", () => {
@@ -45,11 +45,11 @@ describe("disruption", () => {
     [{ maxUnavailable: 1 }, 4, { expectedPods: 4, currentHealthy: 4, desiredHealthy: 3, disruptionsAllowed: 1 }],
     [{ maxUnavailable: "30%" }, 2, { expectedPods: 4, currentHealthy: 2, desiredHealthy: 2, disruptionsAllowed: 0 }],
   ] as const)("%j with %i ready", (spec, ready, expected) => {
-    expect(status(drill(spec, ready))).toMatchObject({ ...expected, observedGeneration: 1 });
+    expect(status(harness(spec, ready))).toMatchObject({ ...expected, observedGeneration: 1 });
   });
 
   test("the wanted size of the controller counts, not the number of pods", () => {
-    expect(status(drill({ maxUnavailable: 1 }, 4, 6))).toMatchObject({
+    expect(status(harness({ maxUnavailable: 1 }, 4, 6))).toMatchObject({
       expectedPods: 6,
       desiredHealthy: 5,
       disruptionsAllowed: 0,
@@ -57,7 +57,7 @@ describe("disruption", () => {
   });
 
   test("no disruption is allowed if the controller of a pod is unknown", () => {
-    const d = drill({ maxUnavailable: 1 }, 4);
+    const d = harness({ maxUnavailable: 1 }, 4);
     d.api.put(
       withMeta(pod("stray", replicaSet("web")), {
         ownerReferences: [{ apiVersion: "x/v1", kind: "Thing", name: "t", uid: "t", controller: true }],
@@ -74,7 +74,7 @@ describe("disruption", () => {
   });
 
   test("a granted eviction counts until its effect is seen, for at most 2 min", () => {
-    const d = drill({ minAvailable: 2 }, 4);
+    const d = harness({ minAvailable: 2 }, 4);
     d.api.edit<PodDisruptionBudget>("poddisruptionbudgets", "default/web", (one) => ({
       ...one,
       status: { ...one.status!, disruptionsAllowed: 1, disruptedPods: { p0: timeOf(d.wall) } },
@@ -91,7 +91,7 @@ describe("disruption", () => {
   });
 
   test("a decrement that the cache does not show yet is not overwritten", () => {
-    const d = drill({ minAvailable: 2 }, 4);
+    const d = harness({ minAvailable: 2 }, 4);
     d.api.edit<PodDisruptionBudget>("poddisruptionbudgets", "default/web", (one) => ({
       ...one,
       status: { ...one.status!, disruptionsAllowed: 1, disruptedPods: { p0: timeOf(d.wall) } },
@@ -108,7 +108,7 @@ describe("disruption", () => {
     ["EvictionByEvictionAPI", "False"],
     ["TerminationByKubelet", "True"],
   ])("after 2 min without a deletion, DisruptionTarget for %s is %s", (reason, expected) => {
-    const d = drill({ minAvailable: 2 }, 4);
+    const d = harness({ minAvailable: 2 }, 4);
     d.api.edit<Pod>("pods", "default/p0", (one) => ({
       ...one,
       status: {

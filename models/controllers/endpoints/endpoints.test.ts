@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { EndpointSlice, Endpoints, KubeObject } from "../../machinery/kinds/index.ts";
 import { withMeta } from "../../machinery/meta.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { endpointsController } from "./index.ts";
 import { endpointSliceMirroring } from "./mirroring.ts";
 
@@ -24,10 +24,10 @@ function pod(number: number, isReady: boolean, ports: readonly object[] = []): K
 }
 
 function settled(objects: readonly KubeObject[], addressesMax = 1000) {
-  const drill = new Drill(endpointsController, { addressesMax });
-  for (const object of objects) drill.api.put(object);
-  drill.settle();
-  return { drill, endpoints: drill.api.get<Endpoints>("endpoints", KEY) };
+  const harness = new ControllerHarness(endpointsController, { addressesMax });
+  for (const object of objects) harness.api.put(object);
+  harness.settle();
+  return { harness, endpoints: harness.api.get<Endpoints>("endpoints", KEY) };
 }
 
 describe("the Endpoints controller", () => {
@@ -60,30 +60,30 @@ describe("the Endpoints controller", () => {
 
   test("writes none without a selector, and deletes those of a service that is gone", () => {
     expect(settled([service({ ports: [{ port: 80 }] })]).endpoints).toBeNull();
-    const { drill, endpoints } = settled([service({ selector, ports: [{ port: 80 }] })]);
+    const { harness, endpoints } = settled([service({ selector, ports: [{ port: 80 }] })]);
     expect(endpoints).not.toBeNull();
-    drill.api.remove("services", KEY);
-    drill.settle();
-    expect(drill.api.list("endpoints")).toEqual([]);
+    harness.api.remove("services", KEY);
+    harness.settle();
+    expect(harness.api.list("endpoints")).toEqual([]);
   });
 });
 
 test("Endpoints are mirrored by address family, until a label forbids it", () => {
-  const drill = new Drill(endpointSliceMirroring);
+  const harness = new ControllerHarness(endpointSliceMirroring);
   const subsets = [
     { addresses: [{ ip: "192.0.2.1" }], notReadyAddresses: [{ ip: "2001:db8::1" }], ports: [{ port: 80 }] },
   ];
-  drill.api.put(service({}));
-  drill.api.put({ apiVersion: "v1", kind: "Endpoints", metadata, subsets } as Endpoints);
-  drill.settle();
-  const slices = drill.api.list<EndpointSlice>("endpointslices");
+  harness.api.put(service({}));
+  harness.api.put({ apiVersion: "v1", kind: "Endpoints", metadata, subsets } as Endpoints);
+  harness.settle();
+  const slices = harness.api.list<EndpointSlice>("endpointslices");
   expect(Object.fromEntries(slices.map(({ addressType, endpoints }) => [addressType, endpoints]))).toEqual({
     IPv4: [{ addresses: ["192.0.2.1"], conditions: { ready: true } }],
     IPv6: [{ addresses: ["2001:db8::1"], conditions: { ready: false } }],
   });
-  drill.api.edit("endpoints", KEY, (one) =>
+  harness.api.edit("endpoints", KEY, (one) =>
     withMeta(one, { labels: { "endpointslice.kubernetes.io/skip-mirror": "true" } }),
   );
-  drill.settle();
-  expect(drill.api.list("endpointslices")).toEqual([]);
+  harness.settle();
+  expect(harness.api.list("endpointslices")).toEqual([]);
 });

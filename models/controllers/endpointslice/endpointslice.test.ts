@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { EndpointSlice, Pod, Service } from "../../machinery/kinds/index.ts";
 import { withMeta } from "../../machinery/meta.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { node } from "../testing/objects.ts";
 import { endpointSlice } from "./index.ts";
 
@@ -25,12 +25,12 @@ function pod(name: string, ip: string, more: Partial<Pod> = {}): Pod {
   };
 }
 
-function drill(config: { maxEndpointsPerSlice?: number } = {}) {
-  const made = new Drill(endpointSlice, config);
+function harness(config: { maxEndpointsPerSlice?: number } = {}) {
+  const made = new ControllerHarness(endpointSlice, config);
   made.api.put(node("node-1"));
   return made;
 }
-type D = ReturnType<typeof drill>;
+type D = ReturnType<typeof harness>;
 const slices = (d: D) => d.api.list<EndpointSlice>("endpointslices");
 const addresses = (d: D) => slices(d).map(({ endpoints }) => endpoints.map((one) => one.addresses[0]));
 const settle = (d: D) => {
@@ -41,7 +41,7 @@ const settle = (d: D) => {
 
 describe("endpoint slices", () => {
   test("a service without pods has an empty slice, which is then used", () => {
-    const d = drill();
+    const d = harness();
     d.api.put(service());
     settle(d);
     expect(addresses(d)).toEqual([[]]);
@@ -61,7 +61,7 @@ describe("endpoint slices", () => {
   });
 
   test("endpoints are ready, serving or terminating; finished pods and pods without an address have none", () => {
-    const d = drill();
+    const d = harness();
     d.api.put(service());
     d.api.put(pod("a", "10.0.0.1"));
     d.api.put(
@@ -82,7 +82,7 @@ describe("endpoint slices", () => {
 
   test("ready endpoints have hints for their zone or node", () => {
     const hints = (trafficDistribution: string) => {
-      const d = drill();
+      const d = harness();
       d.api.put(withMeta(node("node-1"), { labels: { "topology.kubernetes.io/zone": "a" } }));
       d.api.put(service({ trafficDistribution }));
       d.api.put(pod("a", "10.0.0.1"));
@@ -98,7 +98,7 @@ describe("endpoint slices", () => {
   });
 
   test("pods with different numbers for a named port are in different slices", () => {
-    const d = drill();
+    const d = harness();
     const ports = (containerPort: number): Partial<Pod> => ({
       spec: { nodeName: "node-1", containers: [{ name: "main", ports: [{ name: "http", containerPort }] }] },
     });
@@ -113,7 +113,7 @@ describe("endpoint slices", () => {
   });
 
   test("a slice has up to a hundred endpoints, and free room is used again", () => {
-    const d = drill({ maxEndpointsPerSlice: 2 });
+    const d = harness({ maxEndpointsPerSlice: 2 });
     d.api.put(service());
     for (let i = 1; i <= 5; i++) d.api.put(pod(`p${i}`, `10.0.0.${i}`));
     settle(d);
@@ -134,7 +134,7 @@ describe("endpoint slices", () => {
   });
 
   test("no second slice is created while the cache does not show the first one", () => {
-    const d = drill();
+    const d = harness();
     d.api.put(service());
     d.api.put(pod("a", "10.0.0.1"));
     d.deliver();
@@ -147,7 +147,7 @@ describe("endpoint slices", () => {
   });
 
   test("a slice that somebody else edits or deletes is restored", () => {
-    const d = drill();
+    const d = harness();
     d.api.put(service());
     d.api.put(pod("a", "10.0.0.1"));
     settle(d);
@@ -163,7 +163,7 @@ describe("endpoint slices", () => {
   });
 
   test("a service that is created again gets new slices", () => {
-    const d = drill();
+    const d = harness();
     d.api.put(service());
     d.api.put(pod("a", "10.0.0.1"));
     settle(d);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { KubeObject, OwnerReference } from "../../machinery/kinds/index.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { deletionStartsWith } from "./builder.ts";
 import { garbageCollector } from "./index.ts";
 
@@ -20,11 +20,11 @@ function referenceTo({ apiVersion, kind, metadata }: KubeObject): OwnerReference
   return { apiVersion, kind, name: metadata.name, uid: metadata.uid!, blockOwnerDeletion: true };
 }
 
-const drill = () => new Drill(garbageCollector);
-const names = (d: ReturnType<typeof drill>, resource: string) =>
+const harness = () => new ControllerHarness(garbageCollector);
+const names = (d: ReturnType<typeof harness>, resource: string) =>
   d.api.list(resource).map(({ metadata }) => metadata.name);
 const remove = (
-  d: ReturnType<typeof drill>,
+  d: ReturnType<typeof harness>,
   resource: string,
   name: string,
   propagationPolicy: "Orphan" | "Background" | "Foreground",
@@ -32,7 +32,7 @@ const remove = (
 
 describe("garbage collector", () => {
   test("dependents are deleted with their owner, level by level", () => {
-    const d = drill();
+    const d = harness();
     const deployment = d.api.put(object("Deployment", "web"));
     const set = d.api.put(object("ReplicaSet", "web-1", [deployment]));
     d.api.put(object("Pod", "web-1-a", [set]));
@@ -45,7 +45,7 @@ describe("garbage collector", () => {
   });
 
   test("objects that lost their owner before the start are deleted", () => {
-    const d = drill();
+    const d = harness();
     const set = d.api.put(object("ReplicaSet", "web"));
     d.api.put(object("Pod", "web-a", [set]));
     d.api.remove("replicasets", "default/web");
@@ -55,7 +55,7 @@ describe("garbage collector", () => {
   });
 
   test("an owner with the same name and another UID is a different object", () => {
-    const d = drill();
+    const d = harness();
     const old = d.api.put(object("ReplicaSet", "web"));
     d.api.put(object("Pod", "web-a", [old]));
     d.api.remove("replicasets", "default/web");
@@ -66,7 +66,7 @@ describe("garbage collector", () => {
   });
 
   test("an owner that no informer has shown yet is looked up, and keeps its dependents", () => {
-    const d = drill();
+    const d = harness();
     const set = d.api.put(object("ReplicaSet", "web"));
     const pod = d.api.put(object("Pod", "web-a", [set]));
     d.deliver("pods");
@@ -80,7 +80,7 @@ describe("garbage collector", () => {
   });
 
   test("a missing owner is noticed even if a cluster-scoped object has named it first", () => {
-    const d = drill();
+    const d = harness();
     const set = d.api.put(object("ReplicaSet", "web"));
     d.api.remove("replicasets", "default/web");
     d.api.put(object("Node", "invalid", [set]));
@@ -91,7 +91,7 @@ describe("garbage collector", () => {
   });
 
   test("an owner that is not found under a wrong name stays, if an informer shows it meanwhile", () => {
-    const d = drill();
+    const d = harness();
     const set = d.api.put(object("ReplicaSet", "web"));
     d.api.put(object("Pod", "a", [set], { name: "misnamed" }));
     d.api.put(object("Pod", "b", [set]));
@@ -104,7 +104,7 @@ describe("garbage collector", () => {
   });
 
   test("one existing owner keeps the object, and references to missing ones are removed", () => {
-    const d = drill();
+    const d = harness();
     const one = d.api.put(object("ReplicaSet", "one"));
     const two = d.api.put(object("ReplicaSet", "two"));
     d.api.put(object("Pod", "a", [one, two]));
@@ -115,7 +115,7 @@ describe("garbage collector", () => {
   });
 
   test("a foreground deletion removes blocking dependents first, and the finalizer last", () => {
-    const d = drill();
+    const d = harness();
     const set = d.api.put(object("ReplicaSet", "web"));
     const pod = object("Pod", "a", [set]);
     d.api.put({ ...pod, metadata: { ...pod.metadata, finalizers: ["example.com/slow"] } });
@@ -144,7 +144,7 @@ describe("garbage collector", () => {
   });
 
   test("an orphaning deletion keeps all dependents, even those that no informer has shown", () => {
-    const d = drill();
+    const d = harness();
     const set = d.api.put(object("ReplicaSet", "web"));
     d.api.put(object("Pod", "a", [set]));
     d.settle();
@@ -161,7 +161,7 @@ describe("garbage collector", () => {
   });
 
   test("a reference with the wrong kind does not make the owner absent for others", () => {
-    const d = drill();
+    const d = harness();
     const set = d.api.put(object("ReplicaSet", "web"));
     d.api.put(object("Pod", "bad", [set], { kind: "ConfigMap", apiVersion: "v1" }));
     d.api.put(object("Pod", "good", [set]));
@@ -170,7 +170,7 @@ describe("garbage collector", () => {
   });
 
   test("a cluster-scoped object that names a namespaced owner stays, even if that owner is gone", () => {
-    const d = drill();
+    const d = harness();
     d.api.put(object("Node", "a", [d.api.put(object("ReplicaSet", "web"))]));
     d.api.remove("replicasets", "default/web");
     d.settle();
@@ -178,7 +178,7 @@ describe("garbage collector", () => {
   });
 
   test("after a conflict, an object with the same owners is deleted by UID, and one with new owners is checked again", () => {
-    const d = drill();
+    const d = harness();
     const set = d.api.put(object("ReplicaSet", "web"));
     const pod = d.api.put(object("Pod", "a", [set]));
     d.settle();
@@ -208,7 +208,7 @@ describe("garbage collector", () => {
   });
 
   test("changes that do not concern owners are ignored", () => {
-    const d = drill();
+    const d = harness();
     const set = d.api.put(object("ReplicaSet", "web"));
     d.api.put(object("Pod", "a", [set]));
     d.settle();

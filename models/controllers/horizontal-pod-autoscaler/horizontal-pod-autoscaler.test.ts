@@ -1,14 +1,18 @@
 import { describe, expect, test } from "vitest";
 import type { HorizontalPodAutoscaler, Pod, ReplicaSet, ScalingRules } from "../../machinery/kinds/index.ts";
 import { timeOf } from "../../machinery/time.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { replicaSet } from "../testing/objects.ts";
 import { horizontalPodAutoscaler } from "./index.ts";
 
 const SECOND = 1_000_000;
 const LOAD = "load.seatrial/cpu";
 
-class Autoscaled extends Drill<typeof horizontalPodAutoscaler.initial, never, typeof horizontalPodAutoscaler.defaults> {
+class Autoscaled extends ControllerHarness<
+  typeof horizontalPodAutoscaler.initial,
+  never,
+  typeof horizontalPodAutoscaler.defaults
+> {
   constructor(replicas: number, spec: object = {}, load?: string) {
     super(horizontalPodAutoscaler as never);
     this.api.put(replicaSet("web", { replicas }));

@@ -3,7 +3,7 @@ import { describeWithData } from "../../../test/data.ts";
 import type { Job, JobSpec, Pod, PodFailurePolicyRule, PodPhase } from "../../machinery/kinds/index.ts";
 import { withMeta } from "../../machinery/meta.ts";
 import { timeOf } from "../../machinery/time.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { remainingBackoff, withFinished } from "./backoff.ts";
 import { jobController, ttlAfterFinished } from "./index.ts";
 import { formatIndexes, parseIndexes, pendingIndexes, withIndexes } from "./indexes.ts";
@@ -30,13 +30,13 @@ function job(spec: Partial<JobSpec> = {}): Job {
   };
 }
 
-function drill(spec: Partial<JobSpec> = {}) {
-  const made = new Drill(jobController);
+function harness(spec: Partial<JobSpec> = {}) {
+  const made = new ControllerHarness(jobController);
   made.api.put(job(spec));
   settle(made);
   return made;
 }
-type D = Drill<never, never, never>;
+type D = ControllerHarness<never, never, never>;
 function settle(d: { settle(): void; advance(us: number): void }): void {
   for (let i = 0; i < 4; i++) {
     d.settle();
@@ -82,7 +82,7 @@ describe("a policy for failed pods", () => {
   });
 
   test("ignores pods that were disrupted, which are replaced without counting", () => {
-    const d = drill(policy({ action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] }));
+    const d = harness(policy({ action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] }));
     const [pod] = live(d);
     const disrupted = { phase: "Failed", conditions: [{ type: "DisruptionTarget", status: "True" }] } as const;
     asD(d).api.edit<Pod>("pods", `default/${pod!.metadata.name}`, (one) => ({ ...one, status: disrupted }));
@@ -99,7 +99,7 @@ describe("a policy for failed pods", () => {
 
   test("ends the Job at an exit code, however many failures it allows", () => {
     const rule = { action: "FailJob", onExitCodes: { operator: "In", values: [1, 42] } } as const;
-    const d = drill({ ...policy(rule), backoffLimit: 6 });
+    const d = harness({ ...policy(rule), backoffLimit: 6 });
     const { name } = live(d)[0]!.metadata;
     end(d, live(d)[0]!, "Failed");
     settle(d);
@@ -120,7 +120,7 @@ describe("limits for each index", () => {
   const podOf = (d: unknown, index: number) => live(d).find(({ metadata }) => metadata.name.includes(`-${index}-`))!;
 
   test("an index that fails too often is given up, and the others go on", () => {
-    const d = drill({ ...indexed, backoffLimitPerIndex: 1 });
+    const d = harness({ ...indexed, backoffLimitPerIndex: 1 });
     expect(indexes(d)).toEqual([
       ["0", "0"],
       ["1", "0"],
@@ -147,7 +147,7 @@ describe("limits for each index", () => {
   });
 
   test("more failed indexes than allowed end the job", () => {
-    const d = drill({ ...indexed, backoffLimitPerIndex: 0, maxFailedIndexes: 1 });
+    const d = harness({ ...indexed, backoffLimitPerIndex: 0, maxFailedIndexes: 1 });
     end(d, podOf(d, 0), "Failed");
     settle(d);
     expect(status(d)).toMatchObject({ failedIndexes: "0", active: 2 });
@@ -159,7 +159,7 @@ describe("limits for each index", () => {
   test("a policy may give up an index at its first failure", () => {
     const onExitCodes = { operator: "In", values: [1] } as const;
     const podFailurePolicy = { rules: [{ action: "FailIndex", onExitCodes }] } as const;
-    const d = drill({ ...indexed, backoffLimitPerIndex: 5, podReplacementPolicy: "Failed", podFailurePolicy });
+    const d = harness({ ...indexed, backoffLimitPerIndex: 5, podReplacementPolicy: "Failed", podFailurePolicy });
     end(d, podOf(d, 2), "Failed");
     settle(d);
     expect(status(d)).toMatchObject({ failedIndexes: "2" });
@@ -170,7 +170,7 @@ describe("limits for each index", () => {
     [{ succeededCount: 2 }, [0, 2]],
     [{ succeededIndexes: "0-1", succeededCount: 1 }, [1]],
   ])("the job succeeds as soon as a rule is met: %j", (rule, ending) => {
-    const d = drill({ ...indexed, successPolicy: { rules: [{ succeededIndexes: "0-2" }, rule] } });
+    const d = harness({ ...indexed, successPolicy: { rules: [{ succeededIndexes: "0-2" }, rule] } });
     for (const index of ending) {
       expect(condition(d) ?? []).toEqual([]);
       end(d, podOf(d, index), "Succeeded");
@@ -183,13 +183,13 @@ describe("limits for each index", () => {
   });
 
   test("a job of another controller is left alone", () => {
-    expect(pods(drill({ managedBy: "example.com/queue" }))).toEqual([]);
+    expect(pods(harness({ managedBy: "example.com/queue" }))).toEqual([]);
   });
 });
 
 describe("job", () => {
   test("runs min(parallelism, completions - succeeded) pods, counts each once, and completes", () => {
-    const d = drill({ completions: 3, parallelism: 2 });
+    const d = harness({ completions: 3, parallelism: 2 });
     expect(live(d)).toHaveLength(2);
     expect(pods(d).every(({ metadata }) => metadata.finalizers?.includes(TRACKING))).toBe(true);
     end(d, live(d)[0]!, "Succeeded");
@@ -212,7 +212,7 @@ describe("job", () => {
   });
 
   test("replaces a failed pod after 10 s, then 20 s, and fails after too many failures", () => {
-    const d = drill({ backoffLimit: 1 });
+    const d = harness({ backoffLimit: 1 });
     end(d, live(d)[0]!, "Failed");
     settle(d);
     expect(live(d)).toHaveLength(0);
@@ -229,7 +229,7 @@ describe("job", () => {
   });
 
   test("deletes its pods after the deadline, and fails when they have terminated", () => {
-    const d = drill({ activeDeadlineSeconds: 30 });
+    const d = harness({ activeDeadlineSeconds: 30 });
     const [pod] = live(d);
     d.api.edit<Pod>("pods", `default/${pod!.metadata.name}`, (one) => ({
       ...one,
@@ -244,7 +244,7 @@ describe("job", () => {
   });
 
   test("has no pods while suspended, and starts again when resumed", () => {
-    const d = drill({ suspend: true });
+    const d = harness({ suspend: true });
     expect(pods(d)).toHaveLength(0);
     expect(status(d).startTime).toBeUndefined();
     expect(condition(d)).toEqual(["Suspended/JobSuspended"]);
@@ -257,7 +257,7 @@ describe("job", () => {
   });
 
   test.each([{ suspend: true }, { parallelism: 0 }])("pods that %j deletes do not count as failed", (change) => {
-    const d = drill({ backoffLimit: 0 });
+    const d = harness({ backoffLimit: 0 });
     d.api.edit<Job>("jobs", "default/work", (one) =>
       withMeta({ ...one, spec: { ...one.spec, ...change } }, { generation: 2 }),
     );
@@ -268,7 +268,7 @@ describe("job", () => {
   });
 
   test("tries an index again whose pod was deleted and has failed", () => {
-    const d = drill({ completionMode: "Indexed", backoffLimitPerIndex: 1, podReplacementPolicy: "Failed" });
+    const d = harness({ completionMode: "Indexed", backoffLimitPerIndex: 1, podReplacementPolicy: "Failed" });
     const [pod] = live(d);
     end(d, pod!, "Failed");
     d.api.edit<Pod>("pods", `default/${pod!.metadata.name}`, (one) =>
@@ -280,7 +280,7 @@ describe("job", () => {
   });
 
   test("completes the index of a pod that succeeds after it was listed as failed", () => {
-    const d = drill({ completionMode: "Indexed" });
+    const d = harness({ completionMode: "Indexed" });
     const [pod] = live(d);
     d.api.edit<Job>("jobs", "default/work", (one) => ({
       ...one,
@@ -292,7 +292,7 @@ describe("job", () => {
   });
 
   test("has a pod for each index, the lowest first, and stores completed ones as intervals", () => {
-    const d = drill({ completionMode: "Indexed", completions: 4, parallelism: 3 });
+    const d = harness({ completionMode: "Indexed", completions: 4, parallelism: 3 });
     expect(live(d).map(({ metadata }) => metadata.annotations?.["batch.kubernetes.io/job-completion-index"])).toEqual([
       "0",
       "1",
@@ -312,7 +312,7 @@ describe("job", () => {
   });
 
   test("counts no pod twice, even if the cache shows neither the last status nor the removed finalizer", () => {
-    const d = drill({ completions: 2 });
+    const d = harness({ completions: 2 });
     end(d, live(d)[0]!, "Succeeded");
     d.deliver();
     d.run("default/work");
@@ -326,14 +326,14 @@ describe("job", () => {
   });
 
   test("counts recorded pods once after a crash", () => {
-    const d = drill({ completions: 2 });
+    const d = harness({ completions: 2 });
     end(d, live(d)[0]!, "Succeeded");
     d.deliver();
     let asked = d.sync("default/work");
     while ("verb" in asked && asked.verb !== "update") asked = d.answer(d.api.call(asked));
     expect(asked).toMatchObject({ verb: "update", subresource: "status" });
     d.api.call(asked as never);
-    const next = new Drill(jobController);
+    const next = new ControllerHarness(jobController);
     Object.assign(next, { api: d.api });
     next.now = d.now;
     settle(next);
@@ -341,8 +341,8 @@ describe("job", () => {
   });
 
   test("is not given more pods by a new leader whose cache lacks the existing ones", () => {
-    const d = drill({ completions: 2, parallelism: 2 });
-    const next = new Drill(jobController);
+    const d = harness({ completions: 2, parallelism: 2 });
+    const next = new ControllerHarness(jobController);
     Object.assign(next, { api: d.api });
     next.deliver("jobs");
     expect(next.run("default/work")).toMatchObject({ kind: "retry" });
@@ -350,8 +350,8 @@ describe("job", () => {
   });
 
   test("is not given more pods if the cache catches up while the leader asks the API", () => {
-    const d = drill({ completions: 2, parallelism: 2 });
-    const next = new Drill(jobController);
+    const d = harness({ completions: 2, parallelism: 2 });
+    const next = new ControllerHarness(jobController);
     Object.assign(next, { api: d.api });
     next.deliver("jobs");
     expect(next.sync("default/work")).toMatchObject({ verb: "get", resource: "jobs" });
@@ -365,14 +365,14 @@ describe("job", () => {
   });
 
   test("does not count a pod again whose phase changes after it was recorded", () => {
-    const d = drill({ completions: 1 });
+    const d = harness({ completions: 1 });
     const [pod] = live(d);
     end(d, pod!, "Failed");
     d.deliver();
     const asked = d.sync("default/work");
     d.api.call(asked as never);
     end(d, pod!, "Succeeded");
-    const next = new Drill(jobController);
+    const next = new ControllerHarness(jobController);
     Object.assign(next, { api: d.api });
     next.now = d.now;
     settle(next);
@@ -381,7 +381,7 @@ describe("job", () => {
   });
 
   test("pods of a deleted Job lose their finalizer", () => {
-    const d = drill();
+    const d = harness();
     const [pod] = pods(d);
     d.api.remove("jobs", "default/work");
     d.api.edit<Pod>("pods", `default/${pod!.metadata.name}`, (one) =>
@@ -392,7 +392,7 @@ describe("job", () => {
   });
 
   test("a finished Job is deleted after its TTL", () => {
-    const d = new Drill(ttlAfterFinished);
+    const d = new ControllerHarness(ttlAfterFinished);
     const end = timeOf(d.wall);
     d.api.put({
       ...job({ ttlSecondsAfterFinished: 10 }),

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ConfigMap, KubeObject } from "../../machinery/kinds/index.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { rootCaPublisher, serviceAccounts } from "./index.ts";
 
 const namespace = (name: string, metadata = {}): KubeObject => ({
@@ -10,7 +10,7 @@ const namespace = (name: string, metadata = {}): KubeObject => ({
 });
 
 test("every namespace gets its default service account, also again, but not while it is being deleted", () => {
-  const d = new Drill(serviceAccounts);
+  const d = new ControllerHarness(serviceAccounts);
   d.api.put(namespace("a"));
   d.api.put(namespace("b", { deletionTimestamp: "2026-01-01T00:00:00Z", finalizers: ["x/y"] }));
   const accounts = () => d.api.list("serviceaccounts").map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
@@ -24,7 +24,7 @@ test("every namespace gets its default service account, also again, but not whil
 });
 
 test("the authority of the API is in every namespace, whatever others write there", () => {
-  const d = new Drill(rootCaPublisher, { authority: "PEM" });
+  const d = new ControllerHarness(rootCaPublisher, { authority: "PEM" });
   d.api.put(namespace("a"));
   const published = () => d.api.list("configmaps") as readonly ConfigMap[];
   d.deliver();

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { ConfigMap, KubeObject, Namespace, Pod } from "../../machinery/kinds/index.ts";
 import { timeOf } from "../../machinery/time.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { namespaceController } from "./index.ts";
 
 const SECOND = 1_000_000;
@@ -30,21 +30,21 @@ const pod = (name: string): Pod => ({
   spec: { nodeName: "one", containers: [] },
 });
 
-function drill(...objects: readonly KubeObject[]) {
-  const made = new Drill(namespaceController);
+function harness(...objects: readonly KubeObject[]) {
+  const made = new ControllerHarness(namespaceController);
   made.api.put(namespace(timeOf(made.wall)));
   for (const object of objects) made.api.put(object);
   return made;
 }
-const stored = (d: ReturnType<typeof drill>) => d.api.get<Namespace>("namespaces", "old")!;
-const holds = (d: ReturnType<typeof drill>) =>
+const stored = (d: ReturnType<typeof harness>) => d.api.get<Namespace>("namespaces", "old")!;
+const holds = (d: ReturnType<typeof harness>) =>
   stored(d)
     .status?.conditions?.filter(({ status }) => status === "True")
     .map(({ reason }) => reason);
 
 describe("namespace", () => {
   test("waits for 5 s, deletes the content, and finalizes the namespace", () => {
-    const d = drill(map("a"), map("b"));
+    const d = harness(map("a"), map("b"));
     d.settle();
     d.advance(4 * SECOND);
     d.settle();
@@ -57,7 +57,7 @@ describe("namespace", () => {
   });
 
   test("deletes pods first, and everything else when they are gone", () => {
-    const d = drill(map("a"), pod("p"));
+    const d = harness(map("a"), pod("p"));
     d.settle();
     d.advance(6 * SECOND);
     d.settle();
@@ -72,7 +72,7 @@ describe("namespace", () => {
   });
 
   test("deletes custom resources, too, if it is to discover them", () => {
-    const d = new Drill(namespaceController, { discovers: true });
+    const d = new ControllerHarness(namespaceController, { discovers: true });
     const definition = (name: string, scope: string) =>
       ({
         apiVersion: "apiextensions.k8s.io/v1",
@@ -93,7 +93,7 @@ describe("namespace", () => {
   });
 
   test("waits for objects with finalizers, and reports them", () => {
-    const d = drill(map("a", ["example.com/hold"]));
+    const d = harness(map("a", ["example.com/hold"]));
     d.settle();
     d.advance(6 * SECOND);
     d.settle();
@@ -106,7 +106,7 @@ describe("namespace", () => {
   });
 
   test("does not finalize a namespace that has got new objects", () => {
-    const d = drill();
+    const d = harness();
     d.settle();
     d.advance(6 * SECOND);
     let late = false;
@@ -129,7 +129,7 @@ describe("namespace", () => {
   });
 
   test("ignores a namespace that is not being deleted", () => {
-    const d = new Drill(namespaceController);
+    const d = new ControllerHarness(namespaceController);
     d.api.put(namespace());
     d.settle();
     d.advance(60 * SECOND);

@@ -2,20 +2,20 @@ import { describe, expect, test } from "vitest";
 import type { ApiResponse } from "../../machinery/api.ts";
 import type { Node } from "../../machinery/kinds/index.ts";
 import { objectResponse, serverTimeout, statusResponse } from "../../machinery/status.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { node } from "../testing/objects.ts";
 import { type NodeIpamConfig, nodeIpam } from "./index.ts";
 
 const withBlock = (name: string, block: string): Node => node(name, { spec: { podCIDR: block, podCIDRs: [block] } });
 
-function drill(config: Partial<NodeIpamConfig>, ...nodes: readonly Node[]) {
-  const made = new Drill(nodeIpam, config);
+function harness(config: Partial<NodeIpamConfig>, ...nodes: readonly Node[]) {
+  const made = new ControllerHarness(nodeIpam, config);
   for (const one of nodes) made.api.put(one);
   made.deliver();
   made.start();
   return made;
 }
-type Made = ReturnType<typeof drill>;
+type Made = ReturnType<typeof harness>;
 
 const block = (d: Made, name: string) => d.api.get<Node>("nodes", name)?.spec?.podCIDR ?? "";
 const blocks = (d: Made) => d.api.list<Node>("nodes").map(({ metadata, spec }) => `${metadata.name} ${spec?.podCIDR}`);
@@ -23,14 +23,14 @@ const SMALL = { clusterCIDR: "10.244.0.0/22", serviceCIDR: "" };
 
 describe("node IPAM", () => {
   test("each node gets a block of its own, in both fields", () => {
-    const d = drill({}, node("a"), node("b"));
+    const d = harness({}, node("a"), node("b"));
     d.settle();
     expect(blocks(d)).toEqual(["a 10.244.0.0/24", "b 10.244.1.0/24"]);
     expect(d.api.get<Node>("nodes", "a")!.spec!.podCIDRs).toEqual(["10.244.0.0/24"]);
   });
 
   test("blocks of existing nodes are not assigned again, even if a node is seen twice (kubernetes#21458, #96416)", () => {
-    const d = drill(SMALL, withBlock("a", "10.244.0.0/24"), withBlock("b", "10.244.1.0/24"), node("c"), node("d"));
+    const d = harness(SMALL, withBlock("a", "10.244.0.0/24"), withBlock("b", "10.244.1.0/24"), node("c"), node("d"));
     d.api.edit<Node>("nodes", "a", (old) => ({ ...old, spec: { ...old.spec, unschedulable: true } }));
     d.settle();
     expect(blocks(d).slice(2)).toEqual(["c 10.244.2.0/24", "d 10.244.3.0/24"]);
@@ -38,13 +38,13 @@ describe("node IPAM", () => {
   });
 
   test("the services' range is left out", () => {
-    const d = drill({ clusterCIDR: "10.0.0.0/8", serviceCIDR: "10.0.0.0/16" }, node("a"));
+    const d = harness({ clusterCIDR: "10.0.0.0/8", serviceCIDR: "10.0.0.0/16" }, node("a"));
     d.settle();
     expect(block(d, "a")).toBe("10.1.0.0/24");
   });
 
   test("a node waits for a block until another node is deleted", () => {
-    const d = drill({ clusterCIDR: "10.244.0.0/24", serviceCIDR: "" }, withBlock("a", "10.244.0.0/24"), node("b"));
+    const d = harness({ clusterCIDR: "10.244.0.0/24", serviceCIDR: "" }, withBlock("a", "10.244.0.0/24"), node("b"));
     d.run("b");
     expect(d.endings.at(-1)).toMatchObject({ ending: { kind: "retry" } });
     d.api.remove("nodes", "a");
@@ -53,7 +53,7 @@ describe("node IPAM", () => {
   });
 
   test("a patch without a known outcome keeps its block until the node is read (cloud-provider-azure#4556)", () => {
-    const d = drill({}, node("a"), node("b"));
+    const d = harness({}, node("a"), node("b"));
     // It happens, and its answer is lost; what follows is answered.
     let lost = false;
     d.api.intercept = (request) => {
@@ -73,7 +73,7 @@ describe("node IPAM", () => {
   });
 
   test("without an answer to patch and read, the block stays reserved for the node, and is tried again", () => {
-    const d = drill({}, node("a"), node("b"));
+    const d = harness({}, node("a"), node("b"));
     d.api.intercept = () => null;
     d.run("a");
     expect(d.state.reserved.size).toBe(1);
@@ -86,7 +86,7 @@ describe("node IPAM", () => {
   });
 
   test("a refused patch is tried three times, and the block stays reserved", () => {
-    const d = drill({}, node("a"));
+    const d = harness({}, node("a"));
     let patches = 0;
     d.api.intercept = (request): ApiResponse | undefined => {
       if (request.verb !== "patch") return undefined;
@@ -99,7 +99,7 @@ describe("node IPAM", () => {
   });
 
   test("a node keeps a block that somebody else has set, and the reserved one is free", () => {
-    const d = drill(SMALL, node("a"));
+    const d = harness(SMALL, node("a"));
     d.sync("a");
     d.api.edit<Node>("nodes", "a", (old) => ({
       ...old,
@@ -112,7 +112,7 @@ describe("node IPAM", () => {
   });
 
   test("a node keeps its block if an old cache shows it without one, and nothing stays reserved", () => {
-    const d = drill(SMALL, node("a"));
+    const d = harness(SMALL, node("a"));
     d.settle();
     const now = d.api.get<Node>("nodes", "a")!;
     d.api.put(node("a", { metadata: { ...now.metadata }, spec: {} } as Partial<Node>));
@@ -126,7 +126,7 @@ describe("node IPAM", () => {
   });
 
   test("a deleted node frees its reserved block, and gets the next one when it is created again", () => {
-    const d = drill(SMALL, node("a"));
+    const d = harness(SMALL, node("a"));
     d.sync("a");
     d.api.remove("nodes", "a");
     d.deliver();
@@ -147,7 +147,7 @@ describe("node IPAM", () => {
   });
 
   test("the block of a deleted node is free only if no other node has it", () => {
-    const d = drill(SMALL, withBlock("a", "10.244.0.0/24"), withBlock("b", "10.244.0.0/24"));
+    const d = harness(SMALL, withBlock("a", "10.244.0.0/24"), withBlock("b", "10.244.0.0/24"));
     d.api.remove("nodes", "a");
     d.settle();
     expect(d.state.blocks!.used.count).toBe(1);

@@ -3,7 +3,7 @@ import type { Condition, KubeObject, Lease, Node, Pod } from "../../machinery/ki
 import { withMeta } from "../../machinery/meta.ts";
 import { conflict, statusResponse } from "../../machinery/status.ts";
 import { microTimeOf, timeOf } from "../../machinery/time.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { nodeLifecycle } from "./index.ts";
 import { zoneState } from "./zones.ts";
 
@@ -34,19 +34,19 @@ function pod(name: string, nodeName: string): Pod {
 }
 
 class Cluster {
-  readonly drill = new Drill(nodeLifecycle);
+  readonly harness = new ControllerHarness(nodeLifecycle);
   constructor(...objects: readonly KubeObject[]) {
-    for (const object of objects) this.drill.api.put(object);
-    this.drill.deliver();
-    this.drill.start();
-    this.drill.settle();
+    for (const object of objects) this.harness.api.put(object);
+    this.harness.deliver();
+    this.harness.start();
+    this.harness.settle();
   }
   /** Time passes in steps of a second, while these nodes renew their leases. */
   pass(seconds: number, ...alive: readonly string[]): void {
     for (let i = 0; i < seconds; i++) {
       for (const name of alive) this.renew(name);
-      this.drill.advance(SECOND);
-      this.drill.settle();
+      this.harness.advance(SECOND);
+      this.harness.settle();
     }
   }
   renew(name: string): void {
@@ -54,21 +54,21 @@ class Cluster {
       apiVersion: "coordination.k8s.io/v1",
       kind: "Lease",
       metadata: { name, namespace: "kube-node-lease" },
-      spec: { holderIdentity: name, renewTime: microTimeOf(this.drill.wall) },
+      spec: { holderIdentity: name, renewTime: microTimeOf(this.harness.wall) },
     };
-    this.drill.api.put(lease);
+    this.harness.api.put(lease);
   }
   ready(name: string): string | undefined {
     return this.node(name).status?.conditions?.find(({ type }) => type === "Ready")?.status;
   }
   node(name: string): Node {
-    return this.drill.api.get<Node>("nodes", name)!;
+    return this.harness.api.get<Node>("nodes", name)!;
   }
   taints(name: string): readonly string[] {
     return (this.node(name).spec?.taints ?? []).map(({ key, effect }) => `${key.split("/")[1]}:${effect}`).sort();
   }
   podReady(name: string): string | undefined {
-    return this.drill.api.get<Pod>("pods", `default/${name}`)?.status?.conditions?.[0]?.status;
+    return this.harness.api.get<Pod>("pods", `default/${name}`)?.status?.conditions?.[0]?.status;
   }
 }
 
@@ -89,16 +89,16 @@ describe("node lifecycle", () => {
     const cluster = new Cluster(node("one"), node("two"));
     cluster.pass(120, "one", "two");
     expect(cluster.ready("one")).toBe("True");
-    expect(cluster.drill.requests).toEqual([]);
+    expect(cluster.harness.requests).toEqual([]);
   });
 
   test("a sign of life between a look and the write of the status counts", () => {
     const cluster = new Cluster(node("a"));
     cluster.pass(49);
-    cluster.drill.advance(SECOND);
-    cluster.drill.run("monitor");
+    cluster.harness.advance(SECOND);
+    cluster.harness.run("monitor");
     cluster.renew("a");
-    cluster.drill.settle();
+    cluster.harness.settle();
     expect(cluster.ready("a")).toBe("True");
   });
 
@@ -127,9 +127,9 @@ describe("node lifecycle", () => {
     const cluster = new Cluster(node("one"), node("two"));
     cluster.pass(60, "two");
     expect(cluster.taints("one")).toContain("unreachable:NoExecute");
-    cluster.drill.api.edit<Node>("nodes", "one", (one) => ({
+    cluster.harness.api.edit<Node>("nodes", "one", (one) => ({
       ...one,
-      status: { conditions: [{ type: "Ready", status: "True", lastHeartbeatTime: timeOf(cluster.drill.wall) }] },
+      status: { conditions: [{ type: "Ready", status: "True", lastHeartbeatTime: timeOf(cluster.harness.wall) }] },
     }));
     cluster.pass(6, "one", "two");
     expect(cluster.taints("one")).toEqual([]);
@@ -165,9 +165,9 @@ describe("node lifecycle", () => {
     expect(cluster.taints("two")).toEqual(["unreachable:NoSchedule"]);
     expect(cluster.podReady("a")).toBe("True");
     // One comes back: the other gets its grace again, and only then is tainted.
-    cluster.drill.api.edit<Node>("nodes", "two", (two) => ({
+    cluster.harness.api.edit<Node>("nodes", "two", (two) => ({
       ...two,
-      status: { conditions: [{ type: "Ready", status: "True", lastHeartbeatTime: timeOf(cluster.drill.wall) }] },
+      status: { conditions: [{ type: "Ready", status: "True", lastHeartbeatTime: timeOf(cluster.harness.wall) }] },
     }));
     cluster.pass(20, "two");
     expect(cluster.podReady("a")).toBe("False");
@@ -176,7 +176,7 @@ describe("node lifecycle", () => {
 
   test("a zone that appears while no node is ready gets no eviction taints either", () => {
     const cluster = new Cluster(node("a", "False"));
-    cluster.drill.api.put(node("b", "False", "b"));
+    cluster.harness.api.put(node("b", "False", "b"));
     cluster.pass(20);
     expect(cluster.taints("b")).toEqual(["not-ready:NoSchedule"]);
   });
@@ -187,18 +187,18 @@ describe("node lifecycle", () => {
   });
 
   test("a taint that meets a conflict is written again at once, up to five times", () => {
-    const drill = new Drill(nodeLifecycle);
+    const harness = new ControllerHarness(nodeLifecycle);
     const cordoned = { ...node("one"), spec: { unschedulable: true } };
-    drill.show(cordoned);
+    harness.show(cordoned);
     const refused = statusResponse(conflict("nodes", "one"));
-    expect(drill.sync("conditions:one")).toMatchObject({ verb: "patch" });
+    expect(harness.sync("conditions:one")).toMatchObject({ verb: "patch" });
     for (let tries = 1; tries < 5; tries++) {
-      expect(drill.answer(refused)).toMatchObject({ verb: "get", resourceVersion: "" });
+      expect(harness.answer(refused)).toMatchObject({ verb: "get", resourceVersion: "" });
       const changed = withMeta(cordoned, { resourceVersion: String(tries) });
-      const again = drill.answer({ kind: "object", object: changed, warnings: [] });
+      const again = harness.answer({ kind: "object", object: changed, warnings: [] });
       expect(again).toMatchObject({ verb: "patch", patch: { metadata: { resourceVersion: String(tries) } } });
     }
-    expect(drill.answer(refused)).toMatchObject({ kind: "retry" });
+    expect(harness.answer(refused)).toMatchObject({ kind: "retry" });
   });
 
   test("taints follow the conditions and `unschedulable`", () => {
@@ -209,8 +209,8 @@ describe("node lifecycle", () => {
       status: { conditions: [...base.status!.conditions!, { type: "MemoryPressure", status: "True" }] },
     } as Node);
     expect(cluster.taints("one")).toEqual(["memory-pressure:NoSchedule", "unschedulable:NoSchedule"]);
-    cluster.drill.api.edit<Node>("nodes", "one", ({ spec, ...one }) => ({ ...one, spec: { taints: spec!.taints! } }));
-    cluster.drill.settle();
+    cluster.harness.api.edit<Node>("nodes", "one", ({ spec, ...one }) => ({ ...one, spec: { taints: spec!.taints! } }));
+    cluster.harness.settle();
     expect(cluster.taints("one")).toEqual(["memory-pressure:NoSchedule"]);
   });
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Node, Pod, PodPhase } from "../../machinery/kinds/index.ts";
 import { withMeta } from "../../machinery/meta.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { node } from "../testing/objects.ts";
 import { type PodGcConfig, podGc } from "./index.ts";
 
@@ -14,25 +14,25 @@ const pod = (name: string, nodeName: string, phase: PodPhase = "Running"): Pod =
   status: { phase },
 });
 
-function drill(config: Partial<PodGcConfig>, ...objects: readonly (Pod | Node)[]) {
-  const made = new Drill(podGc, config);
+function harness(config: Partial<PodGcConfig>, ...objects: readonly (Pod | Node)[]) {
+  const made = new ControllerHarness(podGc, config);
   for (const object of objects) made.api.put(object);
   made.deliver();
   made.start();
   made.settle();
   return made;
 }
-function pass(d: ReturnType<typeof drill>, seconds: number): void {
+function pass(d: ReturnType<typeof harness>, seconds: number): void {
   for (let i = 0; i < seconds / 20; i++) {
     d.advance(20 * SECOND);
     d.settle();
   }
 }
-const names = (d: ReturnType<typeof drill>) => d.api.list("pods").map(({ metadata }) => metadata.name);
+const names = (d: ReturnType<typeof harness>) => d.api.list("pods").map(({ metadata }) => metadata.name);
 
 describe("pod garbage collector", () => {
   test("pods of a deleted node are set to Failed and deleted after the quarantine", () => {
-    const d = drill({}, node("one"), pod("a", "one"), pod("b", "two"));
+    const d = harness({}, node("one"), pod("a", "one"), pod("b", "two"));
     pass(d, 20);
     expect(names(d)).toEqual(["a", "b"]);
     pass(d, 20);
@@ -45,7 +45,7 @@ describe("pod garbage collector", () => {
   });
 
   test("a node that only the cache lacks keeps its pods", () => {
-    const d = drill({}, pod("a", "one"));
+    const d = harness({}, pod("a", "one"));
     d.api.put(node("one"));
     d.deliver = () => {};
     pass(d, 80);
@@ -55,7 +55,7 @@ describe("pod garbage collector", () => {
   test("the oldest finished pods beyond the threshold are deleted", () => {
     const old = (name: string, second: number, phase: PodPhase) =>
       withMeta(pod(name, "one", phase), { creationTimestamp: `2026-01-01T00:00:0${second}Z` });
-    const d = drill(
+    const d = harness(
       { terminatedThreshold: 1 },
       node("one"),
       old("a", 3, "Succeeded"),
@@ -69,11 +69,11 @@ describe("pod garbage collector", () => {
   test("finished pods that are being deleted count towards the threshold", () => {
     const held = { creationTimestamp: "2027-01-01T00:00:00Z", deletionTimestamp: "2027-01-01T00:00:00Z" };
     const newer = withMeta(pod("b", "one", "Failed"), { ...held, finalizers: ["example.com/hold"] });
-    expect(names(drill({ terminatedThreshold: 1 }, node("one"), pod("a", "one", "Failed"), newer))).toEqual(["b"]);
+    expect(names(harness({ terminatedThreshold: 1 }, node("one"), pod("a", "one", "Failed"), newer))).toEqual(["b"]);
   });
 
   test("an unbound pod that is being deleted is removed", () => {
-    const d = drill(
+    const d = harness(
       {},
       withMeta(pod("a", "", "Pending"), { deletionTimestamp: "2026-01-01T00:00:00Z", finalizers: [] }),
       pod("b", "", "Pending"),
@@ -86,7 +86,7 @@ describe("pod garbage collector", () => {
       ...node("one"),
       spec: { taints: [{ key: "node.kubernetes.io/out-of-service", effect: "NoExecute" as const }] },
     };
-    const d = drill(
+    const d = harness(
       {},
       tainted,
       withMeta(pod("a", "one"), { deletionTimestamp: "2026-01-01T00:00:00Z" }),

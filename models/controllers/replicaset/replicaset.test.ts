@@ -3,35 +3,35 @@ import type { Pod, ReplicaSet } from "../../machinery/kinds/index.ts";
 import { controllerReference, keyOf, revisionOf, withMeta } from "../../machinery/meta.ts";
 import { failure, forbidden, statusResponse } from "../../machinery/status.ts";
 import { timeOf } from "../../machinery/time.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { inPhase, onNode, replicaSet, template } from "../testing/objects.ts";
 import { podsToDelete } from "./deletion-order.ts";
 import { replicaset } from "./index.ts";
 
 const KEY = "default/web";
 
-function drillOf(spec: Partial<ReplicaSet["spec"]> = {}) {
-  const drill = new Drill(replicaset);
-  drill.api.put(replicaSet("web", spec));
-  return drill;
+function createHarness(spec: Partial<ReplicaSet["spec"]> = {}) {
+  const harness = new ControllerHarness(replicaset);
+  harness.api.put(replicaSet("web", spec));
+  return harness;
 }
 
 /** All pods run, and are ready. */
-function runAll(drill: ReturnType<typeof drillOf>): void {
-  for (const pod of drill.api.list<Pod>("pods"))
-    drill.api.edit<Pod>("pods", keyOf(pod), (one) => inPhase(onNode(one, "node-1"), "Running", timeOf(drill.wall)));
+function runAll(harness: ReturnType<typeof createHarness>): void {
+  for (const pod of harness.api.list<Pod>("pods"))
+    harness.api.edit<Pod>("pods", keyOf(pod), (one) => inPhase(onNode(one, "node-1"), "Running", timeOf(harness.wall)));
 }
 
-const verbs = (drill: ReturnType<typeof drillOf>): string[] =>
-  drill.requests.map(({ verb, resource }) => `${verb} ${resource}`);
+const verbs = (harness: ReturnType<typeof createHarness>): string[] =>
+  harness.requests.map(({ verb, resource }) => `${verb} ${resource}`);
 
 describe("too few pods", () => {
   test("are created in one sync, with the set as owner", () => {
-    const drill = drillOf({ replicas: 3 });
-    drill.settle();
-    const pods = drill.api.list<Pod>("pods");
+    const harness = createHarness({ replicas: 3 });
+    harness.settle();
+    const pods = harness.api.list<Pod>("pods");
     expect(pods).toHaveLength(3);
-    const set = drill.api.get<ReplicaSet>("replicasets", KEY)!;
+    const set = harness.api.get<ReplicaSet>("replicasets", KEY)!;
     expect(pods[0]!.metadata).toMatchObject({
       generateName: "web-",
       labels: { app: "web" },
@@ -41,122 +41,122 @@ describe("too few pods", () => {
   });
 
   test("are created once, even if the cache lags and the key is enqueued again", () => {
-    const drill = drillOf({ replicas: 3 });
-    drill.deliver();
-    drill.run(KEY);
+    const harness = createHarness({ replicas: 3 });
+    harness.deliver();
+    harness.run(KEY);
     for (let again = 0; again < 5; again++) {
-      drill.deliver("replicasets");
-      drill.run(KEY);
-      drill.advance(50_000_000);
+      harness.deliver("replicasets");
+      harness.run(KEY);
+      harness.advance(50_000_000);
     }
-    expect(drill.api.list("pods")).toHaveLength(3);
-    expect(drill.notes).toContain("controllers/replicaset/cache-stale");
+    expect(harness.api.list("pods")).toHaveLength(3);
+    expect(harness.notes).toContain("controllers/replicaset/cache-stale");
   });
 
   test("are not exceeded by a create that succeeds without an answer", () => {
-    const drill = drillOf({ replicas: 3 });
+    const harness = createHarness({ replicas: 3 });
     let creates = 0;
-    drill.api.intercept = (request) => {
+    harness.api.intercept = (request) => {
       if (request.verb !== "create" || ++creates !== 2) return undefined;
-      drill.api.intercept = null;
-      drill.api.call(request);
+      harness.api.intercept = null;
+      harness.api.call(request);
       return null;
     };
-    drill.deliver();
-    drill.run(KEY);
+    harness.deliver();
+    harness.run(KEY);
     // The cache has the second pod, which was not expected any more, and not yet the third.
-    const [one, two] = drill.api.list<Pod>("pods").toSorted((a, b) => revisionOf(a) - revisionOf(b));
-    drill.show(one!, two!);
-    expect(drill.run(KEY)).toMatchObject({ kind: "retry" });
-    drill.settle();
-    expect(drill.api.list("pods")).toHaveLength(3);
+    const [one, two] = harness.api.list<Pod>("pods").toSorted((a, b) => revisionOf(a) - revisionOf(b));
+    harness.show(one!, two!);
+    expect(harness.run(KEY)).toMatchObject({ kind: "retry" });
+    harness.settle();
+    expect(harness.api.list("pods")).toHaveLength(3);
   });
 
   test("are created again when expectations expire after five minutes", () => {
-    const drill = drillOf({ replicas: 2 });
-    drill.settle();
-    drill.api.edit<ReplicaSet>("replicasets", KEY, (set) => ({ ...set, spec: { ...set.spec, replicas: 1 } }));
-    drill.deliver("replicasets");
-    drill.run(KEY);
-    drill.deliver("replicasets");
-    drill.run(KEY);
-    expect(drill.notes).toContain("controllers/replicaset/expectations-unmet");
+    const harness = createHarness({ replicas: 2 });
+    harness.settle();
+    harness.api.edit<ReplicaSet>("replicasets", KEY, (set) => ({ ...set, spec: { ...set.spec, replicas: 1 } }));
+    harness.deliver("replicasets");
+    harness.run(KEY);
+    harness.deliver("replicasets");
+    harness.run(KEY);
+    expect(harness.notes).toContain("controllers/replicaset/expectations-unmet");
     // Its cache shows both pods for five minutes: it deletes one of them again.
-    const deletions = () => drill.requests.filter(({ verb }) => verb === "delete").length;
+    const deletions = () => harness.requests.filter(({ verb }) => verb === "delete").length;
     expect(deletions()).toBe(1);
-    drill.advance(300_000_001);
-    drill.run(KEY);
-    expect(drill.notes).toContain("controllers/replicaset/expectations-expired");
+    harness.advance(300_000_001);
+    harness.run(KEY);
+    expect(harness.notes).toContain("controllers/replicaset/expectations-expired");
     expect(deletions()).toBe(2);
-    drill.settle();
-    expect(drill.api.list("pods")).toHaveLength(1);
+    harness.settle();
+    expect(harness.api.list("pods")).toHaveLength(1);
   });
 
   test("start slowly: a refusal costs one request, and later batches begin small again", () => {
-    const drill = drillOf({ replicas: 10 });
+    const harness = createHarness({ replicas: 10 });
     let refused = 0;
-    drill.api.intercept = (request) => {
+    harness.api.intercept = (request) => {
       if (request.verb !== "create") return undefined;
       refused++;
       return statusResponse(forbidden("pods", "", "exceeded quota"));
     };
-    drill.deliver();
-    expect(drill.run(KEY)).toMatchObject({ kind: "retry" });
+    harness.deliver();
+    expect(harness.run(KEY)).toMatchObject({ kind: "retry" });
     expect(refused).toBe(1);
-    expect(drill.api.get<ReplicaSet>("replicasets", KEY)!.status!.conditions).toMatchObject([
+    expect(harness.api.get<ReplicaSet>("replicasets", KEY)!.status!.conditions).toMatchObject([
       { type: "ReplicaFailure", status: "True", reason: "FailedCreate" },
     ]);
     let creates = 0;
     // The second batch, of two, is sent to its end; the third does not begin.
-    drill.api.intercept = (request) =>
+    harness.api.intercept = (request) =>
       request.verb === "create" && ++creates === 2 ? statusResponse(failure("InternalError", 500, "no")) : undefined;
-    drill.deliver();
-    drill.run(KEY);
+    harness.deliver();
+    harness.run(KEY);
     expect(creates).toBe(3);
-    drill.api.intercept = null;
-    drill.settle();
-    expect(drill.api.list("pods")).toHaveLength(10);
-    expect(drill.api.get<ReplicaSet>("replicasets", KEY)!.status!.conditions).toBeUndefined();
+    harness.api.intercept = null;
+    harness.settle();
+    expect(harness.api.list("pods")).toHaveLength(10);
+    expect(harness.api.get<ReplicaSet>("replicasets", KEY)!.status!.conditions).toBeUndefined();
   });
 
   test("are at most 500 in one sync", () => {
-    const drill = drillOf({ replicas: 501 });
-    drill.deliver();
-    drill.run(KEY);
-    expect(drill.api.list("pods")).toHaveLength(500);
-    expect(drill.notes).toContain("controllers/replicaset/burst");
+    const harness = createHarness({ replicas: 501 });
+    harness.deliver();
+    harness.run(KEY);
+    expect(harness.api.list("pods")).toHaveLength(500);
+    expect(harness.notes).toContain("controllers/replicaset/burst");
   });
 
   test("are not tried again in a namespace that is being deleted", () => {
-    const drill = drillOf({ replicas: 2 });
-    drill.api.intercept = (request) =>
+    const harness = createHarness({ replicas: 2 });
+    harness.api.intercept = (request) =>
       request.verb === "create"
         ? statusResponse(forbidden("pods", "", "because it is being terminated", [{ reason: "NamespaceTerminating" }]))
         : undefined;
-    drill.deliver();
-    expect(drill.run(KEY)).toEqual({ kind: "done" });
+    harness.deliver();
+    expect(harness.run(KEY)).toEqual({ kind: "done" });
   });
 
   test("stay missing while the set is being deleted", () => {
-    const drill = drillOf({ replicas: 3 });
-    drill.api.edit("replicasets", KEY, (set) =>
-      withMeta(set, { deletionTimestamp: timeOf(drill.wall), finalizers: ["foregroundDeletion"] }),
+    const harness = createHarness({ replicas: 3 });
+    harness.api.edit("replicasets", KEY, (set) =>
+      withMeta(set, { deletionTimestamp: timeOf(harness.wall), finalizers: ["foregroundDeletion"] }),
     );
-    drill.settle();
-    expect(drill.api.list("pods")).toHaveLength(0);
-    expect(drill.notes).toContain("controllers/replicaset/being-deleted");
+    harness.settle();
+    expect(harness.api.list("pods")).toHaveLength(0);
+    expect(harness.notes).toContain("controllers/replicaset/being-deleted");
   });
 
   test("include finished pods and those that are being deleted", () => {
-    const drill = drillOf({ replicas: 2 });
-    drill.settle();
-    runAll(drill);
-    const [first, second] = drill.api.list<Pod>("pods");
-    drill.api.edit<Pod>("pods", keyOf(first!), (pod) => inPhase(pod, "Failed", timeOf(drill.wall)));
-    drill.api.edit<Pod>("pods", keyOf(second!), (pod) => withMeta(pod, { deletionTimestamp: timeOf(drill.wall) }));
-    drill.settle();
-    expect(drill.api.list("pods")).toHaveLength(4);
-    expect(drill.api.get<ReplicaSet>("replicasets", KEY)!.status).toMatchObject({
+    const harness = createHarness({ replicas: 2 });
+    harness.settle();
+    runAll(harness);
+    const [first, second] = harness.api.list<Pod>("pods");
+    harness.api.edit<Pod>("pods", keyOf(first!), (pod) => inPhase(pod, "Failed", timeOf(harness.wall)));
+    harness.api.edit<Pod>("pods", keyOf(second!), (pod) => withMeta(pod, { deletionTimestamp: timeOf(harness.wall) }));
+    harness.settle();
+    expect(harness.api.list("pods")).toHaveLength(4);
+    expect(harness.api.get<ReplicaSet>("replicasets", KEY)!.status).toMatchObject({
       replicas: 2,
       terminatingReplicas: 1,
     });
@@ -165,31 +165,31 @@ describe("too few pods", () => {
 
 describe("too many pods", () => {
   test("are deleted by name, once while the cache lags", () => {
-    const drill = drillOf({ replicas: 5 });
-    drill.settle();
-    runAll(drill);
-    drill.settle();
-    drill.api.edit<ReplicaSet>("replicasets", KEY, (set) => ({ ...set, spec: { ...set.spec, replicas: 2 } }));
-    drill.deliver("replicasets");
-    drill.requests.length = 0;
-    drill.run(KEY);
-    drill.run(KEY);
-    expect(verbs(drill).filter((verb) => verb === "delete pods")).toHaveLength(3);
-    expect(drill.requests[0]).toMatchObject({ verb: "delete", options: {} });
-    expect(drill.api.list<Pod>("pods").filter(({ metadata }) => metadata.deletionTimestamp === undefined)).toHaveLength(
-      2,
-    );
+    const harness = createHarness({ replicas: 5 });
+    harness.settle();
+    runAll(harness);
+    harness.settle();
+    harness.api.edit<ReplicaSet>("replicasets", KEY, (set) => ({ ...set, spec: { ...set.spec, replicas: 2 } }));
+    harness.deliver("replicasets");
+    harness.requests.length = 0;
+    harness.run(KEY);
+    harness.run(KEY);
+    expect(verbs(harness).filter((verb) => verb === "delete pods")).toHaveLength(3);
+    expect(harness.requests[0]).toMatchObject({ verb: "delete", options: {} });
+    expect(
+      harness.api.list<Pod>("pods").filter(({ metadata }) => metadata.deletionTimestamp === undefined),
+    ).toHaveLength(2);
   });
 
   test("may be gone already, which is no error", () => {
-    const drill = drillOf({ replicas: 2 });
-    drill.settle();
-    drill.api.edit<ReplicaSet>("replicasets", KEY, (set) => ({ ...set, spec: { ...set.spec, replicas: 1 } }));
-    drill.deliver("replicasets");
-    for (const pod of drill.api.list("pods")) drill.api.remove("pods", keyOf(pod));
-    expect(drill.run(KEY)).toEqual({ kind: "done" });
-    drill.settle();
-    expect(drill.api.list("pods")).toHaveLength(1);
+    const harness = createHarness({ replicas: 2 });
+    harness.settle();
+    harness.api.edit<ReplicaSet>("replicasets", KEY, (set) => ({ ...set, spec: { ...set.spec, replicas: 1 } }));
+    harness.deliver("replicasets");
+    for (const pod of harness.api.list("pods")) harness.api.remove("pods", keyOf(pod));
+    expect(harness.run(KEY)).toEqual({ kind: "done" });
+    harness.settle();
+    expect(harness.api.list("pods")).toHaveLength(1);
   });
 });
 
@@ -258,82 +258,84 @@ describe("adoption", () => {
   });
 
   test("matching orphans are adopted after a live read of the set, and count", () => {
-    const drill = drillOf({ replicas: 2 });
-    drill.api.put(orphan("one"));
-    drill.api.put(orphan("other", "db"));
-    drill.settle();
-    expect(verbs(drill).slice(0, 3)).toEqual(["get replicasets", "patch pods", "create pods"]);
-    expect(drill.api.get<Pod>("pods", "default/one")!.metadata.ownerReferences).toMatchObject([{ name: "web" }]);
-    expect(drill.api.list("pods")).toHaveLength(3);
+    const harness = createHarness({ replicas: 2 });
+    harness.api.put(orphan("one"));
+    harness.api.put(orphan("other", "db"));
+    harness.settle();
+    expect(verbs(harness).slice(0, 3)).toEqual(["get replicasets", "patch pods", "create pods"]);
+    expect(harness.api.get<Pod>("pods", "default/one")!.metadata.ownerReferences).toMatchObject([{ name: "web" }]);
+    expect(harness.api.list("pods")).toHaveLength(3);
   });
 
   test("an adopted pod counts as the cache had it", () => {
-    const drill = drillOf({ replicas: 1 });
-    drill.api.put(orphan("one"));
-    drill.deliver();
-    drill.api.edit("pods", "default/one", (pod) => withMeta(pod, { labels: { app: "db" } }));
-    drill.run(KEY);
-    expect(drill.api.get<ReplicaSet>("replicasets", KEY)!.status).toMatchObject({ fullyLabeledReplicas: 1 });
+    const harness = createHarness({ replicas: 1 });
+    harness.api.put(orphan("one"));
+    harness.deliver();
+    harness.api.edit("pods", "default/one", (pod) => withMeta(pod, { labels: { app: "db" } }));
+    harness.run(KEY);
+    expect(harness.api.get<ReplicaSet>("replicasets", KEY)!.status).toMatchObject({ fullyLabeledReplicas: 1 });
   });
 
   test("a set that is being deleted, or was replaced, adopts nothing", () => {
-    const drill = drillOf({ replicas: 0 });
-    drill.api.put(orphan("one"));
-    drill.deliver();
-    drill.api.edit("replicasets", KEY, (set) => withMeta(set, { uid: "another" }));
-    expect(drill.run(KEY)).toMatchObject({ kind: "retry" });
-    expect(drill.api.get<Pod>("pods", "default/one")!.metadata.ownerReferences).toBeUndefined();
+    const harness = createHarness({ replicas: 0 });
+    harness.api.put(orphan("one"));
+    harness.deliver();
+    harness.api.edit("replicasets", KEY, (set) => withMeta(set, { uid: "another" }));
+    expect(harness.run(KEY)).toMatchObject({ kind: "retry" });
+    expect(harness.api.get<Pod>("pods", "default/one")!.metadata.ownerReferences).toBeUndefined();
   });
 
   test("a pod whose labels do not match any more is released and replaced", () => {
-    const drill = drillOf({ replicas: 1 });
-    drill.settle();
-    const [pod] = drill.api.list<Pod>("pods");
-    drill.api.edit("pods", keyOf(pod!), (one) => withMeta(one, { labels: { app: "quarantine" } }));
-    drill.settle();
-    expect(drill.api.get<Pod>("pods", keyOf(pod!))!.metadata.ownerReferences ?? []).toEqual([]);
-    expect(drill.api.list("pods")).toHaveLength(2);
+    const harness = createHarness({ replicas: 1 });
+    harness.settle();
+    const [pod] = harness.api.list<Pod>("pods");
+    harness.api.edit("pods", keyOf(pod!), (one) => withMeta(one, { labels: { app: "quarantine" } }));
+    harness.settle();
+    expect(harness.api.get<Pod>("pods", keyOf(pod!))!.metadata.ownerReferences ?? []).toEqual([]);
+    expect(harness.api.list("pods")).toHaveLength(2);
   });
 
   test("a pod of a deleted set with the same name is ignored", () => {
-    const drill = drillOf({ replicas: 1 });
-    const set = drill.api.get("replicasets", KEY)!;
+    const harness = createHarness({ replicas: 1 });
+    const set = harness.api.get("replicasets", KEY)!;
     const reference = { ...controllerReference(set), uid: "another" };
-    drill.api.put(withMeta(orphan("one"), { ownerReferences: [reference] }));
-    drill.settle();
-    expect(drill.api.list("pods")).toHaveLength(2);
+    harness.api.put(withMeta(orphan("one"), { ownerReferences: [reference] }));
+    harness.settle();
+    expect(harness.api.list("pods")).toHaveLength(2);
   });
 });
 
 describe("status", () => {
   test("counts ready and available pods, and is not written if nothing changes", () => {
-    const drill = drillOf({ replicas: 2, minReadySeconds: 10 });
-    drill.settle();
-    runAll(drill);
-    drill.settle();
-    const status = () => drill.api.get<ReplicaSet>("replicasets", KEY)!.status!;
+    const harness = createHarness({ replicas: 2, minReadySeconds: 10 });
+    harness.settle();
+    runAll(harness);
+    harness.settle();
+    const status = () => harness.api.get<ReplicaSet>("replicasets", KEY)!.status!;
     expect(status()).toMatchObject({ replicas: 2, readyReplicas: 2 });
     expect(status().availableReplicas).toBeUndefined();
-    drill.advance(11_000_000);
-    drill.settle();
+    harness.advance(11_000_000);
+    harness.settle();
     expect(status()).toMatchObject({ availableReplicas: 2 });
-    drill.requests.length = 0;
-    drill.run(KEY);
-    expect(drill.requests).toEqual([]);
+    harness.requests.length = 0;
+    harness.run(KEY);
+    expect(harness.requests).toEqual([]);
   });
 
   test("is updated by a new leader when the next pod becomes available, even if others are not ready", () => {
-    const drill = drillOf({ replicas: 3, minReadySeconds: 60 });
-    drill.settle();
-    const [one, two] = drill.api.list<Pod>("pods");
+    const harness = createHarness({ replicas: 3, minReadySeconds: 60 });
+    harness.settle();
+    const [one, two] = harness.api.list<Pod>("pods");
     for (const pod of [one!, two!]) {
-      drill.api.edit<Pod>("pods", keyOf(pod), (old) => inPhase(onNode(old, "node-1"), "Running", timeOf(drill.wall)));
-      drill.advance(10_000_000);
+      harness.api.edit<Pod>("pods", keyOf(pod), (old) =>
+        inPhase(onNode(old, "node-1"), "Running", timeOf(harness.wall)),
+      );
+      harness.advance(10_000_000);
     }
-    drill.settle();
+    harness.settle();
     // Another process leads: it has seen no pod become ready.
-    const next = new Drill(replicaset, {}, drill.now);
-    for (const object of [...drill.api.list("replicasets"), ...drill.api.list("pods")]) next.api.put(object);
+    const next = new ControllerHarness(replicaset, {}, harness.now);
+    for (const object of [...harness.api.list("replicasets"), ...harness.api.list("pods")]) next.api.put(object);
     next.settle();
     const available = () => next.api.get<ReplicaSet>("replicasets", KEY)!.status!.availableReplicas ?? 0;
     const seen: number[] = [];
@@ -346,13 +348,13 @@ describe("status", () => {
   });
 
   test("is written again after a conflict and a live read, even to a new set with the same name", () => {
-    const drill = drillOf({ replicas: 0 });
-    drill.deliver();
-    drill.api.edit("replicasets", KEY, (set) => withMeta(set, { annotations: { a: "b" } }));
-    expect(drill.run(KEY)).toEqual({ kind: "done" });
-    expect(verbs(drill)).toEqual(["update replicasets", "get replicasets", "update replicasets"]);
+    const harness = createHarness({ replicas: 0 });
+    harness.deliver();
+    harness.api.edit("replicasets", KEY, (set) => withMeta(set, { annotations: { a: "b" } }));
+    expect(harness.run(KEY)).toEqual({ kind: "done" });
+    expect(verbs(harness)).toEqual(["update replicasets", "get replicasets", "update replicasets"]);
 
-    const other = drillOf({ replicas: 0 });
+    const other = createHarness({ replicas: 0 });
     other.deliver();
     other.api.edit("replicasets", KEY, (set) => withMeta(set, { uid: "another" }));
     expect(other.run(KEY)).toEqual({ kind: "done" });
@@ -361,24 +363,24 @@ describe("status", () => {
 });
 
 test("a set without a controller does not count the pods that share a node", () => {
-  const drill = drillOf({ replicas: 3 });
-  drill.settle();
-  runAll(drill);
-  const [alone] = drill.api.list<Pod>("pods");
-  drill.api.edit<Pod>("pods", keyOf(alone!), (pod) => onNode(pod, "node-2"));
-  drill.api.edit<ReplicaSet>("replicasets", KEY, (set) => ({ ...set, spec: { ...set.spec, replicas: 2 } }));
-  drill.settle();
-  expect(drill.requests.filter(({ verb }) => verb === "delete")).toMatchObject([{ name: alone!.metadata.name }]);
+  const harness = createHarness({ replicas: 3 });
+  harness.settle();
+  runAll(harness);
+  const [alone] = harness.api.list<Pod>("pods");
+  harness.api.edit<Pod>("pods", keyOf(alone!), (pod) => onNode(pod, "node-2"));
+  harness.api.edit<ReplicaSet>("replicasets", KEY, (set) => ({ ...set, spec: { ...set.spec, replicas: 2 } }));
+  harness.settle();
+  expect(harness.requests.filter(({ verb }) => verb === "delete")).toMatchObject([{ name: alone!.metadata.name }]);
 });
 
 test("a terminating pod counts only while the selector matches it", () => {
-  const drill = drillOf({ replicas: 2 });
-  drill.settle();
-  const deletionTimestamp = timeOf(drill.wall);
-  for (const [i, pod] of drill.api.list<Pod>("pods").entries())
-    drill.api.edit<Pod>("pods", keyOf(pod), (one) =>
+  const harness = createHarness({ replicas: 2 });
+  harness.settle();
+  const deletionTimestamp = timeOf(harness.wall);
+  for (const [i, pod] of harness.api.list<Pod>("pods").entries())
+    harness.api.edit<Pod>("pods", keyOf(pod), (one) =>
       withMeta(one, { deletionTimestamp, ...(i === 0 && { labels: {} }) }),
     );
-  drill.settle();
-  expect(drill.api.get<ReplicaSet>("replicasets", KEY)!.status?.terminatingReplicas).toBe(1);
+  harness.settle();
+  expect(harness.api.get<ReplicaSet>("replicasets", KEY)!.status?.terminatingReplicas).toBe(1);
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Pod, ResourceQuota } from "../../machinery/kinds/index.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { resourceQuota } from "./index.ts";
 
 const pod = (name: string, phase = "Running", rest: object = {}): Pod =>
@@ -12,8 +12,8 @@ const pod = (name: string, phase = "Running", rest: object = {}): Pod =>
     status: { phase },
   }) as Pod;
 
-function drill(hard: object, spec: object = {}) {
-  const made = new Drill(resourceQuota);
+function harness(hard: object, spec: object = {}) {
+  const made = new ControllerHarness(resourceQuota);
   for (const one of [pod("a"), pod("b"), pod("done", "Succeeded")]) made.api.put(one);
   made.api.put({
     apiVersion: "v1",
@@ -24,11 +24,12 @@ function drill(hard: object, spec: object = {}) {
   made.settle();
   return made;
 }
-const used = (d: ReturnType<typeof drill>) => d.api.get<ResourceQuota>("resourcequotas", "default/team")!.status?.used;
+const used = (d: ReturnType<typeof harness>) =>
+  d.api.get<ResourceQuota>("resourcequotas", "default/team")!.status?.used;
 
 test("counts what is in use, and nothing of pods that have ended", () => {
   const hard = { "requests.cpu": "2", "requests.memory": "4Gi", pods: "5", "count/pods": "9", configmaps: "1" };
-  const d = drill(hard);
+  const d = harness(hard);
   expect(used(d)).toEqual({
     "requests.cpu": "500m",
     "requests.memory": "1Gi",
@@ -40,11 +41,11 @@ test("counts what is in use, and nothing of pods that have ended", () => {
 });
 
 test("counts only pods in its scope", () => {
-  expect(used(drill({ pods: "5" }, { scopes: ["BestEffort"] }))).toEqual({ pods: "0" });
+  expect(used(harness({ pods: "5" }, { scopes: ["BestEffort"] }))).toEqual({ pods: "0" });
 });
 
 test("counts again when a pod ends or is deleted, and every five minutes", () => {
-  const d = drill({ pods: "5" });
+  const d = harness({ pods: "5" });
   d.api.put(pod("c"));
   d.settle();
   expect(used(d)).toEqual({ pods: "2" });

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
 import type { Service } from "../../machinery/kinds/index.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { serviceLb } from "./index.ts";
 
 const FINALIZER = "service.kubernetes.io/load-balancer-cleanup";
 
-function drill(spec: Partial<Service["spec"]>) {
-  const made = new Drill(serviceLb);
+function harness(spec: Partial<Service["spec"]>) {
+  const made = new ControllerHarness(serviceLb);
   made.api.put({
     apiVersion: "v1",
     kind: "Service",
@@ -20,19 +20,19 @@ function drill(spec: Partial<Service["spec"]>) {
   return made;
 }
 
-const of = (made: ReturnType<typeof drill>) => made.api.get<Service>("services", "default/web");
-const finalizers = (made: ReturnType<typeof drill>) => of(made)?.metadata.finalizers ?? [];
+const of = (made: ReturnType<typeof harness>) => made.api.get<Service>("services", "default/web");
+const finalizers = (made: ReturnType<typeof harness>) => of(made)?.metadata.finalizers ?? [];
 
 describe("load balancers", () => {
   test("a service of this type gets an address, and a finalizer until the address is released", () => {
-    const made = drill({});
+    const made = harness({});
     expect(of(made)!.status).toEqual({ loadBalancer: { ingress: [{ ip: "198.18.0.9", ipMode: "VIP" }] } });
     expect(finalizers(made)).toEqual([FINALIZER]);
   });
 
   test("other types and classes get none", () => {
     for (const spec of [{ type: "NodePort" }, { loadBalancerClass: "own" }] as Partial<Service["spec"]>[]) {
-      const made = drill(spec);
+      const made = harness(spec);
       expect(of(made)!.status).toEqual({ loadBalancer: {} });
       expect(finalizers(made)).toEqual([]);
     }
@@ -43,7 +43,7 @@ describe("load balancers", () => {
       { spec: { type: "ClusterIP" } },
       { metadata: { deletionTimestamp: "2026-01-01T00:00:09Z" } },
     ]) {
-      const made = drill({});
+      const made = harness({});
       made.api.edit<Service>("services", "default/web", (old) => ({
         ...old,
         metadata: { ...old.metadata, ...change.metadata },

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { ConfigMap, KubeObject } from "../../machinery/kinds/index.ts";
 import { ACCOUNT_NAME_ANNOTATION, TOKEN_SECRET_TYPE } from "../../machinery/well-known.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { serviceAccountTokens } from "./index.ts";
 
 const ACCOUNT = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "robot", namespace: "a" } };
@@ -12,7 +12,7 @@ function secret(name: string, account: string, type = TOKEN_SECRET_TYPE): KubeOb
 }
 
 test("the Secret of an account gets a token, and goes with the account; other Secrets are left alone", () => {
-  const d = new Drill(serviceAccountTokens, { authority: "PEM", key: "k" });
+  const d = new ControllerHarness(serviceAccountTokens, { authority: "PEM", key: "k" });
   const settled = () => {
     d.deliver();
     d.settle();

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { ApiRequest } from "../../machinery/api.ts";
 import type { Node, Pod, Taint, Toleration } from "../../machinery/kinds/index.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { taintEviction } from "./index.ts";
 
 const SECOND = 1_000_000;
@@ -28,18 +28,18 @@ const tolerate = (tolerationSeconds: number): Toleration => ({
   tolerationSeconds,
 });
 
-function drill(...pods: readonly Pod[]) {
-  const made = new Drill(taintEviction);
+function harness(...pods: readonly Pod[]) {
+  const made = new ControllerHarness(taintEviction);
   made.api.put(node([]));
   for (const one of pods) made.api.put(one);
   made.settle();
   return made;
 }
-const taint = (d: ReturnType<typeof drill>, taints: readonly Taint[]) => {
+const taint = (d: ReturnType<typeof harness>, taints: readonly Taint[]) => {
   d.api.edit<Node>("nodes", "one", (one) => ({ ...one, spec: { taints } }));
   d.settle();
 };
-const deleting = (d: ReturnType<typeof drill>) =>
+const deleting = (d: ReturnType<typeof harness>) =>
   d.api
     .list("pods")
     .filter(({ metadata }) => metadata.deletionTimestamp !== undefined)
@@ -48,7 +48,7 @@ const deleting = (d: ReturnType<typeof drill>) =>
 describe("taint eviction", () => {
   test("evicts at once without a toleration, after tolerationSeconds, or never if these are missing", () => {
     const { tolerationSeconds: _, ...forever } = tolerate(0);
-    const d = drill(pod("none"), pod("some", [tolerate(300)]), pod("all", [forever]));
+    const d = harness(pod("none"), pod("some", [tolerate(300)]), pod("all", [forever]));
     taint(d, [UNREACHABLE]);
     expect(deleting(d)).toEqual(["none"]);
     d.advance(299 * SECOND);
@@ -65,7 +65,7 @@ describe("taint eviction", () => {
 
   test("uses the shortest matching toleration", () => {
     const other: Taint = { key: "maintenance", effect: "NoExecute" };
-    const d = drill(pod("a", [tolerate(300), { key: "maintenance", operator: "Exists", tolerationSeconds: 10 }]));
+    const d = harness(pod("a", [tolerate(300), { key: "maintenance", operator: "Exists", tolerationSeconds: 10 }]));
     taint(d, [UNREACHABLE, other]);
     d.advance(10 * SECOND);
     d.settle();
@@ -73,7 +73,7 @@ describe("taint eviction", () => {
   });
 
   test("is cancelled when the taint is removed", () => {
-    const d = drill(pod("a", [tolerate(300)]));
+    const d = harness(pod("a", [tolerate(300)]));
     taint(d, [UNREACHABLE]);
     d.advance(200 * SECOND);
     taint(d, []);
@@ -90,7 +90,7 @@ describe("taint eviction", () => {
   });
 
   test("keeps the time of a new pod that comes while its predecessor is read", () => {
-    const d = drill(pod("a"));
+    const d = harness(pod("a"));
     d.api.edit<Node>("nodes", "one", (one) => ({ ...one, spec: { taints: [UNREACHABLE] } }));
     d.deliver();
     const read = d.sync("default/a") as ApiRequest;
@@ -104,7 +104,7 @@ describe("taint eviction", () => {
   });
 
   test("spares a new pod with the same name", () => {
-    const d = drill(pod("a"));
+    const d = harness(pod("a"));
     d.api.edit<Node>("nodes", "one", (one) => ({ ...one, spec: { taints: [UNREACHABLE] } }));
     d.deliver("nodes");
     d.api.remove("pods", "default/a");

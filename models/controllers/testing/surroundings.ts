@@ -68,10 +68,10 @@ export function kubelets(of: Surroundings, { nodeOf = () => "", isReady }: Kubel
  * Alternates between running the controller until it is idle and calling `others`, which simulates the rest of the
  * cluster, for `rounds` rounds.
  */
-export function converge(drill: Surroundings & { settle(): void }, others: () => void, rounds = 20): void {
+export function converge(harness: Surroundings & { settle(): void }, others: () => void, rounds = 20): void {
   for (let round = 0; round < rounds; round++) {
-    drill.settle();
+    harness.settle();
     others();
   }
-  drill.settle();
+  harness.settle();
 }

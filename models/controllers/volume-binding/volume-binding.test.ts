@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Pod, StorageClass } from "../../machinery/kinds/index.ts";
 import { withMeta } from "../../machinery/meta.ts";
 import { timeOf } from "../../machinery/time.ts";
-import { Drill } from "../testing/drill.ts";
+import { ControllerHarness } from "../testing/harness.ts";
 import { volumeBinding } from "./index.ts";
 import type { Claim, Volume } from "./types.ts";
 
@@ -36,13 +36,13 @@ const pod = (name: string, claimName: string, nodeName = ""): Pod => ({
   },
 });
 
-function drill(...objects: readonly (Claim | Volume | StorageClass | Pod)[]) {
-  const made = new Drill(volumeBinding);
+function harness(...objects: readonly (Claim | Volume | StorageClass | Pod)[]) {
+  const made = new ControllerHarness(volumeBinding);
   for (const object of objects) made.api.put(object);
   made.settle();
   return made;
 }
-type D = ReturnType<typeof drill>;
+type D = ReturnType<typeof harness>;
 const volumes = (d: D) => d.api.list<Volume>("persistentvolumes");
 const claimOf = (d: D, name = "data") => d.api.get<Claim>("persistentvolumeclaims", `default/${name}`);
 const remove = (d: D, resource: string, namespace: string, name: string) =>
@@ -50,7 +50,7 @@ const remove = (d: D, resource: string, namespace: string, name: string) =>
 
 describe("volume binding", () => {
   test("a claim and the smallest volume that is large enough refer to each other", () => {
-    const d = drill(volume("large", "20Gi"), volume("fits", "8Gi"), volume("small", "1Gi"));
+    const d = harness(volume("large", "20Gi"), volume("fits", "8Gi"), volume("small", "1Gi"));
     expect(volumes(d).map(({ status }) => status?.phase)).toEqual(["Available", "Available", "Available"]);
     d.api.put(claim("data"));
     d.settle();
@@ -77,12 +77,15 @@ describe("volume binding", () => {
       volume("v", "8Gi", { accessModes: ["ReadOnlyMany"], claimRef: { namespace: "default", name: "data" } }),
     ],
   ])("does not fit: %s", (_, one) => {
-    const d = drill(one, claim("data"));
+    const d = harness(one, claim("data"));
     expect(claimOf(d)?.status?.phase).toBe("Pending");
   });
 
   test("a volume with fewer access modes comes before a smaller one", () => {
-    const d = drill(volume("large", "20Gi"), volume("both", "8Gi", { accessModes: ["ReadWriteOnce", "ReadOnlyMany"] }));
+    const d = harness(
+      volume("large", "20Gi"),
+      volume("both", "8Gi", { accessModes: ["ReadWriteOnce", "ReadOnlyMany"] }),
+    );
     d.api.put(claim("data"));
     d.settle();
     expect(claimOf(d)?.spec.volumeName).toBe("large");
@@ -90,18 +93,18 @@ describe("volume binding", () => {
 
   test("a claim does not get the volume that it names if that is being deleted", () => {
     const doomed = withMeta(volume("v", "8Gi"), { deletionTimestamp: timeOf(0), finalizers: ["example.com/hold"] });
-    expect(claimOf(drill(doomed, claim("data", { volumeName: "v" })))?.status?.phase).toBe("Pending");
+    expect(claimOf(harness(doomed, claim("data", { volumeName: "v" })))?.status?.phase).toBe("Pending");
   });
 
   test("a bound claim gets its volume back if the reference is removed", () => {
-    const d = drill(volume("v", "8Gi"), claim("data"));
+    const d = harness(volume("v", "8Gi"), claim("data"));
     d.api.edit<Volume>("persistentvolumes", "v", ({ spec: { claimRef: _, ...spec }, ...rest }) => ({ ...rest, spec }));
     d.settle();
     expect(volumes(d)[0]?.spec.claimRef?.name).toBe("data");
   });
 
   test("also if the informer never shows the version with the reference", () => {
-    const d = drill(volume("v", "8Gi"), claim("data"));
+    const d = harness(volume("v", "8Gi"), claim("data"));
     const unbind = () => {
       d.api.edit<Volume>("persistentvolumes", "v", ({ spec: { claimRef: _, ...spec }, ...v }) => ({ ...v, spec }));
       d.show(...volumes(d));
@@ -114,7 +117,7 @@ describe("volume binding", () => {
   });
 
   test("only one of two claims gets the volume", () => {
-    const d = drill(volume("v", "8Gi"));
+    const d = harness(volume("v", "8Gi"));
     d.api.put(claim("a"));
     d.api.put(claim("b"));
     d.deliver();
@@ -127,13 +130,13 @@ describe("volume binding", () => {
 
   test("binding continues after a crash between any of the four writes", () => {
     for (let crash = 1; crash <= 4; crash++) {
-      const d = drill(volume("v", "8Gi"));
+      const d = harness(volume("v", "8Gi"));
       d.api.put(claim("data"));
       d.deliver();
       let asked = d.sync("claim:default/data");
       for (let i = 1; i < crash && "verb" in asked; i++) asked = d.answer(d.api.call(asked));
       if ("verb" in asked) d.api.call(asked);
-      const next = new Drill(volumeBinding);
+      const next = new ControllerHarness(volumeBinding);
       Object.assign(next, { api: d.api });
       next.settle();
       expect(claimOf(next)).toMatchObject({ spec: { volumeName: "v" }, status: { phase: "Bound" } });
@@ -141,7 +144,7 @@ describe("volume binding", () => {
   });
 
   test("a volume is provisioned once for a claim, and deleted with it", () => {
-    const d = drill(storageClass("fast"), claim("data", { storageClassName: "fast" }));
+    const d = harness(storageClass("fast"), claim("data", { storageClassName: "fast" }));
     expect(volumes(d)).toHaveLength(1);
     expect(claimOf(d)?.status?.phase).toBe("Bound");
     remove(d, "persistentvolumeclaims", "default", "data");
@@ -151,7 +154,7 @@ describe("volume binding", () => {
   });
 
   test("with Retain, the released volume stays", () => {
-    const d = drill(volume("v", "8Gi"), claim("data"));
+    const d = harness(volume("v", "8Gi"), claim("data"));
     remove(d, "persistentvolumeclaims", "default", "data");
     d.settle();
     expect(volumes(d).map(({ status }) => status?.phase)).toEqual(["Released"]);
@@ -161,7 +164,7 @@ describe("volume binding", () => {
   });
 
   test("a volume is released if its claim is replaced between two lists", () => {
-    const d = drill(volume("v", "8Gi"), claim("data"));
+    const d = harness(volume("v", "8Gi"), claim("data"));
     d.api.remove("persistentvolumeclaims", "default/data");
     d.show(d.api.put(claim("data")));
     d.settle();
@@ -169,7 +172,7 @@ describe("volume binding", () => {
   });
 
   test("a volume is unbound if its claim gets another one", () => {
-    const d = drill(claim("data"));
+    const d = harness(claim("data"));
     const claimRef = { namespace: "default", name: "data", uid: claimOf(d)!.metadata.uid! };
     for (const name of ["a", "b"]) d.api.put(volume(name, "8Gi", { claimRef }));
     d.deliver();
@@ -181,14 +184,14 @@ describe("volume binding", () => {
   test("a claim no longer waits for a consumer when its class is deleted", () => {
     const spec = { storageClassName: "late" };
     const late = storageClass("late", { volumeBindingMode: "WaitForFirstConsumer" });
-    const d = drill(late, volume("v", "8Gi", spec), claim("data", spec));
+    const d = harness(late, volume("v", "8Gi", spec), claim("data", spec));
     d.api.remove("storageclasses", "late");
     d.settle();
     expect(claimOf(d)?.spec.volumeName).toBe("v");
   });
 
   test("a claim waits for its first consumer if its class says so", () => {
-    const d = drill(
+    const d = harness(
       storageClass("late", { volumeBindingMode: "WaitForFirstConsumer" }),
       claim("data", { storageClassName: "late" }),
       pod("p", "data"),
@@ -200,7 +203,7 @@ describe("volume binding", () => {
   });
 
   test("a claim in use is deleted when its pod is gone", () => {
-    const d = drill(volume("v", "8Gi"), claim("data"), pod("p", "data", "one"));
+    const d = harness(volume("v", "8Gi"), claim("data"), pod("p", "data", "one"));
     remove(d, "persistentvolumeclaims", "default", "data");
     d.settle();
     expect(claimOf(d)).not.toBeNull();
@@ -213,14 +216,14 @@ describe("volume binding", () => {
   });
 
   test("a claim whose volume is deleted is lost", () => {
-    const d = drill(volume("v", "8Gi"), claim("data"));
+    const d = harness(volume("v", "8Gi"), claim("data"));
     d.api.remove("persistentvolumes", "v");
     d.settle();
     expect(claimOf(d)?.status?.phase).toBe("Lost");
   });
 
   test("a claim is lost only when its provisioned volume is gone, not while the cache lacks it", () => {
-    const d = drill(storageClass("fast"), claim("data", { storageClassName: "fast" }));
+    const d = harness(storageClass("fast"), claim("data", { storageClassName: "fast" }));
     const [provisioned] = volumes(d);
     d.hide(provisioned!);
     expect(d.run("claim:default/data").kind).toBe("retry");
@@ -231,7 +234,7 @@ describe("volume binding", () => {
   });
 
   test("a claim that only the cache lacks keeps its volume", () => {
-    const d = drill(volume("v", "8Gi"), claim("data"));
+    const d = harness(volume("v", "8Gi"), claim("data"));
     const stored = claimOf(d)!;
     d.hide(stored);
     d.run("volume:v");

@@ -10,7 +10,7 @@ import {
   blockIndexOf,
   type CidrSet,
   cidrContains,
-  cidrFlaws,
+  cidrErrors,
   cidrOf,
   firstAddress,
   firstFree,
@@ -18,9 +18,9 @@ import {
   formatCidr,
   hasBit,
   indexedAddress,
-  ipFlaws,
-  legacyCidrFlaws,
-  legacyIpFlaws,
+  ipErrors,
+  legacyCidrErrors,
+  legacyIpErrors,
   NO_BITS,
   newCidrSet,
   occupy,
@@ -108,17 +108,17 @@ describe("blocks", () => {
   });
 
   test("refuses with the API's own messages", () => {
-    expect(legacyIpFlaws("10.0.0.256")).toEqual(["must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"]);
-    expect(legacyIpFlaws("010.0.0.1")).toEqual(["must not have leading 0s"]);
-    expect(legacyIpFlaws("010.0.0.1", false)).toEqual([]);
-    expect(legacyIpFlaws("::ffff:1.2.3.4")).toEqual(["must not be an IPv4-mapped IPv6 address"]);
-    expect(legacyIpFlaws("2001:DB8::1")).toEqual([]);
-    expect(ipFlaws("2001:DB8::1")).toEqual(['must be in canonical form ("2001:db8::1")']);
-    expect(legacyCidrFlaws("10.0.0.1/8")).toEqual(["must not have bits set beyond the prefix length"]);
-    expect(legacyCidrFlaws("10.0.0.0/08")).toEqual(["must not have leading 0s in IP or prefix length"]);
-    expect(cidrFlaws("2001:DB8::/32")).toEqual(['must be in canonical form ("2001:db8::/32")']);
-    expect(cidrFlaws("10.0.0.0/33")).toHaveLength(1);
-    expect(cidrFlaws("10.0.0.0/8")).toEqual([]);
+    expect(legacyIpErrors("10.0.0.256")).toEqual(["must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"]);
+    expect(legacyIpErrors("010.0.0.1")).toEqual(["must not have leading 0s"]);
+    expect(legacyIpErrors("010.0.0.1", false)).toEqual([]);
+    expect(legacyIpErrors("::ffff:1.2.3.4")).toEqual(["must not be an IPv4-mapped IPv6 address"]);
+    expect(legacyIpErrors("2001:DB8::1")).toEqual([]);
+    expect(ipErrors("2001:DB8::1")).toEqual(['must be in canonical form ("2001:db8::1")']);
+    expect(legacyCidrErrors("10.0.0.1/8")).toEqual(["must not have bits set beyond the prefix length"]);
+    expect(legacyCidrErrors("10.0.0.0/08")).toEqual(["must not have leading 0s in IP or prefix length"]);
+    expect(cidrErrors("2001:DB8::/32")).toEqual(['must be in canonical form ("2001:db8::/32")']);
+    expect(cidrErrors("10.0.0.0/33")).toHaveLength(1);
+    expect(cidrErrors("10.0.0.0/8")).toEqual([]);
   });
 });
 

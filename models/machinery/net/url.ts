@@ -21,8 +21,8 @@ export function parseUrl(text: string): Url | string {
   const [rest, fragment = ""] = cut(text, "#");
   const url = parse(rest, false);
   if (typeof url === "string") return failure(rest, url);
-  const flaw = escapeFlaw(fragment);
-  return flaw === null ? { ...url, fragment } : failure(text, flaw);
+  const error = escapeError(fragment);
+  return error === null ? { ...url, fragment } : failure(text, error);
 }
 
 /** An absolute URL or an absolute path, without a fragment, or Go's error message (url.ParseRequestURI). */
@@ -56,29 +56,29 @@ function parse(text: string, isOfRequest: boolean): Url | string {
     if (cut(rest, "/")[0].includes(":")) return "first path segment in URL cannot contain colon";
   }
   const hasAuthority = rest.startsWith("//") && (scheme !== "" || (!isOfRequest && !rest.startsWith("///")));
-  if (!hasAuthority) return escapeFlaw(rest) ?? { ...NOTHING, scheme, path: rest, query };
+  if (!hasAuthority) return escapeError(rest) ?? { ...NOTHING, scheme, path: rest, query };
   const [authority] = cut(rest.slice(2), "/");
   const path = rest.slice(2 + authority.length);
   const at = authority.lastIndexOf("@");
   const host = authority.slice(at + 1);
   const user = at < 0 ? null : authority.slice(0, at);
   return (
-    hostFlaw(scheme, host) ??
-    userFlaw(user ?? "") ??
-    escapeFlaw(path) ?? { ...NOTHING, scheme, user, host, path, query }
+    hostError(scheme, host) ??
+    userError(user ?? "") ??
+    escapeError(path) ?? { ...NOTHING, scheme, user, host, path, query }
   );
 }
 
-function escapeFlaw(text: string): string | null {
+function escapeError(text: string): string | null {
   const at = text.search(/%(?![\da-f]{2})/i);
   return at < 0 ? null : `invalid URL escape ${JSON.stringify(text.slice(at, at + 3))}`;
 }
 
-function userFlaw(user: string): string | null {
-  return /^[\w\-.:~!$&'()*+,;=%@]*$/.test(user) ? escapeFlaw(user) : "net/url: invalid userinfo";
+function userError(user: string): string | null {
+  return /^[\w\-.:~!$&'()*+,;=%@]*$/.test(user) ? escapeError(user) : "net/url: invalid userinfo";
 }
 
-function hostFlaw(scheme: string, host: string): string | null {
+function hostError(scheme: string, host: string): string | null {
   const isLiteral = host.startsWith("[");
   if (host.lastIndexOf("[") > 0) return "invalid IP-literal";
   const colon = scheme === "http" || scheme === "https" ? host.indexOf(":") : host.lastIndexOf(":");
@@ -91,5 +91,5 @@ function hostFlaw(scheme: string, host: string): string | null {
   const escaped = /%(?!25)[0-7][\da-f]/i.exec(host);
   if (escaped !== null) return `invalid URL escape ${JSON.stringify(escaped[0])}`;
   const wrong = /[^\w\-.~!$&'()*+,;=:[\]<>"%\u0080-\uffff]/.exec(host);
-  return escapeFlaw(host) ?? (wrong === null ? null : `invalid character ${JSON.stringify(wrong[0])} in host name`);
+  return escapeError(host) ?? (wrong === null ? null : `invalid character ${JSON.stringify(wrong[0])} in host name`);
 }

@@ -1,5 +1,5 @@
 import { assert, interned } from "../../kernel/index.ts";
-import { base64Flaw } from "../base64.ts";
+import { invalidBase64Offset } from "../base64.ts";
 import { CORE } from "./core.generated.ts";
 import { GROUPS } from "./groups.generated.ts";
 
@@ -231,7 +231,7 @@ const BASIC: ReadonlyMap<string, FieldType> = new Map(
     Time: isText,
     MicroTime: isText,
     Duration: isText,
-    bytes: (value: unknown) => typeof value === "string" && base64Flaw(value) < 0,
+    bytes: (value: unknown) => typeof value === "string" && invalidBase64Offset(value) < 0,
     bool: (value: unknown) => typeof value === "boolean",
     int32: isInt32,
     int64: isWhole(2 ** 63),

@@ -2,7 +2,7 @@
 import type { LabelSelector, Namespace, Pod, PodAffinityTerm, StringMap } from "../../machinery/kinds/index.ts";
 import { matchesLabels, type Requirement, type Selector, selectorOf } from "../../machinery/selectors.ts";
 import type { Lister } from "./listers.ts";
-import { isEmptySelector, selectorFlaw } from "./selectors.ts";
+import { isEmptySelector, selectorError } from "./selectors.ts";
 
 export interface AffinityTerm {
   /** The namespaces that the term applies to, sorted and without duplicates. */
@@ -39,13 +39,13 @@ export function affinityTermsOf(pod: Pod): { readonly terms: AffinityTerms; read
   const podAffinity = affinity?.podAffinity;
   const podAntiAffinity = affinity?.podAntiAffinity;
   if (podAffinity === undefined && podAntiAffinity === undefined) return { terms: NO_TERMS, flaw: null };
-  const flaws: string[] = [];
+  const errors: string[] = [];
   const read = (name: string, terms: readonly (readonly [PodAffinityTerm, number])[]): readonly AffinityTerm[] => {
     if (terms.length === 0) return NONE;
     for (const [term] of terms) {
-      const flaw = selectorFlaw(term.labelSelector) ?? selectorFlaw(term.namespaceSelector);
-      if (flaw === null) continue;
-      flaws.push(`${name}: ${flaw}`);
+      const error = selectorError(term.labelSelector) ?? selectorError(term.namespaceSelector);
+      if (error === null) continue;
+      errors.push(`${name}: ${error}`);
       return NONE;
     }
     return terms.map(([term, weight]) => affinityTermOf(pod, term, weight));
@@ -74,8 +74,8 @@ export function affinityTermsOf(pod: Pod): { readonly terms: AffinityTerms; read
       ),
     ),
   };
-  if (flaws.length === 0) return { terms, flaw: null };
-  return { terms, flaw: flaws.length === 1 ? flaws[0]! : `[${flaws.join(", ")}]` };
+  if (errors.length === 0) return { terms, flaw: null };
+  return { terms, flaw: errors.length === 1 ? errors[0]! : `[${errors.join(", ")}]` };
 }
 
 /**

@@ -8,7 +8,7 @@ import type {
   StringMap,
 } from "../../machinery/kinds/index.ts";
 import { meets, type Requirement } from "../../machinery/selectors.ts";
-import { requirementFlaw } from "./selectors.ts";
+import { requirementError } from "./selectors.ts";
 
 /**
  * A parsed node selector term. A term whose requirements cannot be parsed is represented by null instead, and matches
@@ -40,7 +40,7 @@ export function termOf({ matchExpressions, matchFields }: NodeSelectorTerm): Nod
   const labels = (matchExpressions ?? []).map(requirementOf);
   const fields = (matchFields ?? []).map(requirementOf);
   if (labels.length === 0 && fields.length === 0) return null;
-  const readable = labels.every((one) => requirementFlaw(one) === null) && fields.every(isFieldRequirement);
+  const readable = labels.every((one) => requirementError(one) === null) && fields.every(isFieldRequirement);
   return readable ? { labels, fields } : null;
 }
 

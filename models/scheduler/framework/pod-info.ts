@@ -38,7 +38,8 @@ export function podInfoOf(pod: Pod): PodInfo {
   const { name, namespace = "", uid } = pod.metadata;
   const requests = podRequests(pod);
   const nonzero = podNonzeroRequests(pod);
-  const { terms, flaw } = pod.spec.affinity === undefined ? { terms: NO_TERMS, flaw: null } : affinityTermsOf(pod);
+  const { terms, flaw: error } =
+    pod.spec.affinity === undefined ? { terms: NO_TERMS, flaw: null } : affinityTermsOf(pod);
   const others = Object.keys(requests.others).filter((resource) => requests.others[resource]! > 0);
   return {
     id: uid === undefined || uid === "" ? `${namespace}/${name}` : uid,
@@ -53,7 +54,7 @@ export function podInfoOf(pod: Pod): PodInfo {
     group: `${namespace}\n${isTerminating(pod) ? 0 : 1}${JSON.stringify(pod.metadata.labels ?? null)}`,
     claims: claimKeysOf(pod),
     terms,
-    termsFlaw: flaw,
+    termsFlaw: error,
   };
 }
 

@@ -5,24 +5,24 @@ import { matchesLabels, type Requirement, type Selector, selectorOf } from "../.
 const NAME = /^([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]$/;
 const SUBDOMAIN = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
 const VALUE = /^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$/;
-const VALUE_FLAW =
+const VALUE_ERROR =
   "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or '12345', regex used for validation is '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?')";
-const NAME_FLAW =
+const NAME_ERROR =
   "name part must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', regex used for validation is '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]')";
 
 /**
  * Why a selector cannot be parsed, in the words of apimachinery (labels/selector.go, NewRequirement); null if it can.
  */
-export function selectorFlaw(selector: LabelSelector | undefined): string | null {
+export function selectorError(selector: LabelSelector | undefined): string | null {
   for (const requirement of selectorOf(selector).requirements) {
-    const flaw = requirementFlaw(requirement);
-    if (flaw !== null) return flaw;
+    const error = requirementError(requirement);
+    if (error !== null) return error;
   }
   return null;
 }
 
-export function requirementFlaw({ key, operator, values }: Requirement): string | null {
-  const named = keyFlaw(key);
+export function requirementError({ key, operator, values }: Requirement): string | null {
+  const named = keyError(key);
   if (named !== null) return `key: Invalid value: "${key}": ${named}`;
   switch (operator) {
     case "In":
@@ -45,19 +45,19 @@ export function requirementFlaw({ key, operator, values }: Requirement): string 
   }
   for (const [index, value] of values.entries())
     if (value.length > 63) return `values[${index}][${key}]: Invalid value: "${value}": must be no more than 63 bytes`;
-    else if (!VALUE.test(value)) return `values[${index}][${key}]: Invalid value: "${value}": ${VALUE_FLAW}`;
+    else if (!VALUE.test(value)) return `values[${index}][${key}]: Invalid value: "${value}": ${VALUE_ERROR}`;
   return null;
 }
 
-function keyFlaw(key: string): string | null {
+function keyError(key: string): string | null {
   const parts = key.split("/");
   const name = parts.at(-1)!;
   if (parts.length > 2)
-    return `a qualified name ${NAME_FLAW.slice("name part ".length)} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`;
+    return `a qualified name ${NAME_ERROR.slice("name part ".length)} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`;
   if (parts.length === 2 && !SUBDOMAIN.test(parts[0]!)) return "prefix part must be a DNS subdomain";
   if (name === "") return "name part must be non-empty";
   if (name.length > 63) return "name part must be no more than 63 bytes";
-  return NAME.test(name) ? null : NAME_FLAW;
+  return NAME.test(name) ? null : NAME_ERROR;
 }
 
 /** Whether a selector selects everything (Selector.Empty). A selector that selects nothing is not empty. */

@@ -36,7 +36,7 @@ export function isClaimBound(claim: PersistentVolumeClaim): boolean {
  * Checks a pod's claims before filtering (volume_binding.go, podHasPVCs). Returns a status if they keep the pod from
  * running on any node, null if they are usable, and "none" if the pod has no claims.
  */
-export function claimsFlaw(pod: Pod, { claims }: Listers): Status | null | "none" {
+export function claimsError(pod: Pod, { claims }: Listers): Status | null | "none" {
   let hasClaims = false;
   for (const volume of pod.spec.volumes ?? []) {
     const name = claimNameOf(pod.metadata.name, volume);
@@ -56,8 +56,8 @@ export function claimsFlaw(pod: Pod, { claims }: Listers): Status | null | "none
       );
     if (claim.metadata.deletionTimestamp !== undefined)
       return unresolvable(`persistentvolumeclaim "${name}" is being deleted`);
-    const flaw = isEphemeral ? ownershipFlaw(pod, claim) : null;
-    if (flaw !== null) return unresolvable(flaw);
+    const error = isEphemeral ? ownershipError(pod, claim) : null;
+    if (error !== null) return unresolvable(error);
   }
   return hasClaims ? null : "none";
 }
@@ -66,7 +66,7 @@ export function claimsFlaw(pod: Pod, { claims }: Listers): Status | null | "none
  * Returns an error message if the claim of an ephemeral volume is not owned by the pod, or else null (component-helpers
  * storage/ephemeral, VolumeIsForPod).
  */
-export function ownershipFlaw({ metadata }: Pod, claim: PersistentVolumeClaim): string | null {
+export function ownershipError({ metadata }: Pod, claim: PersistentVolumeClaim): string | null {
   const { uid, namespace = "", name } = metadata;
   if (uid === undefined || controllerOf(claim)?.uid === uid) return null;
   return `PVC ${namespace}/${claim.metadata.name} was not created for pod ${namespace}/${name} (pod is not owner)`;

@@ -3,7 +3,7 @@
  * pkg/scheduler/apis/config/validation/validation_pluginargs.go).
  */
 import type { NodeSelectorTerm } from "../../machinery/kinds/index.ts";
-import { requirementFlaw } from "../framework/selectors.ts";
+import { requirementError } from "../framework/selectors.ts";
 import type { Fields } from "./config-fields.ts";
 import type { NodeAffinityArgs } from "./node-affinity.ts";
 import type { NodeResourcesFitArgs } from "./node-resources-fit.ts";
@@ -60,7 +60,7 @@ function fitArgs(fields: Fields, defaults: NodeResourcesFitArgs): NodeResourcesF
     ["ignoredResourceGroups", ignoredResourceGroups],
   ] as const)
     for (const [i, one] of list.entries())
-      if (requirementFlaw({ key: one, operator: "Exists", values: [] }) !== null)
+      if (requirementError({ key: one, operator: "Exists", values: [] }) !== null)
         fields.flaw(`${name}[${i}]`, `Invalid value: "${one}": must be a qualified name`);
   if (!fields.has("scoringStrategy"))
     return { ignoredResources, ignoredResourceGroups, scoringStrategy: defaults.scoringStrategy };
@@ -238,7 +238,7 @@ function checkTerm(term: Fields): void {
       >[number]["operator"];
       if (!["In", "NotIn", "Exists", "DoesNotExist", "Gt", "Lt"].includes(operator))
         one.flaw("operator", `Invalid value: "${operator}": not a valid selector operator`);
-      const flaw = requirementFlaw({ key: one.text("key", ""), operator, values: one.texts("values", []) });
-      if (flaw !== null) one.flaw("", flaw);
+      const error = requirementError({ key: one.text("key", ""), operator, values: one.texts("values", []) });
+      if (error !== null) one.flaw("", error);
     }
 }

@@ -1,5 +1,5 @@
 /** A validation error in a field of the configuration, such as `profiles[0].schedulerName`. */
-export interface FieldFlaw {
+export interface ConfigFieldError {
   readonly field: string;
   readonly message: string;
 }
@@ -10,14 +10,14 @@ export interface FieldFlaw {
  */
 export class Fields {
   readonly path: string;
-  readonly flaws: FieldFlaw[];
+  readonly flaws: ConfigFieldError[];
   readonly #value: Readonly<Record<string, unknown>>;
 
-  constructor(value: unknown, path: string, flaws: FieldFlaw[]) {
+  constructor(value: unknown, path: string, errors: ConfigFieldError[]) {
     this.path = path;
-    this.flaws = flaws;
+    this.flaws = errors;
     const isMapping = typeof value === "object" && value !== null && !Array.isArray(value);
-    if (!isMapping) flaws.push({ field: path, message: `expected a mapping, not ${JSON.stringify(value)}` });
+    if (!isMapping) errors.push({ field: path, message: `expected a mapping, not ${JSON.stringify(value)}` });
     this.#value = isMapping ? (value as Readonly<Record<string, unknown>>) : {};
   }
 

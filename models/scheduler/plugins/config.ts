@@ -5,7 +5,7 @@
  */
 import type { Profile } from "../framework/profile.ts";
 import { argsIn } from "./config-args.ts";
-import { type FieldFlaw, Fields } from "./config-fields.ts";
+import { type ConfigFieldError, Fields } from "./config-fields.ts";
 import { type PluginRef, type PluginSet, type PluginSets, profileOf } from "./profiles.ts";
 import { DEFAULT_ARGS, isPlugin, type PluginArgs, pluginNames } from "./registry.ts";
 
@@ -17,7 +17,7 @@ export interface SchedulerConfiguration {
 
 export type ConfigurationRead =
   | { readonly kind: "configuration"; readonly configuration: SchedulerConfiguration }
-  | { readonly kind: "flaws"; readonly flaws: readonly FieldFlaw[] };
+  | { readonly kind: "flaws"; readonly flaws: readonly ConfigFieldError[] };
 
 const API_VERSION = "kubescheduler.config.k8s.io/v1";
 const KIND = "KubeSchedulerConfiguration";
@@ -49,8 +49,8 @@ const OTHERS = [
 ];
 
 export function readConfiguration(value: unknown): ConfigurationRead {
-  const flaws: FieldFlaw[] = [];
-  const fields = new Fields(value, "", flaws);
+  const errors: ConfigFieldError[] = [];
+  const fields = new Fields(value, "", errors);
   fields.only(
     "apiVersion",
     "kind",
@@ -83,7 +83,7 @@ export function readConfiguration(value: unknown): ConfigurationRead {
   if (fields.list("extenders").length > 0)
     fields.flaw("extenders", "Invalid value: extenders are other programs, and cannot be asked here");
   const profiles = profilesIn(fields, percentage);
-  if (flaws.length > 0) return { kind: "flaws", flaws };
+  if (errors.length > 0) return { kind: "flaws", flaws: errors };
   const configuration = { profiles, podInitialBackoffSeconds: initial, podMaxBackoffSeconds: max };
   return { kind: "configuration", configuration };
 }

@@ -4,7 +4,7 @@ import type { CSINode, Listers } from "../framework/listers.ts";
 import { NO_ANSWER, type Plugin, refusal } from "../framework/plugin.ts";
 import { claimNameOf } from "../framework/pod-info.ts";
 import { failed, SKIP, type Status, unresolvable, unschedulable } from "../framework/status.ts";
-import { notFound, ownershipFlaw } from "./claims.ts";
+import { notFound, ownershipError } from "./claims.ts";
 import { csiVolumeOf, csiVolumeOfInline, driverOfProvisioner, isInlineMigratable } from "./csi-migration.ts";
 
 const TOO_MANY = unschedulable("node(s) exceed max volume count");
@@ -82,8 +82,8 @@ function attachable(pod: Pod, csiNode: CSINode | null, listers: Listers, isNew: 
       continue;
     }
     if (volume.persistentVolumeClaim === undefined) {
-      const flaw = ownershipFlaw(pod, claim);
-      if (flaw !== null) return failed(flaw);
+      const error = ownershipError(pod, claim);
+      if (error !== null) return failed(error);
     }
     const found = volumeOfClaim(claim, csiNode, listers);
     if (found !== null) volumes.set(found.volume, found.driver);

@@ -5,7 +5,7 @@ import { EVERYTHING, NOTHING, type Selector, selectorOf, selectorOfLabels } from
 import { HOSTNAME_LABEL as HOSTNAME, ZONE_LABEL } from "../../machinery/well-known.ts";
 import type { Listers } from "../framework/listers.ts";
 import { labelIn } from "../framework/node-affinity.ts";
-import { bothSelectors, isEmptySelector, selectorFlaw } from "../framework/selectors.ts";
+import { bothSelectors, isEmptySelector, selectorError } from "../framework/selectors.ts";
 import type { Population, TallyRequest } from "../framework/tallies.ts";
 import { EACH_NODE } from "../framework/topology.ts";
 
@@ -57,8 +57,8 @@ function read(
   const result: Constraint[] = [];
   for (const one of constraints) {
     if (one.whenUnsatisfiable !== action) continue;
-    const flaw = selectorFlaw(one.labelSelector);
-    if (flaw !== null) return flaw;
+    const error = selectorError(one.labelSelector);
+    if (error !== null) return error;
     result.push({
       maxSkew: one.maxSkew,
       topologyKey: one.topologyKey,

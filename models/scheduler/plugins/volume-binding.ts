@@ -12,7 +12,7 @@ import type { Listers } from "../framework/listers.ts";
 import { labelIn } from "../framework/node-affinity.ts";
 import { found, type Plugin, type PreFilterAnswer, type Reservation, refusal } from "../framework/plugin.ts";
 import { failed, SKIP, type Status, unresolvable } from "../framework/status.ts";
-import { claimsFlaw, type PodClaims, podClaimsOf, SELECTED_NODE } from "./claims.ts";
+import { claimsError, type PodClaims, podClaimsOf, SELECTED_NODE } from "./claims.ts";
 import { isVolumeUsableAt, matchingVolume, sizeOfClaim } from "./volume-match.ts";
 
 /** How the claims of a pod would be bound on a node (binder.go, PodVolumes). */
@@ -43,9 +43,9 @@ export const volumeBinding: Plugin<PodClaims> = {
 };
 
 function preFilter(pod: Pod, listers: Listers): PreFilterAnswer<PodClaims> {
-  const flaw = claimsFlaw(pod, listers);
-  if (flaw === "none") return refusal(SKIP);
-  if (flaw !== null) return refusal(flaw);
+  const error = claimsError(pod, listers);
+  if (error === "none") return refusal(SKIP);
+  if (error !== null) return refusal(error);
   const claims = podClaimsOf(pod, listers);
   if (typeof claims === "string") return refusal(failed(claims));
   // The volume controller binds them, perhaps to a volume that the pod cannot reach.

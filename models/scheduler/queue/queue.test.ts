@@ -3,7 +3,7 @@ import { mapEntries, mapGet, mapSet } from "../../kernel/index.ts";
 import type { KubeObject, Node, Pod } from "../../machinery/kinds/index.ts";
 import { keyOf } from "../../machinery/meta.ts";
 import { scheduler } from "../scheduler.ts";
-import { Drill, nodeOf, podOf } from "../testing/drill.ts";
+import { nodeOf, podOf, SchedulerHarness } from "../testing/harness.ts";
 import { SchedulerTurn } from "../turn.ts";
 import type { ClusterEvent, QueuedPod, SchedulerState, SchedulingQueue } from "../types.ts";
 import { eventsSince } from "./in-flight.ts";
@@ -22,7 +22,7 @@ import {
 } from "./queue.ts";
 
 const S = 1_000_000;
-const CONFIG = new Drill().state.config;
+const CONFIG = new SchedulerHarness().state.config;
 const NODE_ADDED: ClusterEvent = { resource: "node", action: "add" };
 const TAINT_CHANGED: ClusterEvent = { resource: "node", action: "updateTaint" };
 const POD_DELETED: ClusterEvent = { resource: "assignedPod", action: "delete" };

@@ -107,7 +107,7 @@ export class NaiveStore {
     const content = new Map(this.contents.at(-1)!);
     const succeeded = request.compare.every((compare) => this.#holds(content.get(compare.key), compare));
     const ops = succeeded ? request.success : request.failure;
-    const codes = ops.map((op) => this.#flaw(op)).filter((code) => code !== null);
+    const codes = ops.map((op) => this.#errorOf(op)).filter((code) => code !== null);
     if (codes.length > 0) return refusal(codes[0]!);
     const changes: KeyValue[] = [];
     const responses = ops.map((op) => this.#carryOut(op, content, changes));
@@ -119,11 +119,11 @@ export class NaiveStore {
   }
 
   range(request: RangeRequest): StoreResponse {
-    const code = this.#flaw(request);
+    const code = this.#errorOf(request);
     return code === null ? this.#range(request, this.contents.at(-1)!, this.revision) : refusal(code);
   }
 
-  #flaw(op: TxnOp): ErrorCode | null {
+  #errorOf(op: TxnOp): ErrorCode | null {
     if (op.kind === "put") return op.lease !== 0 && !this.terms.has(op.lease) ? "leaseNotFound" : null;
     if (op.kind === "deleteRange" || op.revision === 0) return null;
     if (op.revision > this.revision) return "futureRevision";

@@ -6,8 +6,8 @@ import { resourceOfKind } from "../../../models/machinery/resources.ts";
 import { failure, statusResponse } from "../../../models/machinery/status.ts";
 import { impersonating } from "../../../models/machinery/users.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { ClusterDrill, type Loose, objectOf, withMeta } from "../../cluster/testing.ts";
-import { merged } from "../kinds/judge.ts";
+import { ClusterHarness, type Loose, objectOf, withMeta } from "../../cluster/testing.ts";
+import { merged } from "../kinds/evaluate.ts";
 import { certificatesNeedPermission } from "./certificates-need-permission.ts";
 import { claimsGrowOnlyIfAllowed } from "./claims-grow-only-if-allowed.ts";
 import { definitionsGetFreeNames } from "./definitions-get-free-names.ts";
@@ -26,8 +26,8 @@ import { validatingPoliciesAreEnforced } from "./validating-policies-are-enforce
 import { validationRulesAreEnforced } from "./validation-rules-are-enforced.ts";
 
 /** A server with the default plugins, whose caches show these objects. */
-function serverWith(property: ClusterProperty, objects: readonly Loose[]): ClusterDrill {
-  const run = new ClusterDrill(property).put(objectOf("Namespace", "default"));
+function serverWith(property: ClusterProperty, objects: readonly Loose[]): ClusterHarness {
+  const run = new ClusterHarness(property).put(objectOf("Namespace", "default"));
   Object.assign(run.process("api-1").config, { disableAdmissionPlugins: [] });
   for (const object of objects) run.put(object);
   return run.step("api-1", { reflector: { revision: run.revision } });
@@ -44,12 +44,12 @@ function patching(old: Loose, patch: Loose, subresource: Loose = ""): Asked {
   return [impersonating("ann", request), merged(old, patch)];
 }
 
-function admitting(run: ClusterDrill, [request, object]: Asked, changes: Loose = {}, warnings: string[] = []) {
+function admitting(run: ClusterHarness, [request, object]: Asked, changes: Loose = {}, warnings: string[] = []) {
   return run.answer(run.call("kubectl", request), { kind: "object", object: merged(object, changes), warnings })
     .violated;
 }
 
-function refusing(run: ClusterDrill, [request]: Asked, message: string) {
+function refusing(run: ClusterHarness, [request]: Asked, message: string) {
   return run.answer(run.call("kubectl", request), statusResponse(failure("Forbidden", 403, message))).violated;
 }
 
@@ -126,7 +126,7 @@ describe("requests-are-authorized", () => {
   });
 
   test("a late request may meet a binding that came and went, but no role and binding that never existed together", () => {
-    const late = (change: (run: ClusterDrill) => unknown) => {
+    const late = (change: (run: ClusterHarness) => unknown) => {
       const run = serverWith(requestsAreAuthorized, [role]);
       const id = run.call("kubectl", creating(pod())[0]);
       change(run);

@@ -19,14 +19,14 @@ export const certificatesNeedPermission: ClusterProperty = {
     plugins: ["CertificateApproval", "CertificateSigning", "CertificateSubjectRestriction"],
     resources: ["certificatesigningrequests.certificates.k8s.io"],
     refusal: /user not permitted to \w+ requests|group is not allowed/,
-    flawOf(write, known) {
+    violationOf(write, known) {
       const { request, old, asked } = write;
       if (old === null)
         return isForAdministrator(asked.spec) ? "it asks for the certificate of an administrator" : null;
-      if (request.subresource === "approval") return signerFlawOf("approve", write, known);
+      if (request.subresource === "approval") return signerViolationOf("approve", write, known);
       if (request.subresource !== "status" || same(old.status ?? {}, asked.status ?? {})) return null;
       // The server completes the times of conditions, after which they may be as they were.
-      return same(outlineOf(old), outlineOf(asked)) ? undefined : signerFlawOf("sign", write, known);
+      return same(outlineOf(old), outlineOf(asked)) ? undefined : signerViolationOf("sign", write, known);
     },
     differenceOf({ old, user, admitted: { spec } }) {
       const isOwn = old !== null || (spec.username === user.username && same(spec.groups, user.groups));
@@ -49,7 +49,7 @@ function outlineOf({ status }: Value): readonly Value[] {
  * Returns why a user may not use `verb` on the signer of a certificate request, or null if they may. A permission can
  * name the signer itself, or all signers of its domain.
  */
-function signerFlawOf(verb: string, { user, old }: Write, known: Known): string | null {
+function signerViolationOf(verb: string, { user, old }: Write, known: Known): string | null {
   const { signerName } = old.spec;
   const lack = (name: string) =>
     lackOf(known, user, "", { verb, group: "certificates.k8s.io", resource: "signers", name });

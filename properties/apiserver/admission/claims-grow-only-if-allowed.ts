@@ -14,7 +14,7 @@ export const claimsGrowOnlyIfAllowed: ClusterProperty = {
     resources: ["persistentvolumeclaims"],
     verb: "patch",
     refusal: /only dynamically provisioned pvc can be resized/,
-    flawOf({ request, old, asked }, known) {
+    violationOf({ request, old, asked }, known) {
       if (request.subresource !== "" || sizeOf(asked) <= sizeOf(old)) return null;
       const name = asked.metadata.annotations?.[BETA_STORAGE_CLASS_ANNOTATION] ?? asked.spec.storageClassName ?? "";
       return known.get("storageclasses", name)?.allowVolumeExpansion ? null : "its storage class allows no expansion";

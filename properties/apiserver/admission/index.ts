@@ -40,6 +40,6 @@ export const admissionProperties: readonly ClusterProperty[] = [
 ];
 
 /** Whether one of the admission properties checks refusals with this message, for a new object in a namespace. */
-export function isJudgedRefusal(message: string): boolean {
+export function isCheckedRefusal(message: string): boolean {
   return [AUTHORIZATION, ESCALATION, ACCOUNTS, RUNTIME_CLASSES].some(({ refusal }) => refusal!.test(message));
 }

@@ -7,7 +7,7 @@ const MUTATING_POLICIES: Check = {
   plugins: POLICY_PLUGINS,
   resources: ["configmaps"],
   refusal: /^policy ['"].*denied request/,
-  flawOf(write, known) {
+  violationOf(write, known) {
     const outcome = mutated(write, known);
     return outcome && (outcome.denials[0] ?? null);
   },

@@ -21,7 +21,7 @@ export const parametersNeedReadAccess: ClusterProperty = {
     ),
     verb: "create",
     refusal: /permission on (all objects of the referenced paramKind|the object referenced by paramRef)/,
-    flawOf({ request, user, asked }, known) {
+    violationOf({ request, user, asked }, known) {
       const { paramKind, paramRef, policyName } = asked.spec;
       if (paramKind === undefined && paramRef === undefined) return null;
       const kind =

@@ -18,7 +18,7 @@ export const ESCALATION: Check = {
   plugins: [],
   resources: [ROLES, CLUSTER_ROLES, ROLE_BINDINGS, CLUSTER_ROLE_BINDINGS],
   refusal: /attempting to grant RBAC permissions|must have cluster-admin privileges/,
-  flawOf(write, known) {
+  violationOf(write, known) {
     const { request, user, old, asked } = write;
     if (user.groups.includes("system:nodes")) return undefined;
     if (old !== null && same(contentOf(old), contentOf(asked))) return null;

@@ -12,9 +12,9 @@ export const ACCOUNTS: Check = {
   resources: ["pods"],
   verb: "create",
   refusal: /service account|a mirror pod may not/,
-  flawOf(write, known) {
+  violationOf(write, known) {
     const { spec } = write.asked;
-    if (isMirror(write.asked)) return mirrorFlawOf(spec);
+    if (isMirror(write.asked)) return mirrorViolationOf(spec);
     const account = accountOf(write, known);
     if (account === undefined) return absenceOf(`its account ${accountNameOf(spec)}`, write, known);
     if (!/^(1|t|true)$/i.test(account.metadata.annotations?.[MOUNTABLE_SECRETS_ANNOTATION] ?? "")) return null;
@@ -85,7 +85,7 @@ function sourcesOf(volume: Value): readonly Value[] {
   return volume?.projected?.sources ?? [];
 }
 
-function mirrorFlawOf(spec: Value): string | null {
+function mirrorViolationOf(spec: Value): string | null {
   const refers =
     Boolean(spec.serviceAccountName || spec.serviceAccount) ||
     secretsOf(spec).length + namesOf(spec.imagePullSecrets).length > 0 ||

@@ -12,7 +12,7 @@ export const RUNTIME_CLASSES: Check = {
   resources: ["pods"],
   verb: "create",
   refusal: /pod rejected: |conflict: runtimeClass/,
-  flawOf(write, known) {
+  violationOf(write, known) {
     const { runtimeClassName, overhead = {}, nodeSelector = {} } = write.asked.spec;
     const chosen = classOf(runtimeClassName, known);
     if (chosen === undefined) return absenceOf(`its runtime class ${runtimeClassName}`, write, known);

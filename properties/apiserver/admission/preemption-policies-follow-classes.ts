@@ -6,7 +6,7 @@ const PREEMPTION_POLICIES: Check = {
   resources: ["pods"],
   verb: "create",
   refusal: /the string value of PreemptionPolicy/,
-  flawOf({ asked: { spec } }, known) {
+  violationOf({ asked: { spec } }, known) {
     if (!spec.preemptionPolicy) return null;
     const classes = known
       .list("priorityclasses")

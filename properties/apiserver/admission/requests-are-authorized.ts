@@ -6,7 +6,7 @@ import { type Check, monitorOf } from "./writes.ts";
 
 export const AUTHORIZATION: Check = {
   refusal: /User "[^"]*" cannot \w+ resource/,
-  flawOf({ request, user }, known) {
+  violationOf({ request, user }, known) {
     // Roles say nothing about kubectl's own user.
     if (impersonatedUserOf(request) === undefined) return undefined;
     const { verb, subresource, name } = request;

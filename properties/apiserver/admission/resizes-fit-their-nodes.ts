@@ -16,7 +16,7 @@ export const resizesFitTheirNodes: ClusterProperty = {
     resources: ["pods"],
     verb: "patch",
     refusal: /node didn't have enough allocatable resources/,
-    flawOf({ request, old, asked, admitted }, known) {
+    violationOf({ request, old, asked, admitted }, known) {
       if (request.subresource !== "resize" || !old.spec?.nodeName) return null;
       const pod = admitted ?? asked;
       // A patch that changes nothing is not checked.

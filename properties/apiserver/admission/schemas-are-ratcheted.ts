@@ -18,10 +18,10 @@ export const schemasAreRatcheted: ClusterProperty = {
   monitor: monitorOf({
     resources: [DIALS],
     refusal: /is invalid: \[?spec\b/,
-    flawOf({ asked, old }, known) {
+    violationOf({ asked, old }, known) {
       const schema = known.get(DEFINITIONS, DIALS)?.spec.versions[0].schema.openAPIV3Schema.properties?.spec;
       if (schema === undefined || asked.spec === undefined) return undefined;
-      const [path] = flawsOf(schema, asked.spec, old?.spec, "spec");
+      const [path] = errorsOf(schema, asked.spec, old?.spec, "spec");
       return path === undefined ? null : `its new value of ${path} breaks the schema`;
     },
   }),
@@ -30,15 +30,15 @@ export const schemasAreRatcheted: ClusterProperty = {
 /**
  * Returns the paths of the changed values that violate their schema constraints. Unchanged values are not validated.
  */
-function flawsOf(schema: Value, value: Value, old: Value, path: string): readonly string[] {
+function errorsOf(schema: Value, value: Value, old: Value, path: string): readonly string[] {
   if (same(value, old)) return [];
   const { items = {}, properties, additionalProperties = {}, ...own } = schema;
   const keys: readonly string[] | undefined = schema["x-kubernetes-list-map-keys"];
   const before = (item: Value) => keys && old?.find((one: Value) => keys.every((key) => one[key] === item[key]));
   const inner = Array.isArray(value)
-    ? value.flatMap((item, i) => flawsOf(items, item, before(item), `${path}[${i}]`))
+    ? value.flatMap((item, i) => errorsOf(items, item, before(item), `${path}[${i}]`))
     : Object.entries(isObject(value) ? value : {}).flatMap(([name, part]) =>
-        flawsOf(properties?.[name] ?? additionalProperties, part, old?.[name], `${path}.${name}`),
+        errorsOf(properties?.[name] ?? additionalProperties, part, old?.[name], `${path}.${name}`),
       );
   return satisfies(own, value) ? inner : [path, ...inner];
 }

@@ -6,7 +6,7 @@ const VALIDATING_POLICIES: Check = {
   plugins: POLICY_PLUGINS,
   resources: ["configmaps"],
   refusal: /ValidatingAdmissionPolicy '.*denied request/,
-  flawOf(write, known) {
+  violationOf(write, known) {
     const outcome = outcomeOf(write, known);
     return outcome && (outcome.denials[0] ?? null);
   },

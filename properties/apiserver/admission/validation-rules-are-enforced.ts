@@ -23,21 +23,21 @@ export const validationRulesAreEnforced: ClusterProperty = {
     plugins: [],
     resources: [GAUGES],
     refusal: /(failed|evaluating) rule: /,
-    flawOf(write, known) {
+    violationOf(write, known) {
       const [version, another] = known.get(DEFINITIONS, GAUGES)?.spec.versions ?? [];
       if (version?.subresources?.status === undefined || another !== undefined) return undefined;
       const { properties = {} } = version.schema.openAPIV3Schema;
-      const flaws = ["spec", "status"].flatMap((part) =>
-        (properties[part]?.["x-kubernetes-validations"] ?? []).map(({ rule }: Value) => flawOf(rule, part, write)),
+      const errors = ["spec", "status"].flatMap((part) =>
+        (properties[part]?.["x-kubernetes-validations"] ?? []).map(({ rule }: Value) => violationOf(rule, part, write)),
       );
       // The rules must all be known here, and be on those two parts.
       const count = JSON.stringify(version.schema).split('"rule":').length - 1;
-      return flaws.includes(undefined) || flaws.length < count ? undefined : (flaws.find(Boolean) ?? null);
+      return errors.includes(undefined) || errors.length < count ? undefined : (errors.find(Boolean) ?? null);
     },
   }),
 };
 
-function flawOf(rule: string, part: string, { request, old, asked }: Write): string | null | undefined {
+function violationOf(rule: string, part: string, { request, old, asked }: Write): string | null | undefined {
   const holds = RULES.get(rule);
   if (holds === undefined) return undefined;
   // The subresource writes only the status, and any other request only the rest. All rules run for either.

@@ -13,7 +13,7 @@ import { type ApiCall, callLedgerOf, keyOfRequest } from "../../cluster/calls.ts
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
 import { type ClusterLedger, objectsAt } from "../../cluster/ledger.ts";
 import { cachedRevisionOf, versionsSince } from "../history.ts";
-import { merged } from "../kinds/judge.ts";
+import { merged } from "../kinds/evaluate.ts";
 import type { Value } from "../kinds/shape.ts";
 
 /** A request with its answer, applied to one version of its object. */
@@ -63,7 +63,7 @@ export interface Check {
   /** Matches the messages with which this check refuses a request. Omitted if the check never refuses one. */
   readonly refusal?: RegExp;
   /** Returns why the server must refuse a write, null if it must not refuse it, or undefined if that is unknown. */
-  flawOf?(write: Write, known: Known): string | null | undefined;
+  violationOf?(write: Write, known: Known): string | null | undefined;
   /** Describes what is wrong with a response that admits the write, or returns null if it is correct. */
   differenceOf?(write: Write, known: Known): string | null;
 }
@@ -84,7 +84,7 @@ export function monitorOf(check: Check): (context: ClusterContext) => Monitor<Cl
     calls.listen({
       ...(check.resources && { resources: check.resources }),
       called(call, { config }) {
-        if ((config.kind !== "kubectl" && !check.isForAllClients) || !isJudged(check, call)) return;
+        if ((config.kind !== "kubectl" && !check.isForAllClients) || !isChecked(check, call)) return;
         if (check.plugins === undefined || runsPlugins(context, ...check.plugins))
           knownFrom.set(call, Math.max(1, cachedRevisionOf(context, call.server)));
       },
@@ -111,7 +111,7 @@ function refusalOf(response: ApiResponse): string | null {
   return response.kind === "status" && !isAlreadyExists(response) ? response.status.message : null;
 }
 
-function isJudged({ verb, isAbout = () => true }: Check, { request }: ApiCall): boolean {
+function isChecked({ verb, isAbout = () => true }: Check, { request }: ApiCall): boolean {
   if (verb !== undefined && request.verb !== verb) return false;
   if (request.verb === "create") return request.subresource === "" && isAbout(request);
   return request.verb === "patch" && request.type === "merge" && isAbout(request);
@@ -144,11 +144,11 @@ function whyWrong(check: Check, ledger: ClusterLedger, call: ApiCall, response: 
 }
 
 function mistakeOf(check: Check, write: Write, known: Known, response: ApiResponse): string | null | undefined {
-  const flaw = check.flawOf === undefined ? null : check.flawOf(write, known);
-  if (flaw === undefined) return undefined;
+  const violation = check.violationOf === undefined ? null : check.violationOf(write, known);
+  if (violation === undefined) return undefined;
   const refusal = refusalOf(response);
-  if (refusal !== null) return flaw === null ? ` without a reason: ${refusal}` : null;
-  const difference = flaw ?? (write.admitted && check.differenceOf?.(write, known)) ?? null;
+  if (refusal !== null) return violation === null ? ` without a reason: ${refusal}` : null;
+  const difference = violation ?? (write.admitted && check.differenceOf?.(write, known)) ?? null;
   return difference === null ? null : `, although ${difference}`;
 }
 

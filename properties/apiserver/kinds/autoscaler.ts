@@ -4,7 +4,7 @@
  */
 
 import { quantityOf } from "../../cluster/objects.ts";
-import { examplesOf } from "./judge.ts";
+import { examplesOf } from "./evaluate.ts";
 import {
   briefly,
   type KindRules,

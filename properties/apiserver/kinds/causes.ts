@@ -8,7 +8,7 @@
  * field's path and its replacement. Upstream may omit an index or a path segment, use the names of its internal types,
  * or report a neighbouring field. The sources are those cited with each kind's rules.
  */
-const REPORTED_AT: readonly (readonly [flaw: RegExp, field: string])[] = [
+const REPORTED_AT: readonly (readonly [error: RegExp, field: string])[] = [
   [/(fieldRef)\.(fieldPath|apiVersion)$/, "$1"],
   [/\b(resizePolicy|httpHeaders|accessModes|scopes|finalizers|volumeLifecycleModes)\[\d+\].*/, "$1"],
   [/\b(envFrom)\[\d+\]$/, "$1"],
@@ -53,8 +53,8 @@ const REPORTED_AT: readonly (readonly [flaw: RegExp, field: string])[] = [
 const stepsOf = (path: string) => `${path.replace(/\[(.*?)\]/g, ".$1")}.`;
 
 /** Whether one of the reported fields is the invalid field at `path`, or a part of it. */
-export function namesFlaw(fields: readonly string[], path: string): boolean {
+export function namesErrorPath(fields: readonly string[], path: string): boolean {
   const isNamed = (due: string) => fields.some((field) => stepsOf(field).startsWith(stepsOf(due)));
   if (path === "") return fields.length > 0;
-  return isNamed(path) || REPORTED_AT.some(([flaw, field]) => flaw.test(path) && isNamed(path.replace(flaw, field)));
+  return isNamed(path) || REPORTED_AT.some(([error, field]) => error.test(path) && isNamed(path.replace(error, field)));
 }

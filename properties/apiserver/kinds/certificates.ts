@@ -4,7 +4,7 @@
  */
 import { base64 } from "../../../models/machinery/base64.ts";
 import { LEGACY_SIGNER } from "../../../models/machinery/well-known.ts";
-import { statusRule } from "./judge.ts";
+import { statusRule } from "./evaluate.ts";
 import { briefly, type KindRules, list, object, rule } from "./shape.ts";
 import { between, isDnsLabel, isSubdomain, long, needing, notEmpty, oneOf, text, unique, withSpec } from "./values.ts";
 

@@ -4,7 +4,7 @@
 
 import { NAMESPACE_NAME_LABEL } from "../../../models/machinery/well-known.ts";
 import { same } from "../../cluster/objects.ts";
-import { merged } from "./judge.ts";
+import { merged } from "./evaluate.ts";
 import { effect } from "./scheduling.ts";
 import {
   briefly,

@@ -3,7 +3,7 @@
  * v1/defaults.go).
  */
 
-import { examplesOf } from "./judge.ts";
+import { examplesOf } from "./evaluate.ts";
 import { briefly, extended, type KindRules, list, object, required, rule, withDefault } from "./shape.ts";
 import { accessModes } from "./storage.ts";
 import {

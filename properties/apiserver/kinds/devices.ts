@@ -4,7 +4,7 @@
  */
 import { isObject } from "../../../src/engine/checkers/plain-data.ts";
 import { same } from "../../cluster/objects.ts";
-import { examplesOf, statusRule } from "./judge.ts";
+import { examplesOf, statusRule } from "./evaluate.ts";
 import { nodeSelector } from "./scheduling.ts";
 import {
   briefly,

@@ -34,7 +34,7 @@ function qosClassOf({ spec }: Value): string {
 }
 
 /** Describes what is wrong with the status of an object that was just created, or returns null if it is correct. */
-export function firstStatusFlawOf(object: Value): string | null {
+export function firstStatusErrorOf(object: Value): string | null {
   const { kind, spec, status } = object;
   const isPod = kind === "Pod";
   const due = isPod

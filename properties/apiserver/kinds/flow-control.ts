@@ -2,7 +2,7 @@
  * The validation and defaulting rules for the objects of API Priority and Fairness (kubernetes
  * pkg/apis/flowcontrol/validation, v1/defaults.go).
  */
-import { statusRule } from "./judge.ts";
+import { statusRule } from "./evaluate.ts";
 import { briefly, type KindRules, list, object, required, rule, type Value, withDefault } from "./shape.ts";
 import {
   between,

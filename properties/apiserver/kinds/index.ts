@@ -11,8 +11,8 @@ import { CSI_KINDS } from "./csi.ts";
 import { CUSTOM_RESOURCE } from "./custom.ts";
 import { DEFINITION } from "./definitions.ts";
 import { DEVICE_KINDS } from "./devices.ts";
+import { completed, examplesOf, isCovered, merged, mistypedIn, type ShapeError, shapeErrorOf } from "./evaluate.ts";
 import { FLOW_CONTROL_KINDS } from "./flow-control.ts";
-import { completed, examplesOf, type Flaw, flawOf, isCovered, merged, mistypedIn } from "./judge.ts";
 import { ENDPOINT_SLICE, INGRESS, SERVICE } from "./network.ts";
 import { NETWORK_POLICY } from "./network-policy.ts";
 import { POD } from "./pods.ts";
@@ -44,23 +44,23 @@ export type Verdict =
   /**
    * The request must be refused as invalid. `path` is the invalid field, if a rule of the kind's shape found the error.
    */
-  | { readonly kind: "invalid"; readonly flaw: string; readonly path?: string }
+  | { readonly kind: "invalid"; readonly error: string; readonly path?: string }
   /**
    * The request violates no rule. `isCertain` says whether the rules cover all of its fields. `object` is the expected
    * result, or null for a write of the status.
    */
   | { readonly kind: "valid"; readonly object: Value; readonly isCertain: boolean };
 
-function invalidAt({ path, text }: Flaw): Verdict {
-  return { kind: "invalid", flaw: `${path || "it"} ${text}`, path };
+function invalidAt({ path, text }: ShapeError): Verdict {
+  return { kind: "invalid", error: `${path || "it"} ${text}`, path };
 }
 
 export function verdictOfCreate({ shape }: KindRules, sent: Value): Verdict {
   const mistyped = mistypedIn(shape, sent);
-  if (mistyped !== null) return { kind: "invalid", flaw: mistyped };
+  if (mistyped !== null) return { kind: "invalid", error: mistyped };
   const object = completed(shape, sent);
-  const flaw = flawOf(shape, object);
-  return flaw === null ? { kind: "valid", object, isCertain: isCovered(shape, sent) } : invalidAt(flaw);
+  const error = shapeErrorOf(shape, object);
+  return error === null ? { kind: "valid", object, isCertain: isCovered(shape, sent) } : invalidAt(error);
 }
 
 const NO_NEW_FINALIZER = rule(
@@ -78,16 +78,16 @@ export function verdictOfPatch(rules: KindRules, stored: Value, patch: Value, is
   const { shape, changes = [], statusChanges = [], prepareUpdate } = rules;
   const old = completed(shape, stored);
   const ofChange = [NO_NEW_FINALIZER, ...(isOfStatus ? statusChanges : changes)];
-  if (flawOf(shape, old) !== null || ofChange.some(({ holds }) => !holds(old, old))) return null;
+  if (shapeErrorOf(shape, old) !== null || ofChange.some(({ holds }) => !holds(old, old))) return null;
   const { status, ...rest } = patch;
   const mistyped = isOfStatus ? null : mistypedIn(shape, rest);
-  if (mistyped !== null) return { kind: "invalid", flaw: mistyped };
+  if (mistyped !== null) return { kind: "invalid", error: mistyped };
   const patched = isOfStatus ? merged(old, { status: status ?? {} }) : completed(shape, merged(stored, rest));
   const object = isOfStatus ? patched : (prepareUpdate?.(patched, old) ?? patched);
-  const flaw = isOfStatus ? null : flawOf(shape, object);
-  if (flaw !== null) return invalidAt(flaw);
+  const error = isOfStatus ? null : shapeErrorOf(shape, object);
+  if (error !== null) return invalidAt(error);
   const broken = ofChange.find(({ holds }) => !holds(object, old));
-  if (broken !== undefined) return { kind: "invalid", flaw: broken.text };
+  if (broken !== undefined) return { kind: "invalid", error: broken.text };
   // A status has no shape, so only the examples are known to be covered.
   const isCertain = isOfStatus ? patchesOf(rules).some((one) => same(one.patch, patch)) : isCovered(shape, rest);
   return { kind: "valid", object: isOfStatus ? null : object, isCertain };

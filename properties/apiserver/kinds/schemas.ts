@@ -5,8 +5,8 @@
 
 import { isObject } from "../../../src/engine/checkers/plain-data.ts";
 import { same } from "../../cluster/objects.ts";
+import { shapeErrorOf } from "./evaluate.ts";
 import { FORMATS } from "./formats.ts";
-import { flawOf } from "./judge.ts";
 import type { Value } from "./shape.ts";
 import { isDnsLabel, isQualified, pathSegment, sizeOf } from "./values.ts";
 
@@ -20,7 +20,7 @@ export function isResource({ apiVersion, kind, metadata = {} }: Value): boolean 
     [apiVersion, kind].every((text) => typeof text === "string" && text !== "") &&
     apiVersion.split("/").length <= 2 &&
     /^[a-z]([-a-z\d]*[a-z\d])?$/i.test(kind) &&
-    flawOf(pathSegment, name) === null &&
+    shapeErrorOf(pathSegment, name) === null &&
     isDnsLabel(namespace) &&
     Object.keys(labels).every(isQualified)
   );

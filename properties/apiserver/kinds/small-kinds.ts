@@ -4,7 +4,7 @@
  */
 import { computeList } from "./containers.ts";
 import { lowerWord } from "./definitions.ts";
-import { statusRule } from "./judge.ts";
+import { statusRule } from "./evaluate.ts";
 import { podSpec, podTemplate } from "./pod-spec.ts";
 import { SCHEDULING_FIELDS } from "./scheduling.ts";
 import { briefly, type KindRules, list, object, required, rule, type Value, withDefault, withRules } from "./shape.ts";

@@ -4,7 +4,7 @@
  */
 
 import { quantityOf, same } from "../../cluster/objects.ts";
-import { examplesOf } from "./judge.ts";
+import { examplesOf } from "./evaluate.ts";
 import { nodeSelector } from "./scheduling.ts";
 import {
   briefly,

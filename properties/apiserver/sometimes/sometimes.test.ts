@@ -1,18 +1,18 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose, podOf, withMeta } from "../../cluster/testing.ts";
+import { ClusterHarness, type Loose, podOf, withMeta } from "../../cluster/testing.ts";
 import { apiServerSituations } from "./index.ts";
 
-type Way = (drill: ClusterDrill) => unknown;
+type Way = (harness: ClusterHarness) => unknown;
 
-const ends = (run: ClusterDrill, code: number) =>
+const ends = (run: ClusterHarness, code: number) =>
   run.send("api-1", "kubelet-1", { kind: "apiWatchEnd", watchId: "w", sequence: 0, status: { code } } as Loose);
-const lists = (run: ClusterDrill, version: string) =>
+const lists = (run: ClusterHarness, version: string) =>
   run.send("api-1", "kubelet-1", {
     kind: "apiAnswer",
     id: "l",
     response: { kind: "list", items: [podOf("a")], resourceVersion: version, continue: "", remainingItemCount: 0 },
   });
-const fails = (run: ClusterDrill, request: Loose, reason: string, code = 409) => {
+const fails = (run: ClusterHarness, request: Loose, reason: string, code = 409) => {
   const id = run.call("kubectl", { resource: "pods", namespace: "default", name: "a", ...request });
   return run.answer(id, {
     kind: "status",
@@ -63,7 +63,7 @@ const WAYS: Readonly<Record<string, readonly [not: Way, reached: Way]>> = {
 };
 
 /** A kubelet's two watches are open again, each after so many seconds. */
-function watchesAgain(run: ClusterDrill, ...seconds: readonly [number, number]): void {
+function watchesAgain(run: ClusterHarness, ...seconds: readonly [number, number]): void {
   const informers = ["pods", "nodes"].map((resource) => {
     return { spec: { resource }, phase: "watching", server: "api-1", watchId: resource };
   });
@@ -75,10 +75,10 @@ function watchesAgain(run: ClusterDrill, ...seconds: readonly [number, number]):
 for (const property of apiServerSituations)
   test(`${property.id} is reached, and not before`, () => {
     const [not, reached] = WAYS[property.id.replace("apiserver/sometimes/", "")]!;
-    const almost = new ClusterDrill(property);
+    const almost = new ClusterHarness(property);
     not(almost);
     expect(almost.reached).toBe(false);
-    const drill = new ClusterDrill(property);
-    reached(drill);
-    expect(drill.reached).toBe(true);
+    const harness = new ClusterHarness(property);
+    reached(harness);
+    expect(harness.reached).toBe(true);
   });

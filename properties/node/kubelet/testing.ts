@@ -1,7 +1,7 @@
 import { emptyOrderedMap, mapDelete, mapGet, mapSet } from "../../../models/kernel/index.ts";
 import { KUBELET_DEFAULTS } from "../../../models/kubelet/defaults.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { ClusterDrill, type Loose, podOf } from "../../cluster/testing.ts";
+import { ClusterHarness, type Loose, podOf } from "../../cluster/testing.ts";
 import { containerOf } from "../testing.ts";
 
 export const S = 1_000_000;
@@ -48,8 +48,8 @@ export function shown(name: string, more: Loose = {}): Loose {
 }
 
 /** A test harness that feeds scripted steps of a kubelet with the pod `web` to the monitor of one property. */
-export class KubeletDrill {
-  readonly #drill: ClusterDrill;
+export class KubeletHarness {
+  readonly #harness: ClusterHarness;
   #calls = 0;
 
   /** @param podSpec the spec of the pod `web`, or null to start without a pod */
@@ -66,27 +66,27 @@ export class KubeletDrill {
       node: { isRegistered: true, isBusy: false, leaseIsBusy: false, lease: null, memoryPressure: false },
       runtime: { isSynced: true, incarnation: 0, pods: empty(), images: [], podCIDR: "10.0.0.0/24" },
     };
-    this.#drill = new ClusterDrill(property, ["kubelet-1", "runtime-1", "m1", "m2"], { "kubelet-1": state });
+    this.#harness = new ClusterHarness(property, ["kubelet-1", "runtime-1", "m1", "m2"], { "kubelet-1": state });
     this.step({});
     if (podSpec !== null) this.pod({ spec: podSpec }).runs();
   }
 
   get state(): Loose {
-    return this.#drill.process("kubelet-1").state;
+    return this.#harness.process("kubelet-1").state;
   }
 
   get violated(): string | null {
-    return this.#drill.violated;
+    return this.#harness.violated;
   }
 
   after(seconds: number): this {
-    this.#drill.after(seconds);
+    this.#harness.after(seconds);
     return this;
   }
 
   step(changes: Loose, input: Loose = { kind: "timer", name: "other" }): this {
-    const { now } = this.#drill;
-    this.#drill.step("kubelet-1", changes, { ...input, now, wall: now });
+    const { now } = this.#harness;
+    this.#harness.step("kubelet-1", changes, { ...input, now, wall: now });
     return this;
   }
 
@@ -110,7 +110,7 @@ export class KubeletDrill {
 
   /** Objects are written to the store. No informer shows them. */
   put(...objects: readonly Loose[]): this {
-    for (const object of objects) this.#drill.put(object);
+    for (const object of objects) this.#harness.put(object);
     return this;
   }
 
@@ -145,9 +145,9 @@ export class KubeletDrill {
   ask(kind: string, fields: Loose, seconds = 0): this {
     const id = `${++this.#calls}`;
     const about = fields.containerId ?? fields.container ?? "";
-    const calls = mapSet(this.state.calls, id, { id, what: kind, about, deadlineNow: this.#drill.now + seconds * S });
+    const calls = mapSet(this.state.calls, id, { id, what: kind, about, deadlineNow: this.#harness.now + seconds * S });
     this.step({ calls, workers: this.#workersWith(kind === "probe" ? {} : { calls: [id] }) });
-    this.#drill.send("kubelet-1", "runtime-1", { kind: "criCall", id, request: { kind, podUid: UID, ...fields } });
+    this.#harness.send("kubelet-1", "runtime-1", { kind: "criCall", id, request: { kind, podUid: UID, ...fields } });
     return this;
   }
 
@@ -176,7 +176,7 @@ export class KubeletDrill {
   /** The kubelet calls the API about its node or lease. */
   call(request: Loose): this {
     this.step({ node: { ...this.state.node } });
-    this.#drill.call("kubelet-1", request);
+    this.#harness.call("kubelet-1", request);
     return this;
   }
 

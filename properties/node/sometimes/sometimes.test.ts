@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, type Loose, podOf } from "../../cluster/testing.ts";
+import { ClusterHarness, type Loose, podOf } from "../../cluster/testing.ts";
 import { containerOf, runs } from "../testing.ts";
 import { nodeSituations } from "./index.ts";
 
-type Way = (drill: ClusterDrill) => unknown;
+type Way = (harness: ClusterHarness) => unknown;
 
 const waiting = (reason: string) =>
   podOf("a", { status: { containerStatuses: [{ restartCount: 0, state: { waiting: { reason } } }] } });
@@ -49,9 +49,9 @@ const WAYS: Readonly<Record<string, readonly [not: Way, reached: Way]>> = {
 for (const property of nodeSituations)
   test(`${property.id} is reached, and not before`, () => {
     const [not, reached] = WAYS[property.id.replace("node/sometimes/", "")] as readonly [Way, Way];
-    const [almost, drill]: Loose = [new ClusterDrill(property), new ClusterDrill(property)];
+    const [almost, harness]: Loose = [new ClusterHarness(property), new ClusterHarness(property)];
     not(almost);
     expect(almost.reached).toBe(false);
-    reached(drill);
-    expect(drill.reached).toBe(true);
+    reached(harness);
+    expect(harness.reached).toBe(true);
   });

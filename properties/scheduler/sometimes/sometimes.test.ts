@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { SCHEDULER_NOTES } from "../../../models/scheduler/index.ts";
-import { ClusterDrill, objectOf } from "../../cluster/testing.ts";
+import { ClusterHarness, objectOf } from "../../cluster/testing.ts";
 import { pendingPod } from "../testing.ts";
 import { schedulerSituations } from "./index.ts";
 
-function drill(name: string): ClusterDrill {
-  return new ClusterDrill(schedulerSituations.find(({ id }) => id === `scheduler/sometimes/${name}`)!);
+function harness(name: string): ClusterHarness {
+  return new ClusterHarness(schedulerSituations.find(({ id }) => id === `scheduler/sometimes/${name}`)!);
 }
 const nominated = { status: { nominatedNodeName: "n1" } };
 const said = (message: string) => ({ status: { conditions: [{ type: "PodScheduled", status: "False", message }] } });
@@ -13,7 +13,7 @@ const said = (message: string) => ({ status: { conditions: [{ type: "PodSchedule
 test("situations that changes of pods show", () => {
   const reached = (name: string, ...pods: readonly (readonly [object, object | null])[]) =>
     pods.map(([before, after]) => {
-      const run = drill(name).put(before);
+      const run = harness(name).put(before);
       return (after === null ? run.remove(before) : run.put(after)).reached;
     });
   const a = pendingPod("a", nominated);
@@ -33,22 +33,22 @@ test("situations that changes of pods show", () => {
 
 test("a recreated node, a claim with a selected node, and a new leader", () => {
   const node = objectOf("Node", "n1");
-  expect(drill("node-came-back").put(node).put(node).reached).toBe(false);
-  expect(drill("node-came-back").put(node).remove(node).put(node).reached).toBe(true);
+  expect(harness("node-came-back").put(node).put(node).reached).toBe(false);
+  expect(harness("node-came-back").put(node).remove(node).put(node).reached).toBe(true);
   const claim = objectOf("PersistentVolumeClaim", "c");
   const annotations = { "volume.kubernetes.io/selected-node": "n1" };
   const promised = objectOf("PersistentVolumeClaim", "c", { metadata: { annotations } });
-  expect(drill("claim-promised-to-a-node").put(claim).reached).toBe(false);
-  expect(drill("claim-promised-to-a-node").put(promised).reached).toBe(true);
+  expect(harness("claim-promised-to-a-node").put(claim).reached).toBe(false);
+  expect(harness("claim-promised-to-a-node").put(promised).reached).toBe(true);
   const lease = (holderIdentity: string) =>
     objectOf("Lease", "kube-scheduler", { metadata: { namespace: "kube-system" }, spec: { holderIdentity } });
-  expect(drill("another-took-over").put(lease("a")).put(lease("a")).reached).toBe(false);
-  expect(drill("another-took-over").put(lease("a")).put(lease("b")).reached).toBe(true);
+  expect(harness("another-took-over").put(lease("a")).put(lease("a")).reached).toBe(false);
+  expect(harness("another-took-over").put(lease("a")).put(lease("b")).reached).toBe(true);
 });
 
 test("a refused binding", () => {
   const answered = (code: number) => {
-    const run = drill("binding-refused");
+    const run = harness("binding-refused");
     const named = { namespace: "default", name: "a" };
     const id = run.call("scheduler-1", { verb: "create", resource: "pods", subresource: "binding", ...named });
     return run.answer(id, { kind: "status", status: { code } } as never).reached;
@@ -65,6 +65,6 @@ test("every watched note exists", () => {
   expect(watched.length).toBeGreaterThanOrEqual(10);
   for (const [property, note] of watched) {
     expect(SCHEDULER_NOTES, property.id).toContain(note);
-    expect(new ClusterDrill(property).note("scheduler-1", note).reached).toBe(true);
+    expect(new ClusterHarness(property).note("scheduler-1", note).reached).toBe(true);
   }
 });

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { Watcher } from "../../../models/store/types.ts";
 import { LeaseStory, TTL_US } from "../lease-testing.ts";
 import type { StoreProperty } from "../store-property.ts";
-import type { StoreDrill } from "../testing.ts";
+import type { StoreHarness } from "../testing.ts";
 import { createOf, WatchStory } from "../watch-testing.ts";
 import { watchAndLeaseSituations } from "./watches-and-leases.ts";
 
@@ -29,44 +29,44 @@ const watcher: Watcher = {
   heardAt: 0,
   progressWanted: false,
 };
-const synced = (drill: StoreDrill, ...states: readonly boolean[]) => {
-  for (const synced of states) drill.step("m1", { server: { watchers: [{ ...watcher, synced }] } });
+const synced = (harness: StoreHarness, ...states: readonly boolean[]) => {
+  for (const synced of states) harness.step("m1", { server: { watchers: [{ ...watcher, synced }] } });
 };
 const installed = (story: WatchStory) => {
-  const { drill } = story;
-  const raft = { application: drill.contentAt() };
-  const snapshot = { index: 9, term: 1, configuration: drill.member("m1").config.raft.initialConfiguration };
+  const { harness } = story;
+  const raft = { application: harness.contentAt() };
+  const snapshot = { index: 9, term: 1, configuration: harness.member("m1").config.raft.initialConfiguration };
   const message = {
     kind: "installSnapshot",
     term: 1,
     round: 1,
     snapshot: { ...snapshot, application: raft.application },
   };
-  drill.step("m1", { server: { watchers: [watcher] } });
-  drill.step("m1", { raft: { application: { ...raft.application } } }, {
+  harness.step("m1", { server: { watchers: [watcher] } });
+  harness.step("m1", { raft: { application: { ...raft.application } } }, {
     kind: "receive",
     now: 0,
     wall: 0,
     from: "m2",
     message,
-  } as const as Parameters<typeof drill.step>[2]);
+  } as const as Parameters<typeof harness.step>[2]);
   return story;
 };
 const holding = (story: LeaseStory) => story.session("c1", 0, { id: 7, validUntil: 9, holds: "l" });
 const second = { id: 8, validUntil: 9, holds: "l" };
 const renewedBy = (story: LeaseStory, ...terms: readonly number[]) => {
   for (const term of terms) {
-    story.drill.lead("m1", term);
+    story.harness.lead("m1", term);
     story.ask(7, `k${term}`).renewed(7, `k${term}`);
   }
   return story;
 };
 const refused = (code: "timeout" | "notLeader") => (story: LeaseStory) => {
-  story.ask(7, "k1").drill.refuse("m1", "c1", "k1", code);
+  story.ask(7, "k1").harness.refuse("m1", "c1", "k1", code);
   return story;
 };
 const takenOver = (remainingTtlUs: number) => (story: LeaseStory) => {
-  story.drill.run({ kind: "leaseCheckpoint", checkpoints: [{ id: 7, remainingTtlUs }] });
+  story.harness.run({ kind: "leaseCheckpoint", checkpoints: [{ id: 7, remainingTtlUs }] });
   return story.takeOver("m2", 2, 0, [7, TTL_US]);
 };
 
@@ -127,11 +127,11 @@ const WAYS: Readonly<Record<string, readonly [not: Way, reached: Way]>> = {
   ],
   "slow-watcher-caught-up": [
     watch((story) => {
-      synced(story.drill, false, true);
+      synced(story.harness, false, true);
       return story;
     }),
     watch((story) => {
-      synced(story.drill, true, false, true);
+      synced(story.harness, true, false, true);
       return story;
     }),
   ],
@@ -159,7 +159,7 @@ test.each(watchAndLeaseSituations.map((property) => [property.id.replace("store/
   "%s",
   (name, property) => {
     const [not, reached] = WAYS[name]!;
-    expect(not(property).drill.reached).toBe(false);
-    expect(reached(property).drill.reached).toBe(true);
+    expect(not(property).harness.reached).toBe(false);
+    expect(reached(property).harness.reached).toBe(true);
   },
 );

@@ -2,7 +2,7 @@ import type { ApiRequest, ApiResponse } from "../../../models/machinery/api.ts";
 import { isInvalid, isNotFound, isSuccess, objectOf } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, selects, uidOf } from "../../cluster/objects.ts";
-import { judgeRequests, type Moment, type Sync } from "./syncs.ts";
+import { checkRequests, type Moment, type Sync } from "./syncs.ts";
 import type { Owner } from "./view.ts";
 
 export const adoptionsAreJustified: ClusterProperty = {
@@ -12,7 +12,12 @@ export const adoptionsAreJustified: ClusterProperty = {
     "A workload adopts only orphans that it selects, after the API has confirmed that it is not being deleted, and releases only what it does not select.",
   source: "kubernetes pkg/controller/controller_ref_manager.go, ClaimObject and RecheckDeletionTimestamp",
   monitor: (context) =>
-    judgeRequests(context, { replicaset: judge, deployment: judge, statefulset: judge, daemonset: judge }),
+    checkRequests(context, {
+      replicaset: checkRequest,
+      deployment: checkRequest,
+      statefulset: checkRequest,
+      daemonset: checkRequest,
+    }),
 };
 
 interface OwnerPatch {
@@ -37,7 +42,7 @@ function confirms(response: ApiResponse | null, owner: Owner): boolean {
   return live !== null && uidOf(live) === uidOf(owner) && !isDeleting(live);
 }
 
-function judge(sync: Sync<Owner>, request: ApiRequest, { view }: Moment): string | null {
+function checkRequest(sync: Sync<Owner>, request: ApiRequest, { view }: Moment): string | null {
   const { owner, exchanges } = sync;
   if ((request.verb === "create" || request.verb === "delete") && afterFailedClaim(sync))
     return `${request.verb}s ${request.resource} although an adoption or a release has failed`;

@@ -9,7 +9,7 @@ import { count } from "./counts.ts";
 import { byPlacements, changesPods, isSurplus, type Placements, updateBoundsOf } from "./daemonsets.ts";
 import { afterFailedBatch } from "./replicaset-changes-are-justified.ts";
 import { hasRevision, unlessClaimingRevisions, updateRevisionIn } from "./revisions.ts";
-import { createdBy, deletedBy, judgeRequests, type Sync } from "./syncs.ts";
+import { checkRequests, createdBy, deletedBy, type Sync } from "./syncs.ts";
 
 export const daemonSetChangesAreJustified: ClusterProperty = {
   id: "workloads/apps/daemonset-changes-are-justified",
@@ -19,10 +19,10 @@ export const daemonSetChangesAreJustified: ClusterProperty = {
   source:
     "kubernetes pkg/controller/daemon/daemon_controller.go, podsShouldBeOnNode, NodeShouldRunDaemonPod, syncNodes",
   monitor: (context) =>
-    judgeRequests(context, { daemonset: unlessClaimingRevisions(byPlacements(changesPods, judge)) }),
+    checkRequests(context, { daemonset: unlessClaimingRevisions(byPlacements(changesPods, checkRequest)) }),
 };
 
-function judge(placements: Placements, sync: Sync<DaemonSet>, request: ApiRequest): string | null {
+function checkRequest(placements: Placements, sync: Sync<DaemonSet>, request: ApiRequest): string | null {
   const { owner: set } = sync;
   if (isDeleting(set)) return "changes pods, but the set is being deleted";
   // Missing pods and the update each have a burst and a slow start of their own.

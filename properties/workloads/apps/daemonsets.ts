@@ -7,7 +7,7 @@ import { isActive, isDeleting, isReady, isTerminal, scaled, uidOf } from "../../
 import { nodeOf } from "../one-daemon-pod-on-a-node.ts";
 import { type Counts, count, isAvailable } from "./counts.ts";
 import { hasRevision } from "./revisions.ts";
-import { type Judge, type Moment, membersIn, type Sync } from "./syncs.ts";
+import { type Moment, membersIn, type RequestCheck, type Sync } from "./syncs.ts";
 import type { View } from "./view.ts";
 
 /**
@@ -58,13 +58,14 @@ export function placementsOf(set: DaemonSet, pods: readonly Pod[], view: View): 
  */
 export function byPlacements(
   isConcerned: (request: ApiRequest) => boolean,
-  judge: (placements: Placements, ...rest: Parameters<Judge<DaemonSet>>) => string | null,
-): Judge<DaemonSet> {
+  checkRequest: (placements: Placements, ...rest: Parameters<RequestCheck<DaemonSet>>) => string | null,
+): RequestCheck<DaemonSet> {
   return (sync, request, moment) => {
     if (!isConcerned(request)) return null;
-    const judged = (pods: readonly Pod[]) => judge(placementsOf(sync.owner, pods, moment.view), sync, request, moment);
-    const why = judged(membersIn(sync, "pods"));
-    return why === null || sync.moments.some((read) => judged(podsAt(sync, moment, read)) === null) ? null : why;
+    const checkWith = (pods: readonly Pod[]) =>
+      checkRequest(placementsOf(sync.owner, pods, moment.view), sync, request, moment);
+    const why = checkWith(membersIn(sync, "pods"));
+    return why === null || sync.moments.some((read) => checkWith(podsAt(sync, moment, read)) === null) ? null : why;
   };
 }
 

@@ -21,7 +21,7 @@ import {
   scaledSizes,
 } from "./deployments.ts";
 import { sizeOf } from "./replicasets.ts";
-import { judgeRequests, type Moment, membersIn, type Sync } from "./syncs.ts";
+import { checkRequests, type Moment, membersIn, type Sync } from "./syncs.ts";
 
 export const deploymentChangesAreJustified: ClusterProperty = {
   id: "workloads/apps/deployment-changes-are-justified",
@@ -29,10 +29,10 @@ export const deploymentChangesAreJustified: ClusterProperty = {
   summary:
     "A Deployment creates one ReplicaSet for each template, scales in proportion, removes the oldest replicas first, does not roll out in a pause, and with Recreate waits for all old pods.",
   source: "kubernetes pkg/controller/deployment: sync.go, scale and getNewReplicaSet; recreate.go; rolling.go",
-  monitor: (context) => judgeRequests(context, { deployment: judge }),
+  monitor: (context) => checkRequests(context, { deployment: checkRequest }),
 };
 
-function judge(sync: Sync<Deployment>, request: ApiRequest, moment: Moment): string | null {
+function checkRequest(sync: Sync<Deployment>, request: ApiRequest, moment: Moment): string | null {
   const resize = resizeBy(sync, request);
   if (resize === null) return null;
   const { before, after } = resize;

@@ -5,7 +5,7 @@ import { isAlreadyExists, isSuccess } from "../../../models/machinery/status.ts"
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, isDeleting, microsOf, same } from "../../cluster/objects.ts";
 import { isComplete, isScaling, setsIn } from "./deployments.ts";
-import { createdBy, judgeRequests, type Moment, type Sync, updatedBy } from "./syncs.ts";
+import { checkRequests, createdBy, type Moment, type Sync, updatedBy } from "./syncs.ts";
 
 export const deploymentProgressIsReported: ClusterProperty = {
   id: "workloads/apps/deployment-progress-is-reported",
@@ -13,7 +13,7 @@ export const deploymentProgressIsReported: ClusterProperty = {
   summary:
     "The condition Progressing reports each progress and nothing else, completion only when complete, and a timeout only after the deadline and never in a pause.",
   source: "kubernetes pkg/controller/deployment/progress.go, syncRolloutStatus; sync.go, checkPausedConditions",
-  monitor: (context) => judgeRequests(context, { deployment: judge }),
+  monitor: (context) => checkRequests(context, { deployment: checkRequest }),
 };
 
 const SECOND_US: Micros = 1_000_000;
@@ -48,7 +48,7 @@ export function deadlineOf({ spec }: Deployment, { lastUpdateTime = "" }: Condit
  * Checks the conditions in the first write of a Deployment by a sync. Later writes of the sync are ignored, because
  * they have a stale resourceVersion and are refused.
  */
-function judge(sync: Sync<Deployment>, request: ApiRequest, { wall }: Moment): string | null {
+function checkRequest(sync: Sync<Deployment>, request: ApiRequest, { wall }: Moment): string | null {
   const { owner } = sync;
   const status = updatedBy<Deployment>(request, "deployments")?.status;
   if (status === undefined || sync.exchanges.some((one) => updatedBy(one.request, "deployments") !== null)) return null;

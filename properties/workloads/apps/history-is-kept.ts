@@ -24,9 +24,9 @@ import {
   type Versioned,
 } from "./revisions.ts";
 import {
+  checkRequests,
   createdBy,
   deletedBy,
-  judgeRequests,
   type Moment,
   membersIn,
   reportSync,
@@ -54,7 +54,7 @@ export const historyIsKept: ClusterProperty = {
       syncs.listen(controller, (sync, request) => {
         if (stopsDeleting(sync, request, REVISIONS)) report(sync, revisionLeft(sync));
       });
-    return judgeRequests(context, {
+    return checkRequests(context, {
       deployment: ofDeployment,
       statefulset: unlessClaimingRevisions(ofRevisions),
       daemonset: unlessClaimingRevisions(ofRevisions),

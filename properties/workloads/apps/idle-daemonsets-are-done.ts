@@ -4,7 +4,7 @@ import { clusterLedgerOf } from "../../cluster/ledger.ts";
 import { isActive, isDeleting, isReady, isTerminal, phaseOf, same, uidOf } from "../../cluster/objects.ts";
 import { count, END_OF_TIME, wrongCount } from "./counts.ts";
 import { daemonSetCounts, isSurplus, type Placements, placementsOf, updateBoundsOf } from "./daemonsets.ts";
-import { type Idle, judgeIdle, lateAvailability, unclaimed } from "./idle.ts";
+import { checkIdle, type Idle, lateAvailability, unclaimed } from "./idle.ts";
 import { hasRevision, historyLeft, REVISIONS, updateRevisionOf } from "./revisions.ts";
 import type { View } from "./view.ts";
 
@@ -19,7 +19,7 @@ export const idleDaemonSetsAreDone: ClusterProperty = {
     clusterLedgerOf(context).on("nodes", ({ after }) => {
       hasNodeGone ||= !after;
     });
-    return judgeIdle(context, "daemonset", ["pods", "nodes", REVISIONS], (idle) => workLeft(idle, hasNodeGone));
+    return checkIdle(context, "daemonset", ["pods", "nodes", REVISIONS], (idle) => workLeft(idle, hasNodeGone));
   },
 };
 

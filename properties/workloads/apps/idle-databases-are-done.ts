@@ -3,7 +3,7 @@ import type { PersistentVolumeClaim as Claim, Pod } from "../../../models/machin
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, isReady, isTerminal, quantityOf, uidOf } from "../../cluster/objects.ts";
 import { count, wrongCount } from "./counts.ts";
-import { type Idle, judgeIdle } from "./idle.ts";
+import { checkIdle, type Idle } from "./idle.ts";
 
 const CLAIMS = "persistentvolumeclaims";
 
@@ -13,7 +13,7 @@ export const idleDatabasesAreDone: ClusterProperty = {
   summary:
     "A database for which its operator plans no work has no instance to create, remove or restart, and has a right status.",
   source: "models/controllers/README.md, An operator of databases; rabbitmq cluster-operator#782",
-  monitor: (context) => judgeIdle(context, "database-operator", ["pods", CLAIMS], workLeft),
+  monitor: (context) => checkIdle(context, "database-operator", ["pods", CLAIMS], workLeft),
 };
 
 interface Instance {

@@ -19,7 +19,7 @@ import {
   revisionOf,
   scaledSizes,
 } from "./deployments.ts";
-import { type Idle, judgeIdle, unclaimed } from "./idle.ts";
+import { checkIdle, type Idle, unclaimed } from "./idle.ts";
 import { sizeOf } from "./replicasets.ts";
 import { wrongAvailability } from "./statuses-match-the-view.ts";
 import type { View } from "./view.ts";
@@ -36,7 +36,7 @@ export const idleDeploymentsAreDone: ClusterProperty = {
   summary:
     "A Deployment for which no work is planned can take no step of its rollout, is scaled, has a right status and history, and has a timer for its progress deadline.",
   source: "kubernetes pkg/controller/deployment: syncDeployment and its event handlers; requeueStuckDeployment",
-  monitor: (context) => judgeIdle(context, "deployment", ["replicasets", "pods"], workLeft),
+  monitor: (context) => checkIdle(context, "deployment", ["replicasets", "pods"], workLeft),
 };
 
 function workLeft(idle: Idle<Deployment>): string | null {

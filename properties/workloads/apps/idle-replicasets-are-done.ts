@@ -2,7 +2,7 @@ import type { Pod, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isActive, isReady, isTrue } from "../../cluster/objects.ts";
 import { count, END_OF_TIME, wrongCount } from "./counts.ts";
-import { type Idle, judgeIdle, lateAvailability, unclaimed } from "./idle.ts";
+import { checkIdle, type Idle, lateAvailability, unclaimed } from "./idle.ts";
 import { replicaSetCounts, sizeOf } from "./replicasets.ts";
 
 export const idleReplicaSetsAreDone: ClusterProperty = {
@@ -11,7 +11,7 @@ export const idleReplicaSetsAreDone: ClusterProperty = {
   summary:
     "A ReplicaSet for which no work is planned has its number of pods, nothing to adopt or release, a right status, and a timer for the next pod that becomes available.",
   source: "kubernetes pkg/controller/replicaset/replica_set.go, syncReplicaSet and its event handlers",
-  monitor: (context) => judgeIdle(context, "replicaset", ["pods"], workLeft),
+  monitor: (context) => checkIdle(context, "replicaset", ["pods"], workLeft),
 };
 
 function workLeft(idle: Idle<ReplicaSet>): string | null {

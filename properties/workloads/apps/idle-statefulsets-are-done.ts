@@ -4,7 +4,7 @@ import { POD_INDEX_LABEL, POD_NAME_LABEL, REVISION_HASH_LABEL } from "../../../m
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, isTerminal } from "../../cluster/objects.ts";
 import { count, END_OF_TIME, wrongCount } from "./counts.ts";
-import { type Idle, judgeIdle, lateAvailability, unclaimed } from "./idle.ts";
+import { checkIdle, type Idle, lateAvailability, unclaimed } from "./idle.ts";
 import { historyLeft, REVISIONS } from "./revisions.ts";
 import {
   byOrdinal,
@@ -23,7 +23,7 @@ export const idleStatefulSetsAreDone: ClusterProperty = {
   summary:
     "A StatefulSet for which no work is planned can create, remove or update no further pod, and has a right status and history.",
   source: "kubernetes pkg/controller/statefulset: updateStatefulSet, syncStatefulSet and its event handlers",
-  monitor: (context) => judgeIdle(context, "statefulset", ["pods", REVISIONS], workLeft),
+  monitor: (context) => checkIdle(context, "statefulset", ["pods", REVISIONS], workLeft),
 };
 
 /**

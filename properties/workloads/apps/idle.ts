@@ -41,7 +41,7 @@ const TIMER_SLACK_US: Micros = 500_000;
  * @param reads the resources that the controller reads, besides its own
  * @param workLeft describes the remaining work, as in "it has 2 of 3 pods", or returns null if there is none
  */
-export function judgeIdle<C extends Exclude<ControllerName, "horizontal-pod-autoscaler">>(
+export function checkIdle<C extends Exclude<ControllerName, "horizontal-pod-autoscaler">>(
   context: ClusterContext,
   controller: C,
   reads: readonly ResourceName[],

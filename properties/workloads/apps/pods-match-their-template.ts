@@ -14,7 +14,7 @@ import { toleratedTaints, tolerates } from "../../cluster/desired.ts";
 import { controllerOf, same, selects, uidOf } from "../../cluster/objects.ts";
 import { hasRevision, revisionsIn, templateIn, unlessClaimingRevisions, updateRevisionIn } from "./revisions.ts";
 import { isRolledOut, ordinalOf } from "./statefulsets.ts";
-import { createdBy, judgeRequests, type Sync } from "./syncs.ts";
+import { checkRequests, createdBy, type Sync } from "./syncs.ts";
 
 export const podsMatchTheirTemplate: ClusterProperty = {
   id: "workloads/apps/pods-match-their-template",
@@ -24,7 +24,7 @@ export const podsMatchTheirTemplate: ClusterProperty = {
   source:
     "kubernetes pkg/controller/controller_utils.go, GetPodFromTemplate; statefulset/stateful_set_utils.go, newVersionedStatefulSetPod; daemon/util/daemonset_util.go, CreatePodTemplate",
   monitor: (context) =>
-    judgeRequests(context, {
+    checkRequests(context, {
       replicaset: ofNewPods(({ owner }: Sync<ReplicaSet>, pod) => difference(owner, owner.spec.template, pod, [])),
       statefulset: unlessClaimingRevisions(ofNewPods(wrongStatefulPod)),
       daemonset: unlessClaimingRevisions(ofNewPods(wrongDaemonPod)),

@@ -5,7 +5,7 @@ import { isNamespaceTerminating, isSuccess } from "../../../models/machinery/sta
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isActive, isDeleting } from "../../cluster/objects.ts";
 import { sizeOf } from "./replicasets.ts";
-import { createdBy, deletedBy, judgeRequests, membersIn, type Sync } from "./syncs.ts";
+import { checkRequests, createdBy, deletedBy, membersIn, type Sync } from "./syncs.ts";
 
 export const replicaSetChangesAreJustified: ClusterProperty = {
   id: "workloads/apps/replicaset-changes-are-justified",
@@ -13,10 +13,10 @@ export const replicaSetChangesAreJustified: ClusterProperty = {
   summary:
     "A sync of a ReplicaSet creates only missing pods and deletes only surplus ones, within its burst, and begins no batch after a failed one.",
   source: "kubernetes pkg/controller/replicaset/replica_set.go, manageReplicas and slowStartBatch",
-  monitor: (context) => judgeRequests(context, { replicaset: judge }),
+  monitor: (context) => checkRequests(context, { replicaset: checkRequest }),
 };
 
-function judge(sync: Sync<ReplicaSet>, request: ApiRequest): string | null {
+function checkRequest(sync: Sync<ReplicaSet>, request: ApiRequest): string | null {
   const deleted = deletedBy(request, "pods");
   if (deleted === null && createdBy(request, "pods") === null) return null;
   const does = deleted === null ? "creates a pod" : `deletes pod ${deleted}`;

@@ -10,7 +10,7 @@ import { objectOf } from "../../../models/machinery/status.ts";
 import { REVISION_HASH_LABEL } from "../../../models/machinery/well-known.ts";
 import { isDeleting, same } from "../../cluster/objects.ts";
 import type { Idle } from "./idle.ts";
-import type { Judge, Sync } from "./syncs.ts";
+import type { RequestCheck, Sync } from "./syncs.ts";
 
 export type Versioned = StatefulSet | DaemonSet;
 
@@ -69,8 +69,8 @@ export function claimsRevisions({ exchanges }: Sync): boolean {
  * Wraps a check so that it skips the rest of a sync that adopts or releases revisions, because such a sync reads its
  * pods only after that.
  */
-export function unlessClaimingRevisions<O extends Versioned>(judge: Judge<O>): Judge<O> {
-  return (sync, request, moment) => (claimsRevisions(sync) ? null : judge(sync, request, moment));
+export function unlessClaimingRevisions<O extends Versioned>(checkRequest: RequestCheck<O>): RequestCheck<O> {
+  return (sync, request, moment) => (claimsRevisions(sync) ? null : checkRequest(sync, request, moment));
 }
 
 /** The old revisions that no pod has, the oldest first, and how many of them are beyond the history limit. */

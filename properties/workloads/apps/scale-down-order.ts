@@ -6,7 +6,7 @@ import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, controllerOf, isActive, isReady, microsOf, phaseOf, uidOf } from "../../cluster/objects.ts";
 import { count } from "./counts.ts";
 import { sizeOf } from "./replicasets.ts";
-import { deletedBy, judgeRequests, type Moment, membersIn, type Sync } from "./syncs.ts";
+import { checkRequests, deletedBy, type Moment, membersIn, type Sync } from "./syncs.ts";
 
 export const scaleDownOrder: ClusterProperty = {
   id: "workloads/apps/scale-down-order",
@@ -14,7 +14,7 @@ export const scaleDownOrder: ClusterProperty = {
   summary:
     "A ReplicaSet first deletes pods that are unbound, pending, not ready, cheap, on crowded nodes, recently ready, restarted or young, in this order.",
   source: "kubernetes pkg/controller/controller_utils.go, ActivePodsWithRanks",
-  monitor: (context) => judgeRequests(context, { replicaset: judge }),
+  monitor: (context) => checkRequests(context, { replicaset: checkRequest }),
 };
 
 /**
@@ -27,7 +27,7 @@ type Criterion = readonly [why: string, rankOf: (pod: Pod) => number];
  * Checks that a ReplicaSet deletes its pods in the order of the scale-down criteria. If it deletes all of its pods,
  * their order does not matter.
  */
-function judge(sync: Sync<ReplicaSet>, request: ApiRequest, moment: Moment): string | null {
+function checkRequest(sync: Sync<ReplicaSet>, request: ApiRequest, moment: Moment): string | null {
   const name = deletedBy(request, "pods");
   if (name === null || sizeOf(sync.owner) === 0) return null;
   const gone = new Set(sync.exchanges.map((one) => deletedBy(one.request, "pods")));

@@ -5,7 +5,7 @@ import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, isTerminal, phaseOf, same, selects, uidOf } from "../../cluster/objects.ts";
 import { hasRevision, unlessClaimingRevisions, updateRevisionIn } from "./revisions.ts";
 import { isOrdered, isRolledOut, ordinalOf, ordinalsOf, podsIn, whyUnavailable } from "./statefulsets.ts";
-import { createdBy, deletedBy, judgeRequests, type Moment, type Sync, updatedBy } from "./syncs.ts";
+import { checkRequests, createdBy, deletedBy, type Moment, type Sync, updatedBy } from "./syncs.ts";
 import type { View } from "./view.ts";
 
 export const statefulSetChangesAreJustified: ClusterProperty = {
@@ -15,12 +15,12 @@ export const statefulSetChangesAreJustified: ClusterProperty = {
     "A StatefulSet creates only missing ordinals, after their claims. It deletes only pods that have ended, are surplus or are due for an update, and gives claims the owner that their retention policy names.",
   source:
     "kubernetes pkg/controller/statefulset: stateful_set_control.go, updateStatefulSet; stateful_pod_control.go, CreateStatefulPod; stateful_set_utils.go, updateClaimOwnerRefForSetAndPod",
-  monitor: (context) => judgeRequests(context, { statefulset: unlessClaimingRevisions(judge) }),
+  monitor: (context) => checkRequests(context, { statefulset: unlessClaimingRevisions(checkRequest) }),
 };
 
 const CLAIMS = "persistentvolumeclaims";
 
-function judge(sync: Sync<StatefulSet>, request: ApiRequest, moment: Moment): string | null {
+function checkRequest(sync: Sync<StatefulSet>, request: ApiRequest, moment: Moment): string | null {
   if (updatedBy(request, "statefulsets") !== null) return ofStatus(sync, moment);
   if ((request.resource !== "pods" && request.resource !== CLAIMS) || request.verb === "patch") return null;
   if (isDeleting(sync.owner)) return `changes ${request.resource}, but the set is being deleted`;

@@ -9,7 +9,7 @@ import { boundsOf, byAge, deploymentCounts, isResized, newSetOf, setsIn } from "
 import { replicaSetCounts, sizeOf } from "./replicasets.ts";
 import { hasRevision, revisionsIn, unlessClaimingRevisions, updateRevisionIn } from "./revisions.ts";
 import { podsIn, statefulSetCounts } from "./statefulsets.ts";
-import { judgeRequests, type Moment, membersIn, type Sync, updatedBy } from "./syncs.ts";
+import { checkRequests, type Moment, membersIn, type Sync, updatedBy } from "./syncs.ts";
 
 export const statusesMatchTheView: ClusterProperty = {
   id: "workloads/apps/statuses-match-the-view",
@@ -18,7 +18,7 @@ export const statusesMatchTheView: ClusterProperty = {
     "Each status of a ReplicaSet, Deployment, StatefulSet or DaemonSet has the counts, revisions and conditions that its sync saw.",
   source: "kubernetes API, apps/v1: ReplicaSetStatus, DeploymentStatus, StatefulSetStatus, DaemonSetStatus",
   monitor: (context) =>
-    judgeRequests(context, {
+    checkRequests(context, {
       replicaset: (...all) => written(ofReplicaSet(...all)),
       deployment: (sync, request) => written(ofDeployment(sync, request)),
       statefulset: unlessClaimingRevisions((...all) => written(ofStatefulSet(...all))),

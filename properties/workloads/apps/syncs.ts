@@ -149,21 +149,21 @@ export const syncsOf: (context: ClusterContext) => Syncs = sharedByRun(() => new
  * Describes what is wrong with a request if the controller decided on it at this moment, as in "deletes pod a, but …".
  * Returns null if the request is justified.
  */
-export type Judge<O extends KubeObject> = (sync: Sync<O>, request: ApiRequest, moment: Moment) => string | null;
+export type RequestCheck<O extends KubeObject> = (sync: Sync<O>, request: ApiRequest, moment: Moment) => string | null;
 
 /**
  * Returns a monitor that reports a violation if a controller sends a request that is not justified at any moment of its
  * sync.
  */
-export function judgeRequests(
+export function checkRequests(
   context: ClusterContext,
-  judges: { readonly [C in ControllerName]?: Judge<Subjects[C]> },
+  checks: { readonly [C in ControllerName]?: RequestCheck<Subjects[C]> },
 ): Monitor<ClusterTypes> {
   const syncs = syncsOf(context);
-  for (const [controller, judge] of Object.entries(judges) as [ControllerName, Judge<KubeObject>][])
+  for (const [controller, checkRequest] of Object.entries(checks) as [ControllerName, RequestCheck<KubeObject>][])
     syncs.listen(controller, (sync, request) => {
-      if (request === null || sync.moments.some((moment) => judge(sync, request, moment) === null)) return;
-      reportSync(context, sync, judge(sync, request, sync.moments[0]!)!);
+      if (request === null || sync.moments.some((moment) => checkRequest(sync, request, moment) === null)) return;
+      reportSync(context, sync, checkRequest(sync, request, sync.moments[0]!)!);
     });
   return syncs.feed.with();
 }

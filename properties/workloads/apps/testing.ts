@@ -10,7 +10,7 @@ import {
 } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { keyOf } from "../../cluster/objects.ts";
-import { ClusterDrill, type Loose, objectOf, ownedBy, podOf } from "../../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, ownedBy, podOf } from "../../cluster/testing.ts";
 
 const MANAGER = "controller-manager-1";
 const RESOURCES = ["pods", "nodes", "replicasets", "controllerrevisions", "persistentvolumeclaims"];
@@ -29,7 +29,7 @@ const resourceOf = ({ apiVersion, kind }: Loose) => resourceOfKind(apiVersion, k
  * other given objects.
  */
 export class SyncStory {
-  readonly #drill: ClusterDrill;
+  readonly #harness: ClusterHarness;
   readonly #key: string;
   readonly #objects = new Map<string, Loose>();
   #slot: Loose;
@@ -42,26 +42,26 @@ export class SyncStory {
     this.#slot = { name, config: { burstReplicas: 500, ...config }, state: null, started: true, queue: EMPTY_QUEUE };
     const api = { calls: emptyOrderedMap(), informers: [] };
     const state = { phase: "leading", election: { identity: "one" }, slots: [this.#slot], api };
-    this.#drill = new ClusterDrill(property, undefined, { [MANAGER]: state }).put(objectOf("Namespace", "default"));
+    this.#harness = new ClusterHarness(property, undefined, { [MANAGER]: state }).put(objectOf("Namespace", "default"));
     this.sees(owner, ...others);
   }
 
   sees(...objects: Loose[]): this {
     for (const object of objects) {
       this.#objects.set(`${object.kind} ${keyOf(object)}`, object);
-      this.#drill.put(object);
+      this.#harness.put(object);
     }
     return this;
   }
 
   loses(object: Loose): this {
     this.#objects.delete(`${object.kind} ${keyOf(object)}`);
-    this.#drill.remove(object);
+    this.#harness.remove(object);
     return this;
   }
 
   after(seconds: number): this {
-    this.#drill.after(seconds);
+    this.#harness.after(seconds);
     return this;
   }
 
@@ -99,7 +99,10 @@ export class SyncStory {
   /** The sync ends, and the controller is idle, maybe with a timer. */
   ends(timerSeconds?: number): this {
     if (timerSeconds !== undefined)
-      this.#slot = { ...this.#slot, queue: queueAddAfter(EMPTY_QUEUE, this.#key, this.#drill.now, timerSeconds * 1e6) };
+      this.#slot = {
+        ...this.#slot,
+        queue: queueAddAfter(EMPTY_QUEUE, this.#key, this.#harness.now, timerSeconds * 1e6),
+      };
     return this.#step(null);
   }
 
@@ -117,7 +120,8 @@ export class SyncStory {
   /** The violation without the names of the object and of the process. */
   get violated(): string | null {
     return (
-      this.#drill.violated?.replace(/^.*controller-manager-1 (has no more work planned for \S+ \S+ but )?/, "") ?? null
+      this.#harness.violated?.replace(/^.*controller-manager-1 (has no more work planned for \S+ \S+ but )?/, "") ??
+      null
     );
   }
 
@@ -125,7 +129,7 @@ export class SyncStory {
     const all = [...this.#objects.values()];
     const informers = [...new Set([...RESOURCES, ...all.map(resourceOf)])].map((resource) => ({
       spec: { resource },
-      resourceVersion: String(this.#drill.revision),
+      resourceVersion: String(this.#harness.revision),
       ...cacheOf(
         emptyCache([]),
         ["byController"],
@@ -134,9 +138,9 @@ export class SyncStory {
     }));
     const api = { informers, calls: orderedMapFrom(call === null ? [] : [[call.id, call]]) };
     const message = { kind: "apiAnswer", id: this.#call?.id, response: this.#answer };
-    const { now } = this.#drill;
+    const { now } = this.#harness;
     this.#call = call;
-    this.#drill.step(MANAGER, { api, slots: [this.#slot] }, { kind: "receive", now, wall: now, message } as Loose);
+    this.#harness.step(MANAGER, { api, slots: [this.#slot] }, { kind: "receive", now, wall: now, message } as Loose);
     return this;
   }
 }

@@ -15,7 +15,7 @@ import {
   scaled,
   selects,
 } from "../../cluster/objects.ts";
-import { watchDuties } from "./duties.ts";
+import { watchExpectedActions } from "./expected-actions.ts";
 import { statusWritten, syncsOf, type View } from "./syncs.ts";
 
 type Scalable = Pick<ReplicaSet, "metadata" | "spec">;
@@ -37,21 +37,21 @@ export const budgetStatusIsTrue: ClusterProperty = {
         const { view } = exchange;
         const written = statusWritten<PodDisruptionBudget>(exchange);
         const cached = view.get<PodDisruptionBudget>("poddisruptionbudgets", key);
-        const flaw = written === null || cached === null ? null : flawOfWrite(written, cached, view);
-        if (flaw !== null) context.violate(`${leader.id} writes budget ${key} ${flaw}`);
+        const violation = written === null || cached === null ? null : violationOfWrite(written, cached, view);
+        if (violation !== null) context.violate(`${leader.id} writes budget ${key} ${violation}`);
       },
     });
-    watchDuties(context, "disruption", ["poddisruptionbudgets", "pods"], function* ({ view, timerWall }) {
+    watchExpectedActions(context, "disruption", ["poddisruptionbudgets", "pods"], function* ({ view, timerWall }) {
       for (const budget of view.all<PodDisruptionBudget>("poddisruptionbudgets")) {
-        const flaw = flawOfPods(budget, budget, view, timerWall);
-        if (flaw !== null) yield [keyOf(budget), `leaves budget ${keyOf(budget)} ${flaw}`];
+        const violation = violationOfPods(budget, budget, view, timerWall);
+        if (violation !== null) yield [keyOf(budget), `leaves budget ${keyOf(budget)} ${violation}`];
       }
     });
     return syncs.monitor();
   },
 };
 
-function flawOfWrite(written: PodDisruptionBudget, cached: PodDisruptionBudget, view: View): string | null {
+function violationOfWrite(written: PodDisruptionBudget, cached: PodDisruptionBudget, view: View): string | null {
   const { expectedPods, desiredHealthy, currentHealthy = 0, disruptionsAllowed = 0, conditions } = written.status ?? {};
   if (isTrue(conditions, "DisruptionAllowed") !== disruptionsAllowed > 0)
     return `with a condition that contradicts its ${disruptionsAllowed} allowed disruptions`;
@@ -67,14 +67,14 @@ function flawOfWrite(written: PodDisruptionBudget, cached: PodDisruptionBudget, 
     return `with ${desiredHealthy} of ${expectedPods} pods desired, but its spec implies ${desired} of ${expected}`;
   const allowed = expected === 0 ? 0 : Math.max(0, currentHealthy - desired);
   if (disruptionsAllowed !== allowed) return `with ${disruptionsAllowed} allowed disruptions in place of ${allowed}`;
-  return flawOfPods(written, cached, view, view.wall);
+  return violationOfPods(written, cached, view, view.wall);
 }
 
 /**
  * Describes an error in the parts of a budget's status that follow from its pods, the evictions recorded in `cached`,
  * and the time. Returns null if there is none.
  */
-function flawOfPods(
+function violationOfPods(
   { status }: PodDisruptionBudget,
   cached: PodDisruptionBudget,
   view: View,

@@ -23,15 +23,15 @@ export const cronStartsDueJobs: ClusterProperty = {
       requested(sync, { request }) {
         const cron = cronJobOf(sync);
         if (request.verb !== "create" || cron === null) return;
-        const flaw = flawOf(sync, cron, request.object as Job);
-        if (flaw !== null) context.violate(`CronJob ${sync.key}: ${sync.leader.id} starts a Job ${flaw}`);
+        const violation = violationOf(sync, cron, request.object as Job);
+        if (violation !== null) context.violate(`CronJob ${sync.key}: ${sync.leader.id} starts a Job ${violation}`);
       },
     });
     return syncs.monitor();
   },
 };
 
-function flawOf(sync: Sync, cron: CronJob, job: Job): string | null {
+function violationOf(sync: Sync, cron: CronJob, job: Job): string | null {
   const { suspend, concurrencyPolicy = "Allow", jobTemplate } = cron.spec;
   if (suspend === true) return "although it is suspended";
   const at = scheduledTimeOf(job);

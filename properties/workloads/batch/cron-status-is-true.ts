@@ -15,8 +15,8 @@ export const cronStatusIsTrue: ClusterProperty = {
     syncs.listen("cronjob", {
       requested(sync, exchange) {
         const [cron, written] = [cronJobOf(sync), statusWritten<CronJob>(exchange)];
-        const flaw = cron === null || written === null ? null : flawOf(sync, cron, written);
-        if (flaw !== null) context.violate(`CronJob ${sync.key}: ${sync.leader.id} ${flaw}`);
+        const violation = cron === null || written === null ? null : violationOf(sync, cron, written);
+        if (violation !== null) context.violate(`CronJob ${sync.key}: ${sync.leader.id} ${violation}`);
       },
       ended(sync) {
         const job = unlistedJob(sync);
@@ -28,7 +28,7 @@ export const cronStatusIsTrue: ClusterProperty = {
   },
 };
 
-function flawOf(sync: Sync, cron: CronJob, { status = {} }: CronJob): string | null {
+function violationOf(sync: Sync, cron: CronJob, { status = {} }: CronJob): string | null {
   const { active = [], lastScheduleTime, lastSuccessfulTime = "" } = status;
   const { active: before = [], lastScheduleTime: scheduledBefore } = cron.status ?? {};
   const dropped = before.find((entry) => !active.some(({ uid }) => uid === entry.uid) && !isOver(sync, entry));

@@ -12,7 +12,7 @@ import {
   MINUTE_US,
   scheduledTimeOf,
 } from "./cron-facts.ts";
-import { mayHaveMissedEvents, type Poll, wasRefused, watchDuties } from "./duties.ts";
+import { mayHaveMissedEvents, type Poll, wasRefused, watchExpectedActions } from "./expected-actions.ts";
 import { finalConditionOf } from "./job-facts.ts";
 import { syncsOf } from "./syncs.ts";
 
@@ -27,7 +27,7 @@ export const cronsActInTime: ClusterProperty = {
   source:
     'kubernetes concepts, CronJob: "A CronJob creates a Job object approximately once per execution time of its schedule"; pkg/controller/cronjob/utils.go, nextScheduleTimeDuration',
   monitor(context) {
-    watchDuties(context, "cronjob", ["cronjobs", "jobs"], function* (poll) {
+    watchExpectedActions(context, "cronjob", ["cronjobs", "jobs"], function* (poll) {
       for (const cron of poll.view.all<CronJob>("cronjobs")) {
         const jobs = jobsOf(cron, poll.view);
         const omission = isDeleting(cron) ? null : (overdueCleanup(cron, jobs, poll) ?? overdueRun(cron, jobs, poll));

@@ -4,7 +4,7 @@ import type { Pod } from "../../../models/machinery/kinds/index.ts";
 import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, isActive, keyOf, microsOf } from "../../cluster/objects.ts";
-import { watchDuties } from "./duties.ts";
+import { watchExpectedActions } from "./expected-actions.ts";
 import { syncsOf, type View } from "./syncs.ts";
 
 export const disruptionTargetsExpire: ClusterProperty = {
@@ -25,7 +25,7 @@ export const disruptionTargetsExpire: ClusterProperty = {
           );
       },
     });
-    watchDuties(context, "disruption", ["pods"], ({ view, timerWall }) =>
+    watchExpectedActions(context, "disruption", ["pods"], ({ view, timerWall }) =>
       view
         .all<Pod>("pods")
         .filter((pod) => expiryOf(pod, view) <= timerWall)

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterDrill, objectOf, podOf } from "../../cluster/testing.ts";
+import { ClusterHarness, objectOf, podOf } from "../../cluster/testing.ts";
 import { evictionsAskTheBudget } from "./evictions-ask-the-budget.ts";
 import { at, conditions } from "./testing.ts";
 
@@ -9,20 +9,20 @@ const budget = (status: object, spec = {}) =>
     status: { observedGeneration: 1, desiredHealthy: 2, currentHealthy: 1, disruptionsAllowed: 0, ...status },
   });
 
-function asked(...objects: readonly object[]) {
-  const drill = new ClusterDrill(evictionsAskTheBudget);
-  for (const object of objects) drill.put(object);
+function requestEviction(...objects: readonly object[]) {
+  const harness = new ClusterHarness(evictionsAskTheBudget);
+  for (const object of objects) harness.put(object);
   const request = { verb: "create", resource: "pods", subresource: "eviction", namespace: "default", name: "a" };
-  return { drill, id: drill.call("kubectl", request) };
+  return { harness, id: harness.call("kubectl", request) };
 }
 
-function evicted(drill: ClusterDrill, ready: boolean): string | null {
+function evicted(harness: ClusterHarness, ready: boolean): string | null {
   const status = { conditions: conditions("DisruptionTarget", ...(ready ? ["Ready"] : [])) };
-  return drill.put(podOf("a", { status })).put(podOf("a", { status, deleting: true })).violated;
+  return harness.put(podOf("a", { status })).put(podOf("a", { status, deleting: true })).violated;
 }
 
 test("a ready pod needs a disruption of its budget, and the mark", () => {
-  const open = () => asked(podOf("a"), budget({ disruptionsAllowed: 1 })).drill;
+  const open = () => requestEviction(podOf("a"), budget({ disruptionsAllowed: 1 })).harness;
   expect(evicted(open().put(budget({ disruptedPods: { a: at(0) } })), true)).toBeNull();
   expect(evicted(open(), true)).toMatch(/without the consent of budget default\/web/);
   expect(open().put(podOf("a", { deleting: true })).violated).toMatch(/without the condition/);
@@ -30,29 +30,31 @@ test("a ready pod needs a disruption of its budget, and the mark", () => {
 
 test("the policy decides on a pod that is not ready", () => {
   const pod = podOf("a", { ready: false });
-  expect(evicted(asked(pod, budget({}, { unhealthyPodEvictionPolicy: "AlwaysAllow" })).drill, false)).toBeNull();
-  expect(evicted(asked(pod, budget({ currentHealthy: 2 })).drill, false)).toBeNull();
-  expect(evicted(asked(pod, budget({})).drill, false)).toMatch(/without the consent/);
+  expect(
+    evicted(requestEviction(pod, budget({}, { unhealthyPodEvictionPolicy: "AlwaysAllow" })).harness, false),
+  ).toBeNull();
+  expect(evicted(requestEviction(pod, budget({ currentHealthy: 2 })).harness, false)).toBeNull();
+  expect(evicted(requestEviction(pod, budget({})).harness, false)).toMatch(/without the consent/);
 });
 
 test("a refusal needs an exhausted budget", () => {
   const refused = (disruptionsAllowed: number) => {
-    const { drill, id } = asked(podOf("a"), budget({ disruptionsAllowed }));
+    const { harness, id } = requestEviction(podOf("a"), budget({ disruptionsAllowed }));
     const status = { code: 429, details: { causes: [{ reason: "DisruptionBudget" }] } };
-    return drill.answer(id, { kind: "status", status } as never).violated;
+    return harness.answer(id, { kind: "status", status } as never).violated;
   };
   expect(refused(0)).toBeNull();
   expect(refused(1)).toMatch(/although budget web allows it/);
 });
 
 test("a pod that goes with its namespace is not evicted", () => {
-  const { drill } = asked(podOf("a"), budget({}));
-  drill.call("controller-manager-1", { verb: "deletecollection", resource: "pods", namespace: "default" });
-  expect(drill.put(podOf("a", { deleting: true })).violated).toBeNull();
+  const { harness } = requestEviction(podOf("a"), budget({}));
+  harness.call("controller-manager-1", { verb: "deletecollection", resource: "pods", namespace: "default" });
+  expect(harness.put(podOf("a", { deleting: true })).violated).toBeNull();
 });
 
 test("an exhausted budget asks the client to try again", () => {
-  const { drill, id } = asked(podOf("a"), budget({}));
+  const { harness, id } = requestEviction(podOf("a"), budget({}));
   const status = { code: 500, message: "This pod has more than one PodDisruptionBudget" };
-  expect(drill.answer(id, { kind: "status", status } as never).violated).toMatch(/may allow it later/);
+  expect(harness.answer(id, { kind: "status", status } as never).violated).toMatch(/may allow it later/);
 });

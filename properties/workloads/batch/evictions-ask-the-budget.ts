@@ -42,8 +42,8 @@ export const evictionsAskTheBudget: ClusterProperty = {
         if (!isEviction(call) || response.kind !== "status") return;
         const key = keyOfRequest(call.request);
         if (response.status.code < 500) attempts.get(key)?.delete(call.id);
-        const flaw = flawOfRefusal(ledger, key, call.sentAt, response.status);
-        if (flaw !== null) context.violate(`${call.server} refuses to evict pod ${key}, ${flaw}`);
+        const violation = violationOfRefusal(ledger, key, call.sentAt, response.status);
+        if (violation !== null) context.violate(`${call.server} refuses to evict pod ${key}, ${violation}`);
       },
     });
     ledger.on<Pod>("pods", ({ key, before, after }) => {
@@ -51,8 +51,8 @@ export const evictionsAskTheBudget: ClusterProperty = {
       if (!sent?.size || before === null || isDeleting(before) || (after !== null && !isDeleting(after))) return;
       attempts.delete(key);
       if (deleted.has(key) || emptied.has(namespaceOf(key))) return;
-      const flaw = flawOfEviction(ledger, before, Math.min(...sent.values()));
-      if (flaw !== null) context.violate(`pod ${key} is evicted ${flaw}`);
+      const violation = violationOfEviction(ledger, before, Math.min(...sent.values()));
+      if (violation !== null) context.violate(`pod ${key} is evicted ${violation}`);
     });
     return calls.with();
   },
@@ -62,7 +62,7 @@ function isEviction({ request }: ApiCall): boolean {
   return request.verb === "create" && request.subresource === "eviction" && !request.dryRun;
 }
 
-function flawOfEviction(ledger: ClusterLedger, pod: Pod, since: Revision): string | null {
+function violationOfEviction(ledger: ClusterLedger, pod: Pod, since: Revision): string | null {
   const versions = ledger.changesBetween("pods", since, ledger.revision).filter(({ key }) => key === keyOf(pod));
   const isMarked = (one: Pod | null) => isTrue(one?.status?.conditions, "DisruptionTarget");
   if (!versions.some(({ before }) => isMarked(before as Pod | null))) return "without the condition DisruptionTarget";
@@ -79,7 +79,7 @@ function flawOfEviction(ledger: ClusterLedger, pod: Pod, since: Revision): strin
   return `without the consent of budget ${moments[0]!.map(keyOf).join(" and ")}`;
 }
 
-function flawOfRefusal(ledger: ClusterLedger, key: string, since: Revision, status: Status): string | null {
+function violationOfRefusal(ledger: ClusterLedger, key: string, since: Revision, status: Status): string | null {
   if (!blamesBudget(status)) return null;
   const stored = ledger.get<Pod>("pods", key);
   if (stored === undefined || stored.revision > since || ledger.lastRevision(BUDGETS) > since) return null;

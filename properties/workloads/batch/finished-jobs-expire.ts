@@ -2,7 +2,7 @@ import type { Micros } from "../../../models/kernel/index.ts";
 import type { Job } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, keyOf, microsOf } from "../../cluster/objects.ts";
-import { watchDuties } from "./duties.ts";
+import { watchExpectedActions } from "./expected-actions.ts";
 import { finalConditionOf } from "./job-facts.ts";
 import { answerOf, syncsOf } from "./syncs.ts";
 
@@ -23,7 +23,7 @@ export const finishedJobsExpire: ClusterProperty = {
     syncs.listen(CONTROLLER, {
       requested({ leader, key, exchanges }, { request, view }) {
         if (request.verb !== "delete") return;
-        const say = (flaw: string) => context.violate(`${leader.id} deletes Job ${key} ${flaw}`);
+        const say = (violation: string) => context.violate(`${leader.id} deletes Job ${key} ${violation}`);
         const live = exchanges.map(answerOf<Job>).findLast((job) => job !== null);
         if (!live) say("without reading its current time to live");
         else if (expiryOf(live) > view.wall) say("before its time to live is over");
@@ -31,7 +31,7 @@ export const finishedJobsExpire: ClusterProperty = {
         else if (request.options.propagationPolicy !== "Foreground") say("before its pods");
       },
     });
-    watchDuties(context, CONTROLLER, ["jobs"], ({ view, timerWall }) =>
+    watchExpectedActions(context, CONTROLLER, ["jobs"], ({ view, timerWall }) =>
       view
         .all<Job>("jobs")
         .filter((job) => expiryOf(job) <= timerWall)

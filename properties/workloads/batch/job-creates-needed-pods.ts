@@ -19,10 +19,11 @@ export const jobCreatesNeededPods: ClusterProperty = {
   source:
     'kubernetes API, JobSpec: parallelism, completions, suspend, podReplacementPolicy, backoffLimitPerIndex, managedBy; concepts, Jobs: "once any Pod has exited with success, no other Pod should still be doing any work"; pkg/controller/job/job_controller.go, manageJob',
   monitor: (context) =>
-    jobSyncsOf(context).judging(context, (jobSync, exchange) => {
+    jobSyncsOf(context).checkExchanges(context, (jobSync, exchange) => {
       const pod = podCreated(exchange);
-      const flaw = pod === undefined ? null : (whyUnneeded(jobSync) ?? whyTooFast(jobSync) ?? flawOfPod(jobSync, pod));
-      return flaw && `creates a pod ${flaw}`;
+      const violation =
+        pod === undefined ? null : (whyUnneeded(jobSync) ?? whyTooFast(jobSync) ?? violationOfPod(jobSync, pod));
+      return violation && `creates a pod ${violation}`;
     }),
 };
 
@@ -51,7 +52,7 @@ function whyTooFast({ sync, view }: JobSync): string | null {
   return hasFailed ? "in a new batch although a creation has failed" : null;
 }
 
-function flawOfPod({ sync, facts }: JobSync, pod: Pod): string | null {
+function violationOfPod({ sync, facts }: JobSync, pod: Pod): string | null {
   const { job, nextIndexes } = facts;
   if (!isTracked(pod)) return "without the tracking finalizer";
   if (!selects(job.spec.selector, pod.metadata.labels)) return "that the Job does not select";
@@ -67,7 +68,7 @@ function flawOfPod({ sync, facts }: JobSync, pod: Pod): string | null {
     pod.metadata.labels?.[JOB_INDEX_ANNOTATION] !== `${index}`
   )
     return `whose hostname or label lacks its index ${index}`;
-  return facts.limitsEachIndex ? flawOfCounts(facts, pod, index) : null;
+  return facts.limitsEachIndex ? violationOfCounts(facts, pod, index) : null;
 }
 
 function followsTemplate({ metadata, spec }: Pod, { spec: { template } }: Job, isIndexed: boolean): boolean {
@@ -86,7 +87,7 @@ function followsTemplate({ metadata, spec }: Pod, { spec: { template } }: Job, i
   );
 }
 
-function flawOfCounts(facts: JobFacts, pod: Pod, index: number): string | null {
+function violationOfCounts(facts: JobFacts, pod: Pod, index: number): string | null {
   const countsOf = (one: Pod, failures = 0, ignored = 0) =>
     `${numberIn(one, FAILURES) + failures} counted and ${numberIn(one, IGNORED_FAILURES) + ignored} ignored`;
   const after = facts.predecessorsOf(index).map((one) => (facts.counts(one) ? countsOf(one, 1) : countsOf(one, 0, 1)));

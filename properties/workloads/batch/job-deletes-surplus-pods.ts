@@ -13,10 +13,10 @@ export const jobDeletesSurplusPods: ClusterProperty = {
     "A Job that goes on deletes only surplus pods, the least advanced first, and does not let them count as failures.",
   source:
     'kubernetes API, JobSpec.suspend: "the Job controller will delete all active Pods"; pkg/controller/job/job_controller.go, activePodsForRemoval, deleteJobPods',
-  monitor: (context) => jobSyncsOf(context).judging(context, flawOfDeletion),
+  monitor: (context) => jobSyncsOf(context).checkExchanges(context, violationOfDeletion),
 };
 
-function flawOfDeletion(jobSync: JobSync, exchange: Exchange): string | null {
+function violationOfDeletion(jobSync: JobSync, exchange: Exchange): string | null {
   const { sync, facts, ending } = jobSync;
   if (exchange.request.verb !== "delete" || exchange.request.resource !== "pods") return null;
   const deletes = `deletes pod ${exchange.request.name}`;
@@ -27,8 +27,8 @@ function flawOfDeletion(jobSync: JobSync, exchange: Exchange): string | null {
   if (isDeleting(facts.job)) return `${deletes} although the Job is being deleted`;
   if (isTracked(pod) && !sync.exchanges.some((one) => podUntracked(facts, one) === pod && isAccepted(one)))
     return `${deletes} with its finalizer, so that it will count as failed`;
-  const flaw = facts.job.spec.suspend === true ? null : whyNeeded(jobSync, pod);
-  return flaw && `${deletes} ${flaw}`;
+  const violation = facts.job.spec.suspend === true ? null : whyNeeded(jobSync, pod);
+  return violation && `${deletes} ${violation}`;
 }
 
 function whyNeeded({ sync, facts }: JobSync, pod: Pod): string | null {

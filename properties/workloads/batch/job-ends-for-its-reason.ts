@@ -24,11 +24,11 @@ export const jobEndsForItsReason: ClusterProperty = {
         if (pod) creators.set(uidOf(pod), leader);
       },
     });
-    return jobSyncsOf(context).judging(context, (jobSync, exchange) => {
+    return jobSyncsOf(context).checkExchanges(context, (jobSync, exchange) => {
       const job = statusWritten<Job>(exchange);
       if (job === null) return null;
-      const flaw = flawOfReason(jobSync, job);
-      if (flaw !== null || finalConditionOf(job) === undefined) return flaw;
+      const violation = violationOfReason(jobSync, job);
+      if (violation !== null || finalConditionOf(job) === undefined) return violation;
       const { sync, view, facts } = jobSync;
       const unseen = ledger
         .podsOf(uidOf(job))
@@ -39,7 +39,7 @@ export const jobEndsForItsReason: ClusterProperty = {
   },
 };
 
-function flawOfReason({ facts, ending }: JobSync, job: Job): string | null {
+function violationOfReason({ facts, ending }: JobSync, job: Job): string | null {
   const final = finalConditionOf(job);
   const told: Ending | null =
     final === undefined

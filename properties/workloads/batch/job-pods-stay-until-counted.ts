@@ -25,10 +25,10 @@ export const jobPodsStayUntilCounted: ClusterProperty = {
           context.violate(`Job ${keyOf(job)}: ${leader.id} takes pod ${pod.metadata.name} for an orphan`);
       },
     });
-    return jobSyncsOf(context).judging(context, (jobSync, exchange) => {
+    return jobSyncsOf(context).checkExchanges(context, (jobSync, exchange) => {
       const pod = podUntracked(jobSync.facts, exchange);
-      const flaw = pod === undefined ? null : whyTracked(jobSync, pod);
-      return flaw && `removes the finalizer of pod ${pod!.metadata.name}, ${flaw}`;
+      const violation = pod === undefined ? null : whyTracked(jobSync, pod);
+      return violation && `removes the finalizer of pod ${pod!.metadata.name}, ${violation}`;
     });
   },
 };

@@ -13,16 +13,17 @@ export const jobStatusIsTrue: ClusterProperty = {
   source:
     'kubernetes API, JobStatus: active, ready, terminating, succeeded, failed, completedIndexes, failedIndexes; startTime "is reset every time a Job is resumed from suspension"',
   monitor: (context) =>
-    jobSyncsOf(context).judging(context, (jobSync, exchange) => {
+    jobSyncsOf(context).checkExchanges(context, (jobSync, exchange) => {
       const job = statusWritten<Job>(exchange);
       if (job === null) return null;
       if (isManagedElsewhere(job)) return `writes a status although ${job.spec.managedBy} manages the Job`;
-      const flaw = flawOfPods(jobSync, job) ?? flawOfTotals(jobSync, job) ?? flawOfStart(jobSync, job);
-      return flaw && `writes ${flaw}`;
+      const violation =
+        violationOfPods(jobSync, job) ?? violationOfTotals(jobSync, job) ?? violationOfStart(jobSync, job);
+      return violation && `writes ${violation}`;
     }),
 };
 
-function flawOfPods(jobSync: JobSync, { status = {} }: Job): string | null {
+function violationOfPods(jobSync: JobSync, { status = {} }: Job): string | null {
   const { sync, facts } = jobSync;
   const left = facts.active.filter((pod) => !wasRemoved(jobSync, pod));
   const right = {
@@ -41,7 +42,7 @@ function wasRemoved({ sync, facts, ending }: JobSync, pod: Pod): boolean {
   return sync.exchanges.some((one) => podDeleted(facts, one) === pod && (isAccepted(one) || isNotFound(one)));
 }
 
-function flawOfTotals({ facts, view }: JobSync, job: Job): string | null {
+function violationOfTotals({ facts, view }: JobSync, job: Job): string | null {
   for (const field of facts.isIndexed ? (["completedIndexes", "failedIndexes"] as const) : []) {
     const [told, right] = [indexesIn(job.status?.[field]).join(), [...facts[field]].join()];
     if (told !== right) return `${field} [${told}], but knows of [${right}]`;
@@ -62,7 +63,7 @@ function flawOfTotals({ facts, view }: JobSync, job: Job): string | null {
   return null;
 }
 
-function flawOfStart({ sync, facts }: JobSync, { spec, status = {} }: Job): string | null {
+function violationOfStart({ sync, facts }: JobSync, { spec, status = {} }: Job): string | null {
   const old = facts.job.status ?? {};
   const [was, is] = [isTrue(old.conditions, "Suspended"), isTrue(status.conditions, "Suspended")];
   const suspend = spec.suspend === true;

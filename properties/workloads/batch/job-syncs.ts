@@ -37,11 +37,11 @@ interface Memory {
 }
 
 /** Describes what is wrong with a request, as in `creates a pod although…`, or returns null if it is correct. */
-type Judge = (jobSync: JobSync, exchange: Exchange) => string | null;
+type RequestCheck = (jobSync: JobSync, exchange: Exchange) => string | null;
 
 class JobSyncs {
   readonly #context: ClusterContext;
-  readonly #judges: ((jobSync: JobSync, exchange: Exchange) => void)[] = [];
+  readonly #checks: ((jobSync: JobSync, exchange: Exchange) => void)[] = [];
   readonly #memories = new Map<Leader, Map<Uid, Memory>>();
   /** The latest sync of each Job, by manager and key. */
   readonly #latest = new Map<string, JobSync>();
@@ -55,14 +55,14 @@ class JobSyncs {
   }
 
   /**
-   * The monitor of a property that judges each request. A sync that adopts or releases pods is not judged, because its
+   * The monitor of a property that checks each request. A sync that adopts or releases pods is not checked, because its
    * caches do not show which pods it owns; the next one is.
    */
-  judging(context: ClusterContext, judge: Judge): Monitor<ClusterTypes> {
-    this.#judges.push((jobSync, exchange) => {
+  checkExchanges(context: ClusterContext, checkRequest: RequestCheck): Monitor<ClusterTypes> {
+    this.#checks.push((jobSync, exchange) => {
       const { leader, key } = jobSync.sync;
-      const flaw = judge(jobSync, exchange);
-      if (flaw !== null) context.violate(`Job ${key}: ${leader.id} ${flaw}`);
+      const violation = checkRequest(jobSync, exchange);
+      if (violation !== null) context.violate(`Job ${key}: ${leader.id} ${violation}`);
     });
     return syncsOf(this.#context).monitor();
   }
@@ -96,7 +96,7 @@ class JobSyncs {
     const jobSync = this.#latest.get(name);
     if (jobSync?.sync !== sync) return;
     if (exchanges.some(changesOwner)) this.#memoryOf(leader, jobSync.facts.job).streak = null;
-    else for (const judge of this.#judges) judge(jobSync, exchange);
+    else for (const checkRequest of this.#checks) checkRequest(jobSync, exchange);
   }
 
   #answered(sync: Sync, exchange: Exchange): void {

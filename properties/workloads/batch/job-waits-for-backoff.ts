@@ -13,7 +13,7 @@ export const jobWaitsForBackoff: ClusterProperty = {
   source:
     'kubernetes concepts, Jobs: failed pods "are recreated by the Job controller with an exponential back-off delay"; pkg/controller/job/backoff_utils.go',
   monitor: (context) =>
-    jobSyncsOf(context).judging(context, ({ facts, streak, view }, exchange) => {
+    jobSyncsOf(context).checkExchanges(context, ({ facts, streak, view }, exchange) => {
       const pod = podCreated(exchange);
       if (pod === undefined) return null;
       const leftUs = Math.min(...backoffEnds(facts, streak ?? NO_STREAK, facts.indexOf(pod), view)) - view.wall;

@@ -19,7 +19,7 @@ test("holds while the controller waits to retry, or its timer has missed a jump 
 test("violated by a missing pod, unless the cache is behind the store", () => {
   expect(story().sees(jobOf()).idles(6).violated).toMatch(/0 active pods, but it wants 2/);
   const lagging = story().ends({ failed: true }).sees(jobOf());
-  lagging.drill.put(jobPodOf("a"));
+  lagging.harness.put(jobPodOf("a"));
   expect(lagging.ends().idles(30).violated).toBeNull();
 });
 

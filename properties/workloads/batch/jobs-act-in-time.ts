@@ -2,7 +2,7 @@ import type { JobConfig } from "../../../models/controllers/job/types.ts";
 import type { Job, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, isReady, isTrue, joinKey, keyOf } from "../../cluster/objects.ts";
-import { mayHaveMissedEvents, type Poll, wasRefused, watchDuties } from "./duties.ts";
+import { mayHaveMissedEvents, type Poll, wasRefused, watchExpectedActions } from "./expected-actions.ts";
 import { backoffEnds, type Streak } from "./job-backoff.ts";
 import { announcedEnding, finalConditionOf, isManagedElsewhere, isTracked, type JobFacts } from "./job-facts.ts";
 import { jobSyncsOf, podCreated } from "./job-syncs.ts";
@@ -29,7 +29,7 @@ export const jobsActInTime: ClusterProperty = {
         if (podCreated(exchange) !== undefined) creations.set(`${sync.leader.id} ${sync.key}`, sync);
       },
     });
-    watchDuties(context, "job", ["jobs", "pods"], function* (poll) {
+    watchExpectedActions(context, "job", ["jobs", "pods"], function* (poll) {
       for (const job of poll.view.all<Job>("jobs")) {
         if (finalConditionOf(job) !== undefined || isDeleting(job) || isManagedElsewhere(job)) continue;
         const key = keyOf(job);

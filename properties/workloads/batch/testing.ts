@@ -9,7 +9,7 @@ import {
 } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, keyOf } from "../../cluster/objects.ts";
-import { ClusterDrill, type Loose, objectOf, ownedBy, podOf } from "../../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, ownedBy, podOf } from "../../cluster/testing.ts";
 
 const SETTINGS = {
   batchUs: 1_000_000,
@@ -23,7 +23,7 @@ const SETTINGS = {
 
 /** A leading manager with one controller, whose caches, requests and answers a test dictates. */
 export class SyncStory {
-  readonly drill: ClusterDrill;
+  readonly harness: ClusterHarness;
   readonly #key: string;
   readonly #objects = new Map<string, Loose>();
   #api: Loose = { calls: emptyOrderedMap(), informers: [] };
@@ -33,16 +33,16 @@ export class SyncStory {
 
   /** @param key the key of all its syncs */
   constructor(property: ClusterProperty, controller: string, key = "default/work") {
-    this.drill = new ClusterDrill(property);
+    this.harness = new ClusterHarness(property);
     this.#key = key;
     this.#slot = { name: controller, config: SETTINGS, started: true, queue: EMPTY_QUEUE, tasks: {} };
-    this.drill.process("controller-manager-1").state = { kind: "controllerManager", ...this.#state() } as never;
+    this.harness.process("controller-manager-1").state = { kind: "controllerManager", ...this.#state() } as never;
   }
 
   /** Writes these objects to the store, and lets the manager's informers show them. */
   sees(...objects: readonly Loose[]): this {
     for (const object of objects) {
-      this.drill.put(object);
+      this.harness.put(object);
       this.#objects.set(`${object.kind} ${keyOf(object)}`, object);
     }
     const resources = ["jobs", "pods", "cronjobs", "poddisruptionbudgets", "replicasets"];
@@ -110,7 +110,7 @@ export class SyncStory {
   /** Time passes, with a step in each second. */
   idles(seconds: number): this {
     for (let i = 0; i < seconds; i++) {
-      this.drill.after(1);
+      this.harness.after(1);
       this.#step();
     }
     return this;
@@ -123,7 +123,7 @@ export class SyncStory {
   }
 
   get violated(): string | null {
-    return this.drill.violated;
+    return this.harness.violated;
   }
 
   #informer(resource: string): Loose {
@@ -135,7 +135,7 @@ export class SyncStory {
       keys.set(uid, mapSet(keys.get(uid) ?? emptyOrderedMap(), keyOf(object), true));
     }
     const byController = [...keys].reduce((index, [uid, own]) => mapSet(index, uid, own), emptyOrderedMap<Loose>());
-    return { spec: { resource }, resourceVersion: String(this.drill.revision), objects, indexes: { byController } };
+    return { spec: { resource }, resourceVersion: String(this.harness.revision), objects, indexes: { byController } };
   }
 
   #state(): Loose {
@@ -143,8 +143,8 @@ export class SyncStory {
   }
 
   #step(input: Loose = { kind: "timer" }): this {
-    const { now } = this.drill;
-    this.drill.step("controller-manager-1", this.#state(), { ...input, now, wall: now + this.#jumpUs });
+    const { now } = this.harness;
+    this.harness.step("controller-manager-1", this.#state(), { ...input, now, wall: now + this.#jumpUs });
     return this;
   }
 }

@@ -45,39 +45,40 @@ export const commandsTakeEffect: ClusterProperty = {
         const run = config.kind === "kubectl" ? running.get(id) : undefined;
         if (run === undefined) return;
         running.delete(id);
-        const flaw = (response as KubectlResponse).kind === "done" ? flawOf(run.command, run.exchanges) : null;
-        if (flaw !== null) context.violate(`kubectl ${run.command.kind} succeeds, but ${flaw}`);
+        const violation =
+          (response as KubectlResponse).kind === "done" ? violationOf(run.command, run.exchanges) : null;
+        if (violation !== null) context.violate(`kubectl ${run.command.kind} succeeds, but ${violation}`);
       },
     };
   },
 };
 
-function flawOf(command: Command, exchanges: readonly Exchange[]): string | null {
-  if (command.kind === "apply" || command.kind === "create") return flawOfObjects(command, exchanges);
-  if (command.kind === "delete") return flawOfDeletion(command, exchanges);
+function violationOf(command: Command, exchanges: readonly Exchange[]): string | null {
+  if (command.kind === "apply" || command.kind === "create") return violationOfObjects(command, exchanges);
+  if (command.kind === "delete") return violationOfDeletion(command, exchanges);
   const last = exchanges.at(-1)!;
   if (refusalIn(last) !== null) return `its last request has failed with ${refusalIn(last)}`;
   switch (command.kind) {
     case "cordon":
       return isCordoned(last) === command.unschedulable ? null : `leaves node ${command.node} as it was`;
     case "drain":
-      return flawOfDrain(command, exchanges);
+      return violationOfDrain(command, exchanges);
     case "get":
       return last.response.kind === "list" && last.response.continue === "" ? null : "has not read the last page";
     case "raw":
       return null;
     case "rolloutUndo":
-      return flawOfUndo(command, exchanges);
+      return violationOfUndo(command, exchanges);
     case "setImage":
-      return flawOfImages(command, exchanges);
+      return violationOfImages(command, exchanges);
     case "taint":
-      return flawOfTaints(command, exchanges);
+      return violationOfTaints(command, exchanges);
     default:
       return last.request.verb === "get" ? "has written nothing" : null;
   }
 }
 
-function flawOfObjects({ kind, objects }: Of<"apply" | "create">, exchanges: readonly Exchange[]): string | null {
+function violationOfObjects({ kind, objects }: Of<"apply" | "create">, exchanges: readonly Exchange[]): string | null {
   for (const [index, manifest] of objects.entries()) {
     const what = `${manifest.kind} ${manifest.metadata.name}`;
     const own = exchanges.filter(({ stage }) => stage.kind === "object" && stage.index === index);
@@ -93,7 +94,7 @@ function flawOfObjects({ kind, objects }: Of<"apply" | "create">, exchanges: rea
   return null;
 }
 
-function flawOfDeletion({ name, wait }: Of<"delete">, exchanges: readonly Exchange[]): string | null {
+function violationOfDeletion({ name, wait }: Of<"delete">, exchanges: readonly Exchange[]): string | null {
   const last = exchanges.at(-1)!;
   const refusal = refusalIn(last);
   if (refusal !== null) return refusal === "NotFound" ? null : `its last request has failed with ${refusal}`;
@@ -107,7 +108,7 @@ function isCordoned(exchange: Exchange): boolean {
   return (objectIn(exchange) as Node | undefined)?.spec?.unschedulable === true;
 }
 
-function flawOfDrain({ node }: Of<"drain">, exchanges: readonly Exchange[]): string | null {
+function violationOfDrain({ node }: Of<"drain">, exchanges: readonly Exchange[]): string | null {
   const listed = exchanges.findIndex(itemsIn);
   if (!exchanges.slice(0, listed).some(isCordoned)) return `has not cordoned node ${node} first`;
   const pods = (itemsIn(exchanges[listed]) ?? []) as readonly Pod[];
@@ -127,7 +128,7 @@ function flawOfDrain({ node }: Of<"drain">, exchanges: readonly Exchange[]): str
   return null;
 }
 
-function flawOfUndo({ resource, toRevision }: Of<"rolloutUndo">, exchanges: readonly Exchange[]): string | null {
+function violationOfUndo({ resource, toRevision }: Of<"rolloutUndo">, exchanges: readonly Exchange[]): string | null {
   const { read, result } = editOf<Deployment>(exchanges);
   const history = itemsIn(exchanges.findLast(itemsIn)) ?? [];
   const templates = new Map<number, PodTemplateSpec | undefined>();
@@ -145,7 +146,7 @@ function flawOfUndo({ resource, toRevision }: Of<"rolloutUndo">, exchanges: read
   return same(templateOf(wanted), templateOf(result.spec.template)) ? null : `has not restored revision ${number}`;
 }
 
-function flawOfImages({ container, image }: Of<"setImage">, exchanges: readonly Exchange[]): string | null {
+function violationOfImages({ container, image }: Of<"setImage">, exchanges: readonly Exchange[]): string | null {
   const { read, result } = editOf(exchanges);
   const containersOf = (object: KubeObject | undefined) =>
     (object?.kind === "Pod" ? (object as Pod) : (object as Deployment | undefined)?.spec?.template)?.spec.containers ??
@@ -158,7 +159,7 @@ function flawOfImages({ container, image }: Of<"setImage">, exchanges: readonly 
     : `has not given the image ${image} to just the container ${container}`;
 }
 
-function flawOfTaints({ node, add, remove }: Of<"taint">, exchanges: readonly Exchange[]): string | null {
+function violationOfTaints({ node, add, remove }: Of<"taint">, exchanges: readonly Exchange[]): string | null {
   const { read, result } = editOf<Node>(exchanges);
   const others = (read?.spec?.taints ?? []).filter((old) =>
     [...add, ...remove].every(({ key, effect }) => key !== old.key || (effect || old.effect) !== old.effect),

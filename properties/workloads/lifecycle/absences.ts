@@ -1,8 +1,8 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { keyOfRequest } from "../../cluster/calls.ts";
+import type { LeaderSession } from "./leader-sessions.ts";
 import { isSuccess, type Sync } from "./sync.ts";
-import type { Term } from "./terms.ts";
 
 /** A tolerance for the controller's timers, because after a pause the timers that are due fire in any order. */
 const SLACK_US: Micros = 2_000_000;
@@ -13,7 +13,7 @@ const SLACK_US: Micros = 2_000_000;
  * discoverDeletedNodes).
  */
 export class Absences {
-  readonly #term: Term;
+  readonly #session: LeaderSession;
   /** When each node was first missing: deleted, or named by a pod without being known. */
   readonly #missingSince = new Map<string, Micros>();
   /** The total time for which the controller has been idle since its manager became the leader. */
@@ -22,38 +22,38 @@ export class Absences {
   readonly #shownAt = new Map<string, Micros>();
 
   /** @param forgetsAfterUs how long an idle controller may take to notice that a missing node is back */
-  constructor(term: Term, controller: string, forgetsAfterUs: Micros) {
-    this.#term = term;
+  constructor(session: LeaderSession, controller: string, forgetsAfterUs: Micros) {
+    this.#session = session;
     this.#countIdleTime(controller);
     this.#followReads(controller);
-    term.onSeen<Pod>("pods", (_key, _before, after) => this.#miss(after?.spec.nodeName ?? ""));
-    term.onSeen<Node>("nodes", (name) => {
+    session.onSeen<Pod>("pods", (_key, _before, after) => this.#miss(after?.spec.nodeName ?? ""));
+    session.onSeen<Node>("nodes", (name) => {
       const shownAt = this.#shownAt.get(name) ?? this.#idleUs;
-      if (term.views.get("nodes", name) === undefined) this.#shownAt.delete(name);
+      if (session.views.get("nodes", name) === undefined) this.#shownAt.delete(name);
       else this.#shownAt.set(name, shownAt);
       // The first list of pods may come before that of nodes.
-      if (term.slot(controller)?.started !== true || this.#idleUs - shownAt > forgetsAfterUs + SLACK_US)
+      if (session.slot(controller)?.started !== true || this.#idleUs - shownAt > forgetsAfterUs + SLACK_US)
         this.#missingSince.delete(name);
       this.#miss(name);
     });
   }
 
   missedUs(node: string): Micros {
-    const { nowUs } = this.#term;
+    const { nowUs } = this.#session;
     return nowUs - (this.#missingSince.get(node) ?? nowUs);
   }
 
   #miss(name: string): void {
-    if (name !== "" && !this.#missingSince.has(name) && this.#term.views.get("nodes", name) === undefined)
-      this.#missingSince.set(name, this.#term.nowUs);
+    if (name !== "" && !this.#missingSince.has(name) && this.#session.views.get("nodes", name) === undefined)
+      this.#missingSince.set(name, this.#session.nowUs);
   }
 
   #countIdleTime(controller: string): void {
-    const term = this.#term;
+    const session = this.#session;
     let idleSinceUs: Micros | null = null;
-    term.onStep(() => {
-      this.#idleUs += term.awakeUs - (idleSinceUs ?? term.awakeUs);
-      idleSinceUs = term.isIdle(controller) ? term.awakeUs : null;
+    session.onStep(() => {
+      this.#idleUs += session.awakeUs - (idleSinceUs ?? session.awakeUs);
+      idleSinceUs = session.isIdle(controller) ? session.awakeUs : null;
     });
   }
 
@@ -63,13 +63,13 @@ export class Absences {
    */
   #followReads(controller: string): void {
     const reads = new Map<string, { readonly sync: Sync; readonly atUs: Micros }>();
-    this.#term.judge(controller, (request, sync) => {
+    this.#session.checkRequests(controller, (request, sync) => {
       if (request.verb !== "get" || request.resource !== "nodes") return null;
       const name = keyOfRequest(request);
       const [last, sinceUs] = [reads.get(name), this.#missingSince.get(name)];
       if (last !== undefined && sinceUs !== undefined && isSuccess(last.sync.answerTo("get", "nodes", name)))
         this.#missingSince.set(name, Math.max(sinceUs, last.atUs));
-      reads.set(name, { sync, atUs: this.#term.nowUs });
+      reads.set(name, { sync, atUs: this.#session.nowUs });
       return null;
     });
   }

@@ -11,12 +11,12 @@ import type {
 import { OUT_OF_SERVICE_TAINT } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, isTerminal, uidOf } from "../../cluster/objects.ts";
-import { type Duty, expectInTime } from "./duties.ts";
+import { type ExpectedAction, expectInTime } from "./expected-actions.ts";
+import { eachSession, type LeaderSession } from "./leader-sessions.ts";
 import { readinessOf } from "./node-health.ts";
 import { CLAIMS, claimKeyOf, claimUidOf, scheduledUsers, VOLUMES } from "./storage.ts";
 import { isMissing, type Sync } from "./sync.ts";
 import { taintsOf } from "./taint-changes.ts";
-import { eachTerm, type Term } from "./terms.ts";
 import type { Views } from "./views.ts";
 
 const CONTROLLER = "persistentvolume-attach-detach";
@@ -29,56 +29,56 @@ export const attachmentsFollowPods: ClusterProperty = {
     "A volume is attached to exactly the nodes whose pods use it. It is detached when it is unmounted, and by force only from a node that is out of service, or unhealthy after the wait.",
   source:
     "kubernetes concepts, Node Shutdowns, Forced storage detach on timeout; pkg/controller/volume/attachdetach/reconciler/reconciler.go, reconcile",
-  monitor: eachTerm((term) => {
-    if (term.slot(CONTROLLER) === undefined) return;
+  monitor: eachSession((session) => {
+    if (session.slot(CONTROLLER) === undefined) return;
     /** For each attachment, the earliest time since which no pod may have needed it. */
     const unneededSince = new Map<Uid, Micros>();
     const deletedNodes = new Map<string, readonly Node[]>();
     /** The attachments whose node was deleted while it did not have their volume mounted. */
     const abandoned = new Set<Uid>();
-    term.onSeen<Node>("nodes", (name, before, after) => {
+    session.onSeen<Node>("nodes", (name, before, after) => {
       if (before !== undefined && after !== undefined) return;
       // Also consider the node's last stored version, because one batch of events may contain both its last status and
       // its deletion.
-      const last = term.ledger.lastChanges("nodes").get(name)?.before as Node | null | undefined;
+      const last = session.ledger.lastChanges("nodes").get(name)?.before as Node | null | undefined;
       const versions = after === undefined ? [before!, ...(last ? [last] : [])] : [];
       deletedNodes.set(name, versions);
-      const isSure = last && before && uidOf(last) === uidOf(before) && term.slot(CONTROLLER)!.started;
-      for (const attachment of term.views.all<VolumeAttachment>(ATTACHMENTS)) {
+      const isSure = last && before && uidOf(last) === uidOf(before) && session.slot(CONTROLLER)!.started;
+      for (const attachment of session.views.all<VolumeAttachment>(ATTACHMENTS)) {
         const { nodeName, source } = attachment.spec;
         if (nodeName !== name) continue;
         const isUnmounted =
-          isSure && !versions.some((node) => hasMounted(term.views, node, source.persistentVolumeName));
+          isSure && !versions.some((node) => hasMounted(session.views, node, source.persistentVolumeName));
         if (isUnmounted) abandoned.add(uidOf(attachment));
         else abandoned.delete(uidOf(attachment));
       }
     });
     let [changes, lookedAt] = [0, 0];
     for (const resource of [ATTACHMENTS, CLAIMS, VOLUMES, "pods"])
-      term.onSeen(resource, () => {
+      session.onSeen(resource, () => {
         changes++;
       });
-    term.onStep(() => {
+    session.onStep(() => {
       if (changes === lookedAt) return;
       lookedAt = changes;
-      for (const attachment of term.views.all<VolumeAttachment>(ATTACHMENTS)) {
+      for (const attachment of session.views.all<VolumeAttachment>(ATTACHMENTS)) {
         const uid = uidOf(attachment);
-        if (!isNeeded(term.views, attachment)) unneededSince.set(uid, unneededSince.get(uid) ?? term.nowUs);
-        else if (attachment.status?.attached === true && term.isIdle(CONTROLLER)) unneededSince.delete(uid);
+        if (!isNeeded(session.views, attachment)) unneededSince.set(uid, unneededSince.get(uid) ?? session.nowUs);
+        else if (attachment.status?.attached === true && session.isIdle(CONTROLLER)) unneededSince.delete(uid);
       }
     });
-    term.judge(
+    session.checkRequests(
       CONTROLLER,
       (request, sync) =>
-        whyWrong(term, request, unneededSince, deletedNodes) ??
-        whyUnverified(term, request, sync) ??
-        wrongAttacher(term, request),
+        whyWrong(session, request, unneededSince, deletedNodes) ??
+        whyUnverified(session, request, sync) ??
+        wrongAttacher(session, request),
     );
-    expectInTime(term, CONTROLLER, RESOURCES, () => dutiesOf(term, changes, abandoned));
+    expectInTime(session, CONTROLLER, RESOURCES, () => expectedActionsOf(session, changes, abandoned));
   }),
 };
 
-const unmountUsOf = (term: Term) => term.setting(CONTROLLER, "unmountUs", 360_000_000);
+const unmountUsOf = (session: LeaderSession) => session.setting(CONTROLLER, "unmountUs", 360_000_000);
 
 /** The nodes with pods that use a volume. A pod that is being deleted counts until its containers have ended. */
 function nodesUsing(views: Views, volume: Volume | undefined): readonly string[] {
@@ -115,20 +115,20 @@ function isOutOfService(node: Node): boolean {
 }
 
 /** How long a volume that no pod needs must stay attached. */
-function detachWaitOf(term: Term, { spec }: VolumeAttachment): Micros {
-  const node = term.views.get<Node>("nodes", spec.nodeName);
-  if (node === undefined) return unmountUsOf(term);
-  if (!hasMounted(term.views, node, spec.source.persistentVolumeName) || isOutOfService(node)) return 0;
-  return readinessOf(node) === "True" ? Number.POSITIVE_INFINITY : unmountUsOf(term);
+function detachWaitOf(session: LeaderSession, { spec }: VolumeAttachment): Micros {
+  const node = session.views.get<Node>("nodes", spec.nodeName);
+  if (node === undefined) return unmountUsOf(session);
+  if (!hasMounted(session.views, node, spec.source.persistentVolumeName) || isOutOfService(node)) return 0;
+  return readinessOf(node) === "True" ? Number.POSITIVE_INFINITY : unmountUsOf(session);
 }
 
 function whyWrong(
-  term: Term,
+  session: LeaderSession,
   request: ApiRequest,
   unneededSince: ReadonlyMap<Uid, Micros>,
   deletedNodes: ReadonlyMap<string, readonly Node[]>,
 ): string | null {
-  const { views } = term;
+  const { views } = session;
   if (request.verb === "create") {
     const attachment = request.object as VolumeAttachment;
     const { nodeName, source } = attachment.spec;
@@ -147,8 +147,8 @@ function whyWrong(
   const { nodeName, source } = attachment.spec;
   const last = views.get<Node>("nodes", nodeName) === undefined ? deletedNodes.get(nodeName) : undefined;
   if (last?.some((node) => !hasMounted(views, node, source.persistentVolumeName))) return null;
-  const waitedUs = term.nowUs - (unneededSince.get(uidOf(attachment)) ?? term.nowUs);
-  if (waitedUs >= detachWaitOf(term, attachment)) return null;
+  const waitedUs = session.nowUs - (unneededSince.get(uidOf(attachment)) ?? session.nowUs);
+  if (waitedUs >= detachWaitOf(session, attachment)) return null;
   return `${detaches}, which may still have it mounted, ${Math.round(waitedUs / 1_000)} ms after its last use`;
 }
 
@@ -156,13 +156,13 @@ function whyWrong(
  * Describes a new VolumeAttachment with the wrong attacher, or returns null. A CSI volume is attached by its driver,
  * unless that driver needs no attachment (pkg/volume/csi/csi_plugin.go, CanAttach).
  */
-function wrongAttacher(term: Term, request: ApiRequest): string | null {
+function wrongAttacher(session: LeaderSession, request: ApiRequest): string | null {
   if (request.verb !== "create") return null;
   const { attacher, source } = (request.object as VolumeAttachment).spec;
-  const { spec } = term.views.get<Volume>(VOLUMES, source.persistentVolumeName) ?? {};
+  const { spec } = session.views.get<Volume>(VOLUMES, source.persistentVolumeName) ?? {};
   const driver = (spec as { readonly csi?: { readonly driver?: string } } | undefined)?.csi?.driver;
   if (driver === undefined) return null;
-  const isAttachless = term.setting<readonly string[]>(CONTROLLER, "attachlessDrivers", []).includes(driver);
+  const isAttachless = session.setting<readonly string[]>(CONTROLLER, "attachlessDrivers", []).includes(driver);
   if (attacher === (isAttachless ? NO_ATTACHER : driver)) return null;
   return `names ${attacher} as the attacher of volume ${source.persistentVolumeName}`;
 }
@@ -171,7 +171,7 @@ function wrongAttacher(term: Term, request: ApiRequest): string | null {
  * Describes a detachment that the controller has not verified, or returns null. If its cache says that the volume is
  * unmounted, it must confirm that by reading the Node from the API (verifyVolumeIsSafeToDetach).
  */
-function whyUnverified({ views }: Term, request: ApiRequest, sync: Sync): string | null {
+function whyUnverified({ views }: LeaderSession, request: ApiRequest, sync: Sync): string | null {
   const attachment = request.verb === "delete" ? views.get<VolumeAttachment>(ATTACHMENTS, request.name) : undefined;
   if (attachment === undefined) return null;
   const { nodeName, source } = attachment.spec;
@@ -188,16 +188,21 @@ function whyUnverified({ views }: Term, request: ApiRequest, sync: Sync): string
  * @param version counts the changes that the informers have shown. Any pod may need a volume for a moment, and the
  *   controller's wait then begins again.
  */
-function* dutiesOf(term: Term, version: number, abandoned: ReadonlySet<Uid>): Iterable<Duty> {
-  const { views } = term;
+function* expectedActionsOf(
+  session: LeaderSession,
+  version: number,
+  abandoned: ReadonlySet<Uid>,
+): Iterable<ExpectedAction> {
+  const { views } = session;
   for (const attachment of views.all<VolumeAttachment>(ATTACHMENTS)) {
     const { attacher, nodeName, source } = attachment.spec;
     const name = source.persistentVolumeName;
-    const driverUs = (setting: string) => (attacher === NO_ATTACHER ? 0 : term.setting(CONTROLLER, setting, 5_000_000));
+    const driverUs = (setting: string) =>
+      attacher === NO_ATTACHER ? 0 : session.setting(CONTROLLER, setting, 5_000_000);
     const what = `detached volume ${name} from ${nodeName}`;
     if (isDeleting(attachment)) yield { what, version, withinUs: driverUs("detachUs") };
     else if (!isNeeded(views, attachment)) {
-      const withinUs = abandoned.has(uidOf(attachment)) ? 0 : detachWaitOf(term, attachment);
+      const withinUs = abandoned.has(uidOf(attachment)) ? 0 : detachWaitOf(session, attachment);
       yield withinUs === 0 ? { what } : { what, version, withinUs };
     } else if (attachment.status?.attached !== true && attachmentsOf(views, name).length === 1)
       yield { what: `finished attaching volume ${name} to ${nodeName}`, version, withinUs: driverUs("attachUs") };

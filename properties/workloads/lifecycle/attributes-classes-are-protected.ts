@@ -4,8 +4,8 @@ import { runsPlugins } from "../../cluster/admission.ts";
 import type { ClusterContext, ClusterProperty } from "../../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../../cluster/ledger.ts";
 import { isDeleting, keyOf } from "../../cluster/objects.ts";
-import { expectInTime } from "./duties.ts";
-import { eachTerm, type Term } from "./terms.ts";
+import { expectInTime } from "./expected-actions.ts";
+import { eachSession, type LeaderSession } from "./leader-sessions.ts";
 import { hasFinalizer, versionOf } from "./views.ts";
 
 const CONTROLLER = "volumeattributesclass-protection";
@@ -37,7 +37,7 @@ export const attributesClassesAreProtected: ClusterProperty = {
       if (before === null && after !== null && !isProtected(after) && protectsNewClasses(context))
         context.violate(`the new VolumeAttributesClass ${key} has no protection`, { revision });
     });
-    return eachTerm(watch)(context);
+    return eachSession(watch)(context);
   },
 };
 
@@ -46,24 +46,24 @@ function protectsNewClasses(context: ClusterContext): boolean {
   return isOn && runsPlugins(context, "StorageObjectInUseProtection");
 }
 
-function watch(term: Term): void {
+function watch(session: LeaderSession): void {
   const userOf = (name: string) =>
-    USERS.flatMap((resource) => term.views.all<User>(resource)).find(({ spec, status }) =>
+    USERS.flatMap((resource) => session.views.all<User>(resource)).find(({ spec, status }) =>
       [
         spec?.volumeAttributesClassName,
         status?.currentVolumeAttributesClassName,
         status?.modifyVolumeStatus?.targetVolumeAttributesClassName,
       ].includes(name),
     );
-  term.judge(CONTROLLER, (request) => {
+  session.checkRequests(CONTROLLER, (request) => {
     if (request.verb !== "update" || isProtected(request.object)) return null;
     const releases = `releases VolumeAttributesClass ${request.name}`;
     if (!isDeleting(request.object)) return `${releases}, which is not being deleted`;
     const user = userOf(request.name);
     return user === undefined ? null : `${releases}, although ${user.kind} ${keyOf(user)} names it`;
   });
-  expectInTime(term, CONTROLLER, [ATTRIBUTES_CLASSES, ...USERS], function* () {
-    for (const one of term.views.all(ATTRIBUTES_CLASSES)) {
+  expectInTime(session, CONTROLLER, [ATTRIBUTES_CLASSES, ...USERS], function* () {
+    for (const one of session.views.all(ATTRIBUTES_CLASSES)) {
       const [{ name }, version] = [one.metadata, versionOf(one)];
       if (!isDeleting(one) && !isProtected(one)) yield { what: `protected VolumeAttributesClass ${name}`, version };
       if (isDeleting(one) && isProtected(one) && userOf(name) === undefined)

@@ -5,7 +5,8 @@ import type {
 } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, keyOf, same, uidOf } from "../../cluster/objects.ts";
-import { expectInTime } from "./duties.ts";
+import { expectInTime } from "./expected-actions.ts";
+import { eachSession } from "./leader-sessions.ts";
 import {
   BINDER,
   CLAIMS,
@@ -22,7 +23,6 @@ import {
   whyUnsuitable,
 } from "./storage.ts";
 import type { Sync } from "./sync.ts";
-import { eachTerm } from "./terms.ts";
 import { type Views, versionOf } from "./views.ts";
 
 /**
@@ -36,17 +36,17 @@ export const claimsGetTheBestVolume: ClusterProperty = {
     "A claim is bound at once to the best volume that suits it, gets a new one only if none does, and reports what it has.",
   source:
     "kubernetes concepts, Persistent Volumes, Binding, Provisioning; pkg/controller/volume/persistentvolume: index.go, findByClaim; pv_controller.go, syncUnboundClaim, syncBoundClaim, bind",
-  monitor: eachTerm((term) => {
-    term.judge(BINDER, (request, sync) => {
+  monitor: eachSession((session) => {
+    session.checkRequests(BINDER, (request, sync) => {
       if (request.verb === "create") return whyNotProvisioned(sync.views, request.object as Volume);
       if (request.verb !== "update") return null;
       if (request.object.metadata.resourceVersion === undefined)
         return `writes ${request.resource} ${keyOf(request.object)} without naming the version that it read`;
       return request.resource === VOLUMES ? whyNotChosen(request, sync) : whyUntrue(request, sync);
     });
-    expectInTime(term, BINDER, [CLAIMS, VOLUMES, "storageclasses", "pods"], function* () {
-      for (const claim of term.views.all<Claim>(CLAIMS)) {
-        const what = isDeleting(claim) ? null : bindingDue(term.views, claim);
+    expectInTime(session, BINDER, [CLAIMS, VOLUMES, "storageclasses", "pods"], function* () {
+      for (const claim of session.views.all<Claim>(CLAIMS)) {
+        const what = isDeleting(claim) ? null : bindingDue(session.views, claim);
         if (what !== null) yield { what, version: versionOf(claim) };
       }
     });

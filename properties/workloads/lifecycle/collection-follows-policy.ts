@@ -3,6 +3,7 @@ import type { KubeObject, ObjectMeta, OwnerReference, Uid } from "../../../model
 import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { same, uidOf } from "../../cluster/objects.ts";
+import { eachSession, type LeaderSession } from "./leader-sessions.ts";
 import {
   awaits,
   blocks,
@@ -15,7 +16,6 @@ import {
   placeOfOwner,
 } from "./owners.ts";
 import { isMissing, type Sync } from "./sync.ts";
-import { eachTerm, type Term } from "./terms.ts";
 import { hasFinalizer, type Views, versionOf } from "./views.ts";
 
 /**
@@ -36,21 +36,21 @@ export const collectionFollowsPolicy: ClusterProperty = {
     "The garbage collector deletes an object, or takes an owner from it, only as its owners and their propagation policies demand, and lets an owner go only after its dependents.",
   source:
     "kubernetes concepts, Garbage Collection, Cascading deletion; pkg/controller/garbagecollector/garbagecollector.go, attemptToDeleteItem, processDeletingDependentsItem, attemptToOrphanWorker",
-  monitor: eachTerm((term) => {
-    term.judge(GARBAGE_COLLECTOR, (request, sync) => {
-      if (request.verb === "delete") return whyNotGarbage(term, request, sync);
+  monitor: eachSession((session) => {
+    session.checkRequests(GARBAGE_COLLECTOR, (request, sync) => {
+      if (request.verb === "delete") return whyNotGarbage(session, request, sync);
       if (request.verb !== "patch") return null;
       const { metadata } = request.patch as unknown as { readonly metadata: Partial<ObjectMeta> };
       if (metadata.uid === undefined)
         return `changes ${request.resource} ${keyOfRequest(request)} without naming its UID`;
-      if (metadata.finalizers !== undefined) return whyStillHeld(term, request, metadata, sync);
+      if (metadata.finalizers !== undefined) return whyStillHeld(session, request, metadata, sync);
       const removed = (metadata.ownerReferences ?? []).filter((reference) => "$patch" in reference);
-      return removed.map(({ uid }) => whyStillOwner(term, request, uid, sync)).find((why) => why !== null) ?? null;
+      return removed.map(({ uid }) => whyStillOwner(session, request, uid, sync)).find((why) => why !== null) ?? null;
     });
   }),
 };
 
-function stateOf({ ledger }: Term, sync: Sync, item: KubeObject, reference: OwnerReference): OwnerState {
+function stateOf({ ledger }: LeaderSession, sync: Sync, item: KubeObject, reference: OwnerReference): OwnerState {
   const place = placeOfOwner(item, reference);
   if (place === null) return "unconfirmed";
   const response = sync.answerTo("get", place.resource, place.key);
@@ -67,7 +67,7 @@ function itemOf({ exchanges: [first] }: Sync, request: ApiRequest): KubeObject |
   return isIt && first.response?.kind === "object" ? first.response.object : undefined;
 }
 
-function whyNotGarbage(term: Term, request: DeleteRequest, sync: Sync): string | null {
+function whyNotGarbage(session: LeaderSession, request: DeleteRequest, sync: Sync): string | null {
   const { resource, options } = request;
   const key = keyOfRequest(request);
   const item = itemOf(sync, request);
@@ -82,14 +82,14 @@ function whyNotGarbage(term: Term, request: DeleteRequest, sync: Sync): string |
   }
   if (options.preconditions.resourceVersion === undefined)
     return `collects ${nameOf(item)} in whatever version, although it may have got another owner`;
-  const states = owners.map((reference) => stateOf(term, sync, item, reference));
+  const states = owners.map((reference) => stateOf(session, sync, item, reference));
   const live = owners.find((_, at) => states[at] === "solid" || states[at] === "unconfirmed");
   if (live !== undefined) return `collects ${nameOf(item)} without knowing that its owner ${live.name} is gone`;
-  const mayCloseCycle = unchangedDependents(term, sync.views, uidOf(item)).some((one) => awaits(one, FOREGROUND));
+  const mayCloseCycle = unchangedDependents(session, sync.views, uidOf(item)).some((one) => awaits(one, FOREGROUND));
   const blocking = ownersOf(sync.told(resource, key)!).find(({ blockOwnerDeletion }) => blockOwnerDeletion === true);
   if (states.includes("waiting") && mayCloseCycle && blocking !== undefined)
     return `collects ${nameOf(item)}, which may be in a cycle, while it still blocks its owner ${blocking.name}`;
-  const allowed = policiesFor(term, item, states.includes("waiting"), sync);
+  const allowed = policiesFor(session, item, states.includes("waiting"), sync);
   if (allowed.includes(options.propagationPolicy ?? "")) return null;
   return `collects ${nameOf(item)} with the policy ${options.propagationPolicy}, not ${allowed.join(" or ")}`;
 }
@@ -98,41 +98,47 @@ function whyNotGarbage(term: Term, request: DeleteRequest, sync: Sync): string |
  * Returns the acceptable propagation policies for the deletion of a dependent. A foreground deletion is passed on to
  * dependents that have dependents of their own. Otherwise the object's finalizers decide.
  */
-function policiesFor(term: Term, item: KubeObject, isAwaited: boolean, sync: Sync): readonly string[] {
+function policiesFor(session: LeaderSession, item: KubeObject, isAwaited: boolean, sync: Sync): readonly string[] {
   const own = hasFinalizer(item, ORPHAN) ? "Orphan" : hasFinalizer(item, FOREGROUND) ? "Foreground" : "Background";
   if (!isAwaited) return [own];
-  return unchangedDependents(term, sync.views, uidOf(item)).length > 0 ? ["Foreground"] : ["Foreground", own];
+  return unchangedDependents(session, sync.views, uidOf(item)).length > 0 ? ["Foreground"] : ["Foreground", own];
 }
 
 /** The dependents that the informers showed, and that are still stored in this version. */
-function unchangedDependents({ ledger }: Term, views: Views, owner: Uid): readonly KubeObject[] {
+function unchangedDependents({ ledger }: LeaderSession, views: Views, owner: Uid): readonly KubeObject[] {
   return dependentsIn(views, owner).filter((one) => ledger.byUid(uidOf(one))?.revision === versionOf(one));
 }
 
-function whyStillOwner(term: Term, request: ApiRequest, owner: Uid, sync: Sync): string | null {
+function whyStillOwner(session: LeaderSession, request: ApiRequest, owner: Uid, sync: Sync): string | null {
   const item = itemOf(sync, request);
   const of = `${request.resource} ${keyOfRequest(request)}`;
   if (item === undefined) {
-    const stored = term.ledger.byUid(owner);
+    const stored = session.ledger.byUid(owner);
     if (stored === undefined || stored.object.metadata.deletionTimestamp !== undefined) return null;
     return `orphans ${of}, although its owner ${nameOf(stored.object)} is not being deleted`;
   }
-  const states = new Map(ownersOf(item).map((reference) => [reference, stateOf(term, sync, item, reference)]));
+  const states = new Map(ownersOf(item).map((reference) => [reference, stateOf(session, sync, item, reference)]));
   const named = [...states].filter(([{ uid }]) => uid === owner);
   if (named.every(([, state]) => state === "solid" || state === "unconfirmed"))
     return `removes the reference of ${of} to its live owner ${named[0]?.[0].name ?? owner}`;
   return [...states.values()].includes("solid") ? null : `removes the last owners of ${of} instead of deleting it`;
 }
 
-function whyStillHeld(term: Term, request: ApiRequest, patch: Partial<ObjectMeta>, sync: Sync): string | null {
+function whyStillHeld(
+  session: LeaderSession,
+  request: ApiRequest,
+  patch: Partial<ObjectMeta>,
+  sync: Sync,
+): string | null {
   const owner = sync.told(request.resource, keyOfRequest(request));
   if (owner === undefined || patch.resourceVersion !== owner.metadata.resourceVersion)
     return `replaces the finalizers of ${request.resource} ${keyOfRequest(request)} without naming the version that it read`;
   const removed = (owner.metadata.finalizers ?? []).filter((one) => patch.finalizers?.includes(one) !== true);
   const foreign = removed.find((one) => one !== ORPHAN && one !== FOREGROUND);
   if (foreign !== undefined) return `removes the finalizer ${foreign} of ${nameOf(owner)}`;
-  const dependents = unchangedDependents(term, sync.views, uidOf(owner));
-  const isInCycle = (one: KubeObject) => [sync.views, term.views].some((views) => waitsFor(views, one, uidOf(owner)));
+  const dependents = unchangedDependents(session, sync.views, uidOf(owner));
+  const isInCycle = (one: KubeObject) =>
+    [sync.views, session.views].some((views) => waitsFor(views, one, uidOf(owner)));
   const left = dependents.find((one) => removed.includes(ORPHAN) || (blocks(one, uidOf(owner)) && !isInCycle(one)));
   if (left === undefined || removed.length === 0) return null;
   return `removes the finalizer ${removed[0]} of ${nameOf(owner)}, which still has the dependent ${nameOf(left)}`;

@@ -2,10 +2,10 @@ import type { Micros } from "../../../models/kernel/index.ts";
 import type { Node } from "../../../models/machinery/kinds/index.ts";
 import { NOT_READY_TAINT, UNREACHABLE_TAINT } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { type Duty, expectInTime } from "./duties.ts";
+import { type ExpectedAction, expectInTime } from "./expected-actions.ts";
+import { eachSession, type LeaderSession } from "./leader-sessions.ts";
 import { isCounted, NODE_LIFECYCLE, type NodeHealth, nodeHealthOf, readinessOf, zoneOf } from "./node-health.ts";
 import { evicts, nameOfTaint, taintChangeOf, taintsOf } from "./taint-changes.ts";
-import { eachTerm, type Term } from "./terms.ts";
 import { versionOf } from "./views.ts";
 
 /**
@@ -19,11 +19,11 @@ export const evictionTaintsFollowReadiness: ClusterProperty = {
     "A node has the NoExecute taint of its Ready condition, as soon as the state of its zone allows and no sooner.",
   source:
     "kubernetes concepts, Nodes, Rate limits on eviction; Taints and Tolerations, Taint based Evictions; pkg/controller/nodelifecycle, processTaintBaseEviction, handleDisruption",
-  monitor: eachTerm((term) => {
-    const health = nodeHealthOf(term);
-    const sizesOf = followZoneSizes(term, health);
-    const whyTooSoon = partialDisruptionLimit(term, health, sizesOf);
-    term.judge(NODE_LIFECYCLE, (request, sync) => {
+  monitor: eachSession((session) => {
+    const health = nodeHealthOf(session);
+    const sizesOf = followZoneSizes(session, health);
+    const whyTooSoon = partialDisruptionLimit(session, health, sizesOf);
+    session.checkRequests(NODE_LIFECYCLE, (request, sync) => {
       const change = sync.isFirstRequest ? taintChangeOf(request, sync) : null;
       if (change === null) return null;
       const { name } = change.node.metadata;
@@ -49,12 +49,12 @@ export const evictionTaintsFollowReadiness: ClusterProperty = {
     const idOf = (node: Node) => JSON.stringify([node.metadata.uid, taintsOf(node).filter(evicts)]);
     /** By zone: how many nodes have left it that may still be in its queue. */
     const departed = new Map<string, number>();
-    term.onSeen<Node>("nodes", (name, before, after) => {
+    session.onSeen<Node>("nodes", (name, before, after) => {
       if (before === undefined || (after !== undefined && zoneOf(after) === zoneOf(before))) return;
       if (health.mayBe(name, "False", "Unknown")) departed.set(zoneOf(before), (departed.get(zoneOf(before)) ?? 0) + 1);
     });
-    expectInTime(term, NODE_LIFECYCLE, ["nodes"], function* () {
-      const nodes = term.views.all<Node>("nodes");
+    expectInTime(session, NODE_LIFECYCLE, ["nodes"], function* () {
+      const nodes = session.views.all<Node>("nodes");
       const withTaint = nodes.filter((node) => taintsOf(node).some(evicts));
       const isAnyReady = !health.mayBeFullDisruption();
       const areAllLost = !isAnyReady && nodes.filter(isCounted).every((node) => readinessOf(node) !== "True");
@@ -62,33 +62,35 @@ export const evictionTaintsFollowReadiness: ClusterProperty = {
       for (const node of withTaint) {
         const { name } = node.metadata;
         const readiness = readinessOf(node);
-        const duty = { version: `${versionOf(node)} ${health.changes}`, withinUs: health.periodUs };
+        const action = { version: `${versionOf(node)} ${health.changes}`, withinUs: health.periodUs };
         const wrong = { False: UNREACHABLE_TAINT, Unknown: NOT_READY_TAINT, True: "", none: "" }[readiness];
         if (readiness === "True" && !health.mayBe(name, "Unknown"))
-          yield { ...duty, what: `removed the NoExecute taint of the ready node ${name}` };
+          yield { ...action, what: `removed the NoExecute taint of the ready node ${name}` };
         else if (areAllLost && seen.includes(idOf(node)) && isCounted(node))
-          yield { ...duty, what: `removed the NoExecute taint of node ${name} in a full disruption` };
+          yield { ...action, what: `removed the NoExecute taint of node ${name} in a full disruption` };
         else if (isAnyReady && taintsOf(node).some((taint) => evicts(taint) && taint.key === wrong))
           if (!health.mayBe(name, readiness === "False" ? "Unknown" : "False"))
-            yield { ...duty, what: `replaced the taint ${wrong}:NoExecute of node ${name}` };
+            yield { ...action, what: `replaced the taint ${wrong}:NoExecute of node ${name}` };
       }
-      if (isAnyReady) yield* taintsDue(term, health, nodes, departed, sizesOf);
+      if (isAnyReady) yield* taintsDue(session, health, nodes, departed, sizesOf);
     });
   }),
 };
 
 /** Whether a zone with `size` nodes, of which `lost` are not ready, is partially disrupted. */
-function isPartial(term: Term, lost: number, size: number): boolean {
-  return lost > 2 && lost < size && lost * 100 >= size * term.setting(NODE_LIFECYCLE, "unhealthyZonePercent", 55);
+function isPartial(session: LeaderSession, lost: number, size: number): boolean {
+  return lost > 2 && lost < size && lost * 100 >= size * session.setting(NODE_LIFECYCLE, "unhealthyZonePercent", 55);
 }
 
 /**
  * Returns the interval between two taints in a partially disrupted zone. It is infinite for a small zone, which gets no
  * taints.
  */
-function reducedIntervalOf(term: Term, size: number): Micros {
-  const isLarge = size > term.setting(NODE_LIFECYCLE, "largeClusterThreshold", 50);
-  return isLarge ? term.setting(NODE_LIFECYCLE, "secondaryEvictionIntervalUs", 100_000_000) : Number.POSITIVE_INFINITY;
+function reducedIntervalOf(session: LeaderSession, size: number): Micros {
+  const isLarge = size > session.setting(NODE_LIFECYCLE, "largeClusterThreshold", 50);
+  return isLarge
+    ? session.setting(NODE_LIFECYCLE, "secondaryEvictionIntervalUs", 100_000_000)
+    : Number.POSITIVE_INFINITY;
 }
 
 /** The sizes that a zone may have had when it became partially disrupted, beside its present one. */
@@ -98,7 +100,7 @@ type SizesOf = (zone: string) => readonly number[];
  * Tracks the sizes that each zone may have had when it became partially disrupted. The controller sets a zone's
  * eviction rate only when its state changes, and not when its size does (handleDisruption).
  */
-function followZoneSizes(term: Term, health: NodeHealth): SizesOf {
+function followZoneSizes(session: LeaderSession, health: NodeHealth): SizesOf {
   const members = new Map<string, Set<string>>();
   const sizes = new Map<string, Set<number>>();
   const groupOf = (node: Node | undefined) => (node !== undefined && isCounted(node) ? zoneOf(node) : null);
@@ -110,7 +112,7 @@ function followZoneSizes(term: Term, health: NodeHealth): SizesOf {
     if (lost > 2) sizes.set(zone, (sizes.get(zone) ?? new Set<number>()).add(names.size));
     return names;
   };
-  term.onSeen<Node>("nodes", (name, before, after) => {
+  session.onSeen<Node>("nodes", (name, before, after) => {
     const [from, to] = [groupOf(before), groupOf(after)];
     if (from === to) return;
     if (from !== null) changing(from).delete(name);
@@ -120,23 +122,27 @@ function followZoneSizes(term: Term, health: NodeHealth): SizesOf {
 }
 
 /** Returns a function that says why a node must not be tainted now, if its zone is certainly partially disrupted. */
-function partialDisruptionLimit(term: Term, health: NodeHealth, sizesOf: SizesOf): (node: Node) => string | null {
+function partialDisruptionLimit(
+  session: LeaderSession,
+  health: NodeHealth,
+  sizesOf: SizesOf,
+): (node: Node) => string | null {
   const last = new Map<string, { readonly name: string; readonly atUs: Micros; readonly changes: number }>();
   return (node) => {
     const { name } = node.metadata;
     const zone = zoneOf(node);
-    const peers = term.views.all<Node>("nodes").filter((one) => isCounted(one) && zoneOf(one) === zone);
+    const peers = session.views.all<Node>("nodes").filter((one) => isCounted(one) && zoneOf(one) === zone);
     const lost = peers.filter(({ metadata }) => health.isLost(metadata.name)).length;
     const hasReady = peers.some(({ metadata }) => !health.mayBe(metadata.name, "False", "Unknown", "none"));
-    if (!health.knowsZones(name) || !hasReady || !isPartial(term, lost, peers.length)) return null;
-    const intervalUs = reducedIntervalOf(term, Math.max(peers.length, ...sizesOf(zone)));
+    if (!health.knowsZones(name) || !hasReady || !isPartial(session, lost, peers.length)) return null;
+    const intervalUs = reducedIntervalOf(session, Math.max(peers.length, ...sizesOf(zone)));
     const before = last.get(zone);
-    last.set(zone, { name, atUs: term.nowUs, changes: health.changes });
+    last.set(zone, { name, atUs: session.nowUs, changes: health.changes });
     const state = `${lost} of the ${peers.length} nodes of its zone are not ready`;
     if (intervalUs === Number.POSITIVE_INFINITY) return `taints node ${name} to evict its pods, but ${state}`;
-    if (before?.changes !== health.changes || before.name === name || term.nowUs - before.atUs >= intervalUs)
+    if (before?.changes !== health.changes || before.name === name || session.nowUs - before.atUs >= intervalUs)
       return null;
-    return `taints node ${name} ${Math.round((term.nowUs - before.atUs) / 1_000)} ms after ${before.name}, but ${state}`;
+    return `taints node ${name} ${Math.round((session.nowUs - before.atUs) / 1_000)} ms after ${before.name}, but ${state}`;
   };
 }
 
@@ -145,21 +151,21 @@ function partialDisruptionLimit(term: Term, health: NodeHealth, sizesOf: SizesOf
  * those nodes must get it.
  */
 function* taintsDue(
-  term: Term,
+  session: LeaderSession,
   health: NodeHealth,
   nodes: readonly Node[],
   departed: ReadonlyMap<string, number>,
   sizesOf: SizesOf,
-): Iterable<Duty> {
+): Iterable<ExpectedAction> {
   const isLost = (node: Node) => readinessOf(node) === "False" || readinessOf(node) === "Unknown";
   const waiting = nodes.filter((node) => isLost(node) && !taintsOf(node).some(evicts));
   for (const zone of new Set(waiting.map(zoneOf))) {
     const members = nodes.filter((node) => zoneOf(node) === zone);
     const peers = members.filter(isCounted);
     const lost = peers.filter((node) => readinessOf(node) !== "True").length;
-    const normalUs = term.setting(NODE_LIFECYCLE, "evictionIntervalUs", 10_000_000);
-    const reducedUs = reducedIntervalOf(term, Math.min(peers.length, ...sizesOf(zone)));
-    const intervalUs = isPartial(term, lost, peers.length) ? reducedUs : normalUs;
+    const normalUs = session.setting(NODE_LIFECYCLE, "evictionIntervalUs", 10_000_000);
+    const reducedUs = reducedIntervalOf(session, Math.min(peers.length, ...sizesOf(zone)));
+    const intervalUs = isPartial(session, lost, peers.length) ? reducedUs : normalUs;
     const names = waiting.filter((node) => members.includes(node)).map(({ metadata }) => metadata.name);
     // A deleted node uses up a turn in the rate-limited queue (RateLimitedTimedQueue.Try), and so does a tainted node
     // that a stale cache shows as untainted.

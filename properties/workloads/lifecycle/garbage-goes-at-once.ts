@@ -1,7 +1,8 @@
 import type { KubeObject, Uid } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, keyOf, uidOf } from "../../cluster/objects.ts";
-import { type Duty, expectInTime } from "./duties.ts";
+import { type ExpectedAction, expectInTime } from "./expected-actions.ts";
+import { eachSession, type LeaderSession } from "./leader-sessions.ts";
 import {
   awaits,
   blocks,
@@ -15,7 +16,6 @@ import {
   ownersOf,
   placeOfOwner,
 } from "./owners.ts";
-import { eachTerm, type Term } from "./terms.ts";
 import { type Views, versionOf } from "./views.ts";
 
 /**
@@ -29,29 +29,31 @@ export const garbageGoesAtOnce: ClusterProperty = {
     "The garbage collector does not rest while an object names an owner that is gone or waits for it, or while a deletion waits only for the collector.",
   source:
     "kubernetes concepts, Garbage Collection, Cascading deletion; pkg/controller/garbagecollector/graph_builder.go, processGraphChanges",
-  monitor: eachTerm((term) => {
+  monitor: eachSession((session) => {
     /**
      * For each owner UID, the contents of the informers before the list or the events in which the owner's foreground
      * deletion began.
      */
     const waiting = new Map<Uid, Views>();
-    term.onSeen("*", (_key, before, after) => {
+    session.onSeen("*", (_key, before, after) => {
       const isWaiting = after !== undefined && awaits(after, FOREGROUND);
-      if (isWaiting && !waiting.has(uidOf(after))) waiting.set(uidOf(after), term.earlierViews);
+      if (isWaiting && !waiting.has(uidOf(after))) waiting.set(uidOf(after), session.earlierViews);
       else if (!isWaiting && before !== undefined) waiting.delete(uidOf(before));
     });
-    const collected = () => collectedIn(term.views);
-    expectInTime(term, GARBAGE_COLLECTOR, collected, function* () {
+    const collected = () => collectedIn(session.views);
+    expectInTime(session, GARBAGE_COLLECTOR, collected, function* () {
       for (const resource of collected())
-        for (const object of term.views.all(resource)) {
-          const what = isDeleting(object) ? deletionDue(term, object) : collectionDue(term, resource, object, waiting);
-          if (what !== null) yield { what, version: versionOf(object) } satisfies Duty;
+        for (const object of session.views.all(resource)) {
+          const what = isDeleting(object)
+            ? deletionDue(session, object)
+            : collectionDue(session, resource, object, waiting);
+          if (what !== null) yield { what, version: versionOf(object) } satisfies ExpectedAction;
         }
     });
   }),
 };
 
-function deletionDue({ views }: Term, object: KubeObject): string | null {
+function deletionDue({ views }: LeaderSession, object: KubeObject): string | null {
   if (awaits(object, ORPHAN)) return `orphaned the dependents of ${nameOf(object)}`;
   const uid = uidOf(object);
   if (!awaits(object, FOREGROUND) || dependentsIn(views, uid).some((one) => blocks(one, uid))) return null;
@@ -59,7 +61,7 @@ function deletionDue({ views }: Term, object: KubeObject): string | null {
 }
 
 function collectionDue(
-  { ledger, views }: Term,
+  { ledger, views }: LeaderSession,
   resource: string,
   object: KubeObject,
   waiting: ReadonlyMap<Uid, Views>,

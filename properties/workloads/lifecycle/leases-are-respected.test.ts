@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { emptyOrderedMap, mapSet } from "../../../models/kernel/index.ts";
 import { ELECTION_DEFAULTS } from "../../../models/machinery/client/election.ts";
-import { ClusterDrill, type Loose } from "../../cluster/testing.ts";
+import { ClusterHarness, type Loose } from "../../cluster/testing.ts";
 import { leasesAreRespected } from "./leases-are-respected.ts";
 
 const ID = "scheduler-1";
@@ -16,17 +16,17 @@ type Step = readonly [second: number, told: Loose, asks: "get" | "update" | null
 
 function violationOf(...steps: readonly Step[]): string | null {
   const state = { api: { calls: emptyOrderedMap() }, election: { identity: "me", leading: false } };
-  const drill = new ClusterDrill(leasesAreRespected, [ID], { [ID]: state });
-  const process = drill.process(ID);
+  const harness = new ClusterHarness(leasesAreRespected, [ID], { [ID]: state });
+  const process = harness.process(ID);
   process.config = { ...process.config, election: { ...ELECTION_DEFAULTS, namespace: "kube-system" } } as Loose;
   for (const [at, [second, told, verb, leading = false]] of steps.entries()) {
     const request = { verb, resource: "leases", namespace: "kube-system", object: TAKEN };
     const calls = verb === null ? emptyOrderedMap() : mapSet(emptyOrderedMap(), `${at}`, { request });
     const message = { kind: "apiAnswer", id: `${at - 1}`, response: { kind: "object", object: told } };
     const input = { now: second * 1_000_000, ...(told === null ? { kind: "timer" } : { kind: "receive", message }) };
-    drill.step(ID, { api: { calls }, election: { identity: "me", leading } }, input as Loose);
+    harness.step(ID, { api: { calls }, election: { identity: "me", leading } }, input as Loose);
   }
-  return drill.violated;
+  return harness.violated;
 }
 
 const SEEN: readonly Step[] = [

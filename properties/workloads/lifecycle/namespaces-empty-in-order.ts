@@ -4,9 +4,9 @@ import type { KubeObject, Namespace, Pod } from "../../../models/machinery/kinds
 import { RESOURCES } from "../../../models/machinery/resources.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, isDeleting, isTrue, keyOf, same, uidOf } from "../../cluster/objects.ts";
-import { type Duty, expectInTime } from "./duties.ts";
+import { type ExpectedAction, expectInTime } from "./expected-actions.ts";
+import { eachSession, type LeaderSession } from "./leader-sessions.ts";
 import { isSuccess, type Sync } from "./sync.ts";
-import { eachTerm, type Term } from "./terms.ts";
 
 const CONTROLLER = "namespace";
 const FINALIZER = "kubernetes";
@@ -19,25 +19,25 @@ export const namespacesEmptyInOrder: ClusterProperty = {
     "A deleted namespace is emptied after its grace period, pods first; it says what remains, and is finalized when nothing does.",
   source:
     "kubernetes pkg/controller/namespace: namespaceDeletionGracePeriod; deletion/namespaced_resources_deleter.go, Delete, deleteAllContent; KEP-5080, Ordered Namespace Deletion",
-  monitor: eachTerm((term) => {
-    const graceUs = term.setting(CONTROLLER, "gracePeriodUs", 5_000_000);
-    const resources = [...BUILT_IN, ...term.setting<readonly ResourceName[]>(CONTROLLER, "customResources", [])];
+  monitor: eachSession((session) => {
+    const graceUs = session.setting(CONTROLLER, "gracePeriodUs", 5_000_000);
+    const resources = [...BUILT_IN, ...session.setting<readonly ResourceName[]>(CONTROLLER, "customResources", [])];
     /** When each namespace was first seen being deleted. The key is its name, as in the controller's work queue. */
     const deletedAt = new Map<string, Micros>();
-    term.onSeen("namespaces", (name, before, after) => {
+    session.onSeen("namespaces", (name, before, after) => {
       // A namespace that is gone or replaced also counts, because one batch of events may contain both the start and
       // the end of its deletion.
       const mayBeDeleted = after === undefined || isDeleting(after) || (before && uidOf(before) !== uidOf(after));
-      if (mayBeDeleted && !deletedAt.has(name)) deletedAt.set(name, term.nowUs);
+      if (mayBeDeleted && !deletedAt.has(name)) deletedAt.set(name, session.nowUs);
     });
-    term.judge(CONTROLLER, (request, sync) => {
+    session.checkRequests(CONTROLLER, (request, sync) => {
       if (request.verb === "update") return whyUntrue(request, sync, resources);
       if (request.verb !== "deletecollection") return null;
       const { resource, namespace: name } = request;
       const namespace = sync.told<Namespace>("namespaces", name);
       if (namespace === undefined || !isDeleting(namespace) || namespace.status?.phase !== "Terminating")
         return `deletes the ${resource} of namespace ${name}, which is not terminating`;
-      const passedUs = term.nowUs - (deletedAt.get(name) ?? Number.NEGATIVE_INFINITY);
+      const passedUs = session.nowUs - (deletedAt.get(name) ?? Number.NEGATIVE_INFINITY);
       if (passedUs < graceUs) return `empties namespace ${name} ${Math.round(passedUs / 1_000)} ms after its deletion`;
       const hasAsked = sync.exchanges.some(({ request: { verb, resource } }) => verb === "list" && resource === "pods");
       if (resource === "pods" || (hasAsked && (sync.listed("pods") ?? []).length === 0)) return null;
@@ -47,16 +47,16 @@ export const namespacesEmptyInOrder: ClusterProperty = {
      * The longest time that any object in a namespace may take to be deleted. The controller syncs again after half of
      * this time.
      */
-    let longestSeconds = term.setting(CONTROLLER, "finalizerEstimateSeconds", 15);
-    term.onSeen<Pod>("pods", (_key, _before, pod) => {
+    let longestSeconds = session.setting(CONTROLLER, "finalizerEstimateSeconds", 15);
+    session.onSeen<Pod>("pods", (_key, _before, pod) => {
       longestSeconds = Math.max(longestSeconds, pod?.spec.terminationGracePeriodSeconds ?? 0);
     });
-    expectInTime(term, CONTROLLER, ["namespaces"], function* (): Iterable<Duty> {
+    expectInTime(session, CONTROLLER, ["namespaces"], function* (): Iterable<ExpectedAction> {
       const withinUs = Math.max(graceUs, (longestSeconds / 2 + 1) * 1_000_000);
-      for (const namespace of term.views.all<Namespace>("namespaces")) {
+      for (const namespace of session.views.all<Namespace>("namespaces")) {
         const isHeld = isDeleting(namespace) && namespace.spec?.finalizers?.includes(FINALIZER) === true;
-        const duty = isHeld ? nextStep(term, namespace, resources) : null;
-        if (duty !== null) yield { what: duty.what, version: `${uidOf(namespace)} ${duty.version}`, withinUs };
+        const action = isHeld ? nextStep(session, namespace, resources) : null;
+        if (action !== null) yield { what: action.what, version: `${uidOf(namespace)} ${action.version}`, withinUs };
       }
     });
   }),
@@ -66,7 +66,11 @@ export const namespacesEmptyInOrder: ClusterProperty = {
  * Returns the next action that is expected for a terminating namespace, or null if the controller only waits for
  * objects that are being deleted.
  */
-function nextStep({ ledger }: Term, { metadata, status }: Namespace, resources: readonly ResourceName[]): Duty | null {
+function nextStep(
+  { ledger }: LeaderSession,
+  { metadata, status }: Namespace,
+  resources: readonly ResourceName[],
+): ExpectedAction | null {
   const namespace = metadata.name;
   const inside = (resource: ResourceName) =>
     [...ledger.all(resource).values()].filter(({ object }) => object.metadata.namespace === namespace);

@@ -1,8 +1,8 @@
 import type { ConfigMap, Namespace } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, same } from "../../cluster/objects.ts";
-import { expectInTime } from "./duties.ts";
-import { eachTerm } from "./terms.ts";
+import { expectInTime } from "./expected-actions.ts";
+import { eachSession } from "./leader-sessions.ts";
 
 const PUBLISHER = "root-ca-certificate-publisher";
 
@@ -18,18 +18,18 @@ export const namespacesHaveTheirContents: ClusterProperty = {
   summary: "Each active namespace gets its default service account and the root certificate, and no other does.",
   source:
     "kubernetes pkg/controller/serviceaccount/serviceaccounts_controller.go, syncNamespace; pkg/controller/certificates/rootcacertpublisher/publisher.go, syncNamespace",
-  monitor: eachTerm((term) => {
+  monitor: eachSession((session) => {
     for (const { controller, resource, name } of KEPT) {
-      const data = controller === PUBLISHER ? { "ca.crt": term.setting(PUBLISHER, "authority", "") } : undefined;
-      term.judge(controller, (request) => {
-        const namespace = term.views.get<Namespace>("namespaces", request.namespace);
+      const data = controller === PUBLISHER ? { "ca.crt": session.setting(PUBLISHER, "authority", "") } : undefined;
+      session.checkRequests(controller, (request) => {
+        const namespace = session.views.get<Namespace>("namespaces", request.namespace);
         if (namespace !== undefined && !isDeleting(namespace)) return null;
         return `writes ${resource} ${name} in namespace ${request.namespace}, which is not active`;
       });
-      expectInTime(term, controller, ["namespaces", resource], function* () {
-        for (const namespace of term.views.all<Namespace>("namespaces")) {
+      expectInTime(session, controller, ["namespaces", resource], function* () {
+        for (const namespace of session.views.all<Namespace>("namespaces")) {
           const key = `${namespace.metadata.name}/${name}`;
-          const present = term.views.get<ConfigMap>(resource, key);
+          const present = session.views.get<ConfigMap>(resource, key);
           if (isDeleting(namespace) || (present !== undefined && same(present.data, data))) continue;
           yield { what: `${present === undefined ? "created" : "restored"} ${resource} ${key}` };
         }

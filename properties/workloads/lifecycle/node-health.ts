@@ -3,7 +3,7 @@ import type { Micros } from "../../../models/kernel/index.ts";
 import type { Lease, Node } from "../../../models/machinery/kinds/index.ts";
 import { EXCLUDE_DISRUPTION_LABEL, REGION_LABEL, ZONE_LABEL } from "../../../models/machinery/well-known.ts";
 import { conditionOf } from "../../cluster/objects.ts";
-import type { Term } from "./terms.ts";
+import type { LeaderSession } from "./leader-sessions.ts";
 
 export const NODE_LIFECYCLE = "node-lifecycle";
 
@@ -52,7 +52,7 @@ export class NodeHealth {
   readonly periodUs: Micros;
   /** Counts the changes of readiness, and of the nodes of any zone. */
   changes = 0;
-  readonly #term: Term;
+  readonly #session: LeaderSession;
   readonly #nodes = new Map<string, Health>();
   /**
    * When a node was last added, removed, or moved to another zone. When the controller starts, all nodes count as
@@ -65,21 +65,21 @@ export class NodeHealth {
    */
   #backlogAt: Micros = NEVER;
 
-  constructor(term: Term) {
-    this.#term = term;
-    this.periodUs = term.setting(NODE_LIFECYCLE, "nodeMonitorPeriodUs", 5_000_000);
-    term.onSeen<Node>("nodes", (key, before, after) => this.#nodeSeen(key, before, after));
-    term.onSeen<Lease>("leases", (_key, _before, after) => this.#leaseSeen(after));
-    term.judge(NODE_LIFECYCLE, (request, { isRetry }) => {
+  constructor(session: LeaderSession) {
+    this.#session = session;
+    this.periodUs = session.setting(NODE_LIFECYCLE, "nodeMonitorPeriodUs", 5_000_000);
+    session.onSeen<Node>("nodes", (key, before, after) => this.#nodeSeen(key, before, after));
+    session.onSeen<Lease>("leases", (_key, _before, after) => this.#leaseSeen(after));
+    session.checkRequests(NODE_LIFECYCLE, (request, { isRetry }) => {
       const marksUnknown = request.verb === "update" && request.resource === "nodes" && !isRetry;
       const health = marksUnknown ? this.#nodes.get(request.name) : undefined;
-      if (health !== undefined) health.foundSilent = { atUs: term.awakeUs, signs: health.signs };
+      if (health !== undefined) health.foundSilent = { atUs: session.awakeUs, signs: health.signs };
       return null;
     });
     let isHindered = true;
-    term.onStep(() => {
-      const slot = term.slot(NODE_LIFECYCLE);
-      if (isHindered) this.#backlogAt = term.awakeUs;
+    session.onStep(() => {
+      const slot = session.slot(NODE_LIFECYCLE);
+      if (isHindered) this.#backlogAt = session.awakeUs;
       isHindered = slot?.started !== true || slot.queue.line.size > 0;
     });
   }
@@ -87,13 +87,13 @@ export class NodeHealth {
   /** Returns how long a node may send no heartbeat before the controller sets it to Unknown. */
   graceOf(node: Node): Micros {
     return readinessOf(node) === "none"
-      ? this.#term.setting(NODE_LIFECYCLE, "nodeStartupGraceUs", 60_000_000)
-      : this.#term.setting(NODE_LIFECYCLE, "nodeMonitorGraceUs", 50_000_000);
+      ? this.#session.setting(NODE_LIFECYCLE, "nodeStartupGraceUs", 60_000_000)
+      : this.#session.setting(NODE_LIFECYCLE, "nodeMonitorGraceUs", 50_000_000);
   }
 
   /** Returns the longest time for which the controller may have seen no heartbeat from a node. */
   silenceOf(name: string): Micros {
-    return this.#term.nowUs - (this.#nodes.get(name)?.signAt ?? NEVER);
+    return this.#session.nowUs - (this.#nodes.get(name)?.signAt ?? NEVER);
   }
 
   signsOf(name: string): number {
@@ -119,7 +119,7 @@ export class NodeHealth {
     if (!this.mayBe(name, "True")) return true;
     const { foundSilent, signs, node } = this.#nodes.get(name) ?? {};
     if (foundSilent === undefined || foundSilent.signs !== signs) return false;
-    return readinessOf(node!) === "Unknown" || this.#term.awakeUs - foundSilent.atUs < this.periodUs;
+    return readinessOf(node!) === "Unknown" || this.#session.awakeUs - foundSilent.atUs < this.periodUs;
   }
 
   /** Whether the controller must know the present nodes of all zones, and has never seen this node in another. */
@@ -129,28 +129,28 @@ export class NodeHealth {
 
   /** Whether the controller's last check has certainly found none of its current nodes ready. */
   isFullDisruption(): boolean {
-    const counted = this.#term.views.all<Node>("nodes").filter(isCounted);
+    const counted = this.#session.views.all<Node>("nodes").filter(isCounted);
     return counted.length > 0 && counted.every(({ metadata }) => this.isLost(metadata.name));
   }
 
   /** Whether the controller may believe that no zone has a ready node. */
   mayBeFullDisruption(): boolean {
-    const counted = this.#term.views.all<Node>("nodes").filter(isCounted);
+    const counted = this.#session.views.all<Node>("nodes").filter(isCounted);
     return counted.length > 0 && counted.every(({ metadata }) => this.mayBe(metadata.name, "False", "Unknown", "none"));
   }
 
   #isRecent(atUs: Micros): boolean {
     const windowUs = 2 * this.periodUs;
     const isHeldUp = atUs !== NEVER && this.#backlogAt > atUs;
-    return this.#term.awakeUs - (isHeldUp ? this.#backlogAt : atUs) <= windowUs;
+    return this.#session.awakeUs - (isHeldUp ? this.#backlogAt : atUs) <= windowUs;
   }
 
   #statesOf({ node, signAt }: Health): readonly Readiness[] {
-    return this.#term.nowUs - signAt >= this.graceOf(node) ? [readinessOf(node), "Unknown"] : [readinessOf(node)];
+    return this.#session.nowUs - signAt >= this.graceOf(node) ? [readinessOf(node), "Unknown"] : [readinessOf(node)];
   }
 
   #beforeChange(health: Health): void {
-    for (const state of this.#statesOf(health)) health.until[state] = this.#term.awakeUs;
+    for (const state of this.#statesOf(health)) health.until[state] = this.#session.awakeUs;
   }
 
   /**
@@ -158,14 +158,14 @@ export class NodeHealth {
    * it is created again before its next check.
    */
   #nodeSeen(name: string, before: Node | undefined, after: Node | undefined): void {
-    const { nowUs, awakeUs } = this.#term;
+    const { nowUs, awakeUs } = this.#session;
     const groupOf = (node: Node | undefined) => node && `${zoneOf(node)} ${isCounted(node)}`;
     if (groupOf(before) !== groupOf(after)) this.#regroupedAt = awakeUs;
     if (groupOf(before) !== groupOf(after) || readinessOf(before!) !== readinessOf(after!)) this.changes++;
     if (after === undefined) return;
     const health = this.#nodes.get(name);
     if (health === undefined) {
-      const renewTime = this.#term.views.get<Lease>("leases", `kube-node-lease/${name}`)?.spec?.renewTime ?? "";
+      const renewTime = this.#session.views.get<Lease>("leases", `kube-node-lease/${name}`)?.spec?.renewTime ?? "";
       this.#nodes.set(name, { node: after, signAt: nowUs, signs: 0, renewTime, until: {}, hasMoved: false });
       return;
     }
@@ -186,7 +186,7 @@ export class NodeHealth {
     health.signs++;
     if (renewTime === health.renewTime) return;
     // An earlier time is no sign of life, and the controller may have missed the later one that it replaces.
-    health.signAt = renewTime > health.renewTime ? this.#term.nowUs : NEVER;
+    health.signAt = renewTime > health.renewTime ? this.#session.nowUs : NEVER;
     if (renewTime > health.renewTime) health.renewTime = renewTime;
   }
 }
@@ -195,11 +195,11 @@ function heartbeatOf({ status }: Node): string | undefined {
   return conditionOf(status?.conditions, "Ready")?.lastHeartbeatTime;
 }
 
-const BY_TERM = new WeakMap<Term, NodeHealth>();
+const BY_TERM = new WeakMap<LeaderSession, NodeHealth>();
 
 /** Returns the node health tracker that all properties share during one manager's leadership. */
-export function nodeHealthOf(term: Term): NodeHealth {
-  const health = BY_TERM.get(term) ?? new NodeHealth(term);
-  BY_TERM.set(term, health);
+export function nodeHealthOf(session: LeaderSession): NodeHealth {
+  const health = BY_TERM.get(session) ?? new NodeHealth(session);
+  BY_TERM.set(session, health);
   return health;
 }

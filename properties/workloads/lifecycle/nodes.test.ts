@@ -224,7 +224,7 @@ describe("pod-gc-takes-what-is-due", () => {
 
   test("the quarantine begins again after a node that the informer never shows", () => {
     const run = story(older).after(70);
-    run.drill.put(node).remove(node);
+    run.harness.put(node).remove(node);
     expect(run.after(70).violated).toBeNull();
     expect(run.after(20).violated).toMatch(/whose node is gone/);
   });

@@ -4,9 +4,9 @@ import type { PersistentVolumeClaim as Claim, Pod } from "../../../models/machin
 import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, isReady, isTerminal, joinKey, keyOf, quantityOf } from "../../cluster/objects.ts";
+import { eachSession } from "./leader-sessions.ts";
 import { CLAIMS } from "./storage.ts";
 import type { Sync } from "./sync.ts";
-import { eachTerm } from "./terms.ts";
 import { hasFinalizer, type Views } from "./views.ts";
 
 const FINALIZER = "example.com/claims";
@@ -25,8 +25,8 @@ export const operatorStepsAreJustified: ClusterProperty = {
     "An operator creates only what its database lacks, disturbs one instance at a time, deletes a claim after its pod, and lets the database go after its claims.",
   source:
     "models/controllers/README.md, An operator of databases; Kubernetes documentation, Operator pattern, Finalizers",
-  monitor: eachTerm((term) => {
-    term.judge("database-operator", (request, sync) => {
+  monitor: eachSession((session) => {
+    session.checkRequests("database-operator", (request, sync) => {
       if (request.verb === "get" || request.verb === "list") return null;
       return request.resource === DATABASES ? whyUntrue(request, sync) : whyUnjustified(request, sync);
     });

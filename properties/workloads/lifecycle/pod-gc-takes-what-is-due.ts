@@ -5,11 +5,11 @@ import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, isDeleting, isTerminal, keyOf, uidOf } from "../../cluster/objects.ts";
 import { Absences } from "./absences.ts";
-import { type Duty, expectInTime } from "./duties.ts";
+import { type ExpectedAction, expectInTime } from "./expected-actions.ts";
+import { eachSession, type LeaderSession } from "./leader-sessions.ts";
 import { readinessOf } from "./node-health.ts";
 import { isMissing, type Sync } from "./sync.ts";
 import { taintsOf } from "./taint-changes.ts";
-import { eachTerm, type Term } from "./terms.ts";
 import { type Views, versionOf } from "./views.ts";
 
 const CONTROLLER = "pod-garbage-collector";
@@ -20,13 +20,13 @@ export const podGcTakesWhatIsDue: ClusterProperty = {
   summary:
     "The pod garbage collector fails and removes, in time, exactly the pods of nodes that are gone, terminating pods that no kubelet will end, and the oldest finished pods above its threshold.",
   source: "kubernetes concepts, Pod Lifecycle, Garbage collection of Pods; pkg/controller/podgc/gc_controller.go, gc",
-  monitor: eachTerm((term) => {
-    const quarantineUs = term.setting(CONTROLLER, "quarantineUs", 40_000_000);
-    const threshold = term.setting<number>(CONTROLLER, "terminatedThreshold", 12_500);
-    const periodUs = term.setting(CONTROLLER, "periodUs", 20_000_000);
-    const absences = new Absences(term, CONTROLLER, quarantineUs + periodUs);
+  monitor: eachSession((session) => {
+    const quarantineUs = session.setting(CONTROLLER, "quarantineUs", 40_000_000);
+    const threshold = session.setting<number>(CONTROLLER, "terminatedThreshold", 12_500);
+    const periodUs = session.setting(CONTROLLER, "periodUs", 20_000_000);
+    const absences = new Absences(session, CONTROLLER, quarantineUs + periodUs);
     let nodeChanges = 0;
-    term.onSeen<Node>("nodes", (_name, before, after) => {
+    session.onSeen<Node>("nodes", (_name, before, after) => {
       if (before === undefined || after === undefined) nodeChanges++;
     });
 
@@ -34,9 +34,9 @@ export const podGcTakesWhatIsDue: ClusterProperty = {
      * The informers' contents when each sync chose its pods, which is after it had read the missing nodes from the API.
      */
     const chosenIn = new WeakMap<Sync, Views>();
-    term.judge(CONTROLLER, (request, sync) => {
+    session.checkRequests(CONTROLLER, (request, sync) => {
       if (request.resource !== "pods") return null;
-      const views = chosenIn.get(sync) ?? term.views;
+      const views = chosenIn.get(sync) ?? session.views;
       chosenIn.set(sync, views);
       const key = keyOfRequest(request);
       const pod = views.get<Pod>("pods", key);
@@ -49,16 +49,16 @@ export const podGcTakesWhatIsDue: ClusterProperty = {
         if (missedUs < quarantineUs)
           return `collects pod ${key} ${Math.round(missedUs / 1_000)} ms after its node went`;
       }
-      return whyImproper(term, request, sync, isOrphan);
+      return whyImproper(session, request, sync, isOrphan);
     });
-    expectInTime(term, CONTROLLER, ["nodes", "pods"], function* (): Iterable<Duty> {
-      const { views } = term;
+    expectInTime(session, CONTROLLER, ["nodes", "pods"], function* (): Iterable<ExpectedAction> {
+      const { views } = session;
       const pods = views.all<Pod>("pods").filter((pod) => !isRemoved(pod));
       for (const pod of pods) {
         const { nodeName = "" } = pod.spec;
         const node = views.get<Node>("nodes", nodeName);
         // The API may have shown the collector a node that its informer never shows. The quarantine then begins again.
-        const absence = `${nodeChanges} ${term.ledger.lastChanges("nodes").get(nodeName)?.revision}`;
+        const absence = `${nodeChanges} ${session.ledger.lastChanges("nodes").get(nodeName)?.revision}`;
         const version = `${uidOf(pod)} ${node === undefined ? absence : versionOf(node)}`;
         if (isStranded(views, pod))
           yield { what: `removed the terminating pod ${keyOf(pod)}`, version, withinUs: periodUs };
@@ -112,7 +112,7 @@ function isSurplus(views: Views, pod: Pod, threshold: number): boolean {
  * must mark a pod as failed before deleting it, so that controllers that count pods see its end. Only the loss of the
  * pod's node counts as a disruption.
  */
-function whyImproper({ views }: Term, request: ApiRequest, sync: Sync, isOrphan: boolean): string | null {
+function whyImproper({ views }: LeaderSession, request: ApiRequest, sync: Sync, isOrphan: boolean): string | null {
   const key = keyOfRequest(request);
   const cached = views.get<Pod>("pods", key);
   if (request.verb === "patch") {

@@ -2,10 +2,10 @@ import type { Micros } from "../../../models/kernel/index.ts";
 import type { Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isReady, keyOf, uidOf } from "../../cluster/objects.ts";
-import { expectInTime } from "./duties.ts";
+import { expectInTime } from "./expected-actions.ts";
+import { eachSession, type LeaderSession } from "./leader-sessions.ts";
 import { NODE_LIFECYCLE, type NodeHealth, nodeHealthOf, type Readiness, readinessOf } from "./node-health.ts";
 import { isSuccess, type Sync } from "./sync.ts";
-import { eachTerm, type Term } from "./terms.ts";
 
 /**
  * Checks that pods are marked as not ready when their node fails or stops sending heartbeats, and never on a healthy
@@ -19,10 +19,10 @@ export const podReadinessFollowsNodes: ClusterProperty = {
     "Pods are marked as not ready when their node fails or falls silent, or a new leader finds it so; not again while it stays so, and those of healthy nodes never.",
   source:
     "kubernetes pkg/controller/nodelifecycle/node_lifecycle_controller.go, monitorNodeHealth, processPod; kubernetes#112733",
-  monitor: eachTerm((term) => {
-    const health = nodeHealthOf(term);
-    const hasCause = followCauses(term, health);
-    term.judge(NODE_LIFECYCLE, (request, sync) => {
+  monitor: eachSession((session) => {
+    const health = nodeHealthOf(session);
+    const hasCause = followCauses(session, health);
+    session.checkRequests(NODE_LIFECYCLE, (request, sync) => {
       if (request.verb !== "update" || request.resource !== "pods") return null;
       const pod = request.object as Pod;
       const { nodeName = "" } = pod.spec;
@@ -32,8 +32,8 @@ export const podReadinessFollowsNodes: ClusterProperty = {
       if (!health.mayBe(nodeName, "False", "Unknown")) return `${marks} is ready`;
       return sync.isRetry || hasCause(nodeName) ? null : `${marks} has not changed, and has no new pod`;
     });
-    const unmarked = followUnmarkedPods(term, health);
-    expectInTime(term, NODE_LIFECYCLE, ["nodes", "pods"], function* () {
+    const unmarked = followUnmarkedPods(session, health);
+    expectInTime(session, NODE_LIFECYCLE, ["nodes", "pods"], function* () {
       if (unmarked.size === 0 || health.mayBeFullDisruption()) return;
       for (const [key, { nodeName, cause, attempt }] of unmarked) {
         if (cause !== null && !isSuccess(cause.answerTo("update", "nodes", nodeName))) continue;
@@ -51,25 +51,25 @@ const STATES: readonly Readiness[] = ["True", "False", "Unknown", "none"];
  * Returns a function that says whether something has recently happened to a node that allows the controller to mark its
  * pods as not ready.
  */
-function followCauses(term: Term, health: NodeHealth): (node: string) => boolean {
+function followCauses(session: LeaderSession, health: NodeHealth): (node: string) => boolean {
   /** By node: when it last got a pod, or was new. */
   const changedAt = new Map<string, Micros>();
-  term.onSeen<Pod>("pods", (_key, before, after) => {
+  session.onSeen<Pod>("pods", (_key, before, after) => {
     const nodeName = after?.spec.nodeName;
-    if (nodeName !== undefined && before?.spec.nodeName !== nodeName) changedAt.set(nodeName, term.awakeUs);
+    if (nodeName !== undefined && before?.spec.nodeName !== nodeName) changedAt.set(nodeName, session.awakeUs);
   });
-  term.onSeen("nodes", (name, before, after) => {
-    if (before?.metadata.uid !== after?.metadata.uid) changedAt.set(name, term.awakeUs);
+  session.onSeen("nodes", (name, before, after) => {
+    if (before?.metadata.uid !== after?.metadata.uid) changedAt.set(name, session.awakeUs);
   });
   // An answer may lead to more work, long after its cause.
   let [isBusy, busyAt] = [true, 0];
-  term.onStep(() => {
-    if (isBusy) busyAt = term.awakeUs;
-    isBusy = !term.isIdle(NODE_LIFECYCLE);
+  session.onStep(() => {
+    if (isBusy) busyAt = session.awakeUs;
+    isBusy = !session.isIdle(NODE_LIFECYCLE);
   });
   return (node) =>
-    busyAt === term.awakeUs ||
-    term.awakeUs - (changedAt.get(node) ?? 0) <= 2 * health.periodUs ||
+    busyAt === session.awakeUs ||
+    session.awakeUs - (changedAt.get(node) ?? 0) <= 2 * health.periodUs ||
     STATES.filter((state) => health.mayBe(node, state)).length > 1 ||
     !health.knowsZones(node) ||
     health.mayBeFullDisruption();
@@ -94,35 +94,35 @@ interface Unmarked {
  * Tracks the pods, by key, that the controller still has to mark as not ready. A kubelet may make a pod ready again
  * after it was marked; such a pod has to be marked again only after the next failure of its node.
  */
-function followUnmarkedPods(term: Term, health: NodeHealth): ReadonlyMap<string, Unmarked> {
+function followUnmarkedPods(session: LeaderSession, health: NodeHealth): ReadonlyMap<string, Unmarked> {
   const unmarked = new Map<string, Unmarked>();
   const fail = (nodeName: string, cause: Sync | null) => {
-    for (const pod of term.views.all<Pod>("pods"))
+    for (const pod of session.views.all<Pod>("pods"))
       if (pod.spec.nodeName === nodeName && isReady(pod)) unmarked.set(keyOf(pod), { nodeName, cause });
   };
   const readySince = new Map<string, Micros>();
-  term.onSeen<Node>("nodes", (name, before, after) => {
+  session.onSeen<Node>("nodes", (name, before, after) => {
     const [was, is] = [before && readinessOf(before), after && readinessOf(after)];
-    if (is === "True" && was !== is) readySince.set(name, term.awakeUs);
+    if (is === "True" && was !== is) readySince.set(name, session.awakeUs);
     const isSame = before !== undefined && after !== undefined && uidOf(before) === uidOf(after);
     if (isSame && (is === "Unknown" || (is === "False" && was === is))) return;
     for (const [key, { nodeName }] of unmarked) if (nodeName === name) unmarked.delete(key);
     // The controller does not notice a node that is ready only between two of its looks.
-    const wasNoticed = was === "True" && term.awakeUs - readySince.get(name)! > 2 * health.periodUs;
+    const wasNoticed = was === "True" && session.awakeUs - readySince.get(name)! > 2 * health.periodUs;
     // The controller is rarely idle here: it begins to taint the node in the same step.
-    if (is === "False" && wasNoticed && term.slot(NODE_LIFECYCLE)?.queue.failures.size === 0) fail(name, null);
+    if (is === "False" && wasNoticed && session.slot(NODE_LIFECYCLE)?.queue.failures.size === 0) fail(name, null);
   });
-  term.onSeen<Pod>("pods", (key, before, after) => {
+  session.onSeen<Pod>("pods", (key, before, after) => {
     if (!before || !after || uidOf(before) !== uidOf(after) || !isReady(after)) unmarked.delete(key);
   });
   let hasStarted = false;
-  term.onStep(() => {
-    if (hasStarted || term.slot(NODE_LIFECYCLE)?.started !== true) return;
+  session.onStep(() => {
+    if (hasStarted || session.slot(NODE_LIFECYCLE)?.started !== true) return;
     hasStarted = true;
-    for (const node of term.views.all<Node>("nodes"))
+    for (const node of session.views.all<Node>("nodes"))
       if (readinessOf(node) === "False" || readinessOf(node) === "Unknown") fail(node.metadata.name, null);
   });
-  term.judge(NODE_LIFECYCLE, (request, sync) => {
+  session.checkRequests(NODE_LIFECYCLE, (request, sync) => {
     if (request.verb !== "update") return null;
     const pod = request.resource === "pods" ? unmarked.get(keyOf(request.object)) : undefined;
     if (pod !== undefined && !isSuccess(pod.attempt?.answerTo("update", "pods", keyOf(request.object)) ?? null))

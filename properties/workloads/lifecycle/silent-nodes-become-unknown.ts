@@ -1,9 +1,9 @@
 import type { Condition, Node } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, same } from "../../cluster/objects.ts";
-import { expectInTime } from "./duties.ts";
+import { expectInTime } from "./expected-actions.ts";
+import { eachSession } from "./leader-sessions.ts";
 import { NODE_LIFECYCLE, nodeHealthOf, readinessOf } from "./node-health.ts";
-import { eachTerm } from "./terms.ts";
 
 const OF_KUBELET: readonly string[] = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"];
 
@@ -18,11 +18,11 @@ export const silentNodesBecomeUnknown: ClusterProperty = {
   summary: "A node's conditions become Unknown when it has given no sign of life for the grace period, and not before.",
   source:
     'kube-controller-manager, --node-monitor-grace-period: "Amount of time which we allow running Node to be unresponsive before marking it unhealthy"; pkg/controller/nodelifecycle, tryUpdateNodeHealth',
-  monitor: eachTerm((term) => {
-    const health = nodeHealthOf(term);
-    term.judge(NODE_LIFECYCLE, (request) => {
+  monitor: eachSession((session) => {
+    const health = nodeHealthOf(session);
+    session.checkRequests(NODE_LIFECYCLE, (request) => {
       if (request.verb !== "update" || request.resource !== "nodes") return null;
-      const cached = term.views.get<Node>("nodes", request.name);
+      const cached = session.views.get<Node>("nodes", request.name);
       const silenceUs = health.silenceOf(request.name);
       if (cached !== undefined && silenceUs < health.graceOf(cached))
         return `marks node ${request.name} as unknown ${Math.round(silenceUs / 1_000)} ms after a sign of life`;
@@ -37,8 +37,8 @@ export const silentNodesBecomeUnknown: ClusterProperty = {
         ? null
         : `marks node ${request.name} as unknown, and changes more of its condition ${changed.type}`;
     });
-    expectInTime(term, NODE_LIFECYCLE, ["nodes"], function* () {
-      for (const node of term.views.all<Node>("nodes")) {
+    expectInTime(session, NODE_LIFECYCLE, ["nodes"], function* () {
+      for (const node of session.views.all<Node>("nodes")) {
         if (readinessOf(node) === "Unknown") continue;
         const { name } = node.metadata;
         yield {

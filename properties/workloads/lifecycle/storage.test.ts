@@ -144,7 +144,10 @@ describe("attributes-classes-are-protected", () => {
 
   test("violated when a server that protects classes stores one without the finalizer", () => {
     const run = story();
-    Object.assign(run.drill.process("api-1").config, { disableAdmissionPlugins: [], protectsAttributesClasses: true });
-    expect(run.put(gold).drill.violated).toBe("the new VolumeAttributesClass gold has no protection");
+    Object.assign(run.harness.process("api-1").config, {
+      disableAdmissionPlugins: [],
+      protectsAttributesClasses: true,
+    });
+    expect(run.put(gold).harness.violated).toBe("the new VolumeAttributesClass gold has no protection");
   });
 });

@@ -10,10 +10,10 @@ import {
 } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isTrue } from "../../cluster/objects.ts";
-import { expectInTime } from "./duties.ts";
+import { expectInTime } from "./expected-actions.ts";
+import { eachSession } from "./leader-sessions.ts";
 import { NODE_LIFECYCLE, readinessOf } from "./node-health.ts";
 import { evicts, includesTaint, nameOfTaint, taintChangeOf, taintsOf } from "./taint-changes.ts";
-import { eachTerm } from "./terms.ts";
 import { versionOf } from "./views.ts";
 
 const hasCondition = (type: string) => (node: Node) => isTrue(node.status?.conditions, type);
@@ -35,8 +35,8 @@ export const taintsFollowConditions: ClusterProperty = {
   summary: "A node has exactly the NoSchedule taints of its conditions, and keeps the taints that others have set.",
   source:
     "kubernetes concepts, Taints and Tolerations, Taint Nodes by Condition; pkg/controller/nodelifecycle, doNoScheduleTaintingPass",
-  monitor: eachTerm((term) => {
-    term.judge(NODE_LIFECYCLE, (request, sync) => {
+  monitor: eachSession((session) => {
+    session.checkRequests(NODE_LIFECYCLE, (request, sync) => {
       const change = taintChangeOf(request, sync);
       if (change === null) return null;
       const { name } = change.node.metadata;
@@ -52,8 +52,8 @@ export const taintsFollowConditions: ClusterProperty = {
       const removed = change.removed.find((taint) => taint.effect === "NoSchedule" && isDue(taint));
       return removed === undefined ? null : `removes the taint ${nameOfTaint(removed)} of ${name}, whose cause remains`;
     });
-    expectInTime(term, NODE_LIFECYCLE, ["nodes"], function* () {
-      for (const node of term.views.all<Node>("nodes"))
+    expectInTime(session, NODE_LIFECYCLE, ["nodes"], function* () {
+      for (const node of session.views.all<Node>("nodes"))
         for (const [key, isDue] of IS_DUE) {
           if (isDue(node) === includesTaint(taintsOf(node), { key, effect: "NoSchedule" })) continue;
           const what = `${isDue(node) ? "set" : "removed"} the taint ${key}:NoSchedule of node ${node.metadata.name}`;

@@ -5,7 +5,7 @@ import { RESOURCES, resourceOfKind } from "../../../models/machinery/resources.t
 import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { keyOf } from "../../cluster/objects.ts";
-import { ClusterDrill, type Loose, objectOf, withMeta } from "../../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, withMeta } from "../../cluster/testing.ts";
 
 const MANAGER = "controller-manager-1";
 const WATCHED = [
@@ -21,7 +21,7 @@ const NOT_FOUND = { kind: "status", status: { status: "Failure", reason: "NotFou
 
 /** A leading manager with one controller, whose informers see each write at once. */
 export class TermStory {
-  readonly drill: ClusterDrill;
+  readonly harness: ClusterHarness;
   readonly #controller: string;
   readonly #settings: Loose;
   #objects = new Map<string, OrderedMap<Loose>>();
@@ -35,7 +35,7 @@ export class TermStory {
   #queue = EMPTY_QUEUE;
 
   constructor(property: ClusterProperty, controller: string, settings: Loose = {}) {
-    this.drill = new ClusterDrill(property, undefined, { [MANAGER]: { api: { calls: this.#calls } } });
+    this.harness = new ClusterHarness(property, undefined, { [MANAGER]: { api: { calls: this.#calls } } });
     this.#controller = controller;
     this.#settings = { [controller]: settings };
     this.#step();
@@ -50,8 +50,8 @@ export class TermStory {
   /** Objects are written, and the informers show them in one step. */
   putTogether(...objects: readonly Loose[]): this {
     for (const object of objects) {
-      this.drill.put(object);
-      const versioned = withMeta(object, { resourceVersion: String(this.drill.revision) });
+      this.harness.put(object);
+      const versioned = withMeta(object, { resourceVersion: String(this.harness.revision) });
       this.#change(object, (map) => mapSet(map, keyOf(object), versioned));
     }
     this.#step();
@@ -59,7 +59,7 @@ export class TermStory {
   }
 
   remove(object: Loose): this {
-    this.drill.remove(object);
+    this.harness.remove(object);
     this.#change(object, (map) => mapDelete(map, keyOf(object)));
     this.#step();
     return this;
@@ -101,9 +101,9 @@ export class TermStory {
 
   /** The manager is paused, and then takes one step. */
   pauses(seconds: number): this {
-    const process: Loose = this.drill.process(MANAGER);
+    const process: Loose = this.harness.process(MANAGER);
     process.pausedUs = (process.pausedUs ?? 0) + seconds * 1_000_000;
-    this.drill.after(seconds);
+    this.harness.after(seconds);
     this.#step();
     return this;
   }
@@ -128,12 +128,12 @@ export class TermStory {
 
   /** The first violation, without the name of the manager. */
   get violated(): string | null {
-    return this.drill.violated?.slice(MANAGER.length + 1) ?? null;
+    return this.harness.violated?.slice(MANAGER.length + 1) ?? null;
   }
 
   #pass(seconds: number): void {
     for (let i = 0; i < seconds; i++) {
-      this.drill.after(1);
+      this.harness.after(1);
       this.#step();
     }
   }
@@ -148,7 +148,7 @@ export class TermStory {
   }
 
   #step(): void {
-    const { now, revision } = this.drill;
+    const { now, revision } = this.harness;
     const informers = WATCHED.map((resource) => ({
       spec: { resource },
       objects: this.#objects.get(resource) ?? emptyOrderedMap(),
@@ -161,7 +161,7 @@ export class TermStory {
       slots: [{ name: this.#controller, started: true, queue: this.#queue, tasks: this.#calls }],
     };
     const input = this.#answer === null ? { kind: "timer" } : { kind: "receive", message: this.#answer };
-    this.drill.step(MANAGER, state, { ...input, now } as Loose);
+    this.harness.step(MANAGER, state, { ...input, now } as Loose);
   }
 }
 

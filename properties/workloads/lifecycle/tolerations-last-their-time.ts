@@ -5,9 +5,9 @@ import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, keyOf, same, uidOf } from "../../cluster/objects.ts";
 import { evictingTaints, FOR_EVER, isMarkedByTaint, toleratedUs } from "../../cluster/tolerations.ts";
-import { expectInTime } from "./duties.ts";
+import { expectInTime } from "./expected-actions.ts";
+import { eachSession, type LeaderSession } from "./leader-sessions.ts";
 import type { Sync } from "./sync.ts";
-import { eachTerm, type Term } from "./terms.ts";
 import { versionOf } from "./views.ts";
 
 const CONTROLLER = "taint-eviction";
@@ -30,21 +30,21 @@ export const tolerationsLastTheirTime: ClusterProperty = {
   summary: "A pod under a NoExecute taint is evicted when its toleration ends, not sooner and not later.",
   source:
     'kubernetes core/v1, Toleration.TolerationSeconds: "the period of time the toleration [...] tolerates the taint"; pkg/controller/tainteviction, processPodOnNode, addConditionAndDeletePod',
-  monitor: eachTerm((term) => {
+  monitor: eachSession((session) => {
     const exposures = new Map<Uid, Exposure>();
     /** By node and by pod: how often its NoExecute taints or its tolerations may have changed. */
     const changes = new Map<string, number>();
     const count = (key: string) => changes.set(key, (changes.get(key) ?? 0) + 1);
     const expose = (pod: Pod, tolerated: readonly Micros[]) => {
-      const { sinceUs, shortestUs } = exposures.get(uidOf(pod)) ?? { sinceUs: term.nowUs, shortestUs: FOR_EVER };
+      const { sinceUs, shortestUs } = exposures.get(uidOf(pod)) ?? { sinceUs: session.nowUs, shortestUs: FOR_EVER };
       if (tolerated.at(-1) === FOR_EVER) exposures.delete(uidOf(pod));
       else exposures.set(uidOf(pod), { sinceUs, shortestUs: Math.min(shortestUs, ...tolerated) });
     };
-    term.onSeen<Node>("nodes", (name, before, after) => {
-      const versions = [...skipped<Node>(term, "nodes", name, before, after), after].map(evictingTaints);
+    session.onSeen<Node>("nodes", (name, before, after) => {
+      const versions = [...skipped<Node>(session, "nodes", name, before, after), after].map(evictingTaints);
       if (versions.every((taints) => same(taints, evictingTaints(before)))) return;
       count(name);
-      for (const pod of term.views.all<Pod>("pods"))
+      for (const pod of session.views.all<Pod>("pods"))
         if (pod.spec.nodeName === name)
           expose(
             pod,
@@ -56,28 +56,28 @@ export const tolerationsLastTheirTime: ClusterProperty = {
      * whose eviction may still be scheduled.
      */
     const successors = new Set<string>();
-    term.onSeen<Pod>("pods", (key, before, after) => {
+    session.onSeen<Pod>("pods", (key, before, after) => {
       if (after === undefined) successors.delete(key);
       else if (before && uidOf(before) !== uidOf(after) && exposures.has(uidOf(before))) successors.add(key);
-      const taints = evictingTaints(term.views.get<Node>("nodes", after?.spec.nodeName ?? ""));
+      const taints = evictingTaints(session.views.get<Node>("nodes", after?.spec.nodeName ?? ""));
       if (after === undefined || taints.length === 0) return;
-      const versions = [...skipped<Pod>(term, "pods", key, before, after), after];
+      const versions = [...skipped<Pod>(session, "pods", key, before, after), after];
       if (versions.some(({ spec }) => !same(spec.tolerations, before?.spec.tolerations))) count(key);
       expose(
         after,
         versions.map((pod) => toleratedUs(pod, taints)),
       );
     });
-    term.judge(CONTROLLER, (request, sync) => {
+    session.checkRequests(CONTROLLER, (request, sync) => {
       // The controller may read a successor, to find out that it is another pod.
       const begins = sync.exchanges.length === (successors.has(keyOfRequest(request)) ? 1 : 0);
-      return (begins ? whyEarly(term, request, exposures) : null) ?? whyImproper(request, sync);
+      return (begins ? whyEarly(session, request, exposures) : null) ?? whyImproper(request, sync);
     });
-    expectInTime(term, CONTROLLER, ["nodes", "pods"], function* () {
+    expectInTime(session, CONTROLLER, ["nodes", "pods"], function* () {
       if (exposures.size === 0) return;
-      for (const pod of term.views.all<Pod>("pods")) {
+      for (const pod of session.views.all<Pod>("pods")) {
         const { nodeName = "" } = pod.spec;
-        const withinUs = toleratedUs(pod, evictingTaints(term.views.get<Node>("nodes", nodeName)));
+        const withinUs = toleratedUs(pod, evictingTaints(session.views.get<Node>("nodes", nodeName)));
         if (withinUs === FOR_EVER || isDeleting(pod)) continue;
         const what = `evicted pod ${keyOf(pod)}, which tolerates the taints of ${nodeName} for ${withinUs / 1_000} ms`;
         yield { what, version: `${uidOf(pod)} ${changes.get(nodeName)} ${changes.get(keyOf(pod))}`, withinUs };
@@ -88,7 +88,7 @@ export const tolerationsLastTheirTime: ClusterProperty = {
 
 /** The versions of an object that an informer may have shown between these two, in one batch of events. */
 function skipped<O extends Node | Pod>(
-  { ledger }: Term,
+  { ledger }: LeaderSession,
   resource: string,
   key: string,
   before: O | undefined,
@@ -108,13 +108,13 @@ function skipped<O extends Node | Pod>(
  * Describes an eviction that begins before the pod's toleration has ended, or returns null. An eviction begins with its
  * first request, and the real controller does not stop it after that.
  */
-function whyEarly(term: Term, request: ApiRequest, exposures: ReadonlyMap<Uid, Exposure>): string | null {
+function whyEarly(session: LeaderSession, request: ApiRequest, exposures: ReadonlyMap<Uid, Exposure>): string | null {
   const key = keyOfRequest(request);
-  const pod = term.views.get<Pod>("pods", key);
+  const pod = session.views.get<Pod>("pods", key);
   if (pod === undefined) return null;
   const exposure = exposures.get(uidOf(pod));
   if (exposure === undefined) return `begins to evict pod ${key}, which tolerates all taints of its node`;
-  const passedUs = term.nowUs - exposure.sinceUs;
+  const passedUs = session.nowUs - exposure.sinceUs;
   if (passedUs >= exposure.shortestUs) return null;
   return `begins to evict pod ${key} after ${Math.round(passedUs / 1_000)} of the ${exposure.shortestUs / 1_000} ms that it tolerates`;
 }

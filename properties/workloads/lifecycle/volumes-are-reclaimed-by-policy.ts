@@ -13,11 +13,11 @@ import {
 } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, keyOf, uidOf } from "../../cluster/objects.ts";
-import { expectInTime } from "./duties.ts";
+import { expectInTime } from "./expected-actions.ts";
+import { eachSession } from "./leader-sessions.ts";
 import { awaits, nameOf } from "./owners.ts";
 import { BINDER, CLAIMS, claimKeyOf, claimUidOf, protectors, VOLUMES } from "./storage.ts";
 import { isMissing, type Sync } from "./sync.ts";
-import { eachTerm } from "./terms.ts";
 import { type Views, versionOf } from "./views.ts";
 
 export const volumesAreReclaimedByPolicy: ClusterProperty = {
@@ -27,8 +27,8 @@ export const volumesAreReclaimedByPolicy: ClusterProperty = {
     "A volume's phase follows its claim, a released volume is deleted exactly if its policy says so, and deleted claims and volumes stay exactly while they are in use.",
   source:
     "kubernetes concepts, Persistent Volumes, Reclaiming, Storage Object in Use Protection; pkg/controller/volume: persistentvolume, syncVolume; pvcprotection; pvprotection",
-  monitor: eachTerm((term) => {
-    term.judge(BINDER, (request, sync) => {
+  monitor: eachSession((session) => {
+    session.checkRequests(BINDER, (request, sync) => {
       if (request.verb === "delete") return whyKept(request.name, sync);
       if (request.verb !== "update") return null;
       const before = sync.known(request.resource, keyOf(request.object));
@@ -36,8 +36,8 @@ export const volumesAreReclaimedByPolicy: ClusterProperty = {
       const early = whyProtected(before, request.object, sync);
       return early ?? (request.resource === VOLUMES ? whyUntrue(before as Volume, request, sync) : null);
     });
-    expectInTime(term, BINDER, [CLAIMS, VOLUMES, "pods"], function* () {
-      const { views } = term;
+    expectInTime(session, BINDER, [CLAIMS, VOLUMES, "pods"], function* () {
+      const { views } = session;
       for (const volume of views.all<Volume>(VOLUMES)) {
         const what = volumeDue(views, volume);
         if (what !== null) yield { what, version: versionOf(volume) };

@@ -1,8 +1,8 @@
 import { CLUSTER_ROLES, type PolicyRule, type Role } from "../../../models/machinery/rbac.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { same, selects } from "../../cluster/objects.ts";
-import { expectInTime } from "../lifecycle/duties.ts";
-import { eachTerm } from "../lifecycle/terms.ts";
+import { expectInTime } from "../lifecycle/expected-actions.ts";
+import { eachSession } from "../lifecycle/leader-sessions.ts";
 import { versionOf } from "../lifecycle/views.ts";
 
 const CONTROLLER = "clusterrole-aggregation";
@@ -12,27 +12,27 @@ export const rolesAreAggregated: ClusterProperty = {
   kind: "always",
   summary: "A ClusterRole with an aggregation rule gets exactly the rules of the other roles that it selects.",
   source: "kubernetes reference, Using RBAC Authorization: Aggregated ClusterRoles",
-  monitor: eachTerm((term) => {
+  monitor: eachSession((session) => {
     const isDue = ({ metadata, aggregationRule }: Role, given: readonly PolicyRule[]) => {
       const isSelected = (other: Role) =>
         other.metadata.name !== metadata.name &&
         aggregationRule?.clusterRoleSelectors?.some((selector) => selects(selector, other.metadata.labels));
-      const due = term.views
+      const due = session.views
         .all<Role>(CLUSTER_ROLES)
         .flatMap((other) => (isSelected(other) ? (other.rules ?? []) : []));
       return includes(due, given) && includes(given, due);
     };
-    term.judge(CONTROLLER, (request) => {
+    session.checkRequests(CONTROLLER, (request) => {
       if (request.verb !== "patch") return null;
-      const role = term.views.get<Role>(CLUSTER_ROLES, request.name);
+      const role = session.views.get<Role>(CLUSTER_ROLES, request.name);
       if (role?.aggregationRule === undefined) return `writes ClusterRole ${request.name}, which aggregates nothing`;
       const { rules } = request.patch as Pick<Role, "rules">;
       return isDue(role, rules ?? [])
         ? null
         : `gives ClusterRole ${request.name} other rules than those that it selects`;
     });
-    expectInTime(term, CONTROLLER, [CLUSTER_ROLES], function* () {
-      for (const role of term.views.all<Role>(CLUSTER_ROLES))
+    expectInTime(session, CONTROLLER, [CLUSTER_ROLES], function* () {
+      for (const role of session.views.all<Role>(CLUSTER_ROLES))
         if (role.aggregationRule !== undefined && !isDue(role, role.rules ?? []))
           yield { what: `aggregated the rules of ClusterRole ${role.metadata.name}`, version: versionOf(role) };
     });

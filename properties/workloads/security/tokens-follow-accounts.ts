@@ -7,9 +7,9 @@ import {
 import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, joinKey, keyOf } from "../../cluster/objects.ts";
-import { expectInTime } from "../lifecycle/duties.ts";
+import { expectInTime } from "../lifecycle/expected-actions.ts";
+import { eachSession } from "../lifecycle/leader-sessions.ts";
 import { isMissing } from "../lifecycle/sync.ts";
-import { eachTerm } from "../lifecycle/terms.ts";
 import { versionOf } from "../lifecycle/views.ts";
 
 const CONTROLLER = "serviceaccount-token";
@@ -30,8 +30,8 @@ export const tokensFollowAccounts: ClusterProperty = {
   kind: "always",
   summary: "The token Secret of a service account gets a token, and is deleted exactly if that account is gone.",
   source: "kubernetes reference, Managing Service Accounts: Token controller",
-  monitor: eachTerm((term) => {
-    term.judge(CONTROLLER, (request, sync) => {
+  monitor: eachSession((session) => {
+    session.checkRequests(CONTROLLER, (request, sync) => {
       const secret = request.verb === "delete" ? sync.views.get<Secret>("secrets", keyOfRequest(request)) : undefined;
       if (secret === undefined) return null;
       const key = accountKeyOf(secret);
@@ -39,14 +39,14 @@ export const tokensFollowAccounts: ClusterProperty = {
       const isGone = told === undefined ? isMissing(sync.answerTo("get", ACCOUNTS, key)) : !belongsTo(secret, told);
       return isGone ? null : `deletes Secret ${keyOf(secret)} without being told that its account is gone`;
     });
-    expectInTime(term, CONTROLLER, ["secrets", ACCOUNTS], function* () {
-      for (const secret of term.views.all<Secret>("secrets")) {
+    expectInTime(session, CONTROLLER, ["secrets", ACCOUNTS], function* () {
+      for (const secret of session.views.all<Secret>("secrets")) {
         if (secret.type !== TOKEN_SECRET_TYPE || isDeleting(secret)) continue;
-        const account = term.views.get(ACCOUNTS, accountKeyOf(secret));
-        const duty = { version: versionOf(secret), withinUs: RECHECK_US };
+        const account = session.views.get(ACCOUNTS, accountKeyOf(secret));
+        const action = { version: versionOf(secret), withinUs: RECHECK_US };
         if (account === undefined || !belongsTo(secret, account))
-          yield { ...duty, what: `deleted Secret ${keyOf(secret)}, whose account is gone` };
-        else if (!secret.data?.["token"]) yield { ...duty, what: `put a token into Secret ${keyOf(secret)}` };
+          yield { ...action, what: `deleted Secret ${keyOf(secret)}, whose account is gone` };
+        else if (!secret.data?.["token"]) yield { ...action, what: `put a token into Secret ${keyOf(secret)}` };
       }
     });
   }),

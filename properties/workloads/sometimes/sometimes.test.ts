@@ -1,16 +1,16 @@
 import { expect, test } from "vitest";
 import { attachmentOf } from "../../../models/machinery/attachments.ts";
-import { ClusterDrill, type Loose, objectOf, ownedBy, podOf } from "../../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, ownedBy, podOf } from "../../cluster/testing.ts";
 import { ManagerStory } from "../testing.ts";
 import { rareSituations, workloadSituations } from "./index.ts";
 
-type Way = (drill: ClusterDrill) => unknown;
+type Way = (harness: ClusterHarness) => unknown;
 
 const node = (status: string, spec: Loose = {}) =>
   objectOf("Node", "node-1", { spec, status: { conditions: [{ type: "Ready", status }] } });
 const tainted = node("Unknown", { taints: [{ key: "node.kubernetes.io/unreachable", effect: "NoExecute" }] });
 const on = (more: Loose = {}) => podOf("a", { node: "node-1", ...more });
-const evicts = (drill: ClusterDrill, code: number) => {
+const evicts = (harness: ClusterHarness, code: number) => {
   const request = {
     verb: "create",
     resource: "pods",
@@ -27,7 +27,7 @@ const evicts = (drill: ClusterDrill, code: number) => {
     reason: "",
     code,
   } as const;
-  return drill.answer(drill.call("kubectl", request), { kind: "status", status });
+  return harness.answer(harness.call("kubectl", request), { kind: "status", status });
 };
 const template = (image: string) => ({ spec: { containers: [{ name: "main", image }] } });
 const web = (image: string) => objectOf("Deployment", "web", { spec: { template: template(image) } });
@@ -180,7 +180,7 @@ function claimOf(storage: string): Loose {
   return objectOf("PersistentVolumeClaim", "data", { spec: { resources: { requests: { storage } } } });
 }
 
-function deletes(run: ClusterDrill, uid: string): void {
+function deletes(run: ClusterHarness, uid: string): void {
   const story = new ManagerStory(run).sees("pods", podOf("a"));
   const request = {
     verb: "delete",
@@ -196,10 +196,10 @@ function deletes(run: ClusterDrill, uid: string): void {
 for (const property of [...workloadSituations, ...rareSituations])
   test(`${property.id} is reached, and not before`, () => {
     const [not, reached] = WAYS[property.id.replace("workloads/sometimes/", "")]!;
-    const almost = new ClusterDrill(property);
+    const almost = new ClusterHarness(property);
     not(almost);
     expect(almost.reached).toBe(false);
-    const drill = new ClusterDrill(property);
-    reached(drill);
-    expect(drill.reached).toBe(true);
+    const harness = new ClusterHarness(property);
+    reached(harness);
+    expect(harness.reached).toBe(true);
   });

@@ -22,7 +22,7 @@ const checkHistory = (...args: string[]) => inProcess(["check-history", ...args]
 const WRITTEN_THEN_READ = ["0 :invoke :write 1", "0 :ok :write 1", "1 :invoke :read nil"];
 const GOOD = written("good.log", ...WRITTEN_THEN_READ, "1 :ok :read 1");
 const STALE = written("stale.log", ...WRITTEN_THEN_READ, "1 :ok :read nil");
-const FLAWED = written("flawed.log", ...WRITTEN_THEN_READ, "1 :ok :write 1");
+const INVALID = written("invalid.log", ...WRITTEN_THEN_READ, "1 :ok :write 1");
 
 describe("verdicts", () => {
   test("a linearizable history", async () => {
@@ -168,7 +168,7 @@ describe("verdicts", () => {
 
   test("a file with a mistake gets none, and decides the exit status", async () => {
     const { status, stdout, stderr } = await checkHistory(
-      FLAWED,
+      INVALID,
       GOOD,
       STALE,
       "nowhere.log",
@@ -179,7 +179,7 @@ describe("verdicts", () => {
     expect(status).toBe(2);
     expect(stderr).toBe(
       [
-        `${FLAWED}:4: f: expected :read, as in its call on line 3, not :write`,
+        `${INVALID}:4: f: expected :read, as in its call on line 3, not :write`,
         "nowhere.log: cannot be read: there is no such file",
         ".: cannot be read: it is a directory",
         "",
@@ -191,7 +191,7 @@ describe("verdicts", () => {
         .filter((line) => /^\S/.test(line))
         .map((line) => line.replace(/ {2}.*/, "")),
     ).toEqual([
-      `! ${FLAWED}: not checked: the file has 1 mistake`,
+      `! ${INVALID}: not checked: the file has 1 mistake`,
       `✓ ${GOOD}: linearizable`,
       `✗ ${STALE}: not linearizable`,
       "! nowhere.log: not checked: the file has 1 mistake",
@@ -328,11 +328,11 @@ test("a file with operations of another model names that model", async () => {
 
 describe("--json", () => {
   const check01 = async () => {
-    await checkHistory(STALE, FLAWED, "--model", "register", "--json", "out.json");
+    await checkHistory(STALE, INVALID, "--model", "register", "--json", "out.json");
     return reports.json<HistoriesResult>("out.json");
   };
 
-  test("has verdicts, evidence and flaws", async () => {
+  test("has verdicts, evidence and errors", async () => {
     const result = await check01();
     expect(result).toMatchObject({ format: 1, model: "register", files: { length: 2 } });
     expect(result.files[0]).toMatchObject({
@@ -350,7 +350,7 @@ describe("--json", () => {
       flaws: [],
     });
     expect(result.files[1]).toMatchObject({
-      file: FLAWED,
+      file: INVALID,
       verdict: null,
       evidence: null,
       flaws: [{ line: 4, field: "f" }],
@@ -417,7 +417,7 @@ describe("recorded histories have their known verdicts", () => {
   const verdictsOf = async (model: string, files: readonly string[]) => {
     await checkHistory(...files, "--model", model, "--json", "known.json");
     const { files: results } = reports.json<HistoriesResult>("known.json");
-    return results.map(({ verdict, flaws }) => (flaws.length > 0 ? flaws : verdict));
+    return results.map(({ verdict, flaws: errors }) => (errors.length > 0 ? errors : verdict));
   };
   const verdict = (linearizable: boolean) => (linearizable ? "linearizable" : "notLinearizable");
 

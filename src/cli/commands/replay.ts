@@ -58,22 +58,22 @@ export async function replayCommand(what: string | undefined, options: ReplayCom
     const source = shrunk?.source ?? given;
     if (savesJson) output.write(saveFile, `${JSON.stringify(source.scenario, null, 2)}\n`, modeOf(source));
     const { replayed, print } = await replayAndPrint(replayer, source, options);
-    const { retold, known, scenario, failure, paint } = replayed;
+    const { retold: replay, known, scenario, failure, paint } = replayed;
     if (shrunk !== null) {
       const actions = pluralize(report.countActions(scenario), "fault or operation", "faults and operations");
       const events = `${formatCount(shrunk.before.events)} to ${pluralize(shrunk.after.events, "event")}`;
       print(`  Shrunk from ${report.countActions(given.scenario)} to ${actions}, ${events}.`);
     }
-    if (retold.outcome.kind === "ended")
-      print(...compareWithReport(options, (shrunk?.before ?? retold.outcome.result).hash));
-    const isNew = violationOf(retold.outcome) !== null && known.length === 0 && !failure?.bug;
+    if (replay.outcome.kind === "ended")
+      print(...compareWithReport(options, (shrunk?.before ?? replay.outcome.result).hash));
+    const isNew = violationOf(replay.outcome) !== null && known.length === 0 && !failure?.bug;
     if (savesRegression)
       print(...saveRegression(await replayer.regressionOf(replayed, format?.module), saveFile, output));
     else if (isNew && save === undefined && scenario.expect === undefined)
       print(paint.faint("  Add --save to shrink it and keep it as a regression test."));
-    if (html !== undefined && !hasDied(retold) && output.write(html, await replayer.renderPage(replayed)))
+    if (html !== undefined && !hasDied(replay) && output.write(html, await replayer.renderPage(replayed)))
       print(`  Open it in a browser: ${displayPath(html)}`);
-    if (retold.fileFault !== null) warn(`seatrial: ${displayPath(traceFile!)}: cannot be written: ${retold.fileFault}`);
+    if (replay.fileFault !== null) warn(`seatrial: ${displayPath(traceFile!)}: cannot be written: ${replay.fileFault}`);
     return statusOf(replayed, output);
   } finally {
     await replayer.close();

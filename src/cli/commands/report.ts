@@ -33,7 +33,7 @@ export async function reportCommand(files: readonly string[], options: ReportCom
   const parts = (files.length === 0 ? [last] : files).map((file) => ({ file, result: readResult(file) }));
   // A pattern such as part-*.json matches one file if all other machines have failed.
   const isSum = files.length > 1 || (files.length === 1 && parts[0]!.result.shard.of > 1 && options.part !== true);
-  const result = reports.judge(isSum ? mergeResults(parts) : parts[0]!.result);
+  const result = reports.applyGates(isSum ? mergeResults(parts) : parts[0]!.result);
   const missing = result.missingParts?.map(({ index, of }) => `part ${index + 1} of ${of}`);
   if (isSum && missing !== undefined) process.stderr.write(`Missing: ${missing.join(", ")}\n`);
   const output = new OutputFiles();

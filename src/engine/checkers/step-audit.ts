@@ -59,7 +59,7 @@ class StepAudit<T extends WithKinds> {
       concerns: messages === undefined ? {} : { messages },
       onStep: (process, before, after, input) => {
         const { index } = process;
-        this.#judge(index);
+        this.#audit(index);
         const auditors = this.#auditorsOf(input.kind === "receive" ? input.message.kind : input.kind);
         const clocksAreSteady = this.#clocksAreSteady;
         this.#waiting[index] = auditors;
@@ -87,7 +87,7 @@ class StepAudit<T extends WithKinds> {
     return auditors;
   }
 
-  #judge(index: number): void {
+  #audit(index: number): void {
     const step = this.#steps[index]!;
     if (step === null) return;
     const auditors = this.#waiting[index]!;

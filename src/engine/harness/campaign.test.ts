@@ -118,7 +118,7 @@ describe("a campaign", () => {
       reached: { "toy/crashed": sum(({ reached }) => reached.length) },
     });
     for (const kind of ["crash", "pause", "storm"])
-      expect(whole.sums.struck[kind]).toBe(sum(({ struck }) => struck[kind] ?? 0));
+      expect(whole.sums.struck[kind]).toBe(sum(({ faultCounts }) => faultCounts[kind] ?? 0));
     for (const column of whole.sums.coverage.beat!.keys())
       expect(whole.sums.coverage.beat![column]).toBe(sum(({ coverage }) => coverage.beat?.[column] ?? 0));
     expect(whole.violations.map(({ run }) => run)).toEqual(

@@ -347,7 +347,8 @@ export function addRun(sums: RunTotals, result: RunResult, run?: number): void {
   sums.events += result.events;
   sums.virtualUs += result.virtualUs;
   for (const id of result.reached) sums.reached[id] = (sums.reached[id] ?? 0) + 1;
-  addCounts(sums.struck, result.struck);
+  // A result that a user has built may have only the deprecated field.
+  addCounts(sums.struck, result.faultCounts ?? result.struck);
   addRows(sums.coverage, result.coverage);
   if (run !== undefined) {
     for (const id of result.reached) sums.firstReached[id] = Math.min(sums.firstReached[id] ?? run, run);

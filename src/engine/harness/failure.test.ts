@@ -109,6 +109,6 @@ describe("a failure file", () => {
     [{ signature: "x" }, "signature"],
   ])("with %o is invalid there", (part, place) => {
     const checked = validate(FailureSchema, { ...failure, ...part });
-    expect(checked.kind === "flawed" && renderPath(checked.flaws[0]!.path)).toBe(place);
+    expect(checked.kind === "flawed" && renderPath(checked.errors[0]!.path)).toBe(place);
   });
 });

@@ -19,7 +19,7 @@ export function notesOfPlan(plan: FaultPlan, run: number | null, result: RunResu
   const own = run === null ? null : plan.runAt(run);
   const isChecked = result.verdict.kind !== "unknown" && obstacleOf(result) === null;
   const tried = (point: FaultPlan["points"][number]) =>
-    point === own && isChecked && point.kinds.every((kind) => result.struck[kind] !== undefined);
+    point === own && isChecked && point.kinds.every((kind) => result.faultCounts[kind] !== undefined);
   return {
     faultPoints: Object.fromEntries(plan.points.map((point) => [point.name, tried(point) ? 1 : 0])),
     ...(plan.workloads !== undefined && { workloads: plan.workloads }),

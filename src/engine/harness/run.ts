@@ -44,6 +44,8 @@ export interface RunResult {
   /** `sometimes` properties that were reached. */
   readonly reached: readonly string[];
   /** How many faults of each kind were injected. */
+  readonly faultCounts: Readonly<Record<string, number>>;
+  /** @deprecated Use `faultCounts`. */
   readonly struck: Readonly<Record<string, number>>;
   /**
    * The number of times that each rule of the models was taken, with one count per kind of active fault. See
@@ -398,13 +400,15 @@ class Run<T extends MachineTypes> {
     const clients = this.#clients?.tally();
     const ofMonitors = this.#monitors.flatMap(({ monitor }) => monitor.remarks?.() ?? []);
     const remarks = [...new Set([...(this.#suite.remarks?.(this.#scenario) ?? []), ...ofMonitors])];
+    const faultCounts = Object.fromEntries(world.faultCounts);
     return {
       verdict: this.#verdict(),
       hash: world.hash.digest(),
       events: world.events,
       virtualUs: world.now,
       reached: [...this.#reached].sort(),
-      struck: Object.fromEntries(world.struck),
+      faultCounts,
+      struck: faultCounts,
       coverage: world.coverage.table(),
       excuse: exemption,
       ...(this.#exemptObjects.length > 0 && { exemptObjects: this.#exemptObjects }),

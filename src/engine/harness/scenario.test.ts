@@ -8,7 +8,7 @@ import { TOY_PROFILE, ToyScenarioSchema, toySuite } from "./testing.ts";
 
 function errorsOf(schema: Parameters<typeof validate>[0], value: unknown): string[] {
   const checked = validate(schema, value);
-  return checked.kind === "fits" ? [] : checked.flaws.map(({ path, message }) => `${renderPath(path)}: ${message}`);
+  return checked.kind === "fits" ? [] : checked.errors.map(({ path, message }) => `${renderPath(path)}: ${message}`);
 }
 
 /** Each kind of fault with no more than it must have. */

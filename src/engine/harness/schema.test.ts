@@ -13,7 +13,7 @@ const Shape = Schema.Struct({
 /** The errors, as lines of `path: message`. */
 function errors(value: unknown): string[] {
   const checked = validate(Shape, value);
-  return checked.kind === "fits" ? [] : checked.flaws.map(({ path, message }) => `${renderPath(path)}: ${message}`);
+  return checked.kind === "fits" ? [] : checked.errors.map(({ path, message }) => `${renderPath(path)}: ${message}`);
 }
 
 describe("validate", () => {
@@ -63,7 +63,8 @@ describe("validate", () => {
       "expected an object whose kind is one of a, b, not 1",
     ],
   ])("words an error from the schema and the value: %#", (schema, value, message) => {
-    expect(validate(schema, value)).toEqual({ kind: "flawed", flaws: [{ path: [], message }] });
+    const errors = [{ path: [], message }];
+    expect(validate(schema, value)).toEqual({ kind: "flawed", errors, flaws: errors });
   });
 
   test.each([null, 3, "a", [], undefined])("%o does not fit", (value) => {

@@ -18,7 +18,17 @@ export interface ValidationError {
 /** A valid value, or its validation errors. */
 export type Validated<T> =
   | { readonly kind: "fits"; readonly value: T }
-  | { readonly kind: "flawed"; readonly flaws: readonly ValidationError[] };
+  | {
+      readonly kind: "flawed";
+      readonly errors: readonly ValidationError[];
+      /** @deprecated Use `errors`. */
+      readonly flaws: readonly ValidationError[];
+    };
+
+/** The result of a validation that has found these errors. */
+export function failedValidation(errors: readonly ValidationError[]): Validated<never> {
+  return { kind: "flawed", errors, flaws: errors };
+}
 
 /**
  * Validates a value against a schema and fills in defaults. Reports all errors, and treats an unknown field as an
@@ -27,7 +37,7 @@ export type Validated<T> =
 export function validate<S extends Schema.ConstraintDecoder<unknown>>(schema: S, value: unknown): Validated<S["Type"]> {
   const result = Schema.decodeUnknownResult(schema, { errors: "all", onExcessProperty: "error" })(value);
   if (result._tag === "Success") return { kind: "fits", value: result.success };
-  return { kind: "flawed", flaws: errorsOf(result.failure.issue, [], value) };
+  return failedValidation(errorsOf(result.failure.issue, [], value));
 }
 
 /** The value with its defaults. Throws with all errors if it is not valid; `what` says what the value is. */
@@ -37,7 +47,7 @@ export function decode<S extends Schema.ConstraintDecoder<unknown>>(
   what: string,
 ): S["Type"] {
   const checked = validate(schema, value);
-  if (checked.kind === "flawed") throw new Error(`${what}: ${JSON.stringify(checked.flaws)}`);
+  if (checked.kind === "flawed") throw new Error(`${what}: ${JSON.stringify(checked.errors)}`);
   return checked.value;
 }
 

@@ -75,7 +75,7 @@ function mergeSuite(parts: readonly SuiteResult[], isLacking: boolean): SuiteRes
     const { rows, firstRuns = {} } = coverage;
     addTotals(totals, { ...part, virtualUs: 0, struck: faults, coverage: rows, firstReached, firstRuns });
   }
-  const { runs, events, reached, excused, excuses, struck, coverage, firstReached, firstRuns } = totals;
+  const { runs, events, reached, excused, excuses, struck: faultCounts, coverage, firstReached, firstRuns } = totals;
   // Take the maximum, not the sum, because the shards ran in parallel.
   const wallSeconds = Math.max(...parts.map((suite) => suite.wallSeconds));
   const isIncomplete = isLacking || parts.some(({ interrupted }) => interrupted === true);
@@ -98,7 +98,7 @@ function mergeSuite(parts: readonly SuiteResult[], isLacking: boolean): SuiteRes
     excuses,
     exemptObjects: sortedByKey(totals.exemptObjects),
     ...notesOf(totals),
-    faults: struck,
+    faults: faultCounts,
     firstReached: sortedByKey(firstReached),
     coverage: {
       ...first.coverage,

@@ -24,9 +24,9 @@ export function suiteResultOf(
   const sums = emptyTotals();
   addTotals(sums, corpus);
   addTotals(sums, tally.sums);
-  const { events, virtualUs, reached, struck, coverage, excused, excuses, firstReached, firstRuns } = sums;
+  const { events, virtualUs, reached, struck: faultCounts, coverage, excused, excuses, firstReached, firstRuns } = sums;
   // A suite may inject its own kinds of fault, in addition to those of the simulator.
-  const kinds = [...new Set([...FAULT_KINDS, ...Object.keys(struck).toSorted()])];
+  const kinds = [...new Set([...FAULT_KINDS, ...Object.keys(faultCounts).toSorted()])];
   const reachable = suite.properties.filter(({ kind, required }) => kind === "sometimes" || required === true);
   return {
     suite: suite.name,
@@ -56,7 +56,7 @@ export function suiteResultOf(
     ...(suite.binaries !== undefined && { binaries: suite.binaries }),
     ...(suite.campaign !== undefined && { campaign: suite.campaign }),
     ...notesOf(sums),
-    faults: Object.fromEntries(kinds.flatMap((kind) => (struck[kind] ? [[kind, struck[kind]]] : []))),
+    faults: Object.fromEntries(kinds.flatMap((kind) => (faultCounts[kind] ? [[kind, faultCounts[kind]]] : []))),
     coverage: {
       columns: ["none", ...FAULT_KINDS],
       rows: sortedByKey(coverage),

@@ -100,7 +100,7 @@ export function toyScenario(parts: Readonly<Record<string, unknown>> = {}): ToyS
     phases: { chaosMs: 1000, settleMs: 5000 },
     ...parts,
   });
-  if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.flaws));
+  if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.errors));
   return checked.value;
 }
 

@@ -24,7 +24,9 @@ export class World<T extends MachineTypes> {
   readonly hash: RollingHash;
   readonly network: Network<T>;
   /** The number of faults injected into this world, by kind, whether by the simulator or by a suite. */
-  readonly struck = new Map<string, number>();
+  readonly faultCounts = new Map<string, number>();
+  /** @deprecated Use `faultCounts`. */
+  readonly struck = this.faultCounts;
   /** {@link run} stops after this number of events. */
   eventsMax = Number.POSITIVE_INFINITY;
   /** The origin of the times in a scenario: the virtual time at which its setup ended. */
@@ -344,7 +346,7 @@ export class World<T extends MachineTypes> {
    * calls it for those of the simulator.
    */
   countFault(kind: string): void {
-    this.struck.set(kind, (this.struck.get(kind) ?? 0) + 1);
+    this.faultCounts.set(kind, (this.faultCounts.get(kind) ?? 0) + 1);
   }
 
   faultBegins(kind: string): void {

@@ -28,12 +28,12 @@ export function installManifests(
   programs = ORDINARY_PROGRAMS,
   application?: Application,
 ): SteadyState {
-  const { flaws, leftOut = [], isDump = false, isFromHelm = false, notes = [] } = manifests;
+  const { flaws: errors, leftOut = [], isDump = false, isFromHelm = false, notes = [] } = manifests;
   const given = manifests.objects.map(({ object }) => object);
   const ignored = given.flatMap(whyIgnored);
   const idle = new Set(ignored.map(({ object }) => object));
   const simulated = given.filter((object) => !idle.has(object));
-  const refused = refusedIn(flaws);
+  const refused = refusedIn(errors);
   const adapted = adaptedObjects(simulated.map(withoutSecrets), !isDump && !isFromHelm);
   const byName = new Map(simulated.map((object) => [displayNameOf(object), object]));
   const placements = (manifests.placements ?? []).filter(({ workload, templateHash }) => {
@@ -99,9 +99,9 @@ function ignoredFields(object: KubeObject): readonly Finding[] {
  * Returns one entry for each rejected object, whose reason joins all of its validation errors. Only the first error in
  * the reason names the object.
  */
-function refusedIn(flaws: readonly ManifestDiagnostic[]): readonly LoadedObject[] {
+function refusedIn(errors: readonly ManifestDiagnostic[]): readonly LoadedObject[] {
   const refused = new Map<string, LoadedObject>();
-  for (const { object, field, message } of flaws) {
+  for (const { object, field, message } of errors) {
     if (object === undefined) continue;
     const known = refused.get(displayName(object));
     const reason =

@@ -39,14 +39,14 @@ export function performExperimentsTask({
   manifests,
   nodes,
   incidents,
-  isFilmed,
+  isFilmed: recordsHistory,
   taken,
 }: ExperimentsTask): readonly NumberedResult[] {
   const experiments = planExperiments(
     applyManifests(manifests, nodes),
     manifests,
     parseIncidentNames(incidents),
-    isFilmed,
+    recordsHistory,
   );
   return [...runUnclaimedExperiments(experiments, taken, () => {})];
 }

@@ -85,7 +85,7 @@ export function runExperiment(
   incident: Incident,
   target: IncidentTarget,
   watched: MeasuredSubjects,
-  { phaseMs, isFilmed }: ExperimentOptions,
+  { phaseMs, isFilmed: recordsHistory }: ExperimentOptions,
 ): IncidentResult {
   const trial = steady.copy();
   trial.run(phaseMs);
@@ -93,7 +93,7 @@ export function runExperiment(
   const meter = new OutageMeter(watched, start);
   const timeline = new Timeline(start, trial.pods, trial.nodes, attachedDisks(trial));
   timeline.add(start, target.name, incident.name);
-  const recorder = isFilmed ? new StatusRecorder() : null;
+  const recorder = recordsHistory ? new StatusRecorder() : null;
   const allAnswered = watched.services.map(() => 1);
   recorder?.take(-BEFORE_SECONDS, statusesOf(trial, watched.services, allAnswered));
   const blocked: BlockedOperation[] = [];

@@ -42,10 +42,10 @@ const TABLE: readonly (readonly [name: string, Incident["strikes"], Incident["co
 ];
 
 /** All incidents of `check`, in the order of its results. To add an incident, add a row to `TABLE`. */
-export const INCIDENTS: readonly Incident[] = TABLE.map(([name, strikes, course, summary]) => ({
+export const INCIDENTS: readonly Incident[] = TABLE.map(([name, scope, course, summary]) => ({
   name,
   summary,
-  strikes,
+  strikes: scope,
   course,
 }));
 
@@ -110,7 +110,7 @@ export function targetsOf(
   steady: Trial,
   workloads: readonly ObjectName[],
 ): readonly IncidentTarget[] {
-  const { name, strikes, pair } = incident;
+  const { name, strikes: scope, pair } = incident;
   if (pair !== undefined) return pairsOf(pair, steady, workloads);
   const pods = steady.pods;
   const placed = workloads.map((workload) => podsOf(steady, workload, pods).map(({ spec }) => spec.nodeName ?? ""));
@@ -137,7 +137,7 @@ export function targetsOf(
     if (/[1-9]/.test(load)) add({ name: title, nodes, workload: null }, load);
   };
   const names = steady.nodes.map(({ metadata }) => metadata.name);
-  switch (strikes) {
+  switch (scope) {
     case "node":
       for (const node of names) onNodes(node, [node]);
       break;
@@ -170,14 +170,14 @@ export function targetsOf(
 
 /** Why an incident has no target in a cluster. */
 export function whyNoTarget(incident: Incident, steady: Trial, workloads: readonly ObjectName[]): string {
-  const { name, strikes, pair } = incident;
+  const { name, strikes: scope, pair } = incident;
   if (pair !== undefined) {
     const part = pair.find((one) => targetsOf(one, steady, workloads).length === 0);
     return part === undefined ? "no workload has pods on its nodes" : whyNoTarget(part, steady, workloads);
   }
-  if (strikes === "master") return "it needs several control plane nodes in --nodes";
+  if (scope === "master") return "it needs several control plane nodes in --nodes";
   if (workloads.length === 0) return "no workload runs";
-  if (strikes === "zone") return "all nodes are in one zone";
+  if (scope === "zone") return "all nodes are in one zone";
   return name === "pod-killed" ? "only DaemonSets run" : "no Deployment, StatefulSet or DaemonSet runs";
 }
 

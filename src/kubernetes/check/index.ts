@@ -68,7 +68,7 @@ export function planExperiments(
   steady: ModelledState,
   { objects }: Manifests,
   incidents: readonly Incident[],
-  isFilmed = false,
+  recordsHistory = false,
 ): readonly Experiment[] {
   const watched = subjectsToMeasure(
     steady,
@@ -82,7 +82,7 @@ export function planExperiments(
       tryOut: () =>
         worstOfPhases(
           phasesFor(incident, target, steady.trial).map((phaseMs) =>
-            runExperiment(steady.trial, incident, target, watched, { phaseMs, isFilmed }),
+            runExperiment(steady.trial, incident, target, watched, { phaseMs, isFilmed: recordsHistory }),
           ),
         ),
     })),

@@ -46,7 +46,7 @@ export function checkAsJunit(result: CheckResult, problems: readonly CheckProble
     `    <testcase classname="${xml(group)}" name="${xml(name)}" time="0"${content === "" ? "/>" : `>${content}</testcase>`}`;
   const explained = (risk: Risk) =>
     [placeOf(risk), headlineOf(risk), ...detailsOf(risk)].filter(Boolean).map(xml).join("\n");
-  const judged = cases.map(({ subject, incident }) => {
+  const decided = cases.map(({ subject, incident }) => {
     const texts = problems
       .filter((one) => one.subject === subject && one.incident === incident)
       .map(({ text }) => text);
@@ -73,7 +73,7 @@ export function checkAsJunit(result: CheckResult, problems: readonly CheckProble
     gate?.undecided === undefined
       ? []
       : [testCase("verdict", "undecided", `<error message="${xml(gate.undecided)}"/>`)];
-  const elements = [...judged, ...skipped, ...undecided];
+  const elements = [...decided, ...skipped, ...undecided];
   const failed = new Set(problems.map(({ subject, incident }) => `${incident} ${subject}`)).size;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',

@@ -11,9 +11,9 @@ import { loadManifestFile } from "../input/manifests.ts";
 
 /** The objects of the files, as the cluster stores them. An object that is given again replaces the earlier one. */
 export function loadStoredObjects(files: readonly string[]): readonly KubeObject[] {
-  const { objects, warnings, flaws } = readStoredObjects(files.map(loadManifestFile));
+  const { objects, warnings, flaws: errors } = readStoredObjects(files.map(loadManifestFile));
   for (const line of formatDiagnostics(warnings)) warn(`warning: ${line}`);
-  if (flaws.length > 0) throw new UsageError(...formatDiagnostics(flaws));
+  if (errors.length > 0) throw new UsageError(...formatDiagnostics(errors));
   const keyOf = ({ apiVersion, kind, metadata }: KubeObject) =>
     `${apiVersion} ${kind}/${metadata.namespace ?? ""}/${metadata.name}`;
   return [...new Map(objects.map(({ object }) => [keyOf(object), object])).values()];

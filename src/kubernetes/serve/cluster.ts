@@ -90,7 +90,7 @@ interface Pacing {
   /** Advances the cluster to the clients' current time. Called before input from a client is applied. */
   catchUp(): void;
   /** Called just before a client's request is sent. */
-  asked(request: ApiRequest): void;
+  onRequest(request: ApiRequest): void;
   /** Called just before virtual time is advanced so that a request gets its answer. */
   answering(): void;
   /** Called when the watch caches of an API server have changed. */
@@ -115,9 +115,9 @@ export class ServedCluster implements ApiBackend {
   /** The time at which a client was last active, by the clients' own clock. */
   busyAtUs: Micros = 0;
   /** Returns the active faults that intercept the requests of clients. */
-  meddlings: () => readonly Interceptor[] = () => [];
+  interceptors: () => readonly Interceptor[] = () => [];
   /** Called when the kubectl of the simulation has an answer. */
-  readonly whenCommanded: Cluster["onAnswer"];
+  readonly onKubectlReply: Cluster["onAnswer"];
   /** Called when a client has changed a Fault or Clock object, before the client gets its answer. */
   whenControlled: () => void = () => {};
   /** Called before a client hears that its write is done. */
@@ -138,7 +138,7 @@ export class ServedCluster implements ApiBackend {
   readonly #intercepted = new Map<RequestId, () => void>();
   #queued: (() => RequestId)[] = [];
   readonly #watches = new ClientWatches();
-  readonly #lagUs = (resource: ResourceName) => Math.max(0, ...this.meddlings().map((one) => one.lagUs(resource)));
+  readonly #lagUs = (resource: ResourceName) => Math.max(0, ...this.interceptors().map((one) => one.lagUs(resource)));
   /** The number of admission webhook calls in progress. */
   reviewing = 0;
   /** The function that calls admission webhooks. By default, every call fails. */
@@ -171,10 +171,10 @@ export class ServedCluster implements ApiBackend {
     this.world = world as unknown as World<ServedTypes>;
     this.driver = new Cluster({ ...scenario, workload: [] }, world, {
       isOnlyClient: false,
-      send: (_, event) => this.happen(event),
+      send: (_, event) => this.applyEvent(event),
       copy: () => new DirectInput(),
     });
-    this.whenCommanded = this.driver.onAnswer;
+    this.onKubectlReply = this.driver.onAnswer;
     this.driver.observe([
       {
         onReply: ({ id: process }, id, response) => {
@@ -233,13 +233,32 @@ export class ServedCluster implements ApiBackend {
    * Applies an event from outside the simulation at the current virtual time, and records it. Returns the ID of the
    * request that it causes.
    */
-  happen(event: UntimedEvent): RequestId {
+  applyEvent(event: UntimedEvent): RequestId {
     const index = this.#events++;
     const timed = Object.assign({ kind: event.kind, atMs: 0 }, event);
     timed.atMs = this.world.act(() => applyServedEvent(this.world, timed, index)) / 1000;
     this.#record(timed);
     if (this.#events % CHECKPOINT_EVENTS === 0) this.checkpoint();
     return requestId(index, 0);
+  }
+
+  /** @deprecated Use `applyEvent`. */
+  happen(event: UntimedEvent): RequestId {
+    return this.applyEvent(event);
+  }
+
+  /** @deprecated Use `onKubectlReply`. */
+  get whenCommanded(): Cluster["onAnswer"] {
+    return this.onKubectlReply;
+  }
+
+  /** @deprecated Use `interceptors`. */
+  get meddlings(): () => readonly Interceptor[] {
+    return this.interceptors;
+  }
+
+  set meddlings(interceptors: () => readonly Interceptor[]) {
+    this.interceptors = interceptors;
   }
 
   /** The calendar time of all hosts, unless a fault has changed their clocks. */
@@ -254,7 +273,7 @@ export class ServedCluster implements ApiBackend {
   holdCalendar(held: boolean): void {
     if (held === this.isCalendarHeld) return;
     this.isCalendarHeld = held;
-    this.happen({ kind: "calendar", held });
+    this.applyEvent({ kind: "calendar", held });
   }
 
   /** Advances virtual time by `us`, so that a request can make progress. */
@@ -308,7 +327,7 @@ export class ServedCluster implements ApiBackend {
   call(http: HttpRequest, request: ApiRequest, answer: (response: ApiResponse | null) => void): void {
     this.requests++;
     const connection = String(http.headers[CONNECTION_HEADER]);
-    const interceptors = this.meddlings();
+    const interceptors = this.interceptors();
     const isControl = isWriteRequest(request) && request.resource.endsWith(`.${CONTROL_API_GROUP}`);
     const done = (response: ApiResponse | null) => {
       for (const interceptor of interceptors) interceptor.after(request, response);
@@ -320,7 +339,7 @@ export class ServedCluster implements ApiBackend {
     };
     if (this.whenQueued !== null && interceptors.length === 0 && !isControl) {
       this.#queued.push(() => {
-        this.pacing?.asked(request);
+        this.pacing?.onRequest(request);
         return this.#send(connection, request, done);
       });
       if (this.#queued.length === QUEUED_MAX) this.answerQueued();
@@ -329,7 +348,7 @@ export class ServedCluster implements ApiBackend {
     }
     this.answerQueued();
     this.pacing?.catchUp();
-    this.pacing?.asked(request);
+    this.pacing?.onRequest(request);
     const proceed = (from: number): void => {
       if (from < interceptors.length) interceptors[from]!.before(request, () => proceed(from + 1));
       else this.#await([this.#send(connection, request, done, interceptors)]);
@@ -391,7 +410,7 @@ export class ServedCluster implements ApiBackend {
       endsAtUs: this.clockUs() + seconds * 1_000_000,
       beginsWithState: beginsWithState(request),
       delayed: (events) => {
-        for (const interceptor of this.meddlings()) interceptor.delayed(resource, events);
+        for (const interceptor of this.interceptors()) interceptor.delayed(resource, events);
       },
     });
     const from = this.world.now;
@@ -434,7 +453,7 @@ export class ServedCluster implements ApiBackend {
   }
 
   #ask(body: ClientRequest): RequestId {
-    return this.happen({ kind: "request", body });
+    return this.applyEvent({ kind: "request", body });
   }
 
   #stop(id: RequestId): void {

@@ -77,7 +77,7 @@ export class ClockPacer {
     this.#clientsOffsetUs = cluster.clientsWallUs() - ownUs;
     cluster.pacing = {
       catchUp: () => void this.#catchUp(cluster.clockUs(), 0),
-      asked: (request) => waits.asked(request),
+      onRequest: (request) => waits.onRequest(request),
       answering: () => this.#holdIfAhead(cluster.clockUs()),
       changed: (before, after) => {
         if (waits.observe(before, after) && this.#isSkipping) cluster.world.stopped = true;
@@ -152,7 +152,7 @@ export class ClockPacer {
     const behindUs = this.#behindUs(ownUs);
     if (behindUs <= toleratedUs) return true;
     if (behindUs > OFF_US && this.#rate === 1) {
-      cluster.happen({ kind: "calendar", held: cluster.isCalendarHeld, forwardUs: behindUs });
+      cluster.applyEvent({ kind: "calendar", held: cluster.isCalendarHeld, forwardUs: behindUs });
       return true;
     }
     cluster.holdCalendar(false);

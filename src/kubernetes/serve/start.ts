@@ -32,7 +32,7 @@ export function startServedCluster(
   const cluster = new ServedCluster(scenario, record, clockUs);
   const offsetUs = wallOf(time) - clockUs();
   cluster.clientsWallUs = () => clockUs() + offsetUs;
-  cluster.happen({ kind: "clock", time });
+  cluster.applyEvent({ kind: "clock", time });
   // The start takes some seconds of virtual time.
   cluster.holdCalendar(true);
   while (!isReady(cluster, scenario.system)) cluster.pass(cluster.world.now + STEP_US);

@@ -98,7 +98,7 @@ export class SkippableWaits {
   }
 
   /** Records a client's request if it deletes or evicts pods. */
-  asked(request: ApiRequest): void {
+  onRequest(request: ApiRequest): void {
     if (request.resource !== "pods") return;
     const isEviction = request.verb === "create" && request.subresource === "eviction";
     if (!isEviction && request.verb !== "delete" && request.verb !== "deletecollection") return;

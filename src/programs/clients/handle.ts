@@ -6,7 +6,7 @@ import type { HttpRequest, HttpResponse } from "../sandbox/node/http.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
 import { type Client, NoAnswerError, type SendOptions } from "./client.ts";
 import { describeCall } from "./http-calls.ts";
-import { requestFlawOf } from "./request-check.ts";
+import { requestErrorOf } from "./request-check.ts";
 
 type Call = ClientCall<ProgramTypes>;
 
@@ -41,8 +41,8 @@ export function createClient(port: ClientPort): Client {
 
   function send(request: HttpRequest, options: SendOptions = {}): Promise<HttpResponse> {
     const { host: to = host, timeoutMs = TIMEOUT_MS } = options;
-    const flaw = requestFlawOf(request);
-    if (flaw !== null) throw new TypeError(flaw);
+    const problem = requestErrorOf(request);
+    if (problem !== null) throw new TypeError(problem);
     if (!port.processes.includes(to)) throw new TypeError(`host: expected one of ${port.processes.join(", ")}`);
     checkDuration("timeoutMs", timeoutMs);
     const { path = "/" } = request;

@@ -7,7 +7,7 @@ const FIELDS = ["method", "path", "headers", "body"];
  * Returns the reason why a value is not a valid HTTP request, or null if it is valid. Without this check, an invalid
  * request would count as an unanswered one.
  */
-export function requestFlawOf(request: unknown): string | null {
+export function requestErrorOf(request: unknown): string | null {
   if (!isObject(request) || typeof request["then"] === "function")
     return `expected a request such as { method: "POST", path: "/orders" }, not ${quoteValue(request)}`;
   const unknown = Object.keys(request).find((key) => !FIELDS.includes(key));

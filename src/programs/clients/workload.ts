@@ -14,7 +14,7 @@ import { requestId } from "../../engine/harness/run.ts";
 import type { HttpRequest, ProgramTypes } from "../sandbox/node/machine.ts";
 import type { ClientBehaviour } from "./client.ts";
 import { HttpCallTracker } from "./http-calls.ts";
-import { requestFlawOf } from "./request-check.ts";
+import { requestErrorOf } from "./request-check.ts";
 import { ClientRunner } from "./runner.ts";
 
 /** Creates the workload of a program: its HTTP requests and its client functions. */
@@ -61,8 +61,8 @@ export function programWorkload(
         return;
       }
       const asked = requestOf(start, request, sources);
-      const flaw = sources.request === undefined ? null : requestFlawOf(asked);
-      if (flaw !== null) throw mistake(`request: ${flaw}`);
+      const error = sources.request === undefined ? null : requestErrorOf(asked);
+      if (error !== null) throw mistake(`request: ${error}`);
       const id = requestId(index, 0);
       calls.send(id, id, start.to, asked as HttpRequest);
     },

@@ -82,7 +82,7 @@ function aimedFault(
   requests: readonly RequestSpan[],
   chaosMs: number,
 ): Arbitrary<Fault> {
-  const { ids, kinds, deployed = ids, habits } = scope;
+  const { ids, kinds, deployed = ids, habits: faultFreeRun } = scope;
   // Count each burst as one target, or nearly all faults would be aimed at it.
   const starts = workload.filter(({ atMs }, i) => i === 0 || atMs - workload[i - 1]!.atMs > 5);
   const anchor: Arbitrary<Pick<ClientOperation, "atMs" | "to">> =
@@ -92,7 +92,7 @@ function aimedFault(
       anchor,
       span: fc.constantFrom(...(requests.length > 0 ? requests : [{ ms: 10, writes: 4 }])),
       kind: weighted(...kinds.map((kind) => [WEIGHTS[kind] ?? 1, kind] as const)),
-      timerMs: fc.constantFrom(...habits.timersMs),
+      timerMs: fc.constantFrom(...faultFreeRun.timersMs),
       anyHost: fc.constantFrom(...deployed),
       // Sometimes target any process, such as a service that the host is waiting for.
       other: fc.oneof({ weight: 3, arbitrary: fc.constant(null) }, { weight: 1, arbitrary: fc.constantFrom(...ids) }),

@@ -76,15 +76,15 @@ export function planTime({ durations, runCost, idleCost }: Timing, windowMs: num
     if (gapMs === 0) miss("no fault outlasts %, because chaosMs is too short", duration);
     if (observeMs < ms) miss("runs do not wait for % after the faults, because settleMs is too short", duration);
     const weight = what === undefined ? 1 : SERVICE_WEIGHT;
-    return [{ ms, gapMs, observeMs, weight, thrift: Math.min(1, runCost / Math.max(1, extraCost)) }];
+    return [{ ms, gapMs, observeMs, weight, costFactor: Math.min(1, runCost / Math.max(1, extraCost)) }];
   });
   const weights = candidates.reduce((sum, { weight }) => sum + weight, 0);
   return {
     shortMs: durations.filter(isShort).map(({ ms }) => ms),
-    longRuns: candidates.map(({ gapMs, observeMs, weight, thrift }) => ({
+    longRuns: candidates.map(({ gapMs, observeMs, weight, costFactor }) => ({
       gapMs,
       observeMs,
-      share: (LONG_SHARE * weight * thrift) / weights,
+      share: (LONG_SHARE * weight * costFactor) / weights,
     })),
     settleMs: given.settleMs ?? Math.max(SETTLE_MS, ...candidates.map(({ ms }) => PERIODS_OBSERVED * ms)),
     remarks: [...missed].map(([sentence, list]) => sentence.replace("%", joinNames(list.map(describe), 4))),

@@ -105,7 +105,7 @@ function planSearch(entry: CataloguedBug, suites: readonly AnySuite[], options: 
   const checked = validateScenario(suite, scenarioOf(suite, plan, 0));
   // A generated fault may name a node that the focus has removed. The fault then finds no target, which is not an error
   // in the bug's file.
-  const errors = checked.kind === "flawed" ? checked.flaws.filter(({ path }) => !isGenerated(path, bug.focus)) : [];
+  const errors = checked.kind === "flawed" ? checked.errors.filter(({ path }) => !isGenerated(path, bug.focus)) : [];
   if (errors.length > 0) document.reject(errors, ["focus"]);
   for (const [i, id] of (bug.properties ?? []).entries())
     if (!suite.properties.some((property) => property.id === id))

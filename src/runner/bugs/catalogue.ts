@@ -11,7 +11,7 @@ import { readDocument, type SourceDocument } from "../loader/document.ts";
 import { RELEASED } from "../loader/hooks/compat.mjs";
 import { libraryRoots, PROJECT_ROOT } from "../loader/project.ts";
 import { UsageError } from "../loader/usage-error.ts";
-import type { PatchedBug } from "../tasks/judge.ts";
+import type { PatchedBug } from "../tasks/attribution.ts";
 
 /** A seeded bug and the file that describes it. */
 export interface CataloguedBug {
@@ -67,7 +67,7 @@ export function bugOfFailure(file: string, id: string): CataloguedBug {
 export function loadBug(root: string, file: string): CataloguedBug {
   const document: SourceDocument = readDocument(file);
   const checked = validate(BugSchema, document.value);
-  if (checked.kind === "flawed") document.reject(checked.flaws);
+  if (checked.kind === "flawed") document.reject(checked.errors);
   const bug = checked.value;
   const name = (file.split(/[/\\]/).at(-1) ?? "").replace(/\.ya?ml$/, "");
   if (bug.id !== name) document.reject([{ path: ["id"], message: `expected ${name}, the name of the file` }]);

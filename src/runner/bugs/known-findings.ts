@@ -11,7 +11,7 @@ import { filesAt, filesIn } from "../loader/corpus.ts";
 import { readDocument, type SourceDocument } from "../loader/document.ts";
 import { libraryRoots, PROJECT_ROOT } from "../loader/project.ts";
 import { UsageError } from "../loader/usage-error.ts";
-import type { PatchedFinding } from "../tasks/judge.ts";
+import type { PatchedFinding } from "../tasks/attribution.ts";
 import { patchOf } from "./catalogue.ts";
 
 export interface KnownFinding extends PatchedFinding {

@@ -1,7 +1,7 @@
 import { performance } from "node:perf_hooks";
 import { type BatchResult, type CampaignPlan, joinBatches } from "../../engine/harness/campaign.ts";
 import { secondsSince } from "../progress.ts";
-import type { PatchedBug } from "../tasks/judge.ts";
+import type { PatchedBug } from "../tasks/attribution.ts";
 import type { TaskRunner } from "../tasks/tasks.ts";
 import { WorkerDeath } from "../workers/pool.ts";
 

@@ -57,7 +57,7 @@ export class CampaignReports {
   }
 
   /** Returns the result with its final verdict, taking the coverage thresholds and baseline into account. */
-  judge(result: CampaignResult): CampaignResult {
+  applyGates(result: CampaignResult): CampaignResult {
     const decided = decideVerdict(result);
     if (!this.hasGate) return decided;
     const gate = { thresholds: this.#thresholds, baseline: this.#baseline };

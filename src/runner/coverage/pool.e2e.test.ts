@@ -102,10 +102,10 @@ test("a user's suite has the files of the project", async () => {
 
 test("neither runs with fixes nor shrinking count", async () => {
   const { code, tally } = await measure(one, counter, { profile: "limited" });
-  const judging = openPool({ findings: findingsForWorkers(loadFindings([counter], ["findings.yaml"])) });
-  const judged = await measure(judging, counter, { profile: "limited" });
-  expect(judged.tally.known.size).toBe(1);
-  expect(judged.code).toEqual(code);
+  const attributing = openPool({ findings: findingsForWorkers(loadFindings([counter], ["findings.yaml"])) });
+  const attributed = await measure(attributing, counter, { profile: "limited" });
+  expect(attributed.tally.known.size).toBe(1);
+  expect(attributed.code).toEqual(code);
 
   const task = { suite: "counter", scenario: tally.violations[0]!.scenario };
   await one.run("finish", { ...task, shrink: true });

@@ -51,10 +51,10 @@ test("settings are never ignored without a word", () => {
 });
 
 test("a copy on a worker has the path of its original", () => {
-  const copies = [{ here: "/parcels/1", there: "/repo" }];
+  const copies = [{ here: "/bundles/1", there: "/repo" }];
   const selection = new FileSelection({ root: "/repo/service", allowExternal: false, all: false, copies });
-  expect(selection.select("/parcels/1/service/a.js")?.path).toBe("a.js");
-  expect(selection.select("/parcels/1/other/a.js")).toBeNull();
+  expect(selection.select("/bundles/1/service/a.js")?.path).toBe("a.js");
+  expect(selection.select("/bundles/1/other/a.js")).toBeNull();
 });
 
 test("of seatrial, only models count", () => {

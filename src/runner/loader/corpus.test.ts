@@ -18,7 +18,7 @@ test.each([
     phases: { chaosMs: 0 },
     expect: expected,
   });
-  if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.flaws));
+  if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.errors));
   const entry = { kind: "scenario", file: "rest.yaml", suite: raftSuite, scenario: checked.value } as const;
   const result = { ...runScenario(raftSuite, checked.value), excuse };
   expect(mismatchOf(entry, result)?.explanation).toBe(explanation);

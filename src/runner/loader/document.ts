@@ -47,7 +47,7 @@ export class SourceDocument {
   /** The value at a path, with the defaults of its schema. Throws UsageError that describes all validation errors. */
   decode<S extends Schema.ConstraintDecoder<unknown>>(schema: S, under: readonly (string | number)[] = []): S["Type"] {
     const checked = validate(schema, valueAt(this.value, under));
-    return checked.kind === "flawed" ? this.reject(checked.flaws, under) : checked.value;
+    return checked.kind === "flawed" ? this.reject(checked.errors, under) : checked.value;
   }
 
   /** @throws UsageError that describes the errors */

@@ -46,9 +46,12 @@ export function withManifests(
   });
 }
 
-function objectsOf({ objects, warnings, flaws }: ParsedInput, warn: (line: string) => void): readonly unknown[] {
+function objectsOf(
+  { objects, warnings, flaws: errors }: ParsedInput,
+  warn: (line: string) => void,
+): readonly unknown[] {
   for (const warning of warnings) warn(`warning: ${warning}`);
-  if (flaws.length > 0) throw new UsageError(...flaws);
+  if (errors.length > 0) throw new UsageError(...errors);
   return objects;
 }
 

@@ -2,7 +2,7 @@ import { statSync } from "node:fs";
 import { isAbsolute, normalize } from "node:path";
 import { FAILURE_FORMAT, type Failure, FailureSchema } from "../../engine/harness/failure.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
-import { type Validated, type ValidationError, validate } from "../../engine/harness/schema.ts";
+import { failedValidation, type Validated, type ValidationError, validate } from "../../engine/harness/schema.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
 import { readDocument, type SourceDocument } from "./document.ts";
@@ -94,7 +94,7 @@ function suiteOf(suites: readonly AnySuite[], document: SourceDocument): AnySuit
 function checkScenario(suite: AnySuite, document: SourceDocument, under: readonly string[], warn: Warn): Scenario {
   const value = under.reduce((at, key) => asObject(at)[key], document.value);
   const checked = validateScenario(suite, withManifests(suite, document.file, value, warn));
-  return checked.kind === "flawed" ? document.reject(checked.flaws, under) : checked.value;
+  return checked.kind === "flawed" ? document.reject(checked.errors, under) : checked.value;
 }
 
 /** Checks a scenario against the schema of its suite, and for contradictions between its fields. */
@@ -107,7 +107,7 @@ export function validateScenario(suite: AnySuite, value: unknown): Validated<Sce
     tooLate(scenario) ??
     unknownExpectation(suite, scenario) ??
     contradictoryExpectation(scenario);
-  return contradiction === null ? { kind: "fits", value: scenario } : { kind: "flawed", flaws: [contradiction] };
+  return contradiction === null ? { kind: "fits", value: scenario } : failedValidation([contradiction]);
 }
 
 /**

@@ -17,7 +17,7 @@ import { saveCounterexample } from "../campaign/violations.ts";
 import { fileReplayCommand, foundRunOf } from "../failure-files.ts";
 import { UsageError } from "../loader/usage-error.ts";
 import { secondsSince } from "../progress.ts";
-import type { PatchedBug } from "../tasks/judge.ts";
+import type { PatchedBug } from "../tasks/attribution.ts";
 import { WorkerDeath } from "../workers/pool.ts";
 import type { PlannedMutant } from "./mutants.ts";
 import { emptyPatchOf, guardedPatchOf, plainPatchOf, renderBugFile } from "./patches.ts";

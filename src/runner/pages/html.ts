@@ -6,7 +6,7 @@ import type { AnySuite } from "../../engine/harness/suite.ts";
 import type { StoryLine } from "../../engine/narration/story.ts";
 import { escapeXml } from "../../engine/reporters/junit.ts";
 import { locateBuiltIn } from "../loader/built-in.ts";
-import type { PatchedBug } from "../tasks/judge.ts";
+import type { PatchedBug } from "../tasks/attribution.ts";
 import { programProcessesOf } from "../tasks/recorded.ts";
 import { redactedPage } from "../tasks/redaction.ts";
 import { describeProperties, type PageData } from "../web/data.ts";

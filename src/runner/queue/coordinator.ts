@@ -280,10 +280,10 @@ export async function openCoordinator(
       for (const { suite, plan } of plans)
         programProcessesOf(suite, await outsidePromiseJobs(suite, () => scenarioOf(suite, plan, 0)));
     const sandbox = plans.find(({ suite }) => suite.sandbox !== undefined)?.suite.sandbox;
-    const { own, parcel } = await packUserCode({ modules, findings, results }, sandbox);
-    if (parcel !== null) say(`Workers get ${parcel.summary}`);
+    const { own, parcel: bundle } = await packUserCode({ modules, findings, results }, sandbox);
+    if (bundle !== null) say(`Workers get ${bundle.summary}`);
     const suites = plans.map(({ suite }) => suite);
-    const coordinator = new Coordinator(connection, channel, { pool, own, parcel, say, suites, modules });
+    const coordinator = new Coordinator(connection, channel, { pool, own, parcel: bundle, say, suites, modules });
     await coordinator.forgetAbandoned();
     // Test a write, because a full Redis or a read-only replica still answers PING.
     await connection.redis.set(REDIS_KEYS.probe, "", "EX", 1);

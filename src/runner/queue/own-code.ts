@@ -3,7 +3,7 @@ import { join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { Sandbox } from "../../engine/harness/sandbox.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
-import type { PatchedFinding } from "../tasks/judge.ts";
+import type { PatchedFinding } from "../tasks/attribution.ts";
 import { type Bundle, isSeatrialFile, packBundle } from "./bundle.ts";
 
 /** The user's code for a campaign, with file locations that are valid on all machines. */

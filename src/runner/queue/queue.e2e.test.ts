@@ -267,17 +267,17 @@ test("own simulations travel with the packages that they import", async () => {
   write("reports/last-run.json", "{}");
   symlinkSync("../store/linked", join(project, "node_modules/linked"));
   const own = { modules: [join(project, "simulation.js")], findings: [], results: [join(project, "reports")] };
-  const { own: code, parcel } = await packUserCode(own);
-  const folder = unpackBundle(parcel!.hash, parcel!.bytes);
+  const { own: code, parcel: bundle } = await packUserCode(own);
+  const folder = unpackBundle(bundle!.hash, bundle!.bytes);
   const { suites } = resolveUserCodePaths(code, folder);
   expect(await suitesIn(suites[0]!)).toEqual([{ name: "own", limit: 3 }]);
   expect(readdirSync(folder)).not.toContain("reports");
   expect(readdirSync(join(folder, "node_modules")).sort()).toEqual(["deeper", "linked", "seatrial"]);
   // A cleaner removes a single file.
   rmSync(suites[0]!);
-  expect(readdirSync(unpackBundle(parcel!.hash, parcel!.bytes))).toContain("simulation.js");
+  expect(readdirSync(unpackBundle(bundle!.hash, bundle!.bytes))).toContain("simulation.js");
   // The same files have the same name, so that a command that starts again finds its campaign.
-  expect((await packUserCode(own)).parcel!.hash).toBe(parcel!.hash);
+  expect((await packUserCode(own)).parcel!.hash).toBe(bundle!.hash);
   rmSync(folder, { recursive: true });
 });
 

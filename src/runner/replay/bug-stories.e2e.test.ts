@@ -7,7 +7,7 @@ import type { Scenario } from "../../engine/harness/scenario.ts";
 import { decode } from "../../engine/harness/schema.ts";
 import { raftSuite } from "../../raft/suites/raft/suite.ts";
 import { loadBug, patchedBug } from "../bugs/catalogue.ts";
-import type { PatchedBug } from "../tasks/judge.ts";
+import type { PatchedBug } from "../tasks/attribution.ts";
 import { WorkerPool } from "../workers/pool.ts";
 
 const top = fileURLToPath(new URL("../../..", import.meta.url));

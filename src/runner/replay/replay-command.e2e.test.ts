@@ -19,7 +19,7 @@ describe.each(SUITES.map((suite) => [suite.name, suite] as const))("a scenario o
 
   function decoded(value: unknown) {
     const checked = validateScenario(suite, value);
-    if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.flaws));
+    if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.errors));
     return checked.value;
   }
 

@@ -53,16 +53,16 @@ export class Replayer {
   /** Runs a scenario, and finds the known findings that explain its violation. */
   async run(source: ReplaySource, kept: Pick<ReplayTask, "format" | "tail" | "file">) {
     const task = { ...taskOf(source), ...kept, recorded: source.failure?.eventHashes };
-    const retold = await this.#pool.run("retell", task, this.#timeout()).catch((error): ReplayResult => {
+    const replay = await this.#pool.run("retell", task, this.#timeout()).catch((error): ReplayResult => {
       if (!(error instanceof WorkerDeath)) throw error;
       const outcome = { kind: "fault", message: `the worker died: ${error.message}`, errorName: error.name } as const;
       return { outcome, story: [], tail: [], lines: 0, leftOut: 0, changed: null, fileFault: null };
     });
-    const violation = violationOf(retold.outcome);
+    const violation = violationOf(replay.outcome);
     const known = await this.#explain(task, violation);
     const isUnexplained = violation !== null && task.bug === undefined && known.length === 0;
     const afterFixes = isUnexplained ? await this.#pool.run("afterFixes", { ...task, violation }) : null;
-    return { ...source, retold, known, afterFixes };
+    return { ...source, retold: replay, known, afterFixes };
   }
 
   /** Runs a scenario again, and writes its trace. A slow reader slows the run down, so that no lines pile up. */
@@ -94,16 +94,19 @@ export class Replayer {
   }
 
   renderPage(replayed: ReplayedRun): Promise<string> {
-    const { name: title, suite, scenario, failure, retold } = replayed;
-    const violation = violationOf(retold.outcome);
+    const { name: title, suite, scenario, failure, retold: replay } = replayed;
+    const violation = violationOf(replay.outcome);
     const known = failure?.scenario === scenario ? recordedRunOf(failure) : violation && { violation };
     const run = { title, suite, scenario, modules: this.#modules, bug: taskOf(replayed).bug ?? null, ...known };
-    return renderReplayPage(this.#pool, run, retold.story);
+    return renderReplayPage(this.#pool, run, replay.story);
   }
 
   /** @param implied a module that `replay` loads without being told, so that the file need not name it */
-  async regressionOf({ suite, scenario, retold, known, failure }: ReplayedRun, implied?: string): Promise<Regression> {
-    const verdict = retold.outcome.kind === "ended" ? retold.outcome.result.verdict : null;
+  async regressionOf(
+    { suite, scenario, retold: replay, known, failure }: ReplayedRun,
+    implied?: string,
+  ): Promise<Regression> {
+    const verdict = replay.outcome.kind === "ended" ? replay.outcome.result.verdict : null;
     let module: string | undefined;
     for (const candidate of this.#modules)
       if (candidate !== implied && (await suitesIn(candidate)).includes(suite)) module = candidate;

@@ -21,9 +21,9 @@ async function firstScreen(file: string): Promise<string> {
   if (loaded.kind !== "scenario") throw new Error(`${file} is no scenario`);
   const { suite, scenario } = loaded;
   const format = { json: false, all: false, width: 120 };
-  const retold = await pool.run("retell", { suite: suite.name, scenario, recorded: "", format, tail: 0, file: null });
+  const replay = await pool.run("retell", { suite: suite.name, scenario, recorded: "", format, tail: 0, file: null });
   const subject = { name: file, suite, scenario, failure: null, loaded, known: [] };
-  const lines = verdictLines({ ...subject, retold, width: format.width, paint: NO_COLORS });
+  const lines = verdictLines({ ...subject, retold: replay, width: format.width, paint: NO_COLORS });
   return `${lines.join("\n")}\n`
     .replace(/ at [\d.]+ s, event [\d,]+$/m, "")
     .replace(/ times in [\d.]+ \S+\)/g, " times)")

@@ -44,18 +44,18 @@ export interface ReplayedRun extends ReplaySource {
 
 /** Returns the first lines of a replay's output: the verdict, and the events that led to a violation. */
 export function verdictLines(replayed: ReplayedRun): string[] {
-  const { name, failure, suite, retold, paint, width } = replayed;
+  const { name, failure, suite, retold: replay, paint, width } = replayed;
   const title = printable(
     failure === null || failure.bug === null ? name : `${name}, with the seeded bug ${failure.bug}`,
   );
-  const { outcome } = retold;
+  const { outcome } = replay;
   if (outcome.kind === "fault") {
     const kind = isConditionError(outcome)
       ? `${paint.bad("ERROR")} in a condition`
       : `${paint.bad("INTERNAL ERROR")} in a model or in seatrial`;
     const message = `  ${kind}: ${printableLines(outcome.message)}`;
-    const before = `  The trace has ${pluralize(retold.lines, "line")} before the error; --tail 40 shows the last ones.`;
-    return [title, message, ...(retold.lines > 0 ? [before] : [])];
+    const before = `  The trace has ${pluralize(replay.lines, "line")} before the error; --tail 40 shows the last ones.`;
+    return [title, message, ...(replay.lines > 0 ? [before] : [])];
   }
   const { verdict } = outcome.result;
   switch (verdict.kind) {
@@ -70,7 +70,7 @@ export function verdictLines(replayed: ReplayedRun): string[] {
       return [
         title,
         ...violationText(verdict.violation, replayed),
-        ...storyText(retold, width),
+        ...storyText(replay, width),
         ...evidenceText(verdict.violation, replayed),
       ];
   }
@@ -105,8 +105,8 @@ function evidenceText({ property, evidence }: Violation, { suite, paint, width }
 }
 
 /** Formats the events that led to a violation, under a heading. Their times are relative to the violation. */
-function storyText(retold: ReplayResult, width: number): string[] {
-  const lines = storyLines(retold, width);
+function storyText(replay: ReplayResult, width: number): string[] {
+  const lines = storyLines(replay, width);
   return lines.length === 0 ? [] : ["", "  What led to it (times count from the violation):", ...lines, ""];
 }
 
@@ -130,11 +130,11 @@ export function omittedLinesHint({ leftOut }: ReplayResult): string[] {
 
 /** Returns lines with the run's statistics, and whether it went as recorded or expected. */
 export function runSummaryLines(replayed: ReplayedRun): string[] {
-  const { retold, failure, loaded, paint, width } = replayed;
-  if (retold.outcome.kind === "fault") return [];
-  const { result } = retold.outcome;
-  const { hash, events, virtualUs, struck, reached, excuse } = result;
-  const faults = Object.entries(struck).map(([kind, number]) => `${kind} ${number}`);
+  const { retold: replay, failure, loaded, paint, width } = replayed;
+  if (replay.outcome.kind === "fault") return [];
+  const { result } = replay.outcome;
+  const { hash, events, virtualUs, faultCounts, reached, excuse } = result;
+  const faults = Object.entries(faultCounts).map(([kind, number]) => `${kind} ${number}`);
   const text = [
     `  ${pluralize(events, "event")}, ${formatSeconds(virtualUs / 1e6)} of virtual time; faults: ${faults.length === 0 ? "none" : faults.join(", ")}; hash ${hash}`,
   ];
@@ -169,7 +169,7 @@ function mismatchIn({ loaded, known }: ReplayedRun, result: RunResult) {
 function compare(
   failure: Failure,
   { verdict, hash }: RunResult,
-  { suite, retold, paint, width }: ReplayedRun,
+  { suite, retold: replay, paint, width }: ReplayedRun,
 ): string[] {
   const text: string[] = [];
   const now = verdict.kind === "violated" ? verdict.violation.property : null;
@@ -189,7 +189,7 @@ function compare(
   text.push(
     paint.doubtful(`  The run differs from the recorded one, which has the hash ${printable(failure.traceHash)}.`),
   );
-  const { changed } = retold;
+  const { changed } = replay;
   if (changed !== null) {
     text.push(`  The first difference is event ${formatCount(changed.event)}, which is now:`);
     text.push(truncate(`  ${printable(renderLine(changed))}`, 3 * width));

@@ -108,7 +108,7 @@ function inlineScenario(inline: string, suites: Suites, options: ReplaySourceOpt
   const value = decodeInline(inline);
   const suite = suiteNamed(suites, suiteNameOf(undefined, options) ?? "");
   const checked = validateScenario(suite, value);
-  if (checked.kind === "flawed") return new SourceDocument("--inline", JSON.stringify(value)).reject(checked.flaws);
+  if (checked.kind === "flawed") return new SourceDocument("--inline", JSON.stringify(value)).reject(checked.errors);
   const scenario = checked.value;
   const loaded = { kind: "scenario", file: "inline", suite, scenario } as const;
   return { name: `${suite.name}, scenario ${scenarioDigest(suite, scenario)}`, suite, scenario, failure: null, loaded };

@@ -8,7 +8,7 @@ import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { clearAllCaches } from "../../engine/simulator/lru-cache.ts";
 import { renderLine, type TraceEntry, type TraceLine, traceLineOf } from "../../engine/simulator/trace.ts";
-import type { PatchedBug, ViolationAttributor } from "./judge.ts";
+import type { PatchedBug, ViolationAttributor } from "./attribution.ts";
 import { redactCounterexample, redactorFor } from "./redaction.ts";
 
 interface RunTask {
@@ -70,7 +70,7 @@ export async function isKill(
 ): Promise<boolean> {
   const { scenario, violation } = task.found;
   clearAllCaches();
-  if ((await attributor.judge(scenario, violation)).kind !== "new") return false;
+  if ((await attributor.attribute(scenario, violation)).kind !== "new") return false;
   clearAllCaches();
   return !(await attributor.isKnownWith(task.patch, scenario, violation));
 }

@@ -61,9 +61,9 @@ describe.each([
       (form) => {
         const file = reports.at(`${name}-${form}.trace`);
         const format = { json: form === "JSON", all: true, width: 120 };
-        const retold = replayScenario(suite, { suite: suite.name, scenario, recorded: "", format, tail: 1e6, file });
-        expect(JSON.stringify(retold.outcome)).toContain(verdict);
-        for (const text of [JSON.stringify(retold), readFileSync(file, "utf8")]) {
+        const replay = replayScenario(suite, { suite: suite.name, scenario, recorded: "", format, tail: 1e6, file });
+        expect(JSON.stringify(replay.outcome)).toContain(verdict);
+        for (const text of [JSON.stringify(replay), readFileSync(file, "utf8")]) {
           expect(/secrets\/default\/|Secret default\//.test(text)).toBe(true);
           expect(canariesIn(text)).toEqual([]);
         }

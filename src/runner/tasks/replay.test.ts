@@ -11,13 +11,13 @@ import { raftSuite } from "../../raft/suites/raft/suite.ts";
 import type { RaftSuiteTypes } from "../../raft/suites/raft/system.ts";
 import { replayScenario } from "./replay.ts";
 
-const directory = mkdtempSync(join(tmpdir(), "seatrial-retelling-"));
+const directory = mkdtempSync(join(tmpdir(), "seatrial-replay-"));
 afterAll(() => {
   rmSync(directory, { recursive: true });
   takeSimulations();
 });
 
-function retold(suite: AnySuite, parts: object, json = false) {
+function replayWith(suite: AnySuite, parts: object, json = false) {
   const scenario = decode(suite.schema, { suite: suite.name, phases: { chaosMs: 5000 }, ...parts }, "a scenario");
   const format = { json, all: true, width: 80 };
   return replayScenario(suite, { suite: suite.name, scenario, recorded: "", format, tail: 1000, file: null });
@@ -34,7 +34,7 @@ describe("a story has every fault", () => {
   };
 
   function faultsIn(faults: readonly object[]): readonly string[] {
-    const { story } = retold({ ...raftSuite, properties: [late] }, { system: { voters: 3 }, faults });
+    const { story } = replayWith({ ...raftSuite, properties: [late] }, { system: { voters: 3 }, faults });
     return story.map(({ what }) => what).filter((what) => what.startsWith("FAULT"));
   }
 
@@ -59,7 +59,7 @@ describe("a story has every fault", () => {
 
   test("but only counts those that are not injected, if they are many", () => {
     const faults = Array.from({ length: 6 }, (_, i) => ({ ...kill, atMs: 4000 + i }));
-    const { story } = retold({ ...raftSuite, properties: [late] }, { system: { voters: 3 }, faults });
+    const { story } = replayWith({ ...raftSuite, properties: [late] }, { system: { voters: 3 }, faults });
     expect(story.map(({ what }) => what).filter((what) => what.includes("not injected"))).toEqual([
       "6 faults of the scenario are not injected by now",
     ]);
@@ -97,17 +97,17 @@ describe("a program of the user", () => {
   };
 
   test("has all its output in the trace, at each start, escaped and uncut", () => {
-    const text = retold(suite, parts).tail.join("\n");
+    const text = replayWith(suite, parts).tail.join("\n");
     expect(text.split("prints printed at the start \\u001b[31m\\u009b")).toHaveLength(3);
     expect(text.replace(/\n +(?=[a-z])/g, " ")).toContain(long);
-    const events = retold(suite, parts, true).tail;
+    const events = replayWith(suite, parts, true).tail;
     expect(events.join("")).not.toContain("\x9b");
     const printed = events.flatMap((line) => JSON.parse(line).printed ?? []);
     expect(printed).toEqual(Array(2).fill(["printed at the start \x1b[31m\x9b", long]).flat());
   });
 
   test("has the fault and the cited request with its answer in the story", () => {
-    expect(retold(suite, parts).story.map(({ what }) => what)).toEqual(
+    expect(replayWith(suite, parts).story.map(({ what }) => what)).toEqual(
       expect.arrayContaining([
         "FAULT n1 is killed, and stays down for 10 ms",
         "is asked op2: PUT /v2",

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { scenarioOf } from "../../engine/harness/campaign.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { raftSuite } from "../../raft/suites/raft/suite.ts";
-import { type PatchedBug, type PatchedFinding, ViolationAttributor } from "./judge.ts";
+import { type PatchedBug, type PatchedFinding, ViolationAttributor } from "./attribution.ts";
 import { performTask } from "./tasks.ts";
 
 const BUG = { patch: { name: "bug", edits: [] }, properties: null };

@@ -18,7 +18,7 @@ import type { AnySuite } from "../../engine/harness/suite.ts";
 import { firstDifference, renderLine, type TraceLine, TraceRecorder } from "../../engine/simulator/trace.ts";
 import type { FileHits } from "../../instrumentation/counters.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
-import { type PatchedBug, ViolationAttributor } from "./judge.ts";
+import { type PatchedBug, ViolationAttributor } from "./attribution.ts";
 import { compareOutputs, isKill, runMutant, runOriginal } from "./mutant.ts";
 import { recordForPage } from "./recorded.ts";
 import { redactBatch, redactCounterexample, redactError, redactorFor, redactResult } from "./redaction.ts";
@@ -80,7 +80,7 @@ const PERFORMERS = {
   },
   /** Runs the scenario with fixes of known findings. Returns the ids of those that explain its violation, or null. */
   explain: async (_suite: AnySuite, task: ScenarioTask & { violation: Violation }, attributor: ViolationAttributor) => {
-    const attribution = await attributor.judge(task.scenario, task.violation);
+    const attribution = await attributor.attribute(task.scenario, task.violation);
     return attribution.kind === "known" ? attribution.findings : null;
   },
   afterFixes: async (
@@ -218,7 +218,7 @@ async function attribute(
   const known: KnownRun[] = [];
   for (const found of batch.violations) {
     onRun(found.run);
-    const attribution = await attributor.judge(found.scenario, found.violation);
+    const attribution = await attributor.attribute(found.scenario, found.violation);
     if (attribution.kind === "new" && !(await attributor.hidesBug(found.scenario, found.violation)))
       violations.push(found);
     if (attribution.kind === "known") known.push({ ...found, findings: attribution.findings });

@@ -8,7 +8,7 @@ import { TaskError } from "../../engine/harness/condition-error.ts";
 import type { FileHits } from "../../instrumentation/counters.ts";
 import { HitLedger } from "../coverage/hits.ts";
 import { type CoverageSettings, readCoverageSettings } from "../coverage/settings.ts";
-import type { PatchedBug, PatchedFinding } from "../tasks/judge.ts";
+import type { PatchedBug, PatchedFinding } from "../tasks/attribution.ts";
 import type { BatchTask, TaskKind, TaskRunner, Tasks } from "../tasks/tasks.ts";
 import type { WorkerData } from "./worker.ts";
 

@@ -2,7 +2,7 @@ import { workerData } from "node:worker_threads";
 import type { ThreadCoverage } from "../coverage/meter.ts";
 import type { CoverageSettings } from "../coverage/settings.ts";
 import { PatchedSuites } from "../loader/patched-suites.ts";
-import { ViolationAttributor } from "../tasks/judge.ts";
+import { ViolationAttributor } from "../tasks/attribution.ts";
 import { type CallTask, performTask, type SuiteTasks, type TaskKind, type Tasks } from "../tasks/tasks.ts";
 import type { PoolOptions } from "./pool.ts";
 import { tuneV8For } from "./v8-flags.ts";
@@ -57,7 +57,9 @@ class MeasuringAttributor extends ViolationAttributor {
     return this.#meter.watch(await super.suite());
   }
 
-  override judge(...found: Parameters<ViolationAttributor["judge"]>): ReturnType<ViolationAttributor["judge"]> {
-    return this.#meter.skip(() => super.judge(...found));
+  override attribute(
+    ...found: Parameters<ViolationAttributor["attribute"]>
+  ): ReturnType<ViolationAttributor["attribute"]> {
+    return this.#meter.skip(() => super.attribute(...found));
   }
 }

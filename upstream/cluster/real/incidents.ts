@@ -4,7 +4,7 @@ import type { Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { type ControlPlane, until } from "../../control-plane.ts";
 import type { Nodes } from "./nodes.ts";
 
-/** Where an incident strikes. */
+/** Where an incident happens. */
 export interface Place {
   readonly namespace: string;
   /** Such as `deployments/web`. */
@@ -13,7 +13,7 @@ export interface Place {
   /** A pod of the workload. */
   readonly pod: Pod;
   /** The nodes, as they are at present. */
-  readonly struckOnes: () => readonly Node[];
+  readonly affectedOnes: () => readonly Node[];
 }
 
 type Course = (controlPlane: ControlPlane, nodes: Nodes, place: Place) => Promise<unknown>;
@@ -65,7 +65,7 @@ export const COURSES: Readonly<Record<string, Course>> = {
       await controlPlane.kubectl(["uncordon", node]);
       const isReady = ({ metadata, status }: Node) =>
         metadata.name === node && isConditionTrue(status?.conditions, "Ready");
-      await until(`${node} to be ready`, () => place.struckOnes().some(isReady));
+      await until(`${node} to be ready`, () => place.affectedOnes().some(isReady));
     }
   },
   "pod-killed": (controlPlane, _, { namespace, pod }) =>

@@ -32,12 +32,12 @@ export class Nodes {
     this.#controlPlane = controlPlane;
   }
 
-  /** Adds the nodes of all pairs. Those that an incident may strike get a supply each. */
+  /** Adds the nodes of all pairs. Those that an incident may affect get a supply each. */
   async add(pairs: readonly (readonly [name: string, pair: Pair])[]): Promise<void> {
     const nodes = pairs.flatMap(([name, pair]) =>
       nodesOf(pair, name).map((node): Node => {
-        const isStruck = /^(node|zone)/.test(pair.incident) && pair.incident !== "node-drained";
-        const labels = { ...node.metadata.labels, [POWER]: isStruck ? node.metadata.name : GRID, [PAIR]: name };
+        const isAffected = /^(node|zone)/.test(pair.incident) && pair.incident !== "node-drained";
+        const labels = { ...node.metadata.labels, [POWER]: isAffected ? node.metadata.name : GRID, [PAIR]: name };
         // Kubelets leave it to the controller manager to attach disks.
         const annotations = { "volumes.kubernetes.io/controller-managed-attach-detach": "true" };
         return { ...node, metadata: { ...node.metadata, labels, annotations } };

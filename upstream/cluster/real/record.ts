@@ -8,7 +8,7 @@ import { parseDocuments } from "../../../src/kubernetes/cluster/manifests/docume
 import { ControlPlane, until } from "../../control-plane.ts";
 import { manifestsOf } from "../model.ts";
 import { HELP_AFTER_SECONDS, OUT_OF_SERVICE, PAIRS, type Pair } from "../pairs.ts";
-import { struckNodes } from "../target.ts";
+import { affectedNodes } from "../target.ts";
 import { Recording, writeTimeline } from "../timeline.ts";
 import { viewOf } from "../view.ts";
 import { Disks, volumeFor } from "./disks.ts";
@@ -59,8 +59,8 @@ try {
 
 /** The manifests of a pair, in a namespace and on nodes of its own. */
 function objectsOf(name: string, pair: Pair): readonly object[] {
-  const { documents, flaws } = parseDocuments(manifestsOf(pair));
-  if (flaws.length > 0) throw new Error(`${name}: ${flaws[0]!.message}`);
+  const { documents, flaws: errors } = parseDocuments(manifestsOf(pair));
+  if (errors.length > 0) throw new Error(`${name}: ${errors[0]!.message}`);
   const objects = documents.map(({ value }) => JSON.parse(JSON.stringify(value)));
   for (const { metadata, spec } of objects) {
     metadata.namespace = name;
@@ -84,9 +84,9 @@ async function record(name: string, pair: Pair, shown: Objects): Promise<void> {
   const isCalm = () => performance.now() - (changedAt.get(name) ?? 0) > CALM_MS;
   const isUp = () => near(shown.pods).length > 0 && near(shown.pods).every(isPodReady);
   await until(`${name} to be calm`, () => isCalm() && isUp());
-  const struck = struckNodes(pair, near(shown.nodes), near(shown.pods));
-  if (struck[0] !== undefined) await afterHeartbeat(struck[0]);
-  const struckOnes = () => near(shown.nodes).filter(({ metadata }) => struck.includes(metadata.name));
+  const affected = affectedNodes(pair, near(shown.nodes), near(shown.pods));
+  if (affected[0] !== undefined) await afterHeartbeat(affected[0]);
+  const affectedOnes = () => near(shown.nodes).filter(({ metadata }) => affected.includes(metadata.name));
 
   const recording = new Recording();
   let start = Number.POSITIVE_INFINITY;
@@ -96,17 +96,17 @@ async function record(name: string, pair: Pair, shown: Objects): Promise<void> {
     const isNear = (attachment: VolumeAttachment) =>
       near(shown.nodes).some(({ metadata }) => metadata.name === attachment.spec.nodeName);
     const attachments = [...shown.attachments.values()].filter(isNear);
-    recording.add(seconds(), viewOf({ ...parts, attachments, nodes: struckOnes(), lost: nodes.lost }));
+    recording.add(seconds(), viewOf({ ...parts, attachments, nodes: affectedOnes(), lost: nodes.lost }));
   };
   look();
   recorders.set(name, look);
   const [kind = "", workload = ""] = pair.at.split(" ");
   const pod = near(shown.pods).find(({ metadata }) => metadata.labels?.["app"] === workload)!;
-  const place = { namespace: name, workload: `${kind.toLowerCase()}s/${workload}`, nodes: struck, pod, struckOnes };
+  const place = { namespace: name, workload: `${kind.toLowerCase()}s/${workload}`, nodes: affected, pod, affectedOnes };
   const course = COURSES[pair.incident]!(controlPlane, nodes, place);
   // kubectl takes a while to start: a drain begins when the first node is cordoned.
   const isDrained = /^node(-drained|s-upgraded)$/.test(pair.incident);
-  if (isDrained) await until("a drain to begin", () => struckOnes().some(({ spec }) => spec?.unschedulable), 10);
+  if (isDrained) await until("a drain to begin", () => affectedOnes().some(({ spec }) => spec?.unschedulable), 10);
   start = performance.now();
   // Some drains never end.
   course.catch((error) => {
@@ -115,10 +115,10 @@ async function record(name: string, pair: Pair, shown: Objects): Promise<void> {
   let { help } = pair;
   while (seconds() < pair.seconds) {
     if (help !== undefined && seconds() >= HELP_AFTER_SECONDS) {
-      const lost = near(shown.pods).filter(({ spec }) => struck.includes(spec.nodeName ?? ""));
+      const lost = near(shown.pods).filter(({ spec }) => affected.includes(spec.nodeName ?? ""));
       const { key, value, effect } = OUT_OF_SERVICE;
       const args = {
-        taint: ["taint", "nodes", ...struck, `${key}=${value}:${effect}`],
+        taint: ["taint", "nodes", ...affected, `${key}=${value}:${effect}`],
         delete: ["delete", "pods", ...lost.map((one) => one.metadata.name), `--namespace=${name}`, "--force"],
       };
       await controlPlane.kubectl(args[help]);

@@ -55,12 +55,12 @@ export type Fields = { readonly kind: string } & ({ readonly struct: Struct } | 
 /** Compiles and evaluates CEL expressions. All methods are pure. */
 export interface Expressions {
   /** Returns the compilation error of an expression, or null if it compiles. */
-  flawOf(expression: string, role: Role, scope: Scope): string | null;
+  errorOf(expression: string, role: Role, scope: Scope): string | null;
   /**
    * Returns the error from type-checking an expression against the fields of the object and the parameters, or null.
    * `params` is undefined if the parameters' fields are unknown.
    */
-  typeFlawOf(expression: string, scope: Scope, object: Fields, params: Fields | undefined): string | null;
+  typeErrorOf(expression: string, scope: Scope, object: Fields, params: Fields | undefined): string | null;
   /**
    * Returns a function that evaluates expressions against the same inputs. Each policy variable is evaluated once, and
    * its cost is charged to the first expression that uses it.

@@ -60,7 +60,7 @@ export function validateExpression(
   missing = "",
 ): void {
   if (place.text.trim() === "") place.missing(missing);
-  else place.check((text) => [expressions.flawOf(text, role, scope)].filter((flaw) => flaw !== null));
+  else place.check((text) => [expressions.errorOf(text, role, scope)].filter((error) => error !== null));
 }
 
 /** Validates the match conditions of a webhook or a policy. They cannot use the policy's variables. */

@@ -3,7 +3,7 @@
 import { utf8Length } from "../../../machinery/base64.ts";
 import { parseApiVersion } from "../../../machinery/resources.ts";
 import { validateConditions, validateSelectorAt } from "../../kinds/common.ts";
-import { kindFlaw } from "../../kinds/custom/name-checks.ts";
+import { kindError } from "../../kinds/custom/name-checks.ts";
 import { dns1035Label, dnsSubdomain, pathSegment, qualifiedName } from "../../kinds/names.ts";
 import { Place } from "../../kinds/place.ts";
 import { scopeOf } from "./evaluation.ts";
@@ -71,8 +71,8 @@ function validateParamKind(paramKind: Place): void {
     if (version === "") apiVersion.invalid("version must be specified");
     else report(version, dns1035Label(version));
   }
-  const flaw = kind.require() ? kindFlaw(kind.text) : null;
-  if (flaw !== null) kind.invalid(flaw);
+  const error = kind.require() ? kindError(kind.text) : null;
+  if (error !== null) kind.invalid(error);
 }
 
 function validateMatch(phase: Phase, match: Place): void {

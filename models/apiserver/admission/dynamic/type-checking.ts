@@ -41,12 +41,12 @@ function warningsOf(objects: Lister, expressions: Expressions, policy: Policy): 
   return (policy.spec.validations ?? []).flatMap((validation, i) =>
     (["expression", "messageExpression"] as const).flatMap((part) => {
       const expression = validation[part];
-      const flaws = kinds.flatMap((kind) => {
+      const errors = kinds.flatMap((kind) => {
         const fields = fieldsOf(kind);
-        const flaw = expression && fields && expressions.typeFlawOf(expression, scopeOf(policy), fields, params);
-        return flaw ? `${describeKind(kind)}: ${flaw}\n` : [];
+        const error = expression && fields && expressions.typeErrorOf(expression, scopeOf(policy), fields, params);
+        return error ? `${describeKind(kind)}: ${error}\n` : [];
       });
-      return flaws.length === 0 ? [] : { fieldRef: `spec.validations[${i}].${part}`, warning: flaws.join("\n") };
+      return errors.length === 0 ? [] : { fieldRef: `spec.validations[${i}].${part}`, warning: errors.join("\n") };
     }),
   );
 }

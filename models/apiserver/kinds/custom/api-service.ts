@@ -59,7 +59,7 @@ function validate({ metadata, spec }: ApiService, errors: Errors): void {
   for (const field of ["namespace", "name"] as const)
     if (!service[field]) errors.push(required(`spec.service.${field}`));
   const { port = 443 } = service;
-  for (const flaw of portNumber(port)) errors.push(invalid("spec.service.port", port, `port is not valid: ${flaw}`));
+  for (const error of portNumber(port)) errors.push(invalid("spec.service.port", port, `port is not valid: ${error}`));
   if (caBundle !== "") insecure("may not be true if caBundle is present");
 }
 

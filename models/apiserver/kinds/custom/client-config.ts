@@ -25,14 +25,14 @@ export function validateClientService(service: ServiceReference, at: string, err
   // The callers of ValidateWebhookService swap these two arguments, so each is reported at the other's field.
   if (!namespace) errors.push(required(`${at}.name`));
   if (!name) errors.push(required(`${at}.namespace`));
-  for (const flaw of portNumber(port)) errors.push(invalid(`${at}.port`, port, `port is not valid: ${flaw}`));
+  for (const error of portNumber(port)) errors.push(invalid(`${at}.port`, port, `port is not valid: ${error}`));
   if (path === "" || path === "/") return;
   const wrong = (detail: string) => errors.push(invalid(`${at}.path`, path, detail));
   if (!path.startsWith("/")) wrong("must start with a '/'");
   const segments = path.slice(1).replace(/\/$/, "").split("/");
   segments.forEach((segment, i) => {
     if (segment === "") wrong(`segment[${i}] may not be empty`);
-    else for (const flaw of dnsSubdomain(segment)) wrong(`segment[${i}]: ${flaw}`);
+    else for (const error of dnsSubdomain(segment)) wrong(`segment[${i}]: ${error}`);
   });
 }
 

@@ -138,8 +138,8 @@ export function convertedBy(
   const results = new Map<KubeObject, KubeObject>();
   for (const [i, original] of asked.entries()) {
     const answered = isObject(given[i]) ? given[i] : {};
-    const typeFlaw = typeFlawOf(answered, apiVersion, original.kind);
-    if (typeFlaw !== null) return `${hook} returned invalid object at index ${i}: ${typeFlaw}`;
+    const typeError = typeErrorOf(answered, apiVersion, original.kind);
+    if (typeError !== null) return `${hook} returned invalid object at index ${i}: ${typeError}`;
     const metadata = isObject(answered["metadata"]) ? answered["metadata"] : {};
     const moved = fixed.find((name) => (metadata[name] ?? "") !== (original.metadata[name] ?? ""));
     if (moved !== undefined) {
@@ -176,7 +176,7 @@ function objectsIn(review: Json, version: string, uid: string): readonly Json[] 
   return Array.isArray(response["convertedObjects"]) ? response["convertedObjects"] : [];
 }
 
-function typeFlawOf(object: JsonObject, apiVersion: string, kind: string): string | null {
+function typeErrorOf(object: JsonObject, apiVersion: string, kind: string): string | null {
   if (object["apiVersion"] !== apiVersion)
     return `invalid groupVersion (expected ${apiVersion}, received ${object["apiVersion"] ?? ""})`;
   return object["kind"] === kind ? null : `invalid kind (expected ${kind}, received ${object["kind"] ?? ""})`;

@@ -17,9 +17,9 @@ export function validateDefinition(definition: Definition, libraries: SchemaLibr
   const names: Partial<typeof spec.names> = spec.names ?? {};
   if (metadata.name !== "" && metadata.name !== `${names.plural ?? ""}.${group}`)
     errors.push(invalid("metadata.name", metadata.name, `must be spec.names.plural+"."+spec.group`));
-  const flaws = dnsSubdomain(group);
+  const problems = dnsSubdomain(group);
   if (group === "") errors.push(required("spec.group"));
-  else if (flaws.length > 0) errors.push(invalid("spec.group", group, flaws.join(",")));
+  else if (problems.length > 0) errors.push(invalid("spec.group", group, problems.join(",")));
   else if (!group.includes(".")) errors.push(invalid("spec.group", group, "should be a domain with at least one dot"));
   validateChoice(spec.scope, "spec.scope", ["Cluster", "Namespaced"], errors);
   const shared = sharedParts(versions);
@@ -69,8 +69,8 @@ function validateVersions(
   versions.forEach((version, i) => {
     const path = `spec.versions[${i}]`;
     validateLabel(version.name ?? "", `${path}.name`, errors);
-    for (const flaw of deprecationFlaws(version))
-      errors.push(invalid(`${path}.deprecationWarning`, version.deprecationWarning, flaw));
+    for (const error of deprecationErrors(version))
+      errors.push(invalid(`${path}.deprecationWarning`, version.deprecationWarning, error));
     const own = Object.fromEntries(PARTS.filter((part) => !(part in shared)).map((part) => [part, version[part]]));
     validateParts(own, path, "schema", version.subresources?.status !== undefined, libraries, errors);
   });
@@ -82,14 +82,14 @@ function validateVersions(
   if (versions[0]?.name) validateLabel(versions[0].name, "spec.version", errors);
 }
 
-function deprecationFlaws({ deprecated, deprecationWarning: text }: DefinedVersion): readonly string[] {
+function deprecationErrors({ deprecated, deprecationWarning: text }: DefinedVersion): readonly string[] {
   if (text === undefined) return [];
   if (deprecated !== true) return ["can only be set for deprecated versions"];
   if (text === "") return ["must not be an empty string"];
-  const flaws = utf8Length(text) > 256 ? ["must be <= 256 characters long"] : [];
+  const errors = utf8Length(text) > 256 ? ["must be <= 256 characters long"] : [];
   const at = text.search(/[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u);
   const where = `non-printable character found at index ${utf8Length(text.slice(0, at))}`;
-  return at < 0 ? flaws : [...flaws, `must only contain printable UTF-8 characters; ${where}`];
+  return at < 0 ? errors : [...errors, `must only contain printable UTF-8 characters; ${where}`];
 }
 
 function validateParts(
@@ -225,8 +225,8 @@ function validateConversion({ spec }: Definition, errors: Errors): void {
   else if (url !== undefined) validateClientUrl(url, `${CLIENT}.url`, errors);
   else validateClientService(service!, `${CLIENT}.service`, errors);
   versions.forEach((version, i) => {
-    const flaws = versions.indexOf(version) < i ? ["duplicate version"] : dns1035Label(version);
-    for (const flaw of flaws) errors.push(invalid(`${REVIEWS}[${i}]`, version, flaw));
+    const problems = versions.indexOf(version) < i ? ["duplicate version"] : dns1035Label(version);
+    for (const error of problems) errors.push(invalid(`${REVIEWS}[${i}]`, version, error));
   });
   if (versions.length === 0) errors.push(required(REVIEWS));
   else if (!versions.some((version) => REVIEW_VERSIONS.includes(version)))

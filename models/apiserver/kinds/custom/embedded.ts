@@ -5,7 +5,7 @@ import { decoded, typeErrorsOf } from "../decoding.ts";
 import { type Errors, invalid, required } from "../fields.ts";
 import { validateCustomFinalizerName, validateObjectMeta } from "../meta.ts";
 import { pathSegment } from "../names.ts";
-import { kindFlaw } from "./name-checks.ts";
+import { kindError } from "./name-checks.ts";
 import { isObject, type JsonObject, type Schema } from "./schema.ts";
 import { visitValues } from "./validate.ts";
 
@@ -20,9 +20,9 @@ export function validateResource(object: JsonObject, path: string, errors: Error
   const at = (name: string) => (path === "" ? name : `${path}.${name}`);
   for (const name of ["apiVersion", "kind"]) {
     const value = object[name];
-    const flaw = value === undefined ? null : typeMetaFlaw(name, value);
+    const problem = value === undefined ? null : typeMetaError(name, value);
     if (value === undefined) errors.push(required(at(name)));
-    else if (flaw !== null) errors.push(invalid(at(name), value, flaw));
+    else if (problem !== null) errors.push(invalid(at(name), value, problem));
   }
   const { metadata = null } = object;
   if (metadata === null) return;
@@ -40,9 +40,9 @@ export function validateResource(object: JsonObject, path: string, errors: Error
   for (const error of own) errors.push({ ...error, field: at(error.field) });
 }
 
-function typeMetaFlaw(name: string, value: Json): string | null {
+function typeMetaError(name: string, value: Json): string | null {
   if (typeof value !== "string") return "must be a string";
   if (value === "") return "must not be empty";
-  if (name === "kind") return kindFlaw(value);
+  if (name === "kind") return kindError(value);
   return value.split("/").length > 2 ? `unexpected GroupVersion string: ${value}` : null;
 }

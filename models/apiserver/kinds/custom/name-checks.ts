@@ -4,13 +4,13 @@ import type { Names } from "./schema.ts";
 
 /** Checks that a value is a DNS-1035 label, and reports all its problems as a single error. */
 export function validateLabel(value: string, field: string, errors: Errors): void {
-  const flaws = dns1035Label(value);
-  if (flaws.length > 0) errors.push(invalid(field, value, flaws.join(",")));
+  const problems = dns1035Label(value);
+  if (problems.length > 0) errors.push(invalid(field, value, problems.join(",")));
 }
 
-export function kindFlaw(kind: string): string | null {
-  const flaws = dns1035Label(kind.toLowerCase());
-  return flaws.length === 0 ? null : `may have mixed case, but should otherwise match: ${flaws.join(",")}`;
+export function kindError(kind: string): string | null {
+  const errors = dns1035Label(kind.toLowerCase());
+  return errors.length === 0 ? null : `may have mixed case, but should otherwise match: ${errors.join(",")}`;
 }
 
 /** Validates those names of a custom resource that are set (ValidateCustomResourceDefinitionNames). */
@@ -18,8 +18,8 @@ export function validateNames(names: Partial<Names>, path: string, errors: Error
   for (const name of ["plural", "singular"] as const)
     if (names[name]) validateLabel(names[name], `${path}.${name}`, errors);
   for (const name of ["kind", "listKind"] as const) {
-    const flaw = names[name] ? kindFlaw(names[name]) : null;
-    if (flaw !== null) errors.push(invalid(`${path}.${name}`, names[name], flaw));
+    const error = names[name] ? kindError(names[name]) : null;
+    if (error !== null) errors.push(invalid(`${path}.${name}`, names[name], error));
   }
   names.shortNames?.forEach((name, i) => void validateLabel(name, `${path}.shortNames[${i}]`, errors));
   if (names.kind && names.kind === names.listKind)

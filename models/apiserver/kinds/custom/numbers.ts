@@ -1,7 +1,7 @@
 /** Validates numbers against the bounds in a schema (kube-openapi pkg/validation/validate, numberValidator). */
 import type { Schema } from "./schema.ts";
 
-interface NumberFlaw {
+interface NumberError {
   /**
    * Whether the error is reported at the number's own field. If false, it is reported for the whole object, as upstream
    * does.
@@ -15,15 +15,15 @@ interface NumberFlaw {
  * Returns the validation errors of a number against its schema. `format` is the schema's format, if Kubernetes knows
  * it.
  */
-export function numberFlaws(schema: Schema, format: string, value: number, path: string): readonly NumberFlaw[] {
+export function numberErrors(schema: Schema, format: string, value: number, path: string): readonly NumberError[] {
   const { type = "", multipleOf, minimum, maximum } = schema;
-  const flaws: NumberFlaw[] = [];
+  const errors: NumberError[] = [];
   const should = (what: string) =>
-    flaws.push({ isOfField: true, shown: value, detail: `${path} in body should ${what}` });
+    errors.push({ isOfField: true, shown: value, detail: `${path} in body should ${what}` });
   const fits = (number: number, name: string) => {
     if (isInRange(type, format, number)) return true;
     const wanted = `${type} ${format === "" ? "(default format)" : `with format ${format}`}`;
-    flaws.push({ isOfField: false, shown: "", detail: `${name} value must be of type ${wanted} in ${path}` });
+    errors.push({ isOfField: false, shown: "", detail: `${name} value must be of type ${wanted} in ${path}` });
     return false;
   };
   // Go compares a whole number with the whole part of a bound, even if the type is `number`.
@@ -37,7 +37,7 @@ export function numberFlaws(schema: Schema, format: string, value: number, path:
   if (multipleOf !== undefined) {
     const { limit, text } = boundOf(multipleOf, "MultipleOf");
     const detail = `factor MultipleOf declared for ${path} must be positive: ${text}`;
-    if (limit <= 0) flaws.push({ isOfField: true, shown: limit, detail });
+    if (limit <= 0) errors.push({ isOfField: true, shown: limit, detail });
     else if (!isMultiple(value, limit)) should(`be a multiple of ${text}`);
   }
   if (minimum !== undefined) {
@@ -50,7 +50,7 @@ export function numberFlaws(schema: Schema, format: string, value: number, path:
     if (schema.exclusiveMaximum === true ? value >= limit : value > limit)
       should(`be less than ${schema.exclusiveMaximum === true ? "" : "or equal to "}${text}`);
   }
-  return flaws;
+  return errors;
 }
 
 function isInRange(type: string, format: string, value: number): boolean {

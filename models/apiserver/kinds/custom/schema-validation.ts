@@ -213,11 +213,11 @@ function validateDefault(
     if (pruned(schema, value, isResource) !== value) errors.push(invalid(path, value, "must not have unknown fields"));
     validateEmbedded(schema, value, path, found);
   } else {
-    const flaws: Errors = [];
-    validateResource({ apiVersion: "v1", kind: "Any", ...inMeta(value) }, "", flaws);
-    const text = flaws.map(({ field, message }) => `${field}: ${message}`).join(", ");
-    if (flaws.length > 0)
-      found.push(invalid(path, value, `must result in valid metadata: ${flaws.length > 1 ? `[${text}]` : text}`));
+    const problems: Errors = [];
+    validateResource({ apiVersion: "v1", kind: "Any", ...inMeta(value) }, "", problems);
+    const text = problems.map(({ field, message }) => `${field}: ${message}`).join(", ");
+    if (problems.length > 0)
+      found.push(invalid(path, value, `must result in valid metadata: ${problems.length > 1 ? `[${text}]` : text}`));
   }
   if (found.length === 0) validate(schema, value, path, found, undefined, libraries);
   // A default has to pass the rules both in an update that keeps it and in a new object.

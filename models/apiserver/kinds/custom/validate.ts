@@ -8,7 +8,7 @@ import { ownField } from "../../../machinery/meta.ts";
 import type { FieldError } from "../../strategy.ts";
 import { duplicate, type Errors, invalid, notSupported, required, tooLong, tooMany } from "../fields.ts";
 import { NO_LIBRARIES, type SchemaLibraries } from "./libraries.ts";
-import { numberFlaws } from "./numbers.ts";
+import { numberErrors } from "./numbers.ts";
 import { isObject, type JsonObject, type Schema, schemaOfField } from "./schema.ts";
 
 /** The state of validating one value against a schema. */
@@ -130,7 +130,7 @@ function validateText(check: Check, schema: Schema, value: string, path: string)
 }
 
 function validateNumber(check: Check, schema: Schema, value: number, path: string): void {
-  for (const { isOfField, shown, detail } of numberFlaws(schema, knownFormat(schema), value, path))
+  for (const { isOfField, shown, detail } of numberErrors(schema, knownFormat(schema), value, path))
     check.errors.push(invalid(fieldAt(check, isOfField ? path : ""), shown, detail));
 }
 

@@ -2,7 +2,7 @@
 
 import { deepEqual } from "../../../machinery/equality.ts";
 import type { KubeObject, NodeSelector } from "../../../machinery/kinds/index.ts";
-import { interfaceAddressFlaws } from "../../../machinery/net/validation.ts";
+import { interfaceAddressErrors } from "../../../machinery/net/validation.ts";
 import { type KindRules, specChanged, withMetaForStatus } from "../base.ts";
 import { isExtendedResource, validateConditions, validateDriverName, validateTemplateMeta } from "../common.ts";
 import { type Fields, filled, mappedAt } from "../fill.ts";
@@ -222,7 +222,7 @@ function validateClaimStatus(claim: Place, old: Place): void {
 function validateNetworkData(data: Place): void {
   data.at("interfaceName").maxBytes(256);
   data.at("hardwareAddress").maxBytes(128);
-  for (const address of limited(data.at("ips"), 16, byText)) address.check(interfaceAddressFlaws);
+  for (const address of limited(data.at("ips"), 16, byText)) address.check(interfaceAddressErrors);
 }
 
 function validateDevice(device: Place): void {

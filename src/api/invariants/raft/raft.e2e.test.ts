@@ -51,7 +51,7 @@ describe("a correct Raft holds", () => {
       },
       "the scenario",
     );
-    expect(runScenario(suite, scenario)).toMatchObject({ verdict: { kind: "holds" }, struck: { crash: 1 } });
+    expect(runScenario(suite, scenario)).toMatchObject({ verdict: { kind: "holds" }, faultCounts: { crash: 1 } });
   });
 
   test("a log that counts from 0", () => {

@@ -152,6 +152,6 @@ export function operationNames(bytes: Uint8Array): readonly string[] {
   return [...names];
 }
 
-function invalidHistory(flaws: readonly HistoryError[]): InvalidHistory {
-  return { kind: "flawed", flaws: [...flaws].sort((a, b) => (a.line ?? 0) - (b.line ?? 0)) };
+function invalidHistory(errors: readonly HistoryError[]): InvalidHistory {
+  return { kind: "flawed", flaws: [...errors].sort((a, b) => (a.line ?? 0) - (b.line ?? 0)) };
 }

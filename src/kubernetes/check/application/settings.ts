@@ -1,4 +1,4 @@
-import { base64Flaw } from "../../../../models/machinery/base64.ts";
+import { invalidBase64Offset } from "../../../../models/machinery/base64.ts";
 import type { Container, KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
 import { fieldOfContainer } from "./selection.ts";
@@ -125,7 +125,8 @@ function mountedSources(workload: KubeObject, container: Container): readonly (r
 
 export function contentsOf(object: KubeObject | undefined): ReadonlyMap<string, string> {
   const { data = {}, stringData = {} } = (object ?? {}) as Readonly<Record<string, Readonly<Record<string, string>>>>;
-  const decoded = (text: string) => (object?.kind !== "Secret" ? text : base64Flaw(text) < 0 ? atob(text) : "");
+  const decoded = (text: string) =>
+    object?.kind !== "Secret" ? text : invalidBase64Offset(text) < 0 ? atob(text) : "";
   return new Map([
     ...Object.entries(data).map(([key, text]) => [key, decoded(String(text))] as const),
     ...Object.entries(stringData).map(([key, text]) => [key, String(text)] as const),

@@ -127,9 +127,9 @@ export async function findAndWriteFix(
  * Returns the service names that expectations may use, such as `shop/web` and `Ingress shop/web`. Includes objects that
  * failed validation.
  */
-function servicesIn({ objects, flaws }: Manifests): readonly string[] {
+function servicesIn({ objects, flaws: errors }: Manifests): readonly string[] {
   const kinds: readonly string[] = ["Service", "Ingress", ...ROUTE_KINDS];
-  return [...objects.map(({ object }) => objectNameOf(object)), ...flaws.flatMap(({ object }) => object ?? [])]
+  return [...objects.map(({ object }) => objectNameOf(object)), ...errors.flatMap(({ object }) => object ?? [])]
     .filter(({ kind }) => kinds.includes(kind))
     .map(({ kind, namespace, name }) => `${kind === "Service" ? "" : `${kind} `}${namespace || "default"}/${name}`);
 }

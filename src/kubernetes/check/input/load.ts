@@ -70,11 +70,11 @@ export function loadCheckInput(paths: readonly string[], options: InputOptions =
     throw new UsageError(`--${ofChart}: expected a Helm chart among the paths`);
   const files = paths.flatMap((path) => loadManifestPath(path, options));
   const input = checkInputOf(files, options.namespace);
-  const { objects, flaws, leftOut = [] } = input.manifests;
+  const { objects, flaws: errors, leftOut = [] } = input.manifests;
   printManifestWarnings(input.manifests);
-  const unreadable = flaws.filter(({ object }) => object === undefined);
+  const unreadable = errors.filter(({ object }) => object === undefined);
   if (unreadable.length > 0) throw new UsageError(...formatDiagnostics(unreadable));
-  if (objects.length + flaws.length + leftOut.length === 0)
+  if (objects.length + errors.length + leftOut.length === 0)
     throw new UsageError(`${paths.join(", ")}: expected manifests, found no objects`);
   const nodes = options.nodes === undefined ? input.nodes : loadNodes(options.nodes);
   return { ...input, nodes, files: paths.flatMap(listManifestFiles) };

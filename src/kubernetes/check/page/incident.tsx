@@ -17,7 +17,7 @@ interface Properties {
 export function IncidentView({ subject, isFixed, summary, results }: Properties) {
   const [chosen, setChosen] = useState(0);
   const [first] = results;
-  const { incident, target, equalTargets, film, timeline, workloads, blocked } = results[chosen] ?? first!;
+  const { incident, target, equalTargets, film: history, timeline, workloads, blocked } = results[chosen] ?? first!;
   const [at, setAt] = useState(() => firstDegradation(results[0]!, subject));
   const deciding = workloads.filter(({ decidedBy }) => decidedBy !== "");
   return (
@@ -74,14 +74,14 @@ export function IncidentView({ subject, isFixed, summary, results }: Properties)
             </>
           )}
         </div>
-        {film !== undefined && <StatusHistoryView history={film} atSeconds={at} onMove={setAt} />}
+        {history !== undefined && <StatusHistoryView history={history} atSeconds={at} onMove={setAt} />}
       </div>
     </section>
   );
 }
 
 /** Returns the time in seconds at which the subject's status first became degraded, or 0 if it never did. */
-function firstDegradation({ film }: IncidentResult, subject: string): number {
-  const track = film?.tracks.find(({ name }) => name === subject);
+function firstDegradation({ film: history }: IncidentResult, subject: string): number {
+  const track = history?.tracks.find(({ name }) => name === subject);
   return track?.changes.find(({ tone }) => tone === "bad" || tone === "part")?.atSeconds ?? 0;
 }

@@ -64,7 +64,7 @@ const limit = (most: number): Expectation[] => [
   { service: "*", incident: "*", figure: "outageSeconds", most, from: "--max-outage" },
 ];
 
-function judged(given: Facts, baseline: CheckResult | null = null, limits: Expectation[] = [], line = 7): CheckResult {
+function assess(given: Facts, baseline: CheckResult | null = null, limits: Expectation[] = [], line = 7): CheckResult {
   const measured = { loaded: LOADED, findings: [], incidents: [], ...given };
   const facts = { ...measured, problems: problemsIn(measured, limits, baseline) };
   const limited = limitedServices(facts.incidents, limits);
@@ -85,7 +85,7 @@ const WRONG: readonly (readonly [string, Facts])[] = [
 
 describe.each(WRONG)("an object that %s", (text, facts) => {
   test("is in every format", () => {
-    const result = judged(facts);
+    const result = assess(facts);
     for (const report of [
       renderSummary(result),
       checkAsMarkdown(result, []),
@@ -97,8 +97,8 @@ describe.each(WRONG)("an object that %s", (text, facts) => {
   });
 
   test("fails a baseline that lacks it, and only that", () => {
-    expect(judged(facts, judged({}))).toMatchObject({ verdict: "violated", risks: [{ severity: "failure" }] });
-    expect(judged(facts, judged(facts))).toMatchObject({ verdict: "holds", risks: [{ severity: "warning" }] });
+    expect(assess(facts, assess({}))).toMatchObject({ verdict: "violated", risks: [{ severity: "failure" }] });
+    expect(assess(facts, assess(facts))).toMatchObject({ verdict: "holds", risks: [{ severity: "warning" }] });
   });
 });
 
@@ -116,51 +116,51 @@ describe("a baseline", () => {
     ],
     ["a Service has no figures any more", losing("rollout", 0), { ...losing("rollout", 0), services: [] }, "violated"],
   ])("%s", (_, before, after, verdict) => {
-    expect(judged({ incidents: [after] }, judged({ incidents: [before] })).verdict).toBe(verdict);
+    expect(assess({ incidents: [after] }, assess({ incidents: [before] })).verdict).toBe(verdict);
   });
 
   test("excuses no limit that it kept", () => {
     const after = { incidents: [losing("node-lost", 35)] };
     const verdictWith = (seconds: number) =>
-      judged(after, judged({ incidents: [losing("node-lost", seconds)] }), limit(30)).verdict;
+      assess(after, assess({ incidents: [losing("node-lost", seconds)] }), limit(30)).verdict;
     expect([verdictWith(29), verdictWith(31)]).toEqual(["violated", "holds"]);
   });
 
   test("tells apart the findings of one object, and their severities", () => {
-    const baseline = judged({ findings: [PORT] });
+    const baseline = assess({ findings: [PORT] });
     for (const change of [{ key: "443" }, { severity: "failure" as const }])
-      expect(judged({ findings: [{ ...PORT, ...change }] }, baseline).verdict).toBe("violated");
+      expect(assess({ findings: [{ ...PORT, ...change }] }, baseline).verdict).toBe("violated");
   });
 
   test("accepts that a second pod may share the node of the first", () => {
     const shared = { findings: [{ ...named("Deployment"), id: "may-share-a-node", text: "may share a node" }] };
     const verdictAfter = (share: number) =>
-      judged(shared, judged({ incidents: [losing("node-lost", 50, share)] })).verdict;
+      assess(shared, assess({ incidents: [losing("node-lost", 50, share)] })).verdict;
     expect([verdictAfter(1), verdictAfter(0.5)]).toEqual(["holds", "violated"]);
   });
 
   test("of an earlier release says what it cannot know", () => {
     const old: CheckResult = { verdict: "holds", loaded: LOADED, findings: [], incidents: [] };
-    expect(renderVerdict(judged({}, old))).toMatch(/^HOLDS.* Not checked: whether the API accepts the change/);
-    expect(renderVerdict(judged({ findings: [PORT] }, old))).toMatch(/^UNDECIDED.* Service shop\/web are new/);
-    expect(judged({ findings: [SILENT] }, old).verdict).toBe("violated");
-    expect(judged({ findings: [{ ...PORT, name: "added" }] }, old).verdict).toBe("violated");
+    expect(renderVerdict(assess({}, old))).toMatch(/^HOLDS.* Not checked: whether the API accepts the change/);
+    expect(renderVerdict(assess({ findings: [PORT] }, old))).toMatch(/^UNDECIDED.* Service shop\/web are new/);
+    expect(assess({ findings: [SILENT] }, old).verdict).toBe("violated");
+    expect(assess({ findings: [{ ...PORT, name: "added" }] }, old).verdict).toBe("violated");
   });
 });
 
 test("a silent Service exceeds any limit", () => {
-  expect(judged({ findings: [SILENT] }, null, limit(3600)).verdict).toBe("violated");
-  expect(judged({ findings: [SILENT] }, null, limit(Number.POSITIVE_INFINITY)).verdict).toBe("holds");
+  expect(assess({ findings: [SILENT] }, null, limit(3600)).verdict).toBe("violated");
+  expect(assess({ findings: [SILENT] }, null, limit(Number.POSITIVE_INFINITY)).verdict).toBe("holds");
 });
 
 test("the last line names what was not checked", () => {
   const skipped = [{ incident: "master-lost", reason: "one master", isAskedFor: true }];
   const facts = { loaded: [...LOADED, DATABASE], incidents: [losing("rollout", 0)], skipped };
-  expect(renderVerdict(judged(facts, null, limit(0)))).toBe(
+  expect(renderVerdict(assess(facts, null, limit(0)))).toBe(
     "NO FAILURE, but 1 risk. 1 Service keeps its limits in rollout. Not checked: the pods of Cluster shop/db; master-lost (one master).\n",
   );
-  expect(renderVerdict(judged({ incidents: facts.incidents }))).toContain("downtime has no limit");
-  expect(judged({ skipped }).verdict).toBe("unknown");
+  expect(renderVerdict(assess({ incidents: facts.incidents }))).toContain("downtime has no limit");
+  expect(assess({ skipped }).verdict).toBe("unknown");
 });
 
 test("one cause is one risk, and the worst comes first", () => {
@@ -169,12 +169,12 @@ test("one cause is one risk, and the worst comes first", () => {
     blocking(name, "drain of a", "PodDisruptionBudget shop/web"),
   );
   const incidents = [losing("pod-killed", 2), losing("node-lost", 351), losing("node-lost", 50, 0.5, "api"), ...drains];
-  expect(judged({ findings: [budget], incidents }).risks).toMatchObject([
+  expect(assess({ findings: [budget], incidents }).risks).toMatchObject([
     { id: "blocked-drain", incidents: ["node-drained", "nodes-upgraded"] },
     { id: "downtime", seconds: 351, incidents: ["node-lost", "pod-killed"], field: "spec.replicas", line: 7 },
     { id: "unnoticed-node", severity: "note" },
   ]);
-  expect(judged({ incidents }, null, limit(60)).risks![0]).toMatchObject({ id: "downtime", severity: "failure" });
+  expect(assess({ incidents }, null, limit(60)).risks![0]).toMatchObject({ id: "downtime", severity: "failure" });
 });
 
 test.each([
@@ -196,13 +196,13 @@ test("the worst cause is blamed, not the workload that was away longest", () => 
   const [web, db] = [losing("node-lost", 300), losing("node-lost", 20, 1, "db")];
   const services = [{ ...web.services[0]!, causedBy: [named("Deployment", "db"), named("Deployment")] }];
   const incidents = [{ ...web, services, workloads: [...web.workloads, ...db.workloads] }];
-  expect(judged({ incidents }).risks).toMatchObject([{ name: "db" }]);
+  expect(assess({ incidents }).risks).toMatchObject([{ name: "db" }]);
 });
 
 test("a single pod does not hide what fails in each rollout", () => {
   const rollout = losing("rollout", 1);
   const workloads = [{ ...rollout.workloads[0]!, decidedBy: "lifecycle.preStop" }];
-  expect(judged({ incidents: [losing("node-lost", 351), { ...rollout, workloads }] }).risks).toMatchObject([
+  expect(assess({ incidents: [losing("node-lost", 351), { ...rollout, workloads }] }).risks).toMatchObject([
     { cause: "spec.replicas: 1; in rollout, lifecycle.preStop" },
   ]);
 });
@@ -210,7 +210,7 @@ test("a single pod does not hide what fails in each rollout", () => {
 test("the summary of many risks fits a screen, and counts the rest", () => {
   const names = Array.from({ length: 60 }, (_, i) => `a-service-with-a-long-name-${i}`);
   const findings = names.map((name) => ({ ...PORT, name, text: `${name} `.repeat(40) }));
-  const result = judged({ findings, incidents: names.map((name) => losing("node-lost", 351, 1, name)) });
+  const result = assess({ findings, incidents: names.map((name) => losing("node-lost", 351, 1, name)) });
   const summary = renderSummary(result);
   expect((summary + renderVerdict(result)).trimEnd().split("\n").length).toBeLessThanOrEqual(40);
   expect(summary).toMatch(/… and 11\d more: port /);
@@ -219,7 +219,7 @@ test("the summary of many risks fits a screen, and counts the rest", () => {
 test("an alert of SARIF keeps its fingerprint when its line and its figures change", () => {
   const [one, other] = [7, 20].map(
     (line) =>
-      JSON.parse(sarifOf(judged({ findings: [PORT], incidents: [losing("node-lost", 340 + line)] }, null, [], line)))
+      JSON.parse(sarifOf(assess({ findings: [PORT], incidents: [losing("node-lost", 340 + line)] }, null, [], line)))
         .runs[0],
   );
   const printsOf = (run: typeof one) =>
@@ -282,8 +282,8 @@ test("a workload that is only scraped comes after those with clients", () => {
 
 test("a selector that matches several Jobs is one risk, and a further Job is new", () => {
   const findings = ["a", "b"].map((key) => ({ ...PORT, id: "selects-other-pods", key, text: `selects ${key}` }));
-  expect(judged({ findings }).risks).toMatchObject([{ severity: "warning", text: "selects a; it selects b" }]);
-  expect(judged({ findings }, judged({ findings: findings.slice(0, 1) })).risks).toMatchObject([
+  expect(assess({ findings }).risks).toMatchObject([{ severity: "warning", text: "selects a; it selects b" }]);
+  expect(assess({ findings }, assess({ findings: findings.slice(0, 1) })).risks).toMatchObject([
     { severity: "failure" },
   ]);
 });

@@ -44,13 +44,13 @@ export function risksIn(
   return [...problemsOf]
     .map(([{ risk, weight }, problems]) => ({
       weight,
-      risk: { ...locate(risk, risk.field), ...judged(risk, problems) },
+      risk: { ...locate(risk, risk.field), ...withSeverity(risk, problems) },
     }))
     .sort((a, b) => ORDER.indexOf(a.risk.severity) - ORDER.indexOf(b.risk.severity) || b.weight - a.weight)
     .map(({ risk }) => risk);
 }
 
-function judged(risk: Risk, problems: readonly CheckProblem[]): Risk {
+function withSeverity(risk: Risk, problems: readonly CheckProblem[]): Risk {
   // The baseline has accepted a failure that is no problem.
   if (problems.length === 0) return risk.severity === "failure" ? { ...risk, severity: "warning" } : risk;
   const violations = problems.flatMap(({ subject, incident, text }) => {

@@ -13,7 +13,7 @@ test.each([
   ["device.driver", "must evaluate to bool or the unknown type, not string"],
   ["dyn(true)", "must evaluate to bool or the unknown type, not dyn"],
   [`${"device.attributes.all(a, ".repeat(4)}true))))`, "too complex, exceeds cost limit"],
-])("the selector %s is compiled, in classes, claims and templates", (expression, flaw) => {
+])("the selector %s is compiled, in classes, claims and templates", (expression, error) => {
   const selectors = [{ cel: { expression } }];
   const request = { deviceClassName: "a", selectors };
   const claim = (part: object) => ({ devices: { requests: [{ name: "a", ...part }] } });
@@ -24,7 +24,7 @@ test.each([
   })) {
     const url = `/apis/resource.k8s.io/v1/${path}?dryRun=All`;
     const { code, body } = api.ask("POST", url, { metadata: { name: "a" }, spec });
-    expect([code, body.message]).toEqual(flaw === null ? [201, undefined] : [422, expect.stringContaining(flaw)]);
+    expect([code, body.message]).toEqual(error === null ? [201, undefined] : [422, expect.stringContaining(error)]);
   }
 });
 

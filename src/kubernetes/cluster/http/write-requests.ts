@@ -106,8 +106,8 @@ export function objectInBody(http: HttpRequest, query: URLSearchParams, place: R
     (text) => unreadable(wanted, wanted, text),
   );
   const object = value as unknown as KubeObject;
-  const flaw = mistypedIn(apiVersion, value) ?? canonical(object).unparsed[0];
-  if (flaw !== undefined) throw new StatusError(unreadable(wanted, wanted, flaw));
+  const error = mistypedIn(apiVersion, value) ?? canonical(object).unparsed[0];
+  if (error !== undefined) throw new StatusError(unreadable(wanted, wanted, error));
   if (http.method === "PUT" && named.name !== place.name)
     throw new StatusError(wrongName(object.metadata.name, place.name));
   return { value: wanted.kind === place.resource.kind ? toStoredVersion(place.resource, object) : object, warnings };

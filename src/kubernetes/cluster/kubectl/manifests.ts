@@ -19,8 +19,8 @@ export function objectsInFiles({ flags, view }: ParsedCommand): {
     if (text === null) throw new CommandError(`error: the path "${path}" does not exist`);
     return { path, text };
   });
-  const { objects, warnings, flaws } = readManifests(files);
-  if (flaws.length > 0) throw new CommandError(formatDiagnostics(flaws).join("\n"));
+  const { objects, warnings, flaws: errors } = readManifests(files);
+  if (errors.length > 0) throw new CommandError(formatDiagnostics(errors).join("\n"));
   if (objects.length === 0) throw new CommandError(`error: no objects passed to ${paths.join(", ")}`);
   const namespace = flags.text(KUBECTL_FLAGS.namespace);
   const placed = objects.map(({ object }) =>

@@ -124,10 +124,10 @@ function outsideCharts(files: readonly string[]): readonly string[] {
  */
 function needsKustomize(kustomizations: readonly string[], files: readonly ManifestFile[]): boolean {
   if (kustomizations.length === 0) return false;
-  const { objects, flaws } = readManifests(files);
+  const { objects, flaws: errors } = readManifests(files);
   const patches = kustomizations.flatMap((file) => inputsOf(file)).filter(({ role }) => role === "patch");
   const isPatch = (path: string) => patches.some(({ file }) => file === resolve(path));
-  return objects.length + flaws.length === 0 || flaws.some(({ file }) => isPatch(file));
+  return objects.length + errors.length === 0 || errors.some(({ file }) => isPatch(file));
 }
 
 function whyNotBuilt(folder: string, kustomizations: readonly string[]): string {

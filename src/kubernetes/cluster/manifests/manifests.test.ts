@@ -26,8 +26,8 @@ spec:
 
 describe("the examples", () => {
   test.each(examples)("$path is valid", (file) => {
-    const { objects, warnings, flaws } = readManifests([file]);
-    expect(formatDiagnostics(flaws)).toEqual([]);
+    const { objects, warnings, flaws: errors } = readManifests([file]);
+    expect(formatDiagnostics(errors)).toEqual([]);
     expect(formatDiagnostics(warnings).filter((line) => !line.includes("not simulated"))).toEqual([]);
     expect(objects.length).toBeGreaterThan(0);
   });
@@ -108,16 +108,18 @@ describe("YAML as kubectl reads it", () => {
   });
 
   test("a typed list, whose items have no kind of their own", () => {
-    const { objects, flaws } = read('{"kind":"ConfigMapList","apiVersion":"v1","items":[{"metadata":{"name":"one"}}]}');
-    expect(flaws).toEqual([]);
+    const { objects, flaws: errors } = read(
+      '{"kind":"ConfigMapList","apiVersion":"v1","items":[{"metadata":{"name":"one"}}]}',
+    );
+    expect(errors).toEqual([]);
     expect(objects.map(({ object }) => `${object.apiVersion} ${object.kind}`)).toEqual(["v1 ConfigMap"]);
   });
 
   test("JSON objects one after another, with the line of each", () => {
     const one = (name: string) =>
       `{"apiVersion": "v1", "kind": "ConfigMap",\n "metadata": {"name": "${name}"}, "data": {"a": "}\\"{"}}`;
-    const { objects, flaws } = read(`${one("a")}${one("b")}\n${one("c")}\n`);
-    expect(flaws).toEqual([]);
+    const { objects, flaws: errors } = read(`${one("a")}${one("b")}\n${one("c")}\n`);
+    expect(errors).toEqual([]);
     expect(objects.map(({ object, line }) => [object.metadata.name, line])).toEqual([
       ["a", 1],
       ["b", 2],
@@ -141,16 +143,16 @@ describe("YAML as kubectl reads it", () => {
   });
 
   test("a syntax error ends its own document only", () => {
-    const { objects, flaws } = read(`a: b: {{ .Values.c }}\n---\n${POD}`);
+    const { objects, flaws: errors } = read(`a: b: {{ .Values.c }}\n---\n${POD}`);
     expect(objects).toHaveLength(1);
-    expect(formatDiagnostics(flaws)).toEqual([
+    expect(formatDiagnostics(errors)).toEqual([
       expect.stringMatching(/^a\.yaml:1:\d+: not well-formed: .*render it first, as with helm template/),
     ]);
   });
 
   test("a kustomization is left out", () => {
-    const { objects, warnings, flaws } = read("resources: [a.yaml]\n", "k8s/kustomization.yaml");
-    expect([objects, flaws]).toEqual([[], []]);
+    const { objects, warnings, flaws: errors } = read("resources: [a.yaml]\n", "k8s/kustomization.yaml");
+    expect([objects, errors]).toEqual([[], []]);
     expect(formatDiagnostics(warnings)[0]).toContain("kubectl kustomize");
   });
 
@@ -238,22 +240,22 @@ describe("errors have file, line, field and the words of the API", () => {
 
   test("several errors in an item of a list", () => {
     const text = `apiVersion: v1\nkind: List\nitems:\n- apiVersion: v1\n  kind: Service\n  metadata: {name: Web}\n  spec:\n    ports:\n    - port: 0\n      protocol: tcp\n`;
-    const { flaws } = read(text);
-    expect(flaws.map(({ line, field }) => `${line} ${field}`)).toEqual([
+    const { flaws: errors } = read(text);
+    expect(errors.map(({ line, field }) => `${line} ${field}`)).toEqual([
       "6 metadata.name",
       "9 spec.ports[0].port",
       "10 spec.ports[0].protocol",
       "9 spec.ports[0].targetPort",
     ]);
-    expect(flaws[2]!.message).toBe(
+    expect(errors[2]!.message).toBe(
       'Service "Web" is invalid: spec.ports[0].protocol: Unsupported value: "tcp": supported values: "SCTP", "TCP", "UDP"',
     );
   });
 
   test("a wrong label of a template", () => {
     const text = deployment.replace("labels: *labels\n      annotations", 'labels: {"a b": c}\n      annotations');
-    const { flaws } = read(text);
-    expect(flaws.map(({ line, field }) => `${line} ${field}`)).toEqual([
+    const { flaws: errors } = read(text);
+    expect(errors.map(({ line, field }) => `${line} ${field}`)).toEqual([
       "31 spec.template.metadata.labels",
       "31 spec.template.labels",
     ]);
@@ -267,9 +269,9 @@ describe("errors have file, line, field and the words of the API", () => {
   });
 
   test("an error in one object, while the others are read", () => {
-    const { objects, flaws } = read(`${POD}---\n${POD.replace("name: a", "name: A_")}`);
+    const { objects, flaws: errors } = read(`${POD}---\n${POD.replace("name: a", "name: A_")}`);
     expect(objects).toHaveLength(1);
-    expect(flaws).toHaveLength(1);
+    expect(errors).toHaveLength(1);
   });
 
   test("a secret that is not base64", () => {
@@ -319,9 +321,9 @@ describe("any file gives objects or errors, and no exception", () => {
         else if (kind === 3) lines[at] = lines[at]!.slice(0, next(lines[at]!.length + 1));
         else lines[at] = lines[at]!.replace(/:.*$/, [": null", ": 7", ": [a]", ": {a: b}", ": yes", ":"][next(6)]!);
       }
-      const { objects, flaws } = read(lines.join("\n"));
-      expect(objects.length + flaws.length, lines.join("\n")).toBeGreaterThanOrEqual(0);
-      for (const { line, message } of flaws) {
+      const { objects, flaws: errors } = read(lines.join("\n"));
+      expect(objects.length + errors.length, lines.join("\n")).toBeGreaterThanOrEqual(0);
+      for (const { line, message } of errors) {
         expect(line).toBeGreaterThan(0);
         expect(message).not.toBe("");
       }
@@ -341,8 +343,8 @@ describe("any file gives objects or errors, and no exception", () => {
       const copy = JSON.parse(JSON.stringify(object)) as Record<string, unknown>;
       const holder = path.slice(0, -1).reduce((at, key) => at[key] as Record<string, unknown>, copy);
       holder[path[path.length - 1]!] = [null, 7, "text", [null], {}, [{}], true][index % 7];
-      const { objects, flaws } = read(JSON.stringify(copy), "a.json");
-      expect(objects.length + flaws.length, path.join(".")).toBeGreaterThan(0);
+      const { objects, flaws: errors } = read(JSON.stringify(copy), "a.json");
+      expect(objects.length + errors.length, path.join(".")).toBeGreaterThan(0);
     }
   });
 });

@@ -179,17 +179,17 @@ export function formatDiagnostics(diagnostics: readonly ManifestDiagnostic[]): r
 
 function candidatesIn(source: ManifestFile, found: Reading): readonly Candidate[] {
   const { path, text, sourceOf } = source;
-  const { documents, warnings, flaws } = parseDocuments(text);
-  const isTemplate = flaws.length > 0 && sourceOf === undefined && text.includes("{{");
+  const { documents, warnings, flaws: errors } = parseDocuments(text);
+  const isTemplate = errors.length > 0 && sourceOf === undefined && text.includes("{{");
   const hint = isTemplate ? " (this is a template: render it first, as with helm template)" : "";
   const at = (line: number, column: number) =>
     sourceOf === undefined ? { file: path, line, column } : { ...sourceOf(null, [], line), column: 1 };
-  for (const { line, col, message } of flaws)
+  for (const { line, col, message } of errors)
     found.errors.push({ ...at(line, col), field: "", message: `not well-formed: ${message}${hint}` });
   for (const { line, col, message } of warnings) found.warnings.push({ ...at(line, col), field: "", message });
   const items = documents.flatMap((document) => itemsIn({ file: source, document, path: [], value: document.value }));
   const candidates = items.filter((candidate) => !isKustomization(candidate, found));
-  if (items.length === 0 && flaws.length === 0)
+  if (items.length === 0 && errors.length === 0)
     found.warnings.push({ file: path, line: 1, column: 1, field: "", message: "the file has no objects" });
   return candidates;
 }

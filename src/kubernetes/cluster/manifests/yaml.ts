@@ -1,7 +1,7 @@
 /** The project's only reader and writer of Kubernetes objects in YAML. It accepts exactly what kubectl accepts. */
 import { type EventType, FAILSAFE_SCHEMA, type LoadOptions, loadAll, type State, Type } from "js-yaml";
 import { type ScalarTag, Schema, stringify } from "yaml";
-import { base64Flaw } from "../../../../models/machinery/base64.ts";
+import { invalidBase64Offset } from "../../../../models/machinery/base64.ts";
 import { formatFloatKey, resolveScalar } from "./yaml-scalars.ts";
 
 /** How deep mappings and lists may be nested. The deepest manifests in use have fewer than 100 levels. */
@@ -38,7 +38,7 @@ const SCHEMA = FAILSAFE_SCHEMA.extend({
     scalarType("merge", (text) => text === "<<"),
   ],
   explicit: [
-    scalarType("binary", (text) => base64Flaw(text) < 0, decodeBase64),
+    scalarType("binary", (text) => invalidBase64Offset(text) < 0, decodeBase64),
     scalarType("timestamp", (text) => /^\d{4}-\d\d?-\d\d?/.test(text)),
     // All other tags are ignored.
     ...(["scalar", "sequence", "mapping"] as const).map(

@@ -1,4 +1,4 @@
-import { base64Flaw } from "../../../../models/machinery/base64.ts";
+import { invalidBase64Offset } from "../../../../models/machinery/base64.ts";
 import { requestId } from "../../../engine/harness/run.ts";
 import type { Secrets } from "../../../engine/harness/suite.ts";
 import { bytesOf, HIDDEN, Redactor, textOf } from "../../../engine/narration/redactor.ts";
@@ -43,7 +43,7 @@ export function withoutSecretValues<T extends object>(scenario: T): T {
     if (typeof value === "number") return 0;
     if (!numbers.has(bytes)) numbers.set(bytes, numbers.size + 1);
     const placeholder = `${HIDDEN}hidden-${numbers.get(bytes)}`.padEnd(bytes.length < LARGE ? 0 : bytes.length, "*");
-    return isBase64 && base64Flaw(value) < 0 ? btoa(placeholder) : placeholder;
+    return isBase64 && invalidBase64Offset(value) < 0 ? btoa(placeholder) : placeholder;
   });
   if (redactor.isEmpty) return scenario;
   // Webhooks, Events and conditions may quote a value.

@@ -1,5 +1,5 @@
 import { LAST_APPLIED } from "../../../../models/kubectl/index.ts";
-import { base64Flaw } from "../../../../models/machinery/base64.ts";
+import { invalidBase64Offset } from "../../../../models/machinery/base64.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { bytesOf, HIDDEN } from "../../../engine/narration/redactor.ts";
 
@@ -126,7 +126,7 @@ export function isRecord(value: unknown): value is Plain {
  * literally.
  */
 export function bytesOfValue(value: string | number, isBase64: boolean): string {
-  return isBase64 && typeof value === "string" && base64Flaw(value) < 0 ? atob(value) : bytesOf(String(value));
+  return isBase64 && typeof value === "string" && invalidBase64Offset(value) < 0 ? atob(value) : bytesOf(String(value));
 }
 
 /**

@@ -6,7 +6,7 @@ import { apiServerConfig } from "../../../../models/apiserver/index.ts";
 import { KUBELET_DEFAULTS } from "../../../../models/kubelet/index.ts";
 import { API_DEFAULTS } from "../../../../models/machinery/client/api.ts";
 import { ELECTION_DEFAULTS } from "../../../../models/machinery/client/election.ts";
-import { cidrFlaws } from "../../../../models/machinery/net/index.ts";
+import { cidrErrors } from "../../../../models/machinery/net/index.ts";
 import { RUNTIME_DEFAULTS } from "../../../../models/runtime/index.ts";
 import { SCHEDULER_DEFAULTS } from "../../../../models/scheduler/index.ts";
 import { decode, integer, numberIn, withDefault } from "../../../engine/harness/schema.ts";
@@ -50,7 +50,7 @@ const store = {
 } as const;
 
 const isCidr = Schema.makeFilter((text: string) => {
-  const errors = cidrFlaws(text);
+  const errors = cidrErrors(text);
   return errors.length === 0 ? undefined : errors.join("; ");
 });
 const isPortRange = Schema.makeFilter((text: string) => {

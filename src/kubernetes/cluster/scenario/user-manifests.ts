@@ -28,13 +28,13 @@ export function readUserManifests(
   ignoredIn = ignoredFieldsIn,
   rules?: ApiRules["strategyFor"],
 ): ParsedInput {
-  const { objects: read, warnings, flaws, nothingRuns } = readManifests(files, ignoredIn, rules);
+  const { objects: read, warnings, flaws: errors, nothingRuns } = readManifests(files, ignoredIn, rules);
   const objects = read.map(({ object }) => asDecoded(object));
   const prerequisites = prerequisitesOf(objects);
   return {
     objects: [...prerequisites, ...objects].map(withoutSecrets),
     warnings: [...formatDiagnostics(warnings), ...prerequisites.map(assumedToExist)],
-    flaws: formatDiagnostics(flaws),
+    flaws: formatDiagnostics(errors),
     nothingRuns,
   };
 }

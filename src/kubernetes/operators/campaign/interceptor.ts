@@ -35,7 +35,7 @@ export interface Surroundings {
   /** Returns the controller owner of the object that a write targets, or null if there is none. */
   ownerOf(call: Call): Place | null;
   /** Counts a fault as injected, and performs its effects outside the API server. */
-  strike(fault: WriteFault, write: Write, program: ProcessId): void;
+  inject(fault: WriteFault, write: Write, program: ProcessId): void;
   /** Returns the duration of a fault that begins now, or null if the fault phase has ended. */
   lastsUs(fault: WriteFault): Micros | null;
 }
@@ -131,7 +131,7 @@ export class Interceptor {
     const around = this.#surroundings!;
     const { resource } = call.request;
     const fault = this.#faultAt(write);
-    const strike = () => around.strike(fault!, write, from);
+    const inject = () => around.inject(fault!, write, from);
     const tell = around.onWrite(write, call);
     /**
      * Passes the write on to the API server.
@@ -152,25 +152,25 @@ export class Interceptor {
       case "lostAnswer":
       case "pausedLeader":
         pass(turn, (response) => {
-          strike();
+          inject();
           if (fault.kind === "crashAfterWrite") return null;
           return fault.kind === "lostAnswer" ? statusResponse(timeout("request did not complete in time")) : response;
         });
         break;
       case "failedWrite": {
-        strike();
+        inject();
         const response = statusResponse(internalError("etcdserver: leader changed"));
         turn.effects.push({ kind: "send", to: from, message: { kind: "apiAnswer", id: call.id, response } });
         break;
       }
       case "conflict":
         this.#touch({ resource, key: write.key }, call, turn, (later, isTouched) => {
-          if (isTouched) strike();
+          if (isTouched) inject();
           pass(later);
         });
         break;
       case "laggingCache": {
-        strike();
+        inject();
         const [us, owner] = [around.lastsUs(fault)!, around.ownerOf(call)];
         turn.memory.held.set(resource, turn.memory.held.get(resource) ?? []);
         turn.effects.push({ kind: "setTimer", name: LAG_TIMER + resource, minUs: us, maxUs: us });
@@ -182,7 +182,7 @@ export class Interceptor {
         break;
       }
       case "staleFromWrite":
-        strike();
+        inject();
         pass(turn);
         break;
       case undefined:

@@ -134,7 +134,7 @@ test("a generated name gets a retry while the cache lags, and the violation has 
   const suite = suiteWith("duplicate");
   const { scenario } = pointOf(suite, 'laggingCache at "create configmaps default/a-0*" with a failure');
   expect(runScenario(suite, scenario)).toMatchObject({
-    struck: { laggingCache: 1, failedWrite: 1 },
+    faultCounts: { laggingCache: 1, failedWrite: 1 },
     verdict: {
       violation: { evidence: { objects: expect.arrayContaining([expect.stringMatching(/^default\/a-0\w{5}$/)]) } },
     },
@@ -241,6 +241,6 @@ test.each([
     one.kind === kind ? { ...one, kind: alias } : one,
   );
   const renamed = runScenario(suite, decode(suite.schema, { ...scenario, workload }, "the scenario"));
-  expect(renamed.struck).toEqual({ [kind]: 1 });
+  expect(renamed.faultCounts).toEqual({ [kind]: 1 });
   expect(renamed.hash).toBe(runScenario(suite, scenario).hash);
 });

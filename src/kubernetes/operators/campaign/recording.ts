@@ -71,9 +71,9 @@ export function recordingSuite(
         onLease: (seconds) => recorder.onLease(seconds),
         ownerOf: (call) => recorder.ownerOf(call),
         lastsUs,
-        strike(fault, write, program) {
+        inject(fault, write, program) {
           const us = lastsUs(fault);
-          if (us !== null) world.schedule(world.now, () => strike(world, { fault, write, program, us }, recorder));
+          if (us !== null) world.schedule(world.now, () => inject(world, { fault, write, program, us }, recorder));
         },
       });
       recorders.set(world, recorder);
@@ -88,7 +88,7 @@ export function recordingSuite(
   };
 }
 
-interface Strike {
+interface Injection {
   readonly fault: WriteFault;
   readonly write: Write;
   readonly program: ProcessId;
@@ -96,10 +96,10 @@ interface Strike {
   readonly us: Micros;
 }
 
-function strike(world: World<OperatorTypes>, what: Strike, recorder: Recorder): void {
+function inject(world: World<OperatorTypes>, what: Injection, recorder: Recorder): void {
   const { fault, program, us } = what;
   world.countFault(fault.kind);
-  world.tell(() => `${FAULT_LABEL} ${describeStrike(what)}`, noticeEvent({ kind: "suiteFault" }));
+  world.tell(() => `${FAULT_LABEL} ${describeInjection(what)}`, noticeEvent({ kind: "suiteFault" }));
   if (fault.kind === "crashAfterWrite") {
     world.kill(program);
     world.schedule(world.now + us, () => world.boot(program));
@@ -117,7 +117,7 @@ function strike(world: World<OperatorTypes>, what: Strike, recorder: Recorder): 
   }
 }
 
-function describeStrike({ fault, write, program, us }: Strike): string {
+function describeInjection({ fault, write, program, us }: Injection): string {
   const [request, time] = [`"${describeWrite(write)}"`, formatMicros(us)];
   switch (fault.kind) {
     case "crashAfterWrite":

@@ -59,8 +59,8 @@ function run(workload: readonly object[], faults: readonly object[] = []) {
     "a scenario",
   );
   expect(suite.contradiction(scenario)).toBeNull();
-  const { verdict, struck } = runScenario(suite, scenario);
-  return [verdict.kind === "violated" ? verdict.violation.property : verdict.kind, Object.keys(struck)];
+  const { verdict, faultCounts } = runScenario(suite, scenario);
+  return [verdict.kind === "violated" ? verdict.violation.property : verdict.kind, Object.keys(faultCounts)];
 }
 
 test("a gap hides a terminating pod from a program, and a stale server shows it again after a restart", () => {

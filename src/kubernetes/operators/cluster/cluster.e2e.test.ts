@@ -202,7 +202,7 @@ test.each([
     /objects\[0\].*spec.containers: Required/,
   ],
 ])("a cluster with a mistake is refused: %j", (cluster, message) => {
-  expect(() => simulate<Cluster>("flawed", { cluster: cluster as ClusterSetup, properties: [] })).toThrow(message);
+  expect(() => simulate<Cluster>("invalid", { cluster: cluster as ClusterSetup, properties: [] })).toThrow(message);
 });
 
 test("a program with a service account may do only what its Role allows, and shrinking keeps the Role", () => {

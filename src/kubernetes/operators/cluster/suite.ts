@@ -239,7 +239,7 @@ export function clusterParts(
 function specOf(options: Omit<ClusterSetup, "manifests" | "objects">): ClusterSpec {
   const checked = validate(SystemSchema, options);
   if (checked.kind === "fits") return checked.value;
-  const { path, message } = checked.flaws[0]!;
+  const { path, message } = checked.errors[0]!;
   throw new Error(`${renderPath(["cluster", ...path])}: ${message}`);
 }
 

@@ -77,7 +77,7 @@ export class FaultController {
   constructor(cluster: ServedCluster, faulted: FaultListener = () => {}) {
     this.#cluster = cluster;
     this.#faulted = faulted;
-    cluster.meddlings = () => this.#interceptors();
+    cluster.interceptors = () => this.#interceptors();
     cluster.whenControlled = () => this.step();
   }
 
@@ -205,7 +205,7 @@ export class FaultController {
     if (!tracked.isRecorded && effect.hasHappened()) {
       tracked.isRecorded = true;
       const [fault, fields] = kindOf(JSON.parse(spec) as FaultSpec);
-      this.#cluster.happen({ kind: "struck", name: metadata.name, fault, fields });
+      this.#cluster.applyEvent({ kind: "struck", name: metadata.name, fault, fields });
     }
     if (tracked.told.phase !== "Over") return;
     tracked.effect = null;
@@ -298,15 +298,15 @@ export class FaultController {
   /** Writes the status of a Fault or Clock object, unless the object already has that status. */
   #writeStatus(plural: string, object: KubeObject, told: ControlStatus): void {
     const { status } = object as { readonly status?: Partial<ControlStatus> };
-    const { phase, message, struck = [] } = told;
+    const { phase, message, struck: targets = [] } = told;
     const isCurrent =
-      status?.phase === phase && status.message === message && (status.struck ?? []).join() === struck.join();
+      status?.phase === phase && status.message === message && (status.struck ?? []).join() === targets.join();
     if (isCurrent) return;
     const { uid = "", name } = object.metadata;
     if (this.#cluster.clockUs() < (this.#retriesAt.get(uid) ?? 0)) return;
     // Not again before there is an answer, or a while after a failure.
     this.#retriesAt.set(uid, Number.POSITIVE_INFINITY);
-    const patch = { status: { phase, message, struck } };
+    const patch = { status: { phase, message, struck: targets } };
     const at = { resource: `${plural}.${CONTROL_API_GROUP}`, namespace: "", name, subresource: "status" } as const;
     this.#cluster.note({ verb: "patch", ...at, type: "merge", patch, dryRun: false }, (answer) => {
       this.#retriesAt.set(uid, answer?.kind === "object" ? 0 : this.#cluster.clockUs() + SECOND_US);
@@ -346,7 +346,7 @@ function specOf<S extends typeof FaultSpec | typeof ClockSpec>(schema: S, object
   const given = (object as { readonly spec?: object }).spec ?? {};
   const checked = validate(schema, given) as Validated<S["Type"]>;
   if (checked.kind === "flawed") {
-    const { path, message } = checked.flaws[0]!;
+    const { path, message } = checked.errors[0]!;
     return `spec.${renderPath(path)}: ${message}`;
   }
   const kinds = Object.keys(given).filter((key) => key !== "seconds");

@@ -88,7 +88,7 @@ export function apiEffect(cluster: ServedCluster, name: string, fault: ApiFault)
     cluster.processes.flatMap(({ status, state }) =>
       status === "up" && state.kind === "apiServer" ? (progressOf(state, name) ?? []) : [],
     );
-  const begin = () => cluster.happen({ kind: "apiFault", name, fault });
+  const begin = () => cluster.applyEvent({ kind: "apiFault", name, fault });
   begin();
   let last: readonly ApiFaultProgress[] = progress();
   const hasBegun = () => last.some(({ phase }) => phase !== "waiting");
@@ -108,7 +108,7 @@ export function apiEffect(cluster: ServedCluster, name: string, fault: ApiFault)
         message: apiMessage(fault, last),
       };
     },
-    end: () => void cluster.happen({ kind: "apiFault", name, fault: null }),
+    end: () => void cluster.applyEvent({ kind: "apiFault", name, fault: null }),
   };
 }
 

@@ -231,11 +231,11 @@ test("a Fault for a custom resource begins when that is defined", async () => {
 test("the recording has a write once its client has the answer, replays without an end, and names its faults", async () => {
   await ask("POST", `${CORE}/configmaps`, { metadata: { name: "the-last-write" } });
   expect(readFileSync(record, "utf8")).toContain("the-last-write");
-  const { verdict, struck, remarks } = runScenario(
+  const { verdict, faultCounts, remarks } = runScenario(
     servedSuite,
     readRecording(record, () => {}).decode(servedSuite.schema),
   );
   expect(verdict).toEqual({ kind: "holds" });
-  expect(struck).toMatchObject({ kill: 2, watchLag: 1, watchGap: 1, staleApiServer: 1 });
+  expect(faultCounts).toMatchObject({ kill: 2, watchLag: 1, watchGap: 1, staleApiServer: 1 });
   expect(remarks?.[0]).toMatch(/^the Fault lost-answer took effect after .*: apiServerCrash \{/);
 });

@@ -159,11 +159,15 @@ function systemFor(options: ServedOptions, objects: readonly KubeObject[]): Clus
 
 function loadObjects(paths: readonly string[], warn: (line: string) => void): readonly KubeObject[] {
   if (paths.length === 0) return [];
-  const { objects, warnings, flaws } = readManifests(
+  const {
+    objects,
+    warnings,
+    flaws: errors,
+  } = readManifests(
     paths.flatMap((path) => loadManifestPath(path)),
     ignoredInClientManifests,
   );
   for (const line of formatDiagnostics(warnings)) warn(line);
-  if (flaws.length > 0) throw new UsageError(...formatDiagnostics(flaws));
+  if (errors.length > 0) throw new UsageError(...formatDiagnostics(errors));
   return objects.map(({ object }) => asDecoded(object));
 }

@@ -25,8 +25,8 @@ describe("a generated scenario", () => {
     for (const { system, workload } of scenarios) {
       const applied = workload.flatMap(objectsStoredBy);
       for (const object of [...system.objects, ...applied].filter(({ kind }) => kind === "Service")) {
-        const { flaws } = readManifests([{ path: "generated", text: JSON.stringify(object) }]);
-        expect(formatDiagnostics(flaws)).toEqual([]);
+        const { flaws: errors } = readManifests([{ path: "generated", text: JSON.stringify(object) }]);
+        expect(formatDiagnostics(errors)).toEqual([]);
       }
     }
   });

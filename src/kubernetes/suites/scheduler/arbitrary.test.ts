@@ -31,8 +31,8 @@ describe("a generated scenario", () => {
       const applied = workload.flatMap(objectsStoredBy);
       for (const object of [...system.objects, ...applied]) {
         const text = JSON.stringify(object);
-        const { flaws, warnings } = readManifests([{ path: "generated", text }]);
-        expect(formatDiagnostics([...flaws, ...(text.includes('"containers"') ? warnings : [])])).toEqual([]);
+        const { flaws: errors, warnings } = readManifests([{ path: "generated", text }]);
+        expect(formatDiagnostics([...errors, ...(text.includes('"containers"') ? warnings : [])])).toEqual([]);
       }
     }
   });

@@ -61,7 +61,7 @@ describe("a generated scenario", () => {
     for (const { system, workload } of scenarios.slice(0, 60)) {
       const applied = workload.flatMap(objectsStoredBy);
       for (const object of [...system.objects, ...applied]) {
-        const { flaws, warnings } = readManifests([{ path: "generated", text: JSON.stringify(object) }]);
+        const { flaws: errors, warnings } = readManifests([{ path: "generated", text: JSON.stringify(object) }]);
         // The owner exists in the cluster, but not in this file. Custom and RBAC objects are only owned or changed,
         // and the zone is UTC. The features that have roles, the older kinds or Pod Security turn on what acts on them.
         const odd = warnings.filter(
@@ -78,7 +78,7 @@ describe("a generated scenario", () => {
         );
         // Warnings are about clusters without the default admission plugins.
         const hasAllPlugins = system.config.apiServer.disableAdmissionPlugins?.length === 0;
-        expect(formatDiagnostics([...flaws, ...(hasAllPlugins ? [] : odd)])).toEqual([]);
+        expect(formatDiagnostics([...errors, ...(hasAllPlugins ? [] : odd)])).toEqual([]);
       }
     }
   });

@@ -7,13 +7,13 @@ export function formatPostgresMessage(text: string, isAnswer: boolean): string {
   if (bytes[0] === 0) return "connects";
   return (
     parseMessages(bytes, false)
-      .messages.map(isAnswer ? answered : asked)
+      .messages.map(isAnswer ? answered : describeRequest)
       .filter(Boolean)
       .join(" ") || "is ready"
   );
 }
 
-function asked(message: Message): string {
+function describeRequest(message: Message): string {
   return message.kind === "B" ? formatValues(message) : (message.sql ?? "");
 }
 

@@ -8,7 +8,7 @@ import { raftSuite } from "./suite.ts";
 
 function scenario(parts: Readonly<Record<string, unknown>>): RaftScenario {
   const checked = validate(RaftScenarioSchema, { suite: "raft", phases: { chaosMs: 100 }, ...parts });
-  if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.flaws));
+  if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.errors));
   return checked.value;
 }
 

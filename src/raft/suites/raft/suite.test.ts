@@ -15,12 +15,12 @@ function scenario(parts: Readonly<Record<string, unknown>> = {}): RaftScenario {
     phases: { chaosMs: 5000 },
     ...parts,
   });
-  if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.flaws));
+  if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.errors));
   return checked.value;
 }
 
 /** The requests and answers of a run, as `process id what`. */
-function asked(of: RaftScenario): { requests: string[]; replies: string[] } {
+function trafficOf(of: RaftScenario): { requests: string[]; replies: string[] } {
   const told = { requests: [] as string[], replies: [] as string[] };
   const suite: typeof raftSuite = {
     ...raftSuite,
@@ -81,7 +81,7 @@ describe("the Raft suite", () => {
 
 describe("operations", () => {
   test("reach the leader, and are answered", () => {
-    const { requests, replies } = asked(
+    const { requests, replies } = trafficOf(
       scenario({
         system: { voters: 3, spares: 1 },
         workload: [
@@ -113,7 +113,7 @@ describe("operations", () => {
       { kind: "read", atMs: 0 },
       { kind: "read", atMs: 0, to: "m2" },
     ];
-    expect(asked(scenario({ workload })).requests).toEqual(['m2 op1 {"kind":"read"}']);
+    expect(trafficOf(scenario({ workload })).requests).toEqual(['m2 op1 {"kind":"read"}']);
   });
 });
 

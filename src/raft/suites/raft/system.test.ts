@@ -12,7 +12,7 @@ import { canElectLeader, disruptiveServer, type RaftSuiteTypes, raftSystem } fro
 function scenarioWith(config: object, overrides: object = {}): RaftScenario {
   const system = { voters: 3, config, overrides };
   const checked = validate(RaftScenarioSchema, { suite: "raft", system, phases: { chaosMs: 1000 } });
-  if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.flaws));
+  if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.errors));
   return checked.value;
 }
 

@@ -4,10 +4,15 @@ import { type ClientOperation, clientRequest, rangeOf, revisionOf } from "./requ
 import { StoreScenarioSchema } from "./scenario.ts";
 
 /** The client's request for an operation that is written as in a scenario file. */
-function asked(operation: Readonly<Record<string, unknown>>, number = 0, seen = 9, endpoint: string | null = null) {
+function requestFor(
+  operation: Readonly<Record<string, unknown>>,
+  number = 0,
+  seen = 9,
+  endpoint: string | null = null,
+) {
   const scenario = { suite: "store", system: { members: 1 }, workload: [operation], phases: { chaosMs: 1 } };
   const checked = validate(StoreScenarioSchema, scenario);
-  if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.flaws));
+  if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.errors));
   return clientRequest(checked.value.workload[0] as ClientOperation, { number, seen, endpoint });
 }
 
@@ -131,22 +136,22 @@ describe("the client's request for an operation", () => {
       { kind: "dequeue", session: 0, queue: "q" },
     ],
   ])("%j", (operation, request) => {
-    expect(asked(operation)).toEqual(request);
+    expect(requestFor(operation)).toEqual(request);
   });
 
   test("is made several times, each with its number", () => {
-    expect(asked({ kind: "put", key: "k", value: "v", count: 3 }, 2)).toMatchObject({ request: { value: "v.2" } });
-    expect(asked({ kind: "setAdd", set: "s", element: "e", count: 3 }, 1)).toMatchObject({ element: "e.1" });
-    expect(asked({ kind: "enqueue", queue: "q", value: "v", count: 3 }, 1)).toMatchObject({ value: "v.1" });
+    expect(requestFor({ kind: "put", key: "k", value: "v", count: 3 }, 2)).toMatchObject({ request: { value: "v.2" } });
+    expect(requestFor({ kind: "setAdd", set: "s", element: "e", count: 3 }, 1)).toMatchObject({ element: "e.1" });
+    expect(requestFor({ kind: "enqueue", queue: "q", value: "v", count: 3 }, 1)).toMatchObject({ value: "v.1" });
   });
 
   test("goes to the member that the operation names", () => {
-    expect(asked({ kind: "get", key: "k", to: "m2" }, 0, 0, "m2")).toMatchObject({ endpoint: "m2" });
+    expect(requestFor({ kind: "get", key: "k", to: "m2" }, 0, 0, "m2")).toMatchObject({ endpoint: "m2" });
   });
 });
 
 test("the error for a wrong revision names both forms", () => {
-  expect(() => asked({ kind: "compact", revision: "latest" })).toThrow(
+  expect(() => requestFor({ kind: "compact", revision: "latest" })).toThrow(
     'an integer, or \\"seen\\", \\"seen-3\\", \\"seen+1\\"',
   );
 });

@@ -9,7 +9,7 @@ import { findScenarioError } from "./validation.ts";
 
 function scenario(parts: Readonly<Record<string, unknown>>): StoreScenario {
   const checked = validate(StoreScenarioSchema, { suite: "store", phases: { chaosMs: 100 }, ...parts });
-  if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.flaws));
+  if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.errors));
   return checked.value;
 }
 

@@ -17,7 +17,7 @@ function scenario(parts: Readonly<Record<string, unknown>> = {}): StoreScenario 
     phases: { chaosMs: 6000 },
     ...parts,
   });
-  if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.flaws));
+  if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.errors));
   return checked.value;
 }
 

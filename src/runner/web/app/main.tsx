@@ -272,7 +272,7 @@ function viewStateOf(fragment: string, recording: Recording) {
 /** The validation errors of an edited scenario; null if it is valid. */
 function validationErrorsOf(suite: AnySuite, scenario: Scenario): string | null {
   const checked = validate(suite.schema, scenario);
-  const errors = checked.kind === "flawed" ? checked.flaws : [suite.contradiction(scenario)];
+  const errors = checked.kind === "flawed" ? checked.errors : [suite.contradiction(scenario)];
   const lines = errors.flatMap((error) => (error === null ? [] : [`${renderPath(error.path)}: ${error.message}`]));
   return lines.length === 0 ? null : lines.join("\n");
 }

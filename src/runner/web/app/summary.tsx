@@ -65,8 +65,8 @@ interface FactsProperties extends Pick<Properties, "data" | "scenario"> {
 }
 
 function Facts({ data, scenario: { network }, recording: { result } }: FactsProperties) {
-  const { events, virtualUs, struck, hash, verdict } = result;
-  const faults = Object.entries(struck).map(([kind, count]) => `${count} × ${kind}`);
+  const { events, virtualUs, faultCounts, hash, verdict } = result;
+  const faults = Object.entries(faultCounts).map(([kind, count]) => `${count} × ${kind}`);
   const violation = verdict.kind === "violated" ? verdict.violation : null;
   return (
     <details class="facts">

@@ -204,11 +204,11 @@ function resultOf(value: Value, role: Role): Evaluated {
 
 export const EXPRESSIONS: Expressions = {
   evaluator,
-  flawOf(expression, role, scope) {
+  errorOf(expression, role, scope) {
     const program = compilerOf(scope).program(expression, role);
     return typeof program === "string" ? program : null;
   },
-  typeFlawOf(expression, scope, object, params) {
+  typeErrorOf(expression, scope, object, params) {
     const compiler = new Compiler(scope, typeOfKind(object), params === undefined ? DYN : typeOfKind(params));
     const program = compiler.compile(expression, "variable");
     return program.kind === "compilation" ? program.message : null;

@@ -108,8 +108,8 @@ function addresses(): Overload[] {
 }
 
 function urlOf(text: string): Opaque<Url> {
-  const flaw = parseRequestUri(text);
-  const url = typeof flaw === "string" ? flaw : parseUrl(text);
+  const error = parseRequestUri(text);
+  const url = typeof error === "string" ? error : parseUrl(text);
   if (typeof url === "string") return fail(`URL ${CONVERSION}: ${url}`);
   return new Opaque("kubernetes.URL", url, JSON.stringify({ ...url, path: escapedPath(url) }));
 }

@@ -32,13 +32,13 @@ function quantityOf(nanos: bigint, isInteger: boolean): Quantity {
  * Returns the validation error for the text of a quantity, or null if it is valid. Unlike the API's decoder, this check
  * allows no surrounding whitespace.
  */
-function flawOf(text: string): string | null {
+function errorOf(text: string): string | null {
   return quantityError(text === text.trim() ? text : "");
 }
 
 function parse(text: string): Quantity {
-  const flaw = flawOf(text);
-  if (flaw !== null) return fail(flaw);
+  const error = errorOf(text);
+  if (error !== null) return fail(error);
   const { isNegative, digits, exponent, binary } = writtenQuantity(text);
   if (Math.abs(exponent) > EXPONENT_MAX) return fail(`the exponent of the quantity ${text} is too large`);
   const divisor = 10n ** BigInt(Math.max(0, -exponent));
@@ -61,7 +61,7 @@ function adding(name: string, sign: bigint): Overload[] {
 export function quantities(): Overload[] {
   return [
     overload(`quantity(string): ${TYPE}`, parse, PARSING),
-    overload("isQuantity(string): bool", (text: string) => flawOf(text) === null, PARSING),
+    overload("isQuantity(string): bool", (text: string) => errorOf(text) === null, PARSING),
     overload(`sign(${TYPE}): int`, ({ content }: Quantity) => BigInt(compare(content.nanos, 0n))),
     overload(`${TYPE}.isInteger(): bool`, ({ content }: Quantity) => content.isInteger),
     overload(`${TYPE}.asInteger(): int`, ({ content }: Quantity) =>

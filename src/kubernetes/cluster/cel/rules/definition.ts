@@ -74,7 +74,7 @@ class RuleCheck {
     }
     const rules = rulesOf(schema);
     for (const [i, rule] of rules.entries())
-      this.malformed.push(...flawsOf(rule, `${path}.x-kubernetes-validations[${i}]`, schema));
+      this.malformed.push(...errorsOf(rule, `${path}.x-kubernetes-validations[${i}]`, schema));
     if (rules.length > 0 && this.malformed.length === before)
       this.#compile(place, isRoot ? asResource(schema) : visible(schema));
   }
@@ -135,7 +135,7 @@ function asInGo({
   };
 }
 
-function flawsOf(written: Rule, at: string, schema: Schema): FieldError[] {
+function errorsOf(written: Rule, at: string, schema: Schema): FieldError[] {
   const { rule = "", message = "", messageExpression = "", reason, fieldPath = "" } = written;
   const errors: FieldError[] = [];
   const isBlank = (text: string) => text !== "" && text.trim() === "";

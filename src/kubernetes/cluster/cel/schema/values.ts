@@ -1,6 +1,6 @@
 /** JSON as a CEL value of the type that its schema declares (apiserver cel/common/valuesunstructured.go). */
 import { isObject, type Schema, schemaOfOthers } from "../../../../../models/apiserver/kinds/custom/schema.ts";
-import { base64Flaw } from "../../../../../models/machinery/base64.ts";
+import { invalidBase64Offset } from "../../../../../models/machinery/base64.ts";
 import { deepEqual } from "../../../../../models/machinery/equality.ts";
 import { parseLooseDuration } from "../../../../../models/machinery/formats.ts";
 import type { Json } from "../../../../../models/machinery/kinds/index.ts";
@@ -68,7 +68,7 @@ function formatted(text: string, format: string | undefined): Value {
     case "byte": {
       // strfmt decodes with the alphabet for URLs.
       const standard = text.replaceAll("-", "+").replaceAll("_", "/");
-      if (/[+/]/.test(text) || base64Flaw(standard) >= 0) return invalid();
+      if (/[+/]/.test(text) || invalidBase64Offset(standard) >= 0) return invalid();
       return Uint8Array.from(atob(standard), (character) => character.charCodeAt(0));
     }
     default:

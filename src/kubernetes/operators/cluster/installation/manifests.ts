@@ -102,7 +102,7 @@ function filesAt(path: string): readonly ManifestFile[] {
 }
 
 function objectsIn(files: readonly ManifestFile[], heading: string): readonly KubeObject[] {
-  const { objects, flaws } = readUserManifests(files, undefined, RULES.strategyFor);
-  if (flaws.length > 0) throw new Error(heading + flaws.join("\n"));
+  const { objects, flaws: errors } = readUserManifests(files, undefined, RULES.strategyFor);
+  if (errors.length > 0) throw new Error(heading + errors.join("\n"));
   return objects as readonly KubeObject[];
 }

@@ -5,7 +5,7 @@ import { DEFAULT_ADMISSION } from "../../../../../models/apiserver/admission/ind
 import { nodeRestriction } from "../../../../../models/apiserver/admission/nodes.ts";
 import { serviceAccountToken } from "../../../../../models/apiserver/admission/service-accounts.ts";
 import { portRange } from "../../../../../models/apiserver/allocation/range.ts";
-import { cidrFlaws, cidrOf } from "../../../../../models/machinery/net/index.ts";
+import { cidrErrors, cidrOf } from "../../../../../models/machinery/net/index.ts";
 import { UsageError } from "../../../../runner/loader/usage-error.ts";
 import { API_AUDIENCE } from "../../../cluster/http/auth/tokens.ts";
 import { BUILT_IN_RESOURCES } from "../../../cluster/http/discovery/resources.ts";
@@ -64,7 +64,7 @@ const RULES: Readonly<Record<string, FlagRule>> = {
   "runtime-config": eachItem(runtimeConfig),
   "secure-port": (value) => (loopbackPortOf(`http://127.0.0.1:${value}`) === null ? "expected a port" : null),
   "service-cluster-ip-range": (value) =>
-    cidrFlaws(value).length === 0 && cidrOf(value).family === 4 && /\/(1[2-9]|2\d|30)$/.test(value)
+    cidrErrors(value).length === 0 && cidrOf(value).family === 4 && /\/(1[2-9]|2\d|30)$/.test(value)
       ? null
       : "seatrial supports only one range of IPv4, from /12 to /30",
   "service-node-port-range": (value) => (portRange(value) === null ? "expected a range such as 30000-32767" : null),

@@ -3,9 +3,9 @@
  * workloads are seldom in when a dry run arrives.
  */
 import { JOB } from "../../../../../../properties/apiserver/kinds/batch.ts";
+import { merged } from "../../../../../../properties/apiserver/kinds/evaluate.ts";
 import { patchesOf } from "../../../../../../properties/apiserver/kinds/index.ts";
 import { JOB_STATES } from "../../../../../../properties/apiserver/kinds/job-status.ts";
-import { merged } from "../../../../../../properties/apiserver/kinds/judge.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import { episodeStart, session } from "../../episode.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";

@@ -1,9 +1,9 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { ResourceName } from "../../../models/machinery/api.ts";
-import type { Term } from "./terms.ts";
+import type { LeaderSession } from "./leader-sessions.ts";
 
 /** An action that is expected of a controller, given what its informers show. */
-export interface Duty {
+export interface ExpectedAction {
   /** The action, worded to follow "has not", as in `deleted pod default/web`. */
   readonly what: string;
   /** A value that changes whenever the controller may restart its wait, such as the version of an object. */
@@ -37,41 +37,41 @@ const LATE_LOOKS = 2;
  * own writes.
  */
 export function expectInTime(
-  term: Term,
+  session: LeaderSession,
   controller: string,
   resources: readonly ResourceName[] | (() => readonly ResourceName[]),
-  duties: () => Iterable<Duty>,
+  expectedActions: () => Iterable<ExpectedAction>,
 ): void {
-  if (term.slot(controller) === undefined) return;
-  const violate = term.reporter();
+  if (session.slot(controller) === undefined) return;
+  const violate = session.reporter();
   let lookedAt: Micros = Number.NEGATIVE_INFINITY;
   let known = new Map<string, Open>();
   let fresh: Open[] = [];
   const beginWaiting = () => {
-    if (fresh.length === 0 || term.slot(controller)!.tasks.size > 0) return;
-    for (const duty of fresh) duty.sinceUs = term.awakeUs;
+    if (fresh.length === 0 || session.slot(controller)!.tasks.size > 0) return;
+    for (const action of fresh) action.sinceUs = session.awakeUs;
     fresh = [];
   };
-  term.onStep(() => {
-    const { awakeUs, views, ledger } = term;
+  session.onStep(() => {
+    const { awakeUs, views, ledger } = session;
     beginWaiting();
     if (awakeUs - lookedAt < EVERY_US) return;
     lookedAt = awakeUs;
-    if (term.slot(controller)?.started !== true) return;
+    if (session.slot(controller)?.started !== true) return;
     const before = known;
     known = new Map();
-    for (const { what, version = "", withinUs = 0 } of duties()) {
+    for (const { what, version = "", withinUs = 0 } of expectedActions()) {
       const id = `${what} ${version}`;
       if (known.has(id)) continue;
-      const duty = before.get(id) ?? { sinceUs: Number.POSITIVE_INFINITY, lateLooks: 0 };
-      known.set(id, duty);
-      if (!before.has(id)) fresh.push(duty);
+      const action = before.get(id) ?? { sinceUs: Number.POSITIVE_INFINITY, lateLooks: 0 };
+      known.set(id, action);
+      if (!before.has(id)) fresh.push(action);
       beginWaiting();
-      const waitedUs = awakeUs - Math.max(duty.sinceUs, term.failedAt(controller));
+      const waitedUs = awakeUs - Math.max(action.sinceUs, session.failedAt(controller));
       const read = typeof resources === "function" ? resources() : resources;
-      const isFree = term.isIdle(controller) && read.every((resource) => views.isCurrent(resource, ledger));
-      duty.lateLooks = isFree && waitedUs >= withinUs ? duty.lateLooks + 1 : 0;
-      if (duty.lateLooks >= LATE_LOOKS)
+      const isFree = session.isIdle(controller) && read.every((resource) => views.isCurrent(resource, ledger));
+      action.lateLooks = isFree && waitedUs >= withinUs ? action.lateLooks + 1 : 0;
+      if (action.lateLooks >= LATE_LOOKS)
         violate(`has not ${what}, although nothing has hindered it for ${Math.round(waitedUs / 1_000)} ms`);
     }
   });

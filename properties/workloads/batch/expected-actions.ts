@@ -32,7 +32,7 @@ export interface Poll {
  * An action that is expected of a controller: the key in its queue, and a description of the omission, as in `does not
  * delete Job x`.
  */
-export type Duty = readonly [key: string, omission: string];
+export type ExpectedAction = readonly [key: string, omission: string];
 
 interface Waiting {
   readonly omission: string;
@@ -47,11 +47,11 @@ interface Waiting {
  * causes a violation. A pending retry does not count if it will fail in the same way: the last sync had up-to-date
  * caches, and the API refused none of its requests.
  */
-export function watchDuties(
+export function watchExpectedActions(
   context: ClusterContext,
   controller: string,
   resources: readonly ResourceName[],
-  dutiesAt: (poll: Poll) => Iterable<Duty>,
+  expectedActionsAt: (poll: Poll) => Iterable<ExpectedAction>,
 ): void {
   const ledger = clusterLedgerOf(context);
   const waitingOf = new Map<Leader, ReadonlyMap<string, Waiting>>();
@@ -76,7 +76,12 @@ export function watchDuties(
       const lastSync = (key: string) => leader.syncs.get(`${controller} ${key}`);
       const { batchUs = 0 } = slot.config as { readonly batchUs?: Micros };
       const waiting = new Map<string, Waiting>();
-      for (const [key, omission] of dutiesAt({ leader, view, timerWall: now + leader.leastOffsetUs, lastSync })) {
+      for (const [key, omission] of expectedActionsAt({
+        leader,
+        view,
+        timerWall: now + leader.leastOffsetUs,
+        lastSync,
+      })) {
         const sync = lastSync(key);
         if (isBusy(slot.queue, key) && !retriesInVain(slot.queue, key, sync)) continue;
         const old = waitingOf.get(leader)?.get(key);

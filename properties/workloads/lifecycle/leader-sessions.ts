@@ -23,7 +23,7 @@ type Seen<O> = (key: string, before: O | undefined, after: O | undefined) => voi
  * Describes why a controller's request is wrong, as a phrase that follows the manager's name, or returns null if the
  * request is justified.
  */
-type Judge = (request: ApiRequest, sync: Sync) => string | null;
+type RequestCheck = (request: ApiRequest, sync: Sync) => string | null;
 
 /**
  * Identifies the controller that has made a call, and the key for which it did. Calls of informers and of the leader
@@ -34,14 +34,14 @@ type CallTag = { readonly slot?: number; readonly key: string } | null;
 /** A property that observes each period in which a manager leads. */
 interface Watcher {
   readonly context: ClusterContext;
-  readonly watch: (term: Term) => void;
+  readonly watch: (session: LeaderSession) => void;
 }
 
 /**
  * The period during which one controller manager leads, with what its informers show and what its controllers request.
  * All times use the manager's own clock.
  */
-export class Term {
+export class LeaderSession {
   readonly ledger: ClusterLedger;
   views = new Views([]);
   /** The contents of the informers before their last change. */
@@ -59,7 +59,7 @@ export class Term {
   readonly #syncs = new Map<string, Sync>();
   readonly #failedAt = new Map<string, Micros>();
   readonly #seen = new Map<ResourceName, Seen<KubeObject>[]>();
-  readonly #judges = new Map<string, ((request: ApiRequest, sync: Sync) => void)[]>();
+  readonly #checks = new Map<string, ((request: ApiRequest, sync: Sync) => void)[]>();
   readonly #stepped: (() => void)[] = [];
 
   constructor(context: ClusterContext, process: ClusterProcess, state: ControllerManagerState, nowUs: Micros) {
@@ -104,19 +104,19 @@ export class Term {
     this.#seen.set(resource, [...(this.#seen.get(resource) ?? []), listener as Seen<KubeObject>]);
   }
 
-  /** The listener is called in each step, after those of {@link onSeen}, and before requests are judged. */
+  /** The listener is called in each step, after those of {@link onSeen}, and before requests are checked. */
   onStep(listener: () => void): void {
     this.#stepped.push(listener);
   }
 
-  /** Judges each request of a controller, reads included, in the step that makes it. */
-  judge(controller: string, judge: Judge): void {
+  /** Checks each request of a controller, reads included, in the step that makes it. */
+  checkRequests(controller: string, checkRequest: RequestCheck): void {
     const violate = this.reporter();
     const check = (request: ApiRequest, sync: Sync) => {
-      const wrong = judge(request, sync);
+      const wrong = checkRequest(request, sync);
       if (wrong !== null) violate(wrong);
     };
-    this.#judges.set(controller, [...(this.#judges.get(controller) ?? []), check]);
+    this.#checks.set(controller, [...(this.#checks.get(controller) ?? []), check]);
   }
 
   /** Lets a property set up its listeners. */
@@ -199,24 +199,24 @@ export class Term {
     const running = isTakenAgain ? undefined : answered.get(`${slot} ${key}`);
     const sync = running ?? new Sync(this.views, mapHas(queue.failures, key));
     this.#syncs.set(`${slot} ${key}`, sync);
-    for (const check of this.#judges.get(name) ?? []) check(request, sync);
+    for (const check of this.#checks.get(name) ?? []) check(request, sync);
   }
 }
 
 const termsOf = sharedByRun((context) => {
   const watchers: Watcher[] = [];
-  const terms = new Map<ClusterProcess, Term>();
+  const sessions = new Map<ClusterProcess, LeaderSession>();
   const feed = new FedOnce({
     concerns: { changes: ["slots", "informers", "election"], messages: [], notes: [] },
     onStep(process, before, after, input) {
       if (after.kind !== "controllerManager" || !after.election.leading) return;
-      let term = terms.get(process);
-      if (term?.identity !== after.election.identity) {
-        term = new Term(context, process, after, input.now);
-        terms.set(process, term);
-        for (const watcher of watchers) term.watch(watcher);
+      let session = sessions.get(process);
+      if (session?.identity !== after.election.identity) {
+        session = new LeaderSession(context, process, after, input.now);
+        sessions.set(process, session);
+        for (const watcher of watchers) session.watch(watcher);
       }
-      term.step(before as ControllerManagerState, after, input);
+      session.step(before as ControllerManagerState, after, input);
     },
   });
   return { watchers, feed };
@@ -226,7 +226,9 @@ const termsOf = sharedByRun((context) => {
  * Returns the monitor of a property about leading controller managers. `watch` is called each time a manager becomes
  * the leader.
  */
-export function eachTerm(watch: (term: Term) => void): (context: ClusterContext) => Monitor<ClusterTypes> {
+export function eachSession(
+  watch: (session: LeaderSession) => void,
+): (context: ClusterContext) => Monitor<ClusterTypes> {
   return (context) => {
     const { watchers, feed } = termsOf(context);
     watchers.push({ context, watch });

@@ -29,7 +29,7 @@ export type Ending = Exclude<Outcome<unknown>, { readonly kind: "call" }>;
  *     harness.settle(); // or: performs all requests until nothing is left to do
  *     expect(harness.api.list("pods")).toHaveLength(3);
  */
-export class Drill<S, Task, C> {
+export class ControllerHarness<S, Task, C> {
   readonly controller: Controller<S, Task, C>;
   readonly config: C;
   readonly api: FakeApi;

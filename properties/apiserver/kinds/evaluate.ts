@@ -70,7 +70,7 @@ export function completed(shape: Shape, value: Value): Value {
  * A validation error: the violated rule, and the path of the field that violates it. The path of the whole value is
  * empty.
  */
-export interface Flaw {
+export interface ShapeError {
   readonly path: string;
   readonly text: string;
 }
@@ -79,11 +79,15 @@ export interface Flaw {
  * Returns the first validation error of a value whose defaults are filled in, or null. Fields are checked first, so an
  * object's own rules may assume that its fields are valid.
  */
-export function flawOf(shape: Shape, value: Value, path = ""): Flaw | null {
+export function shapeErrorOf(shape: Shape, value: Value, path = ""): ShapeError | null {
   for (const [step, part, inner] of partsOf(shape, value)) {
     const isAbsent = shape.type === "object" && (inner === undefined || inner === "");
     const at = pathOf(path, shape, step);
-    const found = isAbsent ? (part.isRequired ? { path: at, text: "is required" } : null) : flawOf(part, inner, at);
+    const found = isAbsent
+      ? part.isRequired
+        ? { path: at, text: "is required" }
+        : null
+      : shapeErrorOf(part, inner, at);
     if (found !== null) return found;
   }
   const broken = shape.rules.find(({ holds }) => !holds(value, null));
@@ -150,6 +154,6 @@ export function examplesOf(shape: Shape): readonly Value[] {
  * status yet.
  */
 export function statusRule(shape: Shape): Rule {
-  const holds = ({ status = {} }: Value) => mistypedIn(shape, status) === null && flawOf(shape, status) === null;
+  const holds = ({ status = {} }: Value) => mistypedIn(shape, status) === null && shapeErrorOf(shape, status) === null;
   return rule("must have a valid status", holds, ...examplesOf(shape).map((status) => ({ status })));
 }

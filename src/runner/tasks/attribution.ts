@@ -97,7 +97,7 @@ export class ViolationAttributor {
     const suite = (name: string, fixes: readonly Patch[] = []) => this.#patched.suite(name, [...fixes, patch]);
     const attributor = new ViolationAttributor({ suite }, this.#suite, this.#findings, null);
     try {
-      return (await attributor.judge(scenario, violation)).kind === "known";
+      return (await attributor.attribute(scenario, violation)).kind === "known";
     } catch (error) {
       if (error instanceof EditError) return false;
       throw error;
@@ -112,7 +112,7 @@ export class ViolationAttributor {
     return this.#bug?.properties === null && (await this.isKnownWith(this.#bug.patch, scenario, violation));
   }
 
-  async judge(scenario: Scenario, violation: Violation): Promise<Attribution> {
+  async attribute(scenario: Scenario, violation: Violation): Promise<Attribution> {
     const isLiveness = await this.#isLiveness(violation.property);
     if (this.#bug !== null) {
       const isOfBug = isFixed(await runAnywhere(await this.#with([]), scenario), isLiveness, violation);
@@ -132,6 +132,11 @@ export class ViolationAttributor {
       fixed !== null && ids.length === 1 ? null : this.#runFixed(scenario, ids);
     const findings = await attributeToFindings(violation, isLiveness, suspects, runFixed);
     return findings === null ? { kind: "new" } : { kind: "known", findings };
+  }
+
+  /** @deprecated Use `attribute`. */
+  judge(scenario: Scenario, violation: Violation): Promise<Attribution> {
+    return this.attribute(scenario, violation);
   }
 
   /**

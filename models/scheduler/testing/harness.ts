@@ -44,7 +44,7 @@ export function nodeOf(
  * them back. The inputs are recorded, so that a test can use them to check that the scheduler meets the contract of
  * machines.
  */
-export class Drill {
+export class SchedulerHarness {
   readonly config: SchedulerConfig;
   readonly inputs: Input<SchedulerTypes>[] = [];
   readonly notes: string[] = [];
