@@ -3,6 +3,7 @@ export * from "./connection.ts";
 export * from "./contract.ts";
 export * from "./copy-with.ts";
 export * from "./interned.ts";
+export * from "./is-object.ts";
 export * from "./machine.ts";
 export * from "./notes.ts";
 export * from "./ordered-map.ts";

@@ -1,3 +1,4 @@
+import { isObject } from "../kernel/index.ts";
 import { deepEqual } from "../machinery/equality.ts";
 import type { Json } from "../machinery/kinds/index.ts";
 import { mergeKeyOf } from "../machinery/patch.ts";
@@ -96,10 +97,6 @@ function joined(field: string, first: Json, second: Json, keyed: boolean): Json 
 
 function asObject(value: Json | undefined): JsonObject {
   return value !== undefined && isObject(value) ? value : {};
-}
-
-function isObject(value: Json): value is JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 function isArray(value: Json): value is readonly Json[] {

@@ -1,7 +1,6 @@
+import { isObject } from "../kernel/index.ts";
 import { deepEqual } from "./equality.ts";
 import type { Json } from "./kinds/index.ts";
-
-type JsonObject = { readonly [key: string]: Json };
 
 interface Operation {
   readonly op?: string;
@@ -103,10 +102,6 @@ function withValue(
 function placeIn(list: readonly Json[], key: string, last: number): number | null {
   const at = key === "-" ? list.length : /^(0|[1-9]\d*)$/.test(key) ? Number(key) : -1;
   return at >= 0 && at <= last ? at : null;
-}
-
-function isObject(value: unknown): value is JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 function isList(value: unknown): value is readonly Json[] {

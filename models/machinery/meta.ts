@@ -1,4 +1,4 @@
-import { copyWith } from "../kernel/index.ts";
+import { copyWith, isObject } from "../kernel/index.ts";
 import type { Json, KubeObject, ObjectMeta, OwnerReference } from "./kinds/index.ts";
 
 /**
@@ -109,7 +109,7 @@ export function ownField<T>(object: Readonly<Record<string, T>> | undefined, nam
 export function valueAt(object: object, path: string): Json | undefined {
   let value = object as Json | undefined;
   for (const name of path.split(".").slice(1)) {
-    if (typeof value !== "object" || value === null || Array.isArray(value)) return undefined;
+    if (!isObject(value)) return undefined;
     value = ownField(value as Readonly<Record<string, Json>>, name);
   }
   return value;

@@ -1,4 +1,4 @@
-import { copyWith } from "../kernel/index.ts";
+import { copyWith, isObject } from "../kernel/index.ts";
 import { deepEqual } from "./equality.ts";
 import type { Json } from "./kinds/index.ts";
 import type { Field, FieldType } from "./types/index.ts";
@@ -222,10 +222,6 @@ function withoutDirectives(value: Json): Json {
   for (const key of Object.keys(value))
     if (!key.startsWith("$") && value[key] !== null) result[key] = withoutDirectives(value[key]!);
   return result;
-}
-
-function isObject(value: unknown): value is JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 function isArray(value: unknown): value is readonly Json[] {

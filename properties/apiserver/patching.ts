@@ -2,18 +2,15 @@
  * An independent, naive implementation of JSON patch, JSON merge patch and strategic merge patch, against which the API
  * server is checked.
  */
+import { isObject } from "../../models/kernel/index.ts";
 import { type Fields, same } from "../cluster/objects.ts";
 
 type Holder = Record<string, unknown>;
 
-function isMap(value: unknown): value is Fields {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 /** Applies a JSON merge patch (RFC 7386, section 2). */
 export function afterMergePatch(target: unknown, patch: unknown): unknown {
-  if (!isMap(patch)) return patch;
-  const result: Holder = isMap(target) ? { ...target } : {};
+  if (!isObject(patch)) return patch;
+  const result: Holder = isObject(target) ? { ...target } : {};
   for (const [name, value] of Object.entries(patch))
     if (value === null) delete result[name];
     else result[name] = afterMergePatch(result[name], value);
@@ -64,11 +61,11 @@ function placeOf(root: Holder, pointer: unknown) {
   if (names[0] !== "") return null;
   const last = names.pop()!;
   const holder = names.reduce<unknown>(
-    (value, name) => (isMap(value) || Array.isArray(value) ? (value as Holder)[name] : undefined),
+    (value, name) => (isObject(value) || Array.isArray(value) ? (value as Holder)[name] : undefined),
     root,
   );
   if (Array.isArray(holder)) return placeInList(holder, last === "-" ? holder.length : Number(last));
-  if (!isMap(holder)) return null;
+  if (!isObject(holder)) return null;
   const set = (value: unknown) => value !== undefined && Reflect.set(holder, last, value);
   return {
     value: holder[last],
@@ -103,9 +100,9 @@ const IDENTITIES: Readonly<Record<string, (element: unknown) => unknown>> = {
 
 /** A strategic merge patch of a ConfigMap (community, contributors/devel/sig-api-machinery/strategic-merge-patch.md). */
 export function afterStrategicPatch(target: unknown, patch: unknown): unknown {
-  if (!isMap(patch)) return patch;
+  if (!isObject(patch)) return patch;
   if (patch["$patch"] === "delete") return {};
-  const old = isMap(target) && patch["$patch"] !== "replace" ? target : {};
+  const old = isObject(target) && patch["$patch"] !== "replace" ? target : {};
   const retained = (patch["$retainKeys"] ?? Object.keys(old)) as readonly string[];
   const result: Holder = Object.fromEntries(Object.entries(old).filter(([name]) => retained.includes(name)));
   for (const [name, value] of Object.entries(patch))
@@ -124,7 +121,8 @@ function mergedList(name: string, target: Fields, patch: Fields): readonly unkno
     patch[`$deleteFromPrimitiveList/${name}`],
     patch[`$setElementOrder/${name}`],
   ] as (readonly unknown[] | undefined)[];
-  const having = (directive: unknown) => given.filter((one) => (isMap(one) ? one["$patch"] : undefined) === directive);
+  const having = (directive: unknown) =>
+    given.filter((one) => (isObject(one) ? one["$patch"] : undefined) === directive);
   if (having("replace").length > 0) return having(undefined);
   const elements = new Map(old.map((one) => [idOf(one), one]));
   for (const one of having(undefined)) elements.set(idOf(one), afterMergePatch(elements.get(idOf(one)), one));

@@ -1,4 +1,4 @@
-import { isObject } from "../../src/engine/checkers/plain-data.ts";
+import { isObject } from "../../models/kernel/index.ts";
 import type { StateFormat } from "../../src/engine/checkers/state-format.ts";
 
 export const CLUSTER_STATE: StateFormat = {

@@ -1,3 +1,4 @@
+import { isObject } from "../../models/kernel/index.ts";
 /** Requests about custom resources, and the part of an answer that is compared. */
 
 // biome-ignore lint/suspicious/noExplicitAny: bodies are written and read as they come
@@ -63,7 +64,7 @@ export function digestOf(probe: Probe, code: number, warning: string | undefined
   const stable = (key: string, value: Loose) => {
     if (VOLATILE.test(key)) return undefined;
     if (key === "conditions") return value.toSorted((one: Loose, two: Loose) => (one.type < two.type ? -1 : 1));
-    return typeof value === "object" && value !== null && !Array.isArray(value)
+    return isObject(value)
       ? Object.fromEntries(Object.entries(value).sort(([one], [two]) => (one < two ? -1 : 1)))
       : value;
   };

@@ -1,3 +1,4 @@
+import { isObject } from "../../models/kernel/index.ts";
 /** The form of the requests that both servers get, and of what is compared of their answers. */
 
 // biome-ignore lint/suspicious/noExplicitAny: answers are looked at as they come
@@ -23,9 +24,7 @@ export type Steps = Generator<Step, void, Loose>;
 export function lineOf({ method, path, show }: Step, status: number, warning: string, body: Loose): string {
   const answer = status < 400 ? show?.(body) : { reason: body.reason, message: body.message };
   const sorted = (_: string, value: unknown) =>
-    typeof value === "object" && value !== null && !Array.isArray(value)
-      ? Object.fromEntries(Object.entries(value).sort(([one], [two]) => (one < two ? -1 : 1)))
-      : value;
+    isObject(value) ? Object.fromEntries(Object.entries(value).sort(([one], [two]) => (one < two ? -1 : 1))) : value;
   return JSON.stringify([method, path, status, warning, answer], sorted)
     .replace(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, "UID")
     .replace(/\d{4}-\d\d-\d\dT[\d:]{8}Z/g, "TIME")

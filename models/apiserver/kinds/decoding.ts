@@ -1,3 +1,4 @@
+import { isObject } from "../../kernel/index.ts";
 import { invalidBase64Offset } from "../../machinery/base64.ts";
 import type { FieldType, Struct } from "../../machinery/types/index.ts";
 import type { FieldError } from "../strategy.ts";
@@ -44,7 +45,7 @@ function flagsOf(type: FieldType, value: unknown): number {
  * has already passed this check.
  */
 function structFlags(struct: Struct, value: unknown, checked: object | null): number {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return MISTYPED;
+  if (!isObject(value)) return MISTYPED;
   let flags = 0;
   for (const name of struct.always) if ((value as Record<string, unknown>)[name] === undefined) flags |= NULL;
   for (const key in value) {

@@ -1,4 +1,6 @@
 /** Implements the services that the API server provides to admission policies and webhooks during a request. */
+
+import { isObject } from "../../kernel/index.ts";
 import type { ReviewCall } from "../../machinery/api.ts";
 import { structType } from "../../machinery/apply/index.ts";
 import { uidFrom } from "../../machinery/hash.ts";
@@ -9,7 +11,7 @@ import type { Expressions } from "../admission/dynamic/expressions.ts";
 import { hasOwnKind, jsonOf } from "../admission/dynamic/request.ts";
 import { servedBy } from "../admission/dynamic/resources.ts";
 import { type Answered, type Change, type Host, type Outcome, passed } from "../admission/dynamic/types.ts";
-import { type Definition, isObject } from "../kinds/custom/schema.ts";
+import type { Definition } from "../kinds/custom/schema.ts";
 import { typeErrorsOf } from "../kinds/decoding.ts";
 import { canonical, keepingUnchanged, withoutDisabled } from "../kinds/stored/forms.ts";
 import type { ApiRules, ServerTurn } from "../turn.ts";

@@ -1,4 +1,4 @@
-import { copyWith } from "../../kernel/index.ts";
+import { copyWith, isObject } from "../../kernel/index.ts";
 import type { ApiResponse, PatchRequest, Status, UpdateRequest } from "../../machinery/api.ts";
 import { jsonPatch } from "../../machinery/json-patch.ts";
 import type { Json, KubeObject, Namespace, Scale } from "../../machinery/kinds/index.ts";
@@ -238,7 +238,7 @@ function withoutVersionOf(object: KubeObject): KubeObject {
  */
 function patched({ type, patch }: PatchRequest, existing: KubeObject, fields: FieldType): KubeObject | undefined {
   const asked = APPLY[type](existing as unknown as Json, patch, fields) as unknown as KubeObject | undefined;
-  if (typeof asked !== "object" || asked === null || Array.isArray(asked)) return undefined;
+  if (!isObject(asked)) return undefined;
   // Decoding adds the kind, and reports metadata of the wrong type.
   if (asked.kind && asked.apiVersion && asked.metadata) return asked;
   const { apiVersion, kind } = existing;

@@ -1,9 +1,9 @@
-import { interned } from "../../kernel/index.ts";
+import { interned, isObject } from "../../kernel/index.ts";
 import { deepEqual } from "../equality.ts";
 import type { Json } from "../kinds/index.ts";
 import type { FieldType } from "../types/index.ts";
 import { type FieldSet, fieldWith, MEMBER } from "./sets.ts";
-import { elementOf, isListed, isObject, type JsonObject, relationOf, typeOfElement, typeOfField } from "./values.ts";
+import { elementOf, isListed, type JsonObject, relationOf, typeOfElement, typeOfField } from "./values.ts";
 
 /** The fields in which two values differ (structured-merge-diff typed/compare.go). */
 export interface Comparison {

@@ -1,3 +1,4 @@
+import { isObject } from "../../kernel/index.ts";
 import type { Json } from "../kinds/index.ts";
 import { basic, type FieldType, type Struct } from "../types/index.ts";
 
@@ -7,10 +8,6 @@ export type JsonObject = { readonly [key: string]: Json };
 
 /** The type of a value without a schema: maps are merged, and everything else is replaced as a whole. */
 export const DEDUCED: FieldType = { kind: "basic", name: "deduced", accepts: () => true };
-
-export function isObject(value: unknown): value is JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
 
 /**
  * Returns how a value of a type is merged: key by key (`map`), element by element (`list`), or atomically (`whole`).

@@ -1,3 +1,4 @@
+import { isObject } from "../../kernel/index.ts";
 /** A validation error in a field of the configuration, such as `profiles[0].schedulerName`. */
 export interface ConfigFieldError {
   readonly field: string;
@@ -16,9 +17,9 @@ export class Fields {
   constructor(value: unknown, path: string, errors: ConfigFieldError[]) {
     this.path = path;
     this.flaws = errors;
-    const isMapping = typeof value === "object" && value !== null && !Array.isArray(value);
+    const isMapping = isObject(value);
     if (!isMapping) errors.push({ field: path, message: `expected a mapping, not ${JSON.stringify(value)}` });
-    this.#value = isMapping ? (value as Readonly<Record<string, unknown>>) : {};
+    this.#value = isMapping ? value : {};
   }
 
   has(name: string): boolean {

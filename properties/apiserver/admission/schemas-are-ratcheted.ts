@@ -1,5 +1,5 @@
+import { isObject } from "../../../models/kernel/index.ts";
 import { DEFINITIONS } from "../../../models/machinery/resources.ts";
-import { isObject } from "../../../src/engine/checkers/plain-data.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { same } from "../../cluster/objects.ts";
 import { satisfies } from "../kinds/schemas.ts";

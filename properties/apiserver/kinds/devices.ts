@@ -2,7 +2,7 @@
  * The validation and defaulting rules for the objects of dynamic resource allocation (kubernetes
  * pkg/apis/resource/validation, v1/defaults.go).
  */
-import { isObject } from "../../../src/engine/checkers/plain-data.ts";
+import { isObject } from "../../../models/kernel/index.ts";
 import { same } from "../../cluster/objects.ts";
 import { examplesOf, statusRule } from "./evaluate.ts";
 import { nodeSelector } from "./scheduling.ts";

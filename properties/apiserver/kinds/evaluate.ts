@@ -1,5 +1,5 @@
 /** Applies the rules of a shape to a value. */
-import { isObject } from "../../../src/engine/checkers/plain-data.ts";
+import { isObject } from "../../../models/kernel/index.ts";
 import { same } from "../../cluster/objects.ts";
 import { type Rule, rule, type Shape, type Value } from "./shape.ts";
 

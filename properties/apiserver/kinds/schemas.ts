@@ -3,7 +3,7 @@
  * validation).
  */
 
-import { isObject } from "../../../src/engine/checkers/plain-data.ts";
+import { isObject } from "../../../models/kernel/index.ts";
 import { same } from "../../cluster/objects.ts";
 import { shapeErrorOf } from "./evaluate.ts";
 import { FORMATS } from "./formats.ts";

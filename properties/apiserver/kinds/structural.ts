@@ -3,7 +3,7 @@
  * apiserver/schema/validation.go, apis/apiextensions/validation).
  */
 
-import { isObject } from "../../../src/engine/checkers/plain-data.ts";
+import { isObject } from "../../../models/kernel/index.ts";
 import { same } from "../../cluster/objects.ts";
 import { completedBy, isResource, listOf, objectWith, satisfies } from "./schemas.ts";
 import { type Rule, rule, type Shape, type Value } from "./shape.ts";

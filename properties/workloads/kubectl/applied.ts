@@ -2,6 +2,7 @@
  * Checks the object that results from `kubectl apply` (tasks, Declarative Management, How apply calculates
  * differences).
  */
+import { isObject } from "../../../models/kernel/index.ts";
 import type { Json, KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { mergeKeyOf } from "../../../models/machinery/patch.ts";
 import { KNOWN_RESOURCES, resourceOfKind } from "../../../models/machinery/resources.ts";
@@ -55,7 +56,7 @@ function wrongInMaps(maps: readonly Readonly<Record<string, unknown>>[], hasKeys
 }
 
 function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Record<string, unknown>) : {};
+  return isObject(value) ? value : {};
 }
 
 /** A value without the fields that are null. */

@@ -1,7 +1,7 @@
 import type { MachineTypes } from "../../../models/kernel/index.ts";
+import { isObject } from "../../../models/kernel/index.ts";
 import type { Call, LinearizabilityEvidence, SequentialModel } from "../../engine/checkers/history.ts";
 import { checkLinearizability } from "../../engine/checkers/linearizability.ts";
-import { isObject } from "../../engine/checkers/plain-data.ts";
 import type { Evidence, MonitorContext, Property } from "../../engine/checkers/property.ts";
 import { isProgramConfig } from "../../engine/harness/sandbox.ts";
 import { quoteValue } from "../../engine/narration/text.ts";

@@ -1,8 +1,9 @@
 /** The sequential models against which `linearizable` checks a history: built-in ones, or a user's own. */
+
+import { isObject } from "../../../models/kernel/index.ts";
 import type { SequentialModel } from "../../engine/checkers/history.ts";
 import { type KvOp, kvModel } from "../../engine/checkers/models/kv.ts";
 import { type CasRegisterOp, casRegisterModel, registerModel } from "../../engine/checkers/models/register.ts";
-import { isObject } from "../../engine/checkers/plain-data.ts";
 import { quoteValue, truncate } from "../../engine/narration/text.ts";
 import { guardFunction, identityOf, propertyMistake } from "./functions.ts";
 

@@ -10,8 +10,3 @@ export function samePlainData(left: unknown, right: unknown): boolean {
   for (const _ in right) keys--;
   return keys === 0 && Array.isArray(left) === Array.isArray(right);
 }
-
-/** Whether a value is an object with fields: neither null nor an array. */
-export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}

@@ -1,5 +1,5 @@
 import * as Schema from "effect/Schema";
-import { isObject } from "../checkers/plain-data.ts";
+import { isObject } from "../../../models/kernel/index.ts";
 import { described, optional } from "../simulator/schema.ts";
 
 /** An edit of a model's source. The text to find must occur exactly once. */

@@ -1,6 +1,7 @@
 import * as Schema from "effect/Schema";
 import type { AST } from "effect/SchemaAST";
 import * as SchemaIssue from "effect/SchemaIssue";
+import { isObject } from "../../../models/kernel/index.ts";
 import { didYouMean } from "../narration/nearest.ts";
 import { quoteValue } from "../narration/text.ts";
 
@@ -115,7 +116,7 @@ function typeError(ast: AST, path: Path, value: unknown): ValidationError {
   const kinds = [...new Set(members.flatMap(kindsOf))];
   if (ast._tag === "Union" && kinds.length > 0) {
     const list = `one of ${kinds.join(", ")}`;
-    if (typeof value !== "object" || value === null || Array.isArray(value))
+    if (!isObject(value))
       return { path, message: `expected an object whose kind is ${list}, ${describeMismatch(value)}` };
     const kind = fieldOf(value, "kind");
     if (kind === undefined) return { path, message: `the field kind is missing: expected ${list}` };

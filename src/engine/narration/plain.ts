@@ -1,4 +1,5 @@
 import type { MachineTypes } from "../../../models/kernel/index.ts";
+import { isObject } from "../../../models/kernel/index.ts";
 import type { TraceEntry } from "../simulator/trace.ts";
 import { type NarratedLine, type Narrator, WEIGHT } from "./narrator.ts";
 import { quoteValue } from "./text.ts";
@@ -48,7 +49,7 @@ export class PlainNarrator implements Narrator<MachineTypes> {
 
 /** Formats a message or request as its kind followed by its fields: `append term=3 entries=[…]`. */
 function valueText(value: unknown): string {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return quoteValue(value, TEXT_MAX);
+  if (!isObject(value)) return quoteValue(value, TEXT_MAX);
   const { kind, ...fields } = value as Readonly<Record<string, unknown>>;
   const parts = Object.entries(fields).map(
     ([name, field]) => `${name}=${quoteValue(field, typeof field === "string" ? TEXT_MAX : VALUE_MAX)}`,

@@ -1,3 +1,4 @@
+import { isObject } from "../../../models/kernel/index.ts";
 import type { NarratedLine } from "./narrator.ts";
 
 /** The placeholder for a secret value. */
@@ -78,7 +79,7 @@ export class Redactor {
     return (key, raw) => {
       const value = first(key, raw);
       if (typeof value === "string") return this.text(value);
-      if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
+      if (!isObject(value)) return value;
       if (Object.keys(value).every((name) => this.text(name) === name)) return value;
       return Object.fromEntries(Object.entries(value).map(([name, field]) => [this.text(name), field]));
     };

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parseSeconds } from "../../../models/kernel/duration.ts";
-import { isObject } from "../../../models/machinery/apply/values.ts";
+import { isObject } from "../../../models/kernel/index.ts";
 import type { ValidationError } from "../../engine/harness/schema.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
 import { decodeFileText, displayPath } from "../../os/files.ts";

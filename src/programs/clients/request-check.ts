@@ -1,4 +1,4 @@
-import { isObject } from "../../engine/checkers/plain-data.ts";
+import { isObject } from "../../../models/kernel/index.ts";
 import { quoteValue } from "../../engine/narration/text.ts";
 
 const FIELDS = ["method", "path", "headers", "body"];

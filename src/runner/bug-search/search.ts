@@ -6,7 +6,7 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
-import { isObject } from "../../engine/checkers/plain-data.ts";
+import { isObject } from "../../../models/kernel/index.ts";
 import {
   type BatchCollector,
   type CampaignPlan,

@@ -1,5 +1,6 @@
 import { statSync } from "node:fs";
 import { isAbsolute, normalize } from "node:path";
+import { isObject } from "../../../models/kernel/index.ts";
 import { FAILURE_FORMAT, type Failure, FailureSchema } from "../../engine/harness/failure.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import { failedValidation, type Validated, type ValidationError, validate } from "../../engine/harness/schema.ts";
@@ -81,7 +82,7 @@ function failureIn(suites: readonly AnySuite[], document: SourceDocument): Loade
 /** The suite that a file names. */
 function suiteOf(suites: readonly AnySuite[], document: SourceDocument): AnySuite {
   const { value } = document;
-  if (typeof value !== "object" || value === null || Array.isArray(value))
+  if (!isObject(value))
     document.reject([{ path: [], message: "expected an object with the fields of a scenario or a failure" }]);
   const { suite: name } = asObject(value);
   const message =

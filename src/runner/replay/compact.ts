@@ -1,5 +1,7 @@
 /** Computes the compact form of a scenario, without defaults, and its digest. */
+
 import { createHash } from "node:crypto";
+import { isObject } from "../../../models/kernel/index.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import { validate } from "../../engine/harness/schema.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
@@ -78,8 +80,6 @@ function decodedText(suite: AnySuite, value: unknown): string | null {
 
 function canonical(value: unknown): string {
   return JSON.stringify(value, (_key, part: unknown) =>
-    typeof part === "object" && part !== null && !Array.isArray(part)
-      ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : part,
+    isObject(part) ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1))) : part,
   );
 }

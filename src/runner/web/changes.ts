@@ -37,10 +37,10 @@ export function changesBetween(
 ): readonly StateChange[] {
   const changes: StateChange[] = [];
   // An object that is added or removed as a whole may contain a secret anywhere.
-  const redacted = (value: unknown) => (isObject(value) ? JSON.parse(JSON.stringify(value, redact)) : value);
+  const redacted = (value: unknown) => (isObjectOrArray(value) ? JSON.parse(JSON.stringify(value, redact)) : value);
   const compare = (path: string, old: unknown, now: unknown) => {
     if (old === now || changes.length >= limit) return;
-    if (!isObject(old) || !isObject(now)) {
+    if (!isObjectOrArray(old) || !isObjectOrArray(now)) {
       changes.push({ path, before: redacted(old), after: redacted(now) });
       return;
     }
@@ -73,6 +73,6 @@ export function sortByRelevance(changes: readonly StateChange[], text: string): 
     .map(({ change }) => change);
 }
 
-function isObject(value: unknown): value is object {
+function isObjectOrArray(value: unknown): value is object {
   return typeof value === "object" && value !== null;
 }

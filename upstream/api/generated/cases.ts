@@ -1,8 +1,9 @@
 /** The requests of a seed. They come in cases: some creates of one example, and then changes of one object. */
 
+import { isObject } from "../../../models/kernel/index.ts";
 import { fc, sampleArbitrary } from "../../../src/engine/harness/fast-check.ts";
 import { BUILT_IN_RESOURCES } from "../../../src/kubernetes/cluster/http/discovery/resources.ts";
-import { EXAMPLES, isRecord, type Loose, named } from "./examples.ts";
+import { EXAMPLES, type Loose, named } from "./examples.ts";
 import { type Draw, type Edit, edited, editOf, pick } from "./mutations.ts";
 
 export interface Step {
@@ -79,7 +80,7 @@ function usualEdits(subresource: string, { status }: Loose): readonly Edit[] {
 
 /** A merge patch from one value to another. */
 function patchBetween(old: Loose, next: Loose): Loose {
-  if (!isRecord(old) || !isRecord(next)) return next ?? null;
+  if (!isObject(old) || !isObject(next)) return next ?? null;
   const changed = Object.keys({ ...old, ...next }).filter(
     (key) => JSON.stringify(old[key]) !== JSON.stringify(next[key]),
   );

@@ -6,9 +6,6 @@ export type Loose = any;
 
 export const EXAMPLES = parseValue(readFileSync(new URL("examples.yaml", import.meta.url), "utf8")) as readonly Loose[];
 
-export const isRecord = (value: unknown): value is Record<string, Loose> =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
-
 /** The example with a name. Some kinds prescribe its form. */
 export function named(example: Loose, word: string, number = 0): Loose {
   const object = JSON.parse(JSON.stringify(example).replace("NAME.", `${word}.`));

@@ -1,6 +1,8 @@
 /** Random changes of objects. They follow Kubernetes' types, and know nothing of what the models check. */
+
+import { isObject } from "../../../models/kernel/index.ts";
 import { basic, type FieldType, structNamed, structOfKind } from "../../../models/machinery/types/index.ts";
-import { EXAMPLES, isRecord, type Loose } from "./examples.ts";
+import { EXAMPLES, type Loose } from "./examples.ts";
 
 /** Gives a random number below the bound. */
 export type Draw = (bound: number) => number;
@@ -61,7 +63,7 @@ const SEEN = new Map<string, unknown[]>();
 function collect(name: string, value: unknown): void {
   SEEN.set(name, [...(SEEN.get(name) ?? []), value]);
   if (Array.isArray(value)) for (const element of value) collect(`${name}[]`, element);
-  else if (isRecord(value)) for (const [key, part] of Object.entries(value)) collect(key, part);
+  else if (isObject(value)) for (const [key, part] of Object.entries(value)) collect(key, part);
 }
 for (const example of EXAMPLES) collect("", example);
 
@@ -70,7 +72,7 @@ const ANY = basic("any")!;
 function fits(type: FieldType, value: unknown): boolean {
   if (type.kind === "basic") return type.accepts(value);
   if (type.kind === "list") return Array.isArray(value) && value.every((element) => fits(type.of, element));
-  if (!isRecord(value)) return false;
+  if (!isObject(value)) return false;
   return Object.entries(value).every(([key, part]) => {
     const inner = type.kind === "map" ? type.of : type.of.fields.get(key)?.type;
     return inner !== undefined && fits(inner, part);
@@ -97,7 +99,7 @@ function valueFor(draw: Draw, type: FieldType, name: string, depth: number): unk
 function partsOf(draw: Draw, type: FieldType, value: Loose): readonly (readonly [string | number, FieldType])[] {
   const inner = type.kind === "list" || type.kind === "map" ? type.of : ANY;
   if (Array.isArray(value)) return [...value.keys(), value.length].map((i) => [i, inner]);
-  if (!isRecord(value)) return [];
+  if (!isObject(value)) return [];
   if (type.kind === "struct") return [...type.of.fields].map(([name, field]) => [name, field.type]);
   return [...Object.keys(value), pick(draw, KEYS)].map((key) => [key, inner]);
 }
@@ -112,7 +114,7 @@ function editIn(draw: Draw, type: FieldType, value: Loose, path: Edit["path"]): 
   const odd = draw(40);
   if (odd === 0) return { path, value: null };
   if (odd === 1) return { path, value: pick(draw, BASIC["any"]!) };
-  if (odd === 2 && isRecord(value)) return { path: [...path, "unknown"], value: 1 };
+  if (odd === 2 && isObject(value)) return { path: [...path, "unknown"], value: 1 };
   if (odd < 10 && value !== undefined) return { path, value: undefined };
   const name = `${path.findLast((key) => typeof key === "string")}${typeof path.at(-1) === "number" ? "[]" : ""}`;
   return { path, value: valueFor(draw, type, name, 0) };
@@ -135,7 +137,7 @@ export function editOf(draw: Draw, object: Loose, field?: string): Edit {
 export function edited(value: Loose, { path: [key, ...path], value: part }: Edit): Loose {
   if (key === undefined) return part;
   if (typeof key === "string")
-    return { ...(isRecord(value) ? value : {}), [key]: edited(value?.[key], { path, value: part }) };
+    return { ...(isObject(value) ? value : {}), [key]: edited(value?.[key], { path, value: part }) };
   const list = Array.isArray(value) ? value : [];
   const element = edited(list[key], { path, value: part });
   return list.toSpliced(key, 1, ...(element === undefined ? [] : [element]));

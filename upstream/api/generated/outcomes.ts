@@ -1,8 +1,9 @@
 /** What is compared of an answer. */
 import { createHash } from "node:crypto";
+import { isObject } from "../../../models/kernel/index.ts";
 import { withoutOwnWarnings } from "../differences.ts";
 import type { Answer } from "../requests.ts";
-import { isRecord, type Loose } from "./examples.ts";
+import type { Loose } from "./examples.ts";
 
 /** The status, and the reason of a refusal or the whole object. */
 export function outcomeOf({ status, body }: Answer): Loose {
@@ -67,7 +68,7 @@ function masked(key: string, value: unknown): unknown {
       .replace(NOW, "NOW")
       .replace(/\b10\.(96|20\d)\.\d+\.\d+\b(?!\/)/g, (address) => (key === "name" ? address : "ADDRESS"));
   if (Array.isArray(value)) return value.map((element) => masked(key, element));
-  if (!isRecord(value)) return value;
+  if (!isObject(value)) return value;
   const names = Object.keys(value).sort();
   return Object.fromEntries(names.map((name) => [masked("", name), masked(name, value[name])]));
 }

@@ -1,6 +1,8 @@
 /** MutatingAdmissionPolicies (apiserver admission/plugin/policy/mutating). */
+
+import { isObject } from "../../../kernel/index.ts";
 import { merged } from "../../../machinery/apply/merge.ts";
-import { isObject, relationOf, typeOfElement, typeOfField } from "../../../machinery/apply/values.ts";
+import { relationOf, typeOfElement, typeOfField } from "../../../machinery/apply/values.ts";
 import { deepEqual } from "../../../machinery/equality.ts";
 import { jsonPatch } from "../../../machinery/json-patch.ts";
 import type { Json, KubeObject } from "../../../machinery/kinds/index.ts";

@@ -1,7 +1,8 @@
+import { isObject } from "../../../kernel/index.ts";
 import type { Json } from "../../../machinery/kinds/index.ts";
 import { type FieldType, structNamed } from "../../../machinery/types/index.ts";
 import { decoded } from "../decoding.ts";
-import { isObject, type JsonObject, keepsUnknown, META_FIELDS, type Schema, schemaOfField } from "./schema.ts";
+import { type JsonObject, keepsUnknown, META_FIELDS, type Schema, schemaOfField } from "./schema.ts";
 
 const NO_FIELDS: Schema = {};
 

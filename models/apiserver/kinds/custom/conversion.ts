@@ -1,4 +1,6 @@
 /** Converts custom resources between their versions (apiextensions-apiserver pkg/apiserver/conversion). */
+
+import { isObject } from "../../../kernel/index.ts";
 import type { ReviewOutcome } from "../../../machinery/api.ts";
 import type { Json, KubeObject, StringMap } from "../../../machinery/kinds/index.ts";
 import type { Errors } from "../fields.ts";
@@ -7,7 +9,6 @@ import { defaulted, pruned } from "./complete.ts";
 import { REVIEW_VERSIONS } from "./definition-validation.ts";
 import {
   type Definition,
-  isObject,
   type JsonObject,
   type Schema,
   type ServiceReference,

@@ -1,3 +1,4 @@
+import { isObject } from "../../../kernel/index.ts";
 import type { Json } from "../../../machinery/kinds/index.ts";
 import { structNamed } from "../../../machinery/types/index.ts";
 import type { FieldError } from "../../strategy.ts";
@@ -11,7 +12,7 @@ import { validateDefinition, validateDefinitionChange } from "./definition-valid
 import { NO_LIBRARIES, type SchemaLibraries } from "./libraries.ts";
 import { validateNames } from "./name-checks.ts";
 import { ESTABLISHED, NAMES_ACCEPTED } from "./names.ts";
-import { type Definition, isObject, type JsonObject, type Schema, someSchema } from "./schema.ts";
+import { type Definition, type JsonObject, type Schema, someSchema } from "./schema.ts";
 import { knownFormat } from "./validate.ts";
 
 export type Defined = Definition;

@@ -1,4 +1,6 @@
 /** Kubernetes objects that are embedded in a custom resource (apiextensions-apiserver apiserver/schema/objectmeta). */
+
+import { isObject } from "../../../kernel/index.ts";
 import type { Json, ObjectMeta } from "../../../machinery/kinds/index.ts";
 import { structNamed } from "../../../machinery/types/index.ts";
 import { decoded, typeErrorsOf } from "../decoding.ts";
@@ -6,7 +8,7 @@ import { type Errors, invalid, required } from "../fields.ts";
 import { validateCustomFinalizerName, validateObjectMeta } from "../meta.ts";
 import { pathSegment } from "../names.ts";
 import { kindError } from "./name-checks.ts";
-import { isObject, type JsonObject, type Schema } from "./schema.ts";
+import type { JsonObject, Schema } from "./schema.ts";
 import { visitValues } from "./validate.ts";
 
 /** Checks `apiVersion`, `kind` and `metadata` of all embedded resources in a value. */

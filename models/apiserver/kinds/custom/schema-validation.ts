@@ -1,19 +1,13 @@
 /** Checks the schema in a definition (apiextensions-apiserver apis/apiextensions/validation). */
+
+import { isObject } from "../../../kernel/index.ts";
 import type { Json } from "../../../machinery/kinds/index.ts";
 import { ownField } from "../../../machinery/meta.ts";
 import { type Errors, forbidden, invalid, notSupported, required } from "../fields.ts";
 import { pruned } from "./complete.ts";
 import { validateEmbedded, validateResource } from "./embedded.ts";
 import type { SchemaLibraries } from "./libraries.ts";
-import {
-  combinedSchemas,
-  innerSchemas,
-  isObject,
-  type JsonObject,
-  META_FIELDS,
-  type Schema,
-  someSchema,
-} from "./schema.ts";
+import { combinedSchemas, innerSchemas, type JsonObject, META_FIELDS, type Schema, someSchema } from "./schema.ts";
 import { hasKeyword, keywordsOf, structuralErrors, wrongType } from "./structural.ts";
 import { validate } from "./validate.ts";
 

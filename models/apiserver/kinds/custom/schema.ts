@@ -1,3 +1,4 @@
+import { isObject } from "../../../kernel/index.ts";
 import { DEDUCED } from "../../../machinery/apply/index.ts";
 import type { Condition, Json, KubeObject } from "../../../machinery/kinds/index.ts";
 import { ownField } from "../../../machinery/meta.ts";
@@ -168,10 +169,6 @@ export function schemaOfOthers({ additionalProperties }: Schema): Schema | undef
 }
 
 export type JsonObject = { readonly [key: string]: Json };
-
-export function isObject(value: unknown): value is JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
 
 /** The schema of a field of an object, or undefined. */
 export function schemaOfField(schema: Schema, name: string): Schema | undefined {

@@ -1,6 +1,7 @@
 /** Checks values against schemas (kube-openapi pkg/validation/validate, apiextensions-apiserver apiserver/validation). */
 
 import { canonicalJson } from "../../../kernel/equality.ts";
+import { isObject } from "../../../kernel/index.ts";
 import { deepEqual } from "../../../machinery/equality.ts";
 import { formatCheck } from "../../../machinery/formats.ts";
 import type { Json } from "../../../machinery/kinds/index.ts";
@@ -9,7 +10,7 @@ import type { FieldError } from "../../strategy.ts";
 import { duplicate, type Errors, invalid, notSupported, required, tooLong, tooMany } from "../fields.ts";
 import { NO_LIBRARIES, type SchemaLibraries } from "./libraries.ts";
 import { numberErrors } from "./numbers.ts";
-import { isObject, type JsonObject, type Schema, schemaOfField } from "./schema.ts";
+import { type JsonObject, type Schema, schemaOfField } from "./schema.ts";
 
 /** The state of validating one value against a schema. */
 interface Check {

@@ -3,6 +3,7 @@
  * client's object: it has no empty values that Go would omit, and quantities and times in one notation. The *encoded*
  * form is the JSON that Go writes: it also has the zero values that Go never omits.
  */
+import { isObject } from "../../../kernel/index.ts";
 import { deepEqual } from "../../../machinery/equality.ts";
 import type { Json, KubeObject } from "../../../machinery/kinds/index.ts";
 import { type Field, type FieldType, type Struct, structNamed, structOfKind } from "../../../machinery/types/index.ts";
@@ -68,9 +69,9 @@ function walkOf(encodes: boolean, dropsDisabled: boolean): Walk {
 function objectIn(object: KubeObject, walk: Walk): KubeObject {
   const struct = structOfKind(object.apiVersion, object.kind);
   if (struct !== undefined) return named(structIn(struct, object as unknown as Fields, walk), walk);
-  if (!isFields(object.metadata)) return object;
+  if (!isObject(object.metadata)) return object;
   walk.path.push("metadata");
-  const metadata = structIn(structNamed("meta.v1.ObjectMeta"), object.metadata, walk);
+  const metadata = structIn(structNamed("meta.v1.ObjectMeta"), object.metadata as Fields, walk);
   return named({ ...object, metadata } as unknown as Fields, walk);
 }
 
@@ -82,10 +83,6 @@ function named(fields: Fields, { encodes }: Walk): KubeObject {
   const object = fields as unknown as KubeObject;
   if (encodes || object.metadata?.name !== undefined) return object;
   return { ...object, metadata: { ...object.metadata, name: "" } };
-}
-
-function isFields(value: unknown): value is Fields {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 function structIn(struct: Struct, given: Fields, walk: Walk): Fields {
@@ -127,11 +124,11 @@ function valueIn(type: FieldType, value: Json, owner: Struct, walk: Walk, isInMa
       return canonicalValue(type.name, value, isInMap && owner.model.startsWith("io.k8s.api.core."));
     }
     case "struct":
-      return isFields(value) ? (structIn(type.of, value, walk) as Json) : value;
+      return isObject(value) ? (structIn(type.of, value, walk) as Json) : value;
     case "list":
       return Array.isArray(value) ? value.map((item, index) => itemIn(type.of, item, index, owner, walk)) : value;
     case "map": {
-      if (!isFields(value)) return value;
+      if (!isObject(value)) return value;
       return Object.fromEntries(Object.keys(value).map((key) => [key, itemIn(type.of, value[key], key, owner, walk)]));
     }
   }
@@ -155,7 +152,7 @@ function isOmitted({ type, isPointer, omitted }: Field, value: Json, { encodes }
   // The models rely on lists that Go never omits.
   if (omitted === "never" && !encodes) return false;
   if (type.kind === "list") return Array.isArray(value) && value.length === 0;
-  if (type.kind === "map") return isFields(value) && Object.keys(value).length === 0;
+  if (type.kind === "map") return isObject(value) && Object.keys(value).length === 0;
   return type.name !== "IntOrString" && type.name !== "any" && value === zeroOf(type);
 }
 
@@ -222,8 +219,8 @@ export function keepingUnchanged<T>(value: T, old: unknown, seen: readonly [unkn
   if (deepEqual(now, before)) return old as T;
   if (Array.isArray(value) && Array.isArray(old) && Array.isArray(now) && Array.isArray(before))
     return value.map((item, i) => (i < old.length ? keepingUnchanged(item, old[i], [now[i], before[i]]) : item)) as T;
-  if (!isFields(value) || !isFields(old) || !isFields(now) || !isFields(before)) return value;
-  const fields: Fields = {};
+  if (!isObject(value) || !isObject(old) || !isObject(now) || !isObject(before)) return value;
+  const fields: Record<string, unknown> = {};
   for (const name of new Set([...Object.keys(value), ...Object.keys(old)])) {
     const kept = keepingUnchanged(value[name], old[name], [now[name], before[name]]);
     if (kept !== undefined) fields[name] = kept;

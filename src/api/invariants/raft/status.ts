@@ -1,6 +1,6 @@
 /** The status function that users supply for their own Raft, and the validation of its result. */
 import type { MachineTypes } from "../../../../models/kernel/index.ts";
-import { isObject } from "../../../engine/checkers/plain-data.ts";
+import { isObject } from "../../../../models/kernel/index.ts";
 import { quoteValue } from "../../../engine/narration/text.ts";
 import type { RunningProcess } from "../../properties.ts";
 import { hasExited } from "../exited.ts";

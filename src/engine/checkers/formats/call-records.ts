@@ -1,4 +1,4 @@
-import { isObject } from "../plain-data.ts";
+import { isObject } from "../../../../models/kernel/index.ts";
 import type { Edn } from "./edn.ts";
 import {
   formatValue,

@@ -1,7 +1,7 @@
 /** The part of `seatrial.expect` that describes programs. */
 
 import { parseSeconds } from "../../../../models/kernel/duration.ts";
-import { isObject } from "../../../../models/machinery/apply/values.ts";
+import { isObject } from "../../../../models/kernel/index.ts";
 import type { ValidationError } from "../../../engine/harness/schema.ts";
 import { didYouMean } from "../../../engine/narration/nearest.ts";
 import type { SourceDocument } from "../../../runner/loader/document.ts";

@@ -1,6 +1,6 @@
 import { strategyFor } from "../../../../models/apiserver/kinds/index.ts";
 import { canonical } from "../../../../models/apiserver/kinds/stored/forms.ts";
-import { isObject } from "../../../../models/machinery/apply/values.ts";
+import { isObject } from "../../../../models/kernel/index.ts";
 import { deepEqual } from "../../../../models/machinery/equality.ts";
 import { fnv32a } from "../../../../models/machinery/hash.ts";
 import type { Job, Json, KubeObject } from "../../../../models/machinery/kinds/index.ts";

@@ -1,4 +1,4 @@
-import { isObject } from "../../../../models/machinery/apply/values.ts";
+import { isObject } from "../../../../models/kernel/index.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { parseApiVersion } from "../../../../models/machinery/resources.ts";
 import { finding, isBuiltIn, type Rule } from "./context.ts";

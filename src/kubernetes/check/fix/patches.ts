@@ -1,4 +1,4 @@
-import { isObject } from "../../../../models/machinery/apply/values.ts";
+import { isObject } from "../../../../models/kernel/index.ts";
 import type { Json, KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { mergeKeyOf, strategicMergePatch } from "../../../../models/machinery/patch.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";

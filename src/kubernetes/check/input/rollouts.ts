@@ -1,4 +1,4 @@
-import { isObject } from "../../../../models/machinery/apply/values.ts";
+import { isObject } from "../../../../models/kernel/index.ts";
 import type { HorizontalPodAutoscaler, KubeObject, Service } from "../../../../models/machinery/kinds/index.ts";
 import { ROLLOUT_HASH_LABEL } from "../../../../models/machinery/well-known.ts";
 import { displayName, displayNameOf, type ObjectName, objectNameOf } from "../../cluster/driver/names.ts";

@@ -1,4 +1,4 @@
-import { isObject } from "../../../../models/machinery/apply/values.ts";
+import { isObject } from "../../../../models/kernel/index.ts";
 import type { KubeObject, Service } from "../../../../models/machinery/kinds/index.ts";
 import type { CheckFinding } from "./names.ts";
 import { displayName, type ObjectName, objectNameOf } from "./names.ts";

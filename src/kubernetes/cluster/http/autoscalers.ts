@@ -2,8 +2,9 @@
  * Converts autoscalers between the versions 1 and 2 (apis/autoscaling/v1/conversion.go). Version 1 has fields only for
  * the usage of CPU. It carries the rest as JSON in annotations, so that an update does not lose it.
  */
+
+import { isObject } from "../../../../models/kernel/index.ts";
 import { AUTOSCALER_ANNOTATION_PREFIX } from "../../../../models/machinery/well-known.ts";
-import { isObject } from "./status-errors.ts";
 
 type Loose = Readonly<Record<string, unknown>>;
 

@@ -1,6 +1,7 @@
+import { isObject } from "../../../../models/kernel/index.ts";
 import type { DeleteOptions } from "../../../../models/machinery/kinds/index.ts";
 import { badRequest } from "../../../../models/machinery/status.ts";
-import { integerParameter, invalidOption, isDryRun, isObject, notSupported, StatusError } from "./status-errors.ts";
+import { integerParameter, invalidOption, isDryRun, notSupported, StatusError } from "./status-errors.ts";
 
 export interface DeleteRequest {
   readonly options: DeleteOptions;

@@ -46,7 +46,3 @@ export function integerParameter(text: string): number {
   // Nobody can ask for less than nothing.
   return Math.max(0, Number(text));
 }
-
-export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}

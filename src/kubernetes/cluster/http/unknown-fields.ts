@@ -1,5 +1,6 @@
 import { pruned } from "../../../../models/apiserver/kinds/custom/complete.ts";
 import type { Schema } from "../../../../models/apiserver/kinds/custom/schema.ts";
+import { isObject } from "../../../../models/kernel/index.ts";
 import type { Json } from "../../../../models/machinery/kinds/index.ts";
 import { type FieldType, structOfKind } from "../../../../models/machinery/types/index.ts";
 import type { KindName } from "./discovery/resources.ts";
@@ -36,7 +37,7 @@ function knownIn(type: FieldType, value: Json, path: string, unknown: string[]):
       value,
       value.map((item, i) => knownIn(type.of, item, `${path}[${i}]`, unknown)),
     );
-  if (type.kind === "basic" || typeof value !== "object" || value === null || Array.isArray(value)) return value;
+  if (type.kind === "basic" || !isObject(value)) return value;
   const result: Record<string, Json> = {};
   for (const [name, inner] of Object.entries(value as JsonObject)) {
     const at = path === "" ? name : `${path}.${name}`;

@@ -1,6 +1,7 @@
 import { typeErrorsOf } from "../../../../models/apiserver/kinds/decoding.ts";
 import { canonical } from "../../../../models/apiserver/kinds/stored/forms.ts";
 import { wrongName } from "../../../../models/apiserver/rest/sent.ts";
+import { isObject } from "../../../../models/kernel/index.ts";
 import type { PatchRequest } from "../../../../models/machinery/api.ts";
 import type { Json, KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { badRequest, failure, invalid } from "../../../../models/machinery/status.ts";
@@ -13,7 +14,7 @@ import type { KindName } from "./discovery/resources.ts";
 import { duplicateFields, fieldsInOrder, mayRepeatFields } from "./duplicates.ts";
 import { type HttpRequest, headerOf } from "./http.ts";
 import type { ResourcePath } from "./resource-paths.ts";
-import { isObject, notSupported, StatusError } from "./status-errors.ts";
+import { notSupported, StatusError } from "./status-errors.ts";
 import { pruneUnknownFields } from "./unknown-fields.ts";
 
 /** The content of a body, and the warnings about it for the client. */

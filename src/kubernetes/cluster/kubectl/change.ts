@@ -1,4 +1,4 @@
-import { isObject } from "../../../../models/machinery/apply/values.ts";
+import { isObject } from "../../../../models/kernel/index.ts";
 import { parseApiVersion } from "../../../../models/machinery/resources.ts";
 import type { ServedResource } from "../http/discovery/resources.ts";
 import { parseValue } from "../manifests/documents.ts";

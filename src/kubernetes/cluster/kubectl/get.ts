@@ -1,4 +1,4 @@
-import { isObject } from "../../../../models/machinery/apply/values.ts";
+import { isObject } from "../../../../models/kernel/index.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import type { ResourceInfo } from "../../../../models/machinery/resources.ts";
 import { type Cell, compileJsonPath, labelsText, type Table, tableOf } from "../http/tables/index.ts";

@@ -1,5 +1,5 @@
 import { decoded } from "../../../../models/apiserver/kinds/decoding.ts";
-import { isObject } from "../../../../models/machinery/apply/values.ts";
+import { isObject } from "../../../../models/kernel/index.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { type FieldType, structOfKind } from "../../../../models/machinery/types/index.ts";
 

@@ -2,7 +2,7 @@ import type { ApiRules } from "../../../../models/apiserver/index.ts";
 import { withSchemaLibraries } from "../../../../models/apiserver/kinds/custom/strategy.ts";
 import { strategyFor } from "../../../../models/apiserver/kinds/index.ts";
 import type { FieldError, Strategy } from "../../../../models/apiserver/strategy.ts";
-import { isObject } from "../../../../models/machinery/apply/values.ts";
+import { isObject } from "../../../../models/kernel/index.ts";
 import type { KubeObject, OwnerReference } from "../../../../models/machinery/kinds/index.ts";
 import { controllerOf } from "../../../../models/machinery/meta.ts";
 import { parseApiVersion, type ResourceInfo, resourceOfKind } from "../../../../models/machinery/resources.ts";

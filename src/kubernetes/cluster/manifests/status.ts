@@ -1,5 +1,5 @@
 import type { FieldError } from "../../../../models/apiserver/strategy.ts";
-import { isObject } from "../../../../models/machinery/apply/values.ts";
+import { isObject } from "../../../../models/kernel/index.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { quantityError } from "../../../../models/machinery/quantity.ts";
 

@@ -1,3 +1,4 @@
+import { isObject } from "../../../../models/kernel/index.ts";
 import { LAST_APPLIED } from "../../../../models/kubectl/index.ts";
 import type { KubeObject, Pod, Service, StringMap } from "../../../../models/machinery/kinds/index.ts";
 import { controllerOf, keyOf } from "../../../../models/machinery/meta.ts";
@@ -150,7 +151,7 @@ function stateText(path: readonly string[], after: unknown): string | null {
 /** Returns the text that describes a part of an object that was added or removed. */
 function partText(after: unknown): string {
   if (after === undefined) return "removed";
-  return typeof after === "object" && after !== null && !Array.isArray(after) ? "added" : valueText(after);
+  return isObject(after) ? "added" : valueText(after);
 }
 
 /** The last names of a path, without common ones such as `spec`. */

@@ -1,3 +1,4 @@
+import { isObject } from "../../../../models/kernel/index.ts";
 import { LAST_APPLIED } from "../../../../models/kubectl/index.ts";
 import { invalidBase64Offset } from "../../../../models/machinery/base64.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
@@ -20,7 +21,7 @@ const hide: SecretReplacer = () => HIDDEN;
 export function redactingReplacer(_: string, value: unknown): unknown {
   // The log of the store has its commands as text.
   if (typeof value === "string") return value.includes("{") && value.includes(SECRET_KEY_PREFIX) ? HIDDEN : value;
-  if (!isRecord(value)) return value;
+  if (!isObject(value)) return value;
   const key = value["key"];
   if (typeof key === "string" && key.startsWith(SECRET_KEY_PREFIX) && "value" in value)
     return { ...value, value: HIDDEN };
@@ -37,7 +38,7 @@ export function redactSecret(secret: Plain): Plain {
  * returned unchanged.
  */
 export function replaceSecretValues(value: unknown, replace: SecretReplacer): unknown {
-  if (!isRecord(value)) return value;
+  if (!isObject(value)) return value;
   const { kind, resource, items, object, patch, values } = value;
   // A reference to a Secret has this kind, too.
   if (kind === "Secret" && ("metadata" in value || "data" in value || "stringData" in value))
@@ -57,11 +58,11 @@ export function replaceSecretValues(value: unknown, replace: SecretReplacer): un
 export function replaceInPatch(patch: unknown, replace: SecretReplacer): unknown {
   if (!Array.isArray(patch)) return replaceAt([], patch, replace);
   return patch.map((operation: unknown, i) => {
-    if (!isRecord(operation) || !("value" in operation)) return operation;
+    if (!isObject(operation) || !("value" in operation)) return operation;
     let path = String(operation["path"]);
     // A value may be written elsewhere first, and then moved or copied.
     for (const later of patch.slice(i + 1))
-      if (isRecord(later) && later["from"] === path && !isContent(pathOf(path))) path = String(later["path"]);
+      if (isObject(later) && later["from"] === path && !isContent(pathOf(path))) path = String(later["path"]);
     return { ...operation, value: replaceAt(pathOf(path), operation["value"], replace) };
   });
 }
@@ -88,7 +89,7 @@ function replaceAt(path: readonly string[], part: unknown, replace: SecretReplac
   // Directives of a strategic merge patch, such as `$patch: replace`.
   if (/^\$(patch|retainKeys)$/.test(path.at(-1) ?? "")) return part;
   if (Array.isArray(part)) return part.map((element) => replaceAt(path, element, replace));
-  if (isRecord(part))
+  if (isObject(part))
     return Object.fromEntries(
       Object.entries(part).map(([name, field]) => [name, replaceAt([...path, name], field, replace)]),
     );
@@ -111,14 +112,10 @@ function replaceInAnnotation(name: string | undefined, text: string, replace: Se
 function objectIn(text: string): Plain | null {
   try {
     const value: unknown = JSON.parse(text);
-    return isRecord(value) ? value : null;
+    return isObject(value) ? value : null;
   } catch {
     return null;
   }
-}
-
-export function isRecord(value: unknown): value is Plain {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /**

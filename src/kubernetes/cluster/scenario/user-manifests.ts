@@ -1,4 +1,5 @@
 import type { ApiRules } from "../../../../models/apiserver/index.ts";
+import { isObject } from "../../../../models/kernel/index.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { KNOWN_RESOURCES } from "../../../../models/machinery/resources.ts";
 import type { InputFile, ManifestReader, ParsedInput } from "../../../engine/harness/suite.ts";
@@ -14,7 +15,7 @@ import {
   topologyNeeded,
 } from "../manifests/index.ts";
 import type { ManifestSpec } from "./schema.ts";
-import { isRecord, withoutSecrets } from "./secrets.ts";
+import { withoutSecrets } from "./secrets.ts";
 import { planOfManifest, WORKLOAD_KINDS, type WorkloadKind, type WorkloadPlan } from "./workload-plan.ts";
 
 /**
@@ -43,13 +44,13 @@ export const manifestReader: ManifestReader = {
   load: (path) => readManifestPath(path, JSON_CHARACTERS_MAX * 2),
   read: (files) => readUserManifests(files),
   inline(scenario, read) {
-    if (!isRecord(scenario)) return scenario;
+    if (!isObject(scenario)) return scenario;
     const { system, workload } = scenario;
     const inlined = { ...scenario };
-    if (isRecord(system)) inlined["system"] = withObjects(system, (names) => read(names, ["system", "manifests"]));
+    if (isObject(system)) inlined["system"] = withObjects(system, (names) => read(names, ["system", "manifests"]));
     if (Array.isArray(workload))
       inlined["workload"] = workload.map((operation: unknown, i) =>
-        isRecord(operation) ? withObjects(operation, (names) => read(names, ["workload", i, "manifests"])) : operation,
+        isObject(operation) ? withObjects(operation, (names) => read(names, ["workload", i, "manifests"])) : operation,
       );
     return inlined;
   },

@@ -4,6 +4,7 @@
  */
 
 import { PROGRAM_ANNOTATION } from "../../../../models/apiserver/admission/dynamic/services.ts";
+import { isObject } from "../../../../models/kernel/index.ts";
 import type { ResourceName } from "../../../../models/machinery/api.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { annotationOf, controllerOf, keyFor, labelOf, valueAt } from "../../../../models/machinery/meta.ts";
@@ -14,7 +15,6 @@ import {
   POD_NAME_LABEL,
   POD_TEMPLATE_HASH_LABEL,
 } from "../../../../models/machinery/well-known.ts";
-import { isObject } from "../../../engine/checkers/plain-data.ts";
 import { hashTexts } from "../../../engine/simulator/hash.ts";
 
 /** The annotation that seatrial adds and removes to give an object a new resource version. */

@@ -1,4 +1,4 @@
-import { isObject } from "../../../engine/checkers/plain-data.ts";
+import { isObject } from "../../../../models/kernel/index.ts";
 
 /**
  * Adds a part to a value, so that independent parts compose. Objects are merged field by field, and `null` removes a

@@ -1,13 +1,9 @@
 /** Checks a custom resource by the rules of its schema (apiextensions-apiserver apiserver/schema/cel/validation.go). */
 
-import {
-  isObject,
-  type Schema,
-  schemaOfField,
-  schemaOfOthers,
-} from "../../../../../models/apiserver/kinds/custom/schema.ts";
+import { type Schema, schemaOfField, schemaOfOthers } from "../../../../../models/apiserver/kinds/custom/schema.ts";
 import { duplicate, forbidden, invalid, required, withoutValue } from "../../../../../models/apiserver/kinds/fields.ts";
 import type { FieldError } from "../../../../../models/apiserver/strategy.ts";
+import { isObject } from "../../../../../models/kernel/index.ts";
 import { utf8Length } from "../../../../../models/machinery/base64.ts";
 import { deepEqual } from "../../../../../models/machinery/equality.ts";
 import type { Json } from "../../../../../models/machinery/kinds/index.ts";

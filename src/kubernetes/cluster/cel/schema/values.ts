@@ -1,5 +1,6 @@
 /** JSON as a CEL value of the type that its schema declares (apiserver cel/common/valuesunstructured.go). */
-import { isObject, type Schema, schemaOfOthers } from "../../../../../models/apiserver/kinds/custom/schema.ts";
+import { type Schema, schemaOfOthers } from "../../../../../models/apiserver/kinds/custom/schema.ts";
+import { isObject } from "../../../../../models/kernel/index.ts";
 import { invalidBase64Offset } from "../../../../../models/machinery/base64.ts";
 import { deepEqual } from "../../../../../models/machinery/equality.ts";
 import { parseLooseDuration } from "../../../../../models/machinery/formats.ts";

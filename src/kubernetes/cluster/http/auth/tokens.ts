@@ -1,6 +1,7 @@
 /** Finds the user of a bearer token (kubernetes pkg/serviceaccount, jwt.go, claims.go and legacy.go). */
 import { listed } from "../../../../../models/apiserver/authorization/escalation.ts";
 import type { Micros } from "../../../../../models/kernel/index.ts";
+import { isObject } from "../../../../../models/kernel/index.ts";
 import { base64 } from "../../../../../models/machinery/base64.ts";
 import type { KubeObject, StringMap } from "../../../../../models/machinery/kinds/index.ts";
 import { notFound } from "../../../../../models/machinery/status.ts";
@@ -8,7 +9,6 @@ import { UNIX_EPOCH_US, wallOf } from "../../../../../models/machinery/time.ts";
 import { type SecretToken, secretTokenOf, signedToken, type TokenKey } from "../../../../../models/machinery/tokens.ts";
 import { type AccountName, accountUserName, type UserInfo, userNamed } from "../../../../../models/machinery/users.ts";
 import { AUTHENTICATION_EXTRA_PREFIX as EXTRA } from "../../../../../models/machinery/well-known.ts";
-import { isObject } from "../status-errors.ts";
 import type { AuthContext } from "./context.ts";
 
 /** The issuer of tokens, and the audience of those for the API, as kubeadm sets them. */

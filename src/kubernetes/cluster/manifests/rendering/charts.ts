@@ -1,6 +1,6 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { isObject } from "../../../../../models/machinery/apply/values.ts";
+import { isObject } from "../../../../../models/kernel/index.ts";
 import { parseDocuments } from "../documents.ts";
 
 /** The folders of Helm charts, and their dependencies. */

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { isObject } from "../../../../../models/machinery/apply/values.ts";
+import { isObject } from "../../../../../models/kernel/index.ts";
 import { displayPath } from "../../../../os/files.ts";
 import { type FieldPath, type ManifestDocument, parseDocuments } from "../documents.ts";
 import type { ManifestFile, SourceOf } from "../types.ts";

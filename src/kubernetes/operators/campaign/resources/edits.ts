@@ -1,5 +1,6 @@
 /** Derives the edits that a user might make to the spec of a custom resource from its values and its schema. */
-import { isObject, type Schema, schemaOfField } from "../../../../../models/apiserver/kinds/custom/schema.ts";
+import { type Schema, schemaOfField } from "../../../../../models/apiserver/kinds/custom/schema.ts";
+import { isObject } from "../../../../../models/kernel/index.ts";
 import type { Json } from "../../../../../models/machinery/kinds/index.ts";
 
 type Path = readonly (string | number)[];

@@ -1,4 +1,4 @@
-import { isObject } from "../../../../engine/checkers/plain-data.ts";
+import { isObject } from "../../../../../models/kernel/index.ts";
 import { createDevice, type Descriptor, NO_BYTES } from "./descriptors.ts";
 
 /** A printed line that has this prefix followed by a JSON object sets fields of `state.exports`. */

@@ -2,7 +2,7 @@
  * Parses the output that Antithesis' SDK writes to the file named by `ANTITHESIS_SDK_LOCAL_OUTPUT`: one JSON object per
  * line.
  */
-import { isObject } from "../../../../engine/checkers/plain-data.ts";
+import { isObject } from "../../../../../models/kernel/index.ts";
 import { jsonObject } from "./log-line.ts";
 
 /** An assertion that was evaluated. Each start of a process reports only its first success and its first failure. */

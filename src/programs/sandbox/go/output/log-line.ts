@@ -1,5 +1,5 @@
 /** Parses a line printed by one of Go's common loggers: zap, klog, slog, hclog, logrus and the `log` package. */
-import { isObject } from "../../../../engine/checkers/plain-data.ts";
+import { isObject } from "../../../../../models/kernel/index.ts";
 import { withoutColors } from "../../../../engine/narration/text.ts";
 import { parsePairs, quotedAt, unquote } from "./key-values.ts";
 
