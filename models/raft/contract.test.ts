@@ -2,9 +2,10 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { contractBreach } from "../kernel/index.ts";
 import type { Life } from "../kernel/testing/test-world.ts";
+import type { WalkSetup } from "../kernel/testing/walk.ts";
 import { chain, raft } from "./index.ts";
 import { TestCluster, type Types } from "./testing/cluster.ts";
-import { type WalkSetup, walk } from "./testing/walk.ts";
+import { walk } from "./testing/walk.ts";
 
 const walks: fc.Arbitrary<WalkSetup> = fc.record({
   members: fc.integer({ min: 3, max: 5 }),

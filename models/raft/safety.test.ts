@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import type { WalkSetup } from "../kernel/testing/walk.ts";
 import { RAFT_NOTES } from "./index.ts";
-import { type WalkSetup, walk } from "./testing/walk.ts";
+import { walk } from "./testing/walk.ts";
 
 /** Only broken models reach the first of these notes. The others are in the transcripts and in raft-paper.test.ts. */
 const RARE = ["append/from-second-leader", "proposal/unknown", "transfer/timeout-now-ignored"];

@@ -1,9 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { contractBreach } from "../kernel/index.ts";
+import type { WalkSetup } from "../kernel/testing/walk.ts";
 import { raftRules } from "../raft/index.ts";
 import { STORE_NOTES, storeMember } from "./index.ts";
-import { type WalkSetup, walk } from "./testing/walk.ts";
+import { walk } from "./testing/walk.ts";
 
 /** Shrinking a walk takes minutes. A walk that fails is for a debugger; the simulator shrinks what it finds. */
 function walks(length: number): fc.Arbitrary<WalkSetup> {

@@ -7,17 +7,10 @@ import type { KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
 import { resourceOfKind } from "../../models/machinery/resources.ts";
 import { INITIAL_STORE } from "../../models/store/state.ts";
 import type { StoreState } from "../../models/store/types.ts";
-import type { Exemption, Monitor } from "../../src/engine/checkers/property.ts";
-import type {
-  ClusterContext,
-  ClusterInput,
-  ClusterMessage,
-  ClusterProcess,
-  ClusterProperty,
-} from "./cluster-property.ts";
+import type { Exemption } from "../../src/engine/checkers/property.ts";
+import { type Mutable, PropertyHarness } from "../../src/engine/checkers/testing.ts";
+import type { ClusterInput, ClusterProcess, ClusterProperty } from "./cluster-property.ts";
 import { joinKey } from "./objects.ts";
-
-type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 /** The type of test objects, in which a test gives only some of the fields. */
 // biome-ignore lint/suspicious/noExplicitAny: tests write objects as manifests do.
@@ -38,11 +31,7 @@ const KINDS: Readonly<Record<string, string>> = {
 const TICK = { kind: "timer", now: 0, wall: 0, name: "tick" } as const;
 
 /** A test harness that feeds a scripted sequence of cluster events to the monitor of one property. */
-export class ClusterHarness {
-  readonly violations: string[] = [];
-  reached = false;
-  undecided: string | null = null;
-  now = 0;
+export class ClusterHarness extends PropertyHarness<ClusterTypes> {
   content: StoreState = {
     ...INITIAL_STORE,
     revision: 1,
@@ -50,8 +39,6 @@ export class ClusterHarness {
     events: emptyVector(),
     eventsFrom: 2,
   };
-  readonly #processes: Mutable<ClusterProcess>[];
-  readonly #monitor: Monitor<ClusterTypes>;
   #ids = 0;
 
   constructor(
@@ -72,20 +59,11 @@ export class ClusterHarness {
     ],
     states: Readonly<Record<string, Loose>> = {},
   ) {
-    this.#processes = ids.map((id, index) => newProcess(id, index, this.content, states[id] ?? {}));
-    const context: ClusterContext = {
-      processes: this.#processes,
-      now: () => this.now,
-      violate: (explanation) => this.violations.push(explanation),
-      reach: () => {
-        this.reached = true;
-      },
-      undecided: (reason) => {
-        this.undecided ??= reason;
-      },
-    };
-    this.#monitor = property.monitor(context);
-    for (const process of this.#processes) this.#monitor.onBoot?.(process);
+    super();
+    this.start(
+      property,
+      ids.map((id, index) => newProcess(id, index, this.content, states[id] ?? {})),
+    );
   }
 
   /** Time passes. */
@@ -147,11 +125,6 @@ export class ClusterHarness {
     return this.answer(id, { kind: "object", object: versioned, warnings: [] });
   }
 
-  send(from: string, to: string, message: ClusterMessage): this {
-    this.#monitor.onSend?.(this.process(from), to, message);
-    return this;
-  }
-
   /**
    * Simulates a step in which a process's state changes as given. For a runtime, its containers are also written to its
    * disk.
@@ -169,7 +142,7 @@ export class ClusterHarness {
     const process = this.process(id);
     const before = process.state;
     process.state = { ...(before as Loose), ...changes };
-    this.#monitor.onStep?.(process, before, process.state, input);
+    this.monitor.onStep?.(process, before, process.state, input);
     return this;
   }
 
@@ -178,62 +151,30 @@ export class ClusterHarness {
     return this.crash(id).boot(id, state);
   }
 
-  crash(id: string): this {
-    const process = this.process(id);
-    process.status = "down";
-    process.incarnation++;
-    this.#monitor.onCrash?.(process);
-    return this;
-  }
-
   boot(id: string, state: Loose = {}): this {
     const process = this.process(id);
     process.status = "up";
     process.state = { ...(process.state as Loose), ...state };
-    this.#monitor.onBoot?.(process);
-    return this;
-  }
-
-  note(id: string, name: string): this {
-    this.#monitor.onNote?.(this.process(id), name);
+    this.monitor.onBoot?.(process);
     return this;
   }
 
   ask(id: string, body: Loose): this {
-    this.#monitor.onRequest?.(this.process(id), `r${++this.#ids}`, body);
+    this.monitor.onRequest?.(this.process(id), `r${++this.#ids}`, body);
     return this;
   }
 
   fault(kind: string): this {
-    this.#monitor.onFault?.(kind);
+    this.monitor.onFault?.(kind);
     return this;
-  }
-
-  atEnd(): this {
-    this.#monitor.atEnd?.();
-    return this;
-  }
-
-  get pending(): string | null {
-    return this.#monitor.pending?.() ?? null;
   }
 
   get exemptions(): readonly Exemption[] {
-    return this.#monitor.exemptions?.() ?? [];
+    return this.monitor.exemptions?.() ?? [];
   }
 
   get remarks(): readonly string[] {
-    return this.#monitor.remarks?.() ?? [];
-  }
-
-  get violated(): string | null {
-    return this.violations[0] ?? null;
-  }
-
-  process(id: string): Mutable<ClusterProcess> {
-    const found = this.#processes.find((process) => process.id === id);
-    if (found === undefined) throw new Error(`no process ${id}`);
-    return found;
+    return this.monitor.remarks?.() ?? [];
   }
 }
 

@@ -11,13 +11,13 @@ import type {
   RaftMessage,
   RaftRequest,
   RaftResponse,
+  RaftState,
   RaftTypes,
   Snapshot,
 } from "../../models/raft/types.ts";
-import type { Monitor } from "../../src/engine/checkers/property.ts";
+import { type Mutable, PropertyHarness } from "../../src/engine/checkers/testing.ts";
 import type { Member, MemberState, RaftProperty } from "./raft-property.ts";
 
-type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 type RaftInput = Input<RaftTypes<unknown>>;
 
 /** A configuration; joint when there are outgoing voters. */
@@ -140,26 +140,13 @@ export function appendReplyOf(matchIndex: number, changes: Partial<AppendReply> 
 }
 
 /** A test harness that feeds scripted steps of Raft members to the monitor of one property. */
-export class RaftHarness {
-  /** Explanations of all violations, in their order. */
-  readonly violations: string[] = [];
-  reached = false;
-  now = 0;
-  readonly #members: Mutable<Member>[];
-  readonly #monitor: Monitor<RaftTypes<unknown>>;
-
+export class RaftHarness extends PropertyHarness<RaftTypes<unknown>> {
   constructor(property: RaftProperty, ids: readonly string[], configuration: Configuration = configurationOf(ids)) {
-    this.#members = ids.map((id, index) => newMember(id, index, configuration));
-    this.#monitor = property.monitor({
-      processes: this.#members,
-      now: () => this.now,
-      violate: (explanation) => this.violations.push(explanation),
-      reach: () => {
-        this.reached = true;
-      },
-      undecided: () => {},
-    });
-    for (const member of this.#members) this.#monitor.onBoot?.(member);
+    super();
+    this.start(
+      property,
+      ids.map((id, index) => newMember(id, index, configuration)),
+    );
   }
 
   /** A member takes a step to a changed state, which is then on its disk. */
@@ -173,7 +160,7 @@ export class RaftHarness {
     const member = this.member(id);
     const before = member.state;
     member.state = { ...before, ...changes };
-    this.#monitor.onStep?.(member, before, member.state, input);
+    this.monitor.onStep?.(member, before, member.state, input);
     return this;
   }
 
@@ -208,15 +195,6 @@ export class RaftHarness {
     return this.step(id, { role: "follower", currentTerm: term, leaderId, leader: null, ...changes });
   }
 
-  /** Crashes a member. Its disk keeps its current contents. */
-  crash(id: string): this {
-    const member = this.member(id);
-    member.status = "down";
-    member.incarnation++;
-    this.#monitor.onCrash?.(member);
-    return this;
-  }
-
   /** A member starts from its disk, with a state that the test may change. */
   boot(id: string, changes: Partial<MemberState> = {}): this {
     const member = this.member(id);
@@ -224,7 +202,7 @@ export class RaftHarness {
     const index = snapshot?.index ?? 0;
     member.status = "up";
     member.state = {
-      ...newState(member.config),
+      ...newRaftState(member.config, 0),
       currentTerm: hardState.currentTerm,
       votedFor: hardState.votedFor,
       log,
@@ -235,12 +213,7 @@ export class RaftHarness {
       configurations: member.state.configurations,
       ...changes,
     };
-    this.#monitor.onBoot?.(member);
-    return this;
-  }
-
-  send(from: string, to: string, message: RaftMessage<unknown>): this {
-    this.#monitor.onSend?.(this.member(from), to, message);
+    this.monitor.onBoot?.(member);
     return this;
   }
 
@@ -250,7 +223,7 @@ export class RaftHarness {
   }
 
   request(to: string, id: string, body: RaftRequest): this {
-    this.#monitor.onRequest?.(this.member(to), id, body);
+    this.monitor.onRequest?.(this.member(to), id, body);
     return this;
   }
 
@@ -259,17 +232,12 @@ export class RaftHarness {
   }
 
   reply(from: string, id: string, response: RaftResponse): this {
-    this.#monitor.onReply?.(this.member(from), id, response);
+    this.monitor.onReply?.(this.member(from), id, response);
     return this;
   }
 
   committed(from: string, id: string, index: number, term: number): this {
     return this.reply(from, id, { kind: "committed", index, term, result: "" });
-  }
-
-  note(id: string, name: string): this {
-    this.#monitor.onNote?.(this.member(id), name);
-    return this;
   }
 
   /**
@@ -287,37 +255,21 @@ export class RaftHarness {
 
   /** Changes the settings of all members. */
   configure(changes: Partial<RaftConfig>): this {
-    for (const member of this.#members) {
+    for (const member of this.processes) {
       member.config = { ...member.config, ...changes };
       member.state = { ...member.state, config: member.config };
     }
     return this;
   }
 
-  atEnd(): this {
-    this.#monitor.atEnd?.();
-    return this;
-  }
-
-  /** The reason why the property is still pending, or null. */
-  get pending(): string | null {
-    return this.#monitor.pending?.() ?? null;
-  }
-
-  /** The first violation, or null. */
-  get violated(): string | null {
-    return this.violations[0] ?? null;
-  }
-
   member(id: string): Mutable<Member> {
-    const found = this.#members.find((member) => member.id === id);
-    if (found === undefined) throw new Error(`no member ${id}`);
-    return found;
+    return this.process(id);
   }
 }
 
-function newMember(id: string, index: number, configuration: Configuration): Mutable<Member> {
-  const config: RaftConfig = {
+/** The Raft configuration of a member in the tests of properties. */
+export function raftConfigOf(id: string, configuration: Configuration): RaftConfig {
+  return {
     id,
     initialConfiguration: configuration,
     heartbeatIntervalUs: 10_000,
@@ -338,11 +290,16 @@ function newMember(id: string, index: number, configuration: Configuration): Mut
     forwardReads: true,
     autoLeave: true,
   };
-  const state = newState(config);
+}
+
+function newMember(id: string, index: number, configuration: Configuration): Mutable<Member> {
+  const config = raftConfigOf(id, configuration);
+  const state = newRaftState(config, 0);
   return { id, index, host: id, status: "up", incarnation: 0, state, durable: durableOf(state), config };
 }
 
-function newState(config: RaftConfig): MemberState {
+/** The state of a member that has never run. */
+export function newRaftState<A>(config: RaftConfig, application: A): RaftState<A> {
   return {
     config,
     role: "follower",
@@ -353,7 +310,7 @@ function newState(config: RaftConfig): MemberState {
     snapshot: null,
     commitIndex: 0,
     lastApplied: 0,
-    application: 0,
+    application,
     configurations: [{ index: 0, configuration: config.initialConfiguration }],
     votes: [],
     leader: null,

@@ -24,12 +24,9 @@ import type {
   Watcher,
   WatchResponse,
 } from "../../models/store/types.ts";
-import type { Monitor } from "../../src/engine/checkers/property.ts";
-import type { ProcessView } from "../../src/engine/simulator/system.ts";
-import { configurationOf, logOf } from "../raft/testing.ts";
+import { type Mutable, PropertyHarness } from "../../src/engine/checkers/testing.ts";
+import { configurationOf, logOf, newRaftState, raftConfigOf } from "../raft/testing.ts";
 import type { Client, ClientState, Member, MemberState, StoreInput, StoreProperty } from "./store-property.ts";
-
-type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 /** The changes that a step makes to a member. */
 export interface MemberChanges {
@@ -113,40 +110,21 @@ export function watchResponseOf(sequence: number, changes: Partial<WatchResponse
 const TICK: StoreInput = { kind: "timer", now: 0, wall: 0, name: "tick" };
 
 /** A test harness that feeds scripted steps of a store's members and clients to the monitor of one property. */
-export class StoreHarness {
-  /** Explanations of all violations, in their order. */
-  readonly violations: string[] = [];
-  reached = false;
-  /** Why the property could not be decided, or null. */
-  undecided: string | null = null;
-  now = 0;
+export class StoreHarness extends PropertyHarness<StoreWorldTypes> {
   /** The committed log, and the result of each of its commands. */
   #log: Log = logOf();
   readonly #contents: StoreState[] = [INITIAL_STORE];
   readonly #responses: (StoreResponse | null)[] = [null];
-  readonly #processes: Mutable<Member | Client>[];
-  readonly #monitor: Monitor<StoreWorldTypes>;
 
   constructor(
     property: StoreProperty,
     { members = ["m1", "m2", "m3"], clients = ["c1", "c2"] }: { members?: string[]; clients?: string[] } = {},
   ) {
-    this.#processes = [
+    super();
+    this.start(property, [
       ...members.map((id, index) => newMember(id, index, members)),
       ...clients.map((id, index) => newClient(id, members.length + index, members)),
-    ];
-    this.#monitor = property.monitor({
-      processes: this.#processes as ProcessView<StoreWorldTypes>[],
-      now: () => this.now,
-      violate: (explanation) => this.violations.push(explanation),
-      reach: () => {
-        this.reached = true;
-      },
-      undecided: (reason) => {
-        this.undecided ??= reason;
-      },
-    });
-    for (const process of this.#processes) this.#monitor.onBoot?.(process);
+    ]);
   }
 
   // ---- Members
@@ -178,7 +156,7 @@ export class StoreHarness {
   /** Commits one more command, and lets all running members apply it. */
   run(op: Command["op"], id?: string): this {
     this.commit(op, id);
-    for (const process of this.#processes)
+    for (const process of this.processes)
       if (process.config.kind === "member" && process.status === "up") this.apply(process.id);
     return this;
   }
@@ -208,7 +186,7 @@ export class StoreHarness {
       server: { ...before.server, ...changes.server },
       tickedAt: before.tickedAt,
     };
-    this.#monitor.onStep?.(member, before, member.state, input);
+    this.monitor.onStep?.(member, before, member.state, input);
     const { currentTerm, votedFor, snapshot, log } = member.state.raft;
     member.durable = { ...member.durable, raft: { hardState: { currentTerm, votedFor }, snapshot, log } };
     return this;
@@ -248,7 +226,7 @@ export class StoreHarness {
       server: { ...fresh.server, ...changes.server },
       tickedAt: fresh.tickedAt,
     };
-    this.#monitor.onBoot?.(member);
+    this.monitor.onBoot?.(member);
     return this;
   }
 
@@ -300,21 +278,21 @@ export class StoreHarness {
     const client = this.client(id);
     const before = client.state;
     client.state = { ...before, ...changes };
-    this.#monitor.onStep?.(client, before, client.state, input);
+    this.monitor.onStep?.(client, before, client.state, input);
     return this;
   }
 
   /** Simulates an application's request to a client. */
   ask(client: string, id: string, body: ClientRequest): this {
-    this.#monitor.onRequest?.(this.process(client), id, body);
+    this.monitor.onRequest?.(this.process(client), id, body);
     return this;
   }
 
   /** Simulates an operator's request to a member, which then takes the given steps and responds. */
   operate(member: string, request: StoreRequest, steps: () => void, response: StoreResponse): this {
-    this.#monitor.onRequest?.(this.process(member), "r", request);
+    this.monitor.onRequest?.(this.process(member), "r", request);
     steps();
-    this.#monitor.onReply?.(this.process(member), "r", response);
+    this.monitor.onReply?.(this.process(member), "r", response);
     return this;
   }
 
@@ -325,14 +303,14 @@ export class StoreHarness {
     result: ClientResponse["result"] = null,
     outcome: ClientResponse["outcome"] = "ok",
   ): this {
-    this.#monitor.onReply?.(this.process(client), id, { kind: "done", outcome, code: null, result, answer: null });
+    this.monitor.onReply?.(this.process(client), id, { kind: "done", outcome, code: null, result, answer: null });
     return this;
   }
 
   /** A client reports the outcome of a request, with the store's answer. */
   reply(client: string, id: string, answer: StoreResponse): this {
     const response = { kind: "done", outcome: "ok", code: null, result: null, answer } as const;
-    this.#monitor.onReply?.(this.process(client), id, response);
+    this.monitor.onReply?.(this.process(client), id, response);
     return this;
   }
 
@@ -343,38 +321,16 @@ export class StoreHarness {
 
   // ---- All
 
-  send(from: string, to: string, message: StoreMessage): this {
-    this.#monitor.onSend?.(this.process(from), to, message);
-    return this;
-  }
-
   /** Crashes a process. Its disk keeps its current contents. A client restarts at once, with an empty state. */
-  crash(id: string): this {
+  override crash(id: string): this {
+    super.crash(id);
     const process = this.process(id);
-    process.status = "down";
-    process.incarnation++;
-    this.#monitor.onCrash?.(process);
     if (process.config.kind === "client") {
       process.status = "up";
       process.state = newClientState(process.config);
-      this.#monitor.onBoot?.(process);
+      this.monitor.onBoot?.(process);
     }
     return this;
-  }
-
-  note(id: string, name: string): this {
-    this.#monitor.onNote?.(this.process(id), name);
-    return this;
-  }
-
-  atEnd(): this {
-    this.#monitor.atEnd?.();
-    return this;
-  }
-
-  /** The reason why the property is still pending, or null. */
-  get pending(): string | null {
-    return this.#monitor.pending?.() ?? null;
   }
 
   /**
@@ -390,23 +346,12 @@ export class StoreHarness {
     return this.auditLastStep(id);
   }
 
-  /** The first violation, or null. */
-  get violated(): string | null {
-    return this.violations[0] ?? null;
-  }
-
   member(id: string): Mutable<Member> {
     return this.process(id) as Mutable<Member>;
   }
 
   client(id: string): Mutable<Client> {
     return this.process(id) as Mutable<Client>;
-  }
-
-  process(id: string): Mutable<Member | Client> {
-    const found = this.#processes.find((process) => process.id === id);
-    if (found === undefined) throw new Error(`no process ${id}`);
-    return found;
   }
 }
 
@@ -419,27 +364,7 @@ export function logAfter(log: Log, index: number): Log {
 function newMember(id: string, index: number, ids: readonly string[]): Mutable<Member> {
   const config: MemberTypes["config"] = {
     kind: "member",
-    raft: {
-      id,
-      initialConfiguration: configurationOf(ids),
-      heartbeatIntervalUs: 10_000,
-      electionTimeoutUs: 100_000,
-      electionTimeoutMaxUs: 200_000,
-      preVote: true,
-      checkQuorum: true,
-      readMode: "readIndex",
-      clockDriftBound: 1.1,
-      pipelining: true,
-      inflightAppendsMax: 8,
-      entriesPerAppendMax: 8,
-      fastBackup: true,
-      snapshotEntries: 0,
-      snapshotCatchUpEntries: 0,
-      pendingProposalsMax: 64,
-      promotionLagMax: 8,
-      forwardReads: true,
-      autoLeave: true,
-    },
+    raft: raftConfigOf(id, configurationOf(ids)),
     forwardProposals: true,
     requestTimeoutUs: 1_000_000,
     readRetryIntervalUs: 100_000,
@@ -468,24 +393,7 @@ function newMemberState(config: MemberTypes["config"]): MemberState {
   return {
     kind: "member",
     config,
-    raft: {
-      config: config.raft,
-      role: "follower",
-      currentTerm: 0,
-      votedFor: null,
-      leaderId: null,
-      log: logOf(),
-      snapshot: null,
-      commitIndex: 0,
-      lastApplied: 0,
-      application: INITIAL_STORE,
-      configurations: [{ index: 0, configuration: config.raft.initialConfiguration }],
-      votes: [],
-      leader: null,
-      pendingProposals: [],
-      forwardedReads: [],
-      leaderContactAt: 0,
-    },
+    raft: newRaftState(config.raft, INITIAL_STORE),
     server: {
       bootedAt: 0,
       ids: 0,

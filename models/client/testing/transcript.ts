@@ -1,7 +1,7 @@
 import { assert } from "../../kernel/index.ts";
-import { renderTranscript, type TranscriptRun } from "../../kernel/testing/transcript.ts";
+import { option, optionsOf, renderTranscript, type TranscriptRun } from "../../kernel/testing/transcript.ts";
 import type { ErrorCode, KeyValue, StoreEvent, StoreResponse, WatchResponse } from "../../store/types.ts";
-import type { ClientConfig, ClientRequest } from "../index.ts";
+import type { ClientRequest } from "../index.ts";
 import { put, rangeOf } from "../requests.ts";
 import { TestClient, testConfig } from "./harness.ts";
 import { renderEffect, renderState } from "./render.ts";
@@ -77,20 +77,6 @@ class Transcript implements TranscriptRun {
         assert(false, `no such command: ${name}`);
     }
   }
-}
-
-function optionsOf(words: readonly string[]): Partial<ClientConfig> {
-  return Object.fromEntries(
-    words.map((word) => {
-      const [name, value] = word.split("=");
-      return [name, Number(value)];
-    }),
-  );
-}
-
-/** Returns the value of the word `name=value`, or `otherwise` if there is no such word. */
-function option(words: readonly string[], name: string, otherwise: string): string {
-  return words.find((word) => word.startsWith(`${name}=`))?.slice(name.length + 1) ?? otherwise;
 }
 
 /**

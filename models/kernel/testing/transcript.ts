@@ -43,6 +43,22 @@ function withoutComment(line: string): string {
   return line.replace(/(^|\s)# .*$/, "").trim();
 }
 
+/** Returns the value of the word `name=value`, or `otherwise` if there is no such word. */
+export function option(words: readonly string[], name: string, otherwise: string): string {
+  return words.find((word) => word.startsWith(`${name}=`))?.slice(name.length + 1) ?? otherwise;
+}
+
+/** Parses the `name=value` words into configuration options. A value is a number, a boolean or a string. */
+export function optionsOf(words: readonly string[]): Record<string, unknown> {
+  const options: Record<string, unknown> = {};
+  for (const word of words) {
+    const [name, value] = word.split("=");
+    if (name === undefined || value === undefined) continue;
+    options[name] = /^\d/.test(value) ? Number(value) : value === "true" ? true : value === "false" ? false : value;
+  }
+  return options;
+}
+
 /**
  * The transcript commands that work for every machine: `deliver a->b [kind] [copy]`, `drop a->b [kind]`, `settle`,
  * `isolate a` (from then on, `settle` does not deliver the packets of `a`), `lose` (drops the packets of isolated

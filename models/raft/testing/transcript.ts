@@ -1,5 +1,5 @@
 import { assert } from "../../kernel/index.ts";
-import { renderTranscript, type TranscriptRun, WorldCommands } from "../../kernel/testing/transcript.ts";
+import { optionsOf, renderTranscript, type TranscriptRun, WorldCommands } from "../../kernel/testing/transcript.ts";
 import type { MembershipChange, RaftConfig } from "../index.ts";
 import { simpleConfiguration } from "../index.ts";
 import { TestCluster, type Types, testConfig } from "./cluster.ts";
@@ -82,16 +82,6 @@ function membersOf(words: readonly string[]): readonly string[] {
 /** Returns the learners among the member names of a transcript command. Learners are marked with an asterisk: `d*`. */
 function learnersOf(words: readonly string[]): readonly string[] {
   return words.filter((word) => word.endsWith("*")).map((word) => word.replace("*", ""));
-}
-
-function optionsOf(words: readonly string[]): Partial<RaftConfig> {
-  const options: Record<string, unknown> = {};
-  for (const word of words) {
-    const [name, value] = word.split("=");
-    if (name === undefined || value === undefined) continue;
-    options[name] = /^\d/.test(value) ? Number(value) : value === "true" ? true : value === "false" ? false : value;
-  }
-  return options as Partial<RaftConfig>;
 }
 
 function isChange(word: string): boolean {

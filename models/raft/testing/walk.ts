@@ -1,4 +1,5 @@
 import { assert, difference, type Effect } from "../../kernel/index.ts";
+import { RandomEvents, type WalkSetup } from "../../kernel/testing/walk.ts";
 import {
   type ChainState,
   chainHash,
@@ -12,15 +13,6 @@ import {
 } from "../index.ts";
 import { compactTo, lastIndex, termAt } from "../log.ts";
 import { type Observer, TestCluster, type Types, testConfig } from "./cluster.ts";
-
-/** The parameters of a walk. */
-export interface WalkSetup {
-  readonly members: number;
-  /** A bit mask of the enabled Raft features: see {@link featuresOf}. */
-  readonly features: number;
-  /** The random numbers that drive the walk. Each number selects one event. */
-  readonly choices: readonly number[];
-}
 
 /** The result of a walk. */
 export interface WalkResult {
@@ -65,6 +57,7 @@ export function featuresOf(bits: number): Partial<RaftConfig> {
 
 class Walk {
   readonly #cluster: TestCluster;
+  readonly #events: RandomEvents<Types>;
   readonly #ids: readonly MemberId[];
   readonly #leaderOf = new Map<number, MemberId>();
   /**
@@ -81,6 +74,7 @@ class Walk {
   constructor({ members, features }: WalkSetup, makeCluster: (observe: Observer) => TestCluster) {
     this.#ids = Array.from({ length: members + 2 }, (_, i) => `m${i + 1}`);
     this.#cluster = makeCluster((member, before, after, effects) => this.#check(member, before, after, effects));
+    this.#events = new RandomEvents(this.#cluster, 3);
     const initial = this.#ids.slice(0, members);
     for (const id of this.#ids)
       this.#cluster.add(testConfig(id, simpleConfiguration(initial.includes(id) ? initial : []), featuresOf(features)));
@@ -102,33 +96,11 @@ class Walk {
   take(choice: number): void {
     const what = choice % 100;
     const which = Math.floor(choice / 100);
-    if (what < 70) this.#deliver(what, which);
-    else if (what < 82) this.#fire(which);
+    if (what < 70) this.#events.deliver(what, which, { duplicateFrom: 64, dropFrom: 68 });
+    else if (what < 82) this.#events.fire(which);
     else if (what < 90) this.#request(which);
-    else if (what < 93) this.#crash(which);
-    else this.#restart(which);
-  }
-
-  #deliver(what: number, which: number): void {
-    const { network } = this.#cluster;
-    if (network.length === 0) {
-      this.#fire(which);
-      return;
-    }
-    this.#cluster.now += 1_000;
-    // Messages mostly arrive in order: a cluster whose network reorders all of them makes no progress.
-    const packet = network[what < 50 ? 0 : which % Math.min(network.length, 12)]!;
-    if (what >= 68) this.#cluster.drop(packet);
-    else this.#cluster.deliver(packet, what >= 64);
-  }
-
-  #fire(which: number): void {
-    const { timers } = this.#cluster;
-    if (timers.length === 0) return;
-    const due = [...timers].sort((left, right) => left.earliest - right.earliest);
-    const timer = due[which % 3 === 0 ? which % due.length : 0]!;
-    this.#cluster.now += which % 10_000;
-    this.#cluster.fire(timer.member, timer.name);
+    else if (what < 93) this.#events.crash(which);
+    else this.#events.restart(which);
   }
 
   #request(which: number): void {
@@ -154,30 +126,6 @@ class Walk {
   #read(member: MemberId, id: string): void {
     this.#readsFrom.set(id, this.#committed.length);
     this.#cluster.request(member, id, { kind: "read" });
-  }
-
-  /** Crashes a member between two effects of a step in which it handles a message or a timer. */
-  #crash(which: number): void {
-    const running = [...this.#cluster.states.keys()];
-    // At most a minority is down, so the walk can go on.
-    if (running.length <= this.#ids.length / 2 + 1) {
-      this.#restart(which);
-      return;
-    }
-    const packet = this.#cluster.network.find(({ to }) => this.#cluster.states.has(to));
-    if (packet === undefined || which % 4 === 0) {
-      this.#cluster.crash(running[which % running.length]!);
-      return;
-    }
-    this.#cluster.drop(packet);
-    const { from, to, message } = packet;
-    const { now } = this.#cluster;
-    this.#cluster.take(to, { kind: "receive", from, message, now, wall: now }, which % 5);
-  }
-
-  #restart(which: number): void {
-    const down = this.#ids.filter((id) => !this.#cluster.states.has(id));
-    if (down.length > 0) this.#cluster.restart(down[which % down.length]!);
   }
 
   #check(

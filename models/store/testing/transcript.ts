@@ -1,5 +1,11 @@
 import { assert } from "../../kernel/index.ts";
-import { renderTranscript, type TranscriptRun, WorldCommands } from "../../kernel/testing/transcript.ts";
+import {
+  option,
+  optionsOf,
+  renderTranscript,
+  type TranscriptRun,
+  WorldCommands,
+} from "../../kernel/testing/transcript.ts";
 import type { RaftConfig } from "../../raft/types.ts";
 import type {
   KeyRange,
@@ -66,7 +72,7 @@ class Transcript implements TranscriptRun {
     const words = [first, second, third, ...rest].filter((word) => word !== "");
     switch (name) {
       case "cluster": {
-        const { member, raft } = optionsOf(words);
+        const { member, raft } = configsOf(words);
         const ids = words.filter((word) => !word.includes("="));
         cluster.form(ids, member, raft);
         return;
@@ -125,26 +131,19 @@ class Transcript implements TranscriptRun {
 }
 
 /** Parses `name=value` words into configuration options for the member and for its Raft. */
-function optionsOf(words: readonly string[]): {
+function configsOf(words: readonly string[]): {
   readonly member: Partial<MemberConfig>;
   readonly raft: Partial<RaftConfig>;
 } {
   const known = testConfig("", []);
   const member: Record<string, unknown> = {};
   const raft: Record<string, unknown> = {};
-  for (const word of words.filter((each) => each.includes("="))) {
-    const [name, value] = word.split("=") as [string, string];
-    const parsed = /^\d/.test(value) ? Number(value) : value === "true" ? true : value === "false" ? false : value;
+  for (const [name, value] of Object.entries(optionsOf(words))) {
     assert(name in known || name in known.raft, `no such option: ${name}`);
-    if (name in known) member[name] = parsed;
-    else raft[name] = parsed;
+    if (name in known) member[name] = value;
+    else raft[name] = value;
   }
   return { member, raft };
-}
-
-/** The value of `name=value` among the words, or the default. */
-function option(words: readonly string[], name: string, otherwise: string): string {
-  return words.find((word) => word.startsWith(`${name}=`))?.slice(name.length + 1) ?? otherwise;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { assert, difference, type Effect } from "../../kernel/index.ts";
 import type { Life } from "../../kernel/testing/test-world.ts";
+import { RandomEvents, type WalkSetup } from "../../kernel/testing/walk.ts";
 import type { MemberId, RaftConfig } from "../../raft/types.ts";
 import { leaseOf } from "../attachments.ts";
 import { eventsAt } from "../events.ts";
@@ -20,15 +21,6 @@ import {
 import { StoreCluster } from "./cluster.ts";
 import { compare, del, get, put, txn } from "./commands.ts";
 import { TestStream } from "./stream.ts";
-
-/** The parameters of a walk. */
-export interface WalkSetup {
-  readonly members: number;
-  /** A bit mask of the enabled features: see {@link featuresOf}. */
-  readonly features: number;
-  /** The random numbers that drive the walk. Each number selects one event. */
-  readonly choices: readonly number[];
-}
 
 /** The result of a walk. */
 export interface WalkResult {
@@ -90,6 +82,7 @@ const CLIENT = "client";
 
 class Walk {
   readonly #cluster: StoreCluster;
+  readonly #events: RandomEvents<MemberTypes>;
   readonly #ids: readonly MemberId[];
   /**
    * The changes of each revision, and the revision after each log index, as recorded from the first member to get
@@ -128,6 +121,7 @@ class Walk {
     this.#cluster = new StoreCluster(rules, (member, before, after, effects) =>
       this.#check(member, before, after, effects),
     );
+    this.#events = new RandomEvents(this.#cluster, 8);
     this.#cluster.lives = this.#lives;
     const { member, raft } = featuresOf(features);
     this.#cluster.form(this.#ids, member, raft);
@@ -150,34 +144,12 @@ class Walk {
   take(choice: number): void {
     const what = choice % 100;
     const which = Math.floor(choice / 100);
-    if (what < 60) this.#deliver(what, which);
-    else if (what < 74) this.#fire(which);
+    if (what < 60) this.#events.deliver(what, which, { duplicateFrom: 56, dropFrom: 59 });
+    else if (what < 74) this.#events.fire(which);
     else if (what < 88) this.#call(which);
     else if (what < 95) this.#watch(which);
     else if (what < 97) this.#crash(which);
-    else this.#restart(which);
-  }
-
-  #deliver(what: number, which: number): void {
-    const { network } = this.#cluster;
-    if (network.length === 0) {
-      this.#fire(which);
-      return;
-    }
-    this.#cluster.now += 1_000;
-    // Messages mostly arrive in order: a cluster whose network reorders all of them makes no progress.
-    const packet = network[what < 50 ? 0 : which % Math.min(network.length, 12)]!;
-    if (what === 59) this.#cluster.drop(packet);
-    else this.#cluster.deliver(packet, what >= 56);
-  }
-
-  #fire(which: number): void {
-    const { timers } = this.#cluster;
-    if (timers.length === 0) return;
-    const due = [...timers].sort((left, right) => left.earliest - right.earliest);
-    const timer = due[which % 8 === 0 ? which % due.length : 0]!;
-    this.#cluster.now += which % 10_000;
-    this.#cluster.fire(timer.member, timer.name);
+    else this.#events.restart(which);
   }
 
   /** A random member, most often the leader; null if none runs. */
@@ -273,25 +245,10 @@ class Walk {
     this.#cluster.tell(member, CLIENT, { kind: "watchCreate", watchId, create });
   }
 
-  /** Crashes a member between two effects of a step in which it handles a message or a timer. */
+  /** Crashes a member, which ends its streams. */
   #crash(which: number): void {
-    const running = [...this.#cluster.states.keys()];
-    // At most a minority is down, so the walk can go on.
-    if (running.length <= this.#ids.length / 2 + 1) {
-      this.#restart(which);
-      return;
-    }
-    const packet = this.#cluster.network.find(({ to }) => this.#cluster.states.has(to));
-    const member = packet === undefined || which % 4 === 0 ? running[which % running.length]! : packet.to;
-    if (packet === undefined || which % 4 === 0) this.#cluster.crash(member);
-    else this.#cluster.deliver(packet, false, which % 5);
-    if (this.#cluster.states.has(member)) return;
-    for (const stream of this.#streams.values()) if (stream.member === member) stream.isOpen = false;
-  }
-
-  #restart(which: number): void {
-    const down = this.#ids.filter((id) => !this.#cluster.states.has(id));
-    if (down.length > 0) this.#cluster.restart(down[which % down.length]!);
+    this.#events.crash(which);
+    for (const stream of this.#streams.values()) if (!this.#cluster.states.has(stream.member)) stream.isOpen = false;
   }
 
   #check(
