@@ -1,6 +1,9 @@
 import process from "node:process";
+import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
+import { needsSourceHooks } from "./src/runner/loader/hooks/typescript.mjs";
 import { SkipReporter } from "./test/skip-reporter.ts";
+import { TimeReporter } from "./test/time-reporter.ts";
 
 const FOLDERS = "{src,models,properties,scenarios,test,upstream,bench}";
 /** Slow tests, and those that start processes, browsers or servers. */
@@ -9,12 +12,27 @@ const END_TO_END = `${FOLDERS}/**/*.e2e.test.ts`;
 const isCounting = process.argv.includes("--coverage") || process.env["SEATRIAL_TEST_COVERAGE"] === "1";
 /** The projects inherit the setting below, and vitest prefers that of a project to its command line. */
 const hasWorkersOption = process.argv.some((word) => /^--max-?workers\b/i.test(word));
+const timesFile = process.env["SEATRIAL_TEST_TIMES"];
+
+/** Where Node.js runs TypeScript, it imports the sources itself: through Vite, simulations take half as long again. */
+const NATIVE_IMPORTS = !needsSourceHooks &&
+  !isCounting && {
+    experimental: { viteModuleRunner: false, nodeLoader: false },
+    execArgv: ["--import", fileURLToPath(new URL("test/native-imports.mjs", import.meta.url))],
+  };
+/** The end-to-end tests that call `vi.mock`, which needs Vite. */
+const WITH_MOCKS = ["src/cli/commands/bugs.e2e.test.ts"];
+const E2E = { globalSetup: "test/e2e-setup.ts", testTimeout: 180_000, hookTimeout: 600_000 };
 
 export default defineConfig({
   // Examples import seatrial by its name.
   resolve: { tsconfigPaths: true },
   test: {
-    reporters: ["default", new SkipReporter(process.env["SEATRIAL_TEST_STRICT"] === "1")],
+    reporters: [
+      "default",
+      new SkipReporter(process.env["SEATRIAL_TEST_STRICT"] === "1"),
+      ...(timesFile ? [new TimeReporter(timesFile)] : []),
+    ],
     testTimeout: 60_000,
     // The end-to-end tests remove some dozens of projects that have installed the package.
     teardownTimeout: 120_000,
@@ -25,18 +43,16 @@ export default defineConfig({
       {
         extends: true,
         // Files share the modules that they load: nothing has state of its own, and loading takes longer than most tests.
-        test: { name: "quick", include: [`${FOLDERS}/**/*.test.ts`], exclude: [END_TO_END], isolate: false },
-      },
-      {
-        extends: true,
         test: {
-          name: "e2e",
-          include: [END_TO_END],
-          globalSetup: "test/e2e-setup.ts",
-          testTimeout: 180_000,
-          hookTimeout: 600_000,
+          name: "quick",
+          include: [`${FOLDERS}/**/*.test.ts`],
+          exclude: [END_TO_END],
+          isolate: false,
+          ...NATIVE_IMPORTS,
         },
       },
+      { extends: true, test: { name: "e2e", include: [END_TO_END], exclude: WITH_MOCKS, ...E2E, ...NATIVE_IMPORTS } },
+      { extends: true, test: { name: "e2e-with-mocks", include: WITH_MOCKS, ...E2E } },
     ],
     coverage: {
       enabled: isCounting,

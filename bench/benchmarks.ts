@@ -121,6 +121,10 @@ export const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
       return besidePeers();
     },
   },
+  "start-up": {
+    flags: [],
+    measure: async () => (await import("./start-up.ts")).startUp(),
+  },
   "program-start": {
     flags: [],
     measure: async () => (await import("./program-start.ts")).programStarts(),

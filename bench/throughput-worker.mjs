@@ -1,5 +1,6 @@
 // Runs generated scenarios with the code of one version of seatrial, for throughput.ts. Each message names a CPU time;
 // the worker runs until it has used that much in all, and answers with its totals.
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
@@ -9,13 +10,18 @@ const [checkout, hooks, suiteName] = process.argv.slice(2);
 const load = (file) => import(pathToFileURL(join(checkout, file)).href);
 
 (await load(hooks)).acceptOwnSources();
-const { scenarioOf } = await load("src/engine/harness/campaign.ts");
-const { runScenario } = await load("src/engine/harness/run.ts");
+// The release has its sources in other folders.
+const isRelease = !existsSync(join(checkout, "src/engine"));
+const harness = isRelease ? "src/harness" : "src/engine/harness";
+const { scenarioOf } = await load(`${harness}/campaign.ts`);
+const { runScenario } = await load(`${harness}/run.ts`);
 const isSimulation = suiteName.includes("/");
 if (isSimulation) await load("src/runner/loader/hooks/packages.mjs");
 const suite = isSimulation
   ? (await (await load("src/runner/loader/suites.ts")).suitesIn(join(checkout, suiteName)))[0]
-  : Object.values(await load(`src/suites/${suiteName}/suite.ts`)).find(({ name }) => name === suiteName);
+  : (await load(isRelease ? "src/suites/index.ts" : "src/entries/built-in-suites.ts")).SUITES.find(
+      (/** @type {{ name: string }} */ { name }) => name === suiteName,
+    );
 if (isSimulation) (await load("src/runner/workers/v8-flags.ts")).tuneV8For(suite);
 
 /** The operations of the current run that succeeded. One that repeats its request (`op3.1`) counts once. */

@@ -78,8 +78,13 @@ export class InstalledProject {
   }
 }
 
-/** The file that `npm pack` makes. The first caller builds it and the others wait, so tests without it need no build. */
+/**
+ * Returns the file that `npm pack` makes, or the one in `SEATRIAL_TEST_PACKAGE`. The first caller builds it and the others
+ * wait, so tests without it need no build.
+ */
 async function packedTarball(): Promise<string> {
+  const given = process.env["SEATRIAL_TEST_PACKAGE"];
+  if (given) return given;
   const folder = sharedFolder();
   const [build, tarball, failure] = [join(folder, "build"), join(folder, "seatrial.tgz"), join(folder, "failure.txt")];
   if (claimFolder(build))

@@ -1,0 +1,65 @@
+/** The CPU time of an import and of one-run campaigns in an installed package, side by side with the last release. */
+import { execFileSync } from "node:child_process";
+import { cpSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import process from "node:process";
+import { PROJECT_ROOT } from "../src/runner/loader/project.ts";
+import type { Figure } from "./benchmarks.ts";
+import { withRelease } from "./release.ts";
+
+const RELEASE = "0d0f7a5e";
+const ROUNDS = 9;
+
+const importing = (...modules: readonly string[]) => [
+  "--input-type=module",
+  "--eval",
+  modules.map((module) => `import "${module}";`).join(""),
+];
+const running = (what: string) => ["node_modules/.bin/seatrial", "run", what, "--runs", "1", "--seed", "1"];
+
+/** A project, and the arguments of Node in it. */
+type Command = readonly [project: string, args: readonly string[]];
+
+export function startUp(): Promise<readonly Omit<Figure, "ratio">[]> {
+  return withRelease((release) => {
+    const [before, now] = [install(release, join(release, "before")), install(PROJECT_ROOT, join(release, "now"))];
+    const campaign = (name: string, what: string) =>
+      compare(`start-up ${name}`, [now, running(what)], [before, running(what)], RELEASE);
+    const libraries = importing("fast-check", "effect/Schema");
+    return [
+      compare("start-up import", [now, importing("seatrial")], [now, libraries], "fast-check and effect/Schema"),
+      campaign("two-phase-commit", "examples/two-phase-commit/simulation.ts"),
+      campaign("raft", "raft"),
+    ];
+  }, RELEASE);
+}
+
+/** Packs a checkout, and installs it with its examples in a new project. Returns the project's folder. */
+function install(checkout: string, project: string): string {
+  mkdirSync(project);
+  execFileSync("npm", ["pack", "--silent", "--pack-destination", project], { cwd: checkout });
+  const [tarball] = readdirSync(project);
+  writeFileSync(join(project, "package.json"), "{}");
+  execFileSync("npm", ["install", "--silent", "--no-audit", "--no-fund", `./${tarball}`], { cwd: project });
+  cpSync(join(project, "node_modules/seatrial/examples"), join(project, "examples"), { recursive: true });
+  return project;
+}
+
+/** Runs two commands in turns, after one round that fills the caches, and compares their medians. */
+function compare(name: string, measured: Command, reference: Command, referenceName: string): Omit<Figure, "ratio"> {
+  const rounds = Array.from({ length: ROUNDS + 1 }, () => [cpuSeconds(measured), cpuSeconds(reference)]).slice(1);
+  const median = (column: number) => rounds.map((round) => round[column]!).sort((a, b) => a - b)[ROUNDS >> 1]!;
+  const note = `${(median(0) / median(1)).toFixed(2)} times the ${median(1).toFixed(2)} s of ${referenceName}`;
+  return { name, value: median(0), unit: "CPU s", note };
+}
+
+/** The CPU time of a command with all its threads and child processes, as bash measures it. */
+function cpuSeconds([cwd, args]: Command): number {
+  const script = 'TIMEFORMAT="%U %S"; { time "$@" >/dev/null 2>&1; } 2>&1';
+  const times = execFileSync("bash", ["-c", script, "-", process.execPath, ...args], {
+    cwd,
+    encoding: "utf8",
+    env: { ...process.env, LC_ALL: "C" },
+  });
+  return times.split(" ").reduce((sum, seconds) => sum + Number(seconds), 0);
+}

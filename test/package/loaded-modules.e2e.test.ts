@@ -1,0 +1,94 @@
+/** Limits the modules that each entry point and command of the installed package loads, in all threads together. */
+import { cpSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import process from "node:process";
+import { beforeAll, expect, test } from "vitest";
+import { InstalledProject } from "../package.ts";
+
+const PRODUCTS = {
+  kubernetes: /^(src\/kubernetes|models\/(?!kernel|raft|store|client)|properties\/(?!raft|store))/,
+  // The entry point exports `commands`, `withInput` and `NoAnswerError`, which need no sandbox.
+  programs: /^src\/programs\/(?!clients\/(client|commands)\.js)/,
+  runner: /^src\/runner\//,
+};
+
+let project: InstalledProject;
+
+beforeAll(async () => {
+  project = await InstalledProject.create();
+  cpSync(project.at("node_modules/seatrial/examples"), project.at("examples"), { recursive: true });
+  project.write(
+    "history.jsonl",
+    '{"process":0,"type":"invoke","f":"write","value":1}\n{"process":0,"type":"ok","f":"write","value":1}\n',
+  );
+  project.write(
+    "web.yaml",
+    "{ apiVersion: v1, kind: Pod, metadata: { name: web }, spec: { containers: [{ name: web, image: web }] } }",
+  );
+});
+
+/** Runs Node, and returns the paths of seatrial's modules that it has loaded. */
+function modulesOf(args: readonly string[]) {
+  const folder = project.at("loaded");
+  rmSync(folder, { recursive: true, force: true });
+  const { status, stdout, stderr } = project.run(process.execPath, args, { NODE_V8_COVERAGE: folder });
+  expect(status, stdout + stderr).toBe(0);
+  const scripts = readdirSync(folder).flatMap((file) => JSON.parse(readFileSync(`${folder}/${file}`, "utf8")).result);
+  return [
+    ...new Set<string>(
+      scripts.flatMap(({ url }) => /\/node_modules\/seatrial\/(?:dist\/)?([^?]*)/.exec(url)?.[1] ?? []),
+    ),
+  ];
+}
+
+function expectOnly(modules: readonly string[], limit: number, allowed: readonly string[]) {
+  for (const [product, pattern] of Object.entries(PRODUCTS)) {
+    const loaded = modules.filter((path) => pattern.test(path));
+    if (allowed.includes(product)) expect(loaded, product).not.toEqual([]);
+    else expect(loaded, product).toEqual([]);
+  }
+  expect(modules.length).toBeGreaterThan(0);
+  expect(modules.length).toBeLessThanOrEqual(limit);
+}
+
+test.each([
+  ["seatrial", 0, []],
+  ["seatrial/vitest", 0, ["runner"]],
+  ["seatrial/checkers", 0, []],
+  ["seatrial/raft", 0, []],
+  ["seatrial/store", 0, []],
+  ["seatrial/cluster", 0, ["kubernetes"]],
+  ["seatrial/suites", 0, ["kubernetes"]],
+])("the entry point %s loads at most %i modules", (entry, limit, allowed) => {
+  expectOnly(modulesOf(["--input-type=module", "--eval", `import "${entry}"`]), limit, allowed);
+});
+
+test.each([
+  ["--help", 0, []],
+  ["run raft --runs 1 --no-corpus", 0, []],
+  ["run store --runs 1 --no-corpus", 0, []],
+  ["run examples/two-phase-commit/simulation.ts --runs 1", 0, []],
+  ["run examples/replicated-table/simulation.ts --runs 1 --seed 1", 0, ["programs"]],
+  ["replay --suite raft --seed 1 --run 0", 0, []],
+  ["check-history history.jsonl", 0, []],
+  ["schema result", 0, []],
+  ["check web.yaml --incidents none", 0, ["kubernetes"]],
+])("seatrial %s loads at most %i modules", (command, limit, allowed) => {
+  expectOnly(modulesOf(["node_modules/.bin/seatrial", ...command.split(" ")]), limit, ["runner", ...allowed]);
+});
+
+/** These need a server, input or minutes, so only the imports of their actions are counted. */
+test.each([
+  ["bugs", 0, []],
+  ["mutate", 0, []],
+  ["report", 0, []],
+  ["list", 0, []],
+  ["worker", 0, []],
+  ["build", 0, ["programs"]],
+  ["init", 0, ["programs", "kubernetes"]],
+  ["envtest", 0, ["kubernetes"]],
+  ["play", 0, ["kubernetes"]],
+  ["schedule", 0, ["kubernetes"]],
+])("the command %s imports at most %i modules", (command, limit, allowed) => {
+  const file = project.at(`node_modules/seatrial/dist/src/cli/commands/${command}.js`);
+  expectOnly(modulesOf([file]), limit, ["runner", ...allowed]);
+});
