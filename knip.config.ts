@@ -37,5 +37,7 @@ export default {
   // The first is loaded with `require`, the second by programs that tests write.
   ignoreDependencies: ["test-exclude", "postgres"],
   ignoreBinaries: ["kubectl", "helm", "go", "taskset", "unshare", "redis-server"],
+  // Only the build writes imports of `#products`.
+  exclude: ["subpaths"],
   ignoreExportsUsedInFile: { interface: true, type: true },
 } satisfies KnipConfig;

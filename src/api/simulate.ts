@@ -7,7 +7,6 @@ import type { Profile, Suite } from "../engine/harness/suite.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import { hashData } from "../engine/simulator/hash.ts";
 import type { Supervision, System } from "../engine/simulator/system.ts";
-import { RAFT_TAB } from "../raft/etcd/page-tab.ts";
 import type { Workload } from "./clients/operations.ts";
 import type { ClientRequest } from "./clients/requests.ts";
 import { machineWorkload, type Requests } from "./clients/workload.ts";
@@ -99,7 +98,7 @@ export interface SuiteDefinition<T extends MachineTypes> extends Omit<Simulation
   /** Creates the supervisor of a run, which starts and restarts its processes. Called once per run. */
   supervision?(): Supervision<T>;
   readonly generator?: RunGenerator<T>;
-  readonly more?: Partial<Pick<SimulationSuite<T>, "probe" | "narrator" | "binaries" | "sandbox">>;
+  readonly more?: Partial<Pick<SimulationSuite<T>, "probe" | "narrator" | "binaries">>;
 }
 
 export function createSuite<T extends MachineTypes>(name: string, simulation: SuiteDefinition<T>): SimulationSuite<T> {
@@ -133,7 +132,6 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       id: `${id}/${toKebabCase(property.id)}`,
     })),
     rules: [],
-    pageTabs: [RAFT_TAB],
     ...recorded,
     arbitrary(profile) {
       observed ??= observeFaultFreeRun(suite, scenarioWith({ workload: workload.faultFree(chaosMs) }), generator);

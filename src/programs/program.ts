@@ -15,7 +15,6 @@ import type { DeploymentOptions } from "./deployment/options.ts";
 import { assertionsIn, binariesOf, remarksOnBuilds } from "./go-programs.ts";
 import { ProgramNarrator } from "./program-narrator.ts";
 import { applySettings, type ProgramSettings, stringifyValues } from "./program-settings.ts";
-import { PROGRAM_SANDBOX } from "./sandbox/for-runner.ts";
 import { programMachine } from "./sandbox/machine.ts";
 import { connectionRefusal, digestProgram, type HttpRequest, type ProgramTypes } from "./sandbox/node/machine.ts";
 import { loadResident } from "./sandbox/node/resident.ts";
@@ -165,7 +164,6 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
     },
     more: {
       ...binariesOf(programs),
-      sandbox: PROGRAM_SANDBOX,
       probe: (world: World<ProgramTypes>, poll) => {
         if (probe === undefined || poll % PROBE_POLLS !== 0) return;
         for (const id of ids) world.request(id, `look${poll}.${id}`, { look: probe });

@@ -31,7 +31,9 @@ function modulesOf(args: readonly string[]) {
   const folder = project.at("loaded");
   rmSync(folder, { recursive: true, force: true });
   const { status, stdout, stderr } = project.run(process.execPath, args, { NODE_V8_COVERAGE: folder });
-  expect(status, stdout + stderr).toBe(0);
+  // An example may find its bug.
+  expect([0, 1], stdout + stderr).toContain(status);
+  expect(stderr).not.toContain("Error");
   const scripts = readdirSync(folder).flatMap((file) => JSON.parse(readFileSync(`${folder}/${file}`, "utf8")).result);
   return [
     ...new Set<string>(
@@ -51,43 +53,44 @@ function expectOnly(modules: readonly string[], limit: number, allowed: readonly
 }
 
 test.each([
-  ["seatrial", 0, []],
-  ["seatrial/vitest", 0, ["runner"]],
-  ["seatrial/checkers", 0, []],
-  ["seatrial/raft", 0, []],
-  ["seatrial/store", 0, []],
-  ["seatrial/cluster", 0, ["kubernetes"]],
-  ["seatrial/suites", 0, ["kubernetes"]],
+  ["seatrial", 130, []],
+  ["seatrial/vitest", 230, ["runner"]],
+  ["seatrial/checkers", 50, []],
+  ["seatrial/raft", 185, []],
+  ["seatrial/store", 320, []],
+  ["seatrial/cluster", 870, ["kubernetes"]],
+  ["seatrial/suites", 1700, ["kubernetes"]],
 ])("the entry point %s loads at most %i modules", (entry, limit, allowed) => {
   expectOnly(modulesOf(["--input-type=module", "--eval", `import "${entry}"`]), limit, allowed);
 });
 
 test.each([
-  ["--help", 0, []],
-  ["run raft --runs 1 --no-corpus", 0, []],
-  ["run store --runs 1 --no-corpus", 0, []],
-  ["run examples/two-phase-commit/simulation.ts --runs 1", 0, []],
-  ["run examples/replicated-table/simulation.ts --runs 1 --seed 1", 0, ["programs"]],
-  ["replay --suite raft --seed 1 --run 0", 0, []],
-  ["check-history history.jsonl", 0, []],
-  ["schema result", 0, []],
-  ["check web.yaml --incidents none", 0, ["kubernetes"]],
+  ["--help", 75, []],
+  ["run raft --runs 1 --no-corpus", 340, []],
+  ["run store --runs 1 --no-corpus", 475, []],
+  ["run examples/two-phase-commit/simulation.ts --runs 1", 290, []],
+  ["run examples/invoice-numbers/simulation.ts --runs 1 --seed 1 --no-shrink", 420, ["programs"]],
+  ["run examples/two-phase-commit/simulation.ts --runs 1 --coverage", 320, []],
+  ["replay --suite raft --seed 1 --run 0", 305, []],
+  ["check-history history.jsonl --model register", 170, []],
+  ["schema result", 85, []],
+  ["check web.yaml --incidents none", 1030, ["kubernetes"]],
 ])("seatrial %s loads at most %i modules", (command, limit, allowed) => {
   expectOnly(modulesOf(["node_modules/.bin/seatrial", ...command.split(" ")]), limit, ["runner", ...allowed]);
 });
 
 /** These need a server, input or minutes, so only the imports of their actions are counted. */
 test.each([
-  ["bugs", 0, []],
-  ["mutate", 0, []],
-  ["report", 0, []],
-  ["list", 0, []],
-  ["worker", 0, []],
-  ["build", 0, ["programs"]],
-  ["init", 0, ["programs", "kubernetes"]],
-  ["envtest", 0, ["kubernetes"]],
-  ["play", 0, ["kubernetes"]],
-  ["schedule", 0, ["kubernetes"]],
+  ["bugs", 135, []],
+  ["mutate", 205, []],
+  ["report", 135, []],
+  ["list", 80, []],
+  ["worker", 100, []],
+  ["build", 100, ["programs"]],
+  ["init", 60, ["programs", "kubernetes"]],
+  ["envtest", 20, ["kubernetes"]],
+  ["play", 1200, ["kubernetes"]],
+  ["schedule", 315, ["kubernetes"]],
 ])("the command %s imports at most %i modules", (command, limit, allowed) => {
   const file = project.at(`node_modules/seatrial/dist/src/cli/commands/${command}.js`);
   expectOnly(modulesOf([file]), limit, ["runner", ...allowed]);

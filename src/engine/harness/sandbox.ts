@@ -54,3 +54,18 @@ export interface Sandbox {
   /** @param isUsers whether a main file is the user's, and not one of seatrial's own services */
   shipment(isUsers: (file: string) => boolean): ProgramShipment;
 }
+
+let loaded: Sandbox | undefined;
+
+/**
+ * Makes a sandbox known to the runner. It belongs to the thread and not to a suite, because a module prepares the
+ * programs of all its simulations when it is imported, whichever of them run.
+ */
+export function registerSandbox(sandbox: Sandbox): void {
+  loaded = sandbox;
+}
+
+/** Returns the sandbox, or undefined if this thread has loaded none, and so has no programs. */
+export function loadedSandbox(): Sandbox | undefined {
+  return loaded;
+}

@@ -3,11 +3,9 @@ import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
 import type { Property } from "../checkers/property.ts";
 import type { Narrator } from "../narration/narrator.ts";
 import type { Observer, ProcessView, System } from "../simulator/system.ts";
-import type { TraceSink } from "../simulator/trace.ts";
 import type { World } from "../simulator/world.ts";
 import type { ClientTally } from "./client-tally.ts";
 import type { Arbitrary } from "./fast-check.ts";
-import type { Sandbox } from "./sandbox.ts";
 import type { Operation, Scenario } from "./scenario.ts";
 
 /** The size of a campaign and its runs. */
@@ -25,7 +23,7 @@ export interface Profile {
    */
   readonly episodesMax: number;
   /**
-   * If true, a campaign runs only those of the named scenarios (the files in `scenarios/<suite>`) whose file names
+   * If true, a campaign runs only those of the named scenarios (the files in `scenarios/SUITE`) whose file names
    * begin with `regression-`.
    */
   readonly regressionsOnly?: boolean;
@@ -77,16 +75,6 @@ export interface ManifestReader {
     scenario: unknown,
     read: (names: readonly string[], path: readonly (string | number)[]) => readonly unknown[],
   ): unknown;
-}
-
-/** How a suite finds the values that no log, report or page may show, such as those of Kubernetes Secrets. */
-export interface Secrets {
-  /** Returns the secret values in a scenario. Each character of a value stands for one byte. */
-  find(scenario: object): ReadonlySet<string>;
-  /** Returns the scenario, or any other plain data, with placeholders instead of its secret values. */
-  hide<T extends object>(scenario: T): T;
-  /** Returns a trace sink that reports each secret value that a run creates. Only suites with programs need one. */
-  collector?(found: (bytes: string) => void): TraceSink;
 }
 
 /**
@@ -221,15 +209,6 @@ export interface Suite<
    * as raw data.
    */
   narrator?(): Narrator<T>;
-  /** Finds and hides the secret values of scenarios. Without it, the system's `concealed` is applied to them. */
-  readonly secrets?: Secrets;
-  /**
-   * The modules that add a tab to the HTML page of a run, as absolute paths or paths from seatrial's own folder. Each
-   * module exports a `PageExtension` as its default.
-   */
-  readonly pageTabs?: readonly string[];
-  /** The sandbox in which the suite's programs run, if it has any. Coverage, mutation testing and queues use it. */
-  readonly sandbox?: Sandbox;
   /** Simpler scenarios, such as those with fewer hosts or with settings at their defaults. */
   simplify(scenario: S): Iterable<S>;
   /** Simpler versions of an operation, the largest changes first. */

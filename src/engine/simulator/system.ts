@@ -1,4 +1,5 @@
 import type { Input, Machine, MachineTypes, Micros, ProcessId, RequestId } from "../../../models/kernel/index.ts";
+import type { Secrets } from "./secrets.ts";
 
 export type { ClockProfile, DiskProfile, NetworkProfile } from "./profiles.ts";
 
@@ -67,6 +68,13 @@ export interface System<T extends MachineTypes> {
   messageGroup?(message: T["message"]): string | null;
   /** A replacer for JSON.stringify that hides what traces must not show, such as secrets. */
   concealed?(this: void, key: string, value: unknown): unknown;
+  /** Finds and hides the secret values of scenarios, so that reports, pages and replay commands do not show them. */
+  readonly secrets?: Secrets;
+  /**
+   * The modules that add a tab to the HTML page of a run, as absolute paths or paths from seatrial's own folder. Each
+   * module exports a `PageExtension` as its default. Defaults to the tab for Raft, which shows only if there are members.
+   */
+  readonly pageTabs?: readonly string[];
   /** Returns a 32-bit hash of a message's content, for the trace hash. */
   digestMessage(message: T["message"]): number;
   /** Returns a 32-bit hash of a state's content, for the trace hash. */

@@ -14,11 +14,9 @@ import { applyClusterEvent } from "../cluster/driver/events.ts";
 import { ClusterNarrator } from "../cluster/narration/narrator.ts";
 import { OperationSchema } from "../cluster/scenario/operations.ts";
 import { clusterFields } from "../cluster/scenario/scenario.ts";
-import { CLUSTER_SECRETS } from "../cluster/scenario/scenario-secrets.ts";
 import type { ClusterSpec } from "../cluster/scenario/schema.ts";
 import { withAllKinds } from "../cluster/system/all-kinds.ts";
 import type { ClusterOptions } from "../cluster/system/system.ts";
-import { CLUSTER_TABS } from "../suites/shared/suite-base.ts";
 import type { ClientRequest } from "./clients.ts";
 import { sameAsRecorded } from "./same-as-recorded.ts";
 import { CLIENTS, type ServedTypes, servedSystem } from "./system.ts";
@@ -156,8 +154,6 @@ export const servedSuite: Suite<ServedTypes, ClusterSpec, ServedEvent, ServedSce
     ),
   excuse: () => null,
   narrator: () => new ClusterNarrator() as never,
-  secrets: CLUSTER_SECRETS,
-  pageTabs: CLUSTER_TABS,
   simplify: () => [],
 };
 

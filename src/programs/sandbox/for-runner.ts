@@ -1,5 +1,6 @@
+/** Registers the sandboxes of Node and Go programs for coverage, mutation testing and queues. */
 import { join, sep } from "node:path";
-import type { Sandbox } from "../../engine/harness/sandbox.ts";
+import { registerSandbox } from "../../engine/harness/sandbox.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { preparedGoPrograms } from "./go/build/index.ts";
 import { packShipments } from "./go/build/shipped.ts";
@@ -8,8 +9,7 @@ import { bundledPrograms, preparedPrograms, programOf } from "./node/bundle.ts";
 import { WITHHELD_FILE, type WithheldList } from "./node/modules/withheld.ts";
 import { runsGo } from "./node/program-config.ts";
 
-/** The sandboxes of Node and Go programs, as a suite supplies them to the runner. */
-export const PROGRAM_SANDBOX: Sandbox = {
+registerSandbox({
   listFiles: (config) => (runsGo(config) ? [config.root] : programOf(config.program, config.root).listOwnFiles()),
   shipment(isUsers) {
     const programs = preparedPrograms().filter(({ file }) => isUsers(file));
@@ -35,4 +35,4 @@ export const PROGRAM_SANDBOX: Sandbox = {
       },
     };
   },
-};
+});

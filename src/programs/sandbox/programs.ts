@@ -1,3 +1,4 @@
+import "./for-runner.ts";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type GoOptions, type GoProgram, isGoProgram, prepareGoProgram } from "./go/build/index.ts";

@@ -2,7 +2,7 @@ import { realpathSync } from "node:fs";
 import { resolve } from "node:path";
 import type { BuildOptions } from "esbuild";
 import { scenarioOf } from "../../engine/harness/campaign.ts";
-import { isProgramConfig } from "../../engine/harness/sandbox.ts";
+import { isProgramConfig, loadedSandbox } from "../../engine/harness/sandbox.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { locateBuiltIn } from "../loader/built-in.ts";
 import { followImports } from "../loader/imports.ts";
@@ -46,5 +46,5 @@ export function listProgramFiles(suite: AnySuite): readonly string[] {
   const [profile] = Object.values(suite.profiles);
   const { processes } = suite.system(scenarioOf(suite, { seed: 1, profile: profile! }, 0));
   const configs = processes.map(({ config }): unknown => config).filter(isProgramConfig);
-  return [...new Set(configs.flatMap((config) => suite.sandbox?.listFiles(config) ?? []))];
+  return [...new Set(configs.flatMap((config) => loadedSandbox()?.listFiles(config) ?? []))];
 }

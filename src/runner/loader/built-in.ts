@@ -13,6 +13,9 @@ const BUILT_IN: ReadonlyMap<string, readonly [source: string, exported: string]>
   ["network", ["src/kubernetes/suites/network/suite.ts", "networkSuite"]],
 ]);
 
+/** The page tabs of a system that names none. Any suite may run the model of Raft. */
+export const DEFAULT_TABS: readonly string[] = ["src/raft/page/tab.tsx"];
+
 export const BUILT_IN_NAMES: readonly string[] = [...BUILT_IN.keys()];
 
 /** Returns the absolute path of a built-in suite's source and the name of its export, or null for another suite. */

@@ -82,6 +82,12 @@ export async function suitesIn(module: string, query = ""): Promise<readonly Any
   return [...new Set([...exported, ...known])];
 }
 
+/** Whether this thread has loaded these modules, and knows that none of them defines a simulation with a cluster. */
+export function definesNoCluster(modules: readonly string[]): boolean {
+  const defined = modules.map((module) => simulations.get(pathToFileURL(resolve(module)).href));
+  return defined.every((suites) => suites?.every(({ manifests }) => manifests === undefined));
+}
+
 let hasVitestHooks = false;
 
 /**

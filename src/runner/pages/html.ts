@@ -1,11 +1,11 @@
 import { resolve } from "node:path";
 import type { HistoriesResult } from "../../engine/harness/histories.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
-import { scenarioRedactor, secretsOf } from "../../engine/harness/secrets.ts";
+import { hideSecrets, scenarioRedactor } from "../../engine/harness/secrets.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import type { StoryLine } from "../../engine/narration/story.ts";
 import { escapeXml } from "../../engine/reporters/junit.ts";
-import { locateBuiltIn } from "../loader/built-in.ts";
+import { DEFAULT_TABS, locateBuiltIn } from "../loader/built-in.ts";
 import type { PatchedBug } from "../tasks/attribution.ts";
 import { programProcessesOf } from "../tasks/recorded.ts";
 import { redactedPage } from "../tasks/redaction.ts";
@@ -47,7 +47,8 @@ export async function renderRunPage(
   const own = await userFilesOf(modules, scenarioRedactor(suite, scenario));
   const needsRecording =
     programProcessesOf(suite, scenario).length > 0 || own.some(({ mayHoldSecret }) => mayHoldSecret);
-  const simulator = needsRecording ? null : await simulatorWith(suite, modules, bug);
+  const { pageTabs = DEFAULT_TABS } = suite.system(scenario);
+  const simulator = needsRecording ? null : await simulatorWith(suite.name, pageTabs, modules, bug);
   const run =
     simulator === null
       ? recordedRun(suite, await record(), own)
@@ -63,8 +64,8 @@ export async function renderRunPage(
   // A browser shows this placeholder while it is still parsing the script.
   const headline = data.violation?.explanation ?? "";
   const first = `<main class="waiting"><header><p class="title">${escapeXml(title)}</p><h1 class="violated">${escapeXml(headline)}</h1></header></main>`;
-  const script = simulator?.script ?? (await bundleScript(showingRecording(suite)));
-  return renderDocument(title, script, secretsOf(suite, scenario).hide(data), { first });
+  const script = simulator?.script ?? (await bundleScript(showingRecording(pageTabs)));
+  return renderDocument(title, script, hideSecrets(suite, scenario, data), { first });
 }
 
 /** A recorded run, with the definition of the property that it violates. */
@@ -82,13 +83,14 @@ function recordedRun({ properties }: AnySuite, recorded: PackedRecording, own: r
 
 /** Bundles the simulator with the user's modules. Returns null if they import something that browsers lack. */
 async function simulatorWith(
-  suite: AnySuite,
+  suite: string,
+  pageTabs: readonly string[],
   modules: readonly string[],
   bug: PatchedBug | null,
 ): Promise<SimulatorBundle | null> {
   if (modules.length > 0 && (await importNode(modules))) return null;
   try {
-    return await bundleSimulator(simulating(suite, modules), bug === null ? [] : [bug.patch]);
+    return await bundleSimulator(simulating(suite, pageTabs, modules), bug === null ? [] : [bug.patch]);
   } catch (error) {
     if (modules.length === 0) throw error;
     return null;
@@ -116,29 +118,29 @@ export async function renderHistoriesPage(result: HistoriesResult): Promise<stri
 }
 
 /** Returns the statements that import `startRunPage`, and define `extensions` as the page tabs of a suite. */
-export function runPageImports({ pageTabs = [] }: Pick<AnySuite, "pageTabs">): string {
+export function runPageImports(pageTabs: readonly string[]): string {
   return `
     import { startRunPage } from ${specifierOf("src/runner/web/app/main.tsx")};
     ${pageTabs.map((path, i) => `import tab${i} from ${specifierOf(path)};`).join("\n")}
     const extensions = [${pageTabs.map((_, i) => `tab${i}`).join(", ")}];`;
 }
 
-function showingRecording(suite: AnySuite): string {
-  return `${runPageImports(suite)} startRunPage([], ${PAGE_DATA}, extensions);`;
+function showingRecording(pageTabs: readonly string[]): string {
+  return `${runPageImports(pageTabs)} startRunPage([], ${PAGE_DATA}, extensions);`;
 }
 
 /**
  * Returns the source of the main module that starts the page with the user's suites, or else with the built-in one. The
  * same script serves every page of a suite.
  */
-function simulating(suite: AnySuite, modules: readonly string[]): string {
-  const builtIn = locateBuiltIn(suite.name);
+function simulating(suite: string, pageTabs: readonly string[], modules: readonly string[]): string {
+  const builtIn = locateBuiltIn(suite);
   const own = modules.map((module, i) => `import * as own${i} from ${JSON.stringify(resolve(module))};`);
   return `
     ${own.join("\n")}
     import { takeSimulations } from ${specifierOf("src/engine/harness/registry.ts")};
     ${builtIn === null ? "const builtIn = [];" : `import { ${builtIn.exported} as builtIn } from ${specifierOf(builtIn.file)};`}
-    ${runPageImports(suite)}
+    ${runPageImports(pageTabs)}
     const own = [${modules.map((_, i) => `...(own${i}.SUITES ?? []), `).join("")}...takeSimulations()];
     startRunPage(own.concat(builtIn), ${PAGE_DATA}, extensions, ${PROBES_GLOBAL});`;
 }

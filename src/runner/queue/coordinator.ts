@@ -279,8 +279,7 @@ export async function openCoordinator(
     if (modules.length > 0)
       for (const { suite, plan } of plans)
         programProcessesOf(suite, await outsidePromiseJobs(suite, () => scenarioOf(suite, plan, 0)));
-    const sandbox = plans.find(({ suite }) => suite.sandbox !== undefined)?.suite.sandbox;
-    const { own, parcel: bundle } = await packUserCode({ modules, findings, results }, sandbox);
+    const { own, parcel: bundle } = await packUserCode({ modules, findings, results });
     if (bundle !== null) say(`Workers get ${bundle.summary}`);
     const suites = plans.map(({ suite }) => suite);
     const coordinator = new Coordinator(connection, channel, { pool, own, parcel: bundle, say, suites, modules });

@@ -1,7 +1,7 @@
 import { realpathSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import type { Sandbox } from "../../engine/harness/sandbox.ts";
+import { loadedSandbox } from "../../engine/harness/sandbox.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
 import type { PatchedFinding } from "../tasks/attribution.ts";
 import { type Bundle, isSeatrialFile, packBundle } from "./bundle.ts";
@@ -30,14 +30,15 @@ const OF_BUNDLE = "parcel:";
  * Packs the user's modules and findings for workers. The suites must already be loaded, because only then is it known
  * which programs they simulate.
  */
-export async function packUserCode(
-  { modules, findings, results }: UserCode,
-  sandbox?: Sandbox,
-): Promise<{ readonly own: PackedUserCode; readonly parcel: Bundle | null }> {
+export async function packUserCode({
+  modules,
+  findings,
+  results,
+}: UserCode): Promise<{ readonly own: PackedUserCode; readonly parcel: Bundle | null }> {
   const files = modules.map((module) => realpathSync(module));
   const edited = findings.flatMap(({ patch }) => patch.edits.map(({ file }) => fileURLToPath(file)));
   const others = edited.filter((file) => !isSeatrialFile(file));
-  const programs = files.length === 0 ? undefined : sandbox?.shipment((file) => !isSeatrialFile(file));
+  const programs = files.length === 0 ? undefined : loadedSandbox()?.shipment((file) => !isSeatrialFile(file));
   const bundle = await packBundle(
     files,
     others,

@@ -6,7 +6,6 @@ import { canariesIn, secretWith } from "../../../test/fixtures/secrets.ts";
 import type { MonitorContext } from "../../engine/checkers/property.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { CLUSTER_SECRETS } from "../../kubernetes/cluster/scenario/scenario-secrets.ts";
-import { redactingReplacer } from "../../kubernetes/cluster/scenario/secrets.ts";
 import { runTest } from "../test-run.ts";
 import { inThisThread } from "./tasks.ts";
 
@@ -18,12 +17,11 @@ const scenario = {
 };
 
 /** A suite whose scenarios have a Secret, and whose monitor ends each run in this way. */
-function suiteThat(end: (context: MonitorContext<never>) => unknown, borrowsSystem = false): AnySuite {
+function suiteThat(end: (context: MonitorContext<never>) => unknown): AnySuite {
   return {
     ...COUNTER,
-    ...(!borrowsSystem && { secrets: CLUSTER_SECRETS }),
     arbitrary: () => fc.constant(scenario),
-    system: (given) => ({ ...COUNTER.system(given), concealed: redactingReplacer }),
+    system: (given) => ({ ...COUNTER.system(given), secrets: CLUSTER_SECRETS }),
     properties: [
       {
         id: "counter/quotes",
@@ -38,7 +36,6 @@ function suiteThat(end: (context: MonitorContext<never>) => unknown, borrowsSyst
 describe.each([
   ["the reason of an undecided run", suiteThat(({ undecided }) => undecided(`it read ${VALUE}`))],
   ["an error", suiteThat(() => assert.fail(`it read ${VALUE}`))],
-  ["an error of a suite that only has a cluster's system", suiteThat(() => assert.fail(`it read ${VALUE}`), true)],
 ])("%s has no value of a Secret", (_, suite) => {
   const expectRedacted = (output: unknown) => {
     expect(JSON.stringify(output)).toContain("it read ***");

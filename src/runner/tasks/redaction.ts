@@ -1,7 +1,7 @@
 import { type BatchResult, type CampaignPlan, type FoundViolation, scenarioOf } from "../../engine/harness/campaign.ts";
 import { type RunResult, runScenario, type Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
-import { scenarioRedactor, secretsOf } from "../../engine/harness/secrets.ts";
+import { hideSecrets, scenarioRedactor, secretsOf } from "../../engine/harness/secrets.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import type { Redactor } from "../../engine/narration/redactor.ts";
 import type { PageData } from "../web/data.ts";
@@ -12,7 +12,7 @@ import type { PageData } from "../web/data.ts";
  */
 export function redactorFor(suite: AnySuite, scenario: Scenario): Redactor {
   const redactor = scenarioRedactor(suite, scenario);
-  const trace = suite.secrets?.collector?.((bytes) => redactor.add(bytes));
+  const trace = secretsOf(suite, scenario)?.collector?.((bytes) => redactor.add(bytes));
   try {
     if (trace !== undefined) runScenario(suite, scenario, { trace });
   } catch {
@@ -80,7 +80,7 @@ export function redactedPage<T extends Pick<PageData, "scenario" | "violation" |
   suite: AnySuite,
   data: T,
 ): T {
-  const scenario = secretsOf(suite, data.scenario).hide(data.scenario);
+  const scenario = hideSecrets(suite, data.scenario, data.scenario);
   if (data.violation === undefined) return { ...data, scenario };
   // Use the recorded verdict if there is one, because only a run reveals the Secrets that programs write.
   const verdict = data.recorded?.result.verdict;

@@ -8,6 +8,7 @@ import { TaskError } from "../../engine/harness/condition-error.ts";
 import type { FileHits } from "../../instrumentation/counters.ts";
 import { HitLedger } from "../coverage/hits.ts";
 import { type CoverageSettings, readCoverageSettings } from "../coverage/settings.ts";
+import { definesNoCluster } from "../loader/suites.ts";
 import type { PatchedBug, PatchedFinding } from "../tasks/attribution.ts";
 import type { BatchTask, TaskKind, TaskRunner, Tasks } from "../tasks/tasks.ts";
 import type { WorkerData } from "./worker.ts";
@@ -45,7 +46,8 @@ export class WorkerPool implements TaskRunner {
   constructor({ workers, suites, findings = [], coverage = false }: PoolOptions) {
     this.workers = workers;
     this.coverage = coverage === true ? readCoverageSettings() : coverage || null;
-    const workerData: WorkerData = { suites, findings, ...(this.coverage !== null && { coverage: this.coverage }) };
+    const measuring = this.coverage !== null && { coverage: this.coverage, mayHaveCluster: !definesNoCluster(suites) };
+    const workerData: WorkerData = { suites, findings, ...measuring };
     this.#piscina = new Piscina({
       filename: fileURLToPath(new URL("./worker.mjs", import.meta.url)),
       minThreads: workers,

@@ -2,7 +2,10 @@
 import { workerData } from "node:worker_threads";
 import { useCompileCache } from "../loader/hooks/cache.mjs";
 import { acceptEdits } from "../loader/hooks/edits.mjs";
-import { needsSourceHooks, preloadEntry } from "../loader/hooks/typescript.mjs";
+import { isCheckout, needsSourceHooks, preloadEntry } from "../loader/hooks/typescript.mjs";
+
+/** The runner imports no product, so this module is named by its URL, as built-in suites are. */
+const PRODUCTS = new URL(`../../entries/products.${isCheckout ? "ts" : "js"}`, import.meta.url).href;
 
 const measures = workerData.coverage !== undefined;
 if (!measures) useCompileCache();
@@ -26,6 +29,8 @@ export default async function run({ kind, input }) {
     // Create the coverage meter before importing worker.ts, which imports models.
     if (workerData.coverage !== undefined)
       meter ??= new (await import("../coverage/meter.ts")).ThreadCoverage(workerData.coverage);
+    // Models that are loaded on demand would bypass the hooks that instrument them.
+    if (workerData.mayHaveCluster) await import(PRODUCTS);
     return await (await import("./worker.ts")).performAndMeasure(kind, input, meter);
   } catch (error) {
     return { error: describe(error), errorName: error instanceof Error ? error.name : "Error" };

@@ -7,7 +7,11 @@ import { type CallTask, performTask, type SuiteTasks, type TaskKind, type Tasks 
 import type { PoolOptions } from "./pool.ts";
 import { tuneV8For } from "./v8-flags.ts";
 
-export type WorkerData = Required<Pick<PoolOptions, "suites" | "findings">> & { readonly coverage?: CoverageSettings };
+export type WorkerData = Required<Pick<PoolOptions, "suites" | "findings">> & {
+  readonly coverage?: CoverageSettings;
+  /** Whether a module may define a simulation with a cluster. Only workers that measure coverage need to know. */
+  readonly mayHaveCluster?: boolean;
+};
 
 const { suites, findings } = workerData as WorkerData;
 const patchedSuites = new PatchedSuites(suites);

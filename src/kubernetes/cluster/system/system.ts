@@ -12,6 +12,7 @@ import { fieldBits, type ProcessSpec, type ProcessView, type System } from "../.
 import { CONNECTION_RESET, storeRefusal } from "../../../raft/etcd/connections.ts";
 import { bypassesDisk } from "../../../raft/etcd/disk-bypass.ts";
 import { quorumLost } from "../../../raft/etcd/raft-members.ts";
+import { CLUSTER_SECRETS } from "../scenario/scenario-secrets.ts";
 import type { ClusterSpec, SystemSchema } from "../scenario/schema.ts";
 import { redactingReplacer } from "../scenario/secrets.ts";
 import { API_SERVER, API_SERVER_WITH_CEL } from "./api-server-machine.ts";
@@ -81,6 +82,8 @@ export function clusterSystem(spec: ClusterSpec): System<ClusterTypes> {
     messageDetail,
     messageGroup,
     concealed: redactingReplacer,
+    secrets: CLUSTER_SECRETS,
+    pageTabs: CLUSTER_TABS,
     digestMessage,
     digestState,
     fields: FIELDS,
@@ -246,3 +249,6 @@ interface Client {
 function informersChanged(before: Client, after: Client): number {
   return before.api.informers === after.api.informers ? 0 : BIT.informers;
 }
+
+/** The tabs on the page of a run with a cluster: its objects, and the Raft members of its store. */
+export const CLUSTER_TABS: readonly string[] = ["src/kubernetes/page/tab.tsx", "src/raft/page/tab.tsx"];

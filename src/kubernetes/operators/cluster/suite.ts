@@ -17,7 +17,6 @@ import type { World } from "../../../engine/simulator/world.ts";
 import { assertionsIn, binariesOf, remarksOnBuilds } from "../../../programs/go-programs.ts";
 import { applySettings, type ProgramSettings } from "../../../programs/program-settings.ts";
 import { CALENDAR_START_MS } from "../../../programs/sandbox/calendar.ts";
-import { PROGRAM_SANDBOX } from "../../../programs/sandbox/for-runner.ts";
 import type { HttpRequest } from "../../../programs/sandbox/node/machine.ts";
 import { checkPlatform } from "../../../programs/sandbox/node/self-test.ts";
 import { languageOf, prepareProgram } from "../../../programs/sandbox/programs.ts";
@@ -41,7 +40,6 @@ import { ignoredBySimulation, remarksOnObjects, remarksOnWebhooks } from "./not-
 import type { PodAnswers } from "./pods/answers.ts";
 import { guardUnanswered } from "./pods/unanswered.ts";
 import type { ResourceStep } from "./resource-steps.ts";
-import { SecretCollector } from "./secret-collector.ts";
 import { permissionObjectsIn } from "./service-account.ts";
 import { isProgram, type OperatorTypes, PROGRAM_FIELD, type ServerWrapper } from "./system.ts";
 import { clusterViewOf } from "./view.ts";
@@ -186,10 +184,6 @@ export function clusterParts(
   const suite: OperatorSuite = {
     ...base,
     ...binariesOf(bundles),
-    ...(bundle !== null && {
-      sandbox: PROGRAM_SANDBOX,
-      secrets: { ...CLUSTER_SUITE_BASE.secrets, collector: (found) => new SecretCollector(found) },
-    }),
     manifests: {
       ...CLUSTER_SUITE_BASE.manifests,
       read: (files) => readUserManifests(files, ignoredIn, RULES.strategyFor),

@@ -6,6 +6,7 @@ import type { System } from "../../../engine/simulator/system.ts";
 import type { ProgramConfig, ProgramTypes } from "../../../programs/sandbox/node/machine.ts";
 import { connectionRefusal } from "../../../programs/sandbox/node/machine.ts";
 import { withApiFaults } from "../../cluster/api-faults/machine.ts";
+import { CLUSTER_SECRETS } from "../../cluster/scenario/scenario-secrets.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
 import { apiServerWith } from "../../cluster/system/api-server-machine.ts";
 import { clusterWithGuests } from "../../cluster/system/guests.ts";
@@ -14,6 +15,7 @@ import { type ContainerState, containerMachine, digestContainer } from "./contai
 import { RULES } from "./installation/index.ts";
 import type { PodAnswers } from "./pods/answers.ts";
 import { answersFor } from "./pods/unanswered.ts";
+import { SecretCollector } from "./secret-collector.ts";
 import { withAccountSettings } from "./service-account.ts";
 import type { ClusterView } from "./view.ts";
 import { WEBHOOK_PROCESS } from "./webhook-calls.ts";
@@ -85,6 +87,7 @@ export function operatorSystem(
   const isTcp = (from: ProcessId, to: ProcessId) => isOfProgram.has(from) || isOfProgram.has(to);
   return {
     ...cluster,
+    ...(programs.length > 0 && { secrets: { ...CLUSTER_SECRETS, collector: (found) => new SecretCollector(found) } }),
     connected: (from, to) => isTcp(from, to) || cluster.connected!(from, to),
     retransmits: isTcp,
     isDatagram: ({ kind }) => kind === "datagram",

@@ -2,7 +2,7 @@ import { PAGE_DATA, renderDocument, specifierOf } from "../../../runner/pages/do
 import { runPageImports } from "../../../runner/pages/html.ts";
 import { bundleScript } from "../../../runner/pages/script.ts";
 import { withoutSecretValues } from "../../cluster/scenario/scenario-secrets.ts";
-import { CLUSTER_TABS } from "../../suites/shared/suite-base.ts";
+import { CLUSTER_TABS } from "../../cluster/system/system.ts";
 import type { InitialScenario } from "../protocol.ts";
 
 const STYLE = "src/kubernetes/play/app/style.css";
@@ -19,7 +19,7 @@ export async function renderPlayPage(opening: InitialScenario): Promise<string> 
     import { servePage } from ${specifierOf("src/kubernetes/play/worker.ts")};
     import { startPlay } from ${specifierOf(MAIN)};
     import { networkSuite } from ${specifierOf("src/kubernetes/suites/network/suite.ts")};
-    ${runPageImports({ pageTabs: CLUSTER_TABS })}
+    ${runPageImports(CLUSTER_TABS)}
     const data = typeof document === "undefined" ? null : ${PAGE_DATA};
     if (data === null) servePage(self);
     else if ("scenario" in data) startRunPage([networkSuite], data, extensions);

@@ -9,10 +9,8 @@ import { RUNTIME_NOTES } from "../../../../models/runtime/index.ts";
 import { SCHEDULER_NOTES } from "../../../../models/scheduler/index.ts";
 import type { Suite } from "../../../engine/harness/suite.ts";
 import type { World } from "../../../engine/simulator/world.ts";
-import { RAFT_TAB } from "../../../raft/etcd/page-tab.ts";
 import { ClusterNarrator } from "../../cluster/narration/narrator.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
-import { CLUSTER_SECRETS } from "../../cluster/scenario/scenario-secrets.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
 import { manifestReader, remarksOnRefusals } from "../../cluster/scenario/user-manifests.ts";
 import { currentObjects } from "../../cluster/system/objects.ts";
@@ -36,9 +34,6 @@ export const CLUSTER_RULES: readonly string[] = [
   ...CLIENT_NOTES,
 ];
 
-/** The tabs that the page of a run with a cluster adds: the cluster's objects, and the Raft members of its store. */
-export const CLUSTER_TABS = ["src/kubernetes/page/tab.tsx", RAFT_TAB];
-
 /**
  * The number of polls between two checks for permanently lost nodes. The check is repeated because a delayed request of
  * a lost kubelet may register its node again.
@@ -58,8 +53,6 @@ export const CLUSTER_SUITE_BASE = {
     if (poll % LOST_NODES_POLLS === 0) deleteLostNodes(world, poll);
   },
   narrator: () => new ClusterNarrator(),
-  secrets: CLUSTER_SECRETS,
-  pageTabs: CLUSTER_TABS,
   simplify: simplerScenarios,
   simplifyOperation: simplerOperations,
 } as const satisfies Partial<ClusterSuite>;

@@ -8,7 +8,6 @@ import { noticeEvent } from "../../../engine/simulator/trace.ts";
 import type { World } from "../../../engine/simulator/world.ts";
 import { abstractRaftState } from "../../etcd/abstract-state.ts";
 import { NameValidator, type ScenarioError } from "../../etcd/name-checks.ts";
-import { RAFT_TAB } from "../../etcd/page-tab.ts";
 import { raftConfigError } from "../../etcd/raft-config.ts";
 import { quorumExemption, ROLE_NAMES } from "../../etcd/raft-members.ts";
 import { raftScenario } from "./arbitrary.ts";
@@ -56,7 +55,6 @@ export const raftSuite: SuiteOf<RaftSuiteTypes, RaftScenario> = {
   abstractState: (processes) =>
     abstractRaftState(processes.map(({ status, state }) => (status === "up" ? state : null))),
   narrator: () => new RaftNarrator(),
-  pageTabs: [RAFT_TAB],
   simplify: simplerSystems,
 };
 

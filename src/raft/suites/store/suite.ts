@@ -7,7 +7,6 @@ import { storeProperties } from "../../../../properties/store/index.ts";
 import { standardProfiles } from "../../../engine/generators/profiles.ts";
 import type { SuiteOf } from "../../../engine/harness/suite.ts";
 import type { World } from "../../../engine/simulator/world.ts";
-import { RAFT_TAB } from "../../etcd/page-tab.ts";
 import { quorumExemption } from "../../etcd/raft-members.ts";
 import { storeScenario } from "./arbitrary.ts";
 import { StoreNarrator } from "./narrator.ts";
@@ -45,7 +44,6 @@ export const storeSuite: SuiteOf<StoreWorldTypes, StoreScenario> = {
   },
   excuse: (world) => quorumExemption(membersOf(world.processes)),
   narrator: () => new StoreNarrator(),
-  pageTabs: [RAFT_TAB],
   simplify: simplerScenarios,
   simplifyOperation: simplerOperations,
 };

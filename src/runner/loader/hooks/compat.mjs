@@ -30,18 +30,19 @@ export function renderReleasedModule(path, specifierOf, language) {
     const isOnlyTypes = names.length === 0 && clauses.length > 0;
     return isOnlyTypes ? "export {};\n" : `export { ${names.join(", ")} } from ${JSON.stringify(specifierOf(file))};\n`;
   });
-  const lists = language === "js" ? propertyListsOf(path) : [];
-  return [...lists.map((file) => `import ${JSON.stringify(specifierOf(file))};\n`), ...lines].join("");
+  const registrations = language === "js" ? registrationsOf(path) : [];
+  return [...registrations.map((file) => `import ${JSON.stringify(specifierOf(file))};\n`), ...lines].join("");
 }
 
 /**
- * Returns the modules with the property lists that declare which state the properties in this file read
- * (src/engine/checkers/state-format.ts).
+ * Returns the modules that a released path imports for their side effects: the property lists, which declare the state
+ * that its properties read (src/engine/checkers/state-format.ts), or the registration of the sandbox.
  *
  * @param {string} path
  */
-function propertyListsOf(path) {
+function registrationsOf(path) {
   const [top, folder] = path.split("/");
+  if (path === "src/host/bundle.ts") return ["src/programs/sandbox/for-runner.ts"];
   if (top !== "properties") return [];
   if (folder === "raft" || folder === "store") return [`properties/${folder}/index.ts`];
   return ["properties/control-plane.ts", "properties/scheduling.ts", "properties/network/index.ts"];
@@ -58,7 +59,7 @@ export function withReleasedNames(url) {
   const isUnchanged = Object.entries(RELEASED.get(path) ?? {}).every(
     ([file, clauses]) => file === path && !clauses.some((clause) => clause.includes(" as ")),
   );
-  if (isUnchanged && propertyListsOf(path).length === 0) return url;
+  if (isUnchanged && registrationsOf(path).length === 0) return url;
   const today = existsSync(new URL(url)) ? `export * from ${JSON.stringify(url)};\n` : "";
   const generated = new URL(`${pathToFileURL(checkoutCache()).href}/${GENERATED}/${path}.mjs`);
   const draft = new URL(randomUUID(), generated);
