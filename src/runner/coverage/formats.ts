@@ -159,7 +159,7 @@ function ratesOf(files: readonly FileCoverage[]): string {
   return `line-rate="${rateOf(lines, 0)}" branch-rate="${rateOf(branches, lines.covered > 0 ? 1 : 0)}" complexity="0"`;
 }
 
-/** The profile that `go test -coverprofile` writes, and `go tool cover` reads. Null: there are no Go files. */
+/** Renders the profile that `go test -coverprofile` writes and `go tool cover` reads, or null without Go files. */
 function renderGoProfile(files: readonly FileCoverage[]): string | null {
   const lines = files.flatMap(({ go }) =>
     (go?.blocks ?? []).map(
