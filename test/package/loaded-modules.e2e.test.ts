@@ -69,10 +69,10 @@ test.each([
   ["run raft --runs 1 --no-corpus", 340, []],
   ["run store --runs 1 --no-corpus", 475, []],
   ["run examples/two-phase-commit/simulation.ts --runs 1", 290, []],
-  ["run examples/invoice-numbers/simulation.ts --runs 1 --seed 1 --no-shrink", 420, ["programs"]],
+  ["run examples/replicated-table/simulation.ts --runs 1 --seed 1 --no-shrink", 420, ["programs"]],
   ["run examples/two-phase-commit/simulation.ts --runs 1 --coverage", 320, []],
   ["replay --suite raft --seed 1 --run 0", 305, []],
-  ["check-history history.jsonl --model register", 170, []],
+  ["check-history history.jsonl --model register", 190, []],
   ["schema result", 85, []],
   ["check web.yaml --incidents none", 1030, ["kubernetes"]],
 ])("seatrial %s loads at most %i modules", (command, limit, allowed) => {

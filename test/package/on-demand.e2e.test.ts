@@ -33,7 +33,7 @@ test("a seeded bug edits the models of a simulation with a cluster", () => {
 test("the models of a built-in suite are measured beside a simulation with a cluster", () => {
   const args = "run simulation.mjs raft --coverage --runs 1 --seed 1 --workers 1 --no-corpus";
   const { stdout, stderr } = project.seatrial(args.split(" "));
-  expect(stdout, stderr).toContain("raft: HOLDS");
+  expect(stdout, stderr).toContain("Verdict: HOLDS");
   const { code } = JSON.parse(project.read("reports/last-run.json")).suites[1];
   const { lines } = code.find(({ path }: { path: string }) => path === "models/raft/election.ts");
   expect(lines.filter(([, hits]: number[]) => hits! > 0).length).toBeGreaterThan(10);

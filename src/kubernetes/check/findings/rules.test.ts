@@ -147,7 +147,7 @@ test.each([
     service("db", { clusterIP: "None", publishNotReadyAddresses }),
   ]),
   pair("liveness-needs-others", "/actuator/health", "/actuator/health/liveness", (path) => [
-    workload("web", { container: { livenessProbe: { httpGet: { path } } } }),
+    workload("web", { container: { livenessProbe: { httpGet: { path }, initialDelaySeconds: 120 } } }),
   ]),
   pair("probe-kills-start", 60, 10, (initialDelaySeconds) => [
     workload("web", { container: { livenessProbe: {}, readinessProbe: { initialDelaySeconds } } }),

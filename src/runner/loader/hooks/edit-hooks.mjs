@@ -16,9 +16,9 @@ const editions = new Map();
 const TOP = new URL("../../../../", import.meta.url).href;
 
 /** seatrial's own modules. Their imports are read from their text, because most of them are loaded without hooks. */
-const OWN = ["dist", "models", "properties", "src"].map((folder) => `${TOP}${folder}/`);
+const OWN = ["compat", "models", "properties", "src"].map((folder) => `${TOP}${folder}/`);
 const IMPORT = /^(?:import|(?:import|export) (?!type )[^;"]*from) "([.#][^"]+)";$/gm;
-const PRODUCTS = `${TOP}dist/src/entries/products.js`;
+const PRODUCTS = `${TOP}src/entries/products.js`;
 const scanned = new Set();
 
 /** @param {{ port: import("node:worker_threads").MessagePort }} data */
