@@ -23,8 +23,6 @@ export function isProgramConfig(config: unknown): config is ProgramLocation {
 
 /** The files that the workers of a queue need in order to run the programs that this thread has prepared. */
 export interface ProgramShipment {
-  /** The main files of the programs that workers compile themselves. Their imports are shipped, too. */
-  readonly entries: readonly string[];
   /** The folders of the programs that are shipped as binaries. */
   readonly roots: readonly string[];
   /** A description of the binaries for people, such as `2 Go binaries`; null if there are none. */
@@ -51,8 +49,10 @@ export interface ProgramShipment {
 export interface Sandbox {
   /** Returns the absolute paths of the user's own files of a program, or only its folder if it is a binary. */
   listFiles(program: ProgramLocation): readonly string[];
-  /** @param isUsers whether a main file is the user's, and not one of seatrial's own services */
-  shipment(isUsers: (file: string) => boolean): ProgramShipment;
+  /** Returns the main files of the prepared programs that are run from their sources. */
+  listMainFiles(): readonly string[];
+  /** @param entries the main files that are the user's own, and not those of seatrial's services */
+  shipment(entries: readonly string[]): ProgramShipment;
 }
 
 let loaded: Sandbox | undefined;

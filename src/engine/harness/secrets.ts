@@ -17,7 +17,13 @@ export function secretsOf(suite: AnySuite, scenario: Scenario): Secrets | null {
 
 /** Whether a scenario may have a secret value, and so must not be printed or passed on as it is. */
 export function holdsSecrets(suite: AnySuite, scenario: Scenario): boolean {
-  return secretsOf(suite, scenario)?.find(scenario).size !== 0;
+  return hasUnknownSecrets(suite, scenario) || secretsOf(suite, scenario)?.find(scenario).size !== 0;
+}
+
+/** Whether the scenario seems to carry a manifest with secret values, although its system cannot find any. */
+export function hasUnknownSecrets(suite: AnySuite, scenario: Scenario): boolean {
+  const isBlind = secretsOf(suite, scenario) === NO_SECRETS;
+  return isBlind && /"kind":"Secret(List)?"|"resource":"secrets"/.test(JSON.stringify(scenario));
 }
 
 /** Returns a redactor that knows the secret values in a scenario, but not those that its run creates. */

@@ -11,12 +11,12 @@ import { runsGo } from "./node/program-config.ts";
 
 registerSandbox({
   listFiles: (config) => (runsGo(config) ? [config.root] : programOf(config.program, config.root).listOwnFiles()),
-  shipment(isUsers) {
-    const programs = preparedPrograms().filter(({ file }) => isUsers(file));
+  listMainFiles: bundledPrograms,
+  shipment(entries) {
+    const programs = preparedPrograms().filter(({ file }) => entries.includes(file));
     const binaries = preparedGoPrograms();
     const roots = binaries.map(({ program }) => program.root);
     return {
-      entries: bundledPrograms(),
       roots,
       binaries: binaries.length === 0 ? null : pluralize(binaries.length, "Go binary", "Go binaries"),
       // The run without faults has shown which packages computed imports reach.

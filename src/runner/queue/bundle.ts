@@ -15,7 +15,7 @@ import { dirname, join, relative, resolve, sep } from "node:path";
 import process from "node:process";
 import { deserialize, serialize } from "node:v8";
 import { gunzipSync, gzipSync } from "node:zlib";
-import type { ProgramShipment } from "../../engine/harness/sandbox.ts";
+import { loadedSandbox } from "../../engine/harness/sandbox.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { cacheDirectory, cachedFolder } from "../../os/cache-directory.ts";
 import { displayPath } from "../../os/files.ts";
@@ -55,23 +55,21 @@ export function isSeatrialFile(file: string): boolean {
 /**
  * Packs what a worker needs to load some modules.
  *
- * @param modules the modules of suites
+ * @param entries the modules, and the main files of the programs that they simulate
  * @param others single files that have to come along
  * @param results files and folders that change with each run
- * @param programs the programs that the modules simulate, if there are any
  * @returns null if everything is a part of seatrial
  * @throws UsageError when an import cannot be found, or the bundle would be too large
  */
 export async function packBundle(
-  modules: readonly string[],
+  entries: readonly string[],
   others: readonly string[],
   results: readonly string[],
-  programs?: ProgramShipment,
 ): Promise<Bundle | null> {
-  const own = [...modules, ...(programs?.entries ?? [])].filter((file) => !isSeatrialFile(file));
+  const own = entries.filter((file) => !isSeatrialFile(file));
   if (own.length + others.length === 0) return null;
   const { files, imports } = await importsOf(own);
-  const shipped = own.length === 0 ? undefined : programs;
+  const shipped = own.length === 0 ? undefined : loadedSandbox()?.shipment(own);
   const builtRoots = shipped?.roots ?? [];
   const roots = [...new Set([...[...files, ...others].map((file) => packageRootOf(dirname(file))), ...builtRoots])];
   const isResult = (file: string) => results.some((path) => file === path || file.startsWith(path + sep));

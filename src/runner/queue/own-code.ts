@@ -38,12 +38,11 @@ export async function packUserCode({
   const files = modules.map((module) => realpathSync(module));
   const edited = findings.flatMap(({ patch }) => patch.edits.map(({ file }) => fileURLToPath(file)));
   const others = edited.filter((file) => !isSeatrialFile(file));
-  const programs = files.length === 0 ? undefined : loadedSandbox()?.shipment((file) => !isSeatrialFile(file));
+  const entries = files.length === 0 ? [] : [...files, ...(loadedSandbox()?.listMainFiles() ?? [])];
   const bundle = await packBundle(
-    files,
+    entries,
     others,
     results.map((path) => resolve(path)),
-    programs,
   );
   const placed = (file: string) => {
     const [kind, base] = isSeatrialFile(file) ? [OF_SEATRIAL, PROJECT_ROOT] : [OF_BUNDLE, bundle!.base];
