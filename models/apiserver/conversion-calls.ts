@@ -33,8 +33,8 @@ export function conversionFailure(message: string): Status {
 }
 
 /**
- * Returns the call to the conversion webhook of a task. If the webhook cannot be called, returns the error status for
- * the request that needs it.
+ * Returns the webhook call that converts a batch of custom resource objects to another API version. If the conversion
+ * webhook cannot be called, returns the error status for the request that needs it.
  */
 export function callFor(turn: ServerTurn, task: ConversionTask): ReviewCall | Status {
   const call = resolved(turn, task.definition as Definition);
@@ -43,8 +43,9 @@ export function callFor(turn: ServerTurn, task: ConversionTask): ReviewCall | St
 }
 
 /**
- * Returns the call to a definition's conversion webhook, or an error message. A webhook behind a Service gets here only
- * if the Service has an external name or leads to a simulated program; see `definitionOf`.
+ * Returns the call to a CustomResourceDefinition's conversion webhook, with its URL resolved, or an error message. A
+ * webhook behind a Service reaches this function only if the Service has an external name or leads to a simulated
+ * program, because `definitionOf` disables all others.
  */
 function resolved(turn: ServerTurn, { metadata, spec }: Definition): ReviewCall | string {
   if (turn.state.config.webhooks === undefined) return "this cluster calls no webhooks";
@@ -78,7 +79,8 @@ export function skippedConversionWarnings(
 }
 
 /**
- * Calls a conversion webhook for work that is not part of a request in flight. Returns null, or an error status if the
+ * Calls a conversion webhook for objects that are converted outside a request's own processing, such as those of a
+ * finished response or of watch events. Records the conversion as pending. Returns null, or an error status if the
  * webhook cannot be called.
  */
 export function startConversion(turn: ServerTurn, conversion: Conversion): Status | null {

@@ -33,6 +33,9 @@ export type Conversion = {
       readonly events: readonly PendingEvent[];
       readonly later: readonly PendingEvent[];
     }
-  /** The objects of a collection, some of which are to be deleted. */
+  /**
+   * A delete-collection request that waits for the listed objects to be converted, so that its field selector can
+   * choose the ones to delete.
+   */
   | { readonly kind: "collection"; readonly id: RequestId; readonly response: StoreResponse }
 );

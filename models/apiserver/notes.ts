@@ -1,6 +1,9 @@
 import { defineNote as define, noteNames } from "../kernel/index.ts";
 
-/** All notes that an API server can make, by rule. They are constants, so that a note costs no allocation. */
+/**
+ * The markers (notes) that an API server emits to record which decision it has taken, such as retrying a store read.
+ * Coverage counts them. They are grouped by rule, and are constants, so that emitting one allocates nothing.
+ */
 export const note = {
   storeRefused: define("apiserver/storage/refused-asked-elsewhere"),
   storeReadRetried: define("apiserver/storage/read-asked-again"),
@@ -101,5 +104,8 @@ export const note = {
   evictionTooManyBudgets: define("apiserver/rest/eviction-several-budgets"),
 } as const;
 
-/** The names of all notes, in the order in which they are defined. */
+/**
+ * The names of all markers (notes) with which an API server records its decisions for coverage, in the order in which
+ * they are defined.
+ */
 export const API_SERVER_NOTES: readonly string[] = noteNames(note);

@@ -41,7 +41,10 @@ export interface Strategy {
   /** Restores the fields that an update of the status cannot change, such as the spec. */
   prepareForStatusUpdate(object: KubeObject, old: KubeObject): KubeObject;
   validateStatusUpdate(object: KubeObject, old: KubeObject): readonly FieldError[];
-  /** The rules of a further subresource that writes the whole object, such as `resize`, or undefined. */
+  /**
+   * Returns the rules of a subresource other than `status` through which a client writes the whole object, such as a
+   * pod's `resize`. Returns undefined if the kind has no such subresource.
+   */
   subresource?(name: string): SubresourceStrategy | undefined;
   /** Whether an update creates the object if there is none (AllowCreateOnUpdate). */
   readonly createsOnUpdate?: boolean;
@@ -75,7 +78,10 @@ export interface SentAs {
   readonly subresource: string;
   /** The version in the URL. */
   readonly apiVersion: string;
-  /** The object, or the result of the patch, before it became canonical. */
+  /**
+   * The object as the client wrote it, or the result of its patch, before the server dropped its empty values and
+   * normalized its quantities and times.
+   */
   readonly written: KubeObject;
 }
 

@@ -46,8 +46,8 @@ export interface ApiRules {
    */
   holds?(expression: string, variables: Readonly<Record<string, Json>>): boolean | undefined;
   /**
-   * `decode` and `encode` of storage/codec.ts, or functions that give the same results faster, for instance from a
-   * memo.
+   * Converts a key-value pair of the store to an API object. This method and `encode` are the functions of
+   * storage/codec.ts, or faster ones with the same results, for instance memoized ones.
    */
   decode(kv: KeyValue): KubeObject;
   encode(object: KubeObject): string;
@@ -89,7 +89,10 @@ export class ServerTurn extends Turn<ApiServerTypes> {
     this.#cachesBefore = state.caches;
   }
 
-  /** Every step has its own copy of the reflector, so rules can assign its fields. */
+  /**
+   * The state of the list and watch that keep the server's caches up to date with the store. Every step has its own
+   * copy, so callers can assign its fields.
+   */
   get reflector(): Draft<Reflector> {
     return this.state.reflector;
   }
@@ -145,7 +148,10 @@ export class ServerTurn extends Turn<ApiServerTypes> {
     return host === undefined ? programUrl(objects, reference) : `https://${host}:${port}${path}`;
   }
 
-  /** The cached objects of built-in resources, one namespace at a time. */
+  /**
+   * Returns a reader that gets and lists objects of built-in resources from the server's watch caches. A list covers
+   * one namespace only.
+   */
   cachedObjects(): ObjectReader {
     const objectsOf = (resource: ResourceName) => this.cacheOf(resource)!.objects;
     return {

@@ -67,8 +67,8 @@ export interface ApiServerConfig {
   /** Whether a webhook behind a Service fails while the Service has no ready pod, even if no process calls webhooks. */
   readonly checksWebhookServices?: boolean;
   /**
-   * The default admission plugins to disable, as with --disable-admission-plugins. If omitted, only the plugins in
-   * `ADMISSION` run, and not the full default set.
+   * The default admission plugins to disable, as with --disable-admission-plugins. If omitted, the server runs only the
+   * minimal set that the built-in components need (`ADMISSION`), and not the full default set.
    */
   readonly disableAdmissionPlugins?: readonly string[];
   /**
@@ -87,7 +87,10 @@ export interface ApiServerConfig {
 
 // ---- The watch cache
 
-/** A change in the ring of a watch cache (cacher, watchCacheEvent). */
+/**
+ * An addition, modification or deletion of an object, as a watch cache keeps it in its ring buffer of recent events
+ * (cacher, watchCacheEvent).
+ */
 export interface CacheEvent {
   readonly revision: Revision;
   readonly type: "added" | "modified" | "deleted";
@@ -108,7 +111,10 @@ export interface StoreStream {
   readonly phase: "opening" | "open" | "probing" | "waiting";
   /** The sequence number that the next watch response must have. */
   readonly sequence: number;
-  /** When the server acts if it hears nothing. Local monotonic time. */
+  /**
+   * The local monotonic time at which the API server probes, closes or reopens its watch on the store, unless a
+   * response arrives before then.
+   */
   readonly wakeAt: Micros;
   /** The number of consecutive failed attempts to watch the store. */
   readonly failures: number;
@@ -205,7 +211,10 @@ export interface ObjectWrite {
   readonly change: Change;
 }
 
-/** The addresses and ports that go with the write of a service. */
+/**
+ * The cluster IPs and node ports to release when the write of a service ends: the newly allocated ones if the write
+ * does not happen, or those no longer needed if it succeeds.
+ */
 export interface Allocation {
   /** The changes that release the addresses and ports allocated for the write, in case it does not happen. */
   readonly taken: readonly RangeChange[];
@@ -213,7 +222,7 @@ export interface Allocation {
   readonly after: readonly RangeChange[];
 }
 
-/** The write for which a service takes addresses and ports. */
+/** The create or update of a service that is performed once its cluster IP and node ports have been allocated. */
 export type ServiceWrite =
   | { readonly kind: "create" }
   | {
@@ -230,7 +239,10 @@ export type ServiceWrite =
 export type Next =
   /** The client gets its answer. */
   | { readonly kind: "answer"; readonly response: ApiResponse }
-  /** A service has its addresses and ports, and is written. */
+  /**
+   * The cluster IP and node ports of a service have been allocated, and the next step is to write the service to the
+   * store.
+   */
   | {
       readonly kind: "allocated";
       readonly service: KubeObject;
@@ -294,7 +306,7 @@ export type Stage =
   | {
       readonly kind: "list";
       readonly items: readonly KubeObject[];
-      /** The revision of the first page; 0: not known yet. */
+      /** The store revision at which the first page of the list was read, or 0 if that is not known yet. */
       readonly revision: Revision;
       readonly from: Key;
       readonly pageObjects: number;
@@ -435,7 +447,7 @@ export interface ApiServerState {
   readonly calls: OrderedMap<StoreCall>;
   /** The open watches of clients, by id. */
   readonly watchers: OrderedMap<ApiWatcher>;
-  /** The watches that need a bookmark or end, by the second in which that is due. */
+  /** The ids of the clients' watches, indexed by the second in which each one next needs a bookmark or times out. */
   readonly agenda: OrderedMap<readonly WatchId[]>;
   readonly compactor: Compactor;
   /** The loops that keep the ranges of addresses and ports in agreement with the services. */

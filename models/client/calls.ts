@@ -10,13 +10,19 @@ export type Memo = Work["memo"];
 
 export const EMPTY_MEMO: Memo = {};
 
-/** Returns the work that the session is doing. The session must not be idle. */
+/**
+ * Returns the request, such as an increment or a lock, that a client session is currently carrying out, with its
+ * progress. The session must not be idle.
+ */
 export function workOf({ index, work }: SessionDraft): Draft<Work> {
   assert(work !== null, `session ${index} has no work`);
   return work;
 }
 
-/** Advances the session's work to `step`, and sends that step's call immediately. */
+/**
+ * Advances a session's multi-step request to `step`, and immediately sends that step's store call. `memo` holds the
+ * values that later steps need.
+ */
 export function goOn(turn: ClientTurn, session: SessionDraft, step: string, memo: Memo, call: StoreRequest): void {
   const work = workOf(session);
   work.step = step;
@@ -27,7 +33,10 @@ export function goOn(turn: ClientTurn, session: SessionDraft, step: string, memo
   send(turn, session);
 }
 
-/** Returns the session's work to an earlier `step`, and sends that step's call after a backoff. */
+/**
+ * Returns a session's multi-step request to an earlier `step`, for instance after a conflict, and sends that step's
+ * store call after a backoff.
+ */
 export function goBack(turn: ClientTurn, session: SessionDraft, step: string, memo: Memo, call: StoreRequest): void {
   const work = workOf(session);
   work.step = step;
@@ -52,7 +61,10 @@ export function send(turn: ClientTurn, session: SessionDraft): void {
   session.attempt = { id, endpoint, request, sentAt: turn.now };
 }
 
-/** Returns the only member that the work may call, or null if it may call any member. */
+/**
+ * Returns the etcd member to which a client request is pinned, or null if its calls may go to any member. Only a
+ * request for a single call can be pinned.
+ */
 export function boundTo({ request }: Work): ProcessId | null {
   return request.kind === "call" ? request.endpoint : null;
 }
@@ -80,7 +92,8 @@ export function later(turn: ClientTurn, session: SessionDraft): void {
 }
 
 /**
- * Makes the session wait for `us` without sending a call. The work then continues with the recipe's `held` callback.
+ * Makes a session wait for `us` without sending a call, while it holds a lock or a lease. The session's request then
+ * continues in the `held` callback of its implementation (its recipe).
  */
 export function hold(turn: ClientTurn, session: SessionDraft, us: Micros): void {
   turn.setTimer(WORK_TIMER + session.index, us);
@@ -138,7 +151,10 @@ export function endGaveUp(turn: ClientTurn, session: SessionDraft, work: Work, c
   finish(turn, session, work.doubtful ? "unknown" : "failed", code, null, null);
 }
 
-/** The `held` callback of recipes that hold neither a lock nor a lease. Throws, because it must never be called. */
+/**
+ * Throws an assertion error. Request kinds that hold neither a lock nor a lease use this function as their `held`
+ * callback, which signals the end of the holding time and so must never be called for them.
+ */
 export function holdsNothing(turn: ClientTurn, { index }: SessionDraft): void {
   assert(false, `session ${index} of ${turn.state.config.id} holds nothing`);
 }

@@ -51,7 +51,10 @@ export const increment: Recipe<WorkOf<"increment">> = {
   held: holdsNothing,
 };
 
-/** Reads two accounts, and moves an amount if there is enough and neither account has changed since. */
+/**
+ * Implements the client's `transfer` request. It reads two accounts, and moves an amount between them if the source has
+ * enough and neither account has changed since the read. After a conflict, it reads them again.
+ */
 export const transfer: Recipe<WorkOf<"transfer">> = {
   begin: readAccounts,
   answered(turn, session, work, answer) {

@@ -8,7 +8,7 @@ import type { ClientConfig, ClientState } from "./types.ts";
  */
 export const RECONNECT_US: Micros = 1_000_000;
 
-/** The index of the endpoint after this one. */
+/** Returns the index of the next etcd member in the client's list of endpoints, wrapping around after the last one. */
 export function nextEndpoint(config: ClientConfig, endpoint: number): number {
   const next = endpoint + 1;
   return next === config.endpoints.length ? 0 : next;

@@ -44,8 +44,8 @@ export const leaseHold: Recipe<WorkOf<"leaseHold">> = {
 };
 
 /**
- * Writes the n-th key, attached to the lease. After the last key, the session keeps the lease alive for the requested
- * time.
+ * Writes the n-th key of a `leaseHold` request, attached to the session's lease. After the last key, the session keeps
+ * the lease alive for the requested time.
  */
 function putNext(turn: ClientTurn, session: SessionDraft, work: LeaseHold, n: number): void {
   const { keys } = work.request;

@@ -148,7 +148,7 @@ export function loseLease(turn: ClientTurn, session: SessionDraft, code: ErrorCo
   finish(turn, session, doubtful ? "unknown" : "failed", code, null, null);
 }
 
-/** Returns the id of the work's lease, which is stored in its memo. */
+/** Returns the id of a request's lease from `memo`, the values that the request carries from one step to the next. */
 export function leaseIn(memo: Memo): LeaseId {
   return memo.lease as LeaseId;
 }

@@ -76,7 +76,10 @@ export const lock: Recipe<WorkOf<"lock">> = {
   held: (turn, session, work) => release(turn, session, work, "ok", null),
 };
 
-/** Creates the contender's key, unless it is there already. */
+/**
+ * Makes a session compete for a lock, by creating its own key under the lock's name, attached to its lease, unless that
+ * key already exists.
+ */
 function enter(turn: ClientTurn, session: SessionDraft, work: Lock): void {
   const lease = leaseIn(work.memo);
   const key = keyOf(work, lease);

@@ -1,6 +1,9 @@
 import { defineNote as define, noteNames } from "../kernel/index.ts";
 
-/** All notes that a client can emit, grouped by the rule that emits them. */
+/**
+ * The markers (notes) that an etcd client emits to record which decision it has taken, such as giving up on a request.
+ * Coverage counts them. They are grouped by the rule that emits them.
+ */
 export const note = {
   workQueued: define("client/work/queued"),
   workGaveUp: define("client/work/gave-up"),
@@ -54,5 +57,8 @@ export const note = {
   watchEnded: define("client/watch/ended"),
 } as const;
 
-/** The names of all client notes, in declaration order. Coverage reports show which of them no run has emitted. */
+/**
+ * The names of all markers (notes) with which an etcd client records its decisions, in declaration order. Coverage
+ * reports show which of them no run has emitted.
+ */
 export const CLIENT_NOTES: readonly string[] = noteNames(note);

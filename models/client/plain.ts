@@ -1,7 +1,10 @@
 import { EMPTY_MEMO, endFailed, endGaveUp, endUnknown, expectKind, goOn, holdsNothing, succeed } from "./calls.ts";
 import type { Recipe, WorkOf } from "./recipe.ts";
 
-/** The recipe for a single call. A write with an unknown outcome is not retried, because it might be applied twice. */
+/**
+ * Implements a client request that consists of a single store call. A write with an unknown outcome is not retried,
+ * because it might be applied twice.
+ */
 export const plainCall: Recipe<WorkOf<"call">> = {
   begin: (turn, session, work) => goOn(turn, session, "call", EMPTY_MEMO, work.request.request),
   answered: (turn, session, _work, answer) => succeed(turn, session, null, answer),

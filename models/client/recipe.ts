@@ -9,15 +9,15 @@ import type { ClientRequest, Work } from "./types.ts";
  */
 export type WorkRequest = Exclude<ClientRequest, { readonly kind: "watch" }>;
 
-/** A piece of work of one kind. */
+/** The state of a client request in progress, narrowed to one kind of request, such as `lock` or `increment`. */
 export type WorkOf<Kind extends WorkRequest["kind"]> = Work & {
   readonly request: Extract<WorkRequest, { readonly kind: Kind }>;
 };
 
 /**
- * The callbacks that implement one kind of work; `work` is always the session's current work. The session itself
- * retries reads, and calls that were rejected and certainly had no effect. The recipe is called only for the remaining
- * cases.
+ * The callbacks that implement one kind of client request, such as a lock, as a sequence of store calls; `work` is
+ * always the session's current request. The session itself retries reads, and calls that were rejected and certainly
+ * had no effect. These callbacks handle only the remaining cases.
  */
 export interface Recipe<W extends Work> {
   /** Sends the work's first call, or finishes the work immediately. */

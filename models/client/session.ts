@@ -13,7 +13,10 @@ export function enqueueWork(turn: ClientTurn, session: SessionDraft, id: Request
   session.queue = [...session.queue, { id, request }];
 }
 
-/** Starts the next queued work if the session is idle, and keeps going while work finishes immediately. */
+/**
+ * Starts the next request in a client session's queue if the session is idle. If that request finishes immediately,
+ * starts the one after it, and so on.
+ */
 export function beginNext(turn: ClientTurn, session: SessionDraft): void {
   while (session.work === null && session.queue.length > 0) {
     const { id, request } = session.queue[0]!;
@@ -96,8 +99,8 @@ export function connectionReset(turn: ClientTurn, session: SessionDraft): void {
 }
 
 /**
- * Handles a call whose outcome is unknown. A call that is safe to repeat is retried at the next member; for any other
- * call, the work's recipe decides.
+ * Handles a store call whose outcome is unknown. A call that is safe to repeat is retried at the next member. Any other
+ * call goes to the `unknown` callback of the request's implementation (its recipe), which decides how to continue.
  */
 function outcomeUnknown(turn: ClientTurn, session: SessionDraft, error: ErrorResponse | null): void {
   moveTo(turn, session, nextEndpoint(turn.state.config, session.endpoint), note.callEndpointSwitched);

@@ -100,24 +100,30 @@ export interface Attempt {
   readonly sentAt: Micros;
 }
 
-/** A piece of work of a session. */
+/**
+ * The progress of the client request, such as an increment or a lock, that a session is carrying out through one or
+ * more store calls.
+ */
 export interface Work {
   readonly id: RequestId;
   readonly request: ClientRequest;
-  /** The name of the work's current step, as defined by its recipe. */
+  /**
+   * The name of the step that the client request has reached, such as `grant` or `hold`. The implementation of each
+   * kind of request (its recipe) defines its own steps.
+   */
   readonly step: string;
   /**
    * The call that is in flight, or that will be sent after the backoff. Null while the session is only waiting and
    * holding a lock or a lease.
    */
   readonly call: StoreRequest | null;
-  /** Calls made for this work. */
+  /** The number of store calls sent so far for this client request, including retries. */
   readonly attempts: number;
   /** Calls that have failed since the last success. They decide the backoff. */
   readonly failures: number;
   /** The store's error, if that is why the last call failed. */
   readonly code: ErrorCode | null;
-  /** Values that the recipe carries from one step to the next. */
+  /** The values, such as a lease id, that a multi-step client request carries from one step to the next. */
   readonly memo: Readonly<Record<string, string | number>>;
   /** Whether a write of this work has an unknown outcome. */
   readonly doubtful: boolean;
@@ -139,7 +145,7 @@ export interface HeldLease {
   readonly holds: Key | null;
   /** The keep-alive under way, or null. */
   readonly renewal: Attempt | null;
-  /** The client renews the lease until then. */
+  /** The local monotonic time until which the client keeps renewing the lease. */
   readonly keepUntil: Micros;
   /** The endpoint that the next renewal goes to: an index into those of the client. */
   readonly endpoint: number;
@@ -184,7 +190,10 @@ export interface OpenWatch {
 export interface Session {
   /** The session's position among the sessions of its client. */
   readonly index: number;
-  /** The work under way, or null. Watches and renewals go on beside it. */
+  /**
+   * The client request that the session is carrying out, or null if it is idle. Watches and lease renewals run
+   * concurrently with it.
+   */
   readonly work: Work | null;
   /** The call in flight. Null while the session is backing off, holding a lock or lease, or idle. */
   readonly attempt: Attempt | null;
@@ -207,7 +216,10 @@ export interface ClientState {
   readonly watches: readonly OpenWatch[];
   /** The latest revision seen in any answer. */
   readonly seenRevision: Revision;
-  /** By endpoint: the local monotonic time before which the client does not connect again. */
+  /**
+   * For each endpoint, the local monotonic time before which the client does not connect to it again, because it has
+   * refused a connection.
+   */
   readonly refusedUntil: readonly Micros[];
 }
 
@@ -228,8 +240,8 @@ export interface ClientConfig {
   /** The maximum backoff of application-level retries and watches, whose delay doubles with each retry. */
   readonly backoffMaxUs: Micros;
   /**
-   * Work gives up after this many calls. A watch gives up when a member refuses its stream after this many failures in
-   * a row.
+   * The maximum number of store calls for one client request, after which the client gives up on it. A watch gives up
+   * when a member refuses its stream after this many failures in a row.
    */
   readonly attemptsMax: number;
   /** A watch that hears nothing for this long asks its member for progress. */
@@ -253,7 +265,8 @@ export interface ClientTypes extends MachineTypes {
 }
 
 /**
- * The types of a world of members and their clients. The `kind` of state and config tells which of them a process is.
+ * The state machine types for a simulation that contains both etcd members and their clients. The `kind` of a process's
+ * state and config says which of the two it is.
  */
 export interface StoreWorldTypes extends MachineTypes {
   readonly state: MemberTypes["state"] | ClientState;

@@ -10,9 +10,12 @@ import { type ResourceNames, STORED_RESOURCES } from "../machinery/resources.ts"
 import type { Controller, ControllerTurn, Discovery } from "./controller.ts";
 import type { ControllerManagerState, ControllerManagerTypes, ControllerSlot } from "./types.ts";
 
-/** The controllers of a manager. */
+/**
+ * The enabled controllers of a controller manager, with lookup tables for which of them receive the events of each
+ * resource.
+ */
 export interface Roster {
-  /** The enabled controllers, in the same order as their slots in the manager's state. */
+  /** The enabled controllers. Each has the same index here as its own data (its slot) has in the manager's state. */
   readonly controllers: readonly Controller[];
   /** For each resource, the indexes in `controllers` of the controllers that watch it. */
   readonly watching: ReadonlyMap<ResourceName, readonly number[]>;
@@ -30,7 +33,10 @@ export interface Roster {
 export class ManagerTurn extends ApiClientTurn<ControllerManagerTypes> {
   declare readonly roster: Roster;
   declare readonly election: Election<ControllerManagerTypes>;
-  /** The mutable copies of the controller slots that this step has opened, by index. The other slots stay unchanged. */
+  /**
+   * The mutable copies of each controller's data (state, work queue and syncs in progress) that this step has made, by
+   * controller index. The data of the other controllers stays unchanged.
+   */
   readonly #open: (SlotTurn | undefined)[] = [];
 
   constructor(clock: ClockReading, state: ControllerManagerState, roster: Roster) {
@@ -43,7 +49,10 @@ export class ManagerTurn extends ApiClientTurn<ControllerManagerTypes> {
     return this.roster.controllers;
   }
 
-  /** Opens the slot of the controller at this index for modification. The slot is copied on first use in a step. */
+  /**
+   * Returns the context through which the controller at this index changes its own data (its slot): state, work queue
+   * and syncs in progress. The data is copied on first use in a step.
+   */
   open(at: number): SlotTurn {
     this.#open[at] ??= new SlotTurn(this, this.controllers[at]!, this.state.slots[at]!);
     return this.#open[at];
@@ -53,12 +62,18 @@ export class ManagerTurn extends ApiClientTurn<ControllerManagerTypes> {
     return this.#open[at] !== undefined;
   }
 
-  /** Returns the slot of the controller at this index for reading, including any changes from this step. */
+  /**
+   * Returns the data (the slot) of the controller at this index for reading: its settings, state, work queue and syncs
+   * in progress, including any changes from this step.
+   */
   slot(at: number): ControllerSlot {
     return this.#open[at]?.slot ?? this.state.slots[at]!;
   }
 
-  /** Replaces all slots. */
+  /**
+   * Replaces the data of all controllers (their states, work queues and syncs in progress), and discards the changes
+   * that this step has made to it.
+   */
   reset(slots: readonly ControllerSlot[]): void {
     this.#open.length = 0;
     this.state.slots = slots;
@@ -74,7 +89,10 @@ export class ManagerTurn extends ApiClientTurn<ControllerManagerTypes> {
   }
 }
 
-/** The context of one controller within a step of the manager. It works on a copy of the controller's slot. */
+/**
+ * The context in which one controller runs during a step of the controller manager. It works on a copy of that
+ * controller's data (its slot): settings, state, work queue and syncs in progress.
+ */
 export class SlotTurn implements ControllerTurn {
   readonly controller: Controller;
   readonly slot: Draft<ControllerSlot>;

@@ -39,7 +39,10 @@ export interface ControllerSlot {
   /** Whether the controller's informers have completed their first lists, so that it has started to process keys. */
   readonly started: boolean;
   readonly queue: WorkQueue;
-  /** The task of each sync that waits for an answer, by key. */
+  /**
+   * For each queue key whose sync is waiting for an API response, the data (the task) with which the controller
+   * continues that sync.
+   */
   readonly tasks: OrderedMap<unknown>;
 }
 

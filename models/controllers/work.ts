@@ -44,7 +44,10 @@ export function startControllers(turn: ManagerTurn): void {
   }
 }
 
-/** Adds the keys that are due to their queues. */
+/**
+ * Handles the controller manager's queue timer: in each controller's work queue, makes the delayed keys whose time has
+ * come ready to be synced.
+ */
 export function wakeQueues(turn: ManagerTurn): void {
   turn.state.wakeAt = 0;
   for (let at = 0; at < turn.controllers.length; at++) {
@@ -55,7 +58,10 @@ export function wakeQueues(turn: ManagerTurn): void {
   }
 }
 
-/** Works on the keys of all queues that this step has touched, and sets the timer for the next key that is due. */
+/**
+ * Starts syncs for the waiting keys of each controller that this step of the manager has touched, and sets the timer
+ * for the next delayed key of any work queue.
+ */
 export function work(turn: ManagerTurn): void {
   for (let at = 0; at < turn.controllers.length; at++) if (turn.isOpen(at)) workOn(turn, at);
   setQueueTimer(turn);

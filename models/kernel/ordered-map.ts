@@ -49,13 +49,16 @@ type EntryVisitor<V> = (value: V, key: string) => boolean | void;
 
 type DifferenceVisitor<V> = (key: string, left: V | undefined, right: V | undefined) => void;
 
-/** The maximum number of slots in a node. */
+/** The maximum number of values in a leaf of the B+ tree, or of children in an inner node. */
 const WIDTH_MAX = 16;
-/** The minimum number of slots in a node other than the root. A root that is an inner node has at least two. */
+/**
+ * The minimum number of values or children in a node of the B+ tree other than the root. A root that is an inner node
+ * has at least two.
+ */
 const WIDTH_MIN = WIDTH_MAX / 2;
 /**
- * The number of slots that `orderedMapFrom` fills in each node. It leaves room, because the next insertion would split
- * a full node.
+ * The number of values or children that each node of the B+ tree gets when a map is built from a list of entries
+ * (`orderedMapFrom`). It leaves room, because the next insertion would split a full node.
  */
 const WIDTH_BUILT = (WIDTH_MAX * 3) / 4;
 
@@ -230,8 +233,8 @@ function countBelow<V>(root: Node<V>, key: string): number {
 }
 
 /**
- * Returns the node with `key` set to `value`. The result may have one slot too many, in which case the caller must
- * split it.
+ * Returns a B+ tree node with `key` set to `value` in its subtree. The result may have one value or child more than the
+ * maximum, in which case the caller must split it.
  */
 function nodeWith<V>(node: Node<V>, key: string, value: V): Node<V> {
   const { level, size, keys } = node;
@@ -262,7 +265,10 @@ function withTwo<V>(node: Inner<V>, index: number, child: Node<V>): Inner<V> {
   return { level: node.level, size, keys: inserted(node.keys, index, separatorAt(child, middle)), slots };
 }
 
-/** Returns the node without `key`. The result may have one slot too few, in which case the caller must rebalance it. */
+/**
+ * Returns a B+ tree node without `key` in its subtree. The result may have one value or child fewer than the minimum,
+ * in which case the caller must rebalance it.
+ */
 function nodeWithout<V>(node: Node<V>, key: string): Node<V> {
   const { level, size, keys } = node;
   if (isLeaf(node)) {
@@ -311,7 +317,10 @@ function lastSlots<V>(node: Node<V>, start: number): Node<V> {
   return innerOf(node.level, node.keys.slice(start), node.slots.slice(start));
 }
 
-/** Returns the key that separates the first `slot` slots of the node from the rest. */
+/**
+ * Returns the key at which a B+ tree node can be split, so that its first `slot` values or children are separated from
+ * the rest.
+ */
 function separatorAt<V>(node: Node<V>, slot: number): string {
   return node.keys[isLeaf(node) ? slot : slot - 1]!;
 }

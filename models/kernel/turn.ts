@@ -79,7 +79,10 @@ export class Turn<T extends MachineTypes> extends StepEffects<T> {
     this.state = state;
   }
 
-  /** The finished step. The turn must not be used after it. */
+  /**
+   * Ends the step, and returns its result: the machine's new state and the effects collected so far. This object must
+   * not be used afterwards.
+   */
   end(): Step<T> {
     return { state: this.state, effects: this.effects.length === 0 ? NO_EFFECTS : this.effects };
   }

@@ -89,7 +89,10 @@ function evicted(
   return finished(response);
 }
 
-/** Evicts the next pod from index `from` on. After the last one, the refused pods are tried again. */
+/**
+ * Continues a drain by evicting the next pod, from index `from` on. After the last one, the pods whose eviction was
+ * refused are tried again after a delay. Once all are evicted, the drain waits for them to disappear.
+ */
 function evictNext(command: Drain, pods: readonly DrainedPod[], from: number, turn: KubectlTurn): Outcome {
   const at = pods.findIndex(({ phase }, i) => i >= from && phase === "toEvict");
   if (at >= 0) return ask(evictionOf(command, pods[at]!), { kind: "evicting", pods, at });

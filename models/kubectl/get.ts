@@ -4,7 +4,10 @@ import type { Command } from "./types.ts";
 
 type Get = Extract<Command, { readonly kind: "get" }>;
 
-/** `kubectl get` asks for pages until the last one, and fails if its token expires (cli-runtime resource, FollowContinue). */
+/**
+ * The rules of `kubectl get`, which lists objects page by page until the last one. The command fails if its continue
+ * token expires (cli-runtime resource, FollowContinue).
+ */
 export const get: CommandRules<Get> = {
   begin: (command) => page(command, ""),
   answered: (command, _work, response) =>

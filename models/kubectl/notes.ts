@@ -1,6 +1,9 @@
 import { defineNote as define, noteNames } from "../kernel/index.ts";
 
-/** All notes of kubectl. */
+/**
+ * The markers (notes) that the kubectl model emits to record which decision it has taken, such as whether `apply`
+ * created or patched an object. Coverage counts them.
+ */
 export const note = {
   applyCreated: define("kubectl/apply/created"),
   applyPatched: define("kubectl/apply/patched"),

@@ -67,7 +67,11 @@ function rollBack(command: Undo, object: KubeObject, items: readonly KubeObject[
   return ask(patchRequest(resource, namespace, name, { ...patch, metadata }), { kind: "writing" });
 }
 
-/** The Deployment with the template of another revision, without the controller's hash; or an error message. */
+/**
+ * Rolls a Deployment back: returns it with the pod template of the ReplicaSet that has the revision `toRevision`, or
+ * the previous revision if that is 0, without the `pod-template-hash` label. Returns an error message if the Deployment
+ * is paused or has no such revision.
+ */
 function withTemplateOf(deployment: Deployment, sets: readonly ReplicaSet[], toRevision: number): KubeObject | string {
   if (deployment.spec.paused === true)
     return "you cannot rollback a paused deployment; resume it first with 'kubectl rollout resume'";
@@ -89,7 +93,10 @@ function withRevision(
   return strategicMergePatch(object as unknown as Json, (found.data ?? {}) as Json) as unknown as KubeObject;
 }
 
-/** The revision with that number, or for 0 the previous one; or an error message. */
+/**
+ * Finds the revision to roll back to in a workload's history: the one numbered `toRevision`, or the second newest if
+ * that is 0. Returns an error message if there is none.
+ */
 function revisionFrom<O extends KubeObject>(
   history: readonly O[],
   numberOf: (one: O) => number,

@@ -59,7 +59,10 @@ function enqueue({ state }: KubectlTurn, at: number, id: RequestId, command: Com
   state.sessions = state.sessions.with(at, { work, queue: [...queue, { id, command }] });
 }
 
-/** Idle sessions begin their next command, sessions whose wait is over send their request, and the timer is set. */
+/**
+ * Advances all of kubectl's sessions, each of which runs one command at a time. An idle session begins its next queued
+ * command, and a session whose delay is over sends its request. Then sets the timer for the next delay that ends.
+ */
 function advance(turn: KubectlTurn): void {
   const { state } = turn;
   for (let at = 0; at < state.sessions.length; at++) {

@@ -171,7 +171,9 @@ export interface KubectlConfig {
   readonly evictionRetryUs: Micros;
   /** How often `delete` and `drain` check whether objects are gone [1 s]. */
   readonly drainPollUs: Micros;
-  /** Session 0 applies these objects at the first start. */
+  /**
+   * The manifests that kubectl applies once, when it starts for the first time. The `apply` command runs in session 0.
+   */
   readonly objects: readonly KubeObject[];
 }
 

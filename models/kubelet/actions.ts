@@ -14,7 +14,10 @@ export interface PodActions {
   /** Whether the pod's running containers and its sandbox are killed first. */
   readonly killsPod: boolean;
   readonly createsSandbox: boolean;
-  /** The attempt number of the new sandbox. */
+  /**
+   * The attempt number for the pod's new sandbox: 0 for its first sandbox, and otherwise one more than that of its
+   * newest sandbox.
+   */
   readonly attempt: number;
   readonly inits: readonly Container[];
   readonly starts: readonly Container[];
@@ -221,7 +224,10 @@ export function containerHash({ name, image = "" }: Container): string {
   return `${name}=${image}`;
 }
 
-/** The image in a {@link containerHash}. The name of a container has no `=`. */
+/**
+ * Extracts the image from a {@link containerHash}, which has the form `<container name>=<image>`. The name of a
+ * container cannot contain `=`.
+ */
 export function imageOfHash(hash: string): string {
   return hash.slice(hash.indexOf("=") + 1);
 }

@@ -41,8 +41,8 @@ function pressureRejection(turn: KubeletTurn, pod: Pod): Rejection | null {
 }
 
 /**
- * Checks node selector and affinity, host ports, and taints that would evict the pod at once (lifecycle/predicate.go,
- * generalFilter).
+ * Returns the kubelet's reason to reject a pod that does not suit this node, or null. It checks node selector and
+ * affinity, host ports, and taints that would evict the pod at once (lifecycle/predicate.go, generalFilter).
  */
 function nodeRejection(turn: KubeletTurn, pod: Pod): Rejection | null {
   const node = turn.ownNode;

@@ -7,7 +7,10 @@ import type { Agenda, Due } from "./types.ts";
  */
 export const EMPTY_AGENDA: Agenda = [];
 
-/** Adds an item to the agenda, or moves it to another time; `at` 0 removes it. */
+/**
+ * Returns the kubelet's list of scheduled tasks (its agenda) with the named task added, or moved to the time `at`. An
+ * `at` of 0 removes the task.
+ */
 export function withDue(agenda: Agenda, name: string, at: Micros): Agenda {
   const before = indexOf(agenda, name);
   if (before < 0 ? at === 0 : agenda[before]!.at === at) return agenda;
@@ -26,7 +29,7 @@ export function withDue(agenda: Agenda, name: string, at: Micros): Agenda {
   return changed;
 }
 
-/** Returns the time at which an item is due, or 0 if it is not on the agenda. */
+/** Returns the time at which the kubelet's scheduled task of this name is due, or 0 if it is not scheduled. */
 export function dueOf(agenda: Agenda, name: string): Micros {
   const index = indexOf(agenda, name);
   return index < 0 ? 0 : agenda[index]!.at;

@@ -18,7 +18,10 @@ export function backoffLeft(
   return Math.max(0, entry.us - (wall - endedAt));
 }
 
-/** Doubles the backoff of a key, or starts it at `firstUs` (flowcontrol/backoff.go, Next). */
+/**
+ * Returns the backoffs after one more container restart or failed image pull. The backoff of `key` doubles up to
+ * `maxUs`, or starts at `firstUs` if it is new or has expired (flowcontrol/backoff.go, Next).
+ */
 export function lengthened(
   backoffs: readonly Backoff[],
   key: string,

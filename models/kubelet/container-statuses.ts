@@ -18,8 +18,8 @@ import type { KubeletTurn } from "./turn.ts";
 import type { PodWorker } from "./types.ts";
 
 /**
- * The statuses of containers (kubernetes pkg/kubelet/kubelet_pods.go, convertToAPIContainerStatuses; prober,
- * UpdatePodStatus).
+ * Computes the API statuses of a pod's init or main containers, from the runtime's data, the probe results and the
+ * previous statuses (kubernetes pkg/kubelet/kubelet_pods.go, convertToAPIContainerStatuses; prober, UpdatePodStatus).
  */
 export function containerStatuses(
   turn: KubeletTurn,

@@ -19,7 +19,10 @@ import { workerWith } from "./worker-with.ts";
  * (pleg/evented.go, genericPlegRelistPeriod).
  */
 export const RELIST_DUE = "relist";
-/** The scheduled task that looks for pods that run without a pod worker. */
+/**
+ * The name of the kubelet's scheduled task that looks for pods that run in the container runtime although the kubelet
+ * does not track them (they have no pod worker).
+ */
 export const HOUSEKEEPING_DUE = "housekeeping";
 
 /**
@@ -127,8 +130,8 @@ export function relist(turn: KubeletTurn): void {
 }
 
 /**
- * Handles a change of a pod that the runtime reports. If its version is not the next one, the kubelet has missed a
- * change, and lists all pods.
+ * Handles a change of a pod that the container runtime reports. The runtime numbers its changes with `version`: if a
+ * number was skipped, the kubelet has missed a change, and lists all pods again.
  */
 function podChanged(turn: KubeletTurn, incarnation: number, version: number, pod: PodSnapshot): void {
   if (turn.state.runtime.incarnation === -1) return;

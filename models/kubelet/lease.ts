@@ -49,7 +49,7 @@ function renewed(turn: KubeletTurn, lease: Lease): Lease {
   });
 }
 
-/** A new lease, owned by the Node object. */
+/** Builds the Lease that the kubelet creates for its node's heartbeats. The Node object owns it. */
 function firstLease(turn: KubeletTurn): Lease {
   const { node: name } = turn.config;
   const uid = turn.ownNode?.metadata.uid;

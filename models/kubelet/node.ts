@@ -119,7 +119,10 @@ function reportStatus(turn: KubeletTurn): void {
   );
 }
 
-/** Whether anything but heartbeat times differs (nodeStatusHasChanged). */
+/**
+ * Whether the newly computed node status differs from the known one in anything but heartbeat times
+ * (nodeStatusHasChanged).
+ */
 function hasChanged(known: NodeStatus, status: NodeStatus): boolean {
   for (const field of ["capacity", "allocatable", "addresses", "nodeInfo"] as const)
     if (!deepEqual(known[field], status[field])) return true;

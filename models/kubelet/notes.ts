@@ -1,6 +1,8 @@
 import { defineNote as define, noteNames } from "../kernel/index.ts";
 
-/** All notes of a kubelet. */
+/**
+ * The named observations (notes) that a kubelet emits to record which decisions it took. Coverage reports count them.
+ */
 export const note = {
   runtimeRestarted: define("kubelet/runtime/restarted"),
   runtimeDown: define("kubelet/runtime/down"),

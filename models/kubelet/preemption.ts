@@ -10,7 +10,7 @@ import { CRITICAL_PRIORITY } from "./priority.ts";
 import type { KubeletTurn } from "./turn.ts";
 import type { PodWorker } from "./types.ts";
 
-/** How much of a resource is missing. */
+/** The amount of one resource that a node must free by preemption before a critical pod fits. */
 type Need = Pick<Shortage, "resource" | "missing">;
 
 /**
@@ -82,7 +82,10 @@ function distance(needs: readonly Need[], { requests }: PodWorker): number {
   }, 0);
 }
 
-/** Compares memory, then CPU. If both are equal, the later pod counts as smaller (smallerResourceRequest). */
+/**
+ * Whether the first pod requests less than the second, for choosing a preemption victim. Memory is compared first, then
+ * CPU. If both are equal, the first argument, which is the later pod, counts as smaller (smallerResourceRequest).
+ */
 function isSmaller(one: PodRequests, other: PodRequests): boolean {
   if (one.memoryBytes !== other.memoryBytes) return one.memoryBytes < other.memoryBytes;
   return one.milliCpu <= other.milliCpu;

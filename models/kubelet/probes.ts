@@ -59,9 +59,9 @@ export function resultOf(worker: PodWorker, kind: ProbeKind, containerId: string
 }
 
 /**
- * Gives the worker the probes of the containers that run now. Liveness and readiness probes wait until the startup
- * probe has passed. In a terminating pod only readiness is still probed, and the other probes keep their last result
- * (prober_manager.go, StopLivenessAndStartup).
+ * Returns the pod worker with its list of probes updated to match the containers that run now. Liveness and readiness
+ * probes wait until the startup probe has passed. In a terminating pod only readiness is still probed, and the other
+ * probes keep their last result (prober_manager.go, StopLivenessAndStartup).
  */
 export function updatedProbes(turn: KubeletTurn, worker: PodWorker): PodWorker {
   const { pod, phase } = worker;
@@ -217,7 +217,10 @@ function dueProbe(turn: KubeletTurn, worker: PodWorker, one: Probing): Probing {
   return after;
 }
 
-/** A copy whose fields can be assigned. Probes run often, and one literal is many times faster than a spread. */
+/**
+ * Returns a mutable copy of a probe's state. Probes run often, and one object literal is many times faster than a
+ * spread.
+ */
 function copyOf(one: Probing): Draft<Probing> {
   return {
     container: one.container,

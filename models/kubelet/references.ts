@@ -8,7 +8,7 @@ import { allContainers } from "../machinery/restarts.ts";
 export interface Reference {
   readonly resource: "secrets" | "configmaps";
   readonly name: string;
-  /** The keys that the object must have. */
+  /** The data keys that the referenced Secret or ConfigMap must contain. */
   readonly keys: readonly string[];
 }
 

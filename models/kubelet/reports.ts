@@ -16,7 +16,10 @@ import type { PodReport, PodWorker } from "./types.ts";
  * pkg/kubelet/status/status_manager.go).
  */
 
-/** The scheduled task that checks the statuses of the pods in `recheck` again. */
+/**
+ * The name of the kubelet's scheduled task that retries failed status writes and deletions of pods, and rewrites pod
+ * statuses that other clients have changed.
+ */
 export const STATUSES_DUE = "statuses";
 
 export type ReportTag =
@@ -52,7 +55,10 @@ function queue(turn: KubeletTurn, uid: Uid): void {
   if (!turn.state.unreported.includes(uid)) turn.state.unreported = [...turn.state.unreported, uid];
 }
 
-/** Whether the status in the API is equal in everything that the kubelet writes (isPodStatusByKubeletEqual). */
+/**
+ * Whether a pod's status in the API equals the kubelet's own in all fields that the kubelet writes
+ * (isPodStatusByKubeletEqual).
+ */
 function isSameInApi(api: PodStatus | undefined, own: PodStatus): boolean {
   if (api === undefined || api.reason !== own.reason || api.message !== own.message) return false;
   for (const field of Object.keys(own) as (keyof PodStatus)[])

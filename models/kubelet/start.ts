@@ -17,7 +17,10 @@ import { workerWith } from "./worker-with.ts";
 
 const SECOND_US = 1_000_000;
 
-/** Starts the first container that may start, with init containers first. If there is none, removes dead containers. */
+/**
+ * Starts the first of a pod's containers that may start now, with init containers first. If there is none, removes the
+ * pod's dead containers from the runtime.
+ */
 export function startNext(turn: KubeletTurn, given: PodWorker, actions: PodActions): PodWorker {
   let worker = given;
   for (const container of [...actions.inits, ...actions.starts]) {
@@ -215,7 +218,10 @@ function mount(turn: KubeletTurn, worker: PodWorker, attempt: number): PodWorker
   return waits(worker, "", FAILED_MOUNT, error, turn.now + MOUNT_RETRY_US);
 }
 
-/** The ports of all containers (kuberuntime_sandbox.go, generatePodSandboxConfig). */
+/**
+ * Returns the ports of a pod's main containers and sidecars, for the configuration of its sandbox: each `hostPort`, or
+ * else the `containerPort` (kuberuntime_sandbox.go, generatePodSandboxConfig).
+ */
 function hostPortsOf({ pod }: PodWorker): readonly number[] {
   const containers = [...(pod.spec.initContainers ?? []).filter(isSidecar), ...pod.spec.containers];
   return containers.flatMap(({ ports = [] }) => ports.map(({ hostPort, containerPort }) => hostPort ?? containerPort));

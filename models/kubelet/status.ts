@@ -44,7 +44,10 @@ interface Verdict {
   readonly message: string;
 }
 
-/** The phase that the pod has reached. */
+/**
+ * Computes the phase that a pod has reached, with its reason and message. The kubelet may report a terminal phase only
+ * later, once none of the pod's containers can run.
+ */
 function wantedPhase(
   turn: KubeletTurn,
   worker: PodWorker,

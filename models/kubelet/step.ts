@@ -64,7 +64,10 @@ function apiAnswered(turn: KubeletTurn, { tag, response }: Answer): void {
   }
 }
 
-/** Syncs the pods marked as dirty, and those that a sync marks in turn. */
+/**
+ * Syncs each pod that something has affected during this step of the kubelet (the dirty pods), including the pods that
+ * these syncs affect in turn.
+ */
 function syncDirty(turn: KubeletTurn): void {
   const hasPods = turn.dirty.size > 0;
   for (const uid of turn.dirty) {

@@ -52,9 +52,9 @@ function syncActive(turn: KubeletTurn, given: PodWorker): void {
 }
 
 /**
- * Whether the real kubelet would begin a new sync at this point, and therefore compute the pod's status. In the middle
- * of a sync, that is the case if the sandbox of a finished pod was stopped, or if a restart of all containers begins or
- * has ended.
+ * Whether the real kubelet would begin a new sync of the pod now, and therefore compute its status. One sync spans
+ * several runtime calls. Between these calls, a new one begins only if the sandbox of a finished pod was stopped, or if
+ * a restart of all containers begins or has ended.
  */
 function beginsSync(turn: KubeletTurn, worker: PodWorker): boolean {
   if (!worker.isMidway) return true;

@@ -58,8 +58,8 @@ function cancelCalls(turn: KubeletTurn, worker: PodWorker): readonly RequestId[]
 }
 
 /**
- * A later deletion may shorten the grace period of a terminating pod, and never lengthens it. The preStop hooks then run
- * once more.
+ * Shortens the grace period of a terminating pod if a later deletion asks for a shorter one. The period is never
+ * lengthened. After it is shortened, the preStop hooks run once more.
  */
 export function shortenGrace(turn: KubeletTurn, worker: PodWorker): void {
   const graceUs = requestedGrace(worker.pod);
@@ -74,7 +74,10 @@ function shorter(overrideUs: Micros, requestedUs: Micros): Micros {
   return overrideUs >= 0 && overrideUs < requestedUs ? Math.max(overrideUs, SECOND_US) : requestedUs;
 }
 
-/** Stops the containers, then the sandbox (pkg/kubelet/kubelet.go, SyncTerminatingPod). */
+/**
+ * Takes the next step in terminating a pod: stops its running containers, and after them its sandbox
+ * (pkg/kubelet/kubelet.go, SyncTerminatingPod).
+ */
 export function syncTerminating(turn: KubeletTurn, worker: PodWorker): void {
   if (worker.source === "api") report(turn, worker, generateStatus(turn, worker).status, false);
   const { containers, sandboxes } = turn.snapshot(worker.uid);
@@ -93,8 +96,9 @@ export function syncTerminating(turn: KubeletTurn, worker: PodWorker): void {
 }
 
 /**
- * Stops the containers whose turn it is, or all of them once the grace period is over (waitForTurn). The preStop hooks
- * of all of them begin at once (kuberuntime_container.go, killContainer).
+ * Stops a terminating pod's containers in order: the main containers, then the sidecars in reverse. Once the grace
+ * period is over, stops all of them (waitForTurn). The preStop hooks of all containers begin at once
+ * (kuberuntime_container.go, killContainer).
  */
 function stopInOrder(turn: KubeletTurn, worker: PodWorker, running: readonly RuntimeContainer[]): PodWorker {
   const leftUs = worker.killNow + worker.graceUs - turn.now;
@@ -134,7 +138,10 @@ function cleaning(uid: Uid): string {
   return `clean/${uid}`;
 }
 
-/** Removes the sandboxes of a pod that is gone, and then the worker. */
+/**
+ * Removes the sandboxes of a terminated pod that is gone from the API. Once none is left, the kubelet forgets its own
+ * state for the pod (the pod worker).
+ */
 export function cleanUp(turn: KubeletTurn, uid: Uid): void {
   const worker = turn.worker(uid);
   if (worker === null || worker.phase !== "terminated" || worker.calls.length > 0) return;

@@ -41,7 +41,10 @@ export class KubeletTurn extends ApiClientTurn<KubeletTypes> {
     return mapGet(this.state.workers, uid) ?? null;
   }
 
-  /** Stores a pod worker, and schedules it for the earliest time at which it or one of its probes is due. */
+  /**
+   * Saves the kubelet's state for one pod (its pod worker), and schedules a task for the pod's next timed sync or next
+   * probe, whichever is earlier.
+   */
   keep(worker: PodWorker): PodWorker {
     this.state.workers = mapSet(this.state.workers, worker.uid, worker);
     let due = worker.dueNow;
@@ -96,7 +99,10 @@ export class KubeletTurn extends ApiClientTurn<KubeletTypes> {
     return this.api.view<Node>("nodes").get("", this.config.node);
   }
 
-  /** Sends a request to the runtime. `about` is kept with the call: see {@link CriCall}. */
+  /**
+   * Sends a request to the container runtime, and returns its ID. `about` names the subject of the request, such as a
+   * container ID, and is stored with the pending {@link CriCall} for handling the response.
+   */
   ask(podUid: Uid, about: string, request: CriRequest, timeoutUs = this.config.runtimeRequestTimeoutUs): RequestId {
     const id = this.#expect(podUid, request.kind, about, timeoutUs, false);
     this.send(this.config.runtime, { kind: "criCall", id, request });
@@ -117,17 +123,23 @@ export class KubeletTurn extends ApiClientTurn<KubeletTypes> {
     return id;
   }
 
-  /** Sends a request that changes a pod. The worker is busy until the answer. */
+  /**
+   * Sends the container runtime a request that changes a pod. Returns the pod's worker with the request among its
+   * pending calls, so that it counts as busy until the answer.
+   */
   call(worker: PodWorker, about: string, request: CriRequest, timeoutUs?: Micros): PodWorker {
     return workerWith(worker, { calls: [...worker.calls, this.ask(worker.uid, about, request, timeoutUs)] });
   }
 
-  /** Waits for a hook that only sleeps. The worker is busy until then, as during a call. */
+  /**
+   * Starts a lifecycle hook that only sleeps for `us`. No request is sent, but the returned pod worker counts as busy
+   * until the sleep ends, as during a call to the runtime.
+   */
   sleep(worker: PodWorker, hook: "postStart" | "preStop", about: string, us: Micros): PodWorker {
     return workerWith(worker, { calls: [...worker.calls, this.#expect(worker.uid, hook, about, us, true)] });
   }
 
-  /** Whether a call about a container of the worker is in progress. */
+  /** Whether the kubelet has a runtime call or a lifecycle hook in progress for this container of the pod. */
   isBusyWith(worker: PodWorker, containerId: string): boolean {
     return worker.calls.some((id) => mapGet(this.state.calls, id)?.about === containerId);
   }

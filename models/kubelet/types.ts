@@ -200,7 +200,7 @@ export interface PodWorker {
   readonly graceUs: Micros;
   readonly killNow: Micros;
   readonly preStops: readonly PreStop[];
-  /** The claims whose volumes are attached to the node. */
+  /** The names of the pod's PersistentVolumeClaims whose volumes are attached to the node. */
   readonly attached: readonly string[];
   /**
    * Whether the Secrets and ConfigMaps of the pod's volumes were found. After that, the volumes no longer need them.
@@ -208,7 +208,10 @@ export interface PodWorker {
   readonly isMounted: boolean;
   /** Calls in progress that change the pod; probes are not among them. */
   readonly calls: readonly RequestId[];
-  /** A sync has begun and not ended. The status is reported at its end. */
+  /**
+   * Whether the kubelet is in the middle of a sync of this pod, which can span several calls to the runtime. The pod's
+   * status is reported when the sync ends.
+   */
   readonly isMidway: boolean;
   /** The containers that this sync has killed in order to start them again, whatever their exit code. */
   readonly replaced: readonly ContainerId[];
@@ -241,7 +244,10 @@ export interface PodReport {
   readonly namespace: string;
   readonly name: string;
   readonly status: PodStatus;
-  /** The number of changes of `status`, and the last one that the API has acknowledged. */
+  /**
+   * `version` counts the changes of the pod's computed status. `reported` is the latest of these versions that the API
+   * server has acknowledged.
+   */
   readonly version: number;
   readonly reported: number;
   /**
@@ -257,7 +263,10 @@ export interface PodReport {
 
 /** The kubelet's view of its runtime: the cache of the evented PLEG (pkg/kubelet/pleg/evented.go). */
 export interface RuntimeView {
-  /** The incarnation of the runtime process that this view describes, or -1 if the runtime has never answered. */
+  /**
+   * The number that identifies the boot of the container runtime that this view describes, or -1 if the runtime has
+   * never answered.
+   */
   readonly incarnation: number;
   readonly version: number;
   /** All pods were listed since the runtime started. */
@@ -315,7 +324,10 @@ export interface KubeletState {
   /** The queue of pods whose status must be written, and the one whose write is in progress (empty: none). */
   readonly unreported: readonly Uid[];
   readonly reporting: Uid;
-  /** Pods whose status or deletion is checked again at the next `statusSyncUs`. */
+  /**
+   * The pods whose status write or deletion the kubelet checks again at its next periodic status sync (`statusSyncUs`),
+   * for example because a request has failed.
+   */
   readonly recheck: readonly Uid[];
   readonly runtime: RuntimeView;
   readonly calls: OrderedMap<CriCall>;
@@ -323,7 +335,7 @@ export interface KubeletState {
   readonly agenda: Agenda;
   /** The number of runtime calls made so far, from which the next request ID is built. */
   readonly ids: number;
-  /** When the timer fires, or 0 if it is not set. */
+  /** The monotonic time at which the kubelet's timer for its scheduled tasks fires, or 0 if the timer is not set. */
   readonly timerNow: Micros;
 }
 

@@ -35,7 +35,10 @@ export function podEvents(turn: KubeletTurn, events: readonly InformerEvent[]): 
   addAll(turn, added);
 }
 
-/** Adds the pods in the order of their creation, and empties the `added` list. */
+/**
+ * Handles a batch of pods that are new to the kubelet, in the order of their creation, which is the order of admission.
+ * Then empties `added`.
+ */
 function addAll(turn: KubeletTurn, added: Pod[]): void {
   if (added.length === 0) return;
   for (const pod of added.toSorted(byCreation)) updatePod(turn, pod);

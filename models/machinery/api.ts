@@ -16,8 +16,9 @@ export type NamespaceName = string;
 export type UserName = string;
 
 /**
- * Pods have `status`, `binding`, `eviction`, `resize` and `ephemeralcontainers`, workloads `status` and `scale`,
- * namespaces `finalize`, and certificate signing requests `approval`. Empty: the object itself.
+ * The subresource that a request addresses, or empty for the object itself. Pods have `status`, `binding`, `eviction`,
+ * `resize` and `ephemeralcontainers`, workloads `status` and `scale`, namespaces `finalize`, and certificate signing
+ * requests `approval`.
  */
 export type Subresource =
   | ""
@@ -71,7 +72,11 @@ export interface ListRequest extends Selection, Versioned {
   readonly verb: "list";
   readonly resource: ResourceName;
   readonly namespace: NamespaceName;
-  /** See {@link GetRequest}. */
+  /**
+   * The version to list. Empty reads the latest version from the store, and `"0"` accepts any version that the cache
+   * has. Any other value requires at least that version. It requires exactly that version if `resourceVersionMatch` is
+   * `Exact`, or is empty while `limit` is set.
+   */
   readonly resourceVersion: ResourceVersion;
   readonly resourceVersionMatch: "" | "Exact" | "NotOlderThan";
   /** The most objects to return; 0: all. */
@@ -108,7 +113,7 @@ export interface UpdateRequest extends Written {
   /** The new object. If it has a `metadata.resourceVersion`, the stored object must have the same version. */
   readonly object: KubeObject;
   readonly dryRun: boolean;
-  /** See {@link CreateRequest}. */
+  /** The client's name in the object's `managedFields`. Cluster components omit it. */
   readonly fieldManager?: string;
 }
 
@@ -125,7 +130,7 @@ export interface PatchRequest extends Written {
   readonly type: "merge" | "strategic" | "json" | "apply";
   readonly patch: Json;
   readonly dryRun: boolean;
-  /** See {@link CreateRequest}. */
+  /** The client's name in the object's `managedFields`. Cluster components omit it. */
   readonly fieldManager?: string;
   /** Whether an apply takes over fields that others manage. */
   readonly force?: boolean;
@@ -288,7 +293,10 @@ export type ApiClientMessage =
  */
 export type ApiServerMessage =
   | { readonly kind: "apiAnswer"; readonly id: RequestId; readonly response: ApiResponse }
-  /** Asks for the call of an admission webhook. `flight` is the request that waits for it. */
+  /**
+   * The API server's request that a program outside the model call an admission webhook with the AdmissionReview
+   * `review`. `flight` is the ID of the API request that waits for the outcome.
+   */
   | {
       readonly kind: "apiReview";
       readonly id: RequestId;

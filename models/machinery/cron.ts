@@ -25,7 +25,10 @@ interface Field {
   readonly names: readonly string[];
 }
 
-/** The values that a field allows. `isOpen`: it has `*` or `?`, without a step above 1. */
+/**
+ * The values that one field of a cron schedule allows. `isOpen` is true if the field is unrestricted: it has `*` or
+ * `?`, without a step above 1.
+ */
 interface Values {
   readonly values: readonly number[];
   readonly isOpen: boolean;
@@ -85,7 +88,10 @@ function parseDescriptor(text: string): Schedule | string {
   return { minutes: [], hours: [], days: [], months: [], weekdays: [], anyDay: true, anyWeekday: true, everyUs };
 }
 
-/** Parses ranges between commas; empty ones are ignored (getField). */
+/**
+ * Parses one field of a cron schedule, a comma-separated list of ranges, into its allowed values or an error message.
+ * Empty ranges are ignored (getField).
+ */
 function parseField(text: string, field: Field): Values | string {
   const values = new Set<number>();
   let isOpen = false;
@@ -98,7 +104,10 @@ function parseField(text: string, field: Field): Values | string {
   return { values: [...values].sort((one, two) => one - two), isOpen };
 }
 
-/** Parses `*`, `?`, `a` or `a-b`, each optionally with `/step`; `a/step` goes up to the highest value (getRange). */
+/**
+ * Parses one range of a cron field into its values or an error message. A range is `*`, `?`, `a` or `a-b`, each
+ * optionally with `/step`; `a/step` goes up to the field's highest value (getRange).
+ */
 function parseRange(expression: string, field: Field): Values | string {
   const [range, stepText, ...moreSteps] = expression.split("/");
   const [low, high, ...moreBounds] = range!.split("-");

@@ -8,7 +8,10 @@ import { parseRequestUri } from "./net/url.ts";
 
 type Check = (text: string) => boolean;
 
-/** The check of a format, or undefined if Kubernetes ignores the format. Dashes in its name do not count. */
+/**
+ * Returns the function that validates strings of an OpenAPI format, such as `date-time`, or undefined if Kubernetes
+ * ignores the format. Dashes in the format's name do not count.
+ */
 export function formatCheck(format: string): Check | undefined {
   return FORMATS.get(format.replaceAll("-", ""));
 }

@@ -98,7 +98,10 @@ function placeIn({ type }: Place, name: string): Place {
   return { name, type: field?.type, field };
 }
 
-/** Returns the `Place` that describes the elements of a list field. */
+/**
+ * Returns the type information with which a strategic merge patch merges the elements of a list field. The result has
+ * the list's element type, if that is known, and an empty name, because an element has no field name.
+ */
 function elementOf({ type }: Place): Place {
   return { name: "", type: type?.kind === "list" ? type.of : undefined };
 }

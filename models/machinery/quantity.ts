@@ -24,7 +24,10 @@ const DECIMAL_EXPONENT: Readonly<Record<string, number>> = {
 /** The largest value of a quantity with a binary unit. Larger ones are cut off here (quantity.go, maxAllowed). */
 const MOST = 2 ** 63;
 
-/** A quantity is `mantissa` × 10^`exponent` × `binary`. */
+/**
+ * A parsed resource quantity, whose value is `mantissa` × 10^`exponent` × `binary`. `binary` is the factor of a binary
+ * suffix, such as 1024 for `Ki`.
+ */
 interface Parts {
   readonly mantissa: number;
   readonly exponent: number;
@@ -77,7 +80,10 @@ export function subtractQuantities(one: Quantity, two: Quantity): Quantity {
   return formatQuantity(milliValue(one) - milliValue(two), hasBinaryUnit(one));
 }
 
-/** A quantity is `digits` × 10^`exponent` × `binary`. The digits have no sign, and no leading zeros before the point. */
+/**
+ * A resource quantity split into its parts without rounding. Its absolute value is `digits` × 10^`exponent` × `binary`,
+ * the factor of a suffix such as `Ki`. The digits have no sign, and no leading zeros before the point.
+ */
 interface WrittenQuantity {
   readonly isNegative: boolean;
   readonly digits: string;

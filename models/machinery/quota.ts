@@ -35,7 +35,10 @@ export function amountOf(name: string, quantity: Quantity): number {
   return isCpu(name) ? milliValue(quantity) : value(quantity);
 }
 
-/** The amount as the API writes it. A size has a binary unit if it is a multiple of 1024. */
+/**
+ * Formats the amount of the ResourceQuota entry `name` as the API writes it. For CPU, `amount` is in millicores. A size
+ * in bytes gets a binary unit if it is a multiple of 1024.
+ */
 export function quantityOf(name: string, amount: number): Quantity {
   if (isCpu(name)) return formatQuantity(amount, false);
   return formatQuantity(amount * 1000, SIZES.test(name) && amount % 1024 === 0);

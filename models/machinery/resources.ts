@@ -139,7 +139,10 @@ export const STORED_RESOURCES: readonly ResourceNames[] = [...KNOWN_RESOURCES, .
 /** The resource with the definitions of custom resources. */
 export const DEFINITIONS: ResourceName = "customresourcedefinitions.apiextensions.k8s.io";
 
-/** The cluster-scoped built-in resources that are not among the known resources. */
+/**
+ * The names of the cluster-scoped built-in resources that clients can store although the models have no rules for them
+ * (those outside `KNOWN_RESOURCES`).
+ */
 const OF_CLUSTER: ReadonlySet<ResourceName> = new Set(
   OTHER_RESOURCES.filter(({ namespaced }) => !namespaced).map(({ name }) => name),
 );

@@ -81,24 +81,31 @@ export function conflict(resource: ResourceName, name: string, message: string =
 }
 
 /**
- * The object does not have the UID that the request requires (apiserver storage/interfaces.go, Preconditions.Check).
+ * Returns the Conflict error for an object that does not have the UID that the request requires (apiserver
+ * storage/interfaces.go, Preconditions.Check).
  */
 export function uidConflict(resource: ResourceName, name: string, wanted: string, found: string): Status {
   return conflict(resource, name, `Precondition failed: UID in precondition: ${wanted}, UID in object meta: ${found}`);
 }
 
-/** The object does not have the resourceVersion that the request requires. */
+/** Returns the Conflict error for an object that does not have the resourceVersion that the request requires. */
 export function versionConflict(resource: ResourceName, name: string, wanted: string, found: string): Status {
   const message = `Precondition failed: ResourceVersion in precondition: ${wanted}, ResourceVersion in object meta: ${found}`;
   return conflict(resource, name, message);
 }
 
-/** The version that the request asks for is compacted, or too old for the watch cache (NewResourceExpired). */
+/**
+ * Returns the error 410 Expired, for a request whose resource version is compacted, or too old for the watch cache
+ * (NewResourceExpired).
+ */
 export function expired(message: string): Status {
   return failure("Expired", 410, message);
 }
 
-/** The watch cache no longer has the events after a version (apiserver storage/cacher). */
+/**
+ * Returns the error 410 Expired for a version after which the watch cache no longer has all events (apiserver
+ * storage/cacher).
+ */
 export function tooOldResourceVersion(wanted: string | number, oldest: string | number): Status {
   return expired(`too old resource version: ${wanted} (${oldest})`);
 }
@@ -113,7 +120,10 @@ export interface FieldFailure {
   readonly message: string;
 }
 
-/** The object breaks rules of its kind. The message lists all errors, and each one is a cause (NewInvalid). */
+/**
+ * Returns the error 422 Invalid for an object that fails validation. The message lists all field errors, and each one
+ * is also a cause in the details (NewInvalid).
+ */
 export function invalid(resource: ResourceName, kind: string, name: string, errors: readonly FieldFailure[]): Status {
   const texts = [...new Set(errors.map(({ field, message }) => (field === "" ? message : `${field}: ${message}`)))];
   const text = texts.length === 1 ? texts[0]! : `[${texts.join(", ")}]`;
@@ -157,8 +167,8 @@ export function timeout(message: string, retryAfterSeconds = 0): Status {
 }
 
 /**
- * The request asks for a version that this server has not reached yet (apiserver storage/errors.go,
- * NewTooLargeResourceVersionError).
+ * Returns the error 504 Timeout for a request that asks for a resource version that this server has not reached yet
+ * (apiserver storage/errors.go, NewTooLargeResourceVersionError).
  */
 export function tooLargeResourceVersion(wanted: string | number, current: string | number): Status {
   return failure("Timeout", 504, `Timeout: Too large resource version: ${wanted}, current: ${current}`, {

@@ -82,7 +82,7 @@ function daysOf(year: number, month: number, day: number): number {
   );
 }
 
-/** The inverse of {@link daysOf}. */
+/** Converts a number of days since 1970-01-01 to a date of the Gregorian calendar: the inverse of {@link daysOf}. */
 function dateOf(days: number): readonly [year: number, month: number, day: number] {
   const z = days + 719_468;
   const era = Math.floor(z / 146_097);

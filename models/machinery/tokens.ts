@@ -52,7 +52,10 @@ export function claimsOfSecretToken(token: SecretToken): object {
   };
 }
 
-/** The inverse of {@link claimsOfSecretToken}. Returns null if the claims have another issuer. */
+/**
+ * Reads the service account and the name of the Secret from the JWT claims of a legacy service account token: the
+ * inverse of {@link claimsOfSecretToken}. Returns null if the claims have another issuer.
+ */
 export function secretTokenOf(claims: Readonly<Record<string, unknown>>): SecretToken | null {
   if (claims["iss"] !== SECRET_ISSUER) return null;
   const claim = (name: string) => String(claims[`${CLAIM}${name}`]);

@@ -1,6 +1,6 @@
 /**
- * A client that sends requests to services as its plans say, and keeps the results. Each plan has at most one request
- * in progress.
+ * A simulated client that sends traffic to Kubernetes Services, and keeps the results. Each of its plans describes a
+ * periodic series of requests, and has at most one request in progress.
  */
 import {
   type BootReading,
@@ -137,7 +137,10 @@ function nothingIsWritten(): never {
   throw new ModelBug("a traffic client writes nothing to disk");
 }
 
-/** Returns when the plan at index `at` begins its next request, or 0 if it has no requests left. */
+/**
+ * Returns the time at which a traffic client begins the next request of the series (plan) at index `at`, or 0 if that
+ * series has no requests left.
+ */
 function planDue({ config, begun, bootedAt }: TrafficClientState, at: number): Micros {
   const { startsAfterUs, everyUs, times } = config.plans[at]!;
   const count = begun[at]!;
@@ -212,8 +215,8 @@ function goOn(turn: ClientTurn, pending: TrafficPending): void {
 }
 
 /**
- * Opens a new flow with its own source port. The client uses its proxies in turn. An empty address means that of the
- * proxy's node.
+ * Opens a new TCP connection or UDP flow for a request, with its own source port. The client sends each new flow
+ * through the next of its nodes' proxies. An empty `address` means the address of that proxy's node.
  */
 function connect(turn: ClientTurn, plan: TrafficPlan, pending: TrafficPending, address: string): void {
   const { config } = turn;
@@ -284,8 +287,8 @@ function replied(turn: ClientTurn, pending: TrafficPending, { outcome, pod, peer
 }
 
 /**
- * Ends a request and stores its result. The flow is reused if the plan allows more requests on it and, for TCP, the
- * request was answered.
+ * Ends a request of a traffic client, and stores its result. Its connection or UDP flow is reused if it has carried
+ * fewer than `requestsPerFlow` requests and, for TCP, this request was answered.
  */
 function end(turn: ClientTurn, pending: TrafficPending, outcome: TrafficOutcome, pod: string): void {
   const { config } = turn;

@@ -36,7 +36,10 @@ export function answerOf(view: DnsView, domain: string, name: string, type: DnsT
   return ofService(view, domain, namespace, service, labels, asked, type);
 }
 
-/** Answers for a service (specification 2.3, 2.4). `front` has the labels before the service's name. */
+/**
+ * Answers a DNS query for a name of a Service (Kubernetes DNS specification 2.3, 2.4). `front` holds the DNS labels
+ * before the service's name, such as an endpoint's host name or `_port._protocol`.
+ */
 function ofService(
   view: DnsView,
   domain: string,

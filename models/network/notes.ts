@@ -1,6 +1,9 @@
 import { defineNote as define, noteNames } from "../kernel/index.ts";
 
-/** All notes of a DNS server. */
+/**
+ * The named observations (notes) that the simulated DNS server emits to record how it handled a query. Coverage reports
+ * count them.
+ */
 export const dnsNote = {
   notReady: define("dns/not-ready"),
   service: define("dns/service"),
@@ -13,7 +16,10 @@ export const dnsNote = {
   noData: define("dns/no-such-type"),
 } as const;
 
-/** All notes of a traffic client. */
+/**
+ * The named observations (notes) that the simulated client of Services emits to record what happened to its requests.
+ * Coverage reports count them.
+ */
 export const clientNote = {
   answered: define("traffic/answered"),
   refused: define("traffic/refused"),

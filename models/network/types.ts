@@ -181,7 +181,10 @@ export interface TrafficResult {
   readonly pod: Uid;
 }
 
-/** The connection or flow of datagrams that a plan uses. */
+/**
+ * The TCP connection or flow of UDP datagrams on which a traffic client currently sends one series of requests (a
+ * plan).
+ */
 export interface TrafficFlow {
   /** The proxy to which the flow's packets go. */
   readonly network: ProcessId;
@@ -219,7 +222,10 @@ export interface TrafficClientState {
   readonly requests: number;
   readonly ids: number;
   readonly ports: number;
-  /** For each plan, the number of requests begun, and its current flow. */
+  /**
+   * For each of the client's configured series of requests (plans), `begun` counts the requests begun so far, and
+   * `flows` holds the current connection or UDP flow.
+   */
   readonly begun: readonly number[];
   readonly flows: readonly (TrafficFlow | null)[];
   readonly pending: OrderedMap<TrafficPending>;

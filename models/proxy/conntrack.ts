@@ -6,7 +6,10 @@ import { note } from "./notes.ts";
 import { frontendKey, nodePortKey } from "./rules.ts";
 import type { Flow, Kernel, PortRule, ProxyConfig } from "./types.ts";
 
-/** A flow to remove, and why. */
+/**
+ * An entry of the conntrack table that kube-proxy removes: its key, and the named observation (note) that records the
+ * reason.
+ */
 interface Stale {
   readonly key: string;
   readonly note: Note;

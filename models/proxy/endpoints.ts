@@ -84,7 +84,10 @@ interface Named {
   readonly name: string;
 }
 
-/** The endpoints of a service port for each traffic policy. See the fields of the same names in `PortRule`. */
+/**
+ * The endpoints of a service port that a node may use under the traffic policy Cluster (`cluster`) and under Local
+ * (`local`), and whether any node has a usable endpoint (`hasAny`).
+ */
 interface Categories {
   readonly cluster: readonly Target[];
   readonly local: readonly Target[];

@@ -1,6 +1,9 @@
 import { defineNote as define, noteNames } from "../kernel/index.ts";
 
-/** All notes of a proxy. */
+/**
+ * The named observations (notes) that the simulated kube-proxy emits to record how it synced rules and handled packets.
+ * Coverage reports count them.
+ */
 export const note = {
   synced: define("proxy/sync/partial"),
   syncedFully: define("proxy/sync/full"),

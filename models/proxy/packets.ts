@@ -136,7 +136,10 @@ function stickyTarget(turn: ProxyTurn, rule: PortRule, tuple: Tuple, targets: re
   return targets.find((target) => targetKey(target) === known.target) ?? null;
 }
 
-/** Sends the packet to the node that has the address. Without such a node there is no answer. */
+/**
+ * Forwards a packet to the container runtime of the node that has the address of the endpoint `target`, or the packet's
+ * own destination if `target` is null. If no node has the address, the client gets no answer.
+ */
 function send(turn: ProxyTurn, client: ProcessId, packet: Packet, target: Target | null): void {
   const address = target?.ip ?? packet.tuple.destination;
   const port = target?.port ?? packet.tuple.destinationPort;
@@ -150,7 +153,10 @@ function send(turn: ProxyTurn, client: ProcessId, packet: Packet, target: Target
   turn.send(runtime, { kind: "netDeliver", packet, client, address, port });
 }
 
-/** Passes the answer back to the client. */
+/**
+ * Handles a runtime's reply to a forwarded packet: updates the flow in the conntrack table, and passes the reply back
+ * to the client.
+ */
 export function takeDelivered(
   turn: ProxyTurn,
   { packet, client, outcome, pod, peer }: Extract<NetworkMessage, { readonly kind: "netDelivered" }>,

@@ -78,7 +78,10 @@ function ingressIPs(loadBalancer: Json | undefined): readonly string[] {
   return (ingress ?? []).flatMap(({ ip = "", ipMode = "VIP" }) => (ip === "" || ipMode !== "VIP" ? [] : [ip]));
 }
 
-/** The keys in `Kernel.frontends` of a rule: one for each address and port that it serves. */
+/**
+ * Returns the keys under which the node's kernel looks up the rule of a service port (`Kernel.frontends`): one for each
+ * address and port that it serves, such as `TCP 10.96.0.1:80`, and one for its node port.
+ */
 export function frontendsOf(rule: PortRule): readonly string[] {
   const { protocol, port, clusterIP, externalIPs, loadBalancerIPs, nodePort } = rule;
   const addresses = [clusterIP, ...externalIPs, ...loadBalancerIPs];

@@ -13,7 +13,10 @@ export class ProxyTurn extends ApiClientTurn<ProxyTypes> {
     return this.state.config;
   }
 
-  /** Changes the kernel. The record also goes to the disk, from which a restarted proxy reads the same kernel. */
+  /**
+   * Applies a change to the rules, routes or flows in the node's kernel. The change is also written to the simulated
+   * disk, so that a restarted kube-proxy finds the same tables.
+   */
   change(record: KernelRecord): void {
     this.state.kernel = kernelWith(this.state.kernel, record);
     this.persist(record, false);

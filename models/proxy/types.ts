@@ -88,7 +88,7 @@ export interface Flow {
   readonly at: Micros;
 }
 
-/** The last endpoint of a client (the iptables module `recent`). */
+/** The endpoint that a client last used, and when, for ClientIP session affinity (the iptables module `recent`). */
 export interface Sticky {
   /** The endpoint, as `ip:port`. */
   readonly target: string;
@@ -97,7 +97,10 @@ export interface Sticky {
 
 /** The tables in the node's kernel. They survive a restart of kube-proxy, but not of the host. */
 export interface Kernel {
-  /** The host's boot count at the last write. */
+  /**
+   * The host's boot count when these tables were last written. If kube-proxy starts with another count, the host has
+   * rebooted, and the tables are cleared.
+   */
   readonly hostBoots: number;
   /** The rules of each service, by `namespace/name`. */
   readonly rules: OrderedMap<readonly PortRule[]>;

@@ -5,8 +5,9 @@ import { electionTimer } from "./timers.ts";
 import type { Application, RaftConfig, RaftDurable, RaftState, RaftTypes } from "./types.ts";
 
 /**
- * Raft 5.2: "When servers start up, they begin as followers". Term, vote, log and snapshot come from the disk. The
- * member learns everything else again (fig. 2: volatile state); commitIndex and lastApplied start at the snapshot.
+ * Starts a member as a follower. Raft 5.2: "When servers start up, they begin as followers". Term, vote, log and
+ * snapshot come from the disk. The member learns everything else again (fig. 2: volatile state); commitIndex and
+ * lastApplied start at the snapshot.
  */
 export function boot<App>(
   application: Application<App>,

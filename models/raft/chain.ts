@@ -28,7 +28,10 @@ function hex(hash: number): string {
   return HEX[hash >>> 24]! + HEX[(hash >>> 16) & 255]! + HEX[(hash >>> 8) & 255]! + HEX[hash & 255]!;
 }
 
-/** The hash after one more command. */
+/**
+ * Returns the running hash over all applied commands after one more command is applied at `index`. The raft suite
+ * compares members by this hash.
+ */
 export function chainHash(hash: number, command: string, index: Index): number {
   let mixed = Math.imul(hash ^ index, 0x9e3779b1);
   for (let i = 0; i < command.length; i++) mixed = Math.imul(mixed ^ command.charCodeAt(i), 0x01000193);

@@ -41,7 +41,10 @@ export function isVoter(configuration: Configuration, id: MemberId): boolean {
   return contains(configuration.voters, id) || contains(configuration.votersOutgoing, id);
 }
 
-/** Like Array.includes, which takes five times as long. A leader calls this at each step. */
+/**
+ * Whether `members` contains `id`. Array.includes takes five times as long, and a leader calls this function at each
+ * step.
+ */
 function contains(members: readonly MemberId[], id: MemberId): boolean {
   for (let i = 0; i < members.length; i++) if (members[i] === id) return true;
   return false;
@@ -125,8 +128,8 @@ function remove(members: MemberId[], member: MemberId): void {
 type Configurations = RaftState<unknown>["configurations"];
 
 /**
- * The configurations after entries were added to the log at `firstIndex`. The same array if none of them is a
- * configuration.
+ * Returns a member's list of membership configurations, extended by those among the entries that were appended to its
+ * log at `firstIndex`. Returns the same array if none of the entries is a configuration.
  */
 export function configurationsWith(
   configurations: Configurations,

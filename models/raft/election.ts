@@ -11,8 +11,9 @@ import { CANCEL_ELECTION, checkQuorumTimer, electionTimer, heartbeatTimer } from
 import type { Effects, LeaderState, MemberId, Progress, RaftState } from "./types.ts";
 
 /**
- * Raft 5.2: "If a follower receives no communication over a period of time called the election timeout, then it assumes
- * there is no viable leader and begins an election to choose a new leader".
+ * Handles the election timer by starting a pre-vote or an election, if this member may campaign. Raft 5.2: "If a
+ * follower receives no communication over a period of time called the election timeout, then it assumes there is no
+ * viable leader and begins an election to choose a new leader".
  */
 export function electionTimeout<App>(state: RaftState<App>, effects: Effects<App>): RaftState<App> {
   if (state.role === "leader") return state;
@@ -46,8 +47,9 @@ export function isStillNeeded<App>(state: RaftState<App>): boolean {
 }
 
 /**
- * Thesis 9.6: "a candidate only increments its term if it first learns from a majority of the cluster that they would be
- * willing to grant the candidate their votes". Neither term nor vote changes, so nothing is persisted.
+ * Starts a pre-vote, which asks the other voters whether they would elect this member. Thesis 9.6: "a candidate only
+ * increments its term if it first learns from a majority of the cluster that they would be willing to grant the
+ * candidate their votes". Neither term nor vote changes, so nothing is persisted.
  */
 export function becomePreCandidate<App>(state: RaftState<App>, effects: Effects<App>): RaftState<App> {
   const { config, currentTerm } = state;
@@ -103,8 +105,9 @@ function askForVotes<App>(
 }
 
 /**
- * Raft fig. 2, candidates: "If votes received from majority of servers: become leader". A candidate that can no longer
- * win becomes a follower until its timer fires (etcd raft, stepCandidate), so it can vote for another candidate.
+ * Counts one answer to this candidate's vote or pre-vote request. Raft fig. 2, candidates: "If votes received from
+ * majority of servers: become leader". A won pre-vote starts the election. A candidate that can no longer win becomes a
+ * follower until its timer fires (etcd raft, stepCandidate), so it can vote for another candidate.
  */
 export function countVote<App>(
   state: RaftState<App>,
@@ -129,9 +132,9 @@ export function countVote<App>(
 }
 
 /**
- * Raft fig. 2, leaders: "Upon election: send initial empty AppendEntries RPCs (heartbeat) to each server". Here the
- * first entry takes the heartbeat's place. Raft 8: "each leader commit[s] a blank no-op entry into the log at the start
- * of its term".
+ * Turns a candidate that has won its election into the leader, and appends a no-op entry. Raft 8: "each leader
+ * commit[s] a blank no-op entry into the log at the start of its term". Sending that entry takes the place of the first
+ * heartbeat. Raft fig. 2, leaders: "Upon election: send initial empty AppendEntries RPCs (heartbeat) to each server".
  */
 export function becomeLeader<App>(state: RaftState<App>, now: number, effects: Effects<App>): RaftState<App> {
   const { config, log, currentTerm } = state;

@@ -1,6 +1,9 @@
 import { defineNote as define, noteNames } from "../kernel/index.ts";
 
-/** All notes that a Raft member can emit, grouped by the rule that emits them. */
+/**
+ * The named observations (notes) that a Raft member emits to record which decisions it took, such as granting a vote,
+ * grouped by Raft rule. Coverage reports count them.
+ */
 export const note = {
   electionTimeout: define("election/timeout"),
   electionNotPromotable: define("election/not-promotable"),

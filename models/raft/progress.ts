@@ -22,7 +22,8 @@ function progressOf(
 }
 
 /**
- * Raft fig. 2: nextIndex is "initialized to leader last log index + 1", matchIndex "to 0".
+ * Creates the leader's replication state for a peer about whose log it knows nothing yet. Raft fig. 2: nextIndex is
+ * "initialized to leader last log index + 1", matchIndex "to 0".
  *
  * @param recentActive true for a new member: the leader must not step down before that member can answer (etcd raft,
  *   confchange.Changer.initProgress)

@@ -68,7 +68,11 @@ function reachedBy(
   return 0;
 }
 
-/** Raft 5.2: "A candidate wins an election if it receives votes from a majority of the servers in the full cluster". */
+/**
+ * Returns whether the votes so far win or lose an election, or leave it pending. A joint configuration needs a majority
+ * of both halves. Raft 5.2: "A candidate wins an election if it receives votes from a majority of the servers in the
+ * full cluster".
+ */
 export function voteResult(
   configuration: Configuration,
   votes: readonly { readonly from: MemberId; readonly granted: boolean }[],

@@ -73,10 +73,11 @@ export function handleReadIndex<App>(
 }
 
 /**
- * Thesis 6.4: "If the leader has not yet marked an entry from its current term committed, it waits until it has done so.
- * [...] The leader saves its current commit index in a local variable readIndex. [...] The leader needs to make sure it
- * hasn't been superseded by a newer leader: it issues a new round of heartbeats and waits for their acknowledgments from a
- * majority of the cluster."
+ * Starts a linearizable read at the leader. A sole voter, or a leader with a valid lease, needs no heartbeats for it.
+ * Thesis 6.4: "If the leader has not yet marked an entry from its current term committed, it waits until it has done
+ * so. [...] The leader saves its current commit index in a local variable readIndex. [...] The leader needs to make
+ * sure it hasn't been superseded by a newer leader: it issues a new round of heartbeats and waits for their
+ * acknowledgments from a majority of the cluster."
  */
 function admitRead<App>(state: RaftState<App>, read: PendingRead, now: number, effects: Effects<App>): RaftState<App> {
   if (isSoleVoter(state)) return answerOrHandBack(state, read, committedBySoleVoter(state), effects);
@@ -105,8 +106,9 @@ function isSoleVoter<App>(state: RaftState<App>): boolean {
 }
 
 /**
- * The last entry that a sole voter may have acknowledged. Until it commits an entry of its own term, that is the last
- * entry of the earlier terms. etcd raft uses the commit index, which may be older after a restart (etcd-io/raft#105).
+ * Returns the read index for a leader that is the only voter: the last entry that it may have acknowledged. Until it
+ * commits an entry of its own term, that is the last entry of the earlier terms. etcd raft uses the commit index, which
+ * may be older after a restart (etcd-io/raft#105).
  */
 function committedBySoleVoter<App>({ log, commitIndex, currentTerm }: RaftState<App>): Index {
   let index = lastIndex(log);
@@ -159,9 +161,9 @@ export function leaseHolds<App>(state: RaftState<App>, now: number, effects: Eff
 }
 
 /**
- * Acts on the latest round that a quorum has answered. It confirms the reads that came before that round, and extends
- * the lease to `start + election timeout / clock drift bound` (thesis fig. 6.3), where `start` is when the round was
- * sent.
+ * Confirms the leader's pending reads that arrived before the latest round of heartbeats that a quorum has answered.
+ * Also extends the leader's lease to `start + election timeout / clock drift bound` (thesis fig. 6.3), where `start` is
+ * when that round was sent.
  */
 export function confirmRounds<App>(state: RaftState<App>, effects: Effects<App>): RaftState<App> {
   const leader = state.leader!;

@@ -135,7 +135,10 @@ function pushAppend<App>(
   });
 }
 
-/** Raft fig. 13, InstallSnapshot. One message carries the whole snapshot. */
+/**
+ * Sends the leader's snapshot to a peer whose next entry is already compacted, and returns the peer's new progress
+ * (Raft fig. 13, InstallSnapshot). One message carries the whole snapshot.
+ */
 function sendSnapshot<App>(
   state: RaftState<App>,
   leader: LeaderState,

@@ -32,7 +32,10 @@ export function takeSnapshotWhenDue<App>(state: RaftState<App>, effects: Effects
   });
 }
 
-/** Raft fig. 13, InstallSnapshot 1: "Reply immediately if term < currentTerm". */
+/**
+ * Rejects a snapshot from a leader of an older term. Raft fig. 13, InstallSnapshot 1: "Reply immediately if term <
+ * currentTerm".
+ */
 export function refuseStaleSnapshot<App>(state: RaftState<App>, from: MemberId, effects: Effects<App>): RaftState<App> {
   effects.push(note.snapshotRefusedStaleTerm);
   return replySnapshot(state, from, 0, 0, effects);
@@ -57,9 +60,10 @@ export function handleInstallSnapshot<App>(
 }
 
 /**
- * Raft fig. 13, InstallSnapshot 6: "If existing log entry has same index and term as snapshot's last included entry,
- * retain log entries following it". 7 and 8: else "discard the entire log" and "reset state machine using snapshot
- * contents (and load snapshot's cluster configuration)".
+ * Installs the leader's snapshot at a follower, unless the follower already has the entries that it covers. Raft fig.
+ * 13, InstallSnapshot 6: "If existing log entry has same index and term as snapshot's last included entry, retain log
+ * entries following it". 7 and 8: else "discard the entire log" and "reset state machine using snapshot contents (and
+ * load snapshot's cluster configuration)".
  */
 function restore<App>(state: RaftState<App>, snapshot: Snapshot<App>, effects: Effects<App>): RaftState<App> {
   if (snapshot.index <= state.commitIndex) {

@@ -12,9 +12,9 @@ import type {
 } from "./types.ts";
 
 /**
- * The fields that {@link update} may change. One object literal builds every state, with its fields in one order. A
- * spread takes 25 times as long (550 ns instead of 22 ns, V8 11.3), and states of several shapes slow down everything
- * that reads them.
+ * The fields of a Raft member's state that {@link update} may replace: all but `config`. Every state is built by one
+ * object literal, with its fields in one order, because a spread takes 25 times as long (550 ns instead of 22 ns, V8
+ * 11.3), and states of several shapes slow down everything that reads them.
  */
 type Changes<App> = Partial<Omit<RaftState<App>, "config">>;
 

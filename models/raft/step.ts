@@ -202,7 +202,8 @@ function request<App>(
 }
 
 /**
- * Applies what is committed, compacts, answers reads, and finishes a change of configuration, until nothing is left.
+ * Does the work that follows each input of a Raft member, until none is left: applies committed entries, takes a
+ * snapshot if one is due, answers waiting reads, and finishes a membership change.
  */
 function settle<App>(
   application: Application<App>,

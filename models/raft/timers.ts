@@ -15,7 +15,10 @@ export const CANCEL_HEARTBEAT: CancelTimer = cancel(HEARTBEAT_TIMER);
 export const CANCEL_CHECK_QUORUM: CancelTimer = cancel(CHECK_QUORUM_TIMER);
 export const CANCEL_TRANSFER: CancelTimer = cancel(TRANSFER_TIMER);
 
-/** Raft 5.2: "election timeouts are chosen randomly from a fixed interval". The simulator draws the number. */
+/**
+ * Returns the effect that sets the election timer. The simulator draws its duration between the configured bounds. Raft
+ * 5.2: "election timeouts are chosen randomly from a fixed interval".
+ */
 export function electionTimer(config: RaftConfig): SetTimer {
   return {
     kind: "setTimer",
@@ -25,17 +28,26 @@ export function electionTimer(config: RaftConfig): SetTimer {
   };
 }
 
-/** Raft 5.2: "Leaders send periodic heartbeats to all followers in order to maintain their authority". */
+/**
+ * Returns the effect that sets the leader's timer for its next heartbeats. Raft 5.2: "Leaders send periodic heartbeats
+ * to all followers in order to maintain their authority".
+ */
 export function heartbeatTimer(config: RaftConfig): SetTimer {
   return fixed(HEARTBEAT_TIMER, config.heartbeatIntervalUs);
 }
 
-/** Thesis 6.2: "A leader steps down if an election timeout elapses without a successful round of heartbeats". */
+/**
+ * Returns the effect that sets the leader's timer for its next check that a quorum is active. Thesis 6.2: "A leader
+ * steps down if an election timeout elapses without a successful round of heartbeats".
+ */
 export function checkQuorumTimer(config: RaftConfig): SetTimer {
   return fixed(CHECK_QUORUM_TIMER, config.electionTimeoutUs);
 }
 
-/** Thesis 3.10: "If leadership transfer does not complete after about an election timeout, the prior leader aborts". */
+/**
+ * Returns the effect that sets the leader's timer for aborting a leadership transfer. Thesis 3.10: "If leadership
+ * transfer does not complete after about an election timeout, the prior leader aborts".
+ */
 export function transferTimer(config: RaftConfig): SetTimer {
   return fixed(TRANSFER_TIMER, config.electionTimeoutUs);
 }

@@ -8,8 +8,8 @@ import { CANCEL_TRANSFER, transferTimer } from "./timers.ts";
 import type { Effects, MemberId, RaftState } from "./types.ts";
 
 /**
- * Thesis 3.10: the leader stops accepting proposals, brings the target's log up to date, and asks it to start an
- * election at once.
+ * Handles a request to transfer leadership to the voter `to`. The leader stops accepting proposals, brings the target's
+ * log up to date, and asks it to start an election at once (thesis 3.10).
  */
 export function requestTransfer<App>(
   state: RaftState<App>,
@@ -33,9 +33,10 @@ export function requestTransfer<App>(
 }
 
 /**
- * Thesis 3.10: "The prior leader fully updates the target server's log to match its own [...], then sends a TimeoutNow
- * request". Members will not ignore the election that follows, so leases of this term are not safe any more. That holds
- * even if the transfer fails, because the request may be delayed.
+ * Sends TimeoutNow to the target of a leadership transfer once it has caught up. Thesis 3.10: "The prior leader fully
+ * updates the target server's log to match its own [...], then sends a TimeoutNow request". Members will not ignore the
+ * election that follows, so lease reads are no longer safe in this term. That holds even if the transfer fails, because
+ * the request may be delayed.
  */
 export function sendTimeoutNowWhenCaughtUp<App>(state: RaftState<App>, effects: Effects<App>): RaftState<App> {
   const { leader } = state;
@@ -69,7 +70,10 @@ export function abortTransferTo<App>(state: RaftState<App>, effects: Effects<App
   return transferTimeout(state, effects);
 }
 
-/** Thesis 3.10: the target "starts a new election (incrementing its term and becoming a candidate)", without a pre-vote. */
+/**
+ * Handles a TimeoutNow message at the target of a leadership transfer. Thesis 3.10: the target "starts a new election
+ * (incrementing its term and becoming a candidate)", without a pre-vote.
+ */
 export function handleTimeoutNow<App>(state: RaftState<App>, effects: Effects<App>): RaftState<App> {
   if (state.role === "leader" || !mayCampaign(state)) {
     effects.push(note.transferIgnored);

@@ -77,11 +77,20 @@ export interface Progress {
    * several appends without waiting. `snapshot`: it waits until the peer has installed a snapshot.
    */
   readonly mode: "probe" | "replicate" | "snapshot";
-  /** In `probe`: an append was sent and not yet answered. */
+  /**
+   * Whether the leader waits for the answer to an append before it sends another. This applies in `probe` mode, in
+   * which the leader is still searching for where the logs match.
+   */
   readonly paused: boolean;
-  /** In `replicate`: the last index of each append that is under way, oldest first. */
+  /**
+   * The last index of each unanswered append to the peer, oldest first. This applies in `replicate` mode, in which the
+   * leader sends several appends without waiting.
+   */
   readonly inflight: readonly Index[];
-  /** In `snapshot`: the index of the snapshot that was sent. */
+  /**
+   * The index of the snapshot that the leader has sent to the peer, while it waits for the peer to install it
+   * (`snapshot` mode).
+   */
   readonly pendingSnapshot: Index;
   /** The latest heartbeat round that the peer has answered. */
   readonly ackedRound: number;
@@ -96,7 +105,10 @@ export interface PendingRead {
   readonly from: MemberId;
   /** The leader's commitIndex when the read arrived; -1: not known yet. */
   readonly readIndex: Index;
-  /** The heartbeat round that a quorum must answer; -1: none. */
+  /**
+   * The number of the leader's round of heartbeats that a quorum must answer to confirm this read, or -1 if the read
+   * waits for no round.
+   */
   readonly round: number;
 }
 
@@ -113,8 +125,8 @@ export interface LeaderState {
   /** The number of the latest heartbeat round. */
   readonly round: number;
   /**
-   * For lease reads: when the rounds were sent that no quorum has answered yet. `roundSentAt[i]` belongs to round
-   * `round - length + 1 + i`.
+   * The send times of the heartbeat rounds that no quorum has answered yet, from which the leader computes its lease
+   * for reads. `roundSentAt[i]` belongs to round `round - length + 1 + i`.
    */
   readonly roundSentAt: readonly Micros[];
   /** Lease reads are safe before this local monotonic time. */
@@ -126,7 +138,7 @@ export interface LeaderState {
   readonly leaseForfeited: boolean;
 }
 
-/** The state in memory. */
+/** The in-memory state of one Raft member, including its log and the state of the replicated application. */
 export interface RaftState<App> {
   readonly config: RaftConfig;
   readonly role: "follower" | "preCandidate" | "candidate" | "leader";
@@ -303,5 +315,8 @@ export interface RaftTypes<App> extends MachineTypes {
   readonly config: RaftConfig;
 }
 
-/** The effects of one step. Rules append to the list, and change nothing else. */
+/**
+ * The list that collects the effects of one step of a Raft member, such as messages, disk writes and timers. The
+ * functions that implement Raft's rules append to it, and mutate nothing else.
+ */
 export type Effects<App> = Effect<RaftTypes<App>>[];

@@ -8,7 +8,10 @@ import {
   type RuntimeContainer,
 } from "./types.ts";
 
-/** The first configured behaviour that matches an image, or else the default. */
+/**
+ * Returns the description of how the simulated program in an image behaves, such as when it is ready and when it exits:
+ * the first configured one that matches the image, or else the default.
+ */
 export function behaviourOf({ behaviours }: RuntimeConfig, image: ImageName): Behaviour {
   for (const behaviour of behaviours) if (matches(behaviour.image, image)) return behaviour;
   return DEFAULT_BEHAVIOUR;
@@ -44,7 +47,11 @@ export function ownEnd(
   return mustEnd === "init" || (isTask && exitsAfterUs === 0) ? now + sleepsUs : 0;
 }
 
-/** The exit code of a container that ends by itself. An init container succeeds after its first attempts have failed. */
+/**
+ * Returns the exit code of a container that exits by itself: the one that its pod specifies, or else the one configured
+ * for its image. An init container whose image is configured to fail `exitsTimes` times exits with 0 after those
+ * attempts.
+ */
 export function ownExitCode({ exitCode, exitsTimes }: Behaviour, { attempt, mustEnd, ends }: RuntimeContainer): number {
   return ends?.exitCode ?? (mustEnd === "init" && exitsTimes > 0 && attempt >= exitsTimes ? 0 : exitCode);
 }

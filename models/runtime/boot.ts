@@ -4,7 +4,10 @@ import { note } from "./notes.ts";
 import { RuntimeTurn } from "./turn.ts";
 import type { RuntimeConfig, RuntimeDurable, RuntimeTypes } from "./types.ts";
 
-/** Starts the daemon. Which containers still run depends on whether the host has restarted, and on the plugin. */
+/**
+ * Starts the container runtime's daemon from its state on disk. No container survives a reboot of the host. Whether
+ * containers survive a restart of the daemon alone depends on the runtime: Docker, containerd or rkt.
+ */
 export function boot(durable: RuntimeDurable, config: RuntimeConfig, reading: BootReading): Step<RuntimeTypes> {
   const turn = new RuntimeTurn(reading, {
     kind: "runtime",
@@ -44,8 +47,8 @@ function hostRestarted(turn: RuntimeTurn): void {
 }
 
 /**
- * Handles a restart of the daemon. Containers kept running while it was down, and some have exited in the meantime. The
- * plugin decides whether the others survive the restart.
+ * Handles a restart of the container runtime's daemon. Containers kept running while it was down, and some have exited
+ * in the meantime. Whether the others survive the restart depends on the runtime: Docker, containerd or rkt.
  */
 function daemonRestarted(turn: RuntimeTurn): void {
   for (const container of turn.state.containers) {

@@ -1,6 +1,9 @@
 import { defineNote as define, noteNames } from "../kernel/index.ts";
 
-/** All notes of a runtime. */
+/**
+ * The named observations (notes) that the simulated container runtime emits to record what it did, such as restarting
+ * its daemon. Coverage reports count them.
+ */
 export const note = {
   hostRestarted: define("runtime/boot/host-restarted"),
   daemonRestarted: define("runtime/boot/containers-went-on"),

@@ -3,7 +3,10 @@ import { docker } from "./plugins/docker.ts";
 import { rkt } from "./plugins/rkt.ts";
 import type { RuntimeConfig, RuntimeContainer, RuntimeName } from "./types.ts";
 
-/** The differences between the runtimes. Each has a small file in `plugins/`. */
+/**
+ * The behaviour in which the simulated container runtimes (Docker, containerd and rkt) differ. Each implements this
+ * interface in a small file in `plugins/`.
+ */
 export interface RuntimePlugin {
   readonly name: RuntimeName;
   /** The unit that the kubelet restarts when one container has exited: that container, or the whole pod. */

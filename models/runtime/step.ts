@@ -151,7 +151,10 @@ function later(turn: RuntimeTurn, from: ProcessId, id: RequestId, request: CriRe
   turn.state.operations = [...turn.state.operations, { id, from, request, dueNow: dueAfter(turn.now, us) }];
 }
 
-/** Lists all pods, in the order of their first sandbox, unless nothing has changed since `sinceVersion`. */
+/**
+ * Answers the kubelet's request to list all pods, in the order of their first sandbox. If the runtime's count of
+ * changes is still `sinceVersion`, the answer only says that nothing has changed.
+ */
 function list(turn: RuntimeTurn, from: ProcessId, id: RequestId, sinceVersion: number): void {
   if (sinceVersion === turn.state.version) {
     turn.note(note.listUnchanged);

@@ -122,7 +122,10 @@ function nextDue({ containers, operations }: RuntimeState): number {
   return due;
 }
 
-/** The time `us` from now; never 0, which means "not due". */
+/**
+ * Returns the time `us` microseconds after `now`, for use as a deadline. The result is at least 1, because a deadline
+ * of 0 means that none is set.
+ */
 export function dueAfter(now: number, us: number): number {
   return Math.max(1, now + us);
 }

@@ -106,7 +106,10 @@ export interface ProgramEnd {
    * Job.
    */
   readonly mustEnd?: "init" | "job";
-  /** How long the container's command sleeps. */
+  /**
+   * The time for which the container's command sleeps. A container that must exit, such as an init container, runs this
+   * long unless its pod or image specifies another time.
+   */
   readonly sleepsUs?: Micros;
   /**
    * The exit that a pod annotation specifies, which overrides the behaviour of the image. An `afterUs` of 0 means that
@@ -173,7 +176,10 @@ export type CriRequest =
   | { readonly kind: "status" }
   /** Sets the CIDR from which new pods get their IPs (CRI UpdateRuntimeConfig). */
   | { readonly kind: "updateRuntimeConfig"; readonly podCIDR: string }
-  /** Lists all pods and images, unless the runtime's version is still `sinceVersion`. */
+  /**
+   * A request for all pods and images of the runtime. If the runtime's count of changes is still `sinceVersion`, the
+   * answer only says that nothing has changed.
+   */
   | { readonly kind: "list"; readonly sinceVersion: number }
   | { readonly kind: "pullImage"; readonly podUid: Uid; readonly image: ImageName }
   | {
@@ -331,7 +337,7 @@ export interface RuntimeState {
   readonly incarnation: number;
   readonly version: number;
   readonly sandboxes: readonly RuntimeSandbox[];
-  /** The pod's containers, in the order of their creation. */
+  /** The containers of all pods on the node, in the order of their creation. */
   readonly containers: readonly RuntimeContainer[];
   readonly images: readonly ImageName[];
   /** The number of ids given to sandboxes and containers since the boot. */
@@ -342,7 +348,10 @@ export interface RuntimeState {
   readonly operations: readonly Operation[];
   /** The names of containers whose creation is in progress. */
   readonly reserved: readonly string[];
-  /** How many creations of each container have stalled, for {@link Behaviour.createStalls}. */
+  /**
+   * For each container, how many attempts to create it have hung so far. An attempt hangs until this count reaches
+   * {@link Behaviour.createStalls} of the container's image.
+   */
   readonly stalled: readonly { readonly podUid: Uid; readonly container: string; readonly times: number }[];
   /** When the timer fires, or 0 if it is not set. */
   readonly timerNow: Micros;

@@ -24,7 +24,10 @@ import type { Decision, Nominator, QueuedPod } from "./types.ts";
 /** The name of the timer that fires when the current scheduling attempt ends. */
 export const ATTEMPT_TIMER = "attempt";
 
-/** Pops the next pod and takes a snapshot (ScheduleOne). The decision follows when the timer fires. */
+/**
+ * Starts a scheduling attempt: takes the next pod from the queue, and a snapshot of the nodes (ScheduleOne). The node
+ * is chosen later, when the timer for the attempt's duration fires.
+ */
 export function startAttempt(turn: SchedulerTurn): void {
   const { state } = turn;
   while (state.attempt === null && state.bindings.size < state.config.bindingsMax) {
@@ -128,7 +131,11 @@ function scheduled(turn: SchedulerTurn, profile: Profile, queued: QueuedPod, pod
   startBinding(turn, queued, pod, node.name, writes);
 }
 
-/** Assumes the volumes of a pod. Returns what must be written before the pod is bound (RunReservePluginsReserve). */
+/**
+ * Records in the scheduler's assume cache how a pod's claims will be bound on its chosen node, so that no other pod
+ * takes the same volumes. Returns the claims and volumes that must be written before the pod is bound
+ * (RunReservePluginsReserve).
+ */
 function reserveVolumes(
   turn: SchedulerTurn,
   profile: Profile,

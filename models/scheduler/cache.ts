@@ -98,7 +98,10 @@ function withPod(cache: SchedulerCache, uid: Uid, info: PodInfo, node: string, a
   return withNode(copyWith(cache, { pods }), node, known?.node ?? null, [...(known?.pods ?? NO_PODS), info]);
 }
 
-/** Replaces a node under a new generation, and drops it if it neither exists nor has pods. */
+/**
+ * Replaces a node and its pods in the scheduler's cache, and gives the node the next generation number, so that the
+ * next snapshot copies it. A node that neither exists nor has pods is dropped.
+ */
 function withNode(cache: SchedulerCache, name: string, node: Node | null, pods: readonly PodInfo[]): SchedulerCache {
   const before = mapGet(cache.nodes, name);
   const generation = cache.generation + 1;

@@ -13,7 +13,7 @@ export type RequestTag = {
   readonly of: "binding" | "preemption" | "nobody";
   /** The UID of the pod that is being bound, or of the preemptor. */
   readonly uid: string;
-  /** The number of the decision that has caused a preemption. */
+  /** The sequence number of the scheduling decision that started the preemption for which this request is made. */
   readonly number: number;
 };
 

@@ -96,7 +96,9 @@ export interface ClusterEvent {
 }
 
 export type EventResource =
-  /** An `assignedPod` has a node, an `unscheduledPod` has none. */
+  /**
+   * The subject of a cluster event: `assignedPod` is a pod that has a node, and `unscheduledPod` is one that has none.
+   */
   | "assignedPod"
   | "unscheduledPod"
   | "node"
@@ -150,7 +152,10 @@ export interface SchedulingQueue {
   readonly backoff: OrderedMap<string>;
   /** Keys of pods, the longest wait first; gated pods are last. */
   readonly unschedulable: OrderedMap<string>;
-  /** Pods that are being tried, and the events since, by sequence number. */
+  /**
+   * The pods whose scheduling attempt is in progress, interleaved with the cluster events that have occurred since they
+   * left the queue, by sequence number. After a failed attempt, these events decide whether the pod is retried.
+   */
   readonly inFlight: OrderedMap<InFlight>;
   /** The sequence number in `inFlight` of each pod that is being tried, by UID. */
   readonly inFlightPods: OrderedMap<string>;
@@ -337,7 +342,10 @@ export interface SchedulerState {
   readonly preemptions: OrderedMap<Preemption>;
   /** The number of Events created so far. */
   readonly events: number;
-  /** When the queue timer is due; 0 if it is not set. */
+  /**
+   * The time at which the scheduler's timer fires to retry waiting pods, or to time out a binding that waits for its
+   * volumes. 0 if the timer is not set.
+   */
   readonly wakeAt: Micros;
 }
 

@@ -13,8 +13,8 @@ const NONE: readonly Outcome[] = [];
 const NO_LEASES: readonly LeaseId[] = [];
 
 /**
- * The store as Raft's application, for one step. It collects the responses for which calls wait at this member,
- * whichever member has proposed the commands.
+ * The adapter through which Raft applies committed commands to the key-value store, during one step of a member. It
+ * collects the responses for the client calls that wait at this member, whichever member has proposed the commands.
  */
 export class Applying implements Application<StoreState> {
   readonly initial: StoreState = INITIAL_STORE;

@@ -51,7 +51,10 @@ export function commitBackend(turn: MemberTurn, sync: boolean): void {
   turn.note(note.backendCommitted);
 }
 
-/** etcd, batchTx: the backend commits after a number of commands, or after some time. */
+/**
+ * Writes the store's content to its on-disk database (the backend) once enough commands have been applied since the
+ * last write. With fewer commands, sets a timer for the write (etcd, batchTx).
+ */
 export function commitWhenDue(turn: MemberTurn): void {
   const { config, server } = turn.state;
   const uncommitted = turn.store.consistentIndex - server.committedIndex;

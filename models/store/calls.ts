@@ -126,7 +126,10 @@ export function refuseWithoutLeadership(turn: MemberTurn, asker: Asker, id: Requ
   turn.refuse(asker, id, known ? "notLeader" : "noLeader");
 }
 
-/** Registers a call that will be answered later. See {@link Wait} for the parameters. */
+/**
+ * Registers a call that the member will answer later, or fail after the request timeout. `what` says what the call
+ * waits for, such as a command being applied or a leadership transfer. See {@link Wait} for the other parameters.
+ */
 export function wait(
   turn: MemberTurn,
   asker: Asker,

@@ -35,8 +35,9 @@ export function scrub(state: StoreState): StoreState {
 }
 
 /**
- * The keys that may have history to remove: those that changed after the revision of the last scrub, or at it, because
- * that scrub kept the tombstones of its own revision.
+ * Returns the keys whose old versions a compaction at `compactRevision` may have to remove: those that changed since
+ * the revision up to which history was last removed. Changes at that revision itself count, because its tombstones were
+ * kept.
  */
 function changedKeys({ events, eventsFrom }: StoreState, compactRevision: Revision): ReadonlySet<Key> {
   const keys = new Set<Key>();
@@ -61,7 +62,10 @@ function withoutHistory(
   return left;
 }
 
-/** The position of the oldest version that a request can still ask for (etcd, keyIndex.compact and keep). */
+/**
+ * Returns the index of the oldest of a key's versions that must be kept after a compaction at `compactRevision`,
+ * because a request can still ask for it (etcd, keyIndex.compact and keep).
+ */
 function firstKept(versions: readonly KeyValue[], compactRevision: Revision): number {
   const position = positionAt(versions, compactRevision);
   if (position < 0) return 0;

@@ -114,8 +114,8 @@ function renew(turn: MemberTurn, asker: Asker, id: RequestId, leaseId: LeaseId):
 }
 
 /**
- * Completes a renewal after the command that clears the lease's checkpoint has been applied. The renewal fails if the
- * lease or this member's leadership has ended in the meantime.
+ * Completes a lease renewal that had to wait for a log command to clear the lease's recorded remaining TTL (its
+ * checkpoint). The renewal fails if the lease or this member's leadership has ended in the meantime.
  */
 export function renewAfterCheckpoint(turn: MemberTurn, { asker, id, lease }: Wait): void {
   if (!isPrimary(turn)) turn.refuse(asker, id, "leaderChanged");

@@ -15,8 +15,9 @@ export function isPrimary({ state: { raft, server } }: MemberTurn): boolean {
 }
 
 /**
- * Whether Raft has ticked within the last three ticks (etcd, isActive). If it has not, because the member was paused or
- * its disk hung, another member may lead by now. A member that is only cut off is active.
+ * Whether one of this member's Raft timers has fired, or it has become leader, within the last three heartbeat
+ * intervals (etcd, isActive). If not, the member was paused or its disk hung, and another member may lead by now. A
+ * member that is only partitioned counts as active.
  */
 export function isActive({ now, state: { config, tickedAt } }: MemberTurn): boolean {
   return now - tickedAt < 3 * config.raft.heartbeatIntervalUs;
@@ -34,8 +35,9 @@ export function leadershipChanged(turn: MemberTurn): void {
 }
 
 /**
- * A new leader takes over the leases when it has applied the first entry of its term. By then it has applied everything
- * that earlier leaders committed, checkpoints included (etcd, applyEntryNormal).
+ * Makes a new leader start counting down the leases, once it has applied the first entry of its term. By then it has
+ * applied everything that earlier leaders committed, including the recorded remaining TTLs (checkpoints) of leases
+ * (etcd, applyEntryNormal).
  */
 export function takeOverLeases(turn: MemberTurn): void {
   const { leader, log, lastApplied, currentTerm } = turn.state.raft;
@@ -148,7 +150,11 @@ export function leasesApplied(
   server.lessor = { ...server.lessor, clocks: inOrder([...kept, ...come]) };
 }
 
-/** Looks for leases that have expired, or that are due for a checkpoint. */
+/**
+ * Handles the leader's periodic lease timer: proposes to revoke the leases that have expired, and to record the
+ * remaining TTL of those that are due for such a checkpoint. A leader that may have been paused first confirms its
+ * leadership with a quorum.
+ */
 export function leaseTimer(turn: MemberTurn): void {
   const { config, raft, server } = turn.state;
   if (raft.leader === null) return;

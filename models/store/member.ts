@@ -55,7 +55,10 @@ import {
   syncTimer,
 } from "./watchers.ts";
 
-/** A member starts with Raft's state from its disk and the store's content from the backend. All else begins empty. */
+/**
+ * Starts a store member from its disk: Raft's state, and the keys and leases as last committed to its database (the
+ * backend). All other state, such as watchers and waiting calls, begins empty.
+ */
 export function boot(
   rules: MemberRules,
   durable: StoreDurable,
@@ -121,7 +124,10 @@ function hasReply(effects: readonly Effect<RaftTypes<StoreState>>[]): boolean {
   return false;
 }
 
-/** The input if it is for Raft, else null. */
+/**
+ * Returns a store member's input if it is a message or timer for the member's Raft, and null if the store handles it
+ * itself.
+ */
 function raftInput(input: Input<MemberTypes>): Input<RaftTypes<StoreState>> | null {
   switch (input.kind) {
     case "receive":
@@ -232,8 +238,8 @@ function timerFired(turn: MemberTurn, name: string): void {
 }
 
 /**
- * Runs the store's follow-up rules for each Raft step of this turn, and ends the turn. Those rules may send requests to
- * Raft, which add further steps.
+ * Ends a step of a store member. For each step that its Raft has taken in it, the store first reacts to the result, for
+ * example by answering calls. These reactions may send requests to Raft, which add further Raft steps.
  */
 function finish(turn: MemberTurn): Step<MemberTypes> {
   for (let i = 0; i < turn.raftSteps.length; i++) followUp(turn, turn.raftSteps[i]!);

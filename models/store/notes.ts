@@ -1,6 +1,9 @@
 import { defineNote as define, noteNames } from "../kernel/index.ts";
 
-/** All notes that a store member can emit in addition to Raft's, grouped by the rule that emits them. */
+/**
+ * The named observations (notes) that a store member emits, in addition to Raft's, to record which decisions it took.
+ * Coverage reports count them.
+ */
 export const note = {
   callRefused: define("store/call/refused"),
   callForwarded: define("store/call/forwarded"),
@@ -53,5 +56,5 @@ export const note = {
   watchResumedFromInstalledState: define("store/watch/behind-by-installed-state"),
 } as const;
 
-/** The names of all notes of a store member, in declaration order. */
+/** The names of all observations (notes) that a store member can emit for coverage reports, in declaration order. */
 export const STORE_NOTES: readonly string[] = noteNames(note);

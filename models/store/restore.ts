@@ -2,9 +2,9 @@ import { copyOfStore, INITIAL_STORE } from "./state.ts";
 import type { StoreState } from "./types.ts";
 
 /**
- * The content after a restart from the backend (etcd, mvcc.store.restore). The backend does not hold the current
- * revision: it is that of the last change. If a compaction has removed that change, it is the revision of the
- * compaction; without this rule the revision would go back (etcd#17780).
+ * Returns the store's content after a restart from its on-disk database, with the current revision recomputed (etcd,
+ * mvcc.store.restore). The database does not hold that revision: it is that of the last change or, if a compaction has
+ * removed that change, that of the compaction. Without this rule the revision would go back (etcd#17780).
  */
 export function restore(content: StoreState): StoreState {
   const { events, eventsFrom, compactRevision } = content;

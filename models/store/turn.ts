@@ -23,7 +23,10 @@ import type {
   Watcher,
 } from "./types.ts";
 
-/** The result of one Raft step, passed to the store's follow-up rules. */
+/**
+ * The result of one step of a member's embedded Raft: its state before and after, its replies, and the responses of the
+ * applied commands. The store reacts to it afterwards, for example by answering calls.
+ */
 export interface RaftStep {
   readonly before: RaftState<StoreState>;
   readonly after: RaftState<StoreState>;
@@ -45,7 +48,10 @@ export type MemberDraft = Draft<Omit<MemberState, "server">> & { readonly server
 export class MemberTurn extends Turn<MemberTypes> {
   declare readonly state: MemberDraft;
   declare readonly rules: MemberRules;
-  /** The steps of Raft in this turn, oldest first. `member.ts` runs the rules that follow from each. */
+  /**
+   * The steps that the embedded Raft has taken while the member handles the current input, oldest first. `member.ts`
+   * runs the store's reaction to each.
+   */
   declare readonly raftSteps: RaftStep[];
   readonly #watchers: readonly Watcher[];
 
@@ -61,7 +67,10 @@ export class MemberTurn extends Turn<MemberTypes> {
     return this.state.raft.application;
   }
 
-  /** Replaces the store's content by one that answers every request in the same way. */
+  /**
+   * Replaces the store's content without a log command, as when compacted history is removed. The new content must
+   * answer every request in the same way as the old.
+   */
   replaceStore(store: StoreState): void {
     this.state.raft = this.rules.withApplication(this.state.raft, store);
   }

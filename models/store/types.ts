@@ -137,7 +137,10 @@ export interface LeaseTimeToLiveRequest {
   readonly id: LeaseId;
 }
 
-/** Rewrites the backend of the member that is asked. */
+/**
+ * A request to defragment the on-disk database (the backend) of the member that receives it. The model only commits and
+ * syncs the backend.
+ */
 export interface DefragmentRequest {
   readonly kind: "defragment";
 }
@@ -393,7 +396,10 @@ export interface Asker {
   readonly process: ProcessId;
 }
 
-/** A call that is answered later: when its command is applied, when the leader answers, or as `what` says. */
+/**
+ * A call that a member has accepted and will answer later. `what` says what it waits for: its command being applied,
+ * the leader's answer to a forwarded lease call, a leadership transfer, or a delayed lease renewal.
+ */
 export interface Wait {
   readonly id: RequestId;
   readonly asker: Asker;
@@ -410,7 +416,10 @@ export interface Wait {
   readonly transferee: MemberId | null;
 }
 
-/** A linearizable read, or a renewal that needs a quorum first. */
+/**
+ * A request that waits until a quorum has confirmed the leader: a linearizable read, or a lease renewal at a leader
+ * that may have been deposed.
+ */
 export interface WaitingRead {
   readonly id: RequestId;
   readonly asker: Asker;
@@ -466,8 +475,8 @@ export interface Watcher {
    */
   readonly synced: boolean;
   /**
-   * The first revision whose events the watcher may still receive. A synced watcher also receives no events that have
-   * already been applied.
+   * The first revision whose events the watcher may still receive. A watcher that has caught up (`synced`) only gets
+   * the events of commands applied from now on, even if this revision is older.
    */
   readonly nextRevision: Revision;
   /** The sequence number of the next response on the watcher's stream. */
@@ -508,7 +517,10 @@ export interface MemberState {
   readonly config: MemberConfig;
   readonly raft: RaftState<StoreState>;
   readonly server: ServerState;
-  /** Local monotonic time at which one of Raft's timers last fired, or at which the leadership last changed. */
+  /**
+   * The local monotonic time at which one of the member's Raft timers last fired, or at which it booted or became
+   * leader. A leader uses it to notice that it may have been paused.
+   */
   readonly tickedAt: Micros;
 }
 
@@ -544,7 +556,10 @@ export interface MemberConfig {
   readonly watchWindow: number;
   /** The maximum number of revisions in one catch-up batch for a watcher that is behind [1,000]. */
   readonly watchBatchRevisionsMax: number;
-  /** How many events one fragment has. etcd goes by bytes [1.5 MB]. */
+  /**
+   * The number of events in one fragment, when a large watch response is split for a watch that allows it. etcd limits
+   * fragments by size instead [1.5 MB].
+   */
   readonly watchFragmentEvents: number;
   /** A watch stream is closed if its client acknowledges nothing for this long. */
   readonly watchStreamTimeoutUs: Micros;

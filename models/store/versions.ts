@@ -35,7 +35,10 @@ export function liveAt(versions: readonly KeyValue[] | undefined, revision: Revi
   return kv.version === 0 ? null : kv;
 }
 
-/** Appends a version. The copy has exactly the capacity that it needs. */
+/**
+ * Returns a key's list of versions with `kv` appended. The new array is allocated with exactly the capacity that it
+ * needs.
+ */
 export function withVersion(versions: readonly KeyValue[], kv: KeyValue): readonly KeyValue[] {
   const { length } = versions;
   const copy = new Array<KeyValue>(length + 1);

@@ -148,8 +148,8 @@ function armSync(turn: MemberTurn): void {
 }
 
 /**
- * etcd, syncWatchersLoop: each watcher that is behind gets a batch of the history. The next batch comes soon if a
- * stream has room for it.
+ * Handles the timer on which watchers that are behind catch up: sends each of them a batch of past events (etcd,
+ * syncWatchersLoop). The timer fires again sooner than usual if such a watcher's stream has room for more.
  */
 export function syncTimer(turn: MemberTurn): void {
   const { config, server } = turn.state;

@@ -24,7 +24,9 @@ const NO_KVS: readonly KeyValue[] = [];
  */
 export interface Writing {
   readonly store: StoreDraft;
-  /** The versions that were written, in this order; null: none. */
+  /**
+   * The key versions that the transaction has written so far, in the order of writing, or null if it has written none.
+   */
   changes: KeyValue[] | null;
 }
 
@@ -32,7 +34,10 @@ export function beginWriting(store: StoreDraft): Writing {
   return { store, changes: null };
 }
 
-/** The revision as an operation of the transaction sees it: the next one as soon as something was written. */
+/**
+ * Returns the store's revision as an operation inside a write transaction sees it: the current revision until the
+ * transaction's first write, and the next one from then on.
+ */
 export function revisionWithin({ store, changes }: Writing): Revision {
   return changes === null ? store.revision : store.revision + 1;
 }

@@ -9,7 +9,8 @@ import { versionsSince } from "./history.ts";
 import { isRefusedByPodSecurity } from "./pod-security-is-enforced.ts";
 
 /**
- * Checks that admission forbids a new object only when it has a reason to, and does so when it must.
+ * Checks that admission forbids a new object if its namespace is being deleted, or a limit range or a missing priority
+ * class refuses it. Otherwise only a quota, or a check with its own property, may forbid it.
  * `apiserver/quotas-are-charged` checks which objects a quota must refuse.
  */
 export const admissionRefusesWhenDue: ClusterProperty = {
@@ -47,9 +48,9 @@ export const admissionRefusesWhenDue: ClusterProperty = {
 };
 
 /**
- * Whether a create was refused with 403 for a reason that this property must explain. Requests of kubelets are
- * excluded, because they may create only some objects. So are pods that state a priority, because it must agree with
- * their priority class.
+ * Whether a create was refused with a 403 that a terminating namespace, a quota, a limit range or a priority class must
+ * justify. Requests of kubelets are excluded, because they may create only some objects. So are pods that state a
+ * priority, because it must agree with their priority class.
  */
 function isForbiddenByPolicy({ call, request, response }: Admission): boolean {
   if (response.kind !== "status" || response.status.code !== 403 || call.user.startsWith("system:node:")) return false;

@@ -35,8 +35,9 @@ export interface Admission {
 }
 
 /**
- * Returns the run's shared list of listeners, which are called for each answered create in a namespace. A monitor that
- * adds a listener must forward its events to the call ledger. Listeners are never called in clusters with webhooks.
+ * Returns the list of listeners, shared by a run's properties, that are called for each answered create in a namespace.
+ * A monitor that adds a listener must forward its events to the run's tracker of API calls (`CallLedger`). Listeners
+ * are never called in clusters with webhooks.
  */
 export const admissionListenersOf: (context: ClusterContext) => ((admission: Admission) => void)[] = sharedByRun(
   (context) => {
@@ -67,7 +68,7 @@ export const admissionListenersOf: (context: ClusterContext) => ((admission: Adm
 /**
  * Returns a function that gives, for a pod that has just been stored, the oldest revision that the server's caches can
  * have had when it admitted the pod. A write may take arbitrarily long, so the pod may have been admitted long ago. A
- * monitor that uses it must forward its events to the call ledger.
+ * monitor that uses the function must forward its events to the run's tracker of API calls (`CallLedger`).
  */
 export const admittedFromOf: (context: ClusterContext) => (pod: KubeObject) => Revision = sharedByRun((context) => {
   const calls = callLedgerOf(context);
@@ -98,8 +99,8 @@ function createdBy(request: ApiRequest): Pick<ObjectMeta, "name" | "generateName
 }
 
 /**
- * Returns the admission policies of a namespace at each revision since `from`, or null if the ledger has discarded some
- * of them.
+ * Returns the limit ranges, quotas and classes that applied to a namespace at each revision since `from`, or null if
+ * the recorded history of the store (the ledger) has discarded some of them.
  */
 function policiesSince(ledger: ClusterLedger, namespace: string, from: Revision): readonly Policies[] | null {
   if (from > 0 && from < ledger.knownFrom - 1) return null;

@@ -38,7 +38,10 @@ export const dryRunsFollowTheRules: ClusterProperty = {
   source: "kubernetes api-concepts, Dry-run, Field validation; pkg/apis/*/validation; pkg/apis/*/v1/defaults.go",
   monitor(context) {
     const calls = callLedgerOf(context);
-    /** The calls for a custom resource whose server had the resource's definition in its cache. */
+    /**
+     * The API calls for a custom resource that were sent when their server already had the expected
+     * CustomResourceDefinition in its cache. Only for these can the response to a dry run be predicted.
+     */
     const defined = new WeakSet<ApiCall>();
     calls.listen({
       resources: [...RULES].filter(([, rules]) => rules.definition !== undefined).map(([resource]) => resource),
@@ -92,8 +95,9 @@ function isChangedByOthers(
 }
 
 /**
- * Returns the possible verdicts for a request; the response must match one of them. A patch may have been applied to
- * any version of the object since it was sent.
+ * Returns the results, valid or invalid, that the validation rules predict for a dry run; the response must match one
+ * of them. A patch has one for each version of the object since it was sent, because it may have been applied to any of
+ * them.
  */
 function verdictsOf(
   ledger: ClusterLedger,

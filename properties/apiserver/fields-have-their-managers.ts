@@ -13,7 +13,10 @@ type Leaves = Readonly<Record<string, unknown>>;
 /** The field paths that each field manager owns, by operation and manager name. */
 type Owners = Readonly<Record<string, readonly string[]>>;
 
-/** The custom resource that generated runs apply. Its spec has a set, a list with keys, a map, and atomic values in `whole`. */
+/**
+ * The name of the custom resource on which generated runs test server-side apply. Its spec has a set, a list with keys,
+ * a map, and atomic values in its field `whole`.
+ */
 const BOARDS = "boards.applies.seatrial.io";
 
 const HOLDER = /^(\.data|\.spec|\.metadata\.\w+)$/;
@@ -117,8 +120,8 @@ function whyWrongOwners(due: Owners, object: KubeObject): string | null {
 }
 
 /**
- * Returns the values of an object by their `fieldsV1` paths. An owner reference and an element of `slots` each count as
- * one atomic value.
+ * Returns the values of an object that field managers can own, by their `fieldsV1` paths. An owner reference counts as
+ * one atomic value, and so does an element of `spec.slots`, the keyed list of the test's custom resource.
  */
 function leavesOf(object: KubeObject | null): Leaves {
   const { labels = {}, annotations = {}, finalizers = [], ownerReferences = [] } = object?.metadata ?? {};

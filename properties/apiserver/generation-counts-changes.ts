@@ -53,10 +53,10 @@ function reasonsOf(before: KubeObject, after: KubeObject): readonly string[] {
 }
 
 /**
- * Whether the generation may stay the same. A write of a Deployment's status may change its annotations
- * (apps/deployment/strategy.go, deploymentStatusStrategy), and a binding sets `spec.nodeName`
- * (core/pod/storage/storage.go, setPodNodeAndMetadata). A definition is marked as deleted in a way of its own
- * (apiextensions-apiserver registry/customresourcedefinition/etcd.go, Delete).
+ * Whether an object's generation may stay the same after a change that normally increases it. A write of a Deployment's
+ * status may change its annotations (apps/deployment/strategy.go, deploymentStatusStrategy), and a binding sets
+ * `spec.nodeName` (core/pod/storage/storage.go, setPodNodeAndMetadata). A CustomResourceDefinition is marked as deleted
+ * in a way of its own (apiextensions-apiserver registry/customresourcedefinition/etcd.go, Delete).
  */
 function mayStay({ resource, before, after }: Change, reasons: readonly string[]): boolean {
   if (resource === "deployments") return reasons.length === 1 && reasons[0] === ANNOTATIONS;

@@ -16,8 +16,8 @@ export interface Version<O extends KubeObject = KubeObject> {
 }
 
 /**
- * Returns the versions of a key from a revision until now, newest first, or null if the ledger has discarded some of
- * them.
+ * Returns the versions of a stored object from a revision until now, newest first. Returns null if the recorded history
+ * of the store (the ledger) has discarded some of them.
  */
 export function versionsSince<O extends KubeObject>(
   ledger: ClusterLedger,

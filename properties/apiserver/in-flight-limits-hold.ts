@@ -13,7 +13,10 @@ export const inFlightLimitsHold: ClusterProperty = {
   summary: "A server handles no more reads and writes at a time than its limits allow, and refuses none below them.",
   source: "kubernetes apiserver server/filters/maxinflight.go, WithMaxInFlightLimit",
   monitor(context) {
-    /** The latest request, if its server has answered it at once. */
+    /**
+     * The latest request, with its server's state before it arrived, if the server answered it within the same step. A
+     * 429 response to it is checked against the number of requests in flight in that state.
+     */
     let latest: { readonly id: string; readonly isWrite: boolean; readonly before: ApiServerState } | null = null;
     return {
       concerns: { changes: [], received: ["apiCall"], messages: ["apiAnswer"], notes: [] },

@@ -6,7 +6,10 @@ import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 
 /** How long a change may take to reach an informer. */
 const GRACE_US: Micros = 3_000_000;
-/** How often in a row an informer may fail to list or watch. */
+/**
+ * The number of consecutive failed lists or watches that an informer may have and still count as caught up with the
+ * store.
+ */
 const FAILURES_MAX = 4;
 
 /**

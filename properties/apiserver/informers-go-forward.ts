@@ -57,8 +57,8 @@ function compare(context: ClusterContext, ledger: ClusterLedger, id: ProcessId, 
 }
 
 /**
- * Returns the keys that have changed in the store or in the informer's cache between two revisions, or null if the
- * ledger has discarded some of the changes.
+ * Returns the keys that have changed in the store or in the informer's cache between two revisions. Returns null if the
+ * recorded history of the store (the ledger) has discarded some of the changes.
  */
 function changedKeys(
   ledger: ClusterLedger,

@@ -6,7 +6,10 @@ import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { isDeleting } from "../cluster/objects.ts";
 import { quotaControllerOf, whyOtherLimits, whyOtherUsage } from "./quota-status.ts";
 
-/** The longest resync period of the quota controller for which a run waits for the next periodic recount. */
+/**
+ * The longest resync period of the quota controller for which the property that quota usage converges waits for the
+ * next periodic recount. With a longer period, a wrong usage is not reported as a failure.
+ */
 const AWAITED_US: Micros = 30_000_000;
 
 /**

@@ -25,8 +25,9 @@ export const quotasHold: ClusterProperty = {
      */
     const quotas = new Map<Uid, { added: number; since: Revision }>();
     /**
-     * The pod counts that clients have sent in quota updates. Such an update may be stored after its call has timed
-     * out.
+     * The pod counts that clients, such as the quota controller, have sent in updates of a quota's status. A stored
+     * count above the limit is no violation if it is among these, because admission did not write it. Such an update
+     * may be stored after its call has timed out.
      */
     const sent = new Set<string>();
     const countOf = (key: string, revision: Revision, { status }: ResourceQuota) =>

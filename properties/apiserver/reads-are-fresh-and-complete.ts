@@ -9,7 +9,7 @@ import { joinKey, keyOf } from "../cluster/objects.ts";
 import { remember, versionsSince } from "./history.ts";
 import { filterOf, whyWrongRefusal } from "./selections.ts";
 
-/** The pages of a list so far. */
+/** The resource version and the object keys of the pages that a paginated list has returned so far. */
 interface Pages {
   readonly version: Revision;
   readonly keys: ReadonlySet<string>;
@@ -28,7 +28,10 @@ export const readsAreFreshAndComplete: ClusterProperty = {
     const ledger = clusterLedgerOf(context);
     /** The pending reads. `oldest` is the earliest revision from which a read may be answered. */
     const reads = new Map<RequestId, { readonly request: GetRequest | ListRequest; readonly oldest: Revision }>();
-    /** The earlier pages that each continue token follows, by the list's selection and the token. */
+    /**
+     * For each continue token, the version and the object keys of the earlier pages of its list. The map's key combines
+     * the list's selection and the token.
+     */
     const pages = new Map<string, Pages>();
     return ledger.with({
       concerns: { changes: [], messages: ["apiCall", "apiAnswer"], notes: [] },

@@ -17,8 +17,9 @@ export const statusApartFromSpec: ClusterProperty = {
   monitor(context) {
     const calls = callLedgerOf(context);
     /**
-     * The pending patches that contain the top-level field which they must not change. Each comes with the revisions of
-     * its object that were written while no request that may change this field was in flight.
+     * The unanswered patches that try to set a field which their endpoint must ignore: the spec through `/status`, or
+     * the status through the object itself. Each has the revisions of its object that were written while no other
+     * request that may change this field was in flight.
      */
     const patches = new Map<RequestId, { readonly request: PatchRequest; readonly versions: Set<Revision> }>();
     calls.ledger.on("*", ({ resource, key, revision }) => {
@@ -72,7 +73,10 @@ function hasWritten({ object }: UpdateRequest, written: string): boolean {
   return named !== "" && named !== written;
 }
 
-/** Whether a request may change the part of an object that a patch must leave alone. */
+/**
+ * Whether the request `other` may change the part of the same object that `patch` must leave alone: the spec if the
+ * patch goes to `/status`, and otherwise the status.
+ */
 function writesOtherPart(other: ApiRequest, patch: PatchRequest): boolean {
   if (other.resource !== patch.resource) return false;
   if (other.verb === "deletecollection") return true;

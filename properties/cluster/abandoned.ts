@@ -110,6 +110,8 @@ function endedBy(request: ApiRequest): Uid | null {
 }
 
 /**
- * Returns the run's shared record of abandoned pods. A monitor that uses it must forward its events to the call ledger.
+ * Returns the record, shared by a run's properties, of the pods that were removed without confirmation from their
+ * kubelet, as by a force deletion. A monitor that uses it must forward its events to the run's tracker of API calls
+ * (`CallLedger`).
  */
 export const abandonedOf: (context: ClusterContext) => Abandoned = sharedByRun((context) => new Abandoned(context));

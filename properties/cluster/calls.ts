@@ -12,7 +12,10 @@ import { FedOnce, sharedByRun } from "./shared.ts";
 /** The maximum number of unanswered calls that are remembered. Beyond it, the oldest are discarded. */
 const CALLS_MAX = 4_096;
 
-/** A call of the API. */
+/**
+ * The record of one request that a process has sent to a Kubernetes API server: its sender and user, the server, and
+ * when it was sent.
+ */
 export interface ApiCall {
   readonly id: RequestId;
   readonly user: UserName;
@@ -109,7 +112,7 @@ export class CallLedger {
   }
 }
 
-/** Returns the call ledger that all monitors of a run share. */
+/** Returns the tracker of Kubernetes API calls and their responses, which all monitors of a run share. */
 export const callLedgerOf: (context: ClusterContext) => CallLedger = sharedByRun((context) => new CallLedger(context));
 
 /** The key of the object that a request names. */

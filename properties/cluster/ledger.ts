@@ -82,7 +82,10 @@ export class ClusterLedger {
     });
   }
 
-  /** Returns a monitor that passes each event first to the ledger, and then to the monitor `own`. */
+  /**
+   * Returns a monitor that passes each event first to this record of the cluster's stored objects, and then to the
+   * property's monitor `own`, which therefore sees the record up to date.
+   */
   with(own: Monitor<ClusterTypes> = {}): Monitor<ClusterTypes> {
     return this.#feed.with(own);
   }

@@ -137,7 +137,10 @@ export function scaled(value: number | string, total: number, roundUp: boolean):
   return value.endsWith("%") ? (roundUp ? Math.ceil(share) : Math.floor(share)) : Number.parseInt(value, 10);
 }
 
-/** A cache of parsed timestamps, because properties read the same few timestamps at each of their ticks. */
+/**
+ * A cache from API timestamps to simulated microseconds. It saves parsing, because properties read the same few
+ * timestamps at each of their periodic checks.
+ */
 const microsByTime = new LruCache<number>(256);
 
 /** Virtual microseconds of a timestamp of the API, since 2026-01-01T00:00:00Z. */

@@ -11,7 +11,10 @@ import type { ClusterContext, ClusterProcess } from "./cluster-property.ts";
 import { isSidecar, restartsAfter } from "./containers.ts";
 import { sharedByRun } from "./shared.ts";
 
-/** No run waits longer than this for a program to become ready, or to end. */
+/**
+ * The longest time that a run is expected to wait for a container's program to become ready, or to end. Liveness
+ * properties treat a slower program as one that never does so.
+ */
 const WAIT_US = 600_000_000;
 
 /**
@@ -141,5 +144,8 @@ function endsAlways({ exitsAfterUs, exitsTimes }: Behaviour): boolean {
   return exitsAfterUs > 0 && exitsTimes === 0;
 }
 
-/** Returns the program behaviours that all monitors of a run share. */
+/**
+ * Returns the helper that predicts, from the scenario's settings for each container image, whether a pod can ever
+ * become ready or terminate. All monitors of a run share one instance.
+ */
 export const programsOf: (context: ClusterContext) => Programs = sharedByRun((context) => new Programs(context));

@@ -9,7 +9,10 @@ export class RecentNumbers {
     this.#windowUs = windowUs;
   }
 
-  /** The key has this value from now on. */
+  /**
+   * Records that a key has the given value from `now` on, and discards the key's values that no longer fall within the
+   * sliding time window.
+   */
   set(key: string, value: number, now: Micros): void {
     const values = this.#values.get(key);
     if (values === undefined) {

@@ -103,7 +103,10 @@ export class RunningLedger {
   }
 }
 
-/** The ledger of running containers for the run that a monitor watches. */
+/**
+ * Returns the record of which containers really run on the nodes, whatever the kubelets and the API know. All monitors
+ * of a run share one instance.
+ */
 export const runningLedgerOf: (context: ClusterContext) => RunningLedger = sharedByRun(
   (context) => new RunningLedger(context),
 );

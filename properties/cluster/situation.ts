@@ -4,7 +4,10 @@ import { type CallLedger, type CallListener, callLedgerOf } from "./calls.ts";
 import type { ClusterContext, ClusterProperty } from "./cluster-property.ts";
 import type { Change, ClusterLedger } from "./ledger.ts";
 
-/** A situation that a campaign must reach. */
+/**
+ * The definition of a coverage goal: a state of the cluster that at least one run of a test campaign must reach, with
+ * the callbacks that detect it.
+ */
 export interface Situation {
   readonly id: string;
   readonly source: string;
@@ -20,7 +23,10 @@ export interface Situation {
   readonly watch?: (reach: () => void, context: ClusterContext) => Monitor<ClusterTypes>;
 }
 
-/** The `sometimes` property of a situation. */
+/**
+ * Turns the definition of a coverage goal (a situation) into a `sometimes` property, which is satisfied once any run
+ * reaches that situation.
+ */
 export function sometimes({ id, source, changes, calls, watch }: Situation): ClusterProperty {
   return {
     id,

@@ -66,7 +66,7 @@ export class ClusterHarness extends PropertyHarness<ClusterTypes> {
     );
   }
 
-  /** Time passes. */
+  /** Advances the test's simulated time by this many seconds. */
   after(seconds: number): this {
     this.now += seconds * 1_000_000;
     return this;
@@ -137,7 +137,7 @@ export class ClusterHarness extends PropertyHarness<ClusterTypes> {
     return this;
   }
 
-  /** A process takes a step, and nothing is written to its disk. */
+  /** Simulates a step in which a process's state in memory changes as given, while its disk stays unchanged. */
   stepUnwritten(id: string, changes: Loose, input: ClusterInput = TICK as ClusterInput): this {
     const process = this.process(id);
     const before = process.state;

@@ -8,7 +8,10 @@ const LEASE = "kube-system/kube-controller-manager";
 /** The time within which an active leader renews its lease. After a longer silence, no manager counts as the leader. */
 const SILENCE_US: Micros = 30_000_000;
 
-/** The maximum lag of a controller's clock for which a run still waits for that controller. */
+/**
+ * How far the controller manager's wall clock may lag before liveness properties stop waiting for its time-based
+ * actions, such as counting a ready pod as available.
+ */
 export const BEHIND_US: Micros = 60_000_000;
 
 /**

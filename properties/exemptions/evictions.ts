@@ -5,7 +5,11 @@ import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { controllerOf, keyOf } from "../cluster/objects.ts";
 import { evictingTaints, FOR_EVER, isMarkedByTaint, toleratedUs } from "../cluster/tolerations.ts";
 
-/** How long a controller and the scheduler may take to replace an evicted pod. */
+/**
+ * How long a controller and the scheduler may take to replace a pod that a taint has evicted. If no replacement is
+ * bound under such a taint within this time after the pod's toleration and grace period have ended, the workload no
+ * longer counts as being in an eviction loop.
+ */
 const REPLACEMENT_US: Micros = 30_000_000;
 
 /** A pod that was bound to a node under a taint that it tolerates only for a while. */

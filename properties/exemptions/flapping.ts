@@ -6,7 +6,10 @@ import { rootOf } from "../cluster/desired.ts";
 import { type ClusterLedger, clusterLedgerOf, type Stored } from "../cluster/ledger.ts";
 import { conditionOf, isReady, joinKey, keyOf, microsOf, phaseOf, same, selects } from "../cluster/objects.ts";
 
-/** An autoscaler that has not scaled down for this long counts as having converged. */
+/**
+ * How long an autoscaler still counts as flapping after its last scale-down. After that time it counts as having
+ * converged, so its workload is no longer exempt from liveness checks.
+ */
 const RECENT_US: Micros = 60_000_000;
 
 /**

@@ -57,8 +57,9 @@ export class Exemptions {
   }
 
   /**
-   * Wraps the monitor `own` so that it also feeds the ledgers, and reports the exempt objects of the given resources
-   * together with the verdict.
+   * Wraps a liveness property's monitor `own` so that it also keeps the shared records of stored objects and API calls
+   * up to date. Together with its verdict, the wrapped monitor reports the objects of the given resources that are
+   * exempt from converging.
    *
    * @param reasonOf returns why the property demands less of an object. Defaults to {@link ofWorkload}.
    */
@@ -130,8 +131,9 @@ export class Exemptions {
   }
 
   /**
-   * Returns those reasons of {@link ofPreemption} that come from a flapping autoscaler, an evicting taint, or a
-   * template that names a node.
+   * Returns why a workload, or one of its pods, need not converge because its pods keep being replaced: its autoscaler
+   * flaps, a taint keeps evicting them, or they keep being preempted on the node that their template names. Otherwise
+   * returns null. Unlike {@link ofPreemption}, this ignores preemptions by the Jobs of a CronJob.
    */
   ofFlapping(object: KubeObject): Reason | null {
     if (this.#flapping.goesOn(object)) return "flapping";
@@ -139,7 +141,10 @@ export class Exemptions {
     return this.#evictions.goOn(object, this.#context.now()) ? "evicted" : null;
   }
 
-  /** Why a ready pod need not count as available for its workload. */
+  /**
+   * Returns why a ready pod need not count as available for its workload, or null: the controller's wrong clock delays
+   * the end of `minReadySeconds`, or the workload's pods keep being deleted and created again.
+   */
   ofAvailability(workload: Stored, pod: Pod): Reason | null {
     const { object } = workload;
     const { minReadySeconds = 0 } = (object as ReplicaSet).spec;
@@ -159,7 +164,10 @@ export class Exemptions {
     return this.ofCreation(workload) !== null || this.#setsOf(workload).some((set) => this.isStatusLate(set));
   }
 
-  /** Why a Deployment, or anything that controls pods, need not be complete: it waits for something that is exempt. */
+  /**
+   * Returns why a Deployment, or anything that controls pods, is exempt from reaching its desired state, or null. For
+   * example, one of its pods can never become ready or be scheduled, or admission refuses to create it.
+   */
   ofWorkload(workload: Stored): Reason | null {
     const preempted = this.ofPreemption(workload.object);
     if (preempted !== null) return preempted;
@@ -211,5 +219,8 @@ export class Exemptions {
   }
 }
 
-/** The exemptions of the run that a monitor watches. That monitor must come from {@link Exemptions.with}. */
+/**
+ * Returns the helper, shared by all monitors of a run, that says which objects need not converge and why. A monitor
+ * that uses it must come from {@link Exemptions.with}.
+ */
 export const exemptionsOf: (context: ClusterContext) => Exemptions = sharedByRun((context) => new Exemptions(context));

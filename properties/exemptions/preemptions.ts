@@ -16,7 +16,10 @@ interface Preemption {
   /** The UIDs of the preemptor's Job and CronJob. */
   readonly job: string;
   readonly cronJob: string;
-  /** Whether an earlier Job has preempted a pod of the same workload. */
+  /**
+   * Whether a pod of an earlier Job has already preempted a pod of the victim's workload, so that this preemption is a
+   * repetition.
+   */
   readonly isRepeated: boolean;
 }
 
@@ -27,8 +30,8 @@ interface Preemption {
 interface FutilePreemption {
   readonly atUs: Micros;
   /**
-   * The UIDs of the higher-priority pods that were waiting at that time, and of those among them that were also waiting
-   * at the previous preemption.
+   * The UIDs of the higher-priority pods that were waiting for a node when this preemption happened (`waiting`), and of
+   * those among them that were also waiting at the workload's previous preemption (`stillWaiting`).
    */
   readonly waiting: readonly string[];
   readonly stillWaiting: readonly string[];

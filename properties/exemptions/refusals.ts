@@ -10,7 +10,7 @@ import type { Reason } from "./reasons.ts";
 /** The resources that controllers create for a workload. */
 const CREATED: readonly ResourceName[] = ["pods", "persistentvolumeclaims", "replicasets", "controllerrevisions"];
 
-/** The controllers of workloads, by kind. */
+/** Maps each kind of workload to the name of its controller in the controller manager. */
 const CONTROLLERS: Readonly<Record<string, string>> = {
   ReplicaSet: "replicaset",
   ReplicationController: "replicationcontroller",
@@ -27,7 +27,10 @@ const CONTROLLERS: Readonly<Record<string, string>> = {
  */
 const AWAITED_FAILURES = 16;
 
-/** The last create of a sync, or update of a claim, that admission refused. */
+/**
+ * The record of a workload controller's latest request that admission refused: the creation of an object, or the update
+ * of a PersistentVolumeClaim.
+ */
 interface Refusal {
   readonly manager: ProcessId;
   readonly request: CreateRequest | UpdateRequest;
@@ -35,7 +38,10 @@ interface Refusal {
   readonly code: number;
   /** The number of consecutive syncs that had failed before the refused one. */
   readonly failuresBefore: number;
-  /** For a DaemonSet, the nodes in the manager's cache at that time. */
+  /**
+   * For a DaemonSet, the names of the nodes in the controller manager's cache when admission refused the request. Empty
+   * for other workloads.
+   */
   readonly nodes: readonly string[];
 }
 
@@ -95,7 +101,10 @@ export class Refusals {
     );
   }
 
-  /** Returns the kind of policy that would refuse the request now, or null if none would. */
+  /**
+   * Returns the kind of admission policy (limit range, priority class or quota) that would refuse a controller's
+   * request if it were sent again now, or null if none would.
+   */
   #refuserOf(request: Refusal["request"]): Refuser | null {
     const policies = storedPolicies(this.#ledger, request.namespace);
     if (request.verb === "create") return refuserOf(policies, request.resource, request.object);
@@ -104,8 +113,8 @@ export class Refusals {
   }
 
   /**
-   * Returns a workload's last refusal if its controller is still retrying, and otherwise null. A workload whose key the
-   * controller has dropped from its queue is not exempt.
+   * Returns the latest request of a workload's controller that admission refused, if the controller is still retrying,
+   * and otherwise null. A workload whose key the controller has dropped from its queue is not exempt from converging.
    */
   #waiting({ key, object }: Stored): (Refusal & { readonly failures: number }) | null {
     const controller = CONTROLLERS[object.kind];

@@ -2,7 +2,10 @@
 import type { EndpointAddress, EndpointSlice, Endpoints } from "../../models/machinery/kinds/index.ts";
 import type { Fields } from "../cluster/objects.ts";
 
-/** Returns the rows for one address: a text for each port, or a single text without a port if there are no ports. */
+/**
+ * Flattens one endpoint address into texts (rows) that can be compared regardless of grouping: one for each port, or a
+ * single one without a port if there are no ports.
+ */
 export function rowsOf(address: EndpointAddress, isReady: boolean, ports: readonly object[]): readonly string[] {
   const { ip, hostname, nodeName, targetRef: ref } = address;
   const details = [hostname, nodeName, ref && `${ref.kind} ${ref.namespace}/${ref.name} ${ref.uid}`];
@@ -29,8 +32,8 @@ export function rowsOfSlice({ endpoints, ports }: EndpointSlice): readonly strin
 }
 
 /**
- * Describes a surplus or missing row, as in "lacks …". Returns null if the actual rows are exactly the wanted ones,
- * each once.
+ * Compares two lists of endpoint rows, each row a text for one address and port. Describes a surplus or missing row, as
+ * in "lacks …", or returns null if the actual rows are exactly the wanted ones, each once.
  */
 export function wrongRow(actual: readonly string[], wanted: readonly string[]): string | null {
   const surplus = actual.find((row, at) => !wanted.includes(row) || actual.indexOf(row) !== at);

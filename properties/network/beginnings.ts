@@ -16,7 +16,10 @@ export interface Beginning {
   readonly isLocalOnly: boolean;
 }
 
-/** The new flows in a step of a proxy, with the services as they were at its last sync. */
+/**
+ * Returns the connections and UDP flows for which a node has newly selected an endpoint during one step of its
+ * kube-proxy. Each comes with its service as the proxy knew it at its last sync.
+ */
 export function beginningsOf(ledger: ClusterLedger, before: ProxyState, after: ProxyState): readonly Beginning[] {
   const beginnings: Beginning[] = [];
   if (after.syncs === 0) return beginnings;

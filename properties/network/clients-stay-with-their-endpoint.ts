@@ -7,7 +7,10 @@ import { endpointOf } from "./kernel.ts";
 
 const AFFINITY_SECONDS = 10_800;
 
-/** The endpoints that a client has reached through a node: the time of its last visit, by address and port. */
+/**
+ * The record that the session affinity check keeps for one client, node and service port: when the client last reached
+ * each endpoint, by the endpoint's address and port.
+ */
 interface Visits {
   readonly service: string;
   readonly portName: string;

@@ -70,7 +70,10 @@ export const endpointsMatchTheView: ClusterProperty = {
 
 interface Wanted {
   readonly labels: object;
-  /** The pods that have an address in the Endpoints. */
+  /**
+   * The pods that should appear in the Endpoints object, each with its readiness and one text (row) for each of its
+   * address and port pairs.
+   */
   readonly pods: readonly { readonly isReady: boolean; readonly rows: readonly string[] }[];
 }
 

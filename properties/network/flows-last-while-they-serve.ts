@@ -35,7 +35,10 @@ export const flowsLastWhileTheyServe: ClusterProperty = {
   }),
 };
 
-/** Whether a sync must remove a flow (true) or must keep it (false). Returns null if either is allowed. */
+/**
+ * Whether kube-proxy's sync must remove a connection-tracking entry (true) or must keep it (false). Only UDP entries
+ * that lead to no serving endpoint must go. Returns null if either is allowed.
+ */
 function mustGo(before: ProxyState, after: ProxyState, flow: Flow, now: Micros): boolean | null {
   const { tuple, target } = flow;
   if (hasTimedOut(after.config, flow, now)) return null;

@@ -56,7 +56,10 @@ function workLeft(
   return isExcused ? null : wrongSlices(views, service, true);
 }
 
-/** For each slice that was found to be correct, its service and that service's pods as they were at the time. */
+/**
+ * A cache that avoids checking an unchanged EndpointSlice again. It maps each slice that was found to be correct to its
+ * service and that service's pods as they were at the time.
+ */
 const rightFor = new WeakMap<EndpointSlice, readonly object[]>();
 
 function wrongSlices(views: Views, service: Service, isFresh: boolean): string | null {

@@ -21,8 +21,8 @@ const CONTROLLER = "endpointslice-mirroring";
 const MANAGER = "endpointslicemirroring-controller.k8s.io";
 
 /**
- * Checks that the mirroring controller writes the EndpointSlices that its caches call for.
- * `workloads/endpoints-are-mirrored` covers a controller that keeps failing.
+ * Checks that the EndpointSlice mirroring controller writes the slices that follow from the services and Endpoints in
+ * its caches. A controller whose writes keep failing is left to `workloads/endpoints-are-mirrored`.
  */
 export const mirroredSlicesMatchTheView: ClusterProperty = {
   id: "network/mirrored-slices-match-the-view",

@@ -30,8 +30,9 @@ export const packetsFollowTheRules: ClusterProperty = {
 };
 
 /**
- * The action that a node must take for a packet. With `follow` and `choose`, the packet is sent to one of the
- * endpoints, or to its own destination if there are none.
+ * The action that a node must take for a packet: drop it, refuse it, `follow` an existing connection, or `choose` an
+ * endpoint for a new one. With `follow` and `choose`, the packet is sent to one of the listed endpoints, or to its own
+ * destination if there are none.
  */
 export type Decision =
   | { readonly kind: "refuse" | "drop" }
@@ -85,7 +86,11 @@ function describe({ to, message }: Step["sent"][number]): string {
   return `answers ${message.kind === "netReply" ? message.outcome : message.kind}`;
 }
 
-/** Returns the acceptable ways for a node to forward a packet to an endpoint, worded as by {@link describe}. */
+/**
+ * Returns the acceptable outcomes when a node forwards a packet to an endpoint: sending it to any node to which a route
+ * leads, or dropping it if there is no route. Each outcome is a text, for comparison with the result of
+ * {@link describe}.
+ */
 function waysTo(proxy: ProxyState, endpoint: string): readonly string[] {
   const nodes = nodesFor(proxy, endpoint.split(":")[0]!);
   const runtimes = nodes.flatMap((node) => proxy.config.runtimes[node] ?? []);

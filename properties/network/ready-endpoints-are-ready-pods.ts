@@ -4,7 +4,10 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { isDeleting, isReady, isTerminal, keyOf, namespaceOf } from "../cluster/objects.ts";
 
-/** How many versions of a pod are checked, beginning with the latest. */
+/**
+ * How many stored versions of a pod, beginning with the latest, are searched for one that justifies listing the pod as
+ * a ready endpoint.
+ */
 const VERSIONS_MAX = 64;
 
 /**

@@ -68,7 +68,10 @@ interface Trace {
   readonly isNew: boolean;
   /** The address to which the proxy forwarded the packet, or null if it did not. */
   address: string | null;
-  /** The versions of services and slices from which that proxy had computed its rules. */
+  /**
+   * The resource versions of the services and EndpointSlices from which the kube-proxy that forwarded the packet had
+   * computed its rules, or null if none has forwarded it.
+   */
   versions: Versions | null;
   isReplied: boolean;
 }
@@ -79,9 +82,9 @@ class RequestWatch {
   readonly slices: SliceLedger;
   readonly #context: ClusterContext;
   readonly #byPacket = new Map<PacketId, Trace>();
-  /** The last packet by client and flow. */
+  /** The recorded path of the last packet that each client has sent on each connection or UDP flow. */
   readonly #byFlow = new Map<string, Trace>();
-  /** The state of a DNS server when it answered. */
+  /** For each DNS query, the versions of services and EndpointSlices that the DNS server knew when it answered. */
   readonly #names = new Map<PacketId, NameVersions>();
 
   constructor(context: ClusterContext) {
@@ -202,7 +205,10 @@ function flowOf(client: ProcessId, { protocol, sourcePort, destination, destinat
   return `${client} ${protocol} ${sourcePort} ${destination}:${destinationPort}`;
 }
 
-/** The id of the packet for which a request waits. */
+/**
+ * Returns the ID of the packet whose answer a simulated client awaits for its request with this number, or an empty
+ * string if that request is not pending.
+ */
 function askedBy({ pending }: TrafficClientState, number: number): PacketId {
   let id = "";
   mapEach(pending, "", null, (one) => {

@@ -30,7 +30,10 @@ export const rulesHaveRealEndpoints: ClusterProperty = {
 
 /** The endpoints that a service had in one version of its EndpointSlices. */
 interface Known {
-  /** The pods by address: only ready ones if there are any. Pods on the host's network share an address. */
+  /**
+   * The pods to which a proxy's rules may lead, by address: only ready ones if there are any. An address may have
+   * several pods, because pods on the host's network share one.
+   */
   readonly usable: ReadonlyMap<string, readonly string[]>;
   readonly serving: ReadonlySet<string>;
 }

@@ -5,7 +5,10 @@ import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { type SliceLedger, sliceLedgerOf } from "./slices.ts";
 import { isGuarded, isLocalOnly, isRouted, serviceOfPlan } from "./targets.ts";
 
-/** How many of the latest requests must have been answered. */
+/**
+ * How many of a client's latest requests to a service must have been answered for the service to count as reachable
+ * again.
+ */
 const ANSWERS = 3;
 
 /**
@@ -84,8 +87,9 @@ function whyNot(slices: SliceLedger, { results }: TrafficClientState, plan: Traf
 }
 
 /**
- * Whether a request used an old connection, which keeps its endpoint whatever happens to the service. So do datagrams
- * to a headless service: they have a pod's address as destination, and no proxy changes that.
+ * Whether a request reused the connection of an earlier request. Such a connection keeps its endpoint whatever happens
+ * to the service. Datagrams from a reused port to a headless service count too: they have a pod's address as
+ * destination, and no proxy changes that.
  */
 function isOld({ tuple, number }: TrafficResult, results: readonly TrafficResult[], isHeadless: boolean): boolean {
   return (

@@ -19,7 +19,10 @@ export const servicesGetWhatTheyNeed: ClusterProperty = {
   monitor(context) {
     const calls = callLedgerOf(context);
     const ranges = new Map<string, Marked>();
-    /** All numbers and addresses that appear in requests for services, each prefixed with the key of its service. */
+    /**
+     * All numbers and addresses that appear in API requests for services, each prefixed with the key of its service.
+     * They tell the IPs and ports that a client chose from those that the API server allocated.
+     */
     const named = new Set<string>();
     calls.listen({
       resources: ["services"],

@@ -3,7 +3,10 @@ import type { TrafficPlan, Tuple } from "../../models/network/types.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
 import { numberOf } from "./ranges.ts";
 
-/** The service to which a client's plan sends requests: by its name, its address, or its node port. */
+/**
+ * Returns the key of the service to which a simulated client is configured to send requests, whether by its name, its
+ * address or its node port. Returns null if there is no such service.
+ */
 export function serviceOfPlan(ledger: ClusterLedger, { target, port, protocol }: TrafficPlan): string | null {
   const services = ledger.all<Service>("services");
   if (target.kind === "service") {
@@ -59,13 +62,19 @@ export function isWithin(block: string, address: string): boolean {
   return Math.floor(numberOf(address) / size) === Math.floor(numberOf(base) / size);
 }
 
-/** Whether the service only allows some sources, so that it may refuse the client of this plan. */
+/**
+ * Whether a service may refuse a simulated client because of `loadBalancerSourceRanges`: the service has such ranges,
+ * and the client is configured to call an IP address.
+ */
 export function isGuarded(ledger: ClusterLedger, service: string, { target }: TrafficPlan): boolean {
   const spec = ledger.get<Service>("services", service)?.object.spec;
   return target.kind === "address" && (spec?.loadBalancerSourceRanges ?? []).length > 0;
 }
 
-/** Whether the traffic policy for this plan is Local, so that a node without endpoints may drop its requests. */
+/**
+ * Whether the traffic policy that applies to a simulated client's requests is Local, so that a node without endpoints
+ * may drop them. The address that the client calls decides between the service's internal and external policy.
+ */
 export function isLocalOnly(ledger: ClusterLedger, service: string, { target }: TrafficPlan): boolean {
   const spec = ledger.get<Service>("services", service)?.object.spec;
   const isExternal = target.kind === "node" || (target.kind === "address" && spec?.clusterIP !== target.address);

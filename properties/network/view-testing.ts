@@ -8,7 +8,10 @@ import { ClusterHarness, type Loose, ownedBy, withMeta } from "../cluster/testin
 import { keyOfFlow } from "./kernel.ts";
 import { PROCESSES, service, slice } from "./testing.ts";
 
-/** Informers that have these objects. */
+/**
+ * Builds a fake API client state for tests, whose informer caches contain the given services, EndpointSlices, nodes and
+ * namespaces.
+ */
 export function cachesOf(objects: readonly Loose[], synced = true): Loose {
   const informers = ["services", "endpointslices", "nodes", "namespaces"].map((resource) => {
     const own = objects.filter(({ apiVersion, kind }) => resourceOfKind(apiVersion, kind).name === resource);
@@ -52,10 +55,13 @@ export function receiving(message: Loose, now = 0): Loose {
   return { kind: "receive", from: "client-1", now, wall: now, message };
 }
 
-/** The service `web`, which selects the pods of `pod` and has the port of `slice`. */
+/**
+ * Returns the test service `web` with the selector `app: web` and UDP port 80 to 8080, so that it matches the pods and
+ * EndpointSlices that the helpers `pod` and `slice` create.
+ */
 export const selecting = (spec: Loose = {}) =>
   service("web", { selector: { app: "web" }, ports: [{ port: 80, protocol: "UDP", targetPort: 8080 }], ...spec });
 
-/** Returns a slice like `slice` does, owned by the service that `selecting` returns. */
+/** Returns a test EndpointSlice with the given endpoints, and with an owner reference to the test service `web`. */
 export const ownSlice = (...endpoints: readonly (readonly [address: string, state: string])[]) =>
   withMeta(slice(...endpoints), ownedBy(selecting()));

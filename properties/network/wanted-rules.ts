@@ -13,7 +13,10 @@ export function isProxied({ metadata, spec: { type, clusterIP = "" } }: Service)
   return hasAddress && metadata.labels?.[SERVICE_PROXY_NAME_LABEL] === undefined;
 }
 
-/** The fields of a rule that follow from the service alone. */
+/**
+ * Returns the expected fields of kube-proxy's rule for one service port that do not depend on endpoints: addresses,
+ * ports, allowed sources, session affinity and traffic policies.
+ */
 export function wantedFrontend(service: Service, { name = "", protocol = "TCP", port, nodePort = 0 }: ServicePort) {
   const { type = "ClusterIP", clusterIP, externalIPs = [], loadBalancerSourceRanges = [], ...spec } = service.spec;
   const balanced = ingressOf(service).filter(({ ip, ipMode }) => type === "LoadBalancer" && ip && ipMode !== "Proxy");
@@ -33,7 +36,7 @@ export function wantedFrontend(service: Service, { name = "", protocol = "TCP", 
   };
 }
 
-/** An endpoint of one port. */
+/** An endpoint from an EndpointSlice, together with the `ip:port` at which it serves one port of its service. */
 type Backend = Endpoint & { readonly target: string };
 
 const isReady = ({ conditions }: Endpoint) => conditions?.ready !== false;
@@ -66,7 +69,10 @@ function backendsIn({ addressType, ports, endpoints }: EndpointSlice, wanted: Se
     .flatMap(({ port }) => (endpoints ?? []).map((one) => ({ ...one, target: `${one.addresses[0]}:${port}` })));
 }
 
-/** The ready endpoints that `near` selects; if none is ready, those that serve while they terminate. */
+/**
+ * Returns the endpoints to which kube-proxy may send traffic: the ready ones, narrowed by the topology filter `near`,
+ * or, if none is ready, those that still serve while they terminate.
+ */
 function usableOf<E extends Endpoint>(endpoints: readonly E[], near = (ready: readonly E[]) => ready): readonly E[] {
   const ready = endpoints.filter(isReady);
   return ready.length > 0 ? near(ready) : endpoints.filter((one) => isServing(one) && isTerminating(one));

@@ -9,7 +9,10 @@ import { runningLedgerOf } from "../cluster/running.ts";
 import { eachSession } from "../workloads/lifecycle/leader-sessions.ts";
 import type { Sync } from "../workloads/lifecycle/sync.ts";
 
-/** How stale the controller's view of a node may be. */
+/**
+ * How stale the attach-detach controller's view of a node may be. For this long after a node was last unhealthy, the
+ * controller may still detach its volumes by force.
+ */
 const KNOWN_US: Micros = 30_000_000;
 
 /**

@@ -47,7 +47,10 @@ function beingEvicted({ workers }: KubeletState): PodWorker | undefined {
   return found;
 }
 
-/** A pod that should have been evicted before the one with this UID, or null. */
+/**
+ * Returns a pod that the kubelet should have evicted under memory pressure before the one with this UID, or null if
+ * there is none.
+ */
 function firstOf(kubelet: KubeletState, uid: Uid): PodWorker | null {
   const victim = rankOf(kubelet, mapGet(kubelet.workers, uid)!);
   let first: PodWorker | null = null;

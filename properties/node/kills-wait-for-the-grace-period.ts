@@ -45,7 +45,10 @@ export const killsWaitForTheGracePeriod: ClusterProperty = {
   },
 };
 
-/** Whether an input may end a container at once: it ends the sandbox, or the program exits at once on SIGTERM. */
+/**
+ * Whether an input to the container runtime may end a container at once. That is so for a call that stops or removes
+ * its sandbox, and for a call that stops the container, because its program may exit at once on SIGTERM.
+ */
 function mayEnd(input: ClusterInput, containerId: string, sandboxId: string): boolean {
   if (input.kind !== "receive" || input.message.kind !== "criCall") return false;
   const { request } = input.message;

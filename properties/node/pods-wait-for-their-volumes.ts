@@ -24,9 +24,15 @@ export const podsWaitForTheirVolumes: ClusterProperty = {
 };
 
 function listen(kubelet: KubeletView): KubeletListener {
-  /** By volume: the claims that have named it. */
+  /**
+   * For each PersistentVolume name, the keys of the claims that were bound to it in the API responses that the kubelet
+   * has received.
+   */
   const claims = new Map<string, Map<string, true>>();
-  /** By claim: when its volume was last found usable. */
+  /**
+   * For each PersistentVolumeClaim, when the kubelet last learned from the API that the claim's volume is attached to
+   * its node and may be used.
+   */
   const usableNow = new Map<string, Micros>();
   return {
     answered({ resource }, response) {

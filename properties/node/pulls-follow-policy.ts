@@ -21,7 +21,10 @@ function listen(kubelet: KubeletView): KubeletListener {
   const failed = new Map<string, { readonly times: number; readonly lastNow: Micros }>();
   /** When each image was pulled. A runtime that restarts may have lost it. */
   const pulled = new Map<string, Micros>();
-  /** The pod and image of the pull that has just succeeded. */
+  /**
+   * The pod UID and image of the pull that has just succeeded. That pod may now create a container from the image
+   * without another pull, even under the policy `Always`.
+   */
   let fresh = "";
   const needsPull = ({ image = "", imagePullPolicy }: Container) =>
     imagePullPolicy === "Always" ||

@@ -28,9 +28,15 @@ const STEPS_OF_A_START: readonly string[] = ["pullImage", "createContainer", "st
 /** The waiting reasons of a container that the kubelet has not yet tried to start. */
 const UNTRIED: readonly string[] = ["", "ContainerCreating", "PodInitializing", "RestartingAllContainers"];
 
-/** The failed starts of one pod. */
+/**
+ * The record of the runtime calls that have failed while the kubelet tried to start one pod's containers. It determines
+ * which waiting reasons the pod's status may show.
+ */
 interface Failures {
-  /** The container for which the kubelet last made a call that is part of a start. */
+  /**
+   * The name of the container that the kubelet last worked on starting, for example by pulling its image. A failed
+   * runtime call is attributed to this container.
+   */
   starting: string;
   /** By container: the calls that have failed since it last started. */
   readonly calls: Map<string, readonly CallKind[]>;

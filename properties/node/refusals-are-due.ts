@@ -31,8 +31,8 @@ export const refusalsAreDue: ClusterProperty = {
 };
 
 /**
- * Whether the pod `other` may still have held its resources when the pod `arrived` came in the latest step: it was
- * allowed to run, or was still running.
+ * Whether the kubelet may still have counted the resources of the pod `other` as in use when it decided on admitting
+ * the pod `arrived` in its latest step. That is so if `other` was allowed to run, or was still running.
  */
 export function mayHold(kubelet: KubeletView, other: PodWorker, arrived: PodWorker): boolean {
   const { before } = kubelet;

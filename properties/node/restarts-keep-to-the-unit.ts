@@ -15,7 +15,10 @@ export const restartsKeepToTheUnit: ClusterProperty = {
   source:
     "kubernetes pkg/kubelet/kuberuntime/kuberuntime_manager.go, computePodActions: the sandbox is kept unless it has changed; kubernetes 1.x pkg/kubelet/rkt/rkt.go, SyncPod",
   monitor(context) {
-    /** By host: running pods whose only sandbox was ready when the kubelet stopped it. */
+    /**
+     * For each host, the pods whose only ready sandbox the kubelet has stopped although they should keep running. A new
+     * sandbox for such a pod means that the kubelet has restarted the whole pod.
+     */
     const stopped = new Map<string, Set<Uid>>();
     return {
       concerns: { changes: [], messages: ["criCall"], notes: [] },

@@ -12,7 +12,11 @@ export const runtimesKeepTheirRecords: ClusterProperty = {
     "A restarted runtime has the containers, sandboxes and images that it had, and a sandbox is ready only if it can have survived.",
   source: "containerd internal/cri/server/restart.go, recover; moby daemon/daemon.go, restore",
   monitor(context) {
-    /** By runtime: its state before the last change of its containers since its start, and its state at its crash. */
+    /**
+     * Two states of each container runtime, by process index, against which its state after a restart is checked: the
+     * one before the last change of its containers, which must be on disk (`settled`), and the one at its crash
+     * (`crashed`).
+     */
     const settled = new Map<number, RuntimeState>();
     const crashed = new Map<number, RuntimeState>();
     return {

@@ -100,7 +100,10 @@ function mayHaveSandbox(kubelet: KubeletView, worker: PodWorker): boolean {
   return !awaitsVolume && (spec.hostNetwork === true || state.runtime.podCIDR !== "");
 }
 
-/** Whether a main container is stopped for a reason that restarts it, and has neither a backoff nor an image to wait for. */
+/**
+ * Whether the kubelet must restart a main container immediately after stopping it: it is stopped for a changed image or
+ * a failed probe, may restart, and has neither a backoff nor an image to wait for.
+ */
 function startsAgainAtOnce(kubelet: KubeletView, worker: PodWorker, containerId: string): boolean {
   const { spec: container, real } = kubelet.containerOf(worker, containerId) ?? {};
   const { spec } = worker.pod;

@@ -20,7 +20,7 @@ export const statusWritesAreDue: ClusterProperty = {
   monitor: (context) => watchKubelets(context, listen),
 };
 
-/** The latest write of a pod's status. */
+/** The record of a kubelet's latest request to write a pod's status to the API, and of its outcome. */
 interface Write {
   readonly status: PodStatus;
   readonly number: number;

@@ -50,8 +50,8 @@ export const stopsAreNotLate: ClusterProperty = {
 };
 
 /**
- * Whether the leftover named `what` has existed for more than `rounds` rounds of housekeeping, while the kubelet had a
- * current view of its runtime.
+ * Whether something that the kubelet should clean up, identified by `what`, has remained for more than `rounds`
+ * housekeeping periods, while the kubelet had a current view of its runtime.
  */
 function hasStayed(kubelet: KubeletView, what: string, rounds: number): boolean {
   const us = Math.min(kubelet.heldUs(`${what} stays`), kubelet.now - kubelet.syncedNow);

@@ -71,7 +71,10 @@ function mayTerminate(kubelet: KubeletView, worker: PodWorker): boolean {
   return showsEnd(pod.spec, status) || isLost === true;
 }
 
-/** Whether everything of a pod has to stop: it needs another sandbox, all containers restart, or none is left to run. */
+/**
+ * Whether the kubelet may stop all of a pod's containers together: the pod needs another sandbox, all its containers
+ * must restart, or none is left to run.
+ */
 function mayStopAll(kubelet: KubeletView, worker: PodWorker): boolean {
   const { spec } = worker.pod;
   const snapshot = kubelet.snapshot(worker);

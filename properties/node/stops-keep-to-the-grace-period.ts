@@ -21,7 +21,10 @@ interface Grace {
   readonly earliestNow: Micros;
   readonly latestNow: Micros;
   readonly longestUs: Micros;
-  /** Whether the containers stop as a pod, with the sidecars last. */
+  /**
+   * Whether the grace period belongs to a stop of the whole pod, in which sidecars must be stopped after the other
+   * containers.
+   */
   readonly isOrdered: boolean;
 }
 

@@ -25,7 +25,10 @@ export const terminalPhaseAbsorbing: ClusterProperty = {
     /** By kubelet: the revision at its start, and the terminal phases that it has sent since. */
     const bootedAt = new Map<number, Revision>();
     const sent = new Map<number, Map<Uid, string>>();
-    /** The calls whose sender may not have known that the pod already had another terminal phase. */
+    /**
+     * The status patches whose sender may not have known that the pod was already in another terminal phase. Such a
+     * patch is allowed to change that phase.
+     */
     const unaware = new WeakSet<ApiCall>();
     const isUnaware = ({ index, config, state }: ClusterProcess, key: string, patch: Pod) => {
       if (config.kind === "controllerManager") {

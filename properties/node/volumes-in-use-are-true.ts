@@ -27,8 +27,8 @@ export const volumesInUseAreTrue: ClusterProperty = {
           },
         };
       /**
-       * Counts the phase changes of pods and the patches of the Node. After each of them, the kubelet gets another
-       * status period to report the volumes.
+       * Counts the phase changes of the kubelet's pod workers and its patches of the Node. Each of them restarts the
+       * deadline, one node status update period, by which the kubelet must report the right `volumesInUse`.
        */
       let changes = 0;
       return {

@@ -3,8 +3,8 @@ import type { RaftProperty } from "./raft-property.ts";
 import { auditSteps, type MessageOf, type RaftStep, sentTo } from "./steps.ts";
 
 /**
- * Checks a follower's responses to appends. Compacted entries are committed, so they count as matching the leader's
- * log.
+ * Checks that a follower accepts exactly the appends that fit its log, reports how far the logs match, and commits as
+ * far as the leader allows. Compacted entries are committed, so they count as matching the leader's log.
  */
 export const appendsAreAnswered: RaftProperty = {
   id: "raft/appends-are-answered",

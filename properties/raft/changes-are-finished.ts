@@ -4,8 +4,9 @@ import type { RaftProperty } from "./raft-property.ts";
 import { ACKNOWLEDGEMENTS, auditSteps, hasCommittedInTerm, type RaftStep } from "./steps.ts";
 
 /**
- * Checks what a leader does once a membership change is committed. The leader may postpone leaving a joint
- * configuration while it transfers leadership, or has committed nothing in its term.
+ * Checks that, once a membership change is committed, the leader steps down if it is no longer a voter, and leaves a
+ * joint configuration exactly if `autoLeave` is on. The leader may postpone leaving while it transfers leadership, or
+ * has committed nothing in its term.
  */
 export const changesAreFinished: RaftProperty = {
   id: "raft/changes-are-finished",

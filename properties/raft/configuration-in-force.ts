@@ -6,8 +6,9 @@ import type { Member, MemberState, RaftProperty } from "./raft-property.ts";
 type Configurations = MemberState["configurations"];
 
 /**
- * A member uses the latest configuration in its log, whether committed or not, and falls back to the one before when
- * that entry is overwritten. Snapshots have both halves of a joint configuration, on disk and in messages.
+ * Checks that a member uses the latest configuration in its log, whether committed or not, and falls back to the one
+ * before when that entry is overwritten. Snapshots must have both halves of a joint configuration, on disk and in
+ * messages.
  */
 export const configurationInForce: RaftProperty = {
   id: "raft/configuration-in-force",

@@ -4,13 +4,17 @@ import { IndexWindow } from "./index-window.ts";
 import { entryAt, termAt } from "./log.ts";
 import type { Member, RaftProperty } from "./raft-property.ts";
 
-/** How many answered requests and superseded proposals are remembered. */
+/**
+ * Limits on how many answered requests, and how many proposals reported as superseded, the property remembers in order
+ * to detect duplicate or false replies.
+ */
 const ANSWERED_MAX = 16_384;
 const SUPERSEDED_MAX = 4_096;
 
 /**
- * A proposal that is reported as committed is the entry at that index. One that is reported as superseded is committed
- * nowhere, neither before nor after.
+ * Checks that each client request is answered at most once, and truthfully. A proposal that is reported as committed
+ * must be the entry at that index. One that is reported as superseded must be committed nowhere, neither before nor
+ * after.
  */
 export const consistentReplies: RaftProperty = {
   id: "raft/consistent-replies",

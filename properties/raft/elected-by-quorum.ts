@@ -3,7 +3,10 @@ import { describeConfiguration } from "./log.ts";
 import { inForce, isQuorum, isVoter } from "./quorum.ts";
 import type { MemberState, RaftProperty } from "./raft-property.ts";
 
-/** How many terms are remembered with their votes. */
+/**
+ * The maximum number of terms for which the property remembers the granted votes, against which it checks each new
+ * leader. Earlier terms are discarded to bound memory.
+ */
 const TERMS_MAX = 1_024;
 
 interface Grant {

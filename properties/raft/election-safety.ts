@@ -1,7 +1,10 @@
 import type { Term } from "../../models/raft/types.ts";
 import type { Member, MemberState, RaftProperty } from "./raft-property.ts";
 
-/** How many terms are remembered. Later ones replace the earliest. */
+/**
+ * The maximum number of terms whose leader the property remembers in order to detect a second leader. Later terms
+ * replace the earliest.
+ */
 const TERMS_MAX = 4_096;
 
 interface Leadership {

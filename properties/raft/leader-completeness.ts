@@ -2,7 +2,10 @@ import type { Index, Term } from "../../models/raft/types.ts";
 import { holds, lastIndex, termAt } from "./log.ts";
 import type { Member, MemberState, RaftProperty } from "./raft-property.ts";
 
-/** How many terms with commits are remembered. */
+/**
+ * The maximum number of terms for which the property remembers the last committed entry, which every later leader must
+ * have.
+ */
 const TERMS_MAX = 1_024;
 
 /** The last entry committed in a term. By log matching, a log that has it has all entries before it. */

@@ -37,7 +37,10 @@ export const leaseReadsInTime: RaftProperty = {
   },
 };
 
-/** The minimum number of heartbeat rounds not yet answered by a quorum that a leader must keep track of. */
+/**
+ * For lease reads, the number of heartbeat rounds without a quorum's answer that a leader must at least keep track of.
+ * With more unanswered rounds, it may underestimate its lease, and need not serve reads from it.
+ */
 const ROUNDS_MIN = 32;
 
 interface Lease {

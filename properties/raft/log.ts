@@ -30,17 +30,17 @@ export function termAt(log: Log, index: Index): Term {
   return entry === undefined ? -1 : entry.term;
 }
 
-/** Whether the log has an entry at an index, or a snapshot covers it. */
+/** Whether the log has an entry with this index and term, or the index is already covered by a snapshot. */
 export function holds(log: Log, snapshot: Snapshot<unknown> | null, index: Index, term: Term): boolean {
   return termAt(log, index) === term || index <= (snapshot === null ? log.prevIndex : snapshot.index);
 }
 
 /**
- * The lowest index at which the second log has an entry that the first has not; if there is none, the index after its
- * last entry.
+ * Returns the lowest index at which the log `after` has an entry that `before` does not have. If there is none, returns
+ * the index after its last entry.
  *
- * This compares entries as objects, because logs share what has not changed. It looks at one leaf after an append, and
- * at the whole rest after a compaction or truncation.
+ * Entries are compared by object identity, because logs share what has not changed. After an append, this looks at only
+ * one leaf of the tree that stores the entries; after a compaction or truncation, it looks at all remaining entries.
  */
 export function firstChange(before: Log, after: Log): Index {
   if (before.prevIndex === after.prevIndex) return after.prevIndex + 1 + firstDifference(before.entries, after.entries);

@@ -3,7 +3,10 @@ import type { Term } from "../../models/raft/types.ts";
 import { isQuorum, memberOf } from "./quorum.ts";
 import type { RaftContext, RaftProperty } from "./raft-property.ts";
 
-/** How many heartbeat rounds of a leader are remembered with their times. */
+/**
+ * The maximum number of a leader's heartbeat rounds whose sending times are remembered. The times show whether a quorum
+ * confirmed the leader after a read arrived.
+ */
 const ROUNDS_MAX = 4_096;
 
 /**
@@ -22,10 +25,16 @@ export const readsAreConfirmed: RaftProperty = {
     /** By process index: the reads under way, and when they began. */
     const asked: Map<RequestId, Micros>[] = [];
     let open = 0;
-    /** By the leader's index: when it first sent each round of the term `sentTerm`. Kept while reads are under way. */
+    /**
+     * For each leader, by process index, when it first sent each heartbeat round of its latest term (kept in
+     * `sentTerm`). The times are kept only while reads are under way.
+     */
     const sentAt: Map<number, Micros>[] = [];
     const sentTerm: Term[] = [];
-    /** By the leader's index, then the follower's: when the latest message was sent that the follower has answered. */
+    /**
+     * For each leader and follower, by their process indexes, when the leader sent the latest message that the follower
+     * has answered. The answer confirms the leadership for reads that arrived before that time.
+     */
     const answered: Micros[][] = [];
 
     function close(count: number): void {

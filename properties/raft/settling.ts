@@ -2,8 +2,9 @@ import type { Micros } from "../../models/kernel/index.ts";
 import type { Member } from "./raft-property.ts";
 
 /**
- * Returns how long a new proposal or entry may be in progress before it counts as pending: two election timeouts of the
- * leader. Probe proposals keep the cluster busy while it converges, so there is always a new one in progress.
+ * Returns how long a new proposal or entry may be in progress before liveness properties count it as overdue: two
+ * election timeouts of the leader. This allowance is needed because the harness keeps sending probe proposals after the
+ * faults have ended, so there is always a new one in progress.
  */
 export function graceUs(leader: Member): Micros {
   return 2 * leader.config.electionTimeoutMaxUs;

@@ -25,7 +25,10 @@ const FIELDS: Record<keyof MemberState, true> = {
 };
 const FIELD_NAMES = Object.keys(FIELDS);
 
-/** The state format for properties that read only the fields `role` and `currentTerm` of the Raft model's state. */
+/**
+ * Recognizes a process state that has the Raft fields `role` and `currentTerm`. Properties that read only these two
+ * fields register this format, so that using them on other processes is an error instead of a vacuous pass.
+ */
 export const ROLE_AND_TERM: StateFormat = {
   owner: "a member of the Raft model",
   advice:
@@ -33,7 +36,10 @@ export const ROLE_AND_TERM: StateFormat = {
   matches: ({ state }) => isObject(state) && ROLES.includes(state["role"]) && Number.isInteger(state["currentTerm"]),
 };
 
-/** The state format for properties that need the whole state of the Raft model. */
+/**
+ * Recognizes the whole state of a member of the built-in Raft model. Properties that need that state register this
+ * format, so that using them on other processes is an error instead of a vacuous pass.
+ */
 export const RAFT_STATE: StateFormat = {
   ...ROLE_AND_TERM,
   matches: (process) =>

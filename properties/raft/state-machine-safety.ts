@@ -9,7 +9,10 @@ import type { Member, MemberState, RaftContext, RaftProperty } from "./raft-prop
 interface Applied {
   entry: Entry | null;
   member: string;
-  /** Whether `application` is known: only if a step of some member ended at this index. */
+  /**
+   * Whether the state machine's state after this entry (`application`) was recorded. A step may apply several entries,
+   * so that state is only known if some member's step ended at this index.
+   */
   hasApplication: boolean;
   application: unknown;
   applicationMember: string;

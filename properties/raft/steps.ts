@@ -72,7 +72,10 @@ export function hasRoom({ mode, inflight }: Progress, config: RaftConfig): boole
   return mode === "replicate" && inflight.length < windowOf(config);
 }
 
-/** Whether a leader has a reason to refuse every proposal. */
+/**
+ * Whether a leader must refuse every proposal for now, because it is transferring leadership or already has the maximum
+ * number of pending proposals.
+ */
 export function isBusy({ leader, pendingProposals, config }: MemberState): boolean {
   return (leader?.leadTransferee ?? null) !== null || pendingProposals.length >= config.pendingProposalsMax;
 }
@@ -88,8 +91,9 @@ export function lastIndexUpToTerm(log: Log, index: Index, term: Term): Index {
 }
 
 /**
- * Whether a leader's heartbeats show that a timer of one election timeout is overdue. Heartbeats count only the time in
- * which the process runs, as etcd's ticks do. The factor leaves room for schedules that delay one timer.
+ * Whether a leader has sent so many heartbeats that a timer of one election timeout should have fired by now.
+ * Heartbeats measure only the time in which the process runs, as etcd's ticks do. The limit of 2.5 election timeouts
+ * leaves room for schedules that delay one timer.
  */
 export function isOverdue({ after: { config }, clocksAreSteady }: RaftStep, heartbeats: number): boolean {
   return clocksAreSteady && heartbeats * config.heartbeatIntervalUs > 2.5 * config.electionTimeoutUs;

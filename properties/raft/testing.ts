@@ -155,7 +155,7 @@ export class RaftHarness extends PropertyHarness<RaftTypes<unknown>> {
     return this.write(id);
   }
 
-  /** A member takes a step whose effects are not carried out. */
+  /** Simulates a step that changes a member's state in memory, without writing it to disk or sending messages. */
   stepUnwritten(id: string, changes: Partial<MemberState>, input: RaftInput = TICK): this {
     const member = this.member(id);
     const before = member.state;

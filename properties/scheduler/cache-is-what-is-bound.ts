@@ -167,7 +167,10 @@ function leftOver(state: SchedulerState): string | null {
   return null;
 }
 
-/** Whether the object was written, and the informer does not show that version yet. */
+/**
+ * Whether the scheduler's informer still has an older version of a claim or volume than this one, which the scheduler
+ * has written.
+ */
 function isUnseen(state: SchedulerState, object: KubeObject): boolean {
   const resource = object.kind === "PersistentVolume" ? "persistentvolumes" : "persistentvolumeclaims";
   const known = informed(state, resource).find(([key]) => key === keyOf(object))?.[1];

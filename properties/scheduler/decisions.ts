@@ -67,7 +67,9 @@ export class Decided {
 }
 
 /**
- * Returns a scheduler's view as {@link knownAmong} does, with the nodes and pods of a snapshot.
+ * Reconstructs the cluster as a scheduler saw it, so that its filters can be recomputed: the nodes and pods of its
+ * snapshot, its nominations, the other objects of its informers, and the claims and volumes that it is still writing.
+ * See {@link knownAmong}.
  *
  * @param but the pod whose pending volume writes are omitted
  * @param counts selects which of the other pending writes are included
@@ -107,15 +109,19 @@ export function knownAmong(
   };
 }
 
-/** The claims and volumes that are being written for pods. They count before the informers show them. */
+/**
+ * Returns the claims and volumes that a scheduler is writing in order to bind pods, except those for the pod `but`. The
+ * scheduler counts these versions before its informers show them.
+ */
 export function writesOf({ bindings, waiting }: SchedulerState, but: Uid): readonly KubeObject[] {
   const cycles = [...mapEntries(bindings), ...mapEntries(waiting)];
   return cycles.flatMap(([uid, { toWrite, written }]) => (uid === but ? [] : [...toWrite, ...written]));
 }
 
 /**
- * The objects of pending writes that two pods have shared. If the binding of one pod fails, such an object no longer
- * counts for the other (binder.go, RevertAssumedPodVolumes).
+ * Returns the IDs of the claims and volumes that a scheduler is writing, and that the bindings of two pods have both
+ * included. If the binding of one pod fails, such an object no longer counts for the other (binder.go,
+ * RevertAssumedPodVolumes).
  *
  * @param before the result for the scheduler's previous decision
  */
@@ -139,7 +145,10 @@ export function informed(state: SchedulerState, resource: string): readonly (rea
   return objects === undefined ? [] : mapEntries(objects);
 }
 
-/** The map of an informer, which stays the same value until an object changes. */
+/**
+ * Returns the map of objects in a scheduler's informer for a resource. The map stays the same value until an object
+ * changes, so comparing it by identity detects changes.
+ */
 export function informerObjects({ api }: SchedulerState, resource: string) {
   return api.informers.find(({ spec }) => spec.resource === resource)?.objects;
 }
@@ -173,7 +182,10 @@ export class DecisionLedger {
 
 export const decisionsOf: (context: ClusterContext) => DecisionLedger = sharedByRun(() => new DecisionLedger());
 
-/** The evidence for a wrong decision. */
+/**
+ * Returns the details of a scheduling decision to attach to a violation report: the scheduler, the decision's number
+ * and message, the chosen and nominated nodes, and the preemption victims.
+ */
 export function evidenceOf({ process, decision: { number, node, message, nominated, victims } }: Decided) {
   return {
     scheduler: process.id,

@@ -12,7 +12,10 @@ import {
   waitsForNode,
 } from "./feasible.ts";
 
-/** The resources that filters read. While none of them changes, each poll has the same answer. */
+/**
+ * The resources that the scheduler's filters read. While none of them changes, the liveness check reuses its last
+ * answer to whether a waiting pod fits on a node.
+ */
 const READ = ["pods", "nodes", "namespaces", ...STORAGE_RESOURCES];
 
 /**

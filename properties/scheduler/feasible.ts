@@ -16,7 +16,10 @@ import { diskRefusals, hasRestrictions } from "./naive/disks.ts";
 import { isAbout, type NaiveCluster, nodeOf, POD_FILTERS, refusals } from "./naive/filter.ts";
 import { claimKeys, type Storage, volumeRefusal } from "./volumes.ts";
 
-/** The objects that the decision is based on. Pods on nodes have `spec.nodeName`. */
+/**
+ * The cluster state from which properties recompute a scheduling decision: nodes, pods, storage objects and
+ * nominations. Pods on nodes have `spec.nodeName`.
+ */
 export interface Known {
   readonly cluster: NaiveCluster;
   readonly storage: Storage;
@@ -129,7 +132,7 @@ export function labelsOf(namespaces: readonly Namespace[]): NaiveCluster["namesp
   return Object.fromEntries(namespaces.map(({ metadata }) => [metadata.name, metadata.labels ?? {}]));
 }
 
-/** The resources that {@link storageOf} reads. */
+/** The storage resources from which {@link storageOf} builds the input for the scheduler's volume filters. */
 export const STORAGE_RESOURCES = [
   "persistentvolumeclaims",
   "persistentvolumes",
@@ -190,7 +193,10 @@ function mayReturn(ledger: ClusterLedger, preemptor: Pod, victim: Pod): boolean 
   return isCounted || claimKeys(preemptor).some((key) => claimKeys(victim).includes(key) && isExclusive(key));
 }
 
-/** The exemption of a pod that waits because of a preemption that may repeat forever. */
+/**
+ * Returns the report entry that exempts a pod from having to be scheduled, because the victims of a preemption may keep
+ * returning and the preemption may repeat forever.
+ */
 export function contestedExemption({ metadata }: Pod): Exemption {
   return {
     object: `Pod ${metadata.namespace}/${metadata.name}`,

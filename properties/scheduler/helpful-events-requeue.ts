@@ -20,7 +20,10 @@ export const helpfulEventsRequeue: ClusterProperty = {
   source:
     "kubernetes KEP-4247 queueing hints; EventsToRegister of each plugin in pkg/scheduler/framework/plugins; pkg/scheduler/backend/queue/active_queue.go, inFlightEvents",
   monitor(context) {
-    /** The changes since the current attempt of each scheduler began. */
+    /**
+     * For each scheduler, the cluster changes that it has seen since its current scheduling attempt began. If the
+     * attempt fails, the property checks whether one of them should have requeued the pod.
+     */
     const inFlight = new Map<ProcessId, Change[]>();
     return {
       concerns: { changes: ["scheduling", "informers"], messages: [], notes: [] },

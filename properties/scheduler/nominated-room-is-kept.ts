@@ -11,7 +11,10 @@ interface Nomination {
 
 const NOBODY: ReadonlyMap<string, readonly Pod[]> = new Map();
 
-/** The notes after which all earlier nominations of a scheduler no longer count. */
+/**
+ * The names of the events (notes) by which a scheduler reports that a preemption has failed, that it has become the
+ * leader, or that it has exited. After any of them, the property forgets that scheduler's earlier nominations.
+ */
 const ENDS = ["scheduler/preemption-failed", "scheduler/leads", "scheduler/exited"];
 
 /**
@@ -57,7 +60,10 @@ export const nominatedRoomIsKept: ClusterProperty = {
   },
 };
 
-/** Forgets pods that are bound or deleted, or whose status has changed to another node or none. */
+/**
+ * Stops tracking the nominations of pods that are bound or deleted, or whose status now names another nominated node or
+ * none.
+ */
 function forgetSettled(own: Map<Uid, Nomination>, { process, state }: Decided): void {
   if (own.size === 0) return;
   const waiting = new Map<Uid, Pod>();

@@ -15,14 +15,20 @@ import { isBound, volumesToBind } from "./volumes.ts";
 
 /** The requests that one scheduler's decisions allow it to send for a pod. */
 interface Permits {
-  /** The node of the pod's last decision, until its binding is sent. */
+  /**
+   * The node that the scheduler last chose for the pod, and to which it may therefore bind the pod. It is cleared when
+   * the binding is sent.
+   */
   node: string;
   /** The claims that must be bound before the pod's binding is sent. */
   claims: readonly string[];
   /** Whether the pod's last decision gave it a node. A binding that fails clears the nomination. */
   wasAssumed: boolean;
   isVictim: boolean;
-  /** Whether a more important pod was nominated to the same node. */
+  /**
+   * Whether a pod with a higher priority was nominated to the same node, which allows the scheduler to clear this pod's
+   * nomination.
+   */
   isOutranked: boolean;
 }
 

@@ -16,7 +16,10 @@ interface Tries {
   readonly waitUs: Micros;
 }
 
-/** After these notes the queue starts empty, or a pod is tried at once. */
+/**
+ * The names of the events (notes) by which a scheduler reports that its queue starts empty, or that a pod was activated
+ * to be tried at once. After them, no earlier backoff has to be respected.
+ */
 const ENDS = ["scheduler/leads", "scheduler/exited", "scheduler/restarted", "scheduler/queue/activated"];
 
 /**

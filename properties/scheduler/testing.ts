@@ -23,7 +23,7 @@ export function pendingPod(name: string, { cpu = "1", priority = 0, status = {},
   return podOf(name, { phase: "Pending", ...rest, spec: { containers, priority, ...spec }, status });
 }
 
-/** A binding that writes no volumes. */
+/** The fields of a scheduler's binding cycle, for tests, when the pod needs no writes of volumes or claims. */
 export const NOTHING_WRITTEN = { toWrite: [], written: [] };
 
 const named = (object: Loose) =>
@@ -89,7 +89,10 @@ export function queued(pod: Loose, more: Loose = {}): Loose {
   ];
 }
 
-/** The state after a decision for the pod. */
+/**
+ * Returns a scheduler's test state with a new last decision for the pod: the given node, nomination, victims and
+ * scores. Without a node, the pod counts as unschedulable.
+ */
 export function decided(
   state: Loose,
   pod: Loose,

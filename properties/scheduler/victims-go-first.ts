@@ -14,7 +14,10 @@ interface ExpectedActions {
   readonly outranked: Set<Uid>;
 }
 
-/** The notes after which a scheduler need not complete a preemption that it has begun. */
+/**
+ * The names of the events (notes) by which a scheduler reports that a preemption has failed, or that it has exited.
+ * After them, it need not complete a preemption that it has begun.
+ */
 const ENDS = ["scheduler/preemption-failed", "scheduler/exited"];
 
 /**

@@ -66,7 +66,10 @@ export function choiceOn(known: Known, pod: Pod, node: Node, budgets: readonly P
   return { victims, costs: [violations, highest, sum, victims.length, -earliest] };
 }
 
-/** The pods whose deletion, in this order, violates a budget. */
+/**
+ * Returns the pods whose deletion would violate a PodDisruptionBudget, if the given pods were deleted one after another
+ * in this order.
+ */
 function violatingOf(pods: readonly Pod[], budgets: readonly PodDisruptionBudget[]): ReadonlySet<Pod> {
   const left = new Map(budgets.map((budget) => [budget, budget.status?.disruptionsAllowed ?? 0]));
   const violating = new Set<Pod>();

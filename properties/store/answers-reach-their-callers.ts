@@ -2,7 +2,10 @@ import type { ProcessId, RequestId } from "../../models/kernel/index.ts";
 import type { StoreResponse } from "../../models/store/types.ts";
 import { isClient, type StoreProperty } from "./store-property.ts";
 
-/** How many calls are remembered. Later ones replace the earliest. */
+/**
+ * The maximum number of calls for which the property remembers which application request they serve, in order to detect
+ * an answer that reaches the wrong request. Later calls replace the earliest.
+ */
 const REMEMBERED_MAX = 4_096;
 
 /**
@@ -15,9 +18,14 @@ export const answersReachTheirCallers: StoreProperty = {
   summary: "An application receives the answer to its own call, and not to an earlier one.",
   source: "gRPC: the response to a call comes on the stream of that call; yhirose/cpp-httplib#591",
   monitor(context) {
-    /** For each call, the application's request for which the client makes it. */
+    /**
+     * Maps the ID of each call that a client sends to a store member to the ID of the application's request that the
+     * call serves.
+     */
     const works = new Map<RequestId, RequestId>();
-    /** By client: the latest answer. */
+    /**
+     * For each client, the latest answer that it has received from a store member, with the ID of the answered call.
+     */
     const taken = new Map<ProcessId, { readonly id: RequestId; readonly response: StoreResponse }>();
 
     return {

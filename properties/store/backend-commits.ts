@@ -11,7 +11,10 @@ export const backendCommits: StoreProperty = {
   source:
     'etcd, BackendConfig: "BatchInterval is the maximum time before flushing the BatchTx. BatchLimit is the maximum puts before flushing the BatchTx"; backend.Defrag',
   monitor(context) {
-    /** The index that the member had applied when each defragmentation was asked for. */
+    /**
+     * For each pending defragmentation request, the log index that the member had applied when it arrived. That index
+     * must be on disk when the member responds.
+     */
     const asked = new Map<RequestId, number>();
     return combineMonitors(auditMembers(context, "all", check), {
       onRequest(process, id, body) {

@@ -29,7 +29,7 @@ export const callsEnd: StoreProperty = {
     'etcd, clientv3: "a request ends by its deadline"; etcd, failure modes: "the cluster automatically recovers once the majority of members become available"',
   monitor(context) {
     const open = new Map<RequestId, Open>();
-    /** When the harness first asked what is pending. The faults are over by then. */
+    /** The time of the first liveness check, or -1 before it. The injected faults have ended by then. */
     let healedAt: Micros = -1;
     /** The cutoff time: all requests made up to this time must complete. */
     let until: Micros = -1;

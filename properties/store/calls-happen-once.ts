@@ -16,7 +16,10 @@ interface Asked {
   failed: boolean;
 }
 
-/** How many writes are remembered. Later ones replace the earliest. */
+/**
+ * The maximum number of application writes that the property tracks in order to detect one that is applied twice. Later
+ * writes replace the earliest.
+ */
 const REMEMBERED_MAX = 4_096;
 
 /**

@@ -35,7 +35,10 @@ export const clientLeaseIsCertain: StoreProperty = {
   }),
 };
 
-/** Returns the latest time until which a session may consider its lease certainly valid after its next step. */
+/**
+ * Returns the latest time until which a client session may consider its lease certainly valid after its next step. The
+ * lease lasts `lastsUs` from when the session sent the grant or renewal, not from when it gets the response.
+ */
 function certainUntil({ lease, attempt }: Session, id: number, lastsUs: Micros): Micros {
   if (lease?.id !== id) return (attempt?.sentAt ?? Number.NEGATIVE_INFINITY) + lastsUs;
   return lease.renewal === null ? lease.validUntil : Math.max(lease.validUntil, lease.renewal.sentAt + lastsUs);

@@ -24,7 +24,7 @@ export class CommittedHistory {
 }
 
 /**
- * Returns the committed history that all monitors of a run share. A monitor that reads it must also pass members'
- * contents to its `take`.
+ * Returns the record of the store's committed changes by revision, which all monitors of a run share. A monitor that
+ * reads it must also keep it up to date, by passing the members' store states to its `take` method.
  */
 export const committedHistoryOf = sharedByRun(() => new CommittedHistory());

@@ -18,7 +18,10 @@ export interface ContentDifference {
   lease(id: string, left: Lease | undefined, right: Lease | undefined): void;
 }
 
-/** Visits the keys whose current versions differ between two contents. */
+/**
+ * Compares two states of the key-value store, and calls `visit` for each key whose current version differs, and for
+ * each lease that differs.
+ */
 export function eachDifference(left: StoreState, right: StoreState, visit: ContentDifference): void {
   if (left.keys !== right.keys)
     mapDifference(left.keys, right.keys, (key, before, after) => {

@@ -3,7 +3,10 @@ import type { Key, Lease, LeaseId } from "../../models/store/types.ts";
 import { driftBoundOf, leaseLedgerOf } from "./lease-ledger.ts";
 import type { StoreContext, StoreProperty } from "./store-property.ts";
 
-/** The error that rounding to whole microseconds may add up to. */
+/**
+ * The tolerance in the check that a lease lasts for its whole TTL. It covers the errors that rounding times to whole
+ * microseconds may add up to.
+ */
 const ROUNDING_US: Micros = 10;
 
 /**

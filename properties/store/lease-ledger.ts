@@ -14,7 +14,10 @@ import { type CommittedHistory, committedHistoryOf } from "./committed.ts";
 import { FedOnce, sharedByRun } from "./shared.ts";
 import { isMember, type Member, type StoreContext } from "./store-property.ts";
 
-/** How many calls, and ended leases, are remembered. Later ones replace the earliest. */
+/**
+ * The maximum number of lease calls, and of ended leases, that the record of leases keeps for the properties. Later
+ * ones replace the earliest.
+ */
 const REMEMBERED_MAX = 8_192;
 
 /** The history of a lease. All times are virtual. */
@@ -59,7 +62,10 @@ export interface LeaseListener {
   answered?(call: LeaseCall, lease: LeaseRecord | undefined, response: StoreResponse, member: Member): void;
 }
 
-/** The leases of a run. It follows the first member to apply each command, and the clients' calls. */
+/**
+ * Records the history of each lease in a run (its grant, renewals and end) for the lease properties. It observes the
+ * clients' calls, and the first member to apply each command.
+ */
 export class LeaseLedger {
   readonly history: CommittedHistory;
   readonly feed: FedOnce;
@@ -71,7 +77,7 @@ export class LeaseLedger {
   readonly #context: StoreContext;
   readonly #calls = new Map<RequestId, LeaseCall>();
   readonly #listeners: LeaseListener[] = [];
-  /** The index of the last command that the leases here include. */
+  /** The log index of the last applied command that this record of leases reflects. */
   #applied = 0;
   #revision: Revision = 1;
   #leases: OrderedMap<Lease> = emptyOrderedMap();
@@ -252,5 +258,5 @@ export function driftBoundOf({ processes }: StoreContext): number {
   return bound;
 }
 
-/** Returns the lease ledger that all monitors of a run share. */
+/** Returns the record of every lease's grant, renewals and end, which all monitors of a run share. */
 export const leaseLedgerOf = sharedByRun((context) => new LeaseLedger(context));

@@ -37,7 +37,7 @@ export class StoreLedger {
   readonly recorder: HistoryRecorder<StoreWorldTypes, StoreOp>;
   /** The order in which the members have applied the commands. */
   readonly witness = new Witness<StoreModelState, StoreOp>(storeModel);
-  /** The highest index that any member has applied. */
+  /** The highest log index that any member of the store has applied. */
   upTo: Index = 0;
   /**
    * Whether members have applied commands that the ledger has not seen, so that its record cannot be used for checks.
@@ -77,7 +77,10 @@ export class StoreLedger {
     });
   }
 
-  /** A monitor that feeds the ledger and listens to it. Its own hooks run after the ledger has seen the event. */
+  /**
+   * Returns a monitor that keeps this record of calls and committed commands up to date, and registers `listener` with
+   * it. The hooks in `own` run after the record has seen each event.
+   */
   monitor(listener: LedgerListener, own: Monitor<StoreWorldTypes> = {}): Monitor<StoreWorldTypes> {
     this.#listeners.invoked.add(listener.invoked?.bind(listener));
     this.#listeners.returned.add(listener.returned?.bind(listener));
@@ -145,7 +148,7 @@ class Listeners<News> {
   }
 }
 
-/** Returns the store ledger that all monitors of a run share. */
+/** Returns the record of clients' calls and of the store's committed commands, which all monitors of a run share. */
 export const storeLedgerOf: (context: StoreContext) => StoreLedger = sharedByRun(() => new StoreLedger());
 
 /** The command of an entry, or null if it has none. */

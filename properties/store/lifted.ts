@@ -11,8 +11,8 @@ import { stateMachineSafetyOfEntries } from "../raft/state-machine-safety.ts";
 import { onMembers } from "./store-property.ts";
 
 /**
- * Properties of Raft that hold for the members of a store. Here they compare the entries that members apply;
- * `store/same-content` compares the content.
+ * The Raft properties, adapted to check the members of the etcd-like store. They compare the log entries that members
+ * apply; `store/same-content` compares the resulting keys and leases.
  */
 export const liftedProperties = [
   electionSafety,

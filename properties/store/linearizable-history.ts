@@ -35,7 +35,10 @@ export const linearizableHistory: StoreProperty = {
     let toldTo: RecordedCall<StoreOp> | null = null;
     /** For each pending call, the highest revision that any client knew when the call began. */
     const floors = new Map<RequestId, { readonly told: Revision; readonly by: RecordedCall<StoreOp> | null }>();
-    /** Why the witness does not explain the history. The whole history is then searched again at the end. */
+    /**
+     * Why the order in which the members applied the commands does not explain some response, or null while it explains
+     * all. If this is set, the whole history is searched for a linearization again at the end of the run.
+     */
     let unexplained: string | null = null;
 
     function end(call: RecordedCall<StoreOp>): void {
@@ -102,8 +105,8 @@ export const linearizableHistory: StoreProperty = {
 };
 
 /**
- * The calls to be ordered. Commands of the members themselves, such as the revocation of an expired lease, are
- * operations without an answer.
+ * Returns the history in which a linearization is searched. Besides the clients' calls, it has the commands of the
+ * members themselves, such as the revocation of an expired lease, as operations without an answer.
  */
 function historyOf(ledger: StoreLedger): readonly Call<StoreOp>[] {
   const calls = ledger.recorder.calls().filter(({ op }) => !isSerializable(op.request));

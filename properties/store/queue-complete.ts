@@ -9,7 +9,10 @@ import type { StoreProperty } from "./store-property.ts";
 
 type QueueWork = Extract<ClientRequest, { kind: "enqueue" | "dequeue" }>;
 
-/** Every value that is taken out was put in. Every acknowledged value is taken out, or is still there at the end. */
+/**
+ * Checks a queue that clients keep in the store: every dequeued value must have been enqueued, and every acknowledged
+ * value must be dequeued, or still be in the queue at the end.
+ */
 export const queueComplete: StoreProperty = {
   id: "store/queue-complete",
   kind: "always",

@@ -5,7 +5,10 @@ import { samePlainData } from "../../src/engine/checkers/plain-data.ts";
 import { eachDifference } from "./content.ts";
 import { isMember, type Member, membersOf, type StoreContext, type StoreProperty } from "./store-property.ts";
 
-/** The sum of the hashes of everything that a member's store holds. It is updated with each change. */
+/**
+ * A member's store content together with its checksum: the sum of the hashes of everything that the store holds. The
+ * sum is updated with each change, so that members can be compared cheaply.
+ */
 interface Summed {
   readonly content: StoreState;
   readonly sum: number;
@@ -19,7 +22,10 @@ interface Held {
   readonly member: string;
 }
 
-/** How many indexes are remembered. Later ones replace the earliest. */
+/**
+ * The maximum number of log indexes for which the checksum of the store's content is remembered, to compare members
+ * that apply the index later. Later indexes replace the earliest.
+ */
 const INDEXES_MAX = 65_536;
 
 /**
@@ -120,7 +126,10 @@ function firstDifferenceWith(context: StoreContext, member: Member, held: Held):
   return difference === null ? "" : `: ${difference}`;
 }
 
-/** The first difference, in words, or null. */
+/**
+ * Describes the first difference between two members' store contents, labelling the sides with `names`. Returns null if
+ * there is none.
+ */
 function describeDifference(left: StoreState, right: StoreState, names: readonly [string, string]): string | null {
   let found: string | null = null;
   const numbers = numbersApart(left, right, names);

@@ -9,7 +9,10 @@ import type { StoreProperty } from "./store-property.ts";
 
 type SetWork = Extract<ClientRequest, { kind: "setAdd" | "setRead" }>;
 
-/** Every acknowledged element is in all later reads, and in the set at the end. */
+/**
+ * Checks a grow-only set that clients keep in the store: every element whose addition was acknowledged must appear in
+ * all later reads, and in the set at the end.
+ */
 export const setComplete: StoreProperty = {
   id: "store/set-complete",
   kind: "always",

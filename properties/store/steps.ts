@@ -36,7 +36,10 @@ export function answerTo({ sent }: MemberStep, id: RequestId): StoreResponse | n
   return null;
 }
 
-/** The answers that a step gives from the member's own knowledge, to clients and to members that have passed a call on. */
+/**
+ * Returns the responses that a member produces itself in a step, for clients and for members that have forwarded a
+ * call. A leader's response that the member only relays is not included.
+ */
 export function ownAnswers({ input, sent }: MemberStep): StoreResponse[] {
   if (input.kind === "receive" && input.message.kind === "leaseAnswer") return [];
   return sent.flatMap(({ message }) =>

@@ -59,7 +59,10 @@ export function isRaftMessage(message: StoreMessage): message is Extract<StoreMe
   return kind === "appendEntries" || kind === "appendEntriesReply" || kind in RAFT_MESSAGES;
 }
 
-/** A member of a store, as properties of Raft see a member. */
+/**
+ * An adapter that exposes only the Raft part of a store member, so that properties written for the Raft model can read
+ * it.
+ */
 class RaftView implements RaftMember {
   readonly id: string;
   readonly index: number;
@@ -97,7 +100,10 @@ class RaftView implements RaftMember {
   }
 }
 
-/** The Raft member in a member of a store. It changes with the member. */
+/**
+ * Returns an adapter that exposes only the Raft part of a store member. The adapter is live, and so reflects later
+ * changes of the member.
+ */
 export function raftViewOf(member: Member): RaftMember {
   return new RaftView(member);
 }

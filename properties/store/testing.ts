@@ -75,7 +75,10 @@ export function fired(name: string, now = 0): StoreInput {
   return { kind: "timer", now, wall: 0, name };
 }
 
-/** The answer to the call `r`, or its refusal. */
+/**
+ * Builds the message with which a member answers the test call with the ID `r`. An error code becomes an error
+ * response.
+ */
 export function answerOf(response: StoreResponse | ErrorCode): StoreMessage {
   return {
     kind: "answer",
@@ -84,7 +87,10 @@ export function answerOf(response: StoreResponse | ErrorCode): StoreMessage {
   };
 }
 
-/** The synced watcher `w` of `c1`, whose first response is acknowledged. */
+/**
+ * Builds a member's record of a watch stream for tests. By default, the stream has the ID `w`, belongs to the client
+ * `c1` and is caught up, and its first response is acknowledged.
+ */
 export function watcherWith(changes: Partial<Watcher> = {}): Watcher {
   const options = { prevKv: false, filters: [], progressNotify: false, fragment: false };
   const create = { key: "a", rangeEnd: "", startRevision: 0, ...options };
@@ -175,7 +181,10 @@ export class StoreHarness extends PropertyHarness<StoreWorldTypes> {
     return this.#responses[index]!;
   }
 
-  /** A member takes a step to a changed state, of which Raft's part is then on its disk. */
+  /**
+   * Simulates a step in which a member's state changes as given, and then writes its Raft state (term, vote, snapshot
+   * and log) to its disk.
+   */
   step(id: string, changes: MemberChanges, input: StoreInput = TICK): this {
     const member = this.member(id);
     const before = member.state;

@@ -14,7 +14,10 @@ import {
   type StoreProcess,
 } from "./store-property.ts";
 
-/** How many streams are remembered. Later ones replace the earliest. */
+/**
+ * The maximum number of watch streams that are tracked to check their events against the committed history. Later
+ * streams replace the earliest.
+ */
 const STREAMS_MAX = 4_096;
 
 /**
@@ -28,13 +31,13 @@ export interface WatchWork {
   readonly audit: WatchChecker;
   /** The number of streams that were opened for this watch. */
   streams: number;
-  /** The member of the last stream. */
+  /** The store member to which the client opened its latest stream for this watch. */
   member: ProcessId;
   /** The client has learned that a compaction canceled the last stream. */
   compacted: boolean;
 }
 
-/** A stream of a watch. */
+/** The record of one attempt by a client to serve a watch from one member. When it ends, the client opens another. */
 export interface WatchStream {
   readonly id: WatchId;
   readonly work: WatchWork;
@@ -51,8 +54,8 @@ export interface WatchStream {
   /** The revision of the member's store when it opened the stream, or 0 until then. */
   openedAt: Revision;
   /**
-   * The revision of the last compaction before the stream was opened, if the stream asked for an earlier revision.
-   * Otherwise 0.
+   * The revision up to which the member had compacted when the stream was opened, if the stream asked to start below it
+   * and must therefore be cancelled. Otherwise 0.
    */
   refusedBelow: Revision;
 }
@@ -102,7 +105,9 @@ export class WatchLedger {
     });
   }
 
-  /** Reports violations of a guarantee to this context. */
+  /**
+   * Registers the property context that receives the violations of one watch guarantee, such as the order of events.
+   */
   report(guarantee: WatchGuarantee, context: StoreContext): void {
     this.#contexts.set(guarantee, context);
   }
@@ -228,5 +233,8 @@ function openedBy(stream: WatchStream, revision: Revision, compactRevision: Revi
   if (startRevision > 0 && startRevision < compactRevision) stream.refusedBelow = compactRevision;
 }
 
-/** Returns the watch ledger that all monitors of a run share. */
+/**
+ * Returns the tracker that compares the events of all watches with the committed history. All monitors of a run share
+ * it.
+ */
 export const watchLedgerOf = sharedByRun((context) => new WatchLedger(context));

@@ -156,7 +156,9 @@ export class WatchStory {
   }
 }
 
-/** A change as a watch event. */
+/**
+ * Converts a stored version of a key into a watch event: a delete if the version is a tombstone, and otherwise a put.
+ */
 export function eventOf(kv: KeyValue, prevKv: KeyValue | null = null): StoreEvent {
   return { type: kv.version === 0 ? "delete" : "put", kv, prevKv };
 }

@@ -19,11 +19,11 @@ import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
 type Workload = ReplicaSet | Deployment | StatefulSet | DaemonSet;
 
 /**
- * Returns the monitor of a property that requires each workload of a resource to converge.
+ * Returns the monitor of a liveness property that requires each workload of a resource to converge.
  *
- * A pending workload whose next pod would be exempt is reported as exempt even if it has no such pod yet, although it
- * stays pending. The reason is that the fix for a known finding lets it create that pod, and the exemption must not
- * look new in the run with the fix.
+ * If an unconverged workload's next pod would be exempt (for example, because it fits on no node), the workload is
+ * reported as exempt even before that pod exists, but still counts as unconverged. The reason: when the run is repeated
+ * with the fix for a known Kubernetes bug, the workload can create that pod, and its exemption must not look new.
  */
 export function watchConvergence<O extends Workload>(
   context: ClusterContext,
@@ -44,9 +44,10 @@ export function watchConvergence<O extends Workload>(
 }
 
 /**
- * Returns the workloads with a pod that should be ready and is not. A run with the fix for a known finding must not
- * make these exempt. Any other pending workload only waits for its controller, and a fix may let that controller create
- * pods which then fit on no node, or which take the room of another workload.
+ * Returns the workloads with a pod that should be ready and is not. When a failing run is repeated with the fix for a
+ * known Kubernetes bug, these must really recover, and not just become exempt. Any other unconverged workload only
+ * waits for its controller, and a fix may let that controller create pods which then fit on no node, or which take the
+ * room of another workload.
  */
 export function withStuckPods(exemptions: Exemptions): readonly string[] {
   const { ledger } = exemptions;

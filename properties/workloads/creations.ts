@@ -16,7 +16,10 @@ import { FedOnce, sharedByRun } from "../cluster/shared.ts";
  */
 export const EXPECTATIONS_US: Micros = 4 * 60_000_000;
 
-/** A pod that a controller requests. */
+/**
+ * The record of a controller's request to create a pod, with the pod's owner and the owner's other pods that the
+ * controller knew of at that time.
+ */
 export interface Creation {
   readonly process: ClusterProcess;
   readonly owner: OwnerReference;
@@ -40,7 +43,7 @@ interface Made {
   readonly pod: Pod;
   /** The key of the created pod; empty until the API server has answered. */
   key: string;
-  /** The controller has received the answer. */
+  /** Whether the controller has received the API server's response to this creation of a pod. */
   isTold: boolean;
 }
 
@@ -177,7 +180,7 @@ const fedOf = sharedByRun((context) => {
   });
 });
 
-/** A monitor that also feeds the ledger of creations. */
+/** Wraps the monitor `own` so that it also keeps the shared record of controllers' pod creations up to date. */
 export function watchingCreations(context: ClusterContext, own: Monitor<ClusterTypes> = {}): Monitor<ClusterTypes> {
   return callLedgerOf(context).with(fedOf(context).with(own));
 }

@@ -6,8 +6,8 @@ import { isDeleting } from "../cluster/objects.ts";
 import { hasInvalidOwner } from "./lifecycle/owners.ts";
 
 /**
- * How long a dependent may exist without its owner before it counts as pending. In a cluster where Jobs come and go,
- * some owner has always just been deleted.
+ * How long a dependent may exist without its owner before the liveness check counts it as overdue for garbage
+ * collection. This allowance is needed because, where Jobs come and go, some owner has always just been deleted.
  */
 const GRACE_US: Micros = 10_000_000;
 

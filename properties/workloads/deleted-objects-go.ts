@@ -12,8 +12,8 @@ import { protectors } from "./lifecycle/storage.ts";
 const OWN: readonly string[] = ["orphan", "foregroundDeletion", JOB_TRACKING_FINALIZER];
 
 /**
- * How long an object may be terminating before it counts as pending. In a cluster where Jobs come and go, some object
- * is always being deleted.
+ * How long an object may be terminating before the liveness check counts its removal as overdue. This allowance is
+ * needed because, where Jobs come and go, some object is always being deleted.
  */
 const GRACE_US: Micros = 10_000_000;
 
@@ -42,7 +42,10 @@ function isOurs({ metadata }: KubeObject): boolean {
   return (metadata.finalizers ?? []).every((finalizer) => OWN.includes(finalizer));
 }
 
-/** Whether an object stays until somebody removes a finalizer, or corrects a reference of a dependent that blocks it. */
+/**
+ * Whether an object that is being deleted legitimately stays, because it waits, directly or through other objects, for
+ * somebody to remove a finalizer or to correct the owner reference of a dependent that blocks it.
+ */
 function isHeld(ledger: ClusterLedger, object: KubeObject, path: readonly KubeObject[] = []): boolean {
   const { finalizers = [], name } = object.metadata;
   if (finalizers.some((one) => !OWN.includes(one) && one !== CLAIM_PROTECTION_FINALIZER)) return true;

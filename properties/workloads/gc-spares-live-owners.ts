@@ -7,7 +7,10 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
 import { isDeleting, joinKey } from "../cluster/objects.ts";
 
-/** The collector reads the owners of an object at most this long before it deletes the object. */
+/**
+ * The longest time assumed between the garbage collector's reading of an object's owners and its deletion of the
+ * object. A deletion may be justified by a state that the owner had this long before.
+ */
 const READ_US: Micros = 30_000_000;
 
 /**

@@ -24,7 +24,10 @@ import { answerOf, type Exchange, type Leader, syncsOf } from "./batch/syncs.ts"
 import { creationsOf, watchingCreations } from "./creations.ts";
 import { LateCreations } from "./late-creations.ts";
 
-/** How long a sync may continue to use an earlier `parallelism` or `completions` of its Job. */
+/**
+ * How long a sync of the Job controller may continue to use an earlier `parallelism` or `completions`. The checks of a
+ * Job's pod creations allow for any value within this window.
+ */
 const SYNC_US: Micros = 30_000_000;
 
 /**
@@ -53,11 +56,17 @@ export const jobCountsOnce: ClusterProperty = {
     const calls = callLedgerOf(context);
     const pods = new Map<Uid, Map<Uid, Outcome>>();
     const parallelism = new RecentNumbers(SYNC_US);
-    /** By Job: the leader that has written its end. */
+    /**
+     * For each Job UID, the process ID and incarnation of the controller manager that has sent the status that ends the
+     * Job. That manager must create no more pods for it.
+     */
     const ended = new Map<Uid, string>();
     const late = new LateCreations(calls);
     const completions = new RecentNumbers(SYNC_US);
-    /** By Job: how many pods it has adopted, or has requested without learning the outcome. */
+    /**
+     * For each Job UID, how many pods the Job has adopted, or has requested without learning the outcome. The
+     * controller could not plan for these pods, so they may take its successes above `completions`.
+     */
     const unplanned = new Map<Uid, number>();
     const addUnplanned = (uid: Uid) => unplanned.set(uid, (unplanned.get(uid) ?? 0) + 1);
     /** By pod: when it got its controller. */
@@ -174,7 +183,10 @@ function isCounted(jobSync: JobSync | undefined, pod: Pod): boolean {
   return [...jobSync.facts.pods, ...own].some((one) => uidOf(one) === uidOf(pod));
 }
 
-/** The active pods that are so old that a new leader could have heard of them before it created others. */
+/**
+ * Returns the active pods of a Job that are so old that a newly elected controller manager could have heard of them
+ * before it created further pods.
+ */
 function settledPods(ledger: ClusterLedger, job: Job, now: Micros): readonly Pod[] {
   const pods = ledger.podsOf(uidOf(job)).map(({ object }) => object);
   return pods.filter(

@@ -18,7 +18,10 @@ import { podsOf, whyNotReady, withStuckPods } from "./converging.ts";
  */
 const NEW_US: Micros = 20 * 60_000_000;
 
-/** A Job whose deadline is at most this far away must end, whatever blocks its pods. */
+/**
+ * How near a Job's `activeDeadlineSeconds` must be for the liveness check to wait for it. Such a Job must end, whatever
+ * blocks its pods.
+ */
 const NEAR_US: Micros = 30_000_000;
 
 /**
@@ -48,7 +51,10 @@ export const jobsEnd: ClusterProperty = {
       if (after === null) createdAt.delete(uid);
       else if (before === null) createdAt.set(uid, atUs);
     });
-    /** By Job: the latest time from which its controller may count a backoff, as some clock has written it. */
+    /**
+     * For each Job UID, the latest finish time of a failed or deleted pod, from which the controller may count its
+     * backoff. A skewed clock may have written this time far in the future.
+     */
     const failedAt = new Map<Uid, Micros>();
     ledger.on<Pod>("pods", ({ after: pod }) => {
       if (pod === null || !isTracked(pod) || hasSucceeded(pod) || isActive(pod)) return;

@@ -12,7 +12,10 @@ import { isCounted } from "./lifecycle/node-health.ts";
  */
 const LOOKS = 8;
 
-/** A node that a leader has found unknown. */
+/**
+ * The record of a node whose Ready condition the leading controller manager has seen as Unknown: since when, and which
+ * of its pods are still ready.
+ */
 interface Lost {
   readonly sinceUs: Micros;
   /**

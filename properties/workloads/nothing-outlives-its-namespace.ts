@@ -11,7 +11,10 @@ import { isDeleting, microsOf, namespaceOf } from "../cluster/objects.ts";
  */
 const GRACE_US: Micros = 10_000_000;
 
-/** The age from which an object must be known to the controller that deletes its namespace. */
+/**
+ * The age from which the namespace controller must know of an object. It must not remove a namespace while an object
+ * older than this is still being deleted in it.
+ */
 const KNOWN_US: Micros = 2_000_000;
 
 /**

@@ -2,7 +2,10 @@ import type { Loose } from "../cluster/testing.ts";
 
 export const labels = { "example.com/database": "orders" };
 
-/** Databases and claims for the tests of the operator's properties. */
+/**
+ * Creates the test object `orders` of the example operator's custom kind Database, with this number of replicas, all of
+ * them ready.
+ */
 export function database(replicas: number, more: Loose = {}): Loose {
   return {
     apiVersion: "example.com/v1",

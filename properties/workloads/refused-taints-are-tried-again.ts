@@ -12,7 +12,10 @@ const AT_ONCE_US: Micros = 1_000_000;
 /** The number of consecutive conflicts after which the controller may give up until its next check of the node. */
 const TRIES_MAX = 5;
 
-/** A conflict that a controller manager was told of. */
+/**
+ * The record of a Conflict response to a controller manager's change of a node's taints, after which the manager must
+ * retry at once.
+ */
 interface Refusal {
   readonly by: ClusterProcess;
   readonly start: string;

@@ -11,7 +11,7 @@ interface Made {
   readonly by: string;
   readonly id: RequestId;
   readonly generation: number | undefined;
-  /** The manager has received the answer. */
+  /** Whether the controller manager has received the API server's response to this write of an EndpointSlice. */
   isTold: boolean;
 }
 

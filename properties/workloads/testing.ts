@@ -44,7 +44,10 @@ export class ManagerStory {
     return this.#step({ informers: [...others, changed] });
   }
 
-  /** Lets the manager send this request, on behalf of the controller in the given slot. */
+  /**
+   * Lets the controller manager send this API request on behalf of one of its controllers. `slot` is that controller's
+   * index in the manager.
+   */
   sends(request: Loose, slot = 0): this {
     const id = `${MANAGER}-${++this.#ids}`;
     this.#step({ calls: mapSet(this.#api.calls, id, { id, request, tag: { slot, key: "" } }) });

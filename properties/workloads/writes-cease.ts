@@ -8,7 +8,10 @@ import { programsOf } from "../cluster/programs.ts";
 import { exemptionsOf } from "../exemptions/index.ts";
 import type { Reason } from "../exemptions/reasons.ts";
 
-/** If the last write is older than this, writing has stopped. */
+/**
+ * The quiet period for the check that writes to the store eventually cease. Writing counts as stopped once the last
+ * write is older than this.
+ */
 const QUIET_US: Micros = 10_000_000;
 const HEARTBEATS: readonly string[] = ["leases", "events"];
 
@@ -18,7 +21,10 @@ const HEARTBEATS: readonly string[] = ["leases", "events"];
  */
 const OSCILLATION_US: Micros = 25_000_000;
 
-/** The resources whose objects change whenever the pods of any workload do. */
+/**
+ * The resources whose objects change whenever the pods of any workload do. Writes to them need not cease while some
+ * workload is exempt from converging.
+ */
 const DERIVED: readonly string[] = [
   "endpoints",
   "endpointslices",
@@ -44,8 +50,8 @@ export const writesCease: ClusterProperty = {
     const programs = programsOf(context);
     let last: Change | null = null;
     /**
-     * For each topmost owner, from the first poll on: its last write, and since when it has been written without a
-     * pause.
+     * For each workload (topmost owner), its last write to the store, and since when it has been written without a
+     * pause. Null until the first liveness check.
      */
     let streaks: Map<string, { readonly last: Change; readonly sinceUs: Micros }> | null = null;
     ledger.on("*", (change) => {

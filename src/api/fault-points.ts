@@ -5,7 +5,10 @@ import type { Scenario } from "../engine/harness/scenario.ts";
 import type { AnySuite } from "../engine/harness/suite.ts";
 import type { TraceEntry, TraceSink } from "../engine/simulator/trace.ts";
 
-/** Observations from a run without faults. */
+/**
+ * The sends, writes and timer durations observed in a preliminary run without faults. They determine where generated
+ * faults strike, and how long they last.
+ */
 export interface FaultFreeRun {
   /** The kinds of send and write that the processes performed. A fault at such a point finds an operation in flight. */
   readonly points: readonly EffectPoint[];
@@ -13,7 +16,10 @@ export interface FaultFreeRun {
   readonly timersMs: readonly number[];
 }
 
-/** The default timer durations for systems without timers. */
+/**
+ * The timer durations that are assumed if the tested system sets no timers. Generated faults last a fraction or a
+ * multiple of one of them.
+ */
 const TIMERS_MS = [20, 200];
 
 /**
@@ -39,7 +45,10 @@ export function observeFaultFreeRun(suite: AnySuite, scenario: Scenario, other?:
   return { points: [...points.values()], timersMs: timersMs.length > 0 ? timersMs : TIMERS_MS };
 }
 
-/** Returns the observations with further timer durations added. */
+/**
+ * Adds further timer durations to those observed in a run without faults, from which the lengths of generated faults
+ * are derived. Only one duration per scale is kept.
+ */
 export function withTimers(run: FaultFreeRun, timersMs: readonly number[]): FaultFreeRun {
   return { ...run, timersMs: scalesOf([...run.timersMs, ...timersMs], Number.POSITIVE_INFINITY) };
 }
@@ -60,7 +69,10 @@ function scalesOf(durationsMs: readonly number[], maxMs: number): readonly numbe
 /** Timers shorter than this are ignored. They model the duration of I/O, not a timeout that the system has chosen. */
 const SHORTEST_MS = 10;
 
-/** Restricts fault points to the given processes, with one copy of each point per process. */
+/**
+ * Returns a copy of each fault point (a kind of send or write at which a fault can be triggered) for each of the given
+ * processes, so that faults strike only those processes.
+ */
 export function faultPointsIn(points: readonly EffectPoint[], processes: readonly ProcessId[]): readonly EffectPoint[] {
   return points.flatMap((point) => processes.map((process) => ({ ...point, process })));
 }

@@ -24,7 +24,10 @@ export interface FaultScope {
   readonly graceMs?: number;
 }
 
-/** Generates the runs of a suite, in place of {@link requestsAndFaults}. */
+/**
+ * A custom generator of the client requests and faults in a suite's runs. It replaces the default generator,
+ * {@link requestsAndFaults}.
+ */
 export interface RunGenerator<T extends MachineTypes> {
   /** Receives each trace entry of the fault-free run, before any run is generated. */
   tell(entry: TraceEntry<T>): void;

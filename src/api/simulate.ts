@@ -55,7 +55,10 @@ export interface Simulation<T extends MachineTypes> {
 
 const SystemSchema = Schema.Struct({
   engines: Schema.optionalKey(Schema.Record(Schema.String, Schema.String)),
-  /** The upper limit keeps times exactly representable in microseconds. */
+  /**
+   * The wall-clock time at the start of a run, in milliseconds since 1970. The upper limit keeps times exactly
+   * representable in microseconds.
+   */
   calendarStartMs: Schema.optionalKey(integer(0, 4_000_000_000_000)),
 });
 
@@ -85,13 +88,19 @@ export interface SuiteDefinition<T extends MachineTypes> extends Omit<Simulation
   readonly workload?: Workload<T>;
   /** Roles such as `leader`, at which faults are aimed. `system.resolve` says which process has one. */
   readonly roles?: readonly string[];
-  /** The implementation of each service that has several. Generated scenarios record it. */
+  /**
+   * For each service that has several implementations, such as Postgres, the name of the one to use. Generated
+   * scenarios record this choice.
+   */
   readonly engines?: Readonly<Record<ProcessId, string>>;
   /** The calendar time at the start of a run, in milliseconds since 1970. Generated scenarios record it. */
   readonly calendarStartMs?: number;
   /** Returns remarks about the limitations of a run that uses these service implementations. */
   remarks?(engines: Readonly<Record<ProcessId, string>>): readonly string[];
-  /** Returns the config of a process, given the scenario's seed and its engine for that process. */
+  /**
+   * Returns the config of a process, given the scenario's seed and, for a service with several implementations, the
+   * name of the one that the scenario uses (`engine`).
+   */
   configOf(id: ProcessId, seed: number, engine?: string): T["config"];
   /** Overrides the simulator's defaults. */
   readonly system?: Partial<System<T>>;

@@ -3,7 +3,10 @@ import type { ClusterOperation } from "../kubernetes/cluster/scenario/operations
 import { session } from "../kubernetes/suites/shared/episode.ts";
 import { type OperationContext, type OperationKind, untimedOperation } from "../kubernetes/suites/shared/operations.ts";
 
-/** Generates an operation of one of these kinds; null if the run has no object for it. */
+/**
+ * Generates a user's operation on a cluster, of one of these kinds and at a random time. The generated value is null if
+ * the run has no object for such an operation.
+ */
 export function clusterOperation(
   kinds: readonly OperationKind[],
   context: OperationContext,

@@ -6,7 +6,10 @@ import type { KubeObject } from "../../models/machinery/kinds/index.ts";
 import type { Link } from "../engine/simulator/link.ts";
 import type { TraceLine } from "../engine/simulator/trace.ts";
 
-/** The first event whose hash differs from the recorded one, or null if none does. */
+/**
+ * Compares a replayed trace with the recorded hashes of a run's events. Returns the trace line of the first event whose
+ * hash differs, or null if none does.
+ */
 export function firstChangedEvent(recorded: string, lines: readonly TraceLine[]): TraceLine | null {
   const lastOf = new Map(lines.map((line) => [line.event, line]));
   for (let event = 0; event * 8 < recorded.length; event++) {
@@ -17,7 +20,10 @@ export function firstChangedEvent(recorded: string, lines: readonly TraceLine[])
   return null;
 }
 
-/** The network links of a simulated world, indexed by lane. */
+/**
+ * The network links between the processes of a simulated world, each stored under the number of its lane, which is the
+ * simulator's event queue for that link.
+ */
 export interface Links {
   get(lane: number): Link | null | undefined;
   set(lane: number, link: Link): unknown;

@@ -6,7 +6,10 @@ import type { ManifestSpec } from "../kubernetes/cluster/scenario/schema.ts";
 type Fields = Readonly<Record<string, unknown>>;
 type System = ClusterScenario["system"];
 
-/** The random parameters of optional features. */
+/**
+ * The randomly drawn values for the Kubernetes features that only some generated scenarios use: the sleep of hooks, the
+ * pod quota, the autoscaler's load, and the limits of indexed Jobs.
+ */
 interface FeatureParameters {
   readonly seconds: number;
   readonly pods: number;
@@ -25,7 +28,10 @@ const parameters: Arbitrary<FeatureParameters> = fc.record({
   successes: fc.option(fc.constant(1)),
 });
 
-/** The optional features, each as a function that adds the feature to a scenario. */
+/**
+ * The Kubernetes features that only some generated scenarios use, such as lifecycle hooks, quotas and autoscalers. Each
+ * is a function that adds the feature to a scenario.
+ */
 const FEATURES = {
   /** Adds postStart and preStop hooks that sleep to all containers. */
   hooks: (scenario, { seconds }) =>
@@ -35,7 +41,10 @@ const FEATURES = {
       const containers = pod.containers.map((container) => ({ ...container, lifecycle }));
       return { ...spec, template: { ...rest, spec: { ...pod, containers } } };
     }),
-  /** The namespace limits the number of pods, and what each container may use. */
+  /**
+   * Adds a ResourceQuota on the number of pods, and a LimitRange on the CPU of each container, to a scenario's default
+   * namespace.
+   */
   limits: (scenario, { pods }) => {
     const metadata = { name: "team", namespace: "default" };
     const limits = [{ type: "Container", default: { cpu: "1" }, max: { cpu: "2" } }];
@@ -44,7 +53,10 @@ const FEATURES = {
       { apiVersion: "v1", kind: "LimitRange", metadata, spec: { limits } },
     ]);
   },
-  /** A Deployment is scaled by its load, which changes. */
+  /**
+   * Adds a HorizontalPodAutoscaler to a scenario's first Deployment, together with a CPU load that changes during the
+   * run.
+   */
   autoscaler: (scenario, { load, laterLoad }) => {
     const target = scenario.system.objects.find(({ kind }) => kind === "Deployment");
     if (target === undefined) return scenario;
@@ -82,7 +94,10 @@ const FEATURES = {
     const settings = { unmountUs: 40_000_000, attachUs: 500_000, detachUs: 500_000 };
     return withControllers(disks, { "persistentvolume-attach-detach": settings });
   },
-  /** Jobs count the failures of each index, and may need only some successes. */
+  /**
+   * Makes a scenario's Jobs count the failures of each completion index separately, and possibly succeed after only
+   * some of their indexes.
+   */
   indexes: (scenario, { retries, successes }) =>
     withSpecs(scenario, ["Job"], ({ backoffLimit: _, ...spec }) => ({
       ...spec,

@@ -120,8 +120,8 @@ function noVolume(processes: readonly View[]): string | null {
 }
 
 /**
- * The difference from which two clocks count as far apart. It exceeds the age of a lease that the leader keeps
- * renewing.
+ * The clock difference from which a cluster is exempt from converging because of skew between a kubelet and the leading
+ * controller manager. It exceeds the age of a lease that the leader keeps renewing.
  */
 const APART_US = 60_000_000;
 

@@ -1,4 +1,7 @@
-/** Replaces products.ts in a package: it loads each product at its first use, and `simulate` stays synchronous. */
+/**
+ * Loads the support for programs and for operators at first use, with `require`, so that `simulate` stays synchronous.
+ * In the published package, this module replaces products.ts, which imports both eagerly.
+ */
 
 import { createRequire } from "node:module";
 import { extname } from "node:path";

@@ -1,4 +1,7 @@
-/** `simulate`, which chooses the product that a simulation needs, and loads no other. */
+/**
+ * Defines `simulate`, which decides from its options whether to simulate a state machine, a program or a cluster, and
+ * loads only the code for that kind.
+ */
 import * as Schema from "effect/Schema";
 import type { MachineTypes } from "../../models/kernel/index.ts";
 import { check, MACHINE_FIELDS } from "../api/options.ts";

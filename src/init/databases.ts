@@ -45,7 +45,10 @@ export function findDatabases(project: Project, { packages }: Sources): Database
   return { postgres, redis: redis !== null && redis === postgres ? "redis" : redis };
 }
 
-/** A program that runs once before the service. */
+/**
+ * The file and arguments of a program that runs once before the user's service starts, for example to migrate its
+ * database.
+ */
 export interface SetupProgram {
   readonly program: string;
   readonly args: readonly string[];
@@ -62,7 +65,7 @@ export type Migrations =
       readonly kind: "program";
       readonly setup: SetupProgram;
       readonly needs?: string;
-      /** The arguments with which the same program inserts the project's seed data. */
+      /** The arguments with which the migration program inserts the project's seed data. */
       readonly seeds?: readonly string[];
       readonly config: readonly string[];
     }
@@ -93,7 +96,10 @@ function ofTool(
   return { kind: "program", setup: { program: binOf(project, needs, usual), args }, needs, config, ...seeds };
 }
 
-/** The command of a migration tool, if the project has migrations for it. */
+/**
+ * Detects whether the project has migrations for a known tool, such as Knex, TypeORM or Sequelize, and returns the
+ * command that runs them. Returns null otherwise.
+ */
 function toolOf(project: Project): Migrations | null {
   const scripts = project.find(/(^|\/)migrations?\//i).filter((path) => CODE.test(path));
   if (scripts.length === 0) return null;
@@ -123,7 +129,10 @@ function toolOf(project: Project): Migrations | null {
   return null;
 }
 
-/** A file of the project that a script such as `db:migrate` runs. */
+/**
+ * Detects migrations that the project runs with a file of its own, through a package script such as `db:migrate`.
+ * Returns that file and its arguments, or null.
+ */
 function ownScriptOf(project: Project): Migrations | null {
   const [launch] = Object.entries(project.manifest.scripts ?? {})
     .filter(
@@ -142,7 +151,10 @@ function ownScriptOf(project: Project): Migrations | null {
     : { kind: "program", setup: { program: launch.file, args: launch.args }, config: [launch.file] };
 }
 
-/** Migrations of Prisma or Drizzle, another folder of them, or a file that creates tables. */
+/**
+ * Finds the SQL files that create the project's tables: the migrations of Prisma or Drizzle, another folder of
+ * migrations, or plain files with `CREATE TABLE`. Returns null if there are none.
+ */
 function sqlOf(project: Project): Migrations | null {
   const creating = project
     .find(/\.sql$/)

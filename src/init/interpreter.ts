@@ -35,7 +35,10 @@ export class Interpreter {
   /** The `module` object of each file, by the file's path. */
   readonly #modules = new Map<string, Thing>();
   readonly #globals = new Map<string, Thing>();
-  /** The functions and classes that are being followed, each with its `this`. */
+  /**
+   * The call stack of the static interpreter: the functions and classes that it is currently evaluating, each with its
+   * `this`. Used to detect recursion.
+   */
   readonly #active: (readonly [Node, Value])[] = [];
   #steps = 0;
 
@@ -160,7 +163,10 @@ export class Interpreter {
     return Object.assign(new Thing("params" in node ? "function" : "class"), { code: { node, scope } });
   }
 
-  /** Gives an object the members of a class and of its bases, and follows their constructors. */
+  /**
+   * Interprets the construction of an object: gives it the members of the class `made` and of its base classes, and
+   * evaluates their constructors. If `args` is `static`, it adds only the static members.
+   */
   #fill(object: Thing, made: Thing, args: readonly Value[] | "static"): void {
     const { node, scope: outer } = made.code as { node: Class; scope: Scope };
     if (this.#isRecursion(node, object)) return;

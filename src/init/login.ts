@@ -5,8 +5,8 @@ import type { Route } from "./route.ts";
 export interface Login {
   readonly register: Route;
   /**
-   * The login route, whose body has the credentials from `register`. Null if the response to `register` already
-   * contains the token.
+   * The login route, whose body has the credentials that the client registered with. Null if the response of the
+   * registration route already contains the token.
    */
   readonly logIn: Route | null;
   /**

@@ -27,7 +27,10 @@ const OUTSIDE_CALL =
   /(?:\b(?:fetch|axios|got|ky|superagent|https?|httpService)(?:\.\w+)?(?:<[^(]*>)?\(\s*|baseURL:\s*)["'`]https?:\/\/([\w-]+(?:\.[\w-]+)*\.[a-z]+)/g;
 const NODE_MODULES = ["child_process", "worker_threads", "http2"];
 
-/** Steps that the project needs before it can start. */
+/**
+ * Returns a sentence for each step that the user must take before the project can start, such as installing its
+ * packages.
+ */
 export function findMissingSteps(
   project: Project,
   { files, packages, missing }: Sources,
@@ -94,7 +97,10 @@ function hasPrismaClient(project: Project): boolean {
   return folders.some((folder) => ["schema.prisma", "client.ts"].some((file) => project.has(join(folder, file))));
 }
 
-/** Parts of the program that the simulator does not have. */
+/**
+ * Returns a sentence for each thing that the program uses but seatrial cannot simulate, such as an unsupported database
+ * server, with the consequence.
+ */
 export function findUnsupported(project: Project, { files, packages }: Sources): readonly string[] {
   const imported = [...packages.keys()];
   const provider = prismaProviderOf(project);

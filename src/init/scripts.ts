@@ -84,7 +84,7 @@ export function sourceOf(project: Project, path: string): string | null {
   return files.find((file) => project.has(file) && isProgram(file)) ?? null;
 }
 
-/** A file of the project that a command runs. */
+/** The launch of a project file by a shell command in a script: the file, its arguments, and that command. */
 export interface Launch {
   readonly file: string;
   readonly args: readonly string[];
@@ -114,7 +114,10 @@ export function launchesOf(project: Project, command: Command): readonly Launch[
   });
 }
 
-/** The main file of a package's command, relative to the project. */
+/**
+ * Returns the file that an npm package runs as its command (its `bin`), relative to the project. `usual` is the path
+ * within the package to assume if its package.json names none.
+ */
 export function binOf(project: Project, name: string, usual: string): string {
   const folder = project.folderOf(name) ?? join("node_modules", name);
   const { bin = usual } = project.data<Project["manifest"]>(join(folder, "package.json"));

@@ -11,7 +11,10 @@ export interface Scope {
   readonly outer: Scope | null;
 }
 
-/** An object, a list, a function or a class of the project, or anything that comes from a package. */
+/**
+ * A non-primitive value in the static interpreter that analyses a user's project: an object, a list, a function or a
+ * class of the project, or anything that comes from a package.
+ */
 export class Thing {
   readonly kind: "object" | "list" | "function" | "class" | "external";
   /**

@@ -1,6 +1,6 @@
 /**
- * The coverage counters of instrumented code in this thread. They are stored outside the realms, so that counts
- * accumulate across restarts of a program.
+ * The coverage counters of instrumented code in this thread. They are stored outside the JavaScript realms (separate
+ * global environments) in which simulated programs run, so that counts accumulate across restarts of a program.
  */
 
 /** The global function that gives an instrumented file its counters. */
@@ -19,12 +19,18 @@ export type Instrumenter = (file: string) => string | null;
 const counters = new Map<string, Float64Array>();
 let instrumenter: Instrumenter | null = null;
 
-/** Returns the hits of code that keeps counters of its own, and resets them. `pathOf` names a file for reports. */
+/**
+ * A function that returns the coverage hit counts of code that keeps counters of its own, and resets them. `pathOf`
+ * names a file for reports.
+ */
 export type HitSource = (pathOf: (file: string) => string) => readonly FileHits[];
 
 const sources = new Set<HitSource>();
 
-/** Adds the hits of a sandbox whose code cannot use these counters to those that {@link takeHits} returns. */
+/**
+ * Registers an extra source of coverage hit counts, for a sandbox whose code cannot use this module's counters.
+ * {@link takeHits} then includes its counts.
+ */
 export function addHitSource(source: HitSource): void {
   sources.add(source);
 }

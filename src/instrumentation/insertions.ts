@@ -6,8 +6,8 @@ export interface Insertion {
   readonly offset: number;
   readonly text: string;
   /**
-   * Whether the text belongs to the code before the offset. Such an insertion comes before the other insertions at the
-   * same offset.
+   * Whether the inserted text ends the code before the offset, as a closing bracket does. Such an insertion comes
+   * before the other insertions at the same offset.
    */
   readonly isClosing?: boolean;
 }

@@ -17,7 +17,10 @@ export { cacheDirectory, lastingCacheDirectory, NoCacheError } from "./private-d
 const DAY_MS = 24 * 3600 * 1000;
 /** An entry that nobody has used for this long is removed. */
 const UNUSED_MS_MAX = 7 * DAY_MS;
-/** The time of this file says when its folder was last searched for unused entries. */
+/**
+ * The name of a marker file in each cache folder. Its modification time records when the folder was last searched for
+ * unused entries.
+ */
 const PRUNED_MARK = "pruned";
 
 /** Returns whether the cache has an entry. If so, the entry counts as used now. */
@@ -31,7 +34,10 @@ export function useEntry(path: string): boolean {
   }
 }
 
-/** Creates an entry under another name first, because other workers must never read half of it. */
+/**
+ * Creates a cache file or folder atomically: `write` fills a temporary path, which is then renamed to `path`. Other
+ * workers therefore never read a half-written entry.
+ */
 export function createAtomically(path: string, write: (draft: string) => void): void {
   const draft = `${path}-${randomUUID()}`;
   try {
@@ -86,7 +92,10 @@ function* pathsBelow(top: string, folder: string): Generator<string> {
   }
 }
 
-/** Frees the name of an entry in one step, so that the removal cannot reach a new entry of another worker. */
+/**
+ * Deletes a cache entry. The entry is first renamed in one atomic step, so that the deletion cannot affect a new entry
+ * that another worker creates under the same name.
+ */
 function discard(entry: string): void {
   const discarded = `${entry}-${randomUUID()}`;
   try {
@@ -97,7 +106,10 @@ function discard(entry: string): void {
   rmSync(discarded, { recursive: true, force: true });
 }
 
-/** Searches a folder at most once a day. No system cleans the user's cache directory for us. */
+/**
+ * Deletes the entries of a cache folder that have been unused for a week, because the operating system does not clean
+ * the user's cache directory. Searches each folder at most once a day.
+ */
 function removeUnused(folder: string): void {
   const ageMsOf = (name: string) => {
     const stats = lstatSync(join(folder, name), { throwIfNoEntry: false });

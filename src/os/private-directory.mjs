@@ -7,9 +7,15 @@ import process from "node:process";
 import { getEnvironmentData, isMainThread, setEnvironmentData } from "node:worker_threads";
 
 const WRITABLE_BY_OTHERS = 0o022;
-/** In a directory with the sticky bit, such as /tmp, other users cannot rename or remove our entries. */
+/**
+ * The sticky bit of a file mode. In a directory that has it, such as /tmp, other users cannot rename or remove our
+ * entries, so the cache may be placed there.
+ */
 const STICKY = 0o1000;
-/** Worker threads inherit the path of the process's own cache under this key. */
+/**
+ * The key in Node's worker environment data under which the path of this process's temporary cache directory is stored,
+ * so that worker threads use the same directory.
+ */
 const PROCESS_CACHE_KEY = "seatrial:process-cache";
 
 /** seatrial needs a cache, and can create none. */
@@ -18,7 +24,10 @@ export class NoCacheError extends Error {
   name = "NoCacheError";
 }
 
-/** A directory is in the place of ours, and another user may have written to it. */
+/**
+ * The error for a path that cannot be used as a private cache directory, because something already exists there that
+ * another user may have written to.
+ */
 class UnsafeDirectoryError extends Error {}
 
 /**
@@ -65,7 +74,10 @@ export function privateDirectory(path, trusted) {
   }
 }
 
-/** The places for the cache, the best first. */
+/**
+ * Returns the candidate paths for a cache directory that outlives the process, in order of preference: under
+ * `XDG_CACHE_HOME`, in the user's usual cache directory, and in the temporary directory.
+ */
 function lastingRoots() {
   const { XDG_CACHE_HOME = "", LOCALAPPDATA = "" } = process.env;
   const home = existingHome();
@@ -86,7 +98,10 @@ function existingHome() {
   }
 }
 
-/** A temporary directory with a random name, which is removed when the process ends. */
+/**
+ * Returns this process's fallback cache directory, and creates it if necessary. It is a temporary directory with a
+ * random name, and is removed when the process exits.
+ */
 function processCache() {
   const known = /** @type {string | undefined} */ (getEnvironmentData(PROCESS_CACHE_KEY));
   try {

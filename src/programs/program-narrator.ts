@@ -31,7 +31,10 @@ const LOG_WEIGHTS: Readonly<Record<LogEntry["level"], Weight>> = {
 /** Narrates a run of a program: what clients ask, what goes over connections, and what the program prints. */
 export class ProgramNarrator implements Narrator<ProgramTypes> {
   readonly #formatters: MessageFormatters;
-  /** The pairs of processes for which a binary message has already been narrated. */
+  /**
+   * The sender and receiver pairs between which a binary message has already been described. Later binary messages of
+   * such a pair are shown only at the highest level of detail.
+   */
   readonly #binaryLinks = new Set<string>();
 
   /** @param formatters message formatters for the traffic of particular hosts; all other traffic is read as HTTP */

@@ -39,7 +39,10 @@ export interface ProgramSettings {
   readonly allowUnsupported?: readonly string[];
 }
 
-/** Returns the part of a host's config that comes from the program settings. */
+/**
+ * Converts the user's program options to the config fields of the host `id`: its environment variables including
+ * `PEERS`, its arguments and port, and its sandbox limits.
+ */
 export function applySettings(
   { env, args, port, stepLimitMs, allowUnsupported }: ProgramSettings,
   id: ProcessId,

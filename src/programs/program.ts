@@ -207,7 +207,10 @@ function onNodes(property: Property<ProgramTypes>, ids: readonly ProcessId[]): P
   };
 }
 
-/** The number of convergence polls between two probes. */
+/**
+ * While a run waits for the system to converge, the user's `probe` request is sent to every host once every this many
+ * convergence polls.
+ */
 const PROBE_POLLS = 5;
 
 function isBuiltIn({ program }: Service): boolean {

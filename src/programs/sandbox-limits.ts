@@ -19,7 +19,10 @@ type Blocker =
 type Finder = () => Blocker | null;
 type FinderOf<T extends MachineTypes> = (context: MonitorContext<T>) => Finder;
 
-/** The number of stack frames shown in an explanation. The evidence has all of them. */
+/**
+ * The number of stack frames shown in the message about an unsupported call or a stalled step. The evidence attached to
+ * the result has all of them.
+ */
 const FRAMES_SHOWN = 4;
 
 /**

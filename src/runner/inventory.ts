@@ -7,7 +7,10 @@ import { loadSuites, pickSuites } from "./loader/suites.ts";
 
 export type Inventory = Awaited<ReturnType<typeof loadInventory>>;
 
-/** The named suites (by default all) with their known findings and seeded bugs, and the kinds of fault. */
+/**
+ * Loads an inventory of what seatrial can test: the named suites (by default all) with their known findings and seeded
+ * bugs, and the kinds of fault.
+ */
 export async function loadInventory(
   names: readonly string[],
   modules: readonly string[] = [],

@@ -77,7 +77,10 @@ export async function planCampaign(given: readonly string[], seed: number, optio
   return { plans, modules, findings, workers: Math.min(options.workers ?? availableParallelism(), workers) };
 }
 
-/** A worker's start costs about as much as this share of the runs of a built-in suite's profile `quick`. */
+/**
+ * The cost of starting a worker thread, as a share of the runs in a built-in suite's profile `quick`. It determines how
+ * many saved failures and named scenarios justify starting another worker.
+ */
 const START_SHARE = 1 / 100;
 
 /**

@@ -30,7 +30,7 @@ const NODE_RULES: Readonly<Record<string, readonly string[]>> = {
 /** The user names of administrators. Like the components of the control plane, they may do everything. */
 const POWERFUL = ["admin", "kubernetes-admin"];
 
-/** The node of a kubelet's user, or null for any other user. */
+/** Returns the name of the node if the user is that node's kubelet, or null for any other user. */
 export function nodeOf(user: UserName): string | null {
   return user.startsWith(NODE_PREFIX) ? user.slice(NODE_PREFIX.length) : null;
 }

@@ -26,7 +26,10 @@ import {
 
 export { authorize, nodeOf } from "./authorize.ts";
 
-/** The plugins that the built-in components need, in the order in which they run. */
+/**
+ * The minimal set of admission plugins that the simulated cluster's built-in components need, in the order in which
+ * they run.
+ */
 export const ADMISSION: readonly AdmissionPlugin[] = [
   namespaceLifecycle,
   limitRanger,
@@ -68,8 +71,9 @@ export const DEFAULT_ADMISSION: readonly AdmissionPlugin[] = [
 ];
 
 /**
- * Returns the default admission plugins that are not disabled, preceded by the two plugins that model logic of the real
- * registries. ServiceAccountToken is part of the real ServiceAccount plugin, and is disabled with it.
+ * Returns the default admission plugins that are not disabled. Two plugins precede them that model logic of the real
+ * registries: permission checks on the object, and recording who requests a certificate. ServiceAccountToken is part of
+ * the real ServiceAccount plugin, and is disabled with it.
  *
  * @param protectsClasses whether VolumeAttributesClasses get their finalizer
  */

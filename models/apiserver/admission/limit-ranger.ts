@@ -47,7 +47,10 @@ function rangesOf(context: AdmissionContext, { metadata }: KubeObject): readonly
   return context.list("limitranges", metadata.namespace ?? "") as readonly LimitRange[];
 }
 
-/** Adds the missing requests and limits, and says so in an annotation (mergePodResourceRequirements). */
+/**
+ * Gives a pod's containers the default requests and limits of a LimitRange where they lack their own, and records the
+ * additions in an annotation (mergePodResourceRequirements).
+ */
 function withDefaults(pod: Pod, { spec }: LimitRange): Pod {
   const [item] = (spec?.limits ?? []).filter(({ type }) => type === "Container");
   if (item === undefined) return pod;

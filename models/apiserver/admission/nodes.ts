@@ -56,7 +56,11 @@ function refusalFor(
   }
 }
 
-/** Why a kubelet may not do this to a pod, or null (admitPod, admitPodCreate, admitPodStatus). */
+/**
+ * Returns the reason why NodeRestriction rejects a pod request from the kubelet of `node`, or null. A kubelet may only
+ * create mirror pods for its node, and delete, evict or update the status of the pods on it (admitPod, admitPodCreate,
+ * admitPodStatus).
+ */
 function podRefusal(node: string, request: ApiRequest, object: Pod | null, old: Pod | null): string | null {
   if (request.verb === "create" && request.subresource === "eviction")
     return isOn(old, node) ? null : `node "${node}" can only evict pods with spec.nodeName set to itself`;
@@ -83,8 +87,8 @@ function isOn(pod: Pod | null, node: string): boolean {
 }
 
 /**
- * Why a kubelet may not do this to a node, or null. It may change its own node, but not the taints of an existing one
- * (admitNode).
+ * Returns the reason why NodeRestriction rejects a Node request from the kubelet of `node`, or null. A kubelet may
+ * change its own node, but not the taints of an existing one (admitNode).
  */
 function nodeRefusal(node: string, request: ApiRequest, object: Node | null, old: Node | null): string | null {
   const name = "name" in request && request.name !== "" ? request.name : (object?.metadata.name ?? "");
@@ -95,7 +99,10 @@ function nodeRefusal(node: string, request: ApiRequest, object: Node | null, old
   return null;
 }
 
-/** Why a kubelet may not do this to a lease, or null (admitLease). */
+/**
+ * Returns the reason why NodeRestriction rejects a Lease request from the kubelet of `node`, or null. A kubelet may
+ * access only the lease in `kube-node-lease` that has its node's name (admitLease).
+ */
 function leaseRefusal(node: string, request: ApiRequest, object: KubeObject | null): string | null {
   if (request.namespace !== "kube-node-lease")
     return 'can only access leases in the "kube-node-lease" system namespace';

@@ -14,7 +14,10 @@ interface RuntimeClass extends KubeObject {
 
 type ClassSpec = PodSpec & { readonly runtimeClassName?: string };
 
-/** A pod gets the overhead, the node selector and the tolerations of its class, and cannot contradict them. */
+/**
+ * The admission plugin that gives a new pod the overhead, the node selector and the tolerations of its RuntimeClass,
+ * and rejects a pod that contradicts them.
+ */
 export const runtimeClass: AdmissionPlugin = {
   name: "RuntimeClass",
   admit(context, request, object) {

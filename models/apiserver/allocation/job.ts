@@ -24,10 +24,13 @@ import {
   toObject,
 } from "./range.ts";
 
-/** The ranges that a server is configured with: `--service-cluster-ip-range` and `--service-node-port-range`. */
+/**
+ * The ranges of cluster IPs and node ports that an API server allocates to services: `--service-cluster-ip-range` and
+ * `--service-node-port-range`.
+ */
 export type Ranges = Readonly<Record<RangeName, Range>>;
 
-/** The ranges of a configuration, with nothing allocated. */
+/** Builds the cluster IP range and the node port range from an API server's configuration, with nothing allocated. */
 export function rangesOf(config: {
   readonly serviceClusterIPRange: string;
   readonly serviceNodePortRange: string;
@@ -85,7 +88,10 @@ export type Answer =
 
 export type JobStep = readonly [job: Job, move: Move];
 
-/** Starts a job with its first change. Without changes, it is done at once. */
+/**
+ * Starts a job that allocates or releases a service's cluster IP and node ports, by applying `changes` to the stored
+ * ranges one after the other. Returns the job's first store call. Without changes, the job is done at once.
+ */
 export function startJob(service: Service, changes: readonly RangeChange[]): JobStep {
   return next({ service, changes, at: 0, writing: null, taken: [], conflicts: 0 });
 }

@@ -32,14 +32,20 @@ export interface Wish {
   readonly salt: string;
 }
 
-/** Changes of one range, made in one write. */
+/**
+ * The allocations (`take`) and releases (`give`) in either the cluster IP range or the node port range that are stored
+ * together in one write.
+ */
 export interface RangeChange {
   readonly range: RangeName;
   readonly take: readonly Wish[];
   readonly give: readonly string[];
 }
 
-/** `before`: changes to make before the service is written. `after`: changes to make after it. */
+/**
+ * The allocations and releases of cluster IPs and node ports that a request for a service needs. Those in `before` are
+ * made before the service is written, and those in `after` afterwards.
+ */
 export interface Plan {
   readonly before: readonly RangeChange[];
   readonly after: readonly RangeChange[];

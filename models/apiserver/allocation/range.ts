@@ -41,7 +41,7 @@ export type RangeSpec =
 /** A range with its allocated items. An immutable value; plain data. */
 export interface Range {
   readonly spec: RangeSpec;
-  /** The number of items. */
+  /** The number of addresses or ports in the range, whether allocated or free. */
   readonly size: number;
   /**
    * The number of addresses or ports at the start of the range that are reserved for services that request a specific
@@ -52,14 +52,17 @@ export interface Range {
 }
 
 /**
- * The static band of a range of addresses: min(max(16, n/16), 256), or 0 if the range is smaller than that (ipallocator
- * calculateRangeOffset).
+ * Returns how many addresses at the start of a range of size n are kept for services that request a specific one (the
+ * static band): min(max(16, n/16), 256), or 0 if the range is smaller than that (ipallocator calculateRangeOffset).
  */
 export function ipStaticBand(size: number): number {
   return band(size, 16, 256, 16);
 }
 
-/** The static band of a range of ports: min(max(16, n/32), 128) (portallocator calculateRangeOffset). */
+/**
+ * Returns how many node ports at the start of a range of size n are kept for services that request a specific one (the
+ * static band): min(max(16, n/32), 128) (portallocator calculateRangeOffset).
+ */
 export function portStaticBand(size: number): number {
   return band(size, 16, 128, 32);
 }

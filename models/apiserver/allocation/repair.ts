@@ -18,10 +18,16 @@ const REPAIR_INTERVAL_US: Micros = 180_000_000;
  * once, because the service that allocated it may not be written yet (numRepairsBeforeLeakCleanup).
  */
 const SIGHTINGS_MAX = 3;
-/** How often a write is tried (retry.DefaultBackoff). */
+/**
+ * The maximum number of attempts that one run of the repair loop makes to write the corrected IP or port range
+ * (retry.DefaultBackoff).
+ */
 const TRIES_MAX = 4;
 
-/** A difference between the range and the services. The reasons are those of the service's events. */
+/**
+ * An inconsistency that the repair loop has found between the allocated cluster IPs or node ports and those that
+ * services use. The reasons are those of the service's events.
+ */
 export interface Problem {
   readonly reason: "NotAllocated" | "AlreadyAllocated" | "OutOfRange" | "MayHaveLeaked" | "Leaked";
   readonly item: string;
@@ -36,7 +42,11 @@ export interface Repaired {
   readonly problems: readonly Problem[];
 }
 
-/** Builds the range again from the services (runOnce). Unused items stay allocated for a while. */
+/**
+ * Rebuilds the allocations of a cluster IP or node port range from the existing services, and reports the
+ * inconsistencies with the stored range (runOnce). Addresses and ports that no service uses stay allocated for a few
+ * more repair runs.
+ */
 export function repaired(
   stored: Range,
   empty: Range,
@@ -76,7 +86,10 @@ function itemsOf(service: Service, { spec }: Range): readonly string[] {
   return ip === "" ? [] : [ip];
 }
 
-/** The repair loop of one range. Plain data. */
+/**
+ * The state, as plain data, of the periodic loop that corrects the stored allocations of cluster IPs or node ports to
+ * match the existing services.
+ */
 export interface Repair {
   readonly name: RangeName;
   readonly leaks: OrderedMap<number>;

@@ -5,7 +5,7 @@ import type { PolicyRule } from "../../machinery/rbac.ts";
 interface ResourceAccess {
   readonly verb: string;
   readonly group: string;
-  /** The plural, without its group. */
+  /** The plural name of the resource without its API group, such as `deployments`. */
   readonly resource: string;
   readonly subresource?: string;
   readonly namespace?: string;

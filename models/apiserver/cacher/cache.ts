@@ -81,15 +81,16 @@ function makeRoom(turn: ServerTurn, cache: CacheDraft, now: Micros): void {
 }
 
 /**
- * The lowest version from which a watch can start (watch_cache.go, getAllEventsSinceLocked): the version of the last
- * list, or the one before the oldest event if events were dropped since.
+ * Returns the lowest resource version from which a watch cache can start a watch (watch_cache.go,
+ * getAllEventsSinceLocked): the version of its last list, or the one before its oldest event if events were dropped
+ * since.
  */
 export function oldestVersion(cache: Cache, listRevision: Revision): Revision {
   if (!cache.dropped) return listRevision;
   return at(cache.ring, cache.ringStart)!.revision - 1;
 }
 
-/** The position in the ring of the first event after a version. */
+/** Returns the position, in a watch cache's ring buffer of recent events, of the first event after `revision`. */
 export function ringPositionAfter(cache: Cache, revision: Revision): number {
   let low = cache.ringStart;
   let high = cache.ring.length;

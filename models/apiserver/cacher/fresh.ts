@@ -26,7 +26,10 @@ export function awaitFresh(turn: ServerTurn, flight: FlightDraft, revision: Revi
   return null;
 }
 
-/** The caches have reached a later revision: answers the requests that waited for it. */
+/**
+ * Answers the gets and lists that were waiting for the watch caches to reach a revision that they have now reached. The
+ * other requests keep waiting.
+ */
 export function cacheAdvanced(turn: ServerTurn): void {
   const { waiting, revision } = turn.reflector;
   if (waiting.length === 0) return;

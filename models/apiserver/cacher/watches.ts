@@ -88,7 +88,10 @@ export function openWatch(turn: ServerTurn, client: ProcessId, watchId: WatchId,
   schedule(turn, watcher);
 }
 
-/** The bookmark after the objects that existed at the beginning of a watch (metav1.InitialEventsAnnotationKey). */
+/**
+ * Returns the BOOKMARK event that tells a watch's client that it has received all objects which existed when the watch
+ * began (metav1.InitialEventsAnnotationKey).
+ */
 function endOfInitial({ apiVersion, kind }: ResourceInfo, revision: number): WatchEvent {
   const annotations = { [INITIAL_EVENTS_END_ANNOTATION]: "true" };
   const metadata = { name: "", resourceVersion: String(revision), annotations };
@@ -103,7 +106,10 @@ function existing(turn: ServerTurn, info: ResourceInfo, cache: Cache, filter: Fi
   return rangeInCache(turn, info, cache, filter).map((object) => ({ type: "ADDED", object }));
 }
 
-/** The events of the ring after a version (watch_cache.go, getAllEventsSinceLocked). */
+/**
+ * Returns the events that a watch starting at `version` has to catch up on: the later events in the watch cache's
+ * history that concern objects selected by `filter` (watch_cache.go, getAllEventsSinceLocked).
+ */
 function sinceVersion(
   turn: ServerTurn,
   info: ResourceInfo,

@@ -23,7 +23,10 @@ export interface KindRules<O extends KubeObject = KubeObject> {
   readonly name?: NameCheck;
   /** Whether a finalizer may have a name without a domain [false]. */
   readonly hasPlainFinalizers?: boolean;
-  /** Whether a change increases the generation [objects have no generation]. */
+  /**
+   * Returns whether an update increases `metadata.generation`. If this rule is omitted, objects of the kind have no
+   * generation.
+   */
   readonly generation?: (object: O, old: O) => boolean;
   readonly defaults?: (object: O) => O;
   /** Whether a create may set the status [false]. */
@@ -50,15 +53,24 @@ export interface KindRules<O extends KubeObject = KubeObject> {
    * new object.
    */
   readonly validateWritten?: (sent: SentAs, old: O | null, errors: Errors) => void;
-  /** Checks an object that a client has sent over http, in this version. `old` is null for a new one. */
+  /**
+   * Runs the extra validation that depends on the API version in which a client has sent the object over HTTP. `old` is
+   * null for a new object.
+   */
   readonly validateVersion?: (apiVersion: string, object: O, old: O | null, errors: Errors) => void;
-  /** Further subresources that write the whole object, by their names. */
+  /**
+   * The rules of the kind's subresources, other than `status`, through which a client writes the whole object, such as
+   * a pod's `resize`. Keyed by subresource name.
+   */
   readonly subresources?: Readonly<Record<string, SubresourceRules<O>>>;
   /** Whether an update creates the object if there is none [false]. */
   readonly createsOnUpdate?: boolean;
   /** Whether an update must have a resourceVersion, for a kind that is not in `resources.ts` [false]. */
   readonly needsVersion?: boolean;
-  /** Completes an object that a client has sent over http, for instance with times. `old` is null for a new object. */
+  /**
+   * Adds server-generated values, such as timestamps, to an object that a client has sent over HTTP. `old` is null for
+   * a new object.
+   */
   readonly stamp?: (object: O, old: O | null, now: Time, sent: KubeObject | null) => O;
   /** Returns the warnings that the client receives for a valid object. `old` is null for a new object. */
   readonly warnings?: (object: O, old: O | null) => readonly string[];
@@ -281,8 +293,8 @@ function withGeneration(object: KubeObject, generation: number | null): KubeObje
 }
 
 /**
- * Metadata that an update may leave out (apimachinery api/validation ValidateObjectMetaAccessorUpdate;
- * rest.BeforeUpdate).
+ * The metadata fields that are copied from the stored object if an update omits them (apimachinery api/validation
+ * ValidateObjectMetaAccessorUpdate; rest.BeforeUpdate).
  */
 const CARRIED = ["uid", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds"] as const;
 

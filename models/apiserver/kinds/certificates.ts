@@ -34,7 +34,10 @@ const USAGES =
     ",",
   );
 
-/** Only the subresource `approval` sets these conditions. */
+/**
+ * The condition types that record the decision on a CertificateSigningRequest. Only its `approval` subresource can set
+ * them.
+ */
 const DECISIONS = ["Approved", "Denied"];
 /** The condition types whose status must be True, and which can never be removed. */
 const FINAL = [...DECISIONS, "Failed"];

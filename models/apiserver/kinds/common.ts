@@ -124,7 +124,10 @@ export function selects(selector: LabelSelector, labels: StringMap | undefined):
 /** Resources whose names need no domain (core/helper IsStandardContainerResourceName). */
 const OF_CONTAINERS = ["cpu", "memory", "ephemeral-storage"];
 
-/** Objects that a quota can count (core/helper IsIntegerResourceName). */
+/**
+ * The resource names with which a ResourceQuota limits a number of objects. Their quantities must be integers
+ * (core/helper IsIntegerResourceName).
+ */
 const COUNTED: readonly string[] = [
   ...["pods", "resourcequotas", "services", "replicationcontrollers", "secrets", "persistentvolumeclaims"],
   ...["configmaps", "services.nodeports", "services.loadbalancers"],
@@ -224,7 +227,9 @@ const conditionReason = matching(
   ["my_name", "MY_NAME", "MyName", "ReasonA,ReasonB", "ReasonA:ReasonB"],
 );
 
-/** Checks conditions of the common type (meta/v1/validation ValidateConditions). */
+/**
+ * Validates a list of status conditions of the standard type metav1.Condition (meta/v1/validation ValidateConditions).
+ */
 export function validateConditions(conditions: Place): void {
   conditions.unique("type");
   for (const condition of conditions.items) {

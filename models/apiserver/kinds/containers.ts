@@ -17,7 +17,10 @@ import { Place, top } from "./place.ts";
 import { validateProbes } from "./probes.ts";
 import { validateContainerSecurity } from "./security.ts";
 
-/** The names in a pod that its containers refer to, or must not use again. */
+/**
+ * The facts about a pod that are needed to validate one of its containers, such as the volumes that it may mount and
+ * the container names that are already in use.
+ */
 export interface Surroundings {
   /**
    * The names of the pod's volumes. Null if they are unknown, because the claim templates of a StatefulSet add more.
@@ -75,7 +78,10 @@ function validateName(container: Container, field: string, around: Surroundings,
   around.names.add(container.name);
 }
 
-/** Checks what all containers have in common (validateContainerCommon). */
+/**
+ * Validates the fields that all types of containers have in common, such as the image, ports, environment, mounts and
+ * resources (validateContainerCommon).
+ */
 function validateContainer(container: Container, field: string, around: Surroundings, errors: Errors): void {
   const image = container.image ?? "";
   if (image === "") errors.push(required(`${field}.image`));
@@ -297,7 +303,10 @@ function validateDevices(container: Place, { volumes, spec }: Surroundings): voi
   }
 }
 
-/** Checks the amounts. A request must not exceed its limit (ValidateContainerResourceRequirements). */
+/**
+ * Validates a container's resource requests and limits. A request must not exceed its limit
+ * (ValidateContainerResourceRequirements).
+ */
 export function validateResources(resources: ResourceRequirements | undefined, field: string, errors: Errors): void {
   if (resources === undefined) return;
   validateResourceList(resources.limits, `${field}.limits`, errors);

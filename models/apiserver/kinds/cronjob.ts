@@ -32,7 +32,10 @@ export const CRON_JOB: KindRules<CronJob> = {
   warnings: (job, old) => workloadWarnings(job, old, ["spec", "jobTemplate", "spec", "template"]),
 };
 
-/** By default, three successful and one failed job are kept (batch/v1 SetDefaults_CronJob). */
+/**
+ * Applies the defaults of a CronJob's spec. For example, three successful Jobs and one failed Job are kept (batch/v1
+ * SetDefaults_CronJob).
+ */
 function cronJobDefaults(spec: CronJobSpec): CronJobSpec {
   const result = filled(spec, {
     concurrencyPolicy: "Allow",
@@ -60,7 +63,10 @@ function validateCronJob(job: CronJob, errors: Errors): void {
     errors.push(notSupported("spec.jobTemplate.spec.manualSelector", true, ["nil", "false"]));
 }
 
-/** The schedule must not contain a time zone, which has its own field (batch/validation validateScheduleFormat). */
+/**
+ * Validates the schedule and the time zone of a CronJob. The schedule must not contain a time zone, which has its own
+ * field (batch/validation validateScheduleFormat).
+ */
 function validateSchedule({ schedule, timeZone }: Partial<CronJobSpec>, errors: Errors): void {
   if (!schedule) {
     errors.push(required("spec.schedule"));

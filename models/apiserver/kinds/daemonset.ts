@@ -42,7 +42,10 @@ function withTemplateGeneration(set: DaemonSet, old: DaemonSet | null): DaemonSe
   return withMeta(set, { annotations: { ...set.metadata.annotations, [TEMPLATE_GENERATION]: String(count) } });
 }
 
-/** The default is a rolling update that replaces one pod at a time (apps/v1 SetDefaults_DaemonSet). */
+/**
+ * Applies the defaults of a DaemonSet's spec, such as a rolling update that replaces one pod at a time (apps/v1
+ * SetDefaults_DaemonSet).
+ */
 function daemonSetDefaults(spec: DaemonSetSpec): DaemonSetSpec {
   const result = mapped(
     filled(spec, { updateStrategy: {}, revisionHistoryLimit: 10 }),
@@ -72,7 +75,10 @@ function validateDaemonSet(set: DaemonSet, errors: Errors): void {
     errors.push(notSupported("spec.updateStrategy", spec.updateStrategy, ["RollingUpdate", "OnDelete"]));
 }
 
-/** Exactly one of `maxUnavailable` and `maxSurge` must be zero (apps/validation ValidateRollingUpdateDaemonSet). */
+/**
+ * Validates the rolling update settings of a DaemonSet. Exactly one of `maxUnavailable` and `maxSurge` must be zero
+ * (apps/validation ValidateRollingUpdateDaemonSet).
+ */
 function validateRollingUpdate(
   rolling: NonNullable<DaemonSetSpec["updateStrategy"]>["rollingUpdate"],
   errors: Errors,

@@ -30,7 +30,8 @@ export const DEPLOYMENT: KindRules<Deployment> = {
 };
 
 /**
- * The default is one replica, and a rolling update with 25% surge and 25% unavailable (apps/v1 SetDefaults_Deployment).
+ * Applies the defaults of a Deployment's spec, such as one replica, and a rolling update with 25% surge and 25%
+ * unavailable (apps/v1 SetDefaults_Deployment).
  */
 function deploymentDefaults(spec: DeploymentSpec): DeploymentSpec {
   const result = filled(spec, {
@@ -66,7 +67,10 @@ function validateDeployment(deployment: Deployment, errors: Errors): void {
     errors.push(invalid("spec.progressDeadlineSeconds", deadline, "must be greater than minReadySeconds"));
 }
 
-/** Only the strategy RollingUpdate has parameters (apps/validation ValidateDeploymentStrategy). */
+/**
+ * Validates the update strategy of a Deployment. Only the type RollingUpdate may have `rollingUpdate` parameters
+ * (apps/validation ValidateDeploymentStrategy).
+ */
 function validateStrategy(strategy: DeploymentStrategy, errors: Errors): void {
   const field = "spec.strategy.rollingUpdate";
   switch (strategy.type) {
@@ -99,7 +103,10 @@ function validateRollingUpdate(
   validateNotMoreThan100Percent(maxUnavailable, `${field}.maxUnavailable`, errors);
 }
 
-/** No count of pods can exceed the number of replicas (apps/validation ValidateDeploymentStatus). */
+/**
+ * Validates the pod counts in a Deployment's status. The updated, ready and available counts must not exceed
+ * `status.replicas` (apps/validation ValidateDeploymentStatus).
+ */
 function validateDeploymentStatus(deployment: Deployment, old: Deployment, errors: Errors): void {
   validateCounts(deployment, old, errors);
   const { status = {} } = deployment;

@@ -64,7 +64,7 @@ const STRATEGIES: ReadonlyMap<string, Strategy> = new Map(
 
 export { DEFINITIONS };
 
-/** Kinds that no component of the simulation uses. */
+/** The API server's strategies, by resource name, for the built-in kinds that no component of the simulation uses. */
 const OTHERS: ReadonlyMap<ResourceName, Strategy> = new Map([
   other(DEFINITIONS, "apiextensions.k8s.io/v1", "CustomResourceDefinition", CUSTOM_RESOURCE_DEFINITION),
   other("apiservices.apiregistration.k8s.io", "apiregistration.k8s.io/v1", "APIService", API_SERVICE),

@@ -22,7 +22,7 @@ const RULES_MAX = 20;
 const PATTERNS_MAX = 20;
 const EXIT_CODES_MAX = 255;
 
-/** Checks the number of rules and the parts of each (validatePodFailurePolicy). */
+/** Validates a Job's `podFailurePolicy`: the number of its rules, and each rule (validatePodFailurePolicy). */
 export function validateFailurePolicy(spec: Partial<JobSpec>, field: string, errors: Errors): void {
   const rules = spec.podFailurePolicy?.rules ?? [];
   if (rules.length > RULES_MAX) errors.push(tooMany(`${field}.rules`, rules.length, RULES_MAX));
@@ -56,7 +56,10 @@ function validateRequired(value: string | undefined, supported: readonly string[
   else validateOneOf(value, supported, field, errors);
 }
 
-/** The exit codes of a rule must be different and in order (validatePodFailurePolicyRuleOnExitCodes). */
+/**
+ * Validates the `onExitCodes` of a rule in a Job's pod failure policy. The exit codes must be distinct and in order
+ * (validatePodFailurePolicyRuleOnExitCodes).
+ */
 function validateExitCodes(
   { template }: Partial<JobSpec>,
   { containerName, operator, values = [] }: NonNullable<PodFailurePolicyRule["onExitCodes"]>,

@@ -35,7 +35,10 @@ export function validateJobStatus(job: Job, { status: old = {} }: Job, errors: E
   validateChange(job, old, errors);
 }
 
-/** Counts cannot decrease, and a Job that has finished stays finished (ValidateJobStatusUpdate). */
+/**
+ * Compares a Job's new status with the old one, and reports forbidden changes: the counts of failed and succeeded pods
+ * cannot decrease, and a Job that has finished stays finished (ValidateJobStatusUpdate).
+ */
 function validateChange({ spec, status = {} }: Job, old: JobStatus, errors: Errors): void {
   for (const type of ["Failed", "Complete", "FailureTarget"])
     if (has(old, type) && !has(status, type))

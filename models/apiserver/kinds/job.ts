@@ -72,7 +72,10 @@ function jobSpecDefaults(spec: JobSpec): JobSpec {
   return jobTemplateDefaults(result);
 }
 
-/** The defaults that a Job shares with the template of a CronJob (SetDefaults_PodFailurePolicyOnPodConditionsPattern). */
+/**
+ * Applies the defaults that a Job shares with the job template of a CronJob: those of the pod template and of the pod
+ * failure policy (SetDefaults_PodFailurePolicyOnPodConditionsPattern).
+ */
 export function jobTemplateDefaults(spec: JobSpec): JobSpec {
   const complete = (rule: PodFailurePolicyRule) =>
     mapped(rule, "onPodConditions", (patterns) =>
@@ -214,7 +217,9 @@ export function validateJobSpec(spec: Partial<JobSpec>, field: string, errors: E
     );
 }
 
-/** Only Indexed Jobs can limit the failures of each index. */
+/**
+ * Validates a Job's `backoffLimitPerIndex`, `maxFailedIndexes` and `successPolicy`, which only Indexed Jobs may set.
+ */
 function validateIndexLimits(spec: Partial<JobSpec>, field: string, errors: Errors): void {
   const { backoffLimitPerIndex, maxFailedIndexes, successPolicy, completions } = spec;
   if (maxFailedIndexes !== undefined && backoffLimitPerIndex === undefined)

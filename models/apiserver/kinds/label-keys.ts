@@ -48,7 +48,11 @@ function merged<K extends Keyed>(keyed: K, labels: StringMap): K {
   return { ...keyed, labelSelector: { ...labelSelector, matchExpressions } };
 }
 
-/** Label keys extend a selector, and must not repeat its keys (ValidateMatchLabelKeysAndMismatchLabelKeys). */
+/**
+ * Validates the `matchLabelKeys` and `mismatchLabelKeys` of an affinity term or a spread constraint. They need a label
+ * selector, which they extend, and `matchLabelKeys` must not repeat its keys
+ * (ValidateMatchLabelKeysAndMismatchLabelKeys).
+ */
 export function validateLabelKeys(keyed: Keyed, field: string, errors: Errors): void {
   const { labelSelector, matchLabelKeys = [], mismatchLabelKeys } = keyed;
   for (const name of ["matchLabelKeys", "mismatchLabelKeys"] as const) {

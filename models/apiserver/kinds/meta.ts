@@ -40,7 +40,10 @@ function validateOwnerReference(reference: OwnerReference, field: string, errors
     errors.push(invalid(field, reference, "/v1, Kind=Event is disallowed from being an owner"));
 }
 
-/** An object has at most one controller (apimachinery api/validation ValidateOwnerReferences). */
+/**
+ * Validates an object's owner references, of which at most one may be marked as the controller (apimachinery
+ * api/validation ValidateOwnerReferences).
+ */
 function validateOwnerReferences(
   references: readonly OwnerReference[] | undefined,
   field: string,
@@ -83,7 +86,10 @@ export function validateFinalizers(
 
 const STANDARD_FINALIZERS = ["kubernetes", "orphan", "foregroundDeletion"];
 
-/** Finalizers of custom resources need no slash in their names (apimachinery api/validation ValidateFinalizerName). */
+/**
+ * Checks that a finalizer of a custom resource is a qualified name. Unlike with built-in kinds, the name needs no
+ * domain prefix and slash (apimachinery api/validation ValidateFinalizerName).
+ */
 export const validateCustomFinalizerName: FinalizerCheck = (finalizer, field, errors) =>
   invalidAll(errors, field, finalizer, qualifiedName(finalizer));
 

@@ -67,7 +67,10 @@ function validatePolicyPort(rule: Place): void {
   validatePortAt(end);
 }
 
-/** A peer is a block of addresses, or pods and namespaces (ValidateNetworkPolicyPeer, ValidateIPBlock). */
+/**
+ * Validates a peer in a NetworkPolicy rule, which is either an `ipBlock` or selectors for pods and namespaces
+ * (ValidateNetworkPolicyPeer, ValidateIPBlock).
+ */
 function validatePeer(peer: Place): void {
   const given = peer.present("podSelector", "namespaceSelector", "ipBlock");
   validateSelectorAt(peer.at("podSelector"));

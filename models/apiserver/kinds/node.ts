@@ -37,7 +37,10 @@ export const NODE: KindRules<Node> = {
   fields: ({ spec }) => ({ "spec.unschedulable": String(spec?.unschedulable ?? false) }),
 };
 
-/** Checks the resources, and the sorted list of features (core/validation ValidateNodeResources, validateNodeDeclaredFeatures). */
+/**
+ * Validates a node's status: its capacity, its allocatable resources, and its `declaredFeatures`, which must be sorted
+ * (core/validation ValidateNodeResources, validateNodeDeclaredFeatures).
+ */
 function validateNodeStatus(node: Node, errors: Errors): void {
   for (const list of ["capacity", "allocatable"] as const)
     for (const [name, quantity] of Object.entries(node.status?.[list] ?? {}))

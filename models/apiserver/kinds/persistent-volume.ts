@@ -77,7 +77,10 @@ function validateVolume(spec: Place): void {
   if (!spec.at("csi").isSet) spec.at("csi").missing("has to be specified when using volumeAttributesClassName");
 }
 
-/** Checks the access modes and the source. Returns the name of the source. */
+/**
+ * Validates the access modes and the volume source in a PersistentVolume's spec. Returns the field name of the source,
+ * such as `local`, or undefined if there is none.
+ */
 export function validateAccess(spec: Place): string | undefined {
   const modes = spec.at("accessModes");
   if (modes.require()) validateAccessModes(modes.texts, modes.path, spec.errors);

@@ -112,7 +112,10 @@ export class Place {
     return messages.length === 0;
   }
 
-  /** Checks a text that must not be empty. */
+  /**
+   * Reports a Required error if the string at this cursor is empty, and otherwise reports the messages of `check`.
+   * Returns whether the string is valid.
+   */
   requireValid(check: NameCheck, detail = ""): boolean {
     return this.require(detail) && this.check(check);
   }

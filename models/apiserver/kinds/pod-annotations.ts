@@ -73,7 +73,10 @@ export function validateProfilesAgree(annotations: Place, spec: Place): void {
   }
 }
 
-/** An update cannot touch the annotations of AppArmor and of mirror pods (ValidatePodSpecificAnnotationUpdates). */
+/**
+ * Validates the annotations in a pod update, which must not add, change or remove AppArmor annotations or the mirror
+ * pod annotation (ValidatePodSpecificAnnotationUpdates).
+ */
 export function validateAnnotationUpdate(pod: Place, old: Pod): void {
   const annotations = pod.at("metadata").at("annotations");
   const before = old.metadata.annotations ?? {};
@@ -92,7 +95,10 @@ export function validateAnnotationUpdate(pod: Place, old: Pod): void {
   validatePodAnnotations(annotations, pod.at("spec"));
 }
 
-/** A new pod's annotations for AppArmor become fields (core/pod/strategy.go, applyAppArmorVersionSkew). */
+/**
+ * Copies the profile in each container's legacy AppArmor annotation into its `securityContext.appArmorProfile`, when a
+ * pod is created (core/pod/strategy.go, applyAppArmorVersionSkew).
+ */
 export function withAppArmorFields(pod: Pod): Pod {
   const { annotations } = pod.metadata;
   if (annotations === undefined || isOfWindows(pod.spec)) return pod;

@@ -16,7 +16,10 @@ const DNS_POLICIES = ["ClusterFirstWithHostNet", "ClusterFirst", "Default", "Non
 
 /** Options for validating a pod spec that depend on the kind of object that contains it. */
 export interface PodSpecPlace {
-  /** Names of further volumes: the claims of a StatefulSet. */
+  /**
+   * The names of volumes that containers may mount although the pod spec does not list them: those from a StatefulSet's
+   * `volumeClaimTemplates`.
+   */
   readonly volumes?: readonly string[];
 }
 

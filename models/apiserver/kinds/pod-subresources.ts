@@ -85,7 +85,10 @@ function resized(spec: PodSpec, old: PodSpec): PodSpec {
   return { ...taking(old, spec, ["resources"]), ...Object.fromEntries(lists) };
 }
 
-/** Only the amounts of CPU and memory can change, and only within the pod's QoS class (ValidatePodResize). */
+/**
+ * Validates an in-place resize of a pod. Only the amounts of CPU and memory can change, and the pod's QoS class must
+ * stay the same (ValidatePodResize).
+ */
 function validateResize(pod: Pod, old: Pod, errors: Errors): void {
   if (isOfWindows(old.spec)) {
     errors.push(forbidden("[]", "windows pods cannot be resized"));

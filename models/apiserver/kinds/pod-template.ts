@@ -12,7 +12,10 @@ import { type PodSpecPlace, validatePodTemplate } from "./pod-spec.ts";
 
 const NOT_MATCHING = "`selector` does not match template `labels`";
 
-/** A selector is required, and must not be empty. `kind` is the word for the workload in the message: `deployment`. */
+/**
+ * Validates the label selector of a workload, which is required and must not be empty. `kind` is the word for the
+ * workload in error messages, such as `deployment`.
+ */
 export function validateSelector(
   selector: LabelSelector | undefined,
   kind: string,
@@ -66,7 +69,10 @@ export function validateImmutable(value: unknown, old: unknown, field: string, e
   if (value !== old && !deepEqual(value, old)) errors.push(invalid(field, value, IMMUTABLE));
 }
 
-/** No count in a workload's status is negative, and the count of collisions never falls (apps/validation). */
+/**
+ * Checks that no number in a workload's status is negative, and that its `collisionCount` does not decrease
+ * (apps/validation).
+ */
 export function validateCounts(
   { status }: { readonly status?: object },
   old: { readonly status?: object },

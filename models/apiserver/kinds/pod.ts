@@ -50,7 +50,10 @@ export const POD: KindRules<Pod> = {
   }),
 };
 
-/** Checks what a pod must have beyond a template (core/validation validatePodMetadataAndSpec). */
+/**
+ * Validates a pod: its spec, plus the rules that do not apply to pod templates, such as no whitespace around image
+ * names (core/validation validatePodMetadataAndSpec).
+ */
 function validatePod({ metadata, spec = { containers: [] } }: Pod, errors: Errors): void {
   validatePodSpec(spec, "spec", errors);
   for (const list of ["containers", "initContainers"] as const)
@@ -160,7 +163,7 @@ function validateContainerCount(pod: Pod, old: Pod, errors: Errors): void {
       errors.push(forbidden(`spec.${list}`, "pod updates may not add or remove containers"));
 }
 
-/** The deadline can be set once, and then only become shorter. */
+/** Checks that a pod update neither increases nor removes `activeDeadlineSeconds` once it is set. */
 function validateActiveDeadline(spec: PodSpec, old: PodSpec, errors: Errors): void {
   const before = old.activeDeadlineSeconds;
   const after = spec.activeDeadlineSeconds;
@@ -217,8 +220,8 @@ function requiredTerms({ affinity }: PodSpec): readonly NodeSelectorTerm[] {
 }
 
 /**
- * Whether a term has all requirements of the old one. An empty term selects no node, and cannot change
- * (validateNodeSelectorTermHasOnlyAdditions).
+ * Whether an updated node selector term only adds requirements to those of the old term. An empty term selects no node,
+ * and cannot change (validateNodeSelectorTermHasOnlyAdditions).
  */
 function isNarrower(term: NodeSelectorTerm, old: NodeSelectorTerm): boolean {
   const isEmpty = ({ matchExpressions = [], matchFields = [] }: NodeSelectorTerm) =>
@@ -279,7 +282,10 @@ function validatePodStatusUpdate(pod: Pod, old: Pod, errors: Errors): void {
   validateTransitions(status.initContainerStatuses, before.initContainerStatuses, old.spec, "initContainers", errors);
 }
 
-/** A container that has ended and must not restart cannot run again (ValidateContainerStateTransition). */
+/**
+ * Checks that a pod's status update does not report a terminated container as running or waiting again, unless the
+ * container may restart (ValidateContainerStateTransition).
+ */
 function validateTransitions(
   statuses: readonly ContainerStatus[] | undefined,
   old: readonly ContainerStatus[] | undefined,

@@ -75,7 +75,10 @@ function validateHandler(handler: Handler, field: string, errors: Errors, graceS
   if (told === 0) errors.push(required(field, "must specify a handler type"));
 }
 
-/** Checks the handler. Times and thresholds cannot be negative (validateProbe). */
+/**
+ * Validates a container probe: its action, such as `exec` or `httpGet`, and its times and thresholds, which must not be
+ * negative (validateProbe).
+ */
 function validateProbe(probe: Probe, field: string, errors: Errors): void {
   validateHandler(probe, field, errors);
   validateNotNegative(probe.initialDelaySeconds, `${field}.initialDelaySeconds`, errors);
@@ -100,7 +103,10 @@ function validateRestartingProbe(probe: Probe | undefined, field: string, errors
     errors.push(invalid(`${field}.successThreshold`, probe.successThreshold, "must be 1"));
 }
 
-/** A readiness probe has no grace period, because it restarts nothing (validateReadinessProbe). */
+/**
+ * Validates a readiness probe. It must not set `terminationGracePeriodSeconds`, because its failure restarts nothing
+ * (validateReadinessProbe).
+ */
 function validateReadinessProbe(probe: Probe | undefined, field: string, errors: Errors): void {
   if (probe === undefined) return;
   validateProbe(probe, field, errors);

@@ -124,8 +124,8 @@ export const LIMIT_RANGE: KindRules<LimitRange> = {
 };
 
 /**
- * The default limit of a container is the maximum; the default request is the default limit, or else the minimum
- * (SetDefaults_LimitRangeItem).
+ * Applies the defaults of a LimitRange item of the type Container. Its default limit falls back to its maximum, and its
+ * default request to the default limit, or else to the minimum (SetDefaults_LimitRangeItem).
  */
 function withDefaults(item: LimitRangeItem): LimitRangeItem {
   if (item.type !== "Container") return item;
@@ -151,7 +151,10 @@ const ORDER = [
   ["default", "max", "default", "default value", "max value"],
 ] as const;
 
-/** Checks the names of an item, and that its amounts are in order (ValidateLimitRange). */
+/**
+ * Validates one item of a LimitRange: its type, its resource names, and that its minimum, defaults and maximum are in
+ * order (ValidateLimitRange).
+ */
 function validateItem(item: LimitRangeItem, field: string, errors: Errors): void {
   const problems = qualifiedName(item.type ?? "");
   invalidAll(errors, `${field}.type`, item.type ?? "", problems);

@@ -38,7 +38,10 @@ function validateReplicaSet(set: ReplicaSet, errors: Errors): void {
   validateLastingTemplate(spec.template, "spec.template", errors);
 }
 
-/** No count of pods can exceed the number of replicas (apps/validation ValidateReplicaSetStatus). */
+/**
+ * Validates the pod counts in a ReplicaSet's status. The fully labeled, ready and available counts must not exceed
+ * `status.replicas` (apps/validation ValidateReplicaSetStatus).
+ */
 function validateReplicaSetStatus({ status }: ReplicaSet, _old: ReplicaSet, errors: Errors): void {
   if (status === undefined) return;
   const more = "cannot be greater than status.replicas";

@@ -65,7 +65,10 @@ function validate(controller: ReplicationController, errors: Errors): void {
 
 const PARTS = ["fullyLabeledReplicas", "readyReplicas", "availableReplicas"] as const;
 
-/** No count is negative, or exceeds the number of replicas (core/validation ValidateReplicationControllerStatus). */
+/**
+ * Validates the pod counts in a ReplicationController's status. None may be negative or exceed `status.replicas`
+ * (core/validation ValidateReplicationControllerStatus).
+ */
 function validateStatus({ status }: ReplicationController, _old: ReplicationController, errors: Errors): void {
   if (status === undefined) return;
   for (const name of ["replicas", ...PARTS, "observedGeneration"] as const)

@@ -34,7 +34,8 @@ export function validateScheduling(spec: PodSpec, field: string, errors: Errors)
 }
 
 /**
- * A toleration without a key must tolerate everything, and only one for NoExecute has a duration (ValidateTolerations).
+ * Validates a pod's tolerations. One without a key must use the operator Exists, which tolerates every taint, and only
+ * one with the effect NoExecute may set `tolerationSeconds` (ValidateTolerations).
  */
 export function validateTolerations(tolerations: readonly Toleration[], field: string, errors: Errors): void {
   tolerations.forEach((toleration, index) => {
@@ -93,7 +94,10 @@ function validatePodAffinity(affinity: PodAffinity, field: string, errors: Error
   });
 }
 
-/** A term needs a topology key, and valid selectors and namespaces (validatePodAffinityTerm). */
+/**
+ * Validates a pod affinity or anti-affinity term, which needs a topology key, and valid selectors and namespaces
+ * (validatePodAffinityTerm).
+ */
 function validatePodAffinityTerm(term: PodAffinityTerm, field: string, errors: Errors): void {
   validateLabelSelector(term.labelSelector, `${field}.labelSelector`, errors);
   validateLabelSelector(term.namespaceSelector, `${field}.namespaceSelector`, errors);

@@ -168,7 +168,10 @@ const OF_LINUX_CONTAINERS = [
   "procMount",
 ];
 
-/** A pod that names its operating system has no settings of the other one (validateOS, validateLinux, validateWindows). */
+/**
+ * Validates a pod's `spec.os`, and checks that a Linux pod has no Windows-only settings, and a Windows pod no
+ * Linux-only ones (validateOS, validateLinux, validateWindows).
+ */
 function validateSystem(spec: Place): void {
   const name = spec.at("os").at("name");
   if (name.require()) name.shownAt(`${spec.path}.os`).oneOf(["linux", "windows"]);

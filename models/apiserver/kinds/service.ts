@@ -115,7 +115,10 @@ function validateService(service: Service, errors: Errors): void {
 
 const AFFINITY_SECONDS_MAX = 86_400;
 
-/** The timeout of client affinity is at most one day (core/validation validateClientIPAffinityConfig). */
+/**
+ * Checks that the timeout of a service's ClientIP session affinity is positive and at most one day (core/validation
+ * validateClientIPAffinityConfig).
+ */
 function validateAffinityConfig(
   { sessionAffinity, sessionAffinityConfig }: Partial<ServiceSpec>,
   errors: Errors,

@@ -51,7 +51,10 @@ function withoutMaxUnavailable(set: StatefulSet): StatefulSet {
   return { ...set, spec: { ...set.spec, updateStrategy: { ...set.spec.updateStrategy, rollingUpdate } } };
 }
 
-/** The default is one replica, and a rolling update of all pods in order (apps/v1 SetDefaults_StatefulSet). */
+/**
+ * Applies the defaults of a StatefulSet's spec, such as one replica, and a rolling update of all pods in order (apps/v1
+ * SetDefaults_StatefulSet).
+ */
 function statefulSetDefaults(spec: StatefulSetSpec): StatefulSetSpec {
   let result = filled(spec, {
     podManagementPolicy: "OrderedReady",
@@ -147,7 +150,10 @@ const MUTABLE = [
   "minReadySeconds",
 ] as const;
 
-/** Only the fields of {@link MUTABLE} can change (apps/validation ValidateStatefulSetUpdate). */
+/**
+ * Checks that an update of a StatefulSet changes only the spec fields in {@link MUTABLE}, such as `replicas`,
+ * `template` and `updateStrategy` (apps/validation ValidateStatefulSetUpdate).
+ */
 function validateStatefulSetUpdate(set: StatefulSet, old: StatefulSet, errors: Errors): void {
   const rest = (spec: StatefulSetSpec) =>
     Object.fromEntries(Object.entries(spec).filter(([name]) => !(MUTABLE as readonly string[]).includes(name)));
@@ -161,7 +167,10 @@ function validateStatefulSetUpdate(set: StatefulSet, old: StatefulSet, errors: E
   );
 }
 
-/** No count of pods can exceed the number of replicas (apps/validation ValidateStatefulSetStatus). */
+/**
+ * Validates the pod counts in a StatefulSet's status. The ready, current, updated and available counts must not exceed
+ * `status.replicas` (apps/validation ValidateStatefulSetStatus).
+ */
 function validateStatefulSetStatus({ status }: StatefulSet, old: StatefulSet, errors: Errors): void {
   if (status === undefined) return;
   for (const name of ["readyReplicas", "currentReplicas", "updatedReplicas", "availableReplicas"] as const)

@@ -11,7 +11,10 @@ import { FLOW_SCHEMA, PRIORITY_LEVEL } from "./flow-control.ts";
 import { INGRESS_CLASS, IP_ADDRESS, NETWORK_POLICY, SERVICE_CIDR } from "./networking.ts";
 import { POD_TEMPLATE, RUNTIME_CLASS } from "./small-kinds.ts";
 
-/** The rules by group and kind. All these groups have the version v1. */
+/**
+ * The defaulting and validation rules of the kinds that the API server only stores, by API group and kind. All these
+ * groups have the version v1.
+ */
 const GROUPS: Readonly<Record<string, Readonly<Record<string, KindRules>>>> = {
   "": { Endpoints: ENDPOINTS, PodTemplate: POD_TEMPLATE as unknown as KindRules },
   "flowcontrol.apiserver.k8s.io": { FlowSchema: FLOW_SCHEMA, PriorityLevelConfiguration: PRIORITY_LEVEL },

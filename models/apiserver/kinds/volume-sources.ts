@@ -10,7 +10,7 @@ import type { Place } from "./place.ts";
  */
 export type SourceRule = (source: Place, isPersistent: boolean) => void;
 
-/** The rule for a source that needs nothing but these fields. */
+/** Creates a validation rule for a type of volume source that only checks that the given fields are not empty. */
 function needs(...fields: readonly string[]): SourceRule {
   return (source) => {
     for (const field of fields) source.at(field).require();

@@ -27,7 +27,11 @@ function uidOfFlight({ state }: ServerTurn, { id, deadline }: Flight, purpose: s
   return uidFrom(`${state.config.id}@${state.bootedAt}/${id}@${deadline}/${purpose}`);
 }
 
-/** The UID of a new object. Webhooks see the UID and the generated name with which the object is then stored. */
+/**
+ * Returns the UID for the object that a create request makes. With the default admission plugins, the UID stays the
+ * same when the request's processing restarts, so that webhooks see the UID and the generated name with which the
+ * object is then stored.
+ */
 export function uidFor(turn: ServerTurn, flight: Flight): string {
   return turn.state.config.disableAdmissionPlugins === undefined ? turn.newUid() : uidOfFlight(turn, flight, "object");
 }

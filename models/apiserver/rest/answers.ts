@@ -40,7 +40,7 @@ export function deleted(resource: ResourceName, object: KubeObject): ApiResponse
   return statusResponse(success(details));
 }
 
-/** The answer to a binding or an eviction. */
+/** Returns the response to a successful binding or eviction of a pod: a success Status with the code 201. */
 export function createdStatus(): ApiResponse {
   return statusResponse({ ...success(), code: 201 });
 }

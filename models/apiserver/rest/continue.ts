@@ -17,7 +17,10 @@ export function encodeContinue(revision: Revision, start: string): string {
   return JSON.stringify({ v: "meta.k8s.io/v1", rv: revision, start });
 }
 
-/** The content of a token, or null if it is not valid. */
+/**
+ * Parses the continue token of a paginated list into the list's revision and the next key. Returns null if the token is
+ * not valid.
+ */
 export function decodeContinue(token: string): Continue | null {
   try {
     const { v, rv, start } = JSON.parse(token) as { v?: unknown; rv?: unknown; start?: unknown };

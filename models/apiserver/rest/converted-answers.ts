@@ -16,7 +16,10 @@ import { scaleOf } from "./scale.ts";
 type Answering = Extract<Conversion, { readonly kind: "answer" }>;
 type Collecting = Extract<Conversion, { readonly kind: "collection" }>;
 
-/** Answers a request that has ended, at once or when the webhook has converted the objects. */
+/**
+ * Sends the response of a finished request to its client. Custom resource objects in it are first converted to the
+ * requested API version, so the response may have to wait for a conversion webhook.
+ */
 export function convertAnswer(turn: ServerTurn, { client, id, request }: Flight, response: ApiResponse): void {
   const definition = definitionFor(turn, request);
   const stored = response.kind === "list" ? response.items : response.kind === "object" ? [response.object] : [];

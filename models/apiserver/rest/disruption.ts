@@ -90,7 +90,10 @@ function exhausted(turn: ServerTurn, status: BudgetStatus): BudgetStatus {
   return { ...status, conditions: withCondition(status.conditions, condition, timeOf(turn.wall)) };
 }
 
-/** The answer while a budget's controller has not seen the latest spec (eviction.go, createTooManyRequestsError). */
+/**
+ * Returns the 429 status that rejects an eviction while the disruption controller has not yet observed the latest spec
+ * of the PodDisruptionBudget (eviction.go, createTooManyRequestsError).
+ */
 export function unprocessed(budget: string): Status {
   const message = `The disruption budget ${budget} is still being processed by the server.`;
   return tooManyRequests(CANNOT, 10, [{ reason: "DisruptionBudget", message }]);

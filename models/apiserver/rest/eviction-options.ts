@@ -12,7 +12,10 @@ function dryRunIn({ object }: CreateRequest): readonly string[] {
   return top(object).at("deleteOptions").at("dryRun").texts;
 }
 
-/** Why the request is refused before its pod is read, or null (Create, propagateDryRun). */
+/**
+ * Checks an eviction's options before its pod is read. Returns an error status if they ask for an unsafe deletion, or
+ * if the dry-run options of the request and its body disagree. Otherwise returns null (Create, propagateDryRun).
+ */
 export function evictionError(request: CreateRequest): Status | null {
   if (top(request.object).at("deleteOptions").at(UNSAFE).value === true) {
     const why = "can not be set for pod eviction, try after removing the option";
@@ -31,7 +34,10 @@ export function isDryEviction(request: CreateRequest): boolean {
   return request.dryRun || dryRunIn(request).length > 0;
 }
 
-/** Why the pod cannot be deleted with these options, or null (meta/v1/validation, ValidateDeleteOptions). */
+/**
+ * Validates the `deleteOptions` in an eviction, such as its propagation policy. Returns an error status, or null if
+ * they are valid (meta/v1/validation, ValidateDeleteOptions).
+ */
 export function deleteOptionsError(request: CreateRequest): Status | null {
   const errors: FieldError[] = [];
   const options = top(request.object).at("deleteOptions");

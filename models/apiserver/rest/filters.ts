@@ -7,7 +7,11 @@ import { note } from "../notes.ts";
 import { isReadyToWrite, isWriting, type ServerTurn } from "../turn.ts";
 import { isScalable } from "./scale.ts";
 
-/** Why a request is refused at once, or null. */
+/**
+ * Runs the checks that precede the handling of an API request. Returns an error status if the server is overloaded, the
+ * user is not authorized, a write arrives before the caches are ready, or the subresource does not exist. Otherwise
+ * returns null.
+ */
 export function filterRefusal(turn: ServerTurn, user: UserName, request: ApiRequest): Status | null {
   const isWrite = isWriting(request.verb);
   if (isFull(turn, isWrite)) {

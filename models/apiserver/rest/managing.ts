@@ -22,7 +22,10 @@ import type { Strategy } from "../strategy.ts";
 import type { ServerTurn } from "../turn.ts";
 import type { Flight } from "../types.ts";
 
-/** Fields that a request cannot change (GetResetFields of the strategies). */
+/**
+ * The fields that field management ignores in a write to the main resource, because such a write cannot change them:
+ * the status (GetResetFields of the strategies).
+ */
 const NOT_BY_OBJECT: FieldSet = { "f:status": {} };
 const NOT_BY_STATUS: FieldSet = { "f:spec": {} };
 

@@ -4,7 +4,7 @@ import type { Asking } from "../admission/dynamic/types.ts";
 
 /** The effect of a request on an object, decided from the object's current state. */
 export type Outcome =
-  /** The object is written. `thenRemove`: another write then removes it. */
+  /** The request writes `object` to the store. If `thenRemove` is true, a second write then deletes the object. */
   | { readonly kind: "put"; readonly object: KubeObject; readonly thenRemove: boolean }
   /** The object is removed. `object` is what the answer shows. */
   | { readonly kind: "remove"; readonly object: KubeObject }

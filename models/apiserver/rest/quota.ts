@@ -15,7 +15,10 @@ import type { Outcome } from "./outcome.ts";
 
 export const QUOTAS = "resourcequotas";
 
-/** The names of the quotas that an object counts in. */
+/**
+ * Returns the names of the ResourceQuotas that must be charged for an object that is being created. A dry run charges
+ * none.
+ */
 export function quotasFor(turn: ServerTurn, flight: Flight, object: KubeObject): readonly string[] {
   const { resource, dryRun } = flight.request as CreateRequest;
   const { namespace } = object.metadata;

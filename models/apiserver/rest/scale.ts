@@ -26,7 +26,10 @@ function withValueAt(object: unknown, [name, ...rest]: readonly string[], value:
   return { ...before, [name]: withValueAt(before[name], rest, value) };
 }
 
-/** The scale of a workload (registry/apps/deployment/storage, scaleFromDeployment). */
+/**
+ * Builds the Scale object that a workload's `scale` subresource returns. For a custom resource, `paths` says which
+ * fields hold the values (registry/apps/deployment/storage, scaleFromDeployment).
+ */
 export function scaleOf(object: KubeObject, paths: ScalePaths | null = null): Scale {
   const { metadata } = object;
   const { name, namespace, uid, resourceVersion, creationTimestamp } = metadata;

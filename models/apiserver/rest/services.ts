@@ -44,7 +44,10 @@ export function planOf(service: KubeObject, existing: KubeObject): ReturnType<ty
   return planOfUpdate(service as Service, existing as Service);
 }
 
-/** Allocates addresses and ports, one range after the other, and then writes the service. */
+/**
+ * Starts allocating the cluster IP and node ports that a service needs, with a separate store update for each of the
+ * two ranges. Once they are allocated, the request continues with `write`, the service's create or update.
+ */
 export function take(
   turn: ServerTurn,
   flight: FlightDraft,

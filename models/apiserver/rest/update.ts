@@ -362,7 +362,10 @@ function isRemovedByUpdate(object: KubeObject, { metadata: old }: KubeObject): b
   return (old.deletionGracePeriodSeconds ?? 0) === 0;
 }
 
-/** The answer to an update, a patch or a binding. */
+/**
+ * Builds the response to a successful update, patch or binding: the object with its warnings, the Scale for a request
+ * to that subresource, or a 201 status for a binding.
+ */
 export function answerOfUpdate(turn: ServerTurn, flight: Flight, object: KubeObject): ApiResponse {
   const { request } = flight;
   if (request.verb === "create") return createdStatus();

@@ -24,7 +24,7 @@ import type { Flight } from "../types.ts";
 type Converted =
   | { readonly kind: "converted"; readonly object: KubeObject }
   | { readonly kind: "refused"; readonly status: Status }
-  /** The webhook has to be asked first. */
+  /** The object can be converted only by the conversion webhook. `ask` is the call that must be made first. */
   | { readonly kind: "ask"; readonly ask: Asking };
 
 /**

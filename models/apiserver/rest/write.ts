@@ -246,7 +246,10 @@ function requestOutcome(turn: ServerTurn, flight: Flight, existing: KubeObject |
   }
 }
 
-/** The answer that shows an object as it was written, or would have been. */
+/**
+ * Builds the response to a request from the object as it was written to the store, or as it would have been if no write
+ * was made.
+ */
 function answerOfPut(turn: ServerTurn, flight: Flight, change: Change, object: KubeObject): ApiResponse {
   const { request } = flight;
   if (change.kind !== "request" || request.verb === "delete") return objectResponse(object);

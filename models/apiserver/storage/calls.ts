@@ -20,7 +20,10 @@ export function askStore(turn: ServerTurn, flight: FlightDraft, stage: Stage, re
   return null;
 }
 
-/** Makes a call to the store, at the current member. */
+/**
+ * Sends a request to the etcd member that the API server currently uses. `kind` and `owner` identify the part of the
+ * server that waits for the response.
+ */
 export function callStore(turn: ServerTurn, kind: StoreCall["kind"], owner: string, request: StoreRequest): void {
   send(turn, kind, owner, request, 0);
 }
@@ -173,7 +176,7 @@ export function nextCallDue(turn: ServerTurn): Micros {
   return next;
 }
 
-/** Drops the calls of a request that is over. */
+/** Forgets the pending store calls of an API request that has ended. `owner` is the request's id. */
 export function forgetCalls(turn: ServerTurn, owner: string): void {
   const ids: string[] = [];
   mapEach(turn.state.calls, "", null, (call) => {

@@ -4,7 +4,10 @@ import type { ServerTurn } from "../turn.ts";
 import { type CallOutcome, callStore } from "./calls.ts";
 import { getKey, valueInstead } from "./requests.ts";
 
-/** The key by which servers agree who compacts (etcd3/compact.go, compactRevKey). */
+/**
+ * The etcd key that all API servers try to write in each compaction interval. The server that succeeds compacts the
+ * store (etcd3/compact.go, compactRevKey).
+ */
 const COMPACT_REV_KEY = "compact_rev_key";
 
 /**

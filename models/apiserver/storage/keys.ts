@@ -60,7 +60,7 @@ function endOf(prefix: Key): Key {
   return `${prefix.slice(0, -1)}0`;
 }
 
-/** The first key after another. */
+/** Returns the smallest possible etcd key that sorts after `key`, which is `key` followed by a zero byte. */
 export function after(key: Key): Key {
   return `${key}\0`;
 }

@@ -110,7 +110,10 @@ export function streamDue(turn: ServerTurn): void {
   }
 }
 
-/** When {@link streamDue} has something to do. */
+/**
+ * Returns the time at which the API server must next probe, close or reopen its watch on the store (see
+ * {@link streamDue}), or the largest safe integer if it has no such watch.
+ */
 export function nextStreamDue({ reflector }: ServerTurn): Micros {
   return reflector.stream === null ? Number.MAX_SAFE_INTEGER : reflector.stream.wakeAt;
 }

@@ -24,7 +24,10 @@ interface Running {
   readonly inputs: Input<MachineTypes>[];
 }
 
-/** A watch from the client's point of view. */
+/**
+ * The record of what the test's client has received on one watch: the events, any protocol errors, and how the watch
+ * ended.
+ */
 export interface Seen {
   readonly events: WatchEvent[];
   /** Messages that came in the wrong order or after the end. */
@@ -76,8 +79,8 @@ export class ServerWorld {
   }
 
   /**
-   * Returns a server's configuration and every input that it has received, for the test of the state machine's
-   * contract.
+   * Returns a server's configuration and every input that it has received, so that the contract test of state machines
+   * can replay them.
    */
   lifeOf(id: ProcessId): { readonly config: ApiServerConfig; readonly inputs: readonly Input<ApiServerTypes>[] } {
     const { config, inputs } = this.#processes.get(id)!;

@@ -18,8 +18,8 @@ import type { ClientConfig, ClientRequest, ClientResponse, ClientTypes } from ".
 import { TestClient, testConfig } from "./harness.ts";
 
 /**
- * The store operations that the random walk needs. The test passes in an implementation, because a model may import
- * only types from another model.
+ * The store operations that the randomized test of several clients (`walk`) needs. The test passes in an
+ * implementation, because a model may import only types from another model.
  */
 export interface WalkStore {
   readonly revision: Revision;
@@ -38,7 +38,10 @@ export interface Life {
   readonly inputs: Input<ClientTypes>[];
 }
 
-/** The result of a walk. */
+/**
+ * The record of one randomized test of several clients against a store (`walk`): the clients' inputs, their requests
+ * and responses, and the events that their watches delivered.
+ */
 export interface WalkResult {
   readonly lives: readonly Life[];
   readonly asked: ReadonlyMap<string, ClientRequest>;

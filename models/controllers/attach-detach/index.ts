@@ -56,7 +56,10 @@ interface Wait {
   readonly since: Micros;
 }
 
-/** The pending wait of each VolumeAttachment, keyed by its name. A new leader starts with an empty map. */
+/**
+ * The state of the attach/detach controller: for each VolumeAttachment, by name, the phase that it is waiting in, such
+ * as attaching or unmounting, and since when. A new leader starts with an empty map.
+ */
 type State = OrderedMap<Wait>;
 type Turn = ControllerTurn<State, AttachDetachConfig>;
 
@@ -195,7 +198,10 @@ function sync(turn: Turn, name: string, unmountedAt: string | null): Outcome<Tas
   return { kind: "call", request: createRequest(attachment), task: { created: attachment.metadata.name } };
 }
 
-/** Whether a volume is detached because the cache says that its node has unmounted it, and not by force. */
+/**
+ * Whether the cached node reports that it has unmounted a volume, so that the detach is not a forced one and must be
+ * confirmed with the API first. Always false with the setting `trustsCache`.
+ */
 function seemsUnmounted(turn: Turn, volume: PersistentVolume | null, nodeName: string): boolean {
   if (turn.config.trustsCache === true) return false;
   const node = turn.view<Node>("nodes").get("", nodeName);

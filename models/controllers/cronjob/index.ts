@@ -96,7 +96,10 @@ function removal({ metadata }: Job) {
 
 // ---- What is active
 
-/** Removes finished Jobs from the active ones, and remembers the last success (first part of syncCronJob). */
+/**
+ * Returns the CronJob with its finished Jobs removed from `status.active`, and with `status.lastSuccessfulTime` updated
+ * (first part of syncCronJob).
+ */
 function withoutFinished(turn: CronJobTurn, cron: CronJob): CronJob {
   const jobs = jobsOf(turn, cron);
   let active = cron.status?.active ?? [];

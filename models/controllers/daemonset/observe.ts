@@ -56,7 +56,10 @@ function withoutSet(backoffs: DaemonSetState["backoffs"], uid: string): DaemonSe
   return kept;
 }
 
-/** Enqueues only the sets for which the node has become fit or unfit (addNode, updateNode). */
+/**
+ * Handles a node event by enqueueing only the DaemonSets for which it changes whether their pod should run on that node
+ * (addNode, updateNode).
+ */
 function nodeChanged(turn: DaemonSetTurn, { type, old, object }: InformerEvent): void {
   if (type === "deleted" || type === "resync") return;
   const node = object as Node;

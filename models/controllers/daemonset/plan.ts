@@ -95,7 +95,11 @@ function planNode(
   }
 }
 
-/** Replaces a failed pod after a time that doubles with each failure (flowcontrol.Backoff of failedPodsBackoff). */
+/**
+ * Adds a failed daemon pod to the pods to delete (`doomed`), so that it is replaced. While the backoff for its node is
+ * still running, requeues the DaemonSet instead. The backoff doubles with each failure (flowcontrol.Backoff of
+ * failedPodsBackoff).
+ */
 function replaceFailed(turn: DaemonSetTurn, { set }: Sight, node: Node, pod: Pod, doomed: Pod[]): void {
   const { failedPodsBackoffUs, failedPodsBackoffMaxUs } = turn.config;
   const key = `${set.metadata.uid}/${set.status?.observedGeneration ?? 0}/${node.metadata.name}`;

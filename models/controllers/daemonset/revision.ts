@@ -14,7 +14,10 @@ export { HASH_LABEL };
 
 type RevisionTask = Extract<DaemonSetTask, { readonly kind: "revision" }>;
 
-/** Continues a sync when its revision is known. */
+/**
+ * A callback that continues a DaemonSet sync once the ControllerRevision for the current pod template has been found or
+ * created.
+ */
 export type WithRevision = (turn: DaemonSetTurn, sight: Sight) => DaemonSetOutcome;
 
 /**

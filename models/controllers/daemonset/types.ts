@@ -36,7 +36,7 @@ export interface DaemonSetState {
   readonly backoffs: OrderedMap<Backoff>;
 }
 
-/** The pods to delete, and the nodes that need one. */
+/** The changes that a DaemonSet sync has planned: the nodes that need a new daemon pod, and the pods to delete. */
 export interface NodePlan {
   readonly nodes: readonly string[];
   readonly doomed: readonly Pod[];
@@ -72,7 +72,10 @@ export type DaemonSetTask =
       /** The revision that the sync is about to create, or the existing revision for the current template. */
       readonly revision: ControllerRevision;
       readonly old: readonly ControllerRevision[];
-      /** Duplicates of the revision, which will be deleted, and the pods that have their hash. */
+      /**
+       * Other ControllerRevisions with the DaemonSet's current template, which will be deleted. `toRelabel` lists the
+       * pods that have the hash of one of them.
+       */
       readonly duplicates: readonly ControllerRevision[];
       readonly toRelabel: readonly Pod[];
     }

@@ -72,7 +72,10 @@ function isAction(step: Step): step is Action {
   return step.kind !== "none" && step.kind !== "wait";
 }
 
-/** Finds pods by their owner, and claims by their label. */
+/**
+ * Returns the cached pods and PersistentVolumeClaims of a Database, each by ordinal. Pods are found by their owner
+ * reference, and claims by their label.
+ */
 function instancesOf(turn: DatabaseTurn, { metadata }: Database): Instances {
   const pods = turn.view<Pod>("pods").byIndex("byController", metadata.uid ?? "");
   const claims = turn

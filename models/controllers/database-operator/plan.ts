@@ -11,7 +11,10 @@ export interface Instances {
   readonly claims: ReadonlyMap<number, Claim>;
 }
 
-/** The next step. `wait` means that something is in progress, and must be finished first. */
+/**
+ * The database operator's next action for a Database. `wait` means that an earlier change is in progress and must
+ * finish first, and `none` that there is nothing to do.
+ */
 export type Step = Action | { readonly kind: "wait" | "none" };
 
 export type Action =
@@ -35,7 +38,10 @@ export function nextStep(database: Database, instances: Instances): Step {
   return surplus(database, instances) ?? missing(database, instances) ?? behind(database, instances) ?? NONE;
 }
 
-/** Deletes pods first, then their claims, then the database. */
+/**
+ * Returns the operator's next step for a Database that is being deleted: delete its pods first, then their claims, and
+ * finally let the Database itself go.
+ */
 function tearDown(database: Database, { pods, claims }: Instances): Step {
   if (!hasFinalizer(database, FINALIZER)) return NONE;
   for (const pod of pods.values()) if (!isDeleting(pod)) return { kind: "deletePod", why: "over", pod };
@@ -99,7 +105,10 @@ function behind({ spec }: Database, { pods, claims }: Instances): Step | null {
   return null;
 }
 
-/** Whether the claim has grown since the instance was started. */
+/**
+ * Whether a database pod was started with a different storage size than its PersistentVolumeClaim has now, because the
+ * claim has grown since.
+ */
 function isBehind(pod: Pod, claim: Claim): boolean {
   return startedWith(pod) !== sizeOf(claim);
 }

@@ -30,11 +30,17 @@ export type InstanceResource = "pods" | "persistentvolumeclaims";
 export type DatabaseTask =
   | { readonly step: "write" }
   | { readonly step: "create"; readonly resource: InstanceResource; readonly key: string }
-  /** A claim has grown, and its instance restarts next. */
+  /**
+   * Waits for the write that enlarges the PersistentVolumeClaim of the database instance `ordinal`. The instance's pod
+   * is restarted next.
+   */
   | { readonly step: "grown"; readonly ordinal: number }
   /** Reads the live Database before deleting a claim, to confirm that the claim is no longer needed. */
   | { readonly step: "confirm"; readonly claim: Claim; readonly ordinal: number }
-  /** The cache shows no claims, and the API is asked to confirm that. */
+  /**
+   * Lists the claims of a deleted Database from the API, to confirm that none is left, as the cache suggests. The
+   * Database's finalizer is removed only then.
+   */
   | { readonly step: "confirmEmpty"; readonly database: Database };
 
 export type DatabaseTurn = ControllerTurn<null, Readonly<Record<string, never>>>;

@@ -66,8 +66,8 @@ function scaleDownFailed(turn: DeploymentTurn, work: Work): Work {
 }
 
 /**
- * Stores the written Deployment in the sync's work, but keeps the resourceVersion that was originally read. The next
- * write in this sync therefore gets a conflict, and the sync is retried.
+ * Updates a sync's copy of the Deployment from the response to a write, but keeps the resourceVersion that was
+ * originally read. The next write of the Deployment in this sync therefore gets a conflict, and the sync is retried.
  */
 function withDeployment(work: Work, response: ApiResponse | null): Work {
   const { resourceVersion } = work.deployment.metadata;

@@ -19,7 +19,10 @@ import { reconcileNew, reconcileOld } from "./rolling.ts";
 import { isComplete } from "./status.ts";
 import type { DeploymentStep, DeploymentTurn, Work } from "./types.ts";
 
-/** Chooses between updating only the status, scaling, and a rollout (syncDeployment). */
+/**
+ * Plans the remaining steps of a Deployment sync. A Deployment that is being deleted only gets a status update, one
+ * that is paused or was resized is scaled, and any other is rolled out by its strategy (syncDeployment).
+ */
 export function decide(turn: DeploymentTurn, work: Work): Work {
   const { deployment, sets } = work;
   if (isDeleting(deployment)) return then(work, { kind: "status" });

@@ -13,7 +13,10 @@ import {
 
 /** How a rolling update scales the old ReplicaSets. */
 export interface OldScales {
-  /** The scale-downs that remove unavailable replicas. They are applied before `healthy`. */
+  /**
+   * The scale-downs of old ReplicaSets that remove only unavailable replicas. They are applied before those in
+   * `healthy`, which remove available ones.
+   */
   readonly unhealthy: readonly Scale[];
   readonly healthy: readonly Scale[];
   /**

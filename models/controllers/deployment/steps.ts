@@ -23,7 +23,10 @@ import type { DeploymentStep, DeploymentTurn, StepResult, Work } from "./types.t
 
 type Step<K extends DeploymentStep["kind"]> = Extract<DeploymentStep, { readonly kind: K }>;
 
-/** Carries out a step: makes its request, or continues at once. The step is still the first of `work.steps`. */
+/**
+ * Starts one step of a Deployment sync, such as scaling a ReplicaSet. The result is the step's API request, or says how
+ * the sync goes on without one. `step` must still be the first of `work.steps`.
+ */
 export function beginStep(turn: DeploymentTurn, work: Work, step: DeploymentStep): StepResult {
   const rest: Work = { ...work, steps: work.steps.slice(1) };
   const go: StepResult = { kind: "go", work: rest };

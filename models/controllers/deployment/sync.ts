@@ -67,7 +67,10 @@ export function answered(
   }
 }
 
-/** Carries out steps until one makes a request. */
+/**
+ * Runs the remaining steps of a Deployment sync until one needs an API request, and returns that request. Ends the sync
+ * if a step fails or none is left.
+ */
 function proceed(turn: DeploymentTurn, from: Work): DeploymentOutcome {
   let work = from;
   for (;;) {

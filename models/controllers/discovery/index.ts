@@ -18,7 +18,10 @@ export const DISCOVERY = "discovery";
 export interface DiscoveryConfig {
   /** How long a resource stays known after its definition has gone [30 s, the period of the real discovery]. */
   readonly forgetUs: Micros;
-  /** Custom kinds that have objects, but no definition. */
+  /**
+   * Additional custom kinds that the discovery controller treats as served, because they have objects but no
+   * CustomResourceDefinition.
+   */
   readonly kinds: readonly Pick<ResourceNames, "apiVersion" | "kind" | "namespaced">[];
 }
 

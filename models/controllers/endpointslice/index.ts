@@ -71,7 +71,10 @@ export function podChanged(
   }
 }
 
-/** Whether something has changed on which endpoints depend (podEndpointsChanged). */
+/**
+ * Whether a pod update affects the endpoints of Services: the pod's UID, readiness, IP or node has changed, or it has
+ * terminated or begun to be deleted (podEndpointsChanged).
+ */
 function hasChanged(old: Pod, pod: Pod): boolean {
   return (
     old.metadata.uid !== pod.metadata.uid ||

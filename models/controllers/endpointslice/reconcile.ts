@@ -22,10 +22,13 @@ export interface Plan {
   readonly incomplete: boolean;
 }
 
-/** The endpoints of one set of ports. */
+/** The desired endpoints of a Service that have the same list of ports, and so can share an EndpointSlice. */
 interface Group {
   readonly ports: EndpointPorts;
-  /** The endpoints of the group, keyed by {@link endpointKey}. */
+  /**
+   * The endpoints that share this group's ports, keyed by their addresses, hostname and target pod
+   * ({@link endpointKey}).
+   */
   readonly endpoints: Map<string, Endpoint>;
 }
 
@@ -197,7 +200,10 @@ function newSlice(service: Service, ports: EndpointPorts): EndpointSlice {
   };
 }
 
-/** The labels of the service, and those of the controller (setEndpointSliceLabels). */
+/**
+ * Returns the labels for a Service's EndpointSlices: the Service's own labels, plus those that name the Service and the
+ * managing controller, and that mark a headless Service (setEndpointSliceLabels).
+ */
 function labelsOf(service: Service): StringMap {
   return {
     ...service.metadata.labels,

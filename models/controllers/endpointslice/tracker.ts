@@ -5,7 +5,10 @@
 import { mapDelete, mapGet, mapSet, type OrderedMap } from "../../kernel/index.ts";
 import type { EndpointSlice, Uid } from "../../machinery/kinds/index.ts";
 
-/** The generation of a slice after the last write; -1 if it was deleted. */
+/**
+ * The record of the controller's last write to an EndpointSlice: the slice's UID, and its generation after the write,
+ * or -1 if the controller deleted it.
+ */
 interface Written {
   readonly uid: Uid;
   readonly generation: number;

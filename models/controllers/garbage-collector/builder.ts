@@ -151,7 +151,10 @@ function isReferredToBy(owner: GraphNode, dependent: GraphNode, reference: Owner
   return sameCoordinates(reference, owner.identity);
 }
 
-/** Whether a dependent has a reference with exactly this identity (graph_builder.go, partitionDependents). */
+/**
+ * Whether a dependent object has an owner reference to exactly this owner: not only the UID must match, but also the
+ * kind, name and namespace (graph_builder.go, partitionDependents).
+ */
 function refersTo(dependent: GraphNode, identity: Identity): boolean {
   if (identity.namespace !== "" && identity.namespace !== dependent.identity.namespace) return false;
   return dependent.owners.some((reference) => sameCoordinates(reference, identity));

@@ -45,7 +45,10 @@ export function orphanAnswered(
   return orphanNext(turn, node, rest);
 }
 
-/** Resources whose objects get owners only from clients outside the cluster. */
+/**
+ * The resources whose objects get owners only from clients outside the cluster. Without discovery, the garbage
+ * collector skips them when it lists objects to find dependents that must be orphaned.
+ */
 const NEVER_OWNED: readonly ResourceName[] = ["events", "namespaces", "nodes", "priorityclasses", "storageclasses"];
 const USUALLY_OWNED: readonly ResourceNames[] = RESOURCES.filter(({ name }) => !NEVER_OWNED.includes(name));
 

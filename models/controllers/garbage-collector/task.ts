@@ -27,8 +27,9 @@ export type Policy = NonNullable<DeleteOptions["propagationPolicy"]>;
 /** The request that a garbage collector sync is waiting for, with the data needed to continue. */
 export type GcTask =
   /**
-   * Reads the object under this identity. The identity is saved, because an informer may meanwhile observe a virtual
-   * node under a different one.
+   * Reads from the API the object that may have to be deleted. The kind, name and UID used for the read are saved,
+   * because an informer may meanwhile observe an object that was known only from owner references under a different
+   * identity.
    */
   | { readonly step: "item"; readonly identity: Identity }
   /** Reads the owner at index `at` of the object's owner references, in `namespace`. */

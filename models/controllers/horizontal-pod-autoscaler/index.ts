@@ -153,7 +153,10 @@ function podsOf(turn: AutoscalerTurn, { metadata }: HorizontalPodAutoscaler, tar
   return pods.filter((pod) => matchesLabels(selector, pod.metadata.labels));
 }
 
-/** The autoscalers that are known to select one of these pods (hpasControllingPodsUnderSelector). */
+/**
+ * Returns the keys of the autoscalers in this namespace whose target, by its last known selector, selects at least one
+ * of `pods` (hpasControllingPodsUnderSelector).
+ */
 function autoscalersOf(
   turn: AutoscalerTurn,
   { metadata: { namespace } }: HorizontalPodAutoscaler,

@@ -21,7 +21,10 @@ export interface Limited {
   readonly message: string;
 }
 
-/** Stabilizes a recommendation, then keeps it within the limits. */
+/**
+ * Turns the replica count that an autoscaler's metrics call for (`wanted`) into the count to scale to. Applies the
+ * stabilization windows over recent recommendations first, and then the rate limits, minReplicas and maxReplicas.
+ */
 export function limited(
   { spec }: HorizontalPodAutoscaler,
   config: AutoscalerConfig,

@@ -29,7 +29,7 @@ export interface Wanted {
 export interface Question {
   readonly autoscaler: HorizontalPodAutoscaler;
   readonly pods: readonly Pod[];
-  /** The replicas in the spec of the target. */
+  /** The current `spec.replicas` of the workload that the autoscaler scales. */
   readonly current: number;
   readonly resource: string;
   /** The container whose usage is measured, or an empty string for all containers. */

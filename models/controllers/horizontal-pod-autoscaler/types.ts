@@ -46,7 +46,10 @@ export const AUTOSCALER_DEFAULTS: AutoscalerConfig = Object.freeze({
   metricWindowUs: 15_000_000,
 });
 
-/** A number of replicas, or a change of it, at a time of the local monotonic clock. */
+/**
+ * An entry in an autoscaler's history: a recommended replica count, or the number of replicas that a scaling added or
+ * removed, with its time on the local monotonic clock.
+ */
 export interface Sample {
   readonly replicas: number;
   readonly at: Micros;

@@ -12,7 +12,10 @@ export interface BackoffRecord {
 
 export const NO_FAILURES: BackoffRecord = Object.freeze({ failuresAfterLastSuccess: 0, lastFailureAt: null });
 
-/** Adds newly finished pods to the record (newBackoffRecord). */
+/**
+ * Updates a Job's backoff record with the end times of newly finished pods. The record counts the failures since the
+ * last success, and holds the time of the last one (newBackoffRecord).
+ */
 export function withFinished(
   record: BackoffRecord,
   succeededAt: readonly Micros[],

@@ -84,7 +84,10 @@ export function failureCounts(job: Job, predecessor: Pod | undefined): StringMap
   };
 }
 
-/** How long an index waits before it is tried again (getRemainingTimePerIndex). */
+/**
+ * Returns the time left before the failed pod of a Job's completion index may be replaced. The backoff doubles with
+ * each failure of that index. Returns 0 if there is no failed pod (getRemainingTimePerIndex).
+ */
 export function indexBackoff(predecessor: Pod | undefined, wall: Micros, baseUs: Micros, maxUs: Micros): Micros {
   if (predecessor === undefined) return 0;
   const record = { failuresAfterLastSuccess: triesBefore(predecessor) + 1, lastFailureAt: finishedAt(predecessor) };

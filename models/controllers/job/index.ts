@@ -24,7 +24,10 @@ export { NOTE_NAMES as JOB_NOTES } from "./notes.ts";
 export { ttlAfterFinished } from "./ttl.ts";
 export { JOB_DEFAULTS } from "./types.ts";
 
-/** Prefix of the keys of pods whose finalizer no Job will remove. Other keys are those of Jobs. */
+/**
+ * The prefix of the Job controller's queue keys for orphaned pods, whose tracking finalizer no Job will remove. All
+ * other keys in the queue are those of Jobs.
+ */
 const ORPHAN = "orphan:";
 
 /** Runs the pods of Jobs to completion (kubernetes pkg/controller/job). */

@@ -63,7 +63,10 @@ function wanted({ job, active, succeeded }: Sight): number {
   return Math.max(0, Math.min(parallelism, completions - succeeded));
 }
 
-/** The pods to delete: duplicates of an index first, then the least active ones (activePodsForRemoval). */
+/**
+ * Returns the active pods that a Job must delete: first those that duplicate a completion index, and then, if it still
+ * has too many, the least active ones (activePodsForRemoval).
+ */
 function surplus(turn: JobTurn, sight: Sight, active: readonly Pod[]): readonly Pod[] {
   const atLeast = Math.max(0, active.length - wanted(sight));
   const doubled = isIndexed(sight.job) ? duplicateIndexes(sight.job, active) : [];

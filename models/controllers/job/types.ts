@@ -41,7 +41,10 @@ export const JOB_DEFAULTS: JobConfig = Object.freeze({
 export interface JobMemory {
   readonly uid: Uid;
   readonly backoff: BackoffRecord;
-  /** Pods whose finalizer was removed, even if the cache still shows it. */
+  /**
+   * The UIDs of the Job's pods whose tracking finalizer this controller has removed, even if the cache still shows the
+   * finalizer.
+   */
   readonly removed: readonly Uid[];
   /** Whether the controller has verified its cached pods of this Job against the API since it became leader. */
   readonly confirmed: boolean;
@@ -117,7 +120,10 @@ export type JobTask =
       readonly sight: Sight;
       readonly pods: readonly Pod[];
       readonly full: boolean;
-      /** Pods that still have their finalizer. */
+      /**
+       * The UIDs of the Job's pods that still have their tracking finalizer, and so cannot be moved into the Job's
+       * succeeded and failed counts yet.
+       */
       readonly kept: readonly Uid[];
     }
   | { readonly step: "fold"; readonly sight: Sight }

@@ -173,7 +173,10 @@ function finish(turn: NamespaceTurn, namespace: Namespace, content: Content): Re
   return { kind: "call", request: updateRequest(told, "status"), task: { step: "conditions", content } };
 }
 
-/** Tries again: after errors with a backoff, otherwise after half of the estimated time. */
+/**
+ * Returns the outcome that requeues a terminating namespace which is not empty yet: with a backoff if there were
+ * errors, and otherwise after half of the time that its remaining objects are estimated to need.
+ */
 function later({ errors, estimateSeconds }: Content): Result {
   if (errors.length > 0) return retry(errors.join("; "));
   return { kind: "after", us: (Math.floor(estimateSeconds / 2) + 1) * 1_000_000 };

@@ -37,7 +37,10 @@ export interface Content {
   /** The number of objects with each finalizer. */
   readonly finalizers: Readonly<Record<string, number>>;
   readonly errors: readonly string[];
-  /** After how many seconds to check again. */
+  /**
+   * The estimated number of seconds until the namespace's remaining objects are gone. The controller checks again after
+   * about half of this time.
+   */
   readonly estimateSeconds: number;
 }
 

@@ -45,7 +45,7 @@ export interface NodeIpamState {
   readonly blocks: CidrSet | null;
   /** The CIDR blocks that are reserved for nodes while the outcome of the assigning patch is unknown, by node name. */
   readonly reserved: OrderedMap<string>;
-  /** The UID of each node, and the blocks that are occupied for it. */
+  /** For each observed node, by name, its UID and the pod CIDR blocks that are marked as in use for it. */
   readonly known: OrderedMap<{ readonly uid: string; readonly blocks: readonly string[] }>;
 }
 
@@ -159,7 +159,10 @@ function releaseBlocks(turn: Turn, node: Node): void {
   for (const block of known.blocks) free(turn, block);
 }
 
-/** Frees a block, unless another node has it or will get it (kubernetes#21458). */
+/**
+ * Returns a pod CIDR block to the allocator, unless another node has that block or it is reserved for one
+ * (kubernetes#21458).
+ */
 function free(turn: Turn, block: string): void {
   const { known, reserved, blocks } = turn.state;
   const isElsewhere =

@@ -43,7 +43,10 @@ function added(turn: NodeTurn, node: Node): void {
   if (wellChange(node) !== null) turn.enqueue(`well:${node.metadata.name}`);
 }
 
-/** Updates status, taints and pods of a node according to its health. */
+/**
+ * Queues the work that a node's observed health calls for. An unhealthy node gets its status corrected, its pods marked
+ * as not ready, and a NoExecute taint. A ready node has its NoExecute eviction taints removed.
+ */
 function followReady(turn: NodeTurn, node: Node, known: NodeHealth | null, health: NodeHealth): void {
   const { name } = node.metadata;
   const { ready } = health;

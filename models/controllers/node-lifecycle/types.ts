@@ -65,10 +65,13 @@ export interface Zone {
   readonly state: ZoneState;
   /** The minimum time between two NoExecute taints in the zone. 0 means that no node is tainted at all. */
   readonly intervalUs: Micros;
-  /** When the next node may be tainted. */
+  /**
+   * The earliest time, on the local monotonic clock, at which the zone's rate limit allows the next node to get a
+   * NoExecute taint.
+   */
   readonly tokenAt: Micros;
   readonly queue: readonly string[];
-  /** The nodes in the queue, by name. */
+  /** The names of the nodes that are waiting in the zone's queue for a NoExecute taint, as a set for fast lookups. */
   readonly queued: OrderedMap<1>;
 }
 

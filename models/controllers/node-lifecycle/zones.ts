@@ -135,7 +135,7 @@ export function writeZone(turn: NodeTurn, key: string, zone: Zone): void {
   turn.state = copyWith(turn.state, { zones: mapSet(turn.state.zones, key, zone) });
 }
 
-/** Puts a node into the queue of its zone (markNodeForTainting). */
+/** Adds a node to its zone's rate-limited queue of nodes that will get a NoExecute taint (markNodeForTainting). */
 export function queueForTaint(turn: NodeTurn, key: string, node: string): void {
   const zone = zoneNamed(turn, key);
   if (mapHas(zone.queued, node)) return;
@@ -144,7 +144,10 @@ export function queueForTaint(turn: NodeTurn, key: string, node: string): void {
   wakeZone(turn, key);
 }
 
-/** Takes a node out of the queue, because it is ready, deleted or tainted (RateLimitedTimedQueue.Remove). */
+/**
+ * Removes a node from its zone's queue of nodes that wait for a NoExecute taint, because the node is ready, deleted or
+ * already tainted (RateLimitedTimedQueue.Remove).
+ */
 export function outOfQueue(turn: NodeTurn, key: string, node: string): void {
   const zone = zoneNamed(turn, key);
   if (!mapHas(zone.queued, node)) return;
@@ -152,7 +155,10 @@ export function outOfQueue(turn: NodeTurn, key: string, node: string): void {
   writeZone(turn, key, copyWith(zone, { queue, queued: mapDelete(zone.queued, node) }));
 }
 
-/** Enqueues the zone for the time of its next taint, if its queue is not empty. */
+/**
+ * Schedules a sync of a zone for the time at which its rate limit allows the next NoExecute taint. Does nothing if no
+ * node is waiting for a taint, or if tainting is stopped in the zone.
+ */
 export function wakeZone(turn: NodeTurn, key: string): void {
   const zone = zoneNamed(turn, key);
   if (zone.queue.length === 0 || zone.intervalUs === 0) return;

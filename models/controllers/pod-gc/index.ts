@@ -135,7 +135,11 @@ function answered(turn: Turn, _key: string, task: PodGcTask, response: ApiRespon
   return removeNext(turn, left, error);
 }
 
-/** All pods that must be deleted (gcTerminated, gcTerminating, gcOrphaned, gcUnscheduledTerminating). */
+/**
+ * Returns the pods that the pod garbage collector must delete: terminated pods beyond the threshold, pods of deleted
+ * nodes, and terminating pods that have no node or whose node is out of service (gcTerminated, gcTerminating,
+ * gcOrphaned, gcUnscheduledTerminating).
+ */
 function doomed(turn: Turn, goneNodes: readonly string[]): readonly Doomed[] {
   const gone = new Set(goneNodes);
   const nodes = turn.view<Node>("nodes");

@@ -90,7 +90,10 @@ function compareActive(one: Ranked, two: Ranked): number {
   return one.createdAt === two.createdAt ? compareKeys(one, two) : compareTimes(one.createdAt, two.createdAt);
 }
 
-/** Later times come first, and missing ones before all others (afterOrZero). */
+/**
+ * Compares two pods' timestamps for the order of deletion: the later time sorts first, and a missing time before all
+ * others (afterOrZero).
+ */
 function compareTimes(one: Micros | null, two: Micros | null): number {
   return one === null || (two !== null && one > two) ? -1 : 1;
 }
@@ -104,8 +107,8 @@ function compareKeys(one: Ranked, two: Ranked): number {
 }
 
 /**
- * Younger pods come first. Ages within the same power of two count as equal, so that the newest node does not always
- * lose its pods.
+ * Compares two pods' timestamps for the order of deletion in a scale-down, so that the younger pod sorts first. Ages
+ * within the same power of two count as equal, so that the newest node does not always lose its pods.
  */
 function compareAges(one: Micros | null, two: Micros | null, wall: Micros): number {
   if (one === two) return 0;
@@ -115,7 +118,10 @@ function compareAges(one: Micros | null, two: Micros | null, wall: Micros): numb
   return bucketOf(one, wall) - bucketOf(two, wall);
 }
 
-/** The integer part of log2 of the age in nanoseconds, or -1 (controller_utils.go, logarithmicRankDiff). */
+/**
+ * Returns the bucket of a pod's age for the order of deletion: the integer part of log2 of the nanoseconds since `at`.
+ * Returns -1 if `at` is missing or not in the past (controller_utils.go, logarithmicRankDiff).
+ */
 function bucketOf(at: Micros | null, wall: Micros): number {
   if (at === null || wall <= at) return -1;
   const age = (wall - at) * 1000;

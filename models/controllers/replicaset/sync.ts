@@ -266,8 +266,9 @@ function statusTold(turn: ReplicaSetTurn, task: Task<"status">, response: ApiRes
 }
 
 /**
- * Ends the sync, and plans the next availability check ("Plan the next availability check"), whether or not all pods
- * are ready.
+ * Ends a ReplicaSet's sync, with a retry if there was an error. If some ready pods are still waiting for
+ * minReadySeconds, requeues the set for `checkAt` ("Plan the next availability check"), whether or not all pods are
+ * ready.
  */
 function finish(turn: ReplicaSetTurn, set: Replicator, error: string, checkAt: Micros): ReplicaSetOutcome {
   if (error !== "") return retry(error);

@@ -28,7 +28,10 @@ export interface ReplicaSetState {
 /** The snapshot that a ReplicaSet sync works from, taken when the sync begins. */
 export interface Sight {
   readonly set: Replicator;
-  /** Whether expectations were met when the sync began. */
+  /**
+   * Whether this sync may create and delete pods. That is the case if the ReplicaSet's expectations were met when the
+   * sync began: the cache showed its earlier creations and deletions, or the wait for them had expired.
+   */
   readonly needsSync: boolean;
   readonly terminating: number;
 }
@@ -41,7 +44,10 @@ export type ReplicaSetTask =
       readonly active: readonly Pod[];
       /** The number of pods still to be created, including this one. */
       readonly left: number;
-      /** The size of the batch, and the number of its pods still to be sent, including this one. */
+      /**
+       * The size of the current slow-start batch of pod creations. `leftInBatch` counts the creations of this batch
+       * that are still to be sent, including the current one.
+       */
       readonly batch: number;
       readonly leftInBatch: number;
       readonly error: string;
@@ -58,7 +64,10 @@ export type ReplicaSetTask =
       readonly kind: "status";
       readonly write: StatusWrite<Replicator>;
       readonly error: string;
-      /** The wall-clock time at which another pod may become available. */
+      /**
+       * The wall-clock time at which the next ready pod will have been ready for minReadySeconds, and so may become
+       * available. The ReplicaSet is synced again then.
+       */
       readonly checkAt: Micros;
     };
 

@@ -43,7 +43,10 @@ export function isEqualRevision(one: ControllerRevision, two: ControllerRevision
   return deepEqual(one.data, two.data);
 }
 
-/** A hash of the content and the number of earlier collisions (history.HashControllerRevision). */
+/**
+ * Returns the hash for a ControllerRevision's name, computed from its data and its owner's `collisionCount`, so that a
+ * collision leads to a different name (history.HashControllerRevision).
+ */
 export function revisionHash(data: Json, collisionCount: number | undefined): string {
   const hash = fnv32a(canonicalJson(data));
   return safeEncode(collisionCount === undefined ? hash : fnv32a(String(collisionCount), hash));

@@ -16,7 +16,10 @@ export interface OwnerKind {
 
 export type Owner = KubeObject & { readonly spec: { readonly selector?: LabelSelector | StringMap } };
 
-/** The object that a reference names, if it has the same UID (resolveControllerRef). */
+/**
+ * Returns the cached object that an owner reference points to. Returns null unless the reference has the expected kind,
+ * and an object with its name and UID exists (resolveControllerRef).
+ */
 export function resolveOwner<O extends Owner>(
   turn: ControllerTurn<unknown, unknown>,
   of: OwnerKind,

@@ -15,7 +15,10 @@ import { enqueueMatching, type Owner, type OwnerKind, resolveOwner } from "./own
 type Turn = ControllerTurn<{ readonly expectations: Expectations }, unknown>;
 type PodSet = Owner & { readonly spec: { readonly minReadySeconds?: number } };
 
-/** A kind of pod owner, with the options in which the pod event handlers of the controllers differ. */
+/**
+ * The description of a workload kind, such as ReplicaSet or DaemonSet, for the pod event handlers that their
+ * controllers share. It includes the options in which those controllers behave differently.
+ */
 export interface PodSetKind extends OwnerKind {
   /**
    * Whether an update that both changes a pod's labels and starts its deletion is also handled as a deletion of the old

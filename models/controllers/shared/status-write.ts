@@ -33,8 +33,9 @@ export function statusRequest({ object, status, reading }: StatusWrite): ApiRequ
 }
 
 /**
- * Continues after the answer to {@link statusRequest}. UIDs are not compared, as in the real controllers, so the status
- * of a deleted object may be written to a new one with the same name.
+ * Advances a status update with the response to its last request ({@link statusRequest}). After a failed write, the
+ * object is reread and written again while retries remain. UIDs are not compared, as in the real controllers, so the
+ * status of a deleted object may be written to a new one with the same name.
  */
 export function statusAnswered<O extends KubeObject>(
   write: StatusWrite<O>,

@@ -45,7 +45,10 @@ export function ordinalOf(name: string): number {
   return found === null ? -1 : Number(found[1]);
 }
 
-/** Whether the name of the pod is that of the set with an ordinal (stateful_set_utils.go, isMemberOf). */
+/**
+ * Whether a pod belongs to a StatefulSet by its name, which must be `<name of the set>-<ordinal>`
+ * (stateful_set_utils.go, isMemberOf).
+ */
 export function isMember(set: StatefulSet, pod: Pod): boolean {
   return /^(.*)-\d+$/.exec(pod.metadata.name)?.[1] === set.metadata.name;
 }
@@ -85,7 +88,11 @@ export function newPod(set: StatefulSet, template: PodTemplateSpec, revision: st
   };
 }
 
-/** Adds the claims of the pod to its volumes (stateful_set_utils.go, updateStorage). */
+/**
+ * Returns the `volumes` of a StatefulSet's pod, with one volume added for each of the set's `volumeClaimTemplates` that
+ * refers to the pod's own claim. Returns an empty object if the set has no such templates (stateful_set_utils.go,
+ * updateStorage).
+ */
 function volumesWith(set: StatefulSet, pod: Pod, name: string): { readonly volumes?: readonly Volume[] } {
   const templates = set.spec.volumeClaimTemplates ?? [];
   if (templates.length === 0) return {};

@@ -146,7 +146,10 @@ function repair(planner: Planner, pod: Pod): Next {
   return "go on";
 }
 
-/** When to check again whether a stale claim is gone. The real controller waits for its next event or resync. */
+/**
+ * The delay before a StatefulSet is synced again when a pod cannot be created yet, because an old PersistentVolumeClaim
+ * of that pod must disappear first. The real controller waits for its next event or resync.
+ */
 const STALE_CLAIM_US = 1_000_000;
 
 /**
@@ -232,7 +235,10 @@ function processCondemned({ turn, sight, actions }: Planner, pod: Pod, unhealthy
 
 // ---- Updates
 
-/** Replaces pods from the highest ordinal down to the partition, one at a time unless `allowsMaxUnavailable` is set. */
+/**
+ * Plans a StatefulSet's rolling update, which replaces outdated pods from the highest ordinal down to the partition.
+ * Pods are replaced one at a time, unless the setting `allowsMaxUnavailable` enables `maxUnavailable`.
+ */
 function update(planner: Planner, replicas: readonly Pod[]): void {
   const { turn, sight } = planner;
   const { maxUnavailable = 1 } = sight.set.spec.updateStrategy?.rollingUpdate ?? {};
@@ -279,7 +285,10 @@ function isOutdated({ update: next }: Sight, pod: Pod): boolean {
   return podRevision(pod) !== next.metadata.name;
 }
 
-/** Returns the coverage note to emit after an action was performed. */
+/**
+ * Returns the marker (note) that records for coverage that the StatefulSet controller has performed this action, such
+ * as creating a pod or deleting one for a scale-down.
+ */
 export function noteOf(action: Action): Note {
   switch (action.kind) {
     case "createClaim":

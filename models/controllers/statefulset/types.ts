@@ -25,7 +25,10 @@ export interface StatefulSetState {
   readonly writes: Writes;
 }
 
-/** An action of a sync. Each is one request. */
+/**
+ * One API request that a StatefulSet sync has planned: it creates or updates a pod or a PersistentVolumeClaim, or
+ * deletes a pod.
+ */
 export type Action =
   | { readonly kind: "createClaim"; readonly claim: PersistentVolumeClaim }
   | { readonly kind: "updateClaim"; readonly claim: PersistentVolumeClaim }

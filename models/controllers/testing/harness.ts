@@ -37,7 +37,10 @@ export class ControllerHarness<S, Task, C> {
   now: Micros;
   /** The amount by which the wall clock is ahead of the monotonic clock. */
   readonly skewUs: Micros;
-  /** Keys that were enqueued, in their order, and not yet taken by {@link settle}. */
+  /**
+   * The controller's work queue in a test: the keys that it has enqueued, in order, and that {@link settle} has not yet
+   * synced.
+   */
   queue: readonly string[] = [];
   /** The keys that were enqueued with a delay, each with the local monotonic time at which it is due. */
   readonly delayed = new Map<string, Micros>();

@@ -85,7 +85,10 @@ function write(object: Claim | Volume, subresource: "" | "status"): VolumeOutcom
 
 // ---- Binding
 
-/** The volume with a reference to the claim (GetBindVolumeToClaim). */
+/**
+ * Returns the PersistentVolume with its `claimRef` set to the claim. Unless the volume already had a `claimRef`, it is
+ * also annotated as bound by the controller (GetBindVolumeToClaim).
+ */
 function claimed(volume: Volume, claim: Claim): Volume {
   const { name, namespace = "", uid = "", resourceVersion = "" } = claim.metadata;
   const claimRef = { kind: "PersistentVolumeClaim", apiVersion: "v1", namespace, name, uid, resourceVersion };

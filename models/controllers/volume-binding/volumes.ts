@@ -86,7 +86,10 @@ export function released(response: ApiResponse | null): VolumeOutcome {
   return volume === null ? retry(errorOf(response)) : reclaim(volume);
 }
 
-/** Keeps the volume (Retain), or reads it once more and deletes it (Delete) (reclaimVolume). */
+/**
+ * Applies the reclaim policy of a released PersistentVolume. With Retain, the volume is kept. With Delete, it is read
+ * from the API once more before it is deleted (reclaimVolume).
+ */
 function reclaim(volume: Volume): VolumeOutcome {
   if (volume.spec.persistentVolumeReclaimPolicy !== "Delete") return DONE;
   if (volume.metadata.deletionTimestamp !== undefined) return DONE;

@@ -1,10 +1,16 @@
 import type { MachineTypes } from "../machine.ts";
 import type { TestWorld } from "./test-world.ts";
 
-/** The parameters of a random walk. */
+/**
+ * The parameters of a random walk: a randomized test of a model, in which random numbers choose each message delivery,
+ * timer, crash and restart.
+ */
 export interface WalkSetup {
   readonly members: number;
-  /** A bit mask of the enabled features. Each walk decodes it into configuration options. */
+  /**
+   * A bit mask that selects which optional behaviors of the model are enabled in this randomized test. Each model's
+   * test decodes the bits into its own configuration options.
+   */
   readonly features: number;
   /** The random numbers that drive the walk. Each number selects one event. */
   readonly choices: readonly number[];

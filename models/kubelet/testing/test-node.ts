@@ -172,7 +172,10 @@ export class TestNode {
     return this.notes.get(name) ?? 0;
   }
 
-  /** Returns a contract test case with all inputs that a process has received since its last boot. */
+  /**
+   * Returns the disk content, configuration and clock with which the kubelet or runtime last booted, and all inputs
+   * since then. The tests of the contract that all state machines must meet replay this case.
+   */
   contractCase(name: Name): ContractCase<KubeletTypes> | ContractCase<RuntimeTypes> {
     const { config, life } = this[name];
     return { durable: life.durable, config, clock: life.clock, inputs: life.inputs } as never;

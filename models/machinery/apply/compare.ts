@@ -176,8 +176,8 @@ function asMember(set: FieldSet | undefined): FieldSet {
 }
 
 /**
- * Returns the field set with each declared struct field made a member if any of its subfields is in the set
- * (fieldpath/set.go, EnsureNamedFieldsAreMembers).
+ * Returns the field set extended with the parents of its fields: a declared struct field, unlike a map key, is added if
+ * any of its subfields is in the set (fieldpath/set.go, EnsureNamedFieldsAreMembers).
  */
 export function withListed(type: FieldType, set: FieldSet | undefined): FieldSet | undefined {
   if (set === undefined) return undefined;

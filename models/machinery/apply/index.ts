@@ -33,7 +33,10 @@ export interface Operation {
   readonly empty?: () => Json;
 }
 
-/** Fields that nobody manages (internal/stripmeta.go). */
+/**
+ * The fields that never appear in `managedFields`, such as `kind`, `metadata.name` and `metadata.uid`
+ * (internal/stripmeta.go).
+ */
 const META: FieldSet = {
   "f:apiVersion": {},
   "f:kind": {},
@@ -190,7 +193,10 @@ function inKeyOrder(value: unknown): unknown {
   return Object.fromEntries(keys.map((key) => [key, inKeyOrder((value as Record<string, unknown>)[key])]));
 }
 
-/** Removes what the manager has applied before and does not apply any more (merge/update.go, prune). */
+/**
+ * Removes from an object the fields that a manager's previous server-side apply (`last`) contained and its new one
+ * omits, unless another manager owns them (merge/update.go, prune).
+ */
 function pruned(type: FieldType, value: Json, last: FieldSet | undefined, managers: readonly Manager[]): Json {
   if (last === undefined) return value;
   const all = withListed(type, fieldsOf(type, value));

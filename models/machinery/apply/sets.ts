@@ -60,7 +60,7 @@ export function difference(one: FieldSet | undefined, two: FieldSet | undefined)
   return combined(one, two, (inOne, inTwo) => inOne && !inTwo);
 }
 
-/** The set without these fields and all their parts. */
+/** Returns the field set without the given fields and all their subfields, or undefined if nothing is left. */
 export function without(set: FieldSet | undefined, fields: FieldSet): FieldSet | undefined {
   if (set === undefined) return undefined;
   const parts: Record<string, FieldSet> = {};
@@ -74,14 +74,17 @@ export function without(set: FieldSet | undefined, fields: FieldSet): FieldSet |
   return fieldWith(isMember(set), parts);
 }
 
-/** The same set with its elements in order: fields, then elements of lists. */
+/** Returns a field set with its keys sorted at every level, so that named fields come before the elements of lists. */
 export function sorted(set: FieldSet): FieldSet {
   const result: Record<string, FieldSet> = {};
   for (const element of Object.keys(set).toSorted()) result[element] = sorted(set[element]!);
   return result;
 }
 
-/** The paths of all fields in a set, as messages have them: `.spec.containers[name="a"].image`. Fields come before their parts. */
+/**
+ * Returns the paths of all fields in a set, formatted as in error messages: `.spec.containers[name="a"].image`. A field
+ * comes before its subfields.
+ */
 export function pathsOf(set: FieldSet | undefined, prefix = ""): readonly string[] {
   if (set === undefined) return [];
   const elements = Object.keys(set)

@@ -107,7 +107,10 @@ export class Api<T extends ApiClientTypes = ApiClientTypes> implements Client {
     if (informerAt(this, at).phase === "idle") list(this, at);
   }
 
-  /** Starts an informer that the config does not have. It runs until it is removed, or until {@link stop}. */
+  /**
+   * Starts an informer in addition to those in the client's configuration. It runs until it is removed, or until
+   * {@link stop} stops the whole client.
+   */
   addInformer(spec: InformerSpec): void {
     change(this).informers = [...this.state.informers, idleInformer(spec)];
     list(this, this.state.informers.length - 1);
@@ -136,8 +139,8 @@ export class Api<T extends ApiClientTypes = ApiClientTypes> implements Client {
   }
 
   /**
-   * Makes a call. The {@link News} of a later input has exactly one answer with this tag. Its response is null if none
-   * came within `timeoutUs`.
+   * Sends a request to the API server. Exactly one answer with this `tag` arrives in a later step, in the {@link News}
+   * that `take` returns. The answer's response is null if none came within `timeoutUs`.
    */
   call(request: ApiRequest, tag: Tag, timeoutUs: Micros = this.config.requestTimeoutUs): void {
     makeCall(this, request, tag, -1, timeoutUs);
@@ -211,7 +214,10 @@ export class Api<T extends ApiClientTypes = ApiClientTypes> implements Client {
     watchesReset(this, server);
   }
 
-  /** Does everything that is due, and sets the timer for what is due next. */
+  /**
+   * Handles the API client's timer: gives up calls that have timed out, retries reads, runs the informers' timed work,
+   * and sets the timer for whatever is due next.
+   */
   #wake(): void {
     change(this).wakeAt = 0;
     for (const call of giveUpCalls(this)) this.#answered(call, null);

@@ -14,7 +14,10 @@ export function emptyCache(names: readonly IndexName[]): Cache {
   return { objects: emptyOrderedMap(), indexes: indexesOf(names, []) };
 }
 
-/** The cache with `object` in the place of `old`. */
+/**
+ * Returns an informer's cache with `object` stored under `key`, and its indexes updated. `old` is the object's previous
+ * version, or null if it is new.
+ */
 export function cacheWith(
   cache: Cache,
   names: readonly IndexName[],
@@ -28,7 +31,7 @@ export function cacheWith(
   };
 }
 
-/** The cache without `old`. */
+/** Returns an informer's cache with the object `old` removed, also from its indexes. */
 export function cacheWithout(cache: Cache, names: readonly IndexName[], key: string, old: KubeObject): Cache {
   return {
     objects: mapDelete(cache.objects, key),
@@ -37,8 +40,9 @@ export function cacheWithout(cache: Cache, names: readonly IndexName[], key: str
 }
 
 /**
- * The cache of a complete list. An object that has not changed since `before` stays the same JavaScript object, so that
- * `mapDifference` finds only the changes.
+ * Builds an informer's cache from the items of a list response. An object that is unchanged from the previous cache,
+ * `before`, stays the same JavaScript object, so that comparing the two caches (`mapDifference`) finds only the
+ * changes.
  */
 export function cacheOf(before: Cache, names: readonly IndexName[], items: readonly KubeObject[]): Cache {
   const entries = items.map((item): readonly [string, KubeObject] => {

@@ -39,8 +39,8 @@ export interface Client {
 }
 
 /**
- * Replaces the state by a copy for the caller to change. Each change has a copy of its own, so a state that a component
- * has read from its client never changes.
+ * Replaces the API client's state by a mutable copy, and returns the copy for the caller to change. Each change has a
+ * copy of its own, so a state that a component has read from its client never changes.
  */
 export function change(client: Client): Draft<ApiState> {
   const { state } = client;
@@ -77,8 +77,8 @@ export function nextId(client: Client): string {
 }
 
 /**
- * Sends a request to the current server. `informer`: the position of the informer that lists, or -1 for a call of the
- * component.
+ * Sends a request to the current API server, and records it as pending. For an informer's list request, `informer` is
+ * that informer's index; for a call of the component itself, it is -1.
  */
 export function makeCall(
   client: Client,
@@ -205,7 +205,7 @@ export function failOver(client: Client, server: ProcessId): void {
   change(client).server = (client.state.server + 1) % servers.length;
 }
 
-/** Makes sure that the timer fires at `due` or earlier. */
+/** Sets the API client's timer to fire at `due`, unless it is already set to fire by then. */
 export function wakeBy(client: Client, due: Micros): void {
   const { state, turn } = client;
   if (state.wakeAt !== 0 && state.wakeAt <= due) return;

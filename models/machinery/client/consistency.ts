@@ -8,18 +8,27 @@ import type { KubeObject, Uid } from "../kinds/index.ts";
 import { revisionOf } from "../meta.ts";
 import { objectOf } from "../status.ts";
 
-/** The version of the last write for an owner, by resource. */
+/**
+ * The resource versions of a controller's last writes on behalf of one owner, such as a ReplicaSet, by resource. The
+ * controller waits until its caches have reached these versions.
+ */
 export interface OwnerWrites {
   readonly uid: Uid;
   readonly versions: Readonly<Record<ResourceName, number>>;
 }
 
-/** Writes by the key of the owner. */
+/**
+ * The resource versions of a controller's last writes, by the key of the owner, such as a ReplicaSet, for which it made
+ * them.
+ */
 export type Writes = OrderedMap<OwnerWrites>;
 
 export const NO_WRITES: Writes = emptyOrderedMap<OwnerWrites>();
 
-/** Remembers the version of an object that was written. A failed write changes nothing (WroteAt). */
+/**
+ * Records the resource version of an object that a controller has written for the owner `key`, so that the controller
+ * can wait until its cache has that write. A failed write changes nothing (WroteAt).
+ */
 export function withWrite(
   writes: Writes,
   key: string,

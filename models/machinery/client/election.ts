@@ -57,7 +57,7 @@ export interface ElectionState {
   /** Whether the process leads: from when it acquires the lease until it gives up or loses it. */
   readonly leading: boolean;
   readonly phase: "idle" | "waiting" | "renewing" | "getting" | "creating" | "updating";
-  /** Counts the attempts. Answers to earlier attempts are ignored. */
+  /** The number of attempts to acquire or renew the lease so far. Answers to earlier attempts are ignored. */
   readonly attempt: number;
   /** The lease as it was last seen, or null. */
   readonly lease: Lease | null;

@@ -32,7 +32,10 @@ export const NO_EXPECTATIONS: Expectations = emptyOrderedMap<Expectation>();
 /** After this time, a controller no longer waits for its expectations (controller_utils.go, ExpectationsTimeout). */
 export const EXPECTATIONS_TIMEOUT_US: Micros = 300_000_000;
 
-/** Replaces the expectations of a key (SetExpectations). */
+/**
+ * Replaces a controller's expectations for the owner `key`: the creations and deletions that it must see in its cache
+ * before it processes that owner again (SetExpectations).
+ */
 export function setExpectations(
   expectations: Expectations,
   key: string,
@@ -59,7 +62,10 @@ export function expectDeletions(
   return setExpectations(expectations, key, 0, objects, now);
 }
 
-/** Adds to the expectations of a key. Their age does not change (RaiseExpectations). */
+/**
+ * Adds to the creations and deletions that a controller waits to see in its cache for the owner `key`. The time at
+ * which these expectations expire does not change (RaiseExpectations).
+ */
 export function raiseExpectations(
   expectations: Expectations,
   key: string,

@@ -24,7 +24,10 @@ export function indexValues(index: IndexName, object: KubeObject): readonly stri
   }
 }
 
-/** The node of a pod; nothing if it has none. */
+/**
+ * Returns the values under which an informer's `byNode` index stores a pod: the name of its node, or none if it is not
+ * bound.
+ */
 function byNode(pod: Pod): readonly string[] {
   const node = pod.spec.nodeName;
   return node === undefined || node === "" ? NONE : [node];
@@ -39,7 +42,7 @@ function byController(object: KubeObject): readonly string[] {
   return [controller === null ? `${ORPHAN_PREFIX}${object.metadata.namespace ?? ""}` : controller.uid];
 }
 
-/** The UIDs of all owners. */
+/** Returns the values under which an informer's `byOwner` index stores an object: the UIDs of all its owners. */
 function byOwner(object: KubeObject): readonly string[] {
   const owners = object.metadata.ownerReferences;
   return owners === undefined || owners.length === 0 ? NONE : owners.map(({ uid }) => uid);

@@ -65,8 +65,8 @@ export function informerIndex(client: Client, resource: string): number {
 }
 
 /**
- * Waits before the next list or watch. The wait doubles with each failure, and is drawn from once to twice that time
- * (reflector.go, NewReflectorWithOptions).
+ * Makes the informer at index `at` wait before its next list or watch. The backoff doubles with each failure, and
+ * jitter makes the wait once to twice as long (reflector.go, NewReflectorWithOptions).
  */
 export function backOff(client: Client, at: number, phase: "waitingToList" | "waitingToWatch"): void {
   const { config, turn } = client;

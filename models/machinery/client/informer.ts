@@ -31,7 +31,7 @@ export function relistResourceVersion(informer: Informer): ResourceVersion {
   return informer.resourceVersion;
 }
 
-/** Asks for a list. {@link listAnswered} gets the answer. */
+/** Sends the list request of the informer at index `at`. {@link listAnswered} handles the response. */
 export function list(client: Client, at: number): void {
   const { spec } = informerAt(client, at);
   const { resource, labelSelector, fieldSelector } = spec;

@@ -1,6 +1,9 @@
 import { defineNote as define, noteNames } from "../../kernel/index.ts";
 
-/** All notes that a client of the API can make, by rule. */
+/**
+ * The named observations (notes) that an API client emits to record which decisions it took, such as giving up a call.
+ * Coverage reports count them.
+ */
 export const note = {
   callTimedOut: define("client/call/timed-out"),
   callLate: define("client/call/late-answer-dropped"),
@@ -36,5 +39,8 @@ export const note = {
   electionLost: define("client/election/lost"),
 } as const;
 
-/** The names of all notes, in the order in which they are defined. */
+/**
+ * The names of all observations (notes) that an API client can emit for coverage reports, in the order in which they
+ * are defined.
+ */
 export const CLIENT_NOTES: readonly string[] = noteNames(note);

@@ -30,7 +30,10 @@ export interface ApiConfig {
   readonly informers: readonly InformerSpec[];
 }
 
-/** An index of an informer's objects. `indexers.ts` says what each one contains. */
+/**
+ * The name of a secondary index of an informer's cache, which finds objects by their node, controller, owner,
+ * PersistentVolumeClaim or Service. `indexers.ts` defines the indexed values.
+ */
 export type IndexName = "byNode" | "byController" | "byOwner" | "byClaim" | "byService";
 
 /** An index, which maps each indexed value to the keys of the objects that have it. */
@@ -43,7 +46,10 @@ export interface InformerSpec {
   readonly labelSelector: string;
   readonly fieldSelector: string;
   readonly indexes: readonly IndexName[];
-  /** How often every object is reported again; 0: never. */
+  /**
+   * The informer's resync period: how often it reports every cached object again, although nothing has changed. 0 means
+   * never.
+   */
   readonly resyncUs: Micros;
   /**
    * The version that the first list asks for. `"0"`, the default: any version that the server's cache has. Empty: the
@@ -116,13 +122,16 @@ export interface ApiState {
   readonly bootedAt: Micros;
   /** How many ids of calls and watches were made. */
   readonly ids: number;
-  /** The server that gets the calls: an index into those of the config. */
+  /** The API server to which the client currently sends its calls, as an index into its configured list of servers. */
   readonly server: number;
   /** The pending calls, by id. */
   readonly calls: OrderedMap<PendingCall>;
   /** The informers, in the order of the config. */
   readonly informers: readonly Informer[];
-  /** When the timer fires; 0: it is not set. */
+  /**
+   * The local monotonic time at which the API client's timer for timeouts, retries and resyncs fires, or 0 if it is not
+   * set.
+   */
   readonly wakeAt: Micros;
 }
 

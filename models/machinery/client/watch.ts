@@ -13,7 +13,10 @@ type EventsMessage = Extract<ApiServerMessage, { readonly kind: "apiWatchEvents"
 type EndMessage = Extract<ApiServerMessage, { readonly kind: "apiWatchEnd" }>;
 type PongMessage = Extract<ApiServerMessage, { readonly kind: "apiPong" }>;
 
-/** Watches from the last version that was seen. The watch lasts once to twice the configured time. */
+/**
+ * Opens a watch for the informer at index `at`, from the last resource version that it has seen. The watch's timeout is
+ * once to twice the configured time.
+ */
 export function watch(client: Client, at: number): void {
   const { config, turn } = client;
   const { spec, resourceVersion } = informerAt(client, at);
@@ -36,7 +39,7 @@ export function watch(client: Client, at: number): void {
   wakeBy(client, wakeAt);
 }
 
-/** The position of the informer that has a watch, or -1. */
+/** Returns the index of the informer whose current watch has this ID, or -1 if there is none. */
 export function informerOfWatch(client: Client, watchId: WatchId): number {
   const { informers } = client.state;
   for (let at = 0; at < informers.length; at++) if (informers[at]!.watchId === watchId) return watchId === "" ? -1 : at;

@@ -111,8 +111,9 @@ export function queueAddAfter(queue: WorkQueue, key: string, now: Micros, afterU
 }
 
 /**
- * Adds a key after a time that grows with each of its failures, but not before the bucket has a token for it
- * (rate_limiting_queue.go, AddRateLimited; default_rate_limiters.go, DefaultTypedControllerRateLimiter).
+ * Schedules a key for a retry, after a delay that grows with each of its failures. A token bucket that all keys share
+ * limits the overall rate, and may delay it further (rate_limiting_queue.go, AddRateLimited; default_rate_limiters.go,
+ * DefaultTypedControllerRateLimiter).
  */
 export function queueAddRateLimited(
   queue: WorkQueue,
@@ -152,7 +153,10 @@ export function queueWake(queue: WorkQueue, now: Micros): WorkQueue {
   return woken;
 }
 
-/** When {@link queueWake} has the next key to add, or null. */
+/**
+ * Returns the time at which the earliest delayed key is due to be added to the queue by {@link queueWake}, or null if
+ * no key is delayed.
+ */
 export function queueNextDue(queue: WorkQueue): Micros | null {
   return firstDelayed(queue)?.due ?? null;
 }

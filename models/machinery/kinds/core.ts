@@ -147,7 +147,10 @@ export interface Volume {
   readonly name: string;
   readonly persistentVolumeClaim?: { readonly claimName: string; readonly readOnly?: boolean };
   readonly ephemeral?: { readonly volumeClaimTemplate?: Json };
-  /** Other sources: `emptyDir`, `configMap`, `secret`, `gcePersistentDisk`, … */
+  /**
+   * Any volume source that this interface does not declare, such as `emptyDir`, `configMap`, `secret` or
+   * `gcePersistentDisk`.
+   */
   readonly [source: string]: Json | undefined;
 }
 

@@ -105,7 +105,10 @@ function formatIPv4(bits: bigint): string {
   return [24n, 16n, 8n, 0n].map((shift) => String((bits >> shift) & 255n)).join(".");
 }
 
-/** The first of the longest runs of groups that are zero. */
+/**
+ * Finds the longest run of zero groups in an IPv6 address, which its text abbreviates as `::`. Of several equally long
+ * runs, returns the first.
+ */
 function longestZeros(groups: readonly number[]): { readonly start: number; readonly length: number } {
   let best = { start: 0, length: 0 };
   for (let start = 0; start < groups.length; start++) {

@@ -22,7 +22,7 @@ export interface CidrSet {
   /** The prefix length of a node's block. */
   readonly prefix: number;
   readonly used: Bits;
-  /** The position at which the next search begins. */
+  /** The index of the block at which the next search for a free pod CIDR begins. */
   readonly next: number;
 }
 

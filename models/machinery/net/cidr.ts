@@ -106,7 +106,10 @@ export function blockAt(cluster: Cidr, prefix: number, index: number): Cidr {
   return { family: cluster.family, base: cluster.base | (BigInt(index) << shift), prefix };
 }
 
-/** The position of the block that contains an address, or -1 if it is outside the range (CidrSet.getIndexForIP). */
+/**
+ * Returns the index of the CIDR block that contains an address, when the range `cluster` is divided into blocks of
+ * prefix length `prefix`. Returns -1 if the address is outside the range (CidrSet.getIndexForIP).
+ */
 export function blockIndexOf(cluster: Cidr, prefix: number, address: Address): number {
   if (!cidrContains(cluster, address)) return -1;
   const shift = BigInt(bitLength(cluster.family) - prefix);

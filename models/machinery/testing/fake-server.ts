@@ -112,7 +112,10 @@ export class FakeServer {
     }
   }
 
-  /** Reads the changes up to a revision, and sends them to its watches. */
+  /**
+   * Advances the fake server's lagging cache to a revision of the store, and sends the changes up to there to the open
+   * watches.
+   */
   catchUp(revision: number): void {
     this.seen = Math.max(this.seen, Math.min(revision, this.store.revision));
     this.flush();

@@ -64,8 +64,8 @@ export interface Struct {
    */
   readonly solid: readonly string[];
   /**
-   * The names of the `solid` fields that the models rely on, such as `spec`. Decoding adds them to an object that lacks
-   * them.
+   * The names of the fields, such as `spec`, that are always present in Go and that the models rely on. Decoding adds
+   * them to an object that lacks them.
    */
   readonly always: readonly string[];
   /** The type of fields that `fields` does not list. If omitted, the struct has no such fields. */

@@ -107,7 +107,7 @@ function renderEntry(entry: Entry): string {
   }
 }
 
-/** As etcd prints it: `(incoming)&&(outgoing) learners=(..) learnersNext=(..)`. */
+/** Renders a membership configuration as etcd prints it: `(incoming)&&(outgoing) learners=(..) learnersNext=(..)`. */
 export function renderConfiguration(configuration: Configuration): string {
   const { voters, votersOutgoing, learners, learnersNext } = configuration;
   const parts = [`(${voters.join(" ")})`];

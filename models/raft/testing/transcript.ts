@@ -6,7 +6,8 @@ import { TestCluster, type Types, testConfig } from "./cluster.ts";
 import { renderEffect, renderMessage, renderState } from "./render.ts";
 
 /**
- * Runs a transcript: {@link renderTranscript}.
+ * Runs a transcript test, a text of commands for a Raft cluster, and returns the text with the effects of the commands:
+ * see {@link renderTranscript}.
  *
  * Commands: `cluster a b c [option=value]`, `join d`, `fire a election`, `propose a x`, `read a`, `change a addVoter:d
  * [joint]`, `leave a`, `transfer a b`, `deliver a->b [kind]`, `drop a->b [kind]`, `deliver all`, `settle`, `isolate a`

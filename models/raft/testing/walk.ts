@@ -14,7 +14,10 @@ import {
 import { compactTo, lastIndex, termAt } from "../log.ts";
 import { type Observer, TestCluster, type Types, testConfig } from "./cluster.ts";
 
-/** The result of a walk. */
+/**
+ * The statistics of a random test run (walk) of a Raft cluster: its numbers of committed entries, terms and reads, and
+ * the names of the rules that its members took (`notes`).
+ */
 export interface WalkResult {
   readonly committed: number;
   readonly terms: number;
@@ -61,8 +64,8 @@ class Walk {
   readonly #ids: readonly MemberId[];
   readonly #leaderOf = new Map<number, MemberId>();
   /**
-   * The committed entries, and the chain's hash after each of them. An element is null if the entry was only seen as
-   * part of a snapshot.
+   * `#committed` holds the committed entries, and `#hashes` the hash that the test's state machine has after applying
+   * each of them. An element is null if the entry was only seen as part of a snapshot.
    */
   readonly #committed: (Entry | null)[] = [];
   readonly #hashes: (number | null)[] = [];
@@ -227,8 +230,9 @@ function hashAfter(hash: number, entry: Entry, index: number): number {
 }
 
 /**
- * The entry at an index. If the step that applied it also compacted it, it is in the log before the step, or in what
- * the step wrote.
+ * Returns the log entry at `index` for a step that has applied it and may also have compacted it. The entry is looked
+ * up in the log before the step, and in the records that the step wrote. Returns undefined if the step installed a
+ * snapshot.
  */
 function appendedAt(
   before: RaftState<ChainState> | null,

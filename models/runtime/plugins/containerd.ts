@@ -9,7 +9,10 @@ export const containerd: RuntimePlugin = {
    * (containerd runtime/v2, loadShims).
    */
   survivesDaemon: () => true,
-  /** A failed call undoes its reservation (containerd internal/cri/server/container_create.go; containerd#4604). */
+  /**
+   * With containerd, a cancelled or failed creation of a container releases the name that it reserved (containerd
+   * internal/cri/server/container_create.go; containerd#4604).
+   */
   releasesNameOnCancel: true,
   onNameTaken: () => "refuse",
   nameTakenMessage: (name, id) => `failed to reserve container name "${name}": name "${name}" is reserved for "${id}"`,

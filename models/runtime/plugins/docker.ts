@@ -12,7 +12,10 @@ export const docker: RuntimePlugin = {
    */
   survivesDaemon: (config) => config.liveRestore,
   releasesNameOnCancel: true,
-  /** The existing container is removed (cri-dockerd core/helpers.go, recoverFromCreationConflictIfNeeded). */
+  /**
+   * If a stopped container has the name that a new one needs, Docker's CRI shim removes the stopped one (cri-dockerd
+   * core/helpers.go, recoverFromCreationConflictIfNeeded).
+   */
   onNameTaken: () => "replace",
   nameTakenMessage: (name, id) => `Conflict. The container name "/${name}" is already in use by container "${id}".`,
   lostExitCode: 255,

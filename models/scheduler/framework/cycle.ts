@@ -42,7 +42,10 @@ export const USUAL: CycleOptions = Object.freeze({
 });
 
 export interface CycleResult {
-  /** The given snapshot with the indexes that this cycle has built, which make the next one faster. */
+  /**
+   * The snapshot of nodes and pods that the scheduling cycle was given, extended by the indexes that the cycle has
+   * built. Reusing it makes the next cycle faster.
+   */
   readonly snapshot: Snapshot;
   readonly node: NodeInfo | null;
   /** The reason why no node was found, or null if one was. */
@@ -55,7 +58,10 @@ export interface CycleResult {
   readonly preemption: Candidate | null;
   /** Whether preemption was tried and failed, so that the pod loses its nomination. */
   readonly isNominationVoid: boolean;
-  /** The answers of every filter for all nodes; null unless `allPlugins` is set. */
+  /**
+   * For each filter plugin, its result for every node, even for nodes that another filter has rejected. Null unless the
+   * cycle ran with the option `allPlugins`.
+   */
   readonly answers: readonly OwnAnswer[] | null;
   readonly nextStart: number;
 }

@@ -36,7 +36,10 @@ export interface Rejection {
 export interface Filtered {
   readonly feasible: readonly NodeInfo[];
   readonly rejections: readonly Rejection[];
-  /** The status of the nodes that were ruled out before the filters; null if there are none. */
+  /**
+   * The rejection that applies to the nodes on which no filter ran, because a PreFilter plugin had already ruled them
+   * out. Null if there are no such nodes.
+   */
   readonly absent: Status | null;
   /** The index of the node at which the next search begins. */
   readonly nextStart: number;

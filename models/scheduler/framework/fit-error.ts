@@ -5,7 +5,10 @@ export interface Diagnosis {
   readonly nodes: number;
   /** The statuses of the nodes that the filters have refused. */
   readonly statuses: readonly Status[];
-  /** The status of the nodes that were ruled out before the filters ran; null if there are none. */
+  /**
+   * The rejection that applies to the nodes on which no filter ran, because a PreFilter plugin had already ruled them
+   * out. Null if there are no such nodes.
+   */
   readonly absent: Status | null;
   /** The message of the preFilter that refused the pod, or null. */
   readonly preFilter: string | null;

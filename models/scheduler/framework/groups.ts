@@ -1,4 +1,7 @@
-/** Groups of pods that no selector can tell apart. A selector is compared with one pod of each group. */
+/**
+ * Groups pods with the same namespace and labels, which no selector can tell apart. To count the pods that match a
+ * selector, the scheduler then tests only one pod of each group.
+ */
 import { mapDelete, mapEach, mapGet, mapSet, type OrderedMap } from "../../kernel/index.ts";
 import type { PodInfo } from "./pod-info.ts";
 
@@ -12,7 +15,10 @@ export interface PodGroup {
 /** The pod groups by key. A key begins with the namespace. */
 export type PodGroups = OrderedMap<PodGroup>;
 
-/** Adds a pod to its group, or removes it. */
+/**
+ * Adds a pod to the group of pods with its namespace and labels, or removes it if `change` is -1. `slot` is the index
+ * of the pod's node in the scheduler's snapshot.
+ */
 export function withGrouped(groups: PodGroups, pod: PodInfo, slot: number, change: 1 | -1): PodGroups {
   const before = mapGet(groups, pod.group);
   if (change === 1) {

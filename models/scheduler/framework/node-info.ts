@@ -11,7 +11,10 @@ export interface NodeInfo {
   readonly allocatable: PodRequests;
   readonly allowedPods: number;
   readonly requested: PodRequests;
-  /** The remaining capacity for pods, followed by that for CPU and memory. Most filtering needs only these three. */
+  /**
+   * `podsLeft` is the number of further pods that fit on the node. The next two fields hold its unrequested CPU and
+   * memory. Most filtering needs only these three.
+   */
   readonly podsLeft: number;
   readonly milliCpuLeft: number;
   readonly memoryBytesLeft: number;
@@ -60,7 +63,10 @@ function imagesOf({ status }: Node): Readonly<Record<string, number>> {
   return images;
 }
 
-/** Replaces the node object and the slot, and keeps the pods. */
+/**
+ * Returns the node info with a new version of its Node object, and a new index (`slot`) in the snapshot's list of
+ * nodes. The node's pods stay the same.
+ */
 export function withNodeOf(info: NodeInfo, node: Node, slot: number): NodeInfo {
   if (info.node === node && slot === info.slot) return info;
   const { name, allocatable, allowedPods, images } = info.node === node ? info : nodeInfoOf(node, slot);

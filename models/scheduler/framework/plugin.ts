@@ -41,8 +41,9 @@ export interface Reservation {
 }
 
 /**
- * A plugin has a name, and functions for the points at which it takes part. A filter returns null if the node can take
- * the pod. `F` and `S` are the states that its filter and its score get from earlier steps.
+ * A scheduler plugin: a name, and a function for each extension point that it implements. A filter returns null if the
+ * node can take the pod. `F` is the state that its preFilter passes to its filter, and `S` the state that its preScore
+ * passes to its score.
  */
 export interface Plugin<F = unknown, S = unknown> {
   readonly name: string;
@@ -58,7 +59,10 @@ export interface Plugin<F = unknown, S = unknown> {
   canRefuse?(cycle: Cycle): boolean;
   preEnqueue?(pod: PodInfo): Status | null;
   preFilter?(cycle: Cycle): PreFilterAnswer<F>;
-  /** The state as if a pod were added to a node, or removed (PreFilterExtensions AddPod and RemovePod). */
+  /**
+   * Returns the plugin's filter state as if `pod` were added to the node, or removed from it if `change` is -1.
+   * Preemption and nominated pods need this (PreFilterExtensions AddPod and RemovePod).
+   */
   withPod?(state: F, cycle: Cycle, pod: PodInfo, info: NodeInfo, change: 1 | -1): F;
   filter?(state: F | null, cycle: Cycle, info: NodeInfo): Status | null;
   preScore?(cycle: Cycle, nodes: readonly NodeInfo[]): PreScoreAnswer<S>;

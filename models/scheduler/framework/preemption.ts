@@ -35,7 +35,10 @@ export type Preemption =
 export interface Failure {
   readonly filters: readonly ActiveFilter[];
   readonly rejections: readonly Rejection[];
-  /** The status of the nodes that were ruled out before the filters; null if there are none. */
+  /**
+   * The rejection that applies to the nodes on which no filter ran, because a PreFilter plugin had already ruled them
+   * out. Null if there are no such nodes.
+   */
   readonly absent: Status | null;
 }
 
@@ -208,8 +211,8 @@ function byBudgets(pods: readonly PodInfo[], budgets: readonly PodDisruptionBudg
 const PRIORITY_OFFSET = 2 ** 31;
 
 /**
- * The criteria for the best candidate, the most important one first. The lower value wins (preemption.go,
- * pickOneNodeForPreemption).
+ * The criteria for choosing the node on which to preempt pods, the most important one first. Each gives a candidate
+ * node a number, and the lower number wins (preemption.go, pickOneNodeForPreemption).
  */
 const RULES: readonly ((candidate: Candidate) => number)[] = [
   ({ violations }) => violations,
@@ -219,7 +222,10 @@ const RULES: readonly ((candidate: Candidate) => number)[] = [
   ({ victims }) => -earliestStart(victims),
 ];
 
-/** The best candidate; the first one of several equal ones (preemption.go, SelectCandidate). */
+/**
+ * Chooses the node on which to preempt, among candidate nodes with their victims. Of several equally good candidates,
+ * returns the first; returns null if there is none (preemption.go, SelectCandidate).
+ */
 function bestCandidate(candidates: readonly Candidate[]): Candidate | null {
   let left = candidates;
   for (const rule of RULES) {

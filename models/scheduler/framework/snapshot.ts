@@ -25,7 +25,8 @@ export interface Snapshot {
   /** The number of pods that use a claim, by `namespace/name`. */
   readonly claims: OrderedMap<number>;
   /**
-   * The topologies computed so far, by topology key. They are dropped when nodes are created, deleted or relabelled.
+   * For each topology key that was needed so far, such as the zone label, the division of the nodes into domains. These
+   * are dropped when nodes are created, deleted or relabelled.
    */
   readonly topologies: Readonly<Record<string, Topology>>;
   readonly tallies: OrderedMap<Tally>;
@@ -38,7 +39,10 @@ export interface Snapshot {
   readonly isCordoned: boolean;
 }
 
-/** The maximum number of cached tallies. When there are more, all are dropped. */
+/**
+ * The maximum number of tallies (counts of matching pods by topology domain) that the scheduler's snapshot caches. When
+ * there would be more, all are dropped.
+ */
 const TALLIES_MAX = 5_000;
 
 export const EMPTY_SNAPSHOT: Snapshot = Object.freeze({
@@ -266,7 +270,10 @@ function topologyFor({ topologies, nodes }: Snapshot, key: string): Topology {
 
 // ---- Indexes
 
-/** Builds the requested tallies, and those of affinity terms. */
+/**
+ * Returns the snapshot with the indexes that a scheduling cycle needs: the requested tallies (counts of matching pods
+ * by topology domain), and the counts of the affinity terms of the pods on nodes.
+ */
 export function indexed(snapshot: Snapshot, requests: readonly TallyRequest[]): Snapshot {
   let result = snapshot.terms === null ? withTermIndex(snapshot) : snapshot;
   if (result.groups === null) result = { ...result, groups: groupsOf(result) };
@@ -292,7 +299,10 @@ export function tallied(snapshot: Snapshot, request: TallyRequest): Tally {
   return tallyOf(request, topologyFor(snapshot, request.topologyKey), nodes, groups ?? groupsOf(snapshot));
 }
 
-/** The affinity terms of all pods on nodes. */
+/**
+ * Returns the distinct affinity terms of all pods on nodes, each with the number of pods that have it in each topology
+ * domain. Computes them if the snapshot does not have them yet.
+ */
 export function termsOf(snapshot: Snapshot): TermTallies {
   return snapshot.terms ?? withTermIndex(snapshot).terms!;
 }

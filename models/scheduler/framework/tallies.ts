@@ -15,7 +15,7 @@ import { matchesEach } from "./selectors.ts";
 import { hasUntoleratedTaint } from "./taints.ts";
 import type { Topology } from "./topology.ts";
 
-/** The criteria for the nodes whose pods a tally counts. */
+/** The criteria that a node must meet for its pods to be included in a count of pods by topology domain (a tally). */
 export interface Population {
   /** Labels that a node must have. */
   readonly labels: readonly string[];
@@ -42,11 +42,14 @@ export interface Tally {
   readonly selectors: readonly Selector[];
   readonly livingOnly: boolean;
   readonly topology: Topology;
-  /** For each node, by its index in the snapshot, whether it counts; null if all do. */
+  /**
+   * For each node, by its index in the snapshot, whether its pods are included in these counts by topology domain; null
+   * if those of all nodes are.
+   */
   readonly counted: readonly boolean[] | null;
-  /** Whether each domain has a node that counts. */
+  /** For each topology domain, whether it has a node that meets the criteria for having its pods counted. */
   readonly exists: readonly boolean[];
-  /** The number of domains that have a node that counts. */
+  /** The number of topology domains that have a node that meets the criteria for having its pods counted. */
   readonly domains: number;
   /** The number of pods in each domain. */
   readonly counts: Grid<number>;
@@ -56,16 +59,20 @@ export interface Tally {
 }
 
 /**
- * The largest number of domains for which the minimum count is found by a loop. With more, a histogram of the counts is
- * kept.
+ * The largest number of topology domains for which the scheduler finds the lowest pod count, which spread constraints
+ * need, by a loop over the domains. With more domains, it keeps a histogram of the counts.
  */
 const DOMAINS_LOOPED_MAX = 32;
-/** The placeholder for the namespace in the keys of tallies that count pods of several namespaces. */
+/**
+ * The placeholder for the namespace in the cache key of a tally (pod counts by topology domain) that counts the pods of
+ * several namespaces.
+ */
 const SEVERAL = "*";
 
 /**
- * The key of a tally. It begins with the namespace, and a label that all counted pods have, so that the tallies that
- * may count a given pod are found quickly.
+ * Returns the key under which the snapshot caches a tally (counts of matching pods by topology domain). The key begins
+ * with the namespace, and a label that all counted pods have, so that the tallies that may count a given pod are found
+ * quickly.
  */
 export function tallyKey(request: TallyRequest): string {
   const { namespaces, selectors, population } = request;
@@ -95,7 +102,10 @@ function populationKey(population: Population | null): unknown {
   ];
 }
 
-/** Visits the tallies that may count a pod. */
+/**
+ * Visits the cached tallies (counts of matching pods by topology domain) that may include a pod, judging by its
+ * namespace and labels.
+ */
 export function eachTallyFor(
   tallies: OrderedMap<Tally>,
   pod: PodInfo,
@@ -172,7 +182,10 @@ function histogramOf(counts: readonly number[], exists: readonly boolean[]): rea
   return histogram;
 }
 
-/** Whether a pod counts, regardless of its node. */
+/**
+ * Whether a pod meets the criteria of a tally (pod counts by topology domain) for namespace, labels and deletion. The
+ * pod's node is not considered.
+ */
 export function isCounted(
   { namespaces, selectors, livingOnly }: Pick<Tally, "namespaces" | "selectors" | "livingOnly">,
   pod: PodInfo,
@@ -182,7 +195,10 @@ export function isCounted(
   return matchesEach(selectors, pod.pod.metadata.labels);
 }
 
-/** Returns the tally with one counted pod added to or removed from the node at `slot`. */
+/**
+ * Returns the pod counts by topology domain after a matching pod was added to a node, or removed if `change` is -1.
+ * `slot` is the node's index in the snapshot.
+ */
 export function talliedOn(tally: Tally, slot: number, change: 1 | -1): Tally {
   const domain = tally.topology.domainOf[slot]!;
   if (domain < 0 || (tally.counted !== null && !tally.counted[slot])) return tally;
@@ -212,7 +228,10 @@ export function leastOf({ histogram, exists, counts, domains }: Tally): number |
   return least;
 }
 
-/** The count in the domain of a node; 0 if the node does not have the label. */
+/**
+ * Returns the number of counted pods in the topology domain of a node, or 0 if the node lacks the topology label.
+ * `slot` is the node's index in the snapshot.
+ */
 export function countAt({ topology, counts }: Tally, slot: number): number {
   const domain = topology.domainOf[slot]!;
   return domain < 0 ? 0 : gridAt(counts, domain);

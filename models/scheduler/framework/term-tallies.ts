@@ -22,7 +22,7 @@ export interface TermTally {
   readonly topology: Topology;
   /** The number of pods in each domain that have the term. */
   readonly counts: Grid<number>;
-  /** The sum over all domains. */
+  /** The number of pods that have this affinity term, summed over all topology domains. */
   readonly total: number;
 }
 

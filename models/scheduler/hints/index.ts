@@ -15,7 +15,10 @@ import { STORAGE_HINTS } from "./storage.ts";
  */
 export type Hint = (pod: Pod, old: KubeObject | null, object: KubeObject | null, listers: Listers) => boolean;
 
-/** A registration of a plugin for events. */
+/**
+ * A scheduler plugin's registration for the cluster events that may make a pod schedulable after the plugin has
+ * rejected it.
+ */
 export interface Interest {
   readonly plugin: string;
   readonly resource: EventResource;

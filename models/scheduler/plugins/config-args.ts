@@ -14,7 +14,10 @@ import type { DefaultConstraint, PodTopologySpreadArgs } from "./spread-constrai
 
 const META = ["apiVersion", "kind"];
 
-/** Replaces the arguments of one plugin by the given ones. */
+/**
+ * Returns the arguments of all scheduler plugins, with those of `plugin` read from its section of the configuration
+ * (`fields`) and validated.
+ */
 export function argsIn(plugin: string, fields: Fields, args: PluginArgs): PluginArgs {
   switch (plugin) {
     case "NodeAffinity":

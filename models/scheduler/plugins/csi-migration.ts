@@ -31,7 +31,10 @@ function awsHandle({ volumeID }: Fields): string {
   return text.startsWith("aws://") ? text.slice(text.lastIndexOf("/") + 1) : text;
 }
 
-/** The migrations that the scheduler knows (nodevolumelimits/utils.go, isCSIMigrationOn). */
+/**
+ * The in-tree volume plugins that the scheduler treats as migrated to CSI, each with its CSI driver
+ * (nodevolumelimits/utils.go, isCSIMigrationOn).
+ */
 const MIGRATIONS: readonly Migration[] = [
   {
     plugin: "kubernetes.io/aws-ebs",

@@ -33,7 +33,10 @@ interface ExistingTerm {
 
 export interface InterPodAffinityState {
   readonly affinity: readonly TermCount[];
-  /** The number of pods that match all affinity terms, over all domains of all their keys. */
+  /**
+   * The number of existing pods that match all required affinity terms of the pod being scheduled, summed over the
+   * domains of all the terms' topology keys.
+   */
   readonly affinityTotal: number;
   /** Whether the pod matches all of its own affinity terms. */
   readonly matchesItself: boolean;
@@ -105,7 +108,10 @@ function preFilter(cycle: Cycle): PreFilterAnswer<InterPodAffinityState> {
   return found({ affinity, affinityTotal, matchesItself, antiAffinity, existing, namespaceLabels });
 }
 
-/** Why a node cannot take the pod, or null (filtering.go, Filter). */
+/**
+ * The filter of InterPodAffinity. Returns a rejection if the node violates the pod's required affinity or
+ * anti-affinity, or the anti-affinity of existing pods, and otherwise null (filtering.go, Filter).
+ */
 function against(state: InterPodAffinityState | null, { slot }: NodeInfo): Status | null {
   if (state === null) return null;
   const { affinity, antiAffinity, existing } = state;

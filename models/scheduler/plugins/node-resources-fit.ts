@@ -115,7 +115,10 @@ function withLack(
   return [...found, { ...lack, unresolvable: requested > capacity }];
 }
 
-/** Whether an extended resource is left to others, such as an extender, to check. */
+/**
+ * Whether the arguments of NodeResourcesFit tell it to ignore an extended resource, by name or by group, so that
+ * others, such as an extender, check it.
+ */
 function isIgnored(
   name: string,
   { ignoredResources, ignoredResourceGroups }: Pick<NodeResourcesFitArgs, "ignoredResources" | "ignoredResourceGroups">,

@@ -25,7 +25,9 @@ import {
   spreadScore,
 } from "./spread-score.ts";
 
-/** A constraint, and the number of pods in each domain that it counts. */
+/**
+ * A topology spread constraint of the pod being scheduled, with the number of matching pods in each topology domain.
+ */
 export interface SpreadCount {
   readonly constraint: Constraint;
   /** 1 if the pod being scheduled matches the constraint's own selector, otherwise 0. */
@@ -96,7 +98,10 @@ function countsOf(constraints: readonly Constraint[], { pod, snapshot }: Cycle):
   });
 }
 
-/** The lowest count of a domain; 0 if there are fewer domains than minDomains (filtering.go, minMatchNum). */
+/**
+ * Returns the global minimum against which a spread constraint measures skew: the lowest pod count of a topology
+ * domain, or 0 if there are fewer domains than `minDomains` (filtering.go, minMatchNum).
+ */
 function leastMatch({ minDomains }: Constraint, { domains }: Tally, least: number | null): number {
   return least === null || domains < minDomains ? 0 : least;
 }

@@ -105,8 +105,9 @@ function merged(defaults: readonly PluginRef[], { enabled, disabled }: PluginSet
 }
 
 /**
- * The plugins at a point, in this order: those that are named at the point and under multiPoint, those under multiPoint
- * alone, those at the point alone (runtime/framework.go, expandMultiPointPlugins).
+ * Returns the names of the plugins that are enabled at an extension point, in running order: those that the profile
+ * names both there and under `multiPoint`, those only under `multiPoint`, and those only at that point
+ * (runtime/framework.go, expandMultiPointPlugins).
  */
 function enabledAt(
   point: string,

@@ -48,7 +48,10 @@ function amountFor(pod: PodInfo, name: string, reckoning: Reckoning): number {
   return requestOf(pod.requests, name);
 }
 
-/** The allocatable amount; 0 if the resource does not count on that node. */
+/**
+ * Returns a node's allocatable amount of a resource, or 0 if the node has none, in which case the resource does not
+ * count in its score.
+ */
 export function capacityOf(info: NodeInfo, name: string): number {
   return requestOf(info.allocatable, name);
 }

@@ -96,7 +96,10 @@ function ratioScorer(shape: readonly ShapePoint[]): Scorer {
   };
 }
 
-/** Interpolates between the points (plugins/helper/shape_score.go, BuildBrokenLinearFunction). */
+/**
+ * Returns the score at the utilization `at` on the piecewise linear curve through `points`
+ * (plugins/helper/shape_score.go, BuildBrokenLinearFunction).
+ */
 export function brokenLinear(points: readonly ShapePoint[], at: number): number {
   for (let i = 0; i < points.length; i++) {
     const point = points[i]!;

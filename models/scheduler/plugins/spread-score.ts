@@ -28,7 +28,10 @@ export interface SpreadScore {
   readonly ignored: ReadonlySet<number>;
 }
 
-/** Whether nodes must have all topology keys. With the defaults of the system they need not (scoring.go, PreScore). */
+/**
+ * Whether spread scoring ignores the nodes that lack a topology key of any of the pod's constraints. It does, unless
+ * the pod has only the system's default constraints (scoring.go, PreScore).
+ */
 export function requiresAllTopologies({ pod }: Cycle, { defaultingType }: PodTopologySpreadArgs): boolean {
   return (pod.pod.spec.topologySpreadConstraints ?? []).length > 0 || defaultingType !== "System";
 }

@@ -84,7 +84,10 @@ function volumesAt(claims: PodClaims, node: Node, listers: Listers): PodVolumes 
   return { reasons: reasons(provision.satisfied, provision.enough), bindings, provisions: toProvision };
 }
 
-/** Checks the volumes of bound claims, up to the first that the node cannot use (binder.go, checkBoundClaims). */
+/**
+ * Checks that the volumes of a pod's bound claims exist (`found`), and that their node affinity allows the node
+ * (`usable`). Stops at the first volume that fails (binder.go, checkBoundClaims).
+ */
 function boundClaims(bound: readonly PersistentVolumeClaim[], node: Node, { volumes }: Listers) {
   for (const { spec } of bound) {
     const volume = volumes.get("", spec.volumeName!);

@@ -39,7 +39,10 @@ export function withEventInFlight(
   return { ...queue, sequence, inFlight: mapSet(queue.inFlight, padded(sequence), entry) };
 }
 
-/** The events since a pod was popped. */
+/**
+ * Returns the cluster events that have occurred since a pod was taken from the queue for its current scheduling
+ * attempt.
+ */
 export function eventsSince(queue: SchedulingQueue, uid: Uid): readonly InFlightEvent[] {
   const number = mapGet(queue.inFlightPods, uid);
   if (number === undefined) return [];

@@ -22,7 +22,10 @@ import { StoreCluster } from "./cluster.ts";
 import { compare, del, get, put, txn } from "./commands.ts";
 import { TestStream } from "./stream.ts";
 
-/** The result of a walk. */
+/**
+ * The outcome of a random test run (walk) of a store cluster: its numbers of revisions, answers and watched events, the
+ * names of the rules that its members took (`notes`), and the recorded inputs of its members (`lives`).
+ */
 export interface WalkResult {
   readonly revisions: number;
   readonly answers: number;
@@ -104,7 +107,8 @@ class Walk {
    */
   readonly #revoked = new Map<LeaseId, number>();
   /**
-   * Leases that were renewed by a deposed leader, or with checkpoints enabled. In etcd such leases may expire early
+   * The IDs of the calls that were answered by a deposed leader, or with lease checkpoints enabled. If such a call has
+   * renewed a lease, the test does not require the lease to last, because in etcd it may expire early
    * (scenarios/findings).
    */
   readonly #doubtful = new Set<string>();

@@ -1,4 +1,7 @@
-/** The expressions in CEL that generated runs use, each with its meaning (cel-spec, Language Definition). */
+/**
+ * The CEL expressions that randomly generated test runs use, each with a TypeScript function that computes its expected
+ * value (cel-spec, Language Definition).
+ */
 import type { Value } from "../kinds/shape.ts";
 
 /** The value of a boolean CEL expression. Null if its evaluation fails. */
@@ -33,8 +36,8 @@ function or(left: Truth, right: Truth): Truth {
 type Meanings<Input> = ReadonlyMap<string, (input: Input) => Truth>;
 
 /**
- * The expressions that generated policies use as match conditions, with their meanings. They read no field that a
- * mutation writes.
+ * The CEL expressions that randomly generated admission policies use as match conditions, each with a function that
+ * computes its expected value. They read no field that a mutating policy writes.
  */
 export const CONDITIONS: Meanings<Seen> = new Map<string, (seen: Seen) => Truth>([
   ["object.data.tier == 'gold'", ({ data }) => equal(data.tier, "gold")],

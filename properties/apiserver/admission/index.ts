@@ -39,7 +39,10 @@ export const admissionProperties: readonly ClusterProperty[] = [
   schemasAreRatcheted,
 ];
 
-/** Whether one of the admission properties checks refusals with this message, for a new object in a namespace. */
+/**
+ * Whether a message that refuses a new namespaced object comes from a check that has a property of its own:
+ * authorization, RBAC escalation, service accounts or runtime classes.
+ */
 export function isCheckedRefusal(message: string): boolean {
   return [AUTHORIZATION, ESCALATION, ACCOUNTS, RUNTIME_CLASSES].some(({ refusal }) => refusal!.test(message));
 }

@@ -6,7 +6,10 @@ import { satisfies } from "../kinds/schemas.ts";
 import type { Value } from "../kinds/shape.ts";
 import { monitorOf } from "./writes.ts";
 
-/** The custom resource whose schema generated runs tighten. It has no defaults, no rules in CEL and no subresources. */
+/**
+ * The name of the custom resource with which generated runs test validation ratcheting, by making its schema stricter.
+ * It has no defaults, no CEL rules and no subresources.
+ */
 const DIALS = "dials.ratchets.seatrial.io";
 
 export const schemasAreRatcheted: ClusterProperty = {

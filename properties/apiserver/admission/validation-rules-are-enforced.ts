@@ -5,7 +5,7 @@ import type { Value } from "../kinds/shape.ts";
 import { RULES } from "./expressions.ts";
 import { monitorOf, type Write } from "./writes.ts";
 
-/** The custom resource to which generated runs give rules, on its spec and its status. */
+/** The name of the custom resource on whose spec and status generated runs test CEL validation rules. */
 const GAUGES = "gauges.example.com";
 
 /**

@@ -16,7 +16,10 @@ import { cachedRevisionOf, versionsSince } from "../history.ts";
 import { merged } from "../kinds/evaluate.ts";
 import type { Value } from "../kinds/shape.ts";
 
-/** A request with its answer, applied to one version of its object. */
+/**
+ * A create or patch request with its response, paired with one version of the object to which the API server may have
+ * applied it. The admission properties judge the response from this.
+ */
 export interface Write {
   readonly request: CreateRequest | PatchRequest;
   readonly user: UserInfo;
@@ -124,8 +127,9 @@ function describe({ request, user }: ApiCall): string {
 }
 
 /**
- * Returns why a response is wrong at every revision since `from`, or null if it is correct at some revision. Returns
- * undefined if the ledger or the check lacks the information to decide.
+ * Returns why the API server's response disagrees with `check` at every store revision since `from`, or null if it
+ * agrees at some revision. Returns undefined if the check cannot decide, or the recorded history of the store (the
+ * ledger) lacks the information.
  */
 function whyWrong(check: Check, ledger: ClusterLedger, call: ApiCall, response: ApiResponse, from: Revision) {
   const writes = writesOf(ledger, call, response, from);
@@ -153,8 +157,9 @@ function mistakeOf(check: Check, write: Write, known: Known, response: ApiRespon
 }
 
 /**
- * Returns one write for each version of the object to which the request may have been applied. Returns null if the
- * ledger has discarded some of those versions.
+ * Pairs a request and its response with each version of the object, since revision `from`, to which the request may
+ * have been applied. Returns null if the recorded history of the store (the ledger) has discarded some of those
+ * versions.
  */
 function writesOf(ledger: ClusterLedger, call: ApiCall, response: ApiResponse, from: Revision): Write[] | null {
   const request = call.request as Write["request"];
@@ -189,7 +194,10 @@ function mayBeMutated(ledger: ClusterLedger, resource: ResourceName): boolean {
 
 class Snapshot implements Known {
   readonly isCurrent: boolean;
-  /** Whether a lookup in this snapshot needed history that the ledger has already discarded. */
+  /**
+   * Whether a lookup in this view of the store at one revision needed history that is no longer recorded, so that its
+   * result is unreliable.
+   */
   isForgotten = false;
   readonly #ledger: ClusterLedger;
   readonly #revision: Revision;
@@ -216,8 +224,9 @@ class Snapshot implements Known {
 }
 
 /**
- * Returns the reason to refuse a write that refers to a missing object. Returns null for a refused write if `Known` is
- * a stale revision: the server must confirm the absence in the store, so a stale cache does not justify a refusal.
+ * Returns the reason why the server must refuse a write that refers to the missing object `what`. Returns null if the
+ * write was refused and the object was missing only at a revision from before the request: the server must confirm the
+ * absence in the store, so a stale cache does not justify a refusal.
  */
 export function absenceOf(what: string, { admitted }: Write, { isCurrent }: Known): string | null {
   return isCurrent || admitted !== null ? `${what} does not exist` : null;

@@ -63,7 +63,8 @@ const revisionHistoryLimit = withDefault(count, 10);
 const selectorStays = immutable("spec.selector", { matchExpressions: [{ key: "other", operator: "DoesNotExist" }] });
 
 /**
- * Returns the shape of a workload's update strategy, whose type defaults to `RollingUpdate`.
+ * Returns the expected fields, defaults and validation rules (the shape) of a workload's update strategy, whose type
+ * defaults to `RollingUpdate`.
  *
  * @param other the name of the other strategy type, which has no parameters
  */
@@ -140,8 +141,8 @@ export const REPLICA_SET: KindRules = {
 };
 
 /**
- * Returns a rule for status counts whose examples have enough `replicas` for the other counts, unless they set
- * `replicas` themselves.
+ * Returns a validation rule for a workload's status counts with a high `status.replicas` added to each of its test
+ * examples that sets none. The examples then do not fail merely because another count exceeds `replicas`.
  */
 function withRoom(counts: Rule): Rule {
   return { ...counts, examples: counts.examples.map(({ status }) => ({ status: { replicas: 60, ...status } })) };

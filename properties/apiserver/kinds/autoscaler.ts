@@ -41,7 +41,10 @@ const positive = withRules(
 
 const AMOUNTS = { averageUtilization: 1, averageValue: "1", value: "1" };
 
-/** Returns the shape of a metric target that must set at least one of the named amounts, and at most `most` of them. */
+/**
+ * Returns the validation rules (the shape) of an autoscaler's metric target. The target must set at least one of the
+ * fields in `names`, such as `averageValue`, and at most `most` of them.
+ */
 function targetOf(most: number, ...names: readonly (keyof typeof AMOUNTS)[]): Shape {
   const [first = "value"] = names;
   return object(

@@ -111,7 +111,10 @@ const succeeding = (...rules: readonly object[]) => ({ ...indexed, successPolicy
 const failing = (action: string) => ({ podFailurePolicy: { rules: [{ ...failureRule.sample, action }] } });
 const template = podTemplate(podSpec(), { restartPolicy: "Never" });
 
-/** The spec of a Job without its defaults, as in a CronJob. */
+/**
+ * The fields and validation rules of a Job's spec, without the defaults that a Job gets, as the spec appears in a
+ * CronJob's template.
+ */
 const jobSpec = object(
   { template: template.sample },
   {

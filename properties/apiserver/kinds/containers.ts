@@ -143,8 +143,9 @@ const grpc = object(
 const sleep = object({ seconds: 0 }, { seconds: count });
 
 /**
- * Returns the shape of a probe or lifecycle handler, which must have exactly one action. The sample has no action, so
- * that an example that adds an action has only that one.
+ * Returns the validation rules (the shape) of a probe or lifecycle handler, which must have exactly one action. The
+ * base value from which test examples are derived has no action, so that an example that adds an action has only that
+ * one.
  */
 function handler(fields: Readonly<Record<string, Shape>>, ...more: readonly object[]): Shape {
   const names = Object.keys(fields).filter((name) => fields[name]!.type === "object");
@@ -236,7 +237,10 @@ const restartRule = object(
 
 const isLatest = ({ image = "" }: Value) => !image.includes("@") && !/:(?!latest$)[^/]*$/.test(image);
 
-/** The shape of a container. Its sample has a restart policy, because restart rules are invalid without one. */
+/**
+ * The fields, defaults and validation rules of a container. The base value from which its test examples are derived has
+ * a restart policy, because restart rules are invalid without one.
+ */
 export const container: Shape = object(
   { ...main, restartPolicy: "Never" },
   {

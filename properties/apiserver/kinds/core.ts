@@ -61,8 +61,8 @@ function frozen(...names: readonly string[]) {
 }
 
 /**
- * The rules for ConfigMaps. They also carry the examples that apply to all kinds: those for metadata, names and wrong
- * types.
+ * The validation rules for ConfigMaps, with the values that runs send to test them. These examples also cover what
+ * applies to all kinds: metadata, names and fields of the wrong type.
  */
 export const CONFIG_MAP: KindRules = {
   apiVersion: "v1",

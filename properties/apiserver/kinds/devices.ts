@@ -177,7 +177,10 @@ const alternatives = object(
 );
 const REQUESTS = [request.sample, alternatives.sample];
 
-/** The names by which other fields refer to requests and their alternatives. */
+/**
+ * Returns the names by which other fields of a ResourceClaim may refer to its device requests: each request's name, and
+ * `request/subrequest` for each of its `firstAvailable` alternatives.
+ */
 const namesOf = (requests: readonly Value[] = []): readonly string[] =>
   requests.flatMap(({ name, firstAvailable = [] }) => [
     name,
@@ -388,8 +391,8 @@ const attribute = object(
 );
 
 /**
- * The shape of an amount in a request policy. The model does not compare these amounts with each other, so they are
- * equal in all examples.
+ * The description of a quantity in the request policy of a device's capacity. The simulated API server does not compare
+ * these quantities with each other, so all test examples use the same value.
  */
 const amount = { ...anything, sample: "1" };
 const range = object({ min: "1" }, { min: required(amount) });

@@ -1,4 +1,7 @@
-/** Applies the rules of a shape to a value. */
+/**
+ * Evaluates a value against a shape, the description of a field's type, defaults and validation rules, to predict how
+ * the API server must treat the value.
+ */
 import { isObject } from "../../../models/kernel/index.ts";
 import { same } from "../../cluster/objects.ts";
 import { type Rule, rule, type Shape, type Value } from "./shape.ts";
@@ -95,8 +98,8 @@ export function shapeErrorOf(shape: Shape, value: Value, path = ""): ShapeError 
 }
 
 /**
- * Whether the rules cover every field of a value. An empty string is not covered, because its meaning differs from
- * field to field.
+ * Whether the validation rules in `shape` describe every field of a value, so that they can tell for certain that it is
+ * valid. An empty string is not covered, because its meaning differs from field to field.
  */
 export function isCovered(shape: Shape, value: Value): boolean {
   if (value === undefined || value === null) return true;
@@ -133,7 +136,10 @@ function textOf(value: Value): string {
   return JSON.stringify(value) ?? "nothing";
 }
 
-/** Returns the examples of a shape: its sample, and values that differ from the sample in one place. */
+/**
+ * Returns the valid and invalid values with which to test the validation of a field that `shape` describes: its valid
+ * sample, and values that differ from the sample in one place.
+ */
 export function examplesOf(shape: Shape): readonly Value[] {
   const { type, sample, rules, fields, each, only } = shape;
   const own = only ?? rules.flatMap(({ examples }) => examples);
@@ -150,8 +156,8 @@ export function examplesOf(shape: Shape): readonly Value[] {
 }
 
 /**
- * Returns the rule that an object's status must match a shape. Its examples are patches for an object that has no
- * status yet.
+ * Returns the validation rule that an object's status must satisfy the types and rules in `shape`. The rule's test
+ * examples are patches for an object that has no status yet.
  */
 export function statusRule(shape: Shape): Rule {
   const holds = ({ status = {} }: Value) => mistypedIn(shape, status) === null && shapeErrorOf(shape, status) === null;

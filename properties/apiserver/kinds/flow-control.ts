@@ -118,8 +118,8 @@ const conditions = statusRule(
 );
 
 /**
- * The shape of a flow control object's name. The objects named `exempt` and `catch-all` have fixed specs, which these
- * rules do not cover.
+ * The validation rules for the name of a FlowSchema or a PriorityLevelConfiguration. The objects named `exempt` and
+ * `catch-all` have fixed specs, which these rules do not cover.
  */
 const name = briefly(subdomain, "A");
 

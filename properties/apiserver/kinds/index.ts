@@ -112,7 +112,8 @@ export function manifestsOfRules(rules: KindRules, namespace: string): readonly 
 }
 
 /**
- * Returns the object of a kind that runs create as the target for the example patches, or null if the kind has none.
+ * Returns the valid object of a kind that a run creates in order to send its test patches against it, or null if the
+ * kind's rules define none.
  */
 export function subjectOf(rules: KindRules, namespace: string): Value | null {
   return rules.subject === undefined ? null : placed(rules, namespace, merged(rules.shape.sample, rules.subject));

@@ -91,8 +91,8 @@ const started = { startTime: "2026-01-01T00:00:00Z" };
 const conditions = (...types: string[]) => types.map((type) => ({ type, status: "True" }));
 
 /**
- * Jobs in different states, each given as a patch of the sample Job, for which the example updates get different
- * verdicts.
+ * Jobs in different states, such as suspended, on which runs test status updates, because the validity of an update
+ * depends on the state. Each is given as a patch of a small valid Job.
  */
 export const JOB_STATES: readonly object[] = [
   { spec: { suspend: true } },

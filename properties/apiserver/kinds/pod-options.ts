@@ -201,8 +201,8 @@ const containerOf = ({ spec }: Value, key: string): Value =>
   containersOf(spec).find(({ name }) => name === key.split("/")[1]);
 const PROFILES = ["runtime/default", "unconfined", "localhost/a"];
 /**
- * Pairs of an annotation value and a profile field for the examples: each profile is paired once with the same profile,
- * and once with a different one.
+ * Test inputs for the rule that a pod's seccomp or AppArmor annotation must agree with its profile field. Each
+ * annotation value is paired once with the same profile, and once with a different one.
  */
 const PAIRS = PROFILES.flatMap((value) => [value, "localhost/b"].map((other) => [value, profileOf(other)] as const));
 

@@ -166,9 +166,10 @@ export function hasVolumes(spec: Value, others: readonly string[]): boolean {
 }
 
 /**
- * Returns the shape of a workload's pod template. Its spec has only a few examples.
+ * Returns the fields and validation rules (the shape) of a workload's pod template. Only a few test examples are
+ * generated for its pod spec.
  *
- * @param sample additional fields for the spec of the sample
+ * @param sample additional fields for the pod spec of the valid base value from which the examples are derived
  */
 export function podTemplate(spec: Shape, sample: object = {}): Shape {
   const own = { ...spec, sample: { containers: [main], ...sample } };

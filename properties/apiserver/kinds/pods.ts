@@ -130,8 +130,8 @@ function fixedPartOf(spec: Value, isGated: boolean): object {
 const gate = { name: "example.com/hold" };
 const toleration = { key: "a", effect: "NoExecute", tolerationSeconds: 1 };
 /**
- * Returns container statuses with the given state, for both container names in use: `a` in the pod that the example
- * patches target, and `main` in generated workloads.
+ * Returns container statuses with the given state, for test patches of a pod's status. There is one for each container
+ * name in use: `a` in the pod that runs create for these patches, and `main` in generated workloads.
  */
 const states = (state: object) =>
   ["a", "main"].map((name) => ({ name, image: "a:1", imageID: "", ready: false, restartCount: 0, state }));

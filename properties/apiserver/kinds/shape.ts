@@ -22,7 +22,7 @@ export function rule(text: string, holds: Rule["holds"], ...examples: readonly V
 /** The description of a field: its type, its validation rules, its default and a sample value. */
 export interface Shape {
   readonly type: "object" | "map" | "list" | "string" | "integer" | "boolean" | "any";
-  /** A small valid value. */
+  /** A small valid value of the field. The test examples for its validation rules are derived from this value. */
   readonly sample: Value;
   readonly rules: readonly Rule[];
   /** The shapes of an object's known fields. The object may have other fields, which the rules do not cover. */
@@ -37,8 +37,8 @@ export interface Shape {
   /** Whether the server may set the field, or add to it, in ways that the rules do not state. */
   readonly isExtended?: boolean;
   /**
-   * If set, the only examples of this shape besides its sample. This avoids repeating examples that another use of the
-   * shape already covers.
+   * If set, the only values, besides the valid `sample`, that runs send to test this field. They replace the examples
+   * of its rules and subfields, to avoid repeating those that are tested where the same shape is used elsewhere.
    */
   readonly only?: readonly Value[];
 }
@@ -96,7 +96,10 @@ export function withRules(shape: Shape, ...rules: readonly Rule[]): Shape {
   return { ...shape, rules: [...shape.rules, ...rules] };
 }
 
-/** Returns the shape with `only` in place of all its usual examples. */
+/**
+ * Returns a field's description (its shape) with the same validation rules but fewer test examples: runs send only its
+ * valid sample and the values in `only`.
+ */
 export function briefly(shape: Shape, ...only: readonly Value[]): Shape {
   return { ...shape, only };
 }
@@ -118,12 +121,15 @@ export interface KindRules {
   /** For a custom resource: the definition for which the rules hold. */
   readonly definition?: Value;
   /**
-   * Whether the rules are reliable only for their own examples, because they omit checks of CEL, PEM, permissions or
-   * reserved names.
+   * Whether these validation rules predict the server's response reliably only for their own test examples, because
+   * they omit checks of CEL, PEM, permissions or reserved names.
    */
   readonly isPartial?: boolean;
   /** Whether only an API server with CEL checks the kind. Clusters with the default admission plugins have one. */
   readonly needsCel?: boolean;
-  /** A merge patch that turns the sample into the object that runs create as the target for the example updates. */
+  /**
+   * A merge patch that turns the kind's valid sample into the object that runs create and store, so that they can send
+   * the test updates against it.
+   */
   readonly subject?: object;
 }

@@ -132,8 +132,8 @@ export const CLAIM: KindRules = {
 
 const path = object({ path: "/a" }, { path: required(downwardPath) });
 /**
- * The volume sources of a PersistentVolume. The boundary examples for the sources that pods can also use are among the
- * examples of pods.
+ * The volume sources of a PersistentVolume, each with its validation rules. Sources that pods can also use get their
+ * boundary values tested on pods.
  */
 const SOURCES = Object.entries({ ...SHARED_SOURCES, csi: persistentCsi });
 const onAnyNode = { required: nodeSelector.sample };

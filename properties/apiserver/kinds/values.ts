@@ -21,7 +21,7 @@ export function text(sample: string, ...rules: readonly Rule[]): Shape {
   return { type: "string", sample, rules };
 }
 
-/** A field that has no rules and no examples of its own. */
+/** The description (shape) of a field that accepts any value, and for which no test examples are generated. */
 export const anything: Shape = { type: "any", sample: undefined, rules: [] };
 export const flag: Shape = { type: "boolean", sample: true, rules: [] };
 
@@ -86,7 +86,7 @@ export const protocol: Shape = oneOf("TCP", "UDP", "SCTP");
 const labels: Shape = map(qualifiedName, labelValue);
 export const someLabels: Shape = briefly(labels, { "a b": "c" });
 
-/** The container of most examples. */
+/** The minimal valid container that most test examples for the validation of pods use. */
 export const main = { name: "a", image: "a:1" };
 
 export const portOrName: Shape = {
@@ -241,7 +241,10 @@ const ownerReferences = list(
   unique("its controller", ({ controller }) => controller || undefined, [first, owner], [first, second]),
 );
 
-/** Returns the shape of an object's metadata, with the examples for all of its fields. */
+/**
+ * Returns the validation rules (the shape) of an object's metadata, with test examples for all of its fields. `name`
+ * has the rules for the object's name.
+ */
 export function metadata(name: Shape): Shape {
   return object(
     { name: "sample" },
@@ -256,7 +259,10 @@ export function metadata(name: Shape): Shape {
   );
 }
 
-/** Returns the shape of a whole object with the given fields. The examples of its metadata vary only the name. */
+/**
+ * Returns the validation rules (the shape) of a whole API object, from those for its name and its top-level `fields`.
+ * The test examples for its metadata vary only the name.
+ */
 export function manifest(
   name: Shape,
   sample: object,
@@ -278,7 +284,10 @@ export function withSpec(name: Shape, spec: Shape, ...rules: readonly Rule[]): S
   return manifest(name, { spec: spec.sample }, { spec: spec.isExtended ? spec : required(spec) }, ...rules);
 }
 
-/** A rule for the status: no count of `parts` exceeds that of `whole`. */
+/**
+ * Returns the validation rule that none of the status counts named in `parts` exceeds the status count named `whole`,
+ * such as `replicas`.
+ */
 export function partsOfCount(whole: string, ...parts: readonly string[]): Rule {
   const zeros = Object.fromEntries(parts.map((part) => [part, 0]));
   return rule(
@@ -311,8 +320,8 @@ export const pathSegment: Shape = text(
 );
 
 /**
- * Returns the shape of an object in which every field of the sample is required. Fields without an entry in `fields`
- * are strings, or lists of strings.
+ * Returns the validation rules (the shape) of an object that requires every field of `sample`, a small valid value.
+ * `fields` has the rules for individual fields; the others are strings, or lists of strings.
  */
 export function needing(
   sample: object,

@@ -179,8 +179,8 @@ export const mounts: Shape = list(
 
 const device = { name: "disk", devicePath: "/disk" };
 /**
- * The shape of a container's volume devices. A device needs a volume with a claim, so its examples are among those of
- * the whole pod spec.
+ * The validation rules for a container's `volumeDevices`. A device needs a volume with a claim, so its test examples
+ * are defined with those of the whole pod spec.
  */
 export const devices: Shape = briefly(list(needing(device, { devicePath: downwardPath })));
 

@@ -4,7 +4,10 @@ import type { Situation } from "../../cluster/situation.ts";
 
 const SOON_US: Micros = 1_000_000;
 
-/** An API server dies, and all informers that watched there have an open watch again within a second. */
+/**
+ * A situation that some run must reach: an API server crashes, and all informers that were watching it have an open
+ * watch again within a second.
+ */
 export const watchesSoonBack: Situation = {
   id: "apiserver/sometimes/watches-soon-back",
   source: "client-go tools/cache/reflector.go, watch: after EOF it watches again from the version seen last, at once",

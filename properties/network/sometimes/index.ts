@@ -7,7 +7,10 @@ import { type Situation, sometimes } from "../../cluster/situation.ts";
 import { serviceOfSlice, sliceLedgerOf } from "../slices.ts";
 import { serviceOfPlan } from "../targets.ts";
 
-/** Returns a situation that is reached when a process emits the given note. */
+/**
+ * Defines a coverage goal (a situation) that is reached when a process emits the note with the given name. A note is a
+ * marker by which a model reports that it has applied a rule.
+ */
 const noted = (id: string, note: string, source: string): Situation => ({
   id: `network/sometimes/${id}`,
   source,
@@ -149,5 +152,8 @@ const SITUATIONS: readonly Situation[] = [
   },
 ];
 
-/** Situations of the network that a campaign must reach. */
+/**
+ * The coverage goals for the network, as `sometimes` properties. At least one run of a test campaign must reach each of
+ * them.
+ */
 export const networkSituations: readonly ClusterProperty[] = SITUATIONS.map(sometimes);

@@ -4,7 +4,10 @@ import { isSidecar, restartsAfter } from "../../cluster/containers.ts";
 import { newest } from "./pods.ts";
 import type { KubeletView } from "./view.ts";
 
-/** The containers that should run in a sandbox and do not. */
+/**
+ * Returns the containers of a pod that the kubelet should start next in this sandbox: those that should be running and
+ * are not, respecting the order of init containers and sidecars.
+ */
 export function dueContainers(kubelet: KubeletView, worker: PodWorker, sandboxId: string): readonly Container[] {
   const { spec } = worker.pod;
   const snapshot = kubelet.snapshot(worker);

@@ -74,7 +74,10 @@ export function isInit(spec: PodSpec, container: Container): boolean {
   return spec.initContainers?.includes(container) === true;
 }
 
-/** Whether a container is an init container that runs to its end. */
+/**
+ * Whether a container is a regular init container, which must run to completion, rather than a sidecar or a main
+ * container.
+ */
 export function runsToEnd(spec: PodSpec, container: Container): boolean {
   return isInit(spec, container) && !isSidecar(container);
 }
@@ -84,7 +87,10 @@ export function statusNamed(status: PodStatus | undefined, name: string): Contai
   return status?.containerStatuses?.find(isNamed) ?? status?.initContainerStatuses?.find(isNamed);
 }
 
-/** Whether a status shows that an init container has failed, or that all main containers have ended, and none restarts. */
+/**
+ * Whether a pod's status shows that the pod has finished: an init container has failed, or all main containers have
+ * ended, and the restart policy restarts none of them.
+ */
 export function showsEnd(spec: PodSpec, status: PodStatus | undefined): boolean {
   const finalCode = (container: Container) => {
     const { state, lastState } = statusNamed(status, container.name) ?? {};

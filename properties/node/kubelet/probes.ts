@@ -20,8 +20,8 @@ interface Probed {
   /** The number of consecutive successes, or, if negative, of consecutive failures. */
   streak: number;
   /**
-   * Whether the last streak that reached its threshold was one of successes. Null if no streak has reached its
-   * threshold.
+   * The probe's current result after applying `successThreshold` and `failureThreshold`: true if it passes, and false
+   * if it fails. Null if neither threshold has been reached yet.
    */
   result: boolean | null;
 }

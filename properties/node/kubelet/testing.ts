@@ -33,7 +33,7 @@ export function requesting(cpu: string): Loose {
   return { containers: [spec("main", { resources: { requests: { cpu } } })] };
 }
 
-/** The status of a container that runs. */
+/** Returns a test status of a running container, as it appears in a pod's `containerStatuses`. */
 export function shown(name: string, more: Loose = {}): Loose {
   const ids = { image: "web:1", containerID: `docker://${name}` };
   return {
@@ -90,7 +90,7 @@ export class KubeletHarness {
     return this;
   }
 
-  /** The kubelet's timer fires after each of these pauses. */
+  /** Advances time by each of the given numbers of seconds in turn, and fires the kubelet's timer after each. */
   tick(...seconds: readonly number[]): this {
     for (const pause of seconds) this.after(pause).step({}, { kind: "timer", name: "kubelet" });
     return this;
@@ -180,7 +180,10 @@ export class KubeletHarness {
     return this;
   }
 
-  /** The API answers a request with an object of this version. */
+  /**
+   * Simulates the API server's successful response to a request of the kubelet, with an object that has the given
+   * resourceVersion and fields.
+   */
   answered(request: Loose, resourceVersion: number, fields: Loose = {}): this {
     const { api } = this.state;
     const response = { kind: "object", object: { metadata: { resourceVersion: `${resourceVersion}` }, ...fields } };

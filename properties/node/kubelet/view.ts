@@ -12,7 +12,10 @@ import { ProbeHistory, probeOf } from "./probes.ts";
 /** How a call to the runtime has ended. `broken`: the runtime is down, or the kubelet has withdrawn the call. */
 export type Outcome = CriResult | { readonly kind: "timeout" | "broken" };
 
-/** A container that ran this long before its kubelet started may keep the results of earlier probes (KEP-4781). */
+/**
+ * How long a container must have run before its kubelet restarted for the new kubelet to keep the results of its
+ * earlier startup and readiness probes (KEP-4781).
+ */
 export const KEPT_US = 10_000_000;
 
 /**
@@ -31,7 +34,10 @@ export class KubeletView {
   wall: Micros;
   /** Whether the kubelet's wall clock has ever jumped. */
   hasJumped = false;
-  /** When the kubelet's timer last fired before the latest step. All work that was due by then has been done. */
+  /**
+   * The time of the kubelet's last periodic pass (the firing of its timer) before its latest step, by its monotonic
+   * clock. The kubelet must have done all work that was due by then.
+   */
   doneNow = -Infinity;
   previousTickNow = -Infinity;
   /** When the kubelet last heard from its runtime. */
@@ -40,7 +46,10 @@ export class KubeletView {
   recoveries = 0;
   /** Since when the kubelet has had a current list of the runtime's containers, or Infinity if it has none. */
   syncedNow = Infinity;
-  /** Since when memory has been short, or Infinity; and the last time at which it was. */
+  /**
+   * Since when the node has been under memory pressure, or Infinity if it is not (`shortNow`), and the last time at
+   * which it was (`lastShortNow`). Both use the kubelet's monotonic clock.
+   */
   shortNow = Infinity;
   lastShortNow = -Infinity;
   readonly #id: string;
@@ -85,15 +94,15 @@ export class KubeletView {
   }
 
   /**
-   * Records the start of a call or hook. A postStart hook with `tcpSocket` is recorded as failed, because it fails
-   * without a call to the runtime.
+   * Records that the kubelet has begun a call to its container runtime, or a lifecycle hook. A postStart hook with
+   * `tcpSocket` is recorded as failed, because it fails without a call to the runtime.
    */
   begin(worker: PodWorker, { what, about }: CriCall): void {
     if (what === "postStart" && this.containerOf(worker, about)?.spec.lifecycle?.postStart?.tcpSocket !== undefined)
       this.#failedHooks.add(about);
   }
 
-  /** The call or hook of a worker that is in progress for a container. */
+  /** Returns the runtime call or lifecycle hook that a pod worker has in progress for a container, or undefined. */
   callAbout({ calls }: PodWorker, containerId: string): CriCall | undefined {
     return calls.map((id) => mapGet(this.state.calls, id)).find((call) => call?.about === containerId);
   }
@@ -111,9 +120,9 @@ export class KubeletView {
   }
 
   /**
-   * Returns for how long the named condition has held at every tick. Call this at each tick at which the condition
-   * holds. Not every round of the kubelet is a tick, so the name must change whenever something may have interrupted
-   * the condition between two ticks.
+   * Returns for how long the named condition has held at every periodic check (tick) of the kubelet. Call this at each
+   * check at which the condition holds. Checks skip some rounds of the kubelet, so the name must change whenever
+   * something may have interrupted the condition between two checks.
    */
   heldUs(condition: string): Micros {
     const seen = this.#sightings.get(condition);
@@ -138,7 +147,10 @@ export class KubeletView {
     return cachedObject(this.state, "pods", `${namespace}/${name}`)?.metadata.uid === uid;
   }
 
-  /** Whether the kubelet knows what runs, and the worker waits neither for a call nor for pods that it has preempted. */
+  /**
+   * Whether a pod worker is free to act: the kubelet has a current list of the runtime's containers, and the worker
+   * waits neither for a runtime call nor for pods that it has preempted.
+   */
   isIdle({ calls, waitsFor }: PodWorker): boolean {
     if (!this.state.runtime.isSynced || calls.length > 0) return false;
     return waitsFor.every((uid) => (mapGet(this.state.workers, uid)?.phase ?? "terminated") === "terminated");
@@ -177,7 +189,7 @@ export class KubeletView {
 
   /**
    * Whether a running container has passed its startup probe, or has none. Returns null if either answer is acceptable,
-   * as {@link passes} does.
+   * because only an earlier incarnation of the kubelet has probed the container (see {@link passes}).
    */
   hasStarted(spec: Container, real: RuntimeContainer): boolean | null {
     return spec.startupProbe === undefined || this.passes(real, "startup");

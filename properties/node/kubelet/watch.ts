@@ -10,27 +10,45 @@ import type { ClusterContext, ClusterInput, ClusterMessage } from "../../cluster
 import { FedOnce, sharedByRun } from "../../cluster/shared.ts";
 import { KubeletView, type Outcome } from "./view.ts";
 
-/** When this timer fires, a kubelet does everything that is due. */
+/**
+ * The name of the kubelet's main timer. Whenever it fires, the kubelet does all work that is due, so properties can
+ * then check for late work.
+ */
 const TIMER = "kubelet";
 
-/** The minimum time between two calls of a listener's `tick` callback. */
+/**
+ * The minimum time between two of the periodic checks in which properties look for work that a kubelet is late with
+ * (the listeners' `tick` callback).
+ */
 const TICK_US = 500_000;
 
-/** Listens to one kubelet until it crashes. The hooks of a step are called in this order. */
+/**
+ * The callbacks through which a property observes one kubelet, from its start until it crashes. Within one step of the
+ * kubelet, they are called in the order in which they are declared here.
+ */
 export interface KubeletListener {
   /** The API has answered a request for which the kubelet still waited. */
   answered?(request: ApiRequest, response: ApiResponse): void;
   /** A call to the runtime has ended after `tookUs`. */
   ended?(request: CriRequest, outcome: Outcome, tookUs: number): void;
-  /** A worker is new, or its pod, phase or verdict has changed. */
+  /**
+   * Called when the kubelet has created a pod worker, or when a worker's pod, its lifecycle phase, or the reason for
+   * which the kubelet fails the pod (`verdict`) has changed.
+   */
   changed?(worker: PodWorker, old: PodWorker | undefined): void;
-  /** A worker has begun a call that changes its pod, or a hook that sleeps. */
+  /**
+   * Called when a pod worker has begun a call to the container runtime that changes its pod, or a lifecycle hook that
+   * sleeps.
+   */
   began?(worker: PodWorker, call: CriCall): void;
   /** The kubelet has computed another status of a pod. */
   reported?(worker: PodWorker, status: PodStatus, old: PodStatus | undefined): void;
   /** Called when the kubelet has just done all its due work, so that anything that is due and not done is late. */
   tick?(): void;
-  /** Called like `tick`, but once for each pod worker. */
+  /**
+   * Called once for each pod worker when the kubelet has just done all its due work, so that anything still due for
+   * that pod is late.
+   */
   tickOf?(worker: PodWorker): void;
   /** The kubelet sends its runtime a request about a pod. */
   asks?(worker: PodWorker, request: CriRequest): void;

@@ -111,5 +111,8 @@ function containersOf(pod: Pod | null): readonly ContainerStatus[] {
   return [...(pod?.status?.initContainerStatuses ?? []), ...(pod?.status?.containerStatuses ?? [])];
 }
 
-/** Situations of pods on their nodes that a campaign must reach. */
+/**
+ * The coverage goals for pods on their nodes, as `sometimes` properties. At least one run of a test campaign must reach
+ * each of them.
+ */
 export const nodeSituations: readonly ClusterProperty[] = SITUATIONS.map(sometimes);

@@ -2,7 +2,10 @@ import type { Note } from "../../../models/kernel/index.ts";
 import { note } from "../../../models/raft/notes.ts";
 import type { RaftProperty } from "../raft-property.ts";
 
-/** The situations that members report through notes, each with its ID, its note and its source. */
+/**
+ * The table of Raft coverage goals (situations) that are reached when a member emits a certain note, which is a marker
+ * that it has applied a rule. Each row has the goal's ID, the note, and the cited source.
+ */
 const NOTED: readonly (readonly [id: string, noted: Note, source: string])[] = [
   ["leader-elected", note.electionWon, "Raft 5.2, leader election"],
   ["check-quorum-stepped-down", note.checkQuorumFailed, "Raft thesis 6.2"],
@@ -19,7 +22,10 @@ const NOTED: readonly (readonly [id: string, noted: Note, source: string])[] = [
   ["read-finds-lease-expired", note.readLeaseExpired, "Raft thesis 6.4.1, using clocks"],
 ];
 
-/** The `sometimes` properties for the situations that members report through notes, one for each situation. */
+/**
+ * The `sometimes` properties (coverage goals) that are reached when a Raft member emits a certain note, which is a
+ * marker that it has applied a rule.
+ */
 export const notedSituations: readonly RaftProperty[] = NOTED.map(([id, { name }, source]) => ({
   id: `raft/sometimes/${id}`,
   kind: "sometimes",

@@ -15,7 +15,10 @@ import { readForwardedServed } from "./read-forwarded-served.ts";
 import { twoLeadersAtOnce } from "./two-leaders-at-once.ts";
 import { voteSplit } from "./vote-split.ts";
 
-/** Situations that some run of a campaign must reach. Without them the other properties prove little. */
+/**
+ * The coverage goals for Raft, as `sometimes` properties that at least one run of a test campaign must reach. If no run
+ * gets into these situations, passing the other properties proves little.
+ */
 export const raftSituations: readonly RaftProperty[] = [
   ...notedSituations,
   voteSplit,

@@ -7,20 +7,26 @@ import { informerObjects } from "../decisions.ts";
 import { onNode, STORAGE_RESOURCES, waitsForNode } from "../feasible.ts";
 import { requested } from "../naive/requests.ts";
 
-/** Two versions of an object; null where it does not exist. */
+/** The versions of an object before and after a change. Each is null if the object does not exist at that point. */
 interface Versions<O> {
   readonly before: O | null;
   readonly after: O | null;
 }
 
 export type Change =
-  /** A pod that is bound or assumed, or a nominated one that gives up its node. All have `spec.nodeName`. */
+  /**
+   * A change of a pod that takes room on a node: one that is bound or assumed, or a nominated one that gives up its
+   * node. All versions have `spec.nodeName`.
+   */
   | ({ readonly kind: "placedPod" | "nominatedPod" } & Versions<Pod>)
   /** A bound pod that holds less CPU or memory than before. */
   | { readonly kind: "scaledDownPod"; readonly before: Pod; readonly after: Pod }
   | { readonly kind: "waitingPod"; readonly before: Pod; readonly after: Pod }
   | ({ readonly kind: "node" } & Versions<Node>)
-  /** A node that has lost a taint, as each new one does when it becomes ready. It counts as new once more. */
+  /**
+   * A change in which a node has lost a taint, as each new node does when it becomes ready. For requeueing
+   * unschedulable pods, this counts like the addition of the node once more.
+   */
   | { readonly kind: "untaintedNode"; readonly before: Node; readonly after: Node }
   | ({ readonly kind: StorageResource } & Versions<KubeObject>);
 

@@ -12,7 +12,10 @@ import type { Change } from "./changes.ts";
 
 const AMONG_PODS = ["PodTopologySpread", "InterPodAffinity"];
 
-/** The plugins that register for new nodes, and ignore taints (kubernetes#109437). */
+/**
+ * The scheduler plugins that requeue their rejected pods when a node is added, and do not look at taints themselves
+ * (kubernetes#109437).
+ */
 const IGNORING_TAINTS = [
   "NodeName",
   "NodeAffinity",
@@ -24,7 +27,10 @@ const IGNORING_TAINTS = [
   "VolumeZone",
 ];
 
-/** Whether the plugin must have the pod tried again if the change makes it accept a node. */
+/**
+ * Whether Kubernetes has a queueing hint for this plugin and change, so that a pod that the plugin has rejected must be
+ * retried if the change makes the plugin accept a node.
+ */
 export function isPromised(plugin: string, pod: Pod, change: Change): boolean {
   switch (change.kind) {
     case "nominatedPod":

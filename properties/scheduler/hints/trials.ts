@@ -13,7 +13,10 @@ import { isRefusedBy, type View } from "../refusals.ts";
 import type { Change } from "./changes.ts";
 import { NO_NAMESPACES } from "./promises.ts";
 
-/** A cluster without the change, and with it. */
+/**
+ * Two views of a cluster, without and with one change. Running a filter on both shows whether the change helps an
+ * unschedulable pod.
+ */
 type Trial = readonly [before: View, after: View];
 
 /** Returns pairs of views of the cluster as a scheduler knows it, each without and with one change. */
@@ -88,7 +91,10 @@ function replaced<O extends KubeObject>(
   return version === null ? others : [...others, version];
 }
 
-/** A node that the plugin accepts with the change, and did not without it. */
+/**
+ * Returns a node that a filter plugin accepts for the pod after a change in the cluster, but did not accept before it.
+ * Returns undefined if there is none.
+ */
 export function nodeGained(plugin: string, pod: Pod, change: Change, trials: readonly Trial[]): Node | undefined {
   const [was, is] = change.kind === "waitingPod" ? [change.before, change.after] : [pod, pod];
   for (const [before, after] of trials)

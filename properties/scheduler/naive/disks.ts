@@ -69,7 +69,10 @@ function volumeNamed({ volumes }: Storage, name: string | undefined): Persistent
   return volumes.find(({ metadata }) => metadata.name === name);
 }
 
-/** Whether the pod adds a volume of a driver that then has more than its limit. */
+/**
+ * Whether placing the pod on the node would add a volume that takes a CSI driver above its attachment limit for that
+ * node.
+ */
 function exceedsLimit(storage: Storage, there: readonly Pod[], pod: Pod, node: Node): boolean {
   const drivers = storage.csiNodes?.find(({ metadata }) => metadata.name === node.metadata.name)?.spec?.drivers ?? [];
   return drivers.some(({ name, allocatable }) => {

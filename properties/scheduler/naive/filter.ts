@@ -27,7 +27,10 @@ export interface NaiveCluster {
   readonly namespaces: Readonly<Record<string, Readonly<Record<string, string>>>>;
 }
 
-/** Whether a node passes, for each plugin that reads only nodes and pods. */
+/**
+ * Naive implementations of the scheduler's filter plugins that read only nodes and pods, by plugin name. Each returns
+ * whether the node is acceptable for the pod.
+ */
 export const POD_FILTERS: Readonly<Record<string, (cluster: NaiveCluster, pod: Pod, node: Node) => boolean>> = {
   NodeUnschedulable: (_, pod, { spec }) =>
     !spec?.unschedulable || tolerated({ key: UNSCHEDULABLE_TAINT, effect: "NoSchedule" }, pod),
@@ -65,7 +68,7 @@ export function tolerated(taint: Taint, pod: Pod, counts: (toleration: Toleratio
   });
 }
 
-/** Whether the node matches the node selector, and one of the required terms. */
+/** Whether a node matches a pod's node selector, and at least one term of its required node affinity if it has any. */
 export function wantsNode(pod: Pod, node: Node): boolean {
   const { nodeSelector = {}, affinity } = pod.spec;
   const { labels = {} } = node.metadata;

@@ -20,7 +20,10 @@ import {
 } from "./filter.ts";
 import { allocatable, requested, requestedInScores } from "./requests.ts";
 
-/** The weighted sum of scores for each node. Default spread constraints must be in the pod already. */
+/**
+ * Returns each node's total score for a pod: the weighted sum over naive implementations of the scheduler's default
+ * score plugins. Default topology spread constraints must already have been added to the pod.
+ */
 export function naiveScores(cluster: NaiveCluster, pod: Pod, nodes: readonly Node[]): readonly number[] {
   const parts: readonly (readonly [weight: number, scores: readonly number[]])[] = [
     [3, inverted(nodes.map((node) => badTaints(pod, node)))],

@@ -11,12 +11,17 @@ const nominatedOf = (pod: Pod | null) => pod?.status?.nominatedNodeName ?? "";
 const gatesOf = (pod: Pod | null) => pod?.spec.schedulingGates ?? [];
 const isBound = ({ before, after }: Change<Pod>) => before !== null && nodeOf(before) === "" && nodeOf(after) !== "";
 
-/** Returns a situation that is reached when a change of a pod satisfies `shows`. */
+/**
+ * Defines a coverage goal (a situation) that is reached when a stored change of a pod satisfies the predicate `shows`.
+ */
 function ofPods(name: string, source: string, shows: (change: Change<Pod>) => boolean): Situation {
   return { id: `scheduler/sometimes/${name}`, source, changes: ["pods", shows] };
 }
 
-/** Returns a situation that is reached when a scheduler emits the given note. */
+/**
+ * Defines a coverage goal (a situation) that is reached when a scheduler emits the given note, which is a marker that
+ * it has applied a rule.
+ */
 function noted(name: string, source: string, note: string): Situation {
   return {
     id: `scheduler/sometimes/${name}`,

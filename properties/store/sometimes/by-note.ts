@@ -4,7 +4,10 @@ import { note as raftNote } from "../../../models/raft/notes.ts";
 import { note } from "../../../models/store/notes.ts";
 import type { StoreProperty } from "../store-property.ts";
 
-/** The situations that members and clients report through notes, each with its ID, its note and its source. */
+/**
+ * The table of the store's coverage goals (situations) that are reached when a member or client emits a certain note,
+ * which is a marker that it has applied a rule. Each row has the goal's ID, the note, and the cited source.
+ */
 const NOTED: readonly (readonly [id: string, noted: Note, source: string])[] = [
   ["backend-ahead-of-snapshot", note.backendAheadOfSnapshot, "etcd, consistent index; etcd#13766"],
   ["read-by-lease-served", raftNote.readLeaseServed, "Raft thesis 6.4.1, using clocks"],
@@ -25,7 +28,8 @@ const NOTED: readonly (readonly [id: string, noted: Note, source: string])[] = [
 ];
 
 /**
- * The `sometimes` properties for the situations that members and clients report through notes, one for each situation.
+ * The `sometimes` properties (coverage goals) that are reached when a store member or client emits a certain note,
+ * which is a marker that it has applied a rule.
  */
 export const notedSituations: readonly StoreProperty[] = NOTED.map(([id, { name }, source]) => ({
   id: `store/sometimes/${id}`,

@@ -15,7 +15,10 @@ import { twoLeadersWhileRead } from "./two-leaders-while-read.ts";
 import { unknownOutcomeHappened } from "./unknown-outcome-happened.ts";
 import { unknownOutcomeNeverHappened } from "./unknown-outcome-never-happened.ts";
 
-/** Situations that some run of a campaign must reach. Without them the properties of a store's history prove little. */
+/**
+ * The coverage goals for the store, as `sometimes` properties that at least one run of a test campaign must reach. If
+ * no run gets into these situations, passing the checks of the store's history proves little.
+ */
 export const storeSituations: readonly StoreProperty[] = [
   ...notedSituations,
   unknownOutcomeHappened,

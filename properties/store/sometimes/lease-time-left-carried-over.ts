@@ -1,7 +1,10 @@
 import { mapGet } from "../../../models/kernel/index.ts";
 import type { StoreProperty } from "../store-property.ts";
 
-/** A new leader takes over a lease with the time that a checkpoint has left. */
+/**
+ * A coverage goal that is reached when a new leader takes over a lease with only the remaining time from its last
+ * checkpoint, instead of its full TTL.
+ */
 export const leaseTimeLeftCarriedOver: StoreProperty = {
   id: "store/sometimes/lease-time-left-carried-over",
   kind: "sometimes",

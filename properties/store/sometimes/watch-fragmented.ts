@@ -1,6 +1,6 @@
 import { watchSituation } from "./from-ledgers.ts";
 
-/** A response is split into fragments. */
+/** A coverage goal that is reached when a member splits a watch response into fragments. */
 export const watchFragmented = watchSituation(
   "watch-fragmented",
   "etcd, rpc.proto, WatchCreateRequest.fragment",

@@ -1,6 +1,9 @@
 import { watchSituation } from "./from-ledgers.ts";
 
-/** A stream begins in the past: it has events from before it was opened, and then later ones. */
+/**
+ * A coverage goal that is reached when a watch stream starts at a past revision: it gets events from before it was
+ * opened, and then later ones.
+ */
 export const watchFromThePast = watchSituation(
   "watch-from-the-past",
   "etcd, mvcc, watchableStore.syncWatchers",

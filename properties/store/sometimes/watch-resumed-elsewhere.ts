@@ -1,6 +1,9 @@
 import { watchSituation } from "./from-ledgers.ts";
 
-/** A stream breaks, and another member continues it. */
+/**
+ * A coverage goal that is reached when a client's watch stream breaks, and the client resumes the watch at another
+ * member.
+ */
 export const watchResumedElsewhere = watchSituation(
   "watch-resumed-elsewhere",
   "etcd, API guarantees, Watch APIs, Resumable",

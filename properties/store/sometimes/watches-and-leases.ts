@@ -20,7 +20,8 @@ import { watchResumedElsewhere } from "./watch-resumed-elsewhere.ts";
 import { watchToldPreviousValue } from "./watch-told-previous-value.ts";
 
 /**
- * Situations that some run of a campaign must reach. Without them the properties of watches and leases prove little.
+ * The coverage goals for watches and leases, as `sometimes` properties that at least one run of a test campaign must
+ * reach. If no run gets into these situations, passing the checks of watches and leases proves little.
  */
 export const watchAndLeaseSituations: readonly StoreProperty[] = [
   compactedDeletionSeen,

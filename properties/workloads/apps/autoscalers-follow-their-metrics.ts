@@ -20,7 +20,10 @@ import { reportSync, syncsOf, updatedBy } from "./syncs.ts";
 const AUTOSCALERS = "horizontalpodautoscalers";
 const SECOND_US: Micros = 1_000_000;
 
-/** The longest `periodSeconds` that a scaling policy may have. */
+/**
+ * The longest `periodSeconds` that an autoscaler's scaling policy may have. Older changes of the replicas cannot affect
+ * any policy, so the property discards them.
+ */
 const PERIOD_MAX_US: Micros = 1800 * SECOND_US;
 
 interface Sample {

@@ -9,8 +9,9 @@ import { type Subjects, type Sync, syncsOf } from "./syncs.ts";
 import type { Owner } from "./view.ts";
 
 /**
- * Returns a monitor that calls the listener for each pod that a controller asks to create. Of the cached pods, the
- * listener is only given those that the sync had to count.
+ * Returns a monitor that calls the listener for each pod that the ReplicaSet or DaemonSet controller asks to create,
+ * with the pods that the controller knew of. Cached pods that appeared only after the sync had counted its pods are
+ * left out.
  *
  * @param listener also gets the ReplicaSet or DaemonSet as the sync read it. The cache may have a later version.
  */

@@ -2,7 +2,7 @@ import type { Micros } from "../../../models/kernel/index.ts";
 import type { Pod } from "../../../models/machinery/kinds/index.ts";
 import { conditionOf, isReady, microsOf } from "../../cluster/objects.ts";
 
-/** The numbers of a status, by their fields. */
+/** The pod counts in a workload's status, by field name, such as `readyReplicas`. */
 export type Counts = Readonly<Record<string, number>>;
 
 /** A wall-clock time so late that every ready pod is available by then. */

@@ -35,7 +35,7 @@ export interface Placement {
   readonly pods: readonly Pod[];
 }
 
-/** The placement of a DaemonSet on each node, by node name. */
+/** For each node name, whether that node should run a pod of a DaemonSet, and which of the set's pods it has. */
 export type Placements = ReadonlyMap<string, Placement>;
 
 export function placementsOf(set: DaemonSet, pods: readonly Pod[], view: View): Placements {
@@ -52,9 +52,9 @@ export function placementsOf(set: DaemonSet, pods: readonly Pod[], view: View): 
 }
 
 /**
- * Wraps a check of a DaemonSet's requests so that it gets the placements. They are built from the nodes at the given
- * moment, and the pods at either the start of the sync or that moment, because each part of a sync reads the pods again
- * (daemon_controller.go, getNodesToDaemonPods).
+ * Wraps a check of a DaemonSet's requests so that it also gets each node's eligibility and daemon pods (the
+ * placements). These are built from the currently cached nodes, and the pods cached either now or when the sync began,
+ * because each part of a sync reads the pods again (daemon_controller.go, getNodesToDaemonPods).
  */
 export function byPlacements(
   isConcerned: (request: ApiRequest) => boolean,
@@ -70,8 +70,8 @@ export function byPlacements(
 }
 
 /**
- * Returns a DaemonSet's pods at a moment of its sync. An orphan in the cache counts if the sync has adopted it, or has
- * seen it as its own at its start or at the moment `read`.
+ * Returns a DaemonSet's pods as the controller's cache shows them at one point of a sync. A pod that is an orphan there
+ * counts if the sync has adopted it, or has seen it as its own at its start or at the point `read`.
  */
 function podsAt(sync: Sync<DaemonSet>, { view }: Moment, read: Moment): readonly Pod[] {
   const claimed = new Set([...membersIn(sync, "pods"), ...membersIn(sync, "pods", read.view)].map(uidOf));
@@ -95,7 +95,10 @@ export function isSurplus(set: DaemonSet, placements: Placements, pod: Pod, upda
   return pods.slice(0, pods.indexOf(pod)).some((other) => isActive(other) && isOfItsSort(other));
 }
 
-/** The bounds of a rolling update. Percentages of the nodes that want a pod round up. */
+/**
+ * Returns the limits of a DaemonSet's rolling update as numbers of pods: `maxSurge` and `maxUnavailable`. Percentages
+ * refer to the nodes that should run a pod, and round up.
+ */
 export function updateBoundsOf({ spec }: DaemonSet, placements: Placements) {
   const wanted = count([...placements.values()], ({ eligibility }) => eligibility === "wanted");
   const isRolling = spec.updateStrategy?.type !== "OnDelete";

@@ -70,7 +70,7 @@ export function isScaling(deployment: Deployment, sets: readonly ReplicaSet[]): 
   );
 }
 
-/** Whether a set with replicas was scaled for another size of the Deployment. */
+/** Whether a Deployment's replicas have changed since one of its non-empty ReplicaSets was last scaled. */
 export function isResized(deployment: Deployment, sets: readonly ReplicaSet[]): boolean {
   const wanted = String(sizeOf(deployment));
   return sets.some(
@@ -78,7 +78,10 @@ export function isResized(deployment: Deployment, sets: readonly ReplicaSet[]): 
   );
 }
 
-/** The sizes that scaling gives to sets, by their names. Other sets stay as they are (deployment/sync.go, scale). */
+/**
+ * Returns the replicas that a Deployment's ReplicaSets should get, by name, when a sync only scales the Deployment
+ * instead of advancing a rollout. Sets that are not listed stay as they are (deployment/sync.go, scale).
+ */
 export function scaledSizes(deployment: Deployment, sets: readonly ReplicaSet[]): ReadonlyMap<string, number> {
   const wanted = sizeOf(deployment);
   const newSet = newSetOf(deployment, sets);
@@ -170,7 +173,7 @@ export function setsIn(sync: Sync<Deployment>): ReplicaSet[] {
 
 /** A request that creates a set or changes its size. */
 export interface Resize {
-  /** The sets as they are after the earlier requests of the sync. */
+  /** The Deployment's ReplicaSets just before this request, with the changes of the sync's earlier requests applied. */
   readonly sets: readonly ReplicaSet[];
   /** The ReplicaSet before the request, or undefined if the request creates it. */
   readonly before: ReplicaSet | undefined;

@@ -19,7 +19,10 @@ export const failedDaemonsBackOff: ClusterProperty = {
   source: "kubernetes pkg/controller/daemon/daemon_controller.go, podsShouldBeOnNode, failedPodsBackoff",
   monitor(context) {
     const syncs = syncsOf(context);
-    /** By leader, set, generation and node: when the sync with the last deletion began, and the backoff after it. */
+    /**
+     * For each leader, DaemonSet, generation and node: when the sync that last deleted a failed pod there began, and
+     * how long the controller must wait before it deletes the next one.
+     */
     const backoffs = new Map<string, { readonly sinceUs: Micros; readonly us: Micros }>();
     syncs.listen("daemonset", (sync, request) => {
       const name = request && deletedBy(request, "pods");

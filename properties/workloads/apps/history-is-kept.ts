@@ -80,14 +80,20 @@ function hasChanged({ exchanges }: Sync, resource: ResourceName, { metadata: { n
   );
 }
 
-/** The sets of a sync that count for the history limit. */
+/**
+ * Returns the ReplicaSets that count against a Deployment's `revisionHistoryLimit` in a sync: all except the new one
+ * and those that are being deleted.
+ */
 function oldSetsIn(sync: Sync<Deployment>): ReplicaSet[] {
   const sets = setsIn(sync);
   const newSet = newSetOf(sync.owner, sets);
   return sets.filter((set) => set !== newSet && !isDeleting(set));
 }
 
-/** Names an unused set beyond the history limit that a sync has not deleted. */
+/**
+ * Returns the name of an old, empty ReplicaSet beyond the Deployment's `revisionHistoryLimit` that a sync should have
+ * deleted and has not, or undefined.
+ */
 function setLeft(sync: Sync<Deployment>): string | undefined {
   const old = oldSetsIn(sync);
   const { revisionHistoryLimit = 10 } = sync.owner.spec;

@@ -28,10 +28,13 @@ export interface Idle<O extends KubeObject> {
   readonly latest: Sync | undefined;
 }
 
-/** The minimum interval between two checks of a controller manager. */
+/** The minimum interval between two checks of whether a controller is idle although it has work left. */
 const EVERY_US: Micros = 300_000;
 
-/** How much later than planned a timer may be set. */
+/**
+ * The tolerance for the timer that a controller sets to sync again when a pod becomes available. The timer may be set
+ * for this much later than the exact time.
+ */
 const TIMER_SLACK_US: Micros = 500_000;
 
 /**

@@ -39,7 +39,10 @@ function ofNewPods<O extends KubeObject>(whatIsWrong: (sync: Sync<O>, pod: Pod) 
   };
 }
 
-/** The first part in which a pod differs from a template, apart from the fields that its controller sets. */
+/**
+ * Returns the name of the first part in which a pod differs from its owner's template (owner, labels, annotations,
+ * finalizers or a spec field), or null. The spec fields in `set` are ignored, because the controller sets them.
+ */
 function difference(owner: KubeObject, template: PodTemplateSpec, pod: Pod, set: readonly (keyof PodSpec)[]) {
   const { labels = {}, annotations, finalizers } = template.metadata ?? {};
   const controller = controllerOf(pod);

@@ -32,7 +32,10 @@ function checkRequest(sync: Sync<ReplicaSet>, request: ApiRequest): string | nul
   return active.some(({ metadata }) => metadata.name === deleted) ? null : `${does}, which is no active pod of the set`;
 }
 
-/** Whether the next creation of a sync would begin another batch (of 1, 2, 4, …) after one with a failure. */
+/**
+ * Whether a sync's next pod creation would begin another slow-start batch (of 1, 2, 4, … pods) although a creation in
+ * an earlier batch has failed. The controller must stop instead.
+ */
 export function afterFailedBatch({ exchanges }: Sync): boolean {
   const creations = exchanges.filter(({ request }) => createdBy(request, "pods") !== null);
   const failed = creations.findIndex(({ response }) => !isSuccess(response) && !isNamespaceTerminating(response));

@@ -35,7 +35,9 @@ export function updateRevisionOf(owner: Versioned, revisions: readonly Controlle
   return oldestFirst(revisions).findLast((revision) => same(templateIn(revision), owner.spec.template));
 }
 
-/** The revisions with which a sync began. */
+/**
+ * Returns the ControllerRevisions of a StatefulSet or DaemonSet as the controller's cache had them when a sync began.
+ */
 export function revisionsIn({ owner, moments }: Sync<Versioned>): ControllerRevision[] {
   return moments[0]!.view.membersOf(REVISIONS, owner);
 }
@@ -73,7 +75,10 @@ export function unlessClaimingRevisions<O extends Versioned>(checkRequest: Reque
   return (sync, request, moment) => (claimsRevisions(sync) ? null : checkRequest(sync, request, moment));
 }
 
-/** The old revisions that no pod has, the oldest first, and how many of them are beyond the history limit. */
+/**
+ * Returns the old ControllerRevisions of a StatefulSet or DaemonSet that no pod uses, oldest first, and the number by
+ * which its history exceeds `revisionHistoryLimit`.
+ */
 export function historyOf(owner: Versioned, revisions: readonly ControllerRevision[], pods: readonly Pod[]) {
   const current = owner.kind === "StatefulSet" ? owner.status?.currentRevision : undefined;
   const old = oldestFirst(revisions).filter((one) => !same(templateIn(one), owner.spec.template));

@@ -80,8 +80,8 @@ export function readySince({ status }: Pod): string | undefined {
 }
 
 /**
- * Returns the logarithmic class of a timestamp's age: ages in nanoseconds with the same number of binary digits count
- * as equal. A missing time ranks first.
+ * Returns a rank for a timestamp's age on a logarithmic scale, as used to order pods for a ReplicaSet's scale-down.
+ * Ages in nanoseconds with the same number of binary digits count as equal. A missing time ranks first.
  */
 function ageClass(time: string | undefined, wall: Micros): number {
   if (time === undefined) return -1;

@@ -53,7 +53,10 @@ export interface Exchange {
   readonly response: ApiResponse | null;
 }
 
-/** A sync that makes at least one request. */
+/**
+ * The record of one pass of a workload controller over a key from its work queue: its requests, their responses, and
+ * its caches along the way. Only passes that make at least one request are recorded.
+ */
 export interface Sync<O extends KubeObject = KubeObject> {
   readonly process: ClusterProcess;
   /**
@@ -65,7 +68,10 @@ export interface Sync<O extends KubeObject = KubeObject> {
   readonly config: unknown;
   /** The object being synced, as the cache had it when the sync began. */
   readonly owner: O;
-  /** The moments of the sync: its beginning, and then one after each exchange of a request and a response. */
+  /**
+   * Snapshots of the controller's caches and clocks during the sync: one at its beginning, and one after each request
+   * has got its response.
+   */
   readonly moments: Moment[];
   readonly exchanges: Exchange[];
 }
@@ -141,19 +147,20 @@ class Syncs {
 }
 
 /**
- * Returns the record of syncs that all monitors of a run share. A monitor that uses it must be wrapped by its `feed`.
+ * Returns the record of the workload controllers' syncs, which all monitors of a run share. A monitor that uses it must
+ * be wrapped by the record's `feed`, which passes it the run's events.
  */
 export const syncsOf: (context: ClusterContext) => Syncs = sharedByRun(() => new Syncs());
 
 /**
- * Describes what is wrong with a request if the controller decided on it at this moment, as in "deletes pod a, but …".
- * Returns null if the request is justified.
+ * A check of one request of a controller, given a snapshot (`moment`) of the caches and clocks from which it may have
+ * decided. Describes what is wrong, as in "deletes pod a, but …", or returns null if the request is justified.
  */
 export type RequestCheck<O extends KubeObject> = (sync: Sync<O>, request: ApiRequest, moment: Moment) => string | null;
 
 /**
- * Returns a monitor that reports a violation if a controller sends a request that is not justified at any moment of its
- * sync.
+ * Returns a monitor that checks each request of a controller against every snapshot of its caches taken during that
+ * sync, and reports a violation if none of them justifies the request.
  */
 export function checkRequests(
   context: ClusterContext,

@@ -117,7 +117,10 @@ export class SyncStory {
     return this;
   }
 
-  /** The violation without the names of the object and of the process. */
+  /**
+   * The message of the first violation, without its prefix that names the object and the controller manager. Null if
+   * nothing was violated.
+   */
   get violated(): string | null {
     return (
       this.#harness.violated?.replace(/^.*controller-manager-1 (has no more work planned for \S+ \S+ but )?/, "") ??
@@ -181,7 +184,10 @@ export function webRevision(kind: string, version: number): Loose {
   });
 }
 
-/** The pod `web-<index>` of a revision. */
+/**
+ * Creates the test pod `web-<index>` on `node-<index>`. It is owned by the workload `web` of the given kind, and
+ * labelled with the revision `version`.
+ */
 export function webPod(kind: string, index: number, version = 2, more: Loose = {}): Loose {
   const labels = {
     ...LABELS,

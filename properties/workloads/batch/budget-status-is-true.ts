@@ -71,8 +71,8 @@ function violationOfWrite(written: PodDisruptionBudget, cached: PodDisruptionBud
 }
 
 /**
- * Describes an error in the parts of a budget's status that follow from its pods, the evictions recorded in `cached`,
- * and the time. Returns null if there is none.
+ * Describes an error in a PodDisruptionBudget's `observedGeneration`, `disruptedPods` or `currentHealthy`, or returns
+ * null. The right values follow from its pods, the time, and the evictions recorded in the controller's copy `cached`.
  */
 function violationOfPods(
   { status }: PodDisruptionBudget,

@@ -61,7 +61,10 @@ export function isTooLate({ spec }: CronJob, at: Micros, wall: Micros): boolean 
   return wall - at > (spec.startingDeadlineSeconds ?? Infinity) * 1_000_000;
 }
 
-/** The finished Jobs beyond the history limits: those that started first. */
+/**
+ * Returns the finished Jobs of a CronJob that exceed its history limits for successful and failed Jobs, and so must be
+ * deleted. The Jobs that started first are chosen.
+ */
 export function beyondHistory(cron: CronJob, jobs: readonly Job[]): readonly Job[] {
   const { successfulJobsHistoryLimit = 3, failedJobsHistoryLimit = 1 } = cron.spec;
   const startOf = ({ status }: Job) => (status?.startTime === undefined ? Infinity : microsOf(status.startTime));
@@ -82,7 +85,10 @@ export function lastSuccessOf(cron: CronJob, jobs: readonly Job[]): string {
   return [cron.status?.lastSuccessfulTime ?? "", ...times].sort().at(-1)!;
 }
 
-/** Whether a sync has evidence that an active Job no longer runs. */
+/**
+ * Whether a CronJob's sync has learned, from its cache or an API response, that a Job in the status's `active` list has
+ * finished or is gone.
+ */
 export function isOver({ exchanges }: Sync, { name, uid }: ActiveJob): boolean {
   const hasFinished = (job: Job) => job.metadata.uid === uid && finalConditionOf(job) !== undefined;
   return exchanges.some((exchange) => {

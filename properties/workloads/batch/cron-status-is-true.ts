@@ -45,7 +45,10 @@ function violationOf(sync: Sync, cron: CronJob, { status = {} }: CronJob): strin
   return microsOf(lastScheduleTime ?? "") === run.at ? null : `writes ${lastScheduleTime} for a run of another time`;
 }
 
-/** The Job that a sync has created, or has found to be its own when its name was taken. */
+/**
+ * Returns the UID and scheduled time of the Job that a CronJob's sync has created, or has found to belong to this
+ * CronJob when the name was already taken. Otherwise returns null.
+ */
 function runOf({ exchanges }: Sync, cron: CronJob) {
   const creation = exchanges.findIndex(({ request }) => request.verb === "create");
   const request = exchanges[creation]?.request;

@@ -13,12 +13,13 @@ import { type Exchange, failsWith, isAccepted, isBusy, type Leader, type Sync, s
 const GRACE_US: Micros = 2_000_000;
 
 /**
- * The number of polls for which an expected action must also stay undone before that is a violation. A paused process
- * loses time, but not polls.
+ * The number of periodic checks at which a controller must have left an expected action undone before that is a
+ * violation. This applies in addition to the time limit, because time passes while a process is paused, but no checks
+ * happen.
  */
 const GRACE_POLLS = 4;
 
-/** The state of a leading controller manager at one poll. */
+/** The state of a leading controller manager at one of the periodic checks for work that it has left undone. */
 export interface Poll {
   readonly leader: Leader;
   readonly view: View;
@@ -57,7 +58,11 @@ export function watchExpectedActions(
   const waitingOf = new Map<Leader, ReadonlyMap<string, Waiting>>();
   const isFresh = (view: View) =>
     resources.every((resource) => Number(view.informer(resource)?.resourceVersion) >= ledger.lastRevision(resource));
-  /** Syncs that had no reason to fail, with the number of failures of their key after them. */
+  /**
+   * The syncs that had no reason to fail: their caches were up to date, and each request succeeded or only found its
+   * object gone or already created. Each maps to its key's failure count afterwards. A retry of such a sync would fail
+   * in the same way, and so excuses no delay.
+   */
   const undisturbed = new WeakMap<Sync, number | undefined>();
   const retriesInVain = ({ dirty, processing, failures }: WorkQueue, key: string, sync: Sync | undefined) =>
     sync !== undefined &&
@@ -103,12 +108,18 @@ function isAnswered(exchange: Exchange): boolean {
   return isAccepted(exchange) || failsWith(exchange, exchange.request.verb === "create" ? "AlreadyExists" : "NotFound");
 }
 
-/** Whether an informer has listed since a sync began, and so may have skipped the events that the sync caused. */
+/**
+ * Whether one of the controller manager's informers has relisted since a sync began. A relist may skip the watch events
+ * that the sync's writes caused.
+ */
 export function mayHaveMissedEvents(sync: Sync | undefined): boolean {
   return sync !== undefined && sync.leader.lists > sync.lists;
 }
 
-/** Whether the API refused a creation of a sync for a reason after which controllers do not retry. */
+/**
+ * Whether the API refused one of a sync's create requests with AlreadyExists or NamespaceTerminating, after which
+ * controllers do not retry.
+ */
 export function wasRefused(sync: Sync | undefined): boolean {
   return (sync?.exchanges ?? []).some(
     (one) =>

@@ -86,7 +86,10 @@ export class JobFacts {
     return this.succeeded >= (this.job.spec.completions ?? 1);
   }
 
-  /** The lowest indexes that need a pod, as many as pods are missing. */
+  /**
+   * The completion indexes for which an indexed Job should create pods next: the lowest ones that have not finished and
+   * have no pod, at most one for each missing pod.
+   */
   get nextIndexes(): readonly number[] {
     const holders = [...this.active, ...(this.waitsForTerminating ? this.terminating : [])];
     const held = new Set(holders.map((pod) => this.indexOf(pod)));
@@ -106,7 +109,10 @@ export class JobFacts {
     return phaseOf(pod) === "Failed" || (!this.waitsForTerminating && isDeleting(pod) && !hasSucceeded(pod));
   }
 
-  /** Whether a failure of the pod counts against the limits. */
+  /**
+   * Whether a pod's failure counts against the Job's backoff limits, which it does unless the pod failure policy
+   * ignores it.
+   */
   counts(pod: Pod): boolean {
     return this.#actionFor(pod) !== "Ignore";
   }
@@ -210,7 +216,10 @@ export function numberIn(pod: Pod, annotation: string): number {
   return Number(pod.metadata.annotations?.[annotation] ?? 0);
 }
 
-/** The pods that a status has counted, or listed to be counted. */
+/**
+ * Returns the number of succeeded or failed pods in a Job's status, including those that are still listed in
+ * `uncountedTerminatedPods`.
+ */
 export function totalOf({ status }: Job, outcome: "succeeded" | "failed"): number {
   return (status?.[outcome] ?? 0) + (status?.uncountedTerminatedPods?.[outcome]?.length ?? 0);
 }

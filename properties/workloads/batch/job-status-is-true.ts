@@ -35,7 +35,10 @@ function violationOfPods(jobSync: JobSync, { status = {} }: Job): string | null 
   return wrong === undefined ? null : `${status[wrong] ?? 0} ${wrong} pods, but knows of ${right[wrong]}`;
 }
 
-/** Whether the sync has deleted an active pod, or found it gone when it began to. */
+/**
+ * Whether a Job's sync has deleted an active pod, or has found it already gone when it tried to remove its finalizer or
+ * delete it.
+ */
 function wasRemoved({ sync, facts, ending }: JobSync, pod: Pod): boolean {
   const first = sync.exchanges.find((one) => podUntracked(facts, one) === pod);
   if (ending === null && !isDeleting(facts.job) && first !== undefined && isNotFound(first)) return true;

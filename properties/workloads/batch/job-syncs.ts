@@ -26,7 +26,10 @@ export interface JobSync {
   readonly view: View;
   readonly facts: JobFacts;
   readonly ending: Ending | null;
-  /** The Job's streak of pod failures as the leader has seen it, or null if that is unknown. */
+  /**
+   * The number of the Job's pod failures since the last success, and the time of the last one, as the leading
+   * controller manager has seen them. They determine the backoff. Null if unknown.
+   */
   readonly streak: Streak | null;
 }
 
@@ -55,8 +58,8 @@ class JobSyncs {
   }
 
   /**
-   * The monitor of a property that checks each request. A sync that adopts or releases pods is not checked, because its
-   * caches do not show which pods it owns; the next one is.
+   * Returns a monitor that applies `checkRequest` to each request of the Job controller. A sync that adopts or releases
+   * pods is not checked, because its caches do not show which pods it owns; the next sync is.
    */
   checkExchanges(context: ClusterContext, checkRequest: RequestCheck): Monitor<ClusterTypes> {
     this.#checks.push((jobSync, exchange) => {
@@ -72,7 +75,10 @@ class JobSyncs {
     return this.#latest.get(`${manager} ${key}`);
   }
 
-  /** Returns the facts about a Job and its streak of pod failures, according to a leader's caches. */
+  /**
+   * Returns what a leading controller manager can derive about a Job from its caches: the state of the Job and its
+   * pods, and the consecutive pod failures that determine the backoff.
+   */
   factsOf(leader: Leader, view: View, job: Job): Pick<JobSync, "facts" | "streak"> {
     const { released, streak } = this.#memoryOf(leader, job);
     const informer = view.informer("pods");

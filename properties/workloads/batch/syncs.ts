@@ -47,7 +47,7 @@ export class View {
   }
 }
 
-/** A request of a sync. */
+/** One API request that a controller made during a sync, with its caches at that time and the response. */
 export interface Exchange {
   readonly request: ApiRequest;
   readonly view: View;
@@ -61,7 +61,10 @@ export interface Sync {
   readonly key: string;
   /** The sync's requests with their responses, in order. There is at least one. */
   readonly exchanges: Exchange[];
-  /** The value of {@link Leader.lists} when the sync began. */
+  /**
+   * The number of lists that the manager's informers had received when the sync began ({@link Leader.lists}). A higher
+   * number later means that a relist may have skipped events.
+   */
   readonly lists: number;
 }
 
@@ -175,7 +178,10 @@ class Syncs {
   }
 }
 
-/** The calls of the controller in a slot that one state has and the other has not, with their keys. */
+/**
+ * Returns the API calls of one controller that are pending in the manager's state `one` but not in `other`, each with
+ * its work queue key. `at` is the controller's index in the manager.
+ */
 function callsOnlyIn(one: ControllerManagerState, other: ControllerManagerState, at: number) {
   const calls: [key: string, call: PendingCall][] = [];
   for (const [id, call] of mapEntries(one.api.calls)) {
@@ -194,7 +200,10 @@ function hasTag({ api }: ControllerManagerState, tag: unknown): boolean {
   return false;
 }
 
-/** The sync that makes a request in this step. It is a new one if the step has taken the key from the queue. */
+/**
+ * Returns the record of the sync to which a controller's request in this step belongs. Starts a new record if the step
+ * has taken the key from the work queue.
+ */
 function syncOf(leader: Leader, key: string, before: ControllerSlot, after: ControllerSlot): Sync {
   const isTakenAgain = mapHas(before.queue.dirty, key) && !mapHas(after.queue.dirty, key);
   const name = `${after.name} ${key}`;
@@ -210,7 +219,10 @@ export function isBusy({ dirty, processing, failures }: WorkQueue, key: string):
   return mapHas(dirty, key) || mapHas(processing, key) || mapHas(failures, key);
 }
 
-/** Returns the record of syncs that all monitors of a run share. */
+/**
+ * Returns the tracker of the batch controllers' syncs, with their requests, responses and caches. All monitors of a run
+ * share it.
+ */
 export const syncsOf: (context: ClusterContext) => Syncs = sharedByRun((context) => new Syncs(context));
 
 /** The object with which a request was answered, or null. */

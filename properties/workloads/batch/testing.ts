@@ -107,7 +107,7 @@ export class SyncStory {
     return this.#step();
   }
 
-  /** Time passes, with a step in each second. */
+  /** Advances time by this many seconds, and lets the controller manager take a step in each second. */
   idles(seconds: number): this {
     for (let i = 0; i < seconds; i++) {
       this.harness.after(1);

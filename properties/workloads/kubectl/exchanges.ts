@@ -24,8 +24,8 @@ export function refusalIn({ response }: Exchange): string | null {
 }
 
 /**
- * Returns the object that these requests read last, and the result of applying the last request to it, without the
- * server's own changes.
+ * Reconstructs the edit that a kubectl command has made from its API requests. Returns the object that the command read
+ * last, and the result of applying its last request to that object, without the server's own changes.
  */
 export function editOf<O extends KubeObject>(exchanges: readonly Exchange[]): { read?: O; result?: O } {
   const read = objectIn(exchanges.findLast(({ request }) => request.verb === "get")) as O | undefined;

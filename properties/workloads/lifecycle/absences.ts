@@ -18,7 +18,10 @@ export class Absences {
   readonly #missingSince = new Map<string, Micros>();
   /** The total time for which the controller has been idle since its manager became the leader. */
   #idleUs: Micros = 0;
-  /** The value of `#idleUs` when the informer began to show each node. */
+  /**
+   * For each node, the controller's total idle time (`#idleUs`) when its informer began to show the node. The
+   * difference from the current total is how long it has been idle since it could see the node.
+   */
   readonly #shownAt = new Map<string, Micros>();
 
   /** @param forgetsAfterUs how long an idle controller may take to notice that a missing node is back */

@@ -114,7 +114,11 @@ function isOutOfService(node: Node): boolean {
   return taintsOf(node).some(({ key }) => key === OUT_OF_SERVICE_TAINT);
 }
 
-/** How long a volume that no pod needs must stay attached. */
+/**
+ * Returns how long the attach-detach controller must wait before it detaches a volume that no pod needs: not at all if
+ * it is unmounted or the node is out of service, forever while a ready node has it mounted, and otherwise until the
+ * unmount timeout.
+ */
 function detachWaitOf(session: LeaderSession, { spec }: VolumeAttachment): Micros {
   const node = session.views.get<Node>("nodes", spec.nodeName);
   if (node === undefined) return unmountUsOf(session);

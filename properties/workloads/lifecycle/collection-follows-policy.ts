@@ -104,7 +104,10 @@ function policiesFor(session: LeaderSession, item: KubeObject, isAwaited: boolea
   return unchangedDependents(session, sync.views, uidOf(item)).length > 0 ? ["Foreground"] : ["Foreground", own];
 }
 
-/** The dependents that the informers showed, and that are still stored in this version. */
+/**
+ * Returns the dependents of an owner that the given informer contents show, and that have not changed in the store
+ * since.
+ */
 function unchangedDependents({ ledger }: LeaderSession, views: Views, owner: Uid): readonly KubeObject[] {
   return dependentsIn(views, owner).filter((one) => ledger.byUid(uidOf(one))?.revision === versionOf(one));
 }

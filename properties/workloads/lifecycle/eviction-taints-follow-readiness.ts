@@ -47,7 +47,10 @@ export const evictionTaintsFollowReadiness: ClusterProperty = {
      */
     let seen: readonly string[] = [];
     const idOf = (node: Node) => JSON.stringify([node.metadata.uid, taintsOf(node).filter(evicts)]);
-    /** By zone: how many nodes have left it that may still be in its queue. */
+    /**
+     * For each zone, how many possibly unready nodes have been deleted from it or moved to another zone. They may still
+     * be in the node lifecycle controller's rate-limited queue for tainting that zone's nodes.
+     */
     const departed = new Map<string, number>();
     session.onSeen<Node>("nodes", (name, before, after) => {
       if (before === undefined || (after !== undefined && zoneOf(after) === zoneOf(before))) return;
@@ -93,7 +96,10 @@ function reducedIntervalOf(session: LeaderSession, size: number): Micros {
     : Number.POSITIVE_INFINITY;
 }
 
-/** The sizes that a zone may have had when it became partially disrupted, beside its present one. */
+/**
+ * A function that returns the node counts that a zone may have had when it became partially disrupted, besides its
+ * present one. The zone's eviction rate depends on its size at that time.
+ */
 type SizesOf = (zone: string) => readonly number[];
 
 /**
@@ -147,8 +153,8 @@ function partialDisruptionLimit(
 }
 
 /**
- * Yields the taints that are expected of the controller: in each zone with nodes that wait for their taint, one of
- * those nodes must get it.
+ * Yields the NoExecute taints that the node lifecycle controller is expected to add next. In each zone with unready
+ * nodes that wait for their taint, one of those nodes must get it.
  */
 function* taintsDue(
   session: LeaderSession,

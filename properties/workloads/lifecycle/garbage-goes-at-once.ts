@@ -31,8 +31,9 @@ export const garbageGoesAtOnce: ClusterProperty = {
     "kubernetes concepts, Garbage Collection, Cascading deletion; pkg/controller/garbagecollector/graph_builder.go, processGraphChanges",
   monitor: eachSession((session) => {
     /**
-     * For each owner UID, the contents of the informers before the list or the events in which the owner's foreground
-     * deletion began.
+     * For each owner in foreground deletion, by UID, the contents of the informers just before they showed that this
+     * deletion had begun. The garbage collector must delete the dependents in there at once; later ones may stay until
+     * the owner is gone.
      */
     const waiting = new Map<Uid, Views>();
     session.onSeen("*", (_key, before, after) => {

@@ -47,13 +47,16 @@ export class LeaderSession {
   /** The contents of the informers before their last change. */
   earlierViews = this.views;
   nowUs: Micros;
-  /** Like {@link nowUs}, but it stands still while the process is paused. Delays are measured by it. */
+  /**
+   * The controller manager's monotonic time, excluding the periods in which its process was paused (unlike
+   * {@link nowUs}). Delays of controllers are measured by it.
+   */
   awakeUs: Micros = 0;
   /** The context of the property that is setting up its listeners. */
   #context: ClusterContext;
   readonly #process: ClusterProcess;
   #state: ControllerManagerState;
-  /** The `pausedUs` of the process at its last step. */
+  /** The total time for which the controller manager's process had been paused, as of its last step. */
   #pausedUs: Micros;
   /** The syncs that wait for an answer, by controller and key. */
   readonly #syncs = new Map<string, Sync>();
@@ -91,7 +94,10 @@ export class LeaderSession {
     return slot?.started === true && slot.tasks.size === 0 && slot.queue.failures.size === 0;
   }
 
-  /** When a request of a controller last failed, by {@link awakeUs}. */
+  /**
+   * When a request of a controller last failed, by the manager's clock without the periods in which it was paused
+   * ({@link awakeUs}).
+   */
   failedAt(controller: string): Micros {
     return this.#failedAt.get(controller) ?? 0;
   }
@@ -104,7 +110,10 @@ export class LeaderSession {
     this.#seen.set(resource, [...(this.#seen.get(resource) ?? []), listener as Seen<KubeObject>]);
   }
 
-  /** The listener is called in each step, after those of {@link onSeen}, and before requests are checked. */
+  /**
+   * Registers a listener that is called in each step of the controller manager, after the listeners for informer
+   * changes ({@link onSeen}), and before the step's requests are checked.
+   */
   onStep(listener: () => void): void {
     this.#stepped.push(listener);
   }
@@ -119,7 +128,10 @@ export class LeaderSession {
     this.#checks.set(controller, [...(this.#checks.get(controller) ?? []), check]);
   }
 
-  /** Lets a property set up its listeners. */
+  /**
+   * Attaches a property to this period of a controller manager's leadership, by calling the property's `watch` function
+   * so that it can register its listeners.
+   */
   watch({ context, watch }: Watcher): void {
     this.#context = context;
     watch(this);

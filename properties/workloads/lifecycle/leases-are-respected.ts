@@ -6,7 +6,7 @@ import type { Lease } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterInput, ClusterProcess, ClusterProperty } from "../../cluster/cluster-property.ts";
 import { same } from "../../cluster/objects.ts";
 
-/** The state of a controller manager or a scheduler. */
+/** The parts of a controller manager's or scheduler's state that the leader election check reads. */
 interface Candidate {
   readonly api: ApiState;
   readonly election: ElectionState;
@@ -68,7 +68,10 @@ export const leasesAreRespected: ClusterProperty = {
   },
 };
 
-/** Reads a step, and remembers the lease that it has brought. */
+/**
+ * Extracts the leader election events from one step of a candidate: its lease request that was answered, its next one,
+ * and whether it leads before and after. Also records in `memory` the lease that the step has received.
+ */
 function stepOf(
   config: ElectionConfig,
   before: Candidate,

@@ -124,7 +124,10 @@ function finalizersOf(objects: readonly KubeObject[]): readonly string[] {
   return objects.flatMap(({ metadata }) => metadata.finalizers ?? []);
 }
 
-/** The type of each condition, whether it holds, and its reason (deletion/status_condition_utils.go). */
+/**
+ * Returns the conditions that a terminating namespace should have, given the objects left in it and whether a deletion
+ * has failed. Each comes as its type, whether it holds, and its reason (deletion/status_condition_utils.go).
+ */
 function conditionsFor(left: readonly KubeObject[], hasFailed: boolean) {
   const [remains, isHeld] = [left.length > 0, finalizersOf(left).length > 0];
   return [

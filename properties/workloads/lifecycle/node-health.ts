@@ -15,18 +15,25 @@ const NEVER: Micros = Number.NEGATIVE_INFINITY;
 /** The observed health of one node. */
 interface Health {
   node: Node;
-  /** The time of the last heartbeat that the controller must have counted, by the `nowUs` of the current leadership. */
+  /**
+   * The time of the node's last heartbeat that the node lifecycle controller must have counted, by the leading
+   * controller manager's own clock.
+   */
   signAt: Micros;
   /** The number of times the node's status heartbeat or its lease has changed. */
   signs: number;
   /** The latest renewTime of the node's lease. */
   renewTime: string;
-  /** Until when the node had each readiness, by the `awakeUs` of the current leadership. */
+  /**
+   * For each status of the Ready condition, until when the node had it. Times use the leading controller manager's
+   * clock, without the periods in which it was paused.
+   */
   readonly until: Partial<Record<Readiness, Micros>>;
   hasMoved: boolean;
   /**
-   * When the controller's periodic check last found the node silent, by the `awakeUs` of the current leadership, and
-   * the value of `signs` at that time.
+   * When the node lifecycle controller's periodic check last found the node without recent heartbeats, and how many
+   * heartbeats (`signs`) had been seen by then. The time uses the manager's clock, without the periods in which it was
+   * paused.
    */
   foundSilent?: { readonly atUs: Micros; readonly signs: number };
 }
@@ -50,7 +57,10 @@ export function isCounted({ metadata }: Node): boolean {
  */
 export class NodeHealth {
   readonly periodUs: Micros;
-  /** Counts the changes of readiness, and of the nodes of any zone. */
+  /**
+   * A counter that grows whenever a node's readiness or the set of nodes in any zone changes. Checks compare it to find
+   * out whether the health of nodes has stayed the same.
+   */
   changes = 0;
   readonly #session: LeaderSession;
   readonly #nodes = new Map<string, Health>();
@@ -122,7 +132,10 @@ export class NodeHealth {
     return readinessOf(node!) === "Unknown" || this.#session.awakeUs - foundSilent.atUs < this.periodUs;
   }
 
-  /** Whether the controller must know the present nodes of all zones, and has never seen this node in another. */
+  /**
+   * Whether the node lifecycle controller must know which nodes are in which zone, because none was added, removed or
+   * moved recently, and this node has never changed its zone.
+   */
   knowsZones(name: string): boolean {
     return !this.#isRecent(this.#regroupedAt) && this.#nodes.get(name)?.hasMoved === false;
   }

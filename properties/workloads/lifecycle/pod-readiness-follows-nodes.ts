@@ -52,7 +52,10 @@ const STATES: readonly Readiness[] = ["True", "False", "Unknown", "none"];
  * pods as not ready.
  */
 function followCauses(session: LeaderSession, health: NodeHealth): (node: string) => boolean {
-  /** By node: when it last got a pod, or was new. */
+  /**
+   * For each node, when the informers last showed a pod newly bound to it, or the node itself as new. Either may make
+   * the node lifecycle controller mark the node's pods as not ready.
+   */
   const changedAt = new Map<string, Micros>();
   session.onSeen<Pod>("pods", (_key, before, after) => {
     const nodeName = after?.spec.nodeName;

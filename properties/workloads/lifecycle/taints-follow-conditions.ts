@@ -18,7 +18,10 @@ import { versionOf } from "./views.ts";
 
 const hasCondition = (type: string) => (node: Node) => isTrue(node.status?.conditions, type);
 
-/** By the key of a NoSchedule taint: whether a node must have it. */
+/**
+ * Maps the key of each NoSchedule taint that the node lifecycle controller manages to a function that says whether a
+ * node must have that taint.
+ */
 const IS_DUE: ReadonlyMap<string, (node: Node) => boolean> = new Map([
   [NOT_READY_TAINT, (node: Node) => readinessOf(node) === "False"],
   [UNREACHABLE_TAINT, (node: Node) => readinessOf(node) === "Unknown"],

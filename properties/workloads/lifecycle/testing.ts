@@ -92,7 +92,7 @@ export class TermStory {
     return this.asks("list", objectOf("Pod", ""), { resource, namespace }, { kind: "list", items });
   }
 
-  /** Time passes, and the controller has no open request. */
+  /** Advances the test's time by this many seconds, during which the controller has no request in progress. */
   after(seconds: number): this {
     this.#calls = emptyOrderedMap();
     this.#pass(seconds);
@@ -108,7 +108,10 @@ export class TermStory {
     return this;
   }
 
-  /** The answer to the last request takes some time. */
+  /**
+   * Advances the test's time by this many seconds, while the controller still waits for the response to its last
+   * request.
+   */
   waits(seconds: number): this {
     const answer = this.#answer;
     this.#answer = null;

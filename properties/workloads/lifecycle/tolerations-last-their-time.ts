@@ -15,7 +15,10 @@ const CONTROLLER = "taint-eviction";
 /** An uninterrupted period in which a pod has been under NoExecute taints that it does not tolerate indefinitely. */
 interface Exposure {
   readonly sinceUs: Micros;
-  /** The shortest toleration that has applied in this time. */
+  /**
+   * The shortest `tolerationSeconds`, in microseconds, that has applied to the pod during this period under NoExecute
+   * taints.
+   */
   readonly shortestUs: Micros;
 }
 

@@ -50,8 +50,9 @@ export const volumesAreReclaimedByPolicy: ClusterProperty = {
 };
 
 /**
- * Classifies a volume by its relation to the claim that its `claimRef` names. `surplus` means that this claim has
- * another volume.
+ * Classifies a volume by the claim that its `claimRef` names. `free`: it names no claim's UID. `binding`: the claim
+ * names no volume yet. `bound`: the claim names this one. `surplus`: the claim has another volume. `abandoned`: the
+ * claim is gone, or has another volume while this one was provisioned dynamically and is to be deleted.
  */
 function roleOf(volume: Volume, claim: Claim | undefined): "free" | "abandoned" | "binding" | "bound" | "surplus" {
   if (claimUidOf(volume) === "") return "free";
@@ -82,7 +83,10 @@ function volumeDue(views: Views, volume: Volume): string | null {
     : null;
 }
 
-/** The role of a volume, by the last version of its claim that the sync knows. */
+/**
+ * Classifies a PersistentVolume as free, binding, bound, surplus or abandoned (see {@link roleOf}), using the latest
+ * version of its claim that the controller's sync knows.
+ */
 function knownRoleOf(volume: Volume, sync: Sync): ReturnType<typeof roleOf> {
   const isGone = isMissing(sync.answerTo("get", CLAIMS, claimKeyOf(volume)));
   return roleOf(volume, isGone ? undefined : sync.known<Claim>(CLAIMS, claimKeyOf(volume)));

@@ -298,15 +298,24 @@ const SITUATIONS: readonly Situation[] = [
   },
 ];
 
-/** Situations that need a coincidence which random faults seldom cause. A scenario reaches them; campaigns need not. */
+/**
+ * The IDs of the coverage goals (situations) that need a coincidence which random faults seldom cause. A fixed scenario
+ * reaches them; campaigns of random runs need not.
+ */
 export const RARE: readonly string[] = ["workloads/sometimes/delete-hit-another-uid"];
 
-/** The situations of controllers and their objects that a campaign must reach. */
+/**
+ * The coverage goals for controllers and their objects, as `sometimes` properties. At least one run of a test campaign
+ * must reach each of them.
+ */
 export const workloadSituations: readonly ClusterProperty[] = SITUATIONS.filter(({ id }) => !RARE.includes(id)).map(
   sometimes,
 );
 
-/** The `sometimes` properties for the situations in {@link RARE}. */
+/**
+ * The `sometimes` properties (coverage goals) that random faults seldom reach, and that are therefore left to fixed
+ * scenarios. {@link RARE} lists their IDs.
+ */
 export const rareSituations: readonly ClusterProperty[] = SITUATIONS.filter(({ id }) => RARE.includes(id)).map(
   sometimes,
 );

@@ -29,7 +29,10 @@ const FLOOD = { min: 105, max: 130 };
  * requests.
  */
 const CLIENT_BURST = { min: 11, max: 16 };
-/** The maximum number of arrival groups in a run, not counting a burst. */
+/**
+ * The maximum number of groups of nearly simultaneous client requests or client functions that are generated for one
+ * run, not counting a burst.
+ */
 const GROUPS_MAX = 6;
 
 /**

@@ -7,7 +7,10 @@ import type { Profile, RunClients } from "../../engine/harness/suite.ts";
 import type { World } from "../../engine/simulator/world.ts";
 import type { ClientRequest } from "./requests.ts";
 
-/** An operation of a simulation's clients. Faults are aimed at the process in `to`, if it has one. */
+/**
+ * A scheduled action of a simulation's clients, such as sending a request. If it has a target process in `to`,
+ * generated faults are aimed at that process.
+ */
 export type ClientOperation = Operation & { readonly to?: ProcessId };
 
 /** The workload of a simulation: how the operations of its clients are generated, performed and shrunk. */
@@ -25,7 +28,10 @@ export interface Workload<T extends MachineTypes, Op extends ClientOperation = C
   faultFree(chaosMs: number): readonly Op[];
   /** Creates the clients of a run. Called at the start of each run, before any operation. */
   clients?(world: World<T>, scenario: Scenario): RunClients<T>;
-  /** Whether the clients are async functions. See `Suite.hasAsyncClients`. */
+  /**
+   * Whether the clients are async functions. If so, each run must start outside a promise job (microtask), because only
+   * there can a synchronous run settle promises. See `Suite.hasAsyncClients`.
+   */
   readonly isAsync?: boolean;
   /**
    * Performs one operation.

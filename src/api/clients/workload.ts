@@ -1,4 +1,7 @@
-/** The workload of the options `request` and `client`. */
+/**
+ * Builds the client workload of a simulation from its options `request` (single requests) and `client` (user-written
+ * client functions).
+ */
 import * as Schema from "effect/Schema";
 import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
 import { type Arbitrary, fc } from "../../engine/harness/fast-check.ts";
@@ -73,8 +76,8 @@ export function generatedValueOf({ kind, n, generated }: ClientStart, sources: S
 }
 
 /**
- * The number of requests and client functions in the fault-free run: enough for a `request` function that cycles
- * through several routes.
+ * The number of requests and client functions in the preliminary run without faults, which observes the system's sends,
+ * writes and timers. It is enough for a `request` function that cycles through several routes.
  */
 const FAULT_FREE = { request: 8, client: 3 };
 

@@ -15,7 +15,10 @@ import { guardFunction, identityOf, propertyMistake } from "./functions.ts";
 export type Model<State, Op> = Pick<SequentialModel<State, Op>, "initial" | "step"> &
   Partial<SequentialModel<State, Op>>;
 
-/** An operation as a user writes it for a model. Our models take any plain data as a key or a value. */
+/**
+ * The type of an operation as a user may write it for a linearizability model. For the built-in register and key-value
+ * models, keys and values may be any plain data instead of only strings.
+ */
 export type OperationFor<Op> = Op extends CasRegisterOp | KvOp
   ? { readonly [Field in keyof Op]: Field extends "kind" | "ok" ? Op[Field] : unknown }
   : DeepReadonly<Op>;

@@ -20,7 +20,8 @@ interface Options {
 }
 
 /**
- * The simulation with the properties of its option `raft`.
+ * Checks that a simulation's properties can read its processes, and returns the simulation with the built-in Raft
+ * properties added if it has the option `raft`.
  *
  * @param simulation its options are valid
  * @param samples processes like those that the properties will read. By default, they are those of the machine

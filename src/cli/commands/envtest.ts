@@ -13,7 +13,10 @@ const PARENT_POLL_MS = 500;
 const SIGNAL_WAIT_MS = 50;
 const TOO_SLOW = "it was stopped before it was ready; on a slow machine, raise KUBEBUILDER_CONTROLPLANE_START_TIMEOUT";
 
-/** Writes the programs for envtest and prints their folder, or runs one of them. */
+/**
+ * Implements `seatrial envtest`, which lets an operator's controller-runtime envtest suite use a simulated cluster.
+ * Writes the executables that envtest starts and prints their folder, or runs as one of them.
+ */
 export async function envtestCommand(
   program: Program | undefined,
   flags: readonly string[],

@@ -32,7 +32,10 @@ const STATUS: Readonly<Record<MutationVerdict, ExitStatus>> = {
 
 const print = (...lines: readonly string[]) => void process.stdout.write(lines.map((line) => `${line}\n`).join(""));
 
-/** Tests the mutants of some suites' machines, and prints those that no property noticed. */
+/**
+ * Runs mutation testing: makes small changes to the code of the given suites' state machines, and prints the changes
+ * (mutants) that no property noticed.
+ */
 export async function mutateCommand(given: readonly string[], options: MutateOptions): Promise<ExitStatus> {
   if (options.save === true && options.mutant === undefined)
     throw new UsageError("--save: name the mutants to save with --mutant");

@@ -111,8 +111,8 @@ function statusOf(replayed: report.ReplayedRun, output: OutputFiles): ExitStatus
 }
 
 /**
- * Returns the lines that say whether the replay matches the report that the command was copied from, according to
- * `--check`.
+ * Returns output lines that say whether a replay has reproduced the original run. Replay commands in reports carry that
+ * run's hashes in the option `--check`.
  */
 function compareWithReport({ check }: ReplayCommandOptions, hash: string): string[] {
   if (check === undefined) return [];

@@ -14,13 +14,19 @@ type ReleasedUnseenTask = Released<Task<"unseen">, "resource">;
 type ReleasedTask = GcTask | Released<Task<"item">, "identity"> | ReleasedOwnerTask | ReleasedUnseenTask;
 type AnswerArguments = [turn: GraphTurn, uid: string, task: unknown, response: ApiResponse | null];
 
-/** The identity of a node that has left the graph is not read, except for its UID. */
+/**
+ * Converts a UID, which callers of an earlier release pass, into the identity of an object in the garbage collector's
+ * graph. For an object that has left the graph, only the UID is filled in, because nothing else is read.
+ */
 function upgradeUid(item: string | graph.Identity, [turn]: [GraphTurn, ...unknown[]]): graph.Identity {
   if (typeof item !== "string") return item;
   return graph.nodeOf(turn.state, item)?.identity ?? { apiVersion: "", kind: "", namespace: "", name: "", uid: item };
 }
 
-/** The owner was read in the namespace of its dependent, unless its kind is cluster-scoped. */
+/**
+ * Converts a garbage collector task that reads an owner from an earlier release's form, by adding the missing
+ * `namespace`. The owner was read in the namespace of its dependent, unless its kind is cluster-scoped.
+ */
 function upgradeOwnerTask(task: ReleasedOwnerTask, [turn, uid]: AnswerArguments): Task<"owner"> {
   const { apiVersion, kind } = task.latest.ownerReferences[task.at]!;
   const dependent = graph.nodeOf(turn.state, uid);
@@ -28,7 +34,10 @@ function upgradeOwnerTask(task: ReleasedOwnerTask, [turn, uid]: AnswerArguments)
   return { namespace, ...task };
 }
 
-/** The kind of the listed objects gives their resource. The resource of an empty list is not read. */
+/**
+ * Converts a garbage collector task that lists objects from an earlier release's form, by adding the missing
+ * `resource`. It is derived from the kind of the listed objects; for an empty list, it is never read.
+ */
 function upgradeUnseenTask(task: ReleasedUnseenTask, [, , , response]: AnswerArguments): Task<"unseen"> {
   const first = response?.kind === "list" ? response.items[0] : undefined;
   return { resource: first === undefined ? "" : resourceOfKind(first.apiVersion, first.kind).name, ...task };

@@ -11,7 +11,10 @@ type ReleasedTurn = ControllerTurn<Released<JobState, "retried">, JobConfig>;
 
 const upgradeState = withDefaults<JobState, "retried">({ retried: emptyOrderedMap() });
 
-/** Changes the turn in place, because the caller reads the new state from it. */
+/**
+ * Converts the context of a Job controller's step (a turn) from an earlier release's form, by upgrading its state.
+ * Changes it in place, because the caller reads the new state from it.
+ */
 function upgradeTurn(turn: ReleasedTurn): JobTurn {
   const state = upgradeState(turn.state);
   if (state !== turn.state) turn.state = state;

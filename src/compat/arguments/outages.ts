@@ -13,7 +13,10 @@ type Outcome = search.FixSearchResult["outcomes"][number];
 type ReleasedOutcome = WithFields<Outcome, { readonly unit: Released<unit.FixTarget, Added> }>;
 type ReleasedSearchResult = WithFields<search.FixSearchResult, { readonly outcomes: readonly ReleasedOutcome[] }>;
 
-/** A released workload has no quorum, and its preStop hook sleeps for five seconds. */
+/**
+ * Defaults for the fields that a workload of `seatrial check` has gained since an earlier release: such a workload
+ * needs no quorum, and its preStop hook sleeps for five seconds.
+ */
 const WORKLOAD_DEFAULTS = { majority: 0, pauseSeconds: 5 };
 
 export const upgradeSteadyState = withDefaults<SteadyState, "placed">({ placed: [] });

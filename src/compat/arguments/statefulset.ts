@@ -11,7 +11,10 @@ type ReleasedTask =
   | WithReleasedSight<Task<"status">>
   | WithReleasedSight<Released<Task<"truncate">, "status">>;
 
-/** A released task does not say when its pods were counted, so they count as of this step. */
+/**
+ * Converts a StatefulSet controller's task from an earlier release's form, by adding the fields that it lacks. Such a
+ * task does not say when its pods were counted, so they count as of this step.
+ */
 function upgradeTask(task: ReleasedTask, [{ wall }]: [StatefulSetTurn, ...unknown[]]): StatefulSetTask {
   if (task.kind !== "act" && task.kind !== "status" && task.kind !== "truncate") return task;
   const sight = { countedAt: wall, ...task.sight };

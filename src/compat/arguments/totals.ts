@@ -9,7 +9,10 @@ const emptyTables = () => ({ exemptObjects: {}, firstReached: {}, firstRuns: {} 
 const upgradeSummand = withDefaults<Summand, Added>(emptyTables());
 const upgradeSums = withDefaults<campaign.RunTotals, Added>(emptyTables());
 
-/** Changes the totals in place, because the caller reads the new sums from them. Their tables must not be shared. */
+/**
+ * Adds the missing tables to a campaign's run totals from an earlier release. Changes the totals in place, because the
+ * caller reads the new sums from them. Each gets new tables, which must not be shared.
+ */
 function upgradeTarget(totals: Released<campaign.RunTotals, Added>): campaign.RunTotals {
   return Object.assign(totals, { ...emptyTables(), ...totals });
 }

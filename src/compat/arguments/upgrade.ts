@@ -1,6 +1,7 @@
 /**
- * Lets released functions accept the arguments of 366bd7d. The other files of this folder list the fields that each type
- * has gained since then, and the parameters of that type. Only released paths import them, through compat.json.
+ * Helpers that let exported functions still accept their arguments in the form of the earlier release 366bd7d. The
+ * other files of this folder list the fields that each type has gained since then, and the parameters of that type.
+ * They are imported only through that release's module paths, which compat.json maps.
  */
 
 /** The type `T` before it gained the required fields `Added`. */
@@ -29,7 +30,7 @@ export type Upgraded<Current extends (...args: never[]) => unknown, Index extend
 ) => ReturnType<Current>;
 
 /**
- * Wraps a function so that it also accepts the released form of one argument.
+ * Wraps a function so that it also accepts one of its arguments in the form that an earlier release of seatrial used.
  *
  * @param index the position of the argument, from 0
  * @param upgrade converts the argument to today's form; its second parameter has all arguments of the call

@@ -1,6 +1,6 @@
 import type { Key, KeyValue, Revision } from "../../../models/store/types.ts";
 
-/** The maximum number of revisions to remember. Beyond it, the oldest are evicted. */
+/** The maximum number of store revisions whose committed changes are remembered. Beyond it, the oldest are evicted. */
 const REVISIONS_MAX = 65_536;
 
 /** A change to one key in a committed revision. */

@@ -86,7 +86,10 @@ export interface SequentialModel<State, Op> {
  */
 export type OperationEffect = "reads" | "overwrites" | "total" | "other";
 
-/** Limits of a search. If it reaches one, the verdict is `unknown`. */
+/**
+ * The limits on the steps, memory and time of a linearizability search. If the search reaches one, its verdict is
+ * `unknown`.
+ */
 export interface SearchBounds {
   /** The maximum number of model steps, summed over all partitions. */
   readonly stepsMax: number;

@@ -11,12 +11,18 @@ import { type PartitionEvents, partitionEvents } from "./linearizability/timelin
  */
 export const DEFAULT_BOUNDS: SearchBounds = { stepsMax: 500_000_000, memoryBytesMax: 768 * 2 ** 20 };
 
-/** How many steps each partition gets in the first round. Each further round has twice as many. */
+/**
+ * How many model steps the linearizability search spends on each independent key (partition) in its first round. Each
+ * further round gives the undecided keys twice as many.
+ */
 const STEPS_FIRST = 1 << 12;
 /** The step limit of the extra search that looks for a better counterexample. */
 const STEPS_EVIDENCE = 1 << 20;
 const MEMORY_EVIDENCE = 64 * 2 ** 20;
-/** Steps between two calls of `expired`. */
+/**
+ * The number of model steps that the linearizability search takes between two checks of its time limit (the `expired`
+ * callback).
+ */
 const STEPS_PER_TIME_CHECK = 1 << 16;
 
 /**
@@ -76,8 +82,9 @@ export function checkLinearizability<State, Op>(
 }
 
 /**
- * Returns the choices that linearize the longest prefix of the history. A search that used lookahead may have pruned a
- * longer prefix, so this then runs a bounded search without lookahead and takes the better result.
+ * Returns the sequence of calls, as chosen by a failed search, that linearizes the longest prefix of the history, for
+ * the counterexample. A search that pruned dead ends by looking ahead may have missed a longer prefix, so this then
+ * runs a bounded search without lookahead and takes the better result.
  */
 function furthestOf<State, Op>(model: SequentialModel<State, Op>, search: LinearizabilitySearch): readonly number[] {
   const way = search.way();

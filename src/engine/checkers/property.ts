@@ -72,8 +72,9 @@ export interface Monitor<T extends MachineTypes> extends Observer<T> {
    */
   exemptions?(): readonly Exemption[];
   /**
-   * For `eventually` properties, called after a violation: returns the objects that must really recover when the run is
-   * repeated with a fix. If the fix only made them exempt, it would hide the violation. Defaults to all objects.
+   * For `eventually` properties, called after a violation. To attribute a violation to a known bug, the run is repeated
+   * with that bug's fix. Returns the objects that must really recover in that run: if the fix only made them exempt, it
+   * would hide the violation. Defaults to all objects.
    */
   mustRecover?(): readonly string[];
   /**

@@ -3,7 +3,10 @@
  * that was never added.
  */
 export class SetChecker {
-  /** How many additions of an element may have happened, or still may. */
+  /**
+   * For each element of the set, how many calls that add it may have taken effect, or still may. A read may only return
+   * elements with such a call.
+   */
   readonly #possible = new Map<string, number>();
   /** The acknowledged elements, in order of acknowledgement. */
   readonly #acknowledged: string[] = [];

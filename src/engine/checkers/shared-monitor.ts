@@ -18,9 +18,9 @@ export function sharedByRun<T extends MachineTypes, S>(
 }
 
 /**
- * Wraps a monitor that several properties of a run depend on, such as one that maintains a ledger. Only the first of
- * these properties forwards events to it. The run calls monitors in the order of their properties, so the later ones
- * see the ledger up to date.
+ * Wraps a monitor that several properties of a run depend on, such as one that keeps a record of the stored objects.
+ * Only the first of these properties forwards events to it. The run calls monitors in the order of their properties, so
+ * the later ones see the record up to date.
  */
 export class SharedMonitor<T extends MachineTypes> {
   readonly #shared: Monitor<T>;

@@ -132,7 +132,10 @@ export function memoryByProcess<V>(make: () => V): (process: { readonly index: n
   };
 }
 
-/** The maximum accumulated rounding error from converting between virtual time and a drifting clock. */
+/**
+ * The tolerance in the check that a timer does not fire early. It covers the rounding errors that can accumulate when
+ * converting between virtual time and a drifting clock.
+ */
 const ROUNDING_US: Micros = 10;
 
 /**

@@ -59,7 +59,7 @@ export abstract class PropertyHarness<T extends MachineTypes> {
     return this;
   }
 
-  /** The reason why the property is still pending, or null. */
+  /** The reason why the liveness property under test does not hold yet, or null if it holds. */
   get pending(): string | null {
     return this.monitor.pending?.() ?? null;
   }

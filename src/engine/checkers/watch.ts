@@ -33,7 +33,10 @@ export type WatchGuarantee =
   | "reliable"
   | "previousValue";
 
-/** Called when a guarantee is broken. */
+/**
+ * A callback that receives each violation of an etcd watch guarantee, such as ordered or unique events, with an
+ * explanation and evidence.
+ */
 export type ViolationCallback = (
   guarantee: WatchGuarantee,
   explanation: string,
@@ -63,7 +66,10 @@ export class WatchChecker {
   #earliest: Revision;
   /** The revision up to which all committed events were delivered to the watcher, or did not have to be. */
   #told: Revision;
-  /** The revision of the last event, and the keys that were reported at it. */
+  /**
+   * The revision of the last event that the watcher received, and the keys for which it received events at that
+   * revision.
+   */
   #seen: Revision = 0;
   #seenKeys: readonly Key[] = [];
   /**
@@ -98,7 +104,7 @@ export class WatchChecker {
     return this.#told;
   }
 
-  /** The revision of the last event, or 0. */
+  /** The revision of the last event that the watcher received, or 0 if it has received none. */
   get seen(): Revision {
     return this.#seen;
   }
@@ -338,7 +344,10 @@ function eventOf(changes: readonly CommittedEvent[] | null, key: Key): Committed
   return null;
 }
 
-/** Whether there is an event for this version of a key. `from` is the first event of its revision. */
+/**
+ * Whether `events` has an event with this key and modification revision. `from` is the index of the first event of that
+ * revision.
+ */
 function isReported(events: readonly StoreEvent[], from: number, { key, modRevision }: KeyValue): boolean {
   for (let i = from; i < events.length && events[i]!.kv.modRevision === modRevision; i++)
     if (events[i]!.kv.key === key) return true;

@@ -29,7 +29,10 @@ const EXPLAINED: WitnessVerdict = { kind: "explained" };
  */
 export class Witness<State, Op> {
   readonly #model: SequentialModel<State, Op>;
-  /** `#states[i]` is the state after the first `#base + i` operations of the order. */
+  /**
+   * The retained states of the sequential model: `#states[i]` is the state after the first `#base + i` operations that
+   * the system applied. Older states have been discarded.
+   */
   #states: State[];
   #base = 0;
   /** Maps the id of each open call that is already in the witness order to its position there. */
@@ -43,17 +46,20 @@ export class Witness<State, Op> {
     this.#states = [model.initial];
   }
 
-  /** The state after all operations of the order so far. */
+  /** The state of the sequential model after all operations that the system has applied so far. */
   get latest(): State {
     return this.#states[this.#states.length - 1]!;
   }
 
-  /** How many operations are in the order. */
+  /** The number of operations that the system has applied so far, which is the length of the witness order. */
   get length(): number {
     return this.#base + this.#states.length - 1;
   }
 
-  /** Adds the operation of the call `id` to the order. Its answer is still unknown. */
+  /**
+   * Records that the system has applied the operation of the call `id`, by appending it to the witness order. The
+   * call's response is still unknown.
+   */
   append(id: string, op: Op): void {
     if (this.#open.has(id) && !this.#places.has(id)) this.#places.set(id, this.length);
     // If the model rejects an operation even with an unknown response, keep the state: no client can have observed an

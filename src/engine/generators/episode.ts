@@ -10,7 +10,10 @@ export interface Episode<Op extends Operation> {
   readonly workload: readonly Op[];
 }
 
-/** The start of a fault: a time, and optionally an effect that it waits for after that time. */
+/**
+ * The moment at which a fault starts: a time, and optionally an action of a process, such as sending a message, that
+ * the fault waits for after that time.
+ */
 export type Trigger = Pick<Fault, "atMs" | "on">;
 
 /** Returns the fault point at the `nth` time that a process sends a message of the kind `detail`. */

@@ -2,7 +2,10 @@ import { type Arbitrary, fc } from "../harness/fast-check.ts";
 import type { Fault, FaultPointSpec } from "../simulator/faults.ts";
 import { merged, weighted } from "./arbitrary.ts";
 
-/** An effect of a process at which a fault may be injected. */
+/**
+ * An action (effect) of a process, such as sending a certain kind of message, at which a generated fault may be
+ * injected.
+ */
 export type EffectPoint = Pick<FaultPointSpec, "effect"> & { readonly detail: string };
 
 /** Kinds of fault that every system supports. The others need connections, separate files, or voters. */
@@ -24,7 +27,10 @@ export const RAFT_POINTS: readonly EffectPoint[] = [
   { effect: "persist", detail: "snapshot" },
 ];
 
-/** The parameters of faults. */
+/**
+ * The settings from which random faults are generated for a system: the length of the fault phase, the possible targets
+ * and trigger points, and the possible clock rates.
+ */
 export interface FaultContext {
   readonly chaosMs: number;
   readonly electionTimeoutMs: number;
@@ -34,9 +40,15 @@ export interface FaultContext {
   readonly members?: readonly string[];
   /** Generates the pair of processes whose connection a `refuse` fault affects. Defaults to any two processes. */
   readonly connecting?: Arbitrary<{ readonly from: string; readonly to: string }>;
-  /** The target of a fault that is injected at a time, and not at an effect of some process. */
+  /**
+   * Generates the target of a fault that starts at a fixed time. A fault that an action of some process triggers
+   * targets that process instead.
+   */
   readonly target: Arbitrary<string>;
-  /** The target of a disk fault that is injected at a time, and not at an effect of some process. */
+  /**
+   * Generates the target of a disk fault that starts at a fixed time. A fault that an action of some process triggers
+   * targets that process instead.
+   */
   readonly diskTarget: Arbitrary<string>;
   readonly points: readonly EffectPoint[];
   /** Possible rates of a clock; 1 is normal speed. */
@@ -155,8 +167,8 @@ function partlyConnected(members: readonly string[]): Arbitrary<string[][]> {
 }
 
 /**
- * Generates when and where a fault is injected: either at a time with a given target, or at an effect of a process,
- * which is then the target.
+ * Generates when and where a fault is injected: either at a time with a given target, or when a process performs one of
+ * the actions in `points`, such as sending a message. That process is then the target.
  */
 function triggerAndTarget(atMs: Arbitrary<number>, target: Arbitrary<string>, points: readonly EffectPoint[]) {
   const edge = fc.constantFrom("before", "after");

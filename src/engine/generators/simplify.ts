@@ -4,7 +4,10 @@ import { validate } from "../harness/schema.ts";
 /** The fields of faults and operations that contain names of processes. */
 const PROCESS_FIELDS = new Set(["to", "from", "target", "member", "client", "process", "side", "groups"]);
 
-/** Returns the new name of a process, or null if it was removed. Roles keep their names. */
+/**
+ * A function that renames the processes of a scenario during shrinking. Returns the new name of a process, or null if
+ * it was removed. Roles, such as `leader`, keep their names.
+ */
 export type Rename = (name: string) => string | null;
 
 /** Renames by a table. Names that are not in it stay the same. */
@@ -79,7 +82,10 @@ export function fewerVoters(voters: number): readonly number[] {
   return [1, 2, 3, 5].filter((fewer) => fewer < voters);
 }
 
-/** Fields that shrinking changes in other ways, or not at all. */
+/**
+ * The fields of an operation that shrinking never resets to their defaults, because it changes them in other ways or
+ * not at all.
+ */
 const FIXED_FIELDS = ["kind", "atMs", "objects", "manifests"];
 
 /** Yields simpler operations for shrinking: each has one field reset to its default, or removed if it is optional. */

@@ -35,7 +35,10 @@ export const BugSchema = Schema.Struct({
 export type Bug = typeof BugSchema.Type;
 export type Edit = typeof EditSchema.Type;
 
-/** The edits of a seeded bug, or those that fix a known finding. */
+/**
+ * A named set of text edits to the source of the models, which either introduces a seeded bug or fixes a known finding
+ * (a bug of the real software).
+ */
 export interface Patch {
   /** The name of the patch in messages, such as `bug B01`. */
   readonly name: string;

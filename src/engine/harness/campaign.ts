@@ -35,7 +35,10 @@ export interface CampaignPlan {
   readonly parents?: ReadonlyMap<number, Parent>;
 }
 
-/** A run of guided search, with the behaviours that it showed. */
+/**
+ * A run of coverage-guided search, with its scenario and the behaviours that it showed, such as the branches of the
+ * models that it took. The search mutates scenarios that show new behaviours.
+ */
 export interface ObservedRun {
   readonly run: number;
   readonly scenario: Scenario;
@@ -78,7 +81,10 @@ export interface RunTotals {
   coverage: Record<string, number[]>;
   /** For each `sometimes` property, the number of the first generated run that reached it. */
   firstReached: Record<string, number>;
-  /** For each cell of `coverage`, the number of the first generated run that hit it, or -1 if none did. */
+  /**
+   * For each rule (branch of a model) and each kind of fault, the number of the first generated run that took the rule
+   * during such a fault, or -1 if none did. Has the same layout as `coverage`.
+   */
   firstRuns: Record<string, number[]>;
   /** How many runs had a liveness exemption: their faults explain why the system did not converge. */
   excused: number;
@@ -95,7 +101,10 @@ export interface RunTotals {
   clients?: ClientTally | undefined;
   /** For each remark (a sentence shown beside the verdict), the number of runs that produced it. */
   remarks?: Record<string, number> | undefined;
-  /** How many runs tried each fault point, in the order of the plan. */
+  /**
+   * For each planned fault point (a specific fault at a specific point of an execution), the number of runs that tried
+   * it. The keys are in the order of the plan.
+   */
   faultPoints?: Record<string, number> | undefined;
   /**
    * For each workload of an operator, the number of runs whose fault plan included that workload. 0 means that the
@@ -114,7 +123,10 @@ export interface BatchResult {
   readonly unknown: readonly { readonly run: number; readonly reason: string }[];
   /** Runs that ended with an error of a model, a property or the harness. They appear nowhere else. */
   readonly faults: readonly (RunError & { readonly run: number })[];
-  /** The scenario and behaviours of each run. Present only in guided search. */
+  /**
+   * The scenario of each run, with the coverage feedback (behaviours) by which guided search selects scenarios to
+   * mutate. Present only in guided search.
+   */
   readonly observed?: readonly ObservedRun[];
 }
 

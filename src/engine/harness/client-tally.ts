@@ -28,7 +28,10 @@ export const ClientTallySchema = Schema.Struct({
 
 export type ClientTally = typeof ClientTallySchema.Type;
 
-/** Whether a label of `answers`, `probes` or `clients` counts as a success. */
+/**
+ * Whether the label under which a client tally counts a response or a client function means success: an HTTP status
+ * below 400, or `finished`.
+ */
 function isSuccess(label: string): boolean {
   return label === "finished" || Number(label) < 400;
 }

@@ -64,8 +64,8 @@ function mergeFile(a: FileCoverage, b: FileCoverage): FileCoverage {
 }
 
 /**
- * Returns the `go` field of a file's coverage, with the hit count of each block replaced by `hitsOf`. Returns an empty
- * object if the file has no such field.
+ * Returns a copy of a Go file's block coverage (its `go` field), with the hit count of each block replaced by the
+ * result of `hitsOf`. Returns an empty object if the file has no such field.
  */
 export function withBlockHits(
   { go }: FileCoverage,

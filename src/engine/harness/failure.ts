@@ -59,7 +59,11 @@ export interface Failure extends Omit<typeof FailureSchema.Type, "scenario" | "o
 /** The maximum number of events whose hashes are stored in a failure file. */
 export const EVENT_HASHES_MAX = 5000;
 
-/** The rolling hash after each event of a run, for {@link Failure.eventHashes}. */
+/**
+ * Runs a scenario, and returns the trace hash after each of its first {@link EVENT_HASHES_MAX} events, concatenated as
+ * eight hexadecimal digits each. A failure file stores this as {@link Failure.eventHashes}, so that a replay can find
+ * the first event at which it diverges.
+ */
 export function eventHashes(suite: AnySuite, scenario: Scenario): string {
   const hashes: string[] = [];
   const trace = {
@@ -91,7 +95,10 @@ export class DivergenceFinder implements TraceSink {
     this.#last = entry;
   }
 
-  /** Ends the search. Returns the last line of the first event that differs, or null if none does. */
+  /**
+   * Ends the comparison of a replayed run with its recorded event hashes. Returns the last trace line of the first
+   * event that differs, or null if none does.
+   */
   end(): TraceLine | null {
     if (this.#last !== null) this.#compare(this.#last);
     // If the run ended before all recorded events had happened, report its last entry as the point of divergence.

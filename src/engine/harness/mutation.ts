@@ -46,7 +46,7 @@ export interface OutputDifference {
 }
 
 interface Comparison {
-  /** Why the outputs of some run could not be compared. */
+  /** The error that prevented comparing the outputs of some run with and without the mutant. */
   readonly comparisonError?: string;
 }
 

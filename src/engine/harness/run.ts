@@ -88,8 +88,8 @@ export interface Variation {
 const EVENTS_MAX = 2_000_000;
 
 /**
- * Sparse polling for programs that are slow to converge. From poll number `from` on, the run skips up to `skipped`
- * polls after every `every` polls.
+ * Settings that thin out the convergence checks (polls) after the faults are healed, for programs that are slow to
+ * converge. From poll number `from` on, the run skips up to `skipped` polls after every `every` polls.
  */
 const SPARSE = { from: 300, every: 10, skipped: 50 };
 const WAIT_POLL_US = 20_000;
@@ -194,7 +194,10 @@ class Run<T extends MachineTypes> {
     return this.#result(exemption);
   }
 
-  /** Starts the services, and runs each job to its end. If one fails, the run is undecided. */
+  /**
+   * Runs the setup phase before the scenario begins: starts the services, such as databases, and then runs each setup
+   * job to its end. If a job fails, the run is undecided.
+   */
   *#setUp(setup: Setup<T>): Generator<Micros, void> {
     const world = this.#world;
     world.observe([this.#faults.supervisor, setup]);
@@ -257,7 +260,10 @@ class Run<T extends MachineTypes> {
     });
   }
 
-  /** Heals the faults and waits until the system has converged. Returns the liveness exemption if it does not. */
+  /**
+   * Heals the faults and waits until the system has converged. Returns the reason why the system need not converge (the
+   * liveness exemption) if there is one, and otherwise null.
+   */
   *#settle(): Generator<Micros, string | null> {
     const world = this.#world;
     world.tell(() => "heal", noticeEvent({ kind: "heal" }));

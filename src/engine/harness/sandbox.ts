@@ -12,7 +12,10 @@ export interface ProgramLocation {
 export interface ProgramState {
   /** The status with which the program has exited; null while it runs. */
   readonly exitCode: number | null;
-  /** The program's last answer to the probe; null before the first. */
+  /**
+   * The program's last answer to the probe, which is the request that reads its state for the properties. Null before
+   * the first answer.
+   */
   readonly seen: { readonly status: number; readonly body: string } | { readonly error: string } | null;
 }
 
@@ -21,7 +24,10 @@ export function isProgramConfig(config: unknown): config is ProgramLocation {
   return typeof config === "object" && config !== null && "program" in config && "root" in config;
 }
 
-/** The files that the workers of a queue need in order to run the programs that this thread has prepared. */
+/**
+ * A description of the files that must be sent to the worker machines of a campaign queue, so that they can run the
+ * user's programs that this thread has prepared.
+ */
 export interface ProgramShipment {
   /** The folders of the programs that are shipped as binaries. */
   readonly roots: readonly string[];
@@ -32,7 +38,7 @@ export interface ProgramShipment {
   /** Whether a file is only an input or an output of a build, so that workers do not need it. */
   isBuilt(file: string): boolean;
   /**
-   * Returns the files that the sandbox adds to a bundle, with paths from `base`.
+   * Returns the files that the sandbox adds to the bundle that is sent to worker machines, with paths from `base`.
    *
    * @param packed the files and links in the bundle
    * @param tops the folders of its projects and packages

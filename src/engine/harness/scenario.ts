@@ -89,7 +89,10 @@ export const LastingPartition = Schema.Struct({
   ),
 });
 
-/** The `observeMs` field of `phases`, for suites whose timers may fire long after the faults are healed. */
+/**
+ * The schema of the `observeMs` field of a scenario's `phases`: the minimum time that a run continues after the faults
+ * are healed. For suites whose timers may fire long after that.
+ */
 export const Observation = Schema.Struct({
   observeMs: optional(Milliseconds, "How long the run lasts at least after the heal, in milliseconds."),
 });

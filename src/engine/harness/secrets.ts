@@ -5,7 +5,10 @@ import type { AnySuite } from "./suite.ts";
 
 const NO_SECRETS: Secrets = { find: () => new Set(), hide: (data) => data };
 
-/** Returns the suite's way to find the secret values of a scenario, or null if the scenario has no valid system. */
+/**
+ * Returns the functions with which the scenario's system finds and hides secret values, such as those of Kubernetes
+ * Secrets. Returns null if no system can be built from the scenario.
+ */
 export function secretsOf(suite: AnySuite, scenario: Scenario): Secrets | null {
   try {
     return suite.system(scenario).secrets ?? NO_SECRETS;

@@ -30,8 +30,8 @@ export interface ShrinkBudget {
 export type IsSameCause = (scenario: Scenario, run: (suite: AnySuite, scenario: Scenario) => RunResult) => boolean;
 
 /**
- * The event limit of a candidate: it must fail within EVENTS_FACTOR times the events of the best scenario, plus
- * EVENTS_MIN.
+ * Limits the length of each run that shrinking tries. A simpler scenario must fail within EVENTS_FACTOR times the
+ * events of the smallest failing scenario so far, plus EVENTS_MIN.
  */
 const EVENTS_FACTOR = 1.5;
 const EVENTS_MIN = 500;
@@ -92,8 +92,8 @@ class Shrinker {
   /** The shortened convergence time limit with which candidates are tried first. Null if they get the full limit. */
   #shortSettleMs: number | null = null;
   /**
-   * The candidates that have failed only with the shortened convergence time limit, and still need a full run. The last
-   * one is the best scenario.
+   * The simpler scenarios that have failed with a shortened time limit for convergence, and still need a full-length
+   * run to confirm the failure. The last one is the simplest so far.
    */
   #unconfirmed: Scenario[] = [];
 
@@ -144,8 +144,9 @@ class Shrinker {
   }
 
   /**
-   * Whether the best scenario still fails in a full-length run. If not, bisects the unconfirmed candidates to fall back
-   * to the last one that does.
+   * Whether the simplest scenario so far, which may have failed only with a shortened time limit for convergence, still
+   * fails in a full-length run. If not, bisects the earlier unconfirmed scenarios to fall back to the last one that
+   * does.
    */
   #confirm(): boolean {
     const chain = this.#unconfirmed;
@@ -264,7 +265,10 @@ class Shrinker {
     while (this.#tryEach(this.#suite.simplify(this.#best)));
   }
 
-  /** Tries candidates until one becomes the best scenario. False if none does. */
+  /**
+   * Tries simpler scenarios in order, and adopts the first one that still violates the property for the same cause.
+   * Returns false if none does.
+   */
   #tryEach(candidates: Iterable<Scenario>): boolean {
     for (const candidate of candidates) if (this.#try(candidate)) return true;
     return false;
@@ -291,7 +295,10 @@ class Shrinker {
       for (let i = 0; i < this.#best[list].length; i++) while (this.#tryEach(this.#withSimplerAction(list, i)));
   }
 
-  /** The best scenario with simpler versions of one action, the largest changes first. */
+  /**
+   * Yields copies of the simplest failing scenario so far, each with a simpler version of the fault or operation at
+   * index `i`. The largest changes come first.
+   */
   *#withSimplerAction(list: "faults" | "workload", i: number): Iterable<Scenario> {
     const actions: readonly unknown[] = this.#best[list];
     const ofSuite = list === "workload" ? (this.#suite.simplifyOperation?.(actions[i]) ?? []) : [];

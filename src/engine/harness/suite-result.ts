@@ -15,7 +15,10 @@ export interface SuiteFacts
   readonly corpus: RunTotals;
 }
 
-/** The result of a suite. Its verdict is `unknown` until it is decided; see verdict.ts. */
+/**
+ * Builds a suite's result from the totals of its generated runs and of its scenario files. Its verdict is `unknown`
+ * until it is decided; see verdict.ts.
+ */
 export function suiteResultOf(
   suite: AnySuite,
   plan: Pick<CampaignPlan, "profile" | "shard">,
@@ -70,7 +73,10 @@ export function suiteResultOf(
   };
 }
 
-/** Returns the optional fields of a suite's result, which only some suites have. */
+/**
+ * Returns the fields of a suite's result that only some suites have: the counts of client responses, remarks, fault
+ * points and workloads. Absent fields are omitted.
+ */
 export function notesOf({
   clients,
   remarks,

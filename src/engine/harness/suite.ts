@@ -50,7 +50,10 @@ export interface InputFile {
 
 /** The result of parsing the user's files. Warnings and errors begin with their location: `file:line:column: …`. */
 export interface ParsedInput {
-  /** Plain data that only the suite understands. */
+  /**
+   * The objects parsed from the user's files, such as Kubernetes manifests. They are plain data that only the suite
+   * understands.
+   */
   readonly objects: readonly unknown[];
   readonly warnings: readonly string[];
   readonly flaws: readonly string[];
@@ -103,11 +106,13 @@ export interface FaultPoint<S = Scenario> {
 /** The plan of a campaign that tries fault points one by one. Every worker computes the same plan. */
 export interface FaultPlan<S = Scenario> {
   readonly points: readonly FaultPoint<S>[];
-  /** Sentences to show beside the verdict, about behaviour that the plan has no fault points for. */
+  /**
+   * Sentences to show beside the verdict, about behaviour of the system under test at which this plan injects no fault.
+   */
   readonly remarks: readonly string[];
   /**
-   * Maps the name of each workload to 1 if its fault points are in this plan, or to 0 if only the plans for later runs
-   * include them.
+   * Says which workloads (sequences of operations) this fault plan covers. Maps the name of each workload to 1 if its
+   * fault points are in this plan, or to 0 if only the plans for later runs include them.
    */
   readonly workloads?: Readonly<Record<string, number>>;
   /**
@@ -191,7 +196,10 @@ export interface Suite<
   remarks?(scenario: S): readonly string[];
   /** The polling settings for the convergence check. Defaults to {@link DEFAULT_SETTLE}. */
   readonly settle?: Settle;
-  /** Called at each poll after the heal. A suite can make requests here, to see whether the system answers. */
+  /**
+   * Called at each periodic convergence check (poll) after the faults are healed. A suite can make requests here, to
+   * see whether the system answers.
+   */
   probe(world: World<T>, poll: number): void;
   /**
    * Returns the liveness exemption: the reason why the system need not converge after the faults are healed, such as a

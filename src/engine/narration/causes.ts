@@ -3,7 +3,10 @@ import type { TraceEntry } from "../simulator/trace.ts";
 /** The maximum number of events whose cause is remembered. */
 const EVENTS_MAX = 500_000;
 
-/** The maximum length of a chain of causes. */
+/**
+ * The maximum number of events in the chain that is traced back from an event through the messages and timers that
+ * caused it.
+ */
 const DEPTH_MAX = 8;
 
 /**

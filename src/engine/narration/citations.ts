@@ -3,10 +3,16 @@ import { WEIGHT } from "./narrator.ts";
 import { mentionsName } from "./relevance.ts";
 import type { StoryLine, StorySubject } from "./story.ts";
 
-/** The maximum number of requests, and of facts, for which narrated lines are remembered. */
+/**
+ * The maximum number of requests, and of facts such as `index 5`, whose trace lines are remembered so that the account
+ * of a violation can cite them. The oldest are forgotten first.
+ */
 const KEYS_MAX = 100_000;
 
-/** The maximum number of narrated lines that are remembered for one fact or request. */
+/**
+ * The maximum number of trace lines that are remembered for one request, or one fact such as `index 5`, so that the
+ * account of a violation can cite them.
+ */
 const LINES_MAX = 16;
 
 /**

@@ -17,7 +17,10 @@ const FAULTS_MAX = 50;
  */
 const MISSED_LINES_MAX = 5;
 
-/** Keeps a line for each fault of a run, whether it is injected or not. */
+/**
+ * Collects one narrated line for each fault of a run, whether it is injected or not, for the story that summarizes what
+ * led to a violation.
+ */
 export class FaultLines {
   readonly #planned: readonly Fault[];
   readonly #seen = new Set<Fault>();

@@ -4,7 +4,10 @@ import { type Notice, noticeKindOf, type TraceEntry, type TraceEvent } from "../
 import { type NarratedLine, WEIGHT, type Weight } from "./narrator.ts";
 import { formatMicros, joinNames } from "./text.ts";
 
-/** The actor of lines about faults and the phases of a run, which no process causes. */
+/**
+ * The empty name that a narrated trace shows in place of a process, on lines about faults and the phases of a run,
+ * which no process causes.
+ */
 export const SCENARIO_ACTOR = "";
 
 /** The first word of a line about a fault. */

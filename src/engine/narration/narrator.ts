@@ -33,8 +33,8 @@ export interface NarratedLine {
    */
   readonly same?: string;
   /**
-   * The facts that become true at this line, such as `index 5`. If an explanation mentions a fact, its story includes
-   * the first line with that fact.
+   * Labels for the things that come true at this line, such as `index 5`. If the explanation of a violation mentions
+   * such a fact, the summary of the events that led to it (its story) includes the first line with that fact.
    */
   readonly facts?: readonly string[];
   /** The text that a program printed, if this line reports program output. Traces never truncate such a line. */
@@ -54,8 +54,9 @@ export interface NarratedLine {
  */
 export interface Narrator<T extends MachineTypes> {
   /**
-   * Returns the lines that describe a trace entry, which may be none. An entry of the kind `words` means that the
-   * process has exited: its state is the last one, and `durable` is what is left on its disk.
+   * Returns the lines that describe a trace entry, which may be none. A narrator receives a free-text entry (of the
+   * kind `words`) only when a process has exited: its state is then the last one, and `durable` is what is left on its
+   * disk.
    */
   tell(entry: TraceEntry<T>): readonly NarratedLine[];
   /** Returns the lines that describe what a process did at startup. The entry has the initial state of the process. */

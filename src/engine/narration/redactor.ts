@@ -127,7 +127,7 @@ export function bytesOf(text: string): string {
   return Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join("");
 }
 
-/** The reverse of {@link bytesOf}. */
+/** Decodes a string with one character per byte as UTF-8. The reverse of {@link bytesOf}. */
 export function textOf(bytes: string): string {
   return new TextDecoder().decode(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)));
 }

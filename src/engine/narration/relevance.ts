@@ -88,8 +88,8 @@ export class RelevanceScorer {
 }
 
 /**
- * The maximum number of targets of a fault for them to count as relevant. A fault with more targets does not single out
- * any of them.
+ * When trace lines are ranked by their relevance to a violation, the targets of a fault count as relevant only if there
+ * are at most this many. A fault with more targets does not single out any of them.
  */
 const TARGETS_MAX = 3;
 
@@ -106,7 +106,10 @@ function namesOf({ who, whom, about }: StoryLine): Set<string> {
   return new Set(whom === undefined ? [who, ...about] : [who, whom, ...about]);
 }
 
-/** Two names are aliases if they come together in at least this many lines. */
+/**
+ * When trace lines are ranked by their relevance to a violation, a name counts as an alias of another only if it
+ * appears in every line with that other name, and there are at least this many such lines.
+ */
 const LINES_MIN = 3;
 
 /**

@@ -8,7 +8,10 @@ import { type NarratedLine, WEIGHT } from "./narrator.ts";
 import { isNetworkFault, RelevanceScorer } from "./relevance.ts";
 import { RepeatCounter, repeatKeyOf } from "./repeats.ts";
 
-/** A line with its position in the run. */
+/**
+ * A narrated trace line with its event number, time and index in the run. Such lines make up a story, the summary of
+ * what led to a violation.
+ */
 export interface StoryLine extends NarratedLine {
   readonly event: number;
   readonly atUs: Micros;
@@ -36,13 +39,19 @@ const KEPT_LINES_MAX = 20_000;
 /** The maximum number of lines in a story, unless its faults and the events that the explanation cites need more. */
 const LINES_MAX = 14;
 
-/** The number of lines that a story always has room for besides its faults and cited events. */
+/**
+ * The number of further lines that the summary of a violation (its story) always has room for, however many lines its
+ * faults and the events cited by the explanation take.
+ */
 const OTHERS_MIN = 9;
 
 /** The maximum number of network faults in the story of a run that has too many faults to show all. */
 const NETWORK_FAULTS_MAX = 2;
 
-/** The minimum score of a line in a story (see {@link RelevanceScorer}). */
+/**
+ * The minimum relevance score that a trace line needs to be selected for the story, which summarizes what led to a
+ * violation (see {@link RelevanceScorer}).
+ */
 const SCORE_MIN = 2.6;
 
 /**
@@ -65,7 +74,7 @@ export class Story {
     this.#faults = new FaultLines(faults);
   }
 
-  /** Adds the lines about an entry. */
+  /** Records a trace entry and its narrated lines, from which the lines that explain a violation are selected later. */
   take(entry: TraceEntry, narrated: readonly NarratedLine[]): void {
     this.#causes.take(entry);
     if (entry.process !== null) this.#last = entry.atUs;
@@ -130,7 +139,7 @@ export class Story {
   }
 }
 
-/** A line of a story with its note as a part of its text. */
+/** Returns a narrated line with its note, such as a repeat count, appended to its text in parentheses. */
 export function withNote({ note, ...line }: StoryLine): StoryLine {
   return note === undefined ? line : { ...line, what: `${line.what} (${note})` };
 }

@@ -4,7 +4,10 @@ import { printable, truncateMiddle } from "../narration/text.ts";
 import { formatTable } from "./format.ts";
 import { type Colors, NO_COLORS } from "./text.ts";
 
-/** The number of calls to show from the end of the longest valid order. */
+/**
+ * For a history that is not linearizable, the number of calls that the report shows from the end of the longest valid
+ * order of calls that the checker found.
+ */
 const LAST_SHOWN = 6;
 const STUCK_SHOWN = 12;
 /**

@@ -68,7 +68,10 @@ export class ChosenAgenda<P extends ScheduledItem> implements Agenda<P> {
     this.#addHead(entry);
   }
 
-  /** From now on, items are taken in the order of time, and no choice is made or recorded. */
+  /**
+   * Stops consulting the scheduling strategy (the chooser). From now on, events are taken in the order of time, and no
+   * choice is made or recorded.
+   */
   chooseByTime(): void {
     this.#byTime = true;
   }

@@ -72,7 +72,10 @@ export class HostClock {
     this.#setRate(rate, trueUs);
   }
 
-  /** Ends one {@link overrideRate}. */
+  /**
+   * Ends one temporary change of the clock's rate that {@link overrideRate} made with this rate. The latest remaining
+   * override then applies, or else the normal rate.
+   */
   restoreRate(rate: number, trueUs: Micros): void {
     this.#overrides.splice(this.#overrides.lastIndexOf(rate), 1);
     this.#setRate(this.#overrides.at(-1) ?? this.#nominalRate, trueUs);

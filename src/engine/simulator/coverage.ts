@@ -3,7 +3,10 @@ import { NameTable } from "./name-table.ts";
 interface Row {
   readonly name: string;
   counts: number[];
-  /** The number of hits since a fault last began or ended. These are not included in `counts` yet. */
+  /**
+   * The number of hits of this coverage row since a fault last began or ended. They are added to the per-fault columns
+   * in `counts` later, all at once.
+   */
   recent: number;
 }
 

@@ -16,7 +16,10 @@ export class Disk<T extends MachineTypes> {
   slowUs: Micros = 0;
   /** The number of active faults that make fsyncs hang. */
   hung = 0;
-  /** The incarnation of the process that is waiting for a hanging fsync, or null if none is. */
+  /**
+   * Identifies which start (incarnation) of the disk's process is blocked in an fsync that a fault makes hang, or null
+   * if none is.
+   */
   hangsIn: number | null = null;
   readonly #format: DiskFormat<T>;
   readonly #profile: DiskProfile;
@@ -33,7 +36,9 @@ export class Disk<T extends MachineTypes> {
     this.durable = format.empty;
   }
 
-  /** Switches all later random draws of this disk to another stream key. */
+  /**
+   * Reseeds the disk: all its later random draws, such as fsync latencies, come from the random stream with this key.
+   */
   reseed(key: StreamKey): void {
     this.#key = key;
   }

@@ -3,8 +3,8 @@ import { NameTable } from "./name-table.ts";
 import type { Observer, ProcessView, System } from "./system.ts";
 
 /**
- * An extra bit in an observer's mask, beside the 31 bits for {@link System.fields}. It makes the observer receive a
- * step even if no field has changed.
+ * A flag in the bit mask by which an observer subscribes to changes of state fields. It makes the observer receive a
+ * step even if no field has changed. The other 31 bits stand for the {@link System.fields}.
  */
 const ALWAYS = 1 << 31;
 
@@ -18,7 +18,10 @@ interface Hook<T extends MachineTypes, Name extends "onStep" | "onSend" | "onNot
   readonly names: readonly string[] | undefined;
 }
 
-/** The `onStep` observers for one kind of input. Selects those to call from the state fields that a step changed. */
+/**
+ * The observers that have an `onStep` hook, for one kind of input to a process. Each observer subscribes to some state
+ * fields, and this class selects those to call from the fields that a step changed.
+ */
 class Audience<T extends MachineTypes> {
   readonly #hooks: readonly Hook<T, "onStep">[];
   readonly #masks: readonly number[];

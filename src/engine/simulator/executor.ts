@@ -125,7 +125,10 @@ export class Executor<T extends MachineTypes> {
     if (step.effects.length > 0) this.carryOut(process, step.effects);
   }
 
-  /** Adds a message to the coverage and the trace hash, and returns its kind. */
+  /**
+   * Records the delivery of a message: counts it in the coverage table, and mixes it into the hash that fingerprints
+   * the run. Returns the kind of the message.
+   */
   #countDelivery(message: T["message"]): string {
     const system = this.#system;
     const kind = system.messageKind(message);
@@ -144,7 +147,10 @@ export class Executor<T extends MachineTypes> {
 
   // ---- Effects
 
-  /** Carries out the effects of a step until something stalls the process. */
+  /**
+   * Performs the effects that a machine's step returned, such as sends and disk writes, in order. Stops early if
+   * something stalls the process, such as an fsync.
+   */
   carryOut(process: Process<T>, effects: readonly Effect<T>[]): void {
     if (this.points.any) this.#carryOutWatched(process, effects, 0);
     else this.#carryOutFrom(process, effects, 0);
@@ -159,8 +165,8 @@ export class Executor<T extends MachineTypes> {
   }
 
   /**
-   * Performs effects like {@link #carryOutFrom}, but also triggers the faults that are armed for a point before or
-   * after an effect.
+   * Performs the effects of a step, such as sends and disk writes, from index `from` on. Before and after each effect,
+   * it triggers the faults that are waiting for that point.
    */
   #carryOutWatched(process: Process<T>, effects: readonly Effect<T>[], from: number): void {
     const { incarnation } = process;
@@ -300,7 +306,10 @@ export class Executor<T extends MachineTypes> {
     this.#agenda.push(this.#agenda.now + durationUs, resume);
   }
 
-  /** Ends one kind of stall of a process. Once no stall is left, the process continues where it stopped. */
+  /**
+   * Removes one reason why a process is stalled: the disk, the CPU or a pause. Once no reason is left, the process
+   * performs its remaining effects and handles the inputs that have queued up.
+   */
   unstall(process: Process<T>, stall: number): void {
     process.stalls &= ~stall;
     if (process.status !== "up") return;

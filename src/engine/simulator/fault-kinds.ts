@@ -134,7 +134,10 @@ export type DeploymentFault = Extract<Fault, { readonly graceMs: number }>;
 export type ProcessFault = Exclude<Extract<Fault, { readonly target: string }>, DeploymentFault>;
 export type LinkFault = Exclude<Fault, ProcessFault | DeploymentFault>;
 
-/** The targets of a fault, and the `others` from which it separates them. */
+/**
+ * The processes that a fault targets and, for a fault that separates processes, the `others` from which it cuts them
+ * off.
+ */
 export interface FaultTargets {
   readonly targets: readonly ProcessId[];
   readonly others: readonly ProcessId[];

@@ -19,7 +19,10 @@ import type { World } from "./world.ts";
 export type { FaultPointSpec } from "./fault-fields.ts";
 export { FAULT_KINDS, type Fault, type FaultTargets } from "./fault-kinds.ts";
 
-/** How long a fault without a duration counts as active in {@link RuleCoverage}. */
+/**
+ * How long an instantaneous fault counts as active for coverage, which records the branches of the models that are
+ * taken during each kind of fault. See {@link RuleCoverage}.
+ */
 const MOMENT_MS = 1000;
 
 /** A fault that lasts until its `end` is called. */

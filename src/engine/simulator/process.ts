@@ -93,7 +93,10 @@ export class Process<T extends MachineTypes> implements ProcessView<T> {
   /** Whether the process's host is up, even if the process is not. */
   hasPower = true;
   state: T["state"] = null;
-  /** Bits of {@link STALL}. While any is set, effects wait in `pending` and inputs in `inbox`. */
+  /**
+   * The reasons why the process currently cannot run (disk, CPU or pause), as bits of {@link STALL}. While any is set,
+   * effects wait in `pending` and inputs in `inbox`.
+   */
   stalls = 0;
   pausedBy = 0;
   /** When the present pause began. */
@@ -104,8 +107,8 @@ export class Process<T extends MachineTypes> implements ProcessView<T> {
   pending: readonly Effect<T>[] = [];
   pendingAt = 0;
   /**
-   * Whether the process stalled after the fault points before the effect at `pendingAt` had been checked. They must not
-   * fire again when it resumes.
+   * Whether the process stalled just before its next pending effect, after the faults that wait for the point before
+   * that effect had already been checked. Those faults must not fire again when the process resumes.
    */
   heldBefore = false;
   readonly inbox: WorldEvent<T>[] = [];
@@ -212,7 +215,10 @@ export class EventCopies<T extends MachineTypes> {
     this.#processes = processes;
   }
 
-  /** Registers a copy that already exists, such as the event of a timer. */
+  /**
+   * Records that `copy` is the counterpart of `event` in the copied world, so that the event is not copied a second
+   * time. Used for copies that already exist, such as the event of a timer.
+   */
   know(event: WorldEvent<T>, copy: WorldEvent<T>): void {
     this.#known.set(event, copy);
   }

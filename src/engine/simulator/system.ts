@@ -82,8 +82,8 @@ export interface System<T extends MachineTypes> {
   /** The names of the state fields whose changes observers may subscribe to in their `concerns`. At most 31. */
   readonly fields?: readonly string[];
   /**
-   * Returns a bit mask of the {@link fields} that differ between two states: their {@link fieldBits} combined by `|`.
-   * Define it together with `fields`.
+   * Returns a bit mask of the state {@link fields} that differ between two states, so that only the observers of those
+   * fields are called. Combine their {@link fieldBits} with `|`. Define it together with `fields`.
    */
   changed?(before: T["state"], after: T["state"]): number;
   /**
@@ -117,7 +117,7 @@ export interface Supervision<T extends MachineTypes> {
  * setup is also an observer of the world.
  */
 export interface Setup<T extends MachineTypes> extends Observer<T> {
-  /** The services that start before the setup's jobs. */
+  /** The long-running processes, such as databases, that start before the one-off jobs of the setup phase. */
   readonly services: readonly ProcessId[];
   readonly jobs: readonly ProcessId[];
   /** The message that tells a job to run to completion. The job receives it from itself, right after it starts. */

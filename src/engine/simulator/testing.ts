@@ -37,7 +37,7 @@ export interface ToyState {
   readonly config: ToyConfig;
   /** The numbers on the disk at the last boot. */
   readonly restored: readonly number[];
-  /** Inputs since the last boot, and a hash over them. */
+  /** The number of inputs that the toy machine has handled since its last boot, and a hash over those inputs. */
   readonly inputs: number;
   readonly hash: number;
 }
@@ -172,7 +172,7 @@ export class Journal implements Observer<ToyTypes> {
     return this.entries.filter(({ process }) => process === id).map(({ atUs, text }) => `${atUs / 1000} ${text}`);
   }
 
-  /** Like {@link of}, without times, and only the lines that match. */
+  /** Returns the texts of the recorded events of a process that match the pattern, without their times. */
   texts(id: ProcessId, matching: RegExp = /./): string[] {
     return this.entries.filter(({ process, text }) => process === id && matching.test(text)).map(({ text }) => text);
   }

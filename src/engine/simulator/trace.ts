@@ -11,10 +11,16 @@ export type TraceEvent<T extends MachineTypes> =
   /** The message that the process has just sent is lost. */
   | { readonly kind: "lost"; readonly to: ProcessId }
   | ({ readonly kind: "fault" | "faultEnds"; readonly fault: Fault } & FaultTargets)
-  /** Any other event. {@link TraceEntry.text} describes it, and `notice` identifies it if code must recognize it. */
+  /**
+   * A trace event that is only described by free text, in {@link TraceEntry.text}, because no more specific kind fits.
+   * `notice` identifies the event if code must recognize it.
+   */
   | { readonly kind: "words"; readonly notice?: Notice };
 
-/** An event of the simulator or of a suite that narrators and pages treat specially. */
+/**
+ * A machine-readable tag on a free-text trace event of the simulator or a suite, such as the start of a process. It
+ * lets narrated traces and HTML reports recognize the event and treat it specially.
+ */
 export type Notice =
   /** A process starts, or is paused. */
   | { readonly kind: "boot" | "pause" }
@@ -36,7 +42,10 @@ export type Notice =
 
 export const EVENT_WORDS = { kind: "words" } as const;
 
-/** Returns the trace event for a notice. */
+/**
+ * Returns a free-text trace event that carries a machine-readable tag (`notice`), such as `heal`, by which reports
+ * recognize it.
+ */
 export function noticeEvent(notice: Notice): { readonly kind: "words"; readonly notice: Notice } {
   return { kind: "words", notice };
 }

@@ -9,7 +9,10 @@ export interface WorldOptions<T extends MachineTypes> {
   readonly network: NetworkProfile;
   readonly disk: DiskProfile;
   readonly clock: ClockProfile;
-  /** The kinds of fault that get a column in {@link RuleCoverage}. */
+  /**
+   * The kinds of fault that get a column in the coverage table, which counts the branches of the models that are taken
+   * during each kind of fault. See {@link RuleCoverage}.
+   */
   readonly faultKinds: readonly string[];
   /** The event queue, which chooses what happens next. By default, the earliest event comes first. */
   readonly agenda?: Agenda<WorldEvent<T>>;

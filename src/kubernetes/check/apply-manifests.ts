@@ -83,7 +83,10 @@ function ignoredHere(object: KubeObject) {
   return hasBackends(object) ? [] : ignoredFieldsIn(object);
 }
 
-/** Returns the object with the reason why it is left out if no model acts on it, and otherwise an empty list. */
+/**
+ * Checks whether the simulation ignores an object entirely, because no model acts on it. If so, returns one entry with
+ * the object and the reason, and otherwise an empty list.
+ */
 function whyIgnored(object: KubeObject): readonly LeftOut[] {
   const reason = ignoredHere(object).find(({ field }) => field === "")?.why;
   return reason === undefined ? [] : [{ object, reason, hasPods: hasPods(object) }];

@@ -12,13 +12,17 @@ import { webhookFindings } from "./webhooks.ts";
 /** The caveats of a check's figures: the guesses behind them, further findings, and the incidents that were skipped. */
 interface Assessment {
   readonly guesses: readonly Guess[];
-  /** The findings in addition to those of the steady state. */
+  /**
+   * The findings that `check` adds after running the incidents, beyond those from the fault-free cluster: about
+   * programs, webhooks and worst-case pod placements.
+   */
   readonly findings: readonly Finding[];
   readonly skipped: readonly SkippedIncident[];
 }
 
 /**
- * Names the guesses behind the results and the incidents that had no target, and tries the worst placements.
+ * Collects the caveats of a check after its incidents have run: the guesses about programs behind the results, the
+ * incidents that had no target, and further findings, such as those from trying the worst allowed placement of pods.
  *
  * @param isAskedFor whether the user has named the incidents
  */

@@ -1,4 +1,7 @@
-/** Names the field of a workload whose change would alter what an incident did to it. */
+/**
+ * Finds the manifest field that determines how an incident affected a workload, such as `spec.replicas`, so that
+ * reports can name it as the cause.
+ */
 
 import type { Deployment, KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { matchesLabels, selectorOf } from "../../../models/machinery/selectors.ts";
@@ -12,7 +15,10 @@ import type { WorkloadFigures } from "./result.ts";
 
 const TEMPLATE = "spec.template.spec";
 
-/** The observations about a workload in a run, in addition to its measured figures. */
+/**
+ * The facts observed about a workload during an incident, such as preemption or an unschedulable pod. Together with its
+ * measured downtime, they determine the cause that is reported.
+ */
 export interface Observations {
   readonly program?: Program | undefined;
   /** Whether requests failed because of the workload. */
@@ -173,10 +179,16 @@ function whyNotReplaced(object: KubeObject, figures: Figures, isSilent: boolean,
   return null;
 }
 
-/** The suffix for a remedy that is not enough without a readiness probe. */
+/**
+ * The text that is appended to a suggested fix for failing requests, such as a preStop hook, if the container also
+ * lacks a readiness probe.
+ */
 export const AND_A_PROBE = ", and add a readiness probe";
 
-/** Why requests fail although other pods are ready. */
+/**
+ * Returns the container field that makes requests fail although other pods are ready, with a suggested fix. It is
+ * either the readiness probe or the preStop hook.
+ */
 function whyRequestsFail(object: KubeObject, isRolled: boolean, { program, serving = 0 }: Observations): Cause {
   const field = `${object.kind === "Pod" ? "spec" : TEMPLATE}.containers[${serving}]`;
   const { readinessProbe, startupProbe, lifecycle, name } = containersOf(object)[serving]!;

@@ -24,7 +24,7 @@ const FIGURES: Readonly<Record<string, LimitedFigure>> = {
   recovered: "recoveredAfterSeconds",
 };
 
-/** The names that an expectation may use. */
+/** The names of the services and incidents for which `seatrial.expect` may set limits. */
 interface Known {
   /** The known services, as `namespace/name`, such as `shop/web`. */
   readonly services: readonly string[];

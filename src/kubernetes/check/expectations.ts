@@ -1,9 +1,12 @@
 import type { BlockedOperation, IncidentResult } from "./result.ts";
 
-/** The figures of a service that can have a limit. */
+/** The names of the measurements of a service in an incident for which the user can set an upper limit. */
 export type LimitedFigure = "outageSeconds" | "failedShare" | "recoveredAfterSeconds";
 
-/** An upper limit for a figure. `*` stands for all services or incidents that no other expectation names. */
+/**
+ * A user's upper limit for a measurement of a service in an incident, such as its outage in seconds. `*` stands for all
+ * services or incidents that no other expectation names.
+ */
 export interface Expectation {
   /** The service as `namespace/name`, such as `shop/web`. */
   readonly service: string;

@@ -14,7 +14,7 @@ export interface ExperimentsTask {
   readonly taken: SharedArrayBuffer;
 }
 
-/** A result, and the index of its experiment. */
+/** The index of an experiment (one incident on one target) in the list that all threads share, and its result. */
 export type NumberedResult = readonly [number, IncidentResult];
 
 /** Claims and runs experiments that no other thread has claimed, until none are left. */

@@ -32,7 +32,10 @@ import type { Trial } from "./trial.ts";
 const STEP_MS = 1000;
 /** An incident is over once all services and workloads have been back to normal for this long. */
 const RECOVERED_MS = 30_000;
-/** An experiment ends after this long without any change, plus the duration of the timers that are still running. */
+/**
+ * The run of an incident ends once the cluster has not changed for this long, plus the duration of the timers that are
+ * still running.
+ */
 const QUIET_MS = 60_000;
 const LIMIT_MS = 7_200_000;
 /** The extra time that a cluster upgrade may take for each node. */
@@ -49,7 +52,10 @@ export interface ModelledState extends SteadyState {
   readonly application?: Application;
 }
 
-/** The services that answer and the workloads that run in the steady state. */
+/**
+ * Selects what to measure during incidents: the services that answer requests and the workloads that run before any
+ * fault.
+ */
 export function subjectsToMeasure(
   { trial, loaded, application }: ModelledState,
   objects: readonly KubeObject[],
@@ -172,8 +178,9 @@ function statusesOf(trial: Trial, services: readonly EntryPoint[], shares: reado
 }
 
 /**
- * Returns the duration of the longest timer that may still be running, whether the manifests set it or a controller
- * that acts on them does.
+ * Returns how long an unchanging cluster may still be waiting during an incident: the longest timer that may be running
+ * for any workload. That includes timers that the manifests set, such as `minReadySeconds`, and those of controllers,
+ * such as the forced detach of a volume.
  */
 function runningTimersSeconds(trial: Trial, meter: OutageMeter, { workloads, application }: MeasuredSubjects): number {
   const [{ lost }, disks] = [trial, attachedDisks(trial)];

@@ -60,7 +60,10 @@ class Series {
     return this.value >= this.#full;
   }
 
-  /** The average share of the full value that was missing between the first loss and the last. */
+  /**
+   * The average fraction by which the tracked value, such as the share of answered requests, fell short of its full
+   * value, from the first time that it did until the last.
+   */
   get missingShare(): number {
     return this.#missing === 0 ? 0 : Math.round((1000 * this.#missing) / (this.#last - this.#first)) / 1000;
   }
@@ -128,7 +131,11 @@ export class OutageMeter {
   readonly #paths: RequestPaths;
   /** For each service, the workloads that caused its requests to fail. */
   readonly #causes: readonly Map<KubeObject, Blame>[];
-  /** The causes of failures at the last sample, each with the share of requests that were answered. */
+  /**
+   * For each workload and service whose requests it made fail at the last sample: the running totals of that damage,
+   * and the share of the service's requests that were answered. The time until the next sample is charged to those
+   * totals.
+   */
   #blamed: (readonly [Blame, number])[] = [];
   #blamedAt = 0;
   /** The workloads that had lost their quorum at the last sample. */
@@ -214,7 +221,10 @@ export class OutageMeter {
     }
   }
 
-  /** The next time at which a measured value changes just because time passes. */
+  /**
+   * The next time at which the share of answered requests can change without any event in the cluster, because a load
+   * balancer or ingress controller catches up, or a starting program begins to listen.
+   */
   get dueAtMs(): number {
     return Math.min(this.#balancers.changesAtMs, this.#listensAtMs);
   }

@@ -12,7 +12,10 @@ import { creationFailureOf } from "./scripts/workloads.ts";
 import { isPreempted } from "./timeline.ts";
 import type { Trial } from "./trial.ts";
 
-/** Collects the evidence for the causes of figures during a run. */
+/**
+ * Observes the workloads during an incident, and collects the facts that explain their downtime, such as preempted or
+ * unschedulable pods.
+ */
 export class WorkloadObserver {
   readonly #watched: MeasuredSubjects;
   readonly #meter: OutageMeter;

@@ -47,7 +47,10 @@ const DOMAINS: readonly Domain[] = [
   { name: "zone", label: ZONE_LABEL, incidents: ["zone-lost"], of: zoneOf },
 ];
 
-/** The most rounds of worst-case placement. Workloads that need different node pools each take a separate round. */
+/**
+ * The most attempts in which `check` packs the pods of workloads onto one node or into one zone, to test the worst
+ * placement. Workloads that need different node pools each take a separate attempt.
+ */
 const ROUNDS_MAX = 3;
 const QUIET_MS = 30_000;
 

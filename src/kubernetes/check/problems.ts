@@ -58,7 +58,10 @@ export function problemsIn(
   ];
 }
 
-/** The measured services that have a limit in some incident. */
+/**
+ * Returns the names of the measured services for which the user has set a finite limit, such as a maximum outage, in at
+ * least one incident.
+ */
 export function limitedServices(
   incidents: readonly IncidentResult[],
   expectations: readonly Expectation[],
@@ -115,7 +118,10 @@ function problemOf(
   return [{ subject: subjectOf(peak.service), incident: peak.incident, text }];
 }
 
-/** The failed requests of each service and incident, in seconds of its whole traffic. */
+/**
+ * Returns the volume of failed requests for each pair of service and incident: the seconds during which requests
+ * failed, times the largest share that failed. Uses the incident's worst target.
+ */
 function lostSecondsIn(incidents: readonly IncidentResult[]): ReadonlyMap<string, number> {
   const lost = new Map<string, number>();
   for (const { incident, services } of incidents)

@@ -81,7 +81,11 @@ export function missingReferenceOf(
   return missingReferenceIn(object, objects, refused)?.reason ?? null;
 }
 
-/** As {@link missingReferenceOf}, with the field of the reference. */
+/**
+ * Checks whether a workload's containers cannot start because they need a ConfigMap or Secret that the API server has
+ * refused, or a key that is missing from a ConfigMap or Secret in the manifests. Returns the kubelet's message and the
+ * field of the reference, or null. {@link missingReferenceOf} returns only the message.
+ */
 export function missingReferenceIn(
   object: KubeObject,
   objects: readonly KubeObject[],

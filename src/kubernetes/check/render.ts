@@ -107,7 +107,10 @@ export function matrixRows(incidents: readonly IncidentResult[]): readonly (read
   return [["service", ...names], ...rows];
 }
 
-/** A cell for each incident; it is empty where the incident had no target. */
+/**
+ * Returns one table row for a service or workload: its worst measurements in each incident, formatted by `cellOf`. A
+ * cell is empty where the incident had no target.
+ */
 function cellsOf<F>({ byIncident }: WorstFigures<F>, incidents: readonly string[], cellOf: (figures: F) => string) {
   const figures = new Map(byIncident);
   return incidents.map((incident) => (figures.has(incident) ? cellOf(figures.get(incident)!) : ""));

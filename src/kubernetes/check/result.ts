@@ -85,7 +85,10 @@ export interface Gate {
   /** The measured services that have a limit, such as `shop/web`. */
   readonly limited: readonly string[];
   readonly hasBaseline: boolean;
-  /** The questions that the baseline cannot answer, because an earlier release wrote it. */
+  /**
+   * The comparisons that could not be made because an earlier release wrote the baseline result. Each is a clause for
+   * the report, such as `whether the findings about … are new`.
+   */
   readonly unknownToBaseline: readonly string[];
   /** Why the verdict is `unknown`. */
   readonly undecided?: string;
@@ -144,7 +147,10 @@ export interface FixedWorkload extends ObjectName {
   readonly cautions: readonly string[];
   /** The drains and rollouts that were blocked, and that complete with the changes. */
   readonly unblocked: readonly string[];
-  /** The shortfalls that remain. */
+  /**
+   * Descriptions of the problems, such as downtime or a blocked drain, that remain for this workload even with the
+   * changes.
+   */
   readonly left: readonly string[];
   /** Changes that were not tried, and why. */
   readonly leftOut: string;

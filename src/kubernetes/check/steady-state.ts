@@ -37,7 +37,10 @@ export interface SteadyState {
   readonly placed: readonly ObjectName[];
 }
 
-/** Additional information about the manifests, beyond the objects to apply. */
+/**
+ * Optional inputs for bringing manifests to their steady state, beyond the objects to apply: objects that are assumed
+ * to exist, pod placements from a cluster dump, and the input for the rules that produce findings.
+ */
 export interface Surroundings {
   /** The objects that are assumed to exist, in addition to namespaces and StorageClasses. */
   readonly assumed?: readonly KubeObject[];

@@ -1,4 +1,7 @@
-/** Admission webhooks as dependencies of the cluster itself. */
+/**
+ * Checks what happens to the cluster when the Service of a fail-closed admission webhook is down, such as whether the
+ * pods that are needed to recover can still be created.
+ */
 
 import type { Webhook, WebhookConfiguration } from "../../../models/apiserver/admission/dynamic/types.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
@@ -14,7 +17,10 @@ import type { Finding } from "./result.ts";
 import { applyObjects, type SteadyState } from "./steady-state.ts";
 import type { Trial } from "./trial.ts";
 
-/** The API groups of the objects that controllers, kubelets and incidents write. */
+/**
+ * The API groups of the objects that controllers, kubelets and incidents write. Only a webhook that matches one of
+ * these groups can block the cluster's own writes.
+ */
 const WRITTEN_GROUPS: readonly string[] = [
   "*",
   "",
@@ -25,7 +31,10 @@ const WRITTEN_GROUPS: readonly string[] = [
   "coordination.k8s.io",
 ];
 
-/** A namespace that stands for an application unrelated to the webhook under test. */
+/**
+ * An unrelated namespace in which `check` tries to create a pod while a webhook's Service is down, to see whether the
+ * webhook blocks other applications too.
+ */
 const BYSTANDER = { apiVersion: "v1", kind: "Namespace", metadata: { name: "seatrial-bystander" } } as KubeObject;
 
 const ANSWER_MS = 2000;

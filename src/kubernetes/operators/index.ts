@@ -8,7 +8,10 @@ import { checkClusterOptions } from "./options.ts";
 
 export { CLUSTER_FIELDS } from "./options.ts";
 
-/** Sample processes for checking whether a property can read a cluster. Every cluster has a store and an API server. */
+/**
+ * Minimal stand-ins for a store member and an API server, which every cluster has. They are used before any run to
+ * check whether a user's property can read the processes of a cluster.
+ */
 const CLUSTER_PROCESSES: readonly ProcessSample[] = [
   { config: { kind: "member", raft: {} }, state: null },
   { config: { kind: "apiServer" }, state: null },

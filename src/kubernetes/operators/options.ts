@@ -53,7 +53,10 @@ const PortsSchema = objectOf(
   ),
 );
 
-/** The options of a cluster that concern an operator. */
+/**
+ * The schemas that validate the operator-specific options of a cluster simulation, such as `campaign`, `serviceAccount`
+ * and `resources`.
+ */
 const OPERATOR_FIELDS = {
   campaign: optional(Schema.Literals(["faultPoints", "randomFaults"])),
   serviceAccount: optional(expecting('"name" or "namespace/name"', Schema.String)),

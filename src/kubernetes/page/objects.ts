@@ -14,13 +14,19 @@ export interface ObjectLine {
   readonly object: KubeObject;
   /** The object's depth in the tree: the number of owners above it. */
   readonly depth: number;
-  /** Whether the text that was searched for objects names this object. */
+  /**
+   * Whether the text for which the objects are listed, such as the selected trace line, mentions this object. Other
+   * objects are listed because they are related to a mentioned one.
+   */
   readonly isNamed: boolean;
   /** The columns of `kubectl get`, without name and age. */
   readonly figures: readonly (readonly [column: string, value: string])[];
 }
 
-/** Kinds whose objects are named after something else, and matter only if a text names the kind, too. */
+/**
+ * Kinds whose objects often share their name with something else, such as a node's Lease. A text counts as mentioning
+ * such an object only if it also contains the kind.
+ */
 const NAMED_AFTER_OTHERS: readonly string[] = ["Lease", "CSINode", "Namespace", "ServiceAccount", "Event"];
 
 const OBJECTS_MAX = 40;

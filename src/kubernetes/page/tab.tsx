@@ -8,7 +8,10 @@ import { objectsNamedIn } from "./objects.ts";
 import { ObjectsView } from "./objects-view.tsx";
 import { StatusHistoryView } from "./status-history-view.tsx";
 
-/** The tab that shows a cluster's nodes and pods, the objects that the chosen line names, and their history. */
+/**
+ * The "Cluster" tab of a run's HTML report. It shows the nodes and pods, the objects that the selected trace line
+ * mentions, and their status over time.
+ */
 export default {
   id: "cluster",
   title: "Cluster",

@@ -24,7 +24,10 @@ function busyNode({ nodes }: ClusterSummary) {
   return null;
 }
 
-/** Creates an experiment's actions that start an incident on the first node that has a healthy pod. */
+/**
+ * Returns the function that gives the actions of a playground experiment: it starts the fault `incidentOf(node)` on the
+ * first node that has a healthy pod, or does nothing if there is no such node.
+ */
 const onNode = (incidentOf: (host: string) => Incident) => (summary: ClusterSummary) => {
   const busy = busyNode(summary);
   return busy === null ? [] : [{ incident: incidentOf(busy.node) }];

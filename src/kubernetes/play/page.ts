@@ -61,7 +61,10 @@ export abstract class ClusterPage {
     return { kind: "state", nowMs: this.cluster.nowMs, events: world.events, sight, news, printed };
   }
 
-  /** Adds the health of this moment to the feed, the histories and the next update. */
+  /**
+   * Records the cluster's current health for the page: extends each Service's availability history, adds any status
+   * changes to the event feed, and stores the summary for the next update.
+   */
   protected show(health: ClusterHealth): void {
     const { nowMs } = this.cluster;
     const services = health.services.map((service) => {

@@ -5,7 +5,10 @@ import type { Tone } from "../cluster/driver/status.ts";
 import type { NetworkScenarioSchema } from "../cluster/scenario/network.ts";
 import type { Incident } from "./incidents.ts";
 
-/** A scenario without the actions of the user. Fields with their defaults may be left out. */
+/**
+ * The title, seed and cluster with which the playground starts, before the user has done anything. Fields that have
+ * defaults may be omitted.
+ */
 export type InitialScenario = Pick<typeof NetworkScenarioSchema.Encoded, "title" | "seed" | "system">;
 
 /** A request of the page to its cluster. */
@@ -49,7 +52,10 @@ export interface FeedEvent {
   readonly tone: Tone;
 }
 
-/** The share of requests that a service has answered from a time on. */
+/**
+ * A point in a Service's availability history: the fraction of requests that the Service answers from `fromMs` until
+ * the next point.
+ */
 export type AvailabilitySample = readonly [fromMs: number, share: number];
 
 export type ServiceSummary = ClusterHealth["services"][number] & { readonly history: readonly AvailabilitySample[] };
@@ -63,7 +69,10 @@ export interface ClusterSummary extends ClusterHealth {
   readonly faults?: readonly string[];
 }
 
-/** Adds a share to a history, if it differs from the last one. Only the last changes are kept. */
+/**
+ * Appends a Service's current fraction of answered requests to its availability history, unless it equals the last
+ * entry. Only the most recent entries are kept.
+ */
 export function appendSample(
   history: readonly AvailabilitySample[],
   atMs: number,

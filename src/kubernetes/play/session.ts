@@ -23,7 +23,10 @@ export class Session extends ClusterPage {
   readonly #balancers = new LoadBalancers();
   /** The active incidents, by their text. */
   readonly #incidents = new Map<string, { readonly incident: Incident; readonly fault: InjectedFault }>();
-  /** The cluster's count of changes at the last sample. */
+  /**
+   * The cluster's change counter at the time when its health was last read for the page. The health is read again when
+   * the counter differs.
+   */
   #sampled = -1;
 
   constructor(initial: InitialScenario) {

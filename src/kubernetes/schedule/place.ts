@@ -60,7 +60,10 @@ function* placeLazily(queue: readonly PodInfo[], place: (pod: PodInfo) => Placem
   for (const pod of queue) yield place(pod);
 }
 
-/** The cluster, which changes with each scheduled pod. */
+/**
+ * The in-memory cluster on which `seatrial schedule` places pods. Each placed pod is added to it, and so affects later
+ * placements.
+ */
 class Cluster {
   readonly #allPlugins: boolean;
   readonly #written = new Map<string, KubeObject>();

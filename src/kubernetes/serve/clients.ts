@@ -48,8 +48,8 @@ export type ClientRequest =
       readonly outcome: ReviewOutcome;
     }
   /**
-   * A checkpoint of a recording. It has no effect, and only carries the two trace hashes that `sameAsRecorded`
-   * compares.
+   * A marker in the recording of a served cluster, which has no effect. It carries the trace hash that was recorded at
+   * this point and the one that the replay has reached, so that the property `sameAsRecorded` can detect a divergence.
    */
   | { readonly kind: "checkpoint"; readonly recorded: string; readonly reached: string };
 

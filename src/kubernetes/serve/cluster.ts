@@ -61,7 +61,10 @@ const ANSWER_STEP_US = 500;
  * at a time.
  */
 const QUEUED_MAX = 64;
-/** The virtual time that it takes for a change to reach all API servers and their watchers. */
+/**
+ * The virtual time that a change takes to reach all API servers and their watchers. After a client changes a Fault or
+ * Clock object, the cluster advances by this much before acting on the change.
+ */
 const KNOWN_US = 5000;
 /**
  * The timeout that watches get inside the cluster. It is effectively infinite, because a watch times out by the
@@ -85,7 +88,9 @@ export interface Interceptor {
   delayed(resource: string, events: number): void;
 }
 
-/** Keeps the time of a cluster in step with that of its clients. */
+/**
+ * The hooks through which a served cluster keeps its virtual time in step with the real time of its outside clients.
+ */
 interface Pacing {
   /** Advances the cluster to the clients' current time. Called before input from a client is applied. */
   catchUp(): void;
@@ -112,7 +117,10 @@ export class ServedCluster implements ApiBackend {
   hasEvents = false;
   /** How many requests clients have made. */
   requests = 0;
-  /** The time at which a client was last active, by the clients' own clock. */
+  /**
+   * The time, by the outside clients' clock, at which a client last wrote an object or received watch events. The
+   * cluster waits for a pause in this activity before it skips ahead.
+   */
   busyAtUs: Micros = 0;
   /** Returns the active faults that intercept the requests of clients. */
   interceptors: () => readonly Interceptor[] = () => [];
@@ -134,7 +142,10 @@ export class ServedCluster implements ApiBackend {
   /** The monotonic clock of the clients. */
   readonly clockUs: () => Micros;
   readonly #calls = new Map<RequestId, (response: ApiResponse | null) => void>();
-  /** The unanswered client requests that faults may intercept. */
+  /**
+   * For each unanswered client request, the callback that lets the active faults act on it while it is in flight, for
+   * example by crashing the API server.
+   */
   readonly #intercepted = new Map<RequestId, () => void>();
   #queued: (() => RequestId)[] = [];
   readonly #watches = new ClientWatches();

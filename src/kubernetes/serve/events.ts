@@ -11,7 +11,10 @@ import { changesAfter } from "./changes.ts";
 /** The user name under which the controllers make their requests. */
 export const MANAGER = "system:kube-controller-manager";
 
-/** A report of a component about an object. */
+/**
+ * The content of a Kubernetes Event that is to be generated: the object concerned, the reporting component, the reason
+ * and the message.
+ */
 interface Report {
   readonly about: Event["involvedObject"];
   readonly by: string;

@@ -21,9 +21,15 @@ const BEHIND_US = 20_000;
 const OFF_US = 5 * SECOND_US;
 /** The time that clients get to see a state and react to it before the cluster skips ahead, by their own clock. */
 const REACTION_US = 100_000;
-/** The longest time for which clients can delay a skip by working on objects other than pods, nodes and namespaces. */
+/**
+ * The longest time for which a served cluster postpones skipping ahead in virtual time because clients keep working on
+ * other objects. It counts from the last change to a pod, node or namespace.
+ */
 const REACTION_US_MAX = 500_000;
-/** The number of simulator events handled in one batch. It is small so that client requests need not wait. */
+/**
+ * The maximum number of simulator events that a served cluster processes at a time while its clock advances. It is
+ * small so that client requests need not wait.
+ */
 const EVENTS = 100;
 /** The virtual time that it takes for a write to reach its watchers. */
 const WATCHED_US = 2000;
@@ -136,7 +142,10 @@ export class ClockPacer {
     this.#from = { ownUs, calendarUs: cluster.calendarUs + behindUs };
   }
 
-  /** How far the calendar is behind the time that it should show; negative if it is ahead. */
+  /**
+   * Returns how far the cluster's wall clock is behind the time that it should show when the clients' clock reads
+   * `ownUs`. The result is negative if it is ahead.
+   */
   #behindUs(ownUs: Micros): Micros {
     if (this.#rate === null) return 0;
     const { ownUs: since, calendarUs } = this.#from;
@@ -175,7 +184,10 @@ export class ClockPacer {
     return this.#waits.skipUntilUs(this.control.dueUs);
   }
 
-  /** Skips ahead, but only to the next change that clients have to see. */
+  /**
+   * Advances virtual time towards `untilUs` with the wall clocks frozen, so that clients need not sit through a wait.
+   * Stops at the next change that clients have to see.
+   */
   #skip(untilUs: Micros): void {
     const cluster = this.#cluster;
     cluster.holdCalendar(true);

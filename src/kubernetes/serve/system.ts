@@ -29,8 +29,8 @@ export interface ServedTypes extends MachineTypes {
 export const CLIENTS = "clients";
 
 /**
- * Returns the setup for served API servers, which validate custom resources with `rules`, and have their admission
- * webhooks called from outside the simulation.
+ * Returns the API server machine for `seatrial serve`, and the process that calls its admission webhooks, which is the
+ * one that represents the outside clients. `rules` replace some of the server's validation rules.
  */
 function apiWith(rules: Partial<ApiRules>) {
   return { machine: withApiFaults(apiServerWith(rules), (client) => client === CLIENTS), webhooks: CLIENTS };

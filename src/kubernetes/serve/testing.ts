@@ -18,7 +18,10 @@ export class TestCluster {
   readonly cluster: ServedCluster;
   readonly pace: ClockPacer;
   nowUs: Micros = 0;
-  /** The time that one step of the cluster takes by the clients' clock. */
+  /**
+   * The real time that each call of the clock pacer's `step` is pretended to take, which lets a test imitate a slow
+   * machine. It is added to the clients' clock.
+   */
   stepUs: Micros = 0;
 
   constructor(system: object = { nodes: 1 }, speed: Speed = "ahead", objects: readonly KubeObject[] = []) {

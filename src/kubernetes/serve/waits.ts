@@ -11,8 +11,8 @@ import type { ServedCluster } from "./cluster.ts";
 const SECOND_US = 1_000_000;
 
 /**
- * The longest time that each kind of wait takes in a healthy cluster, in seconds. Only this much is skipped, and any
- * rest passes in real time.
+ * The longest time, in seconds, that each kind of wait takes in a healthy cluster, such as the wait for a pod to start.
+ * A served cluster fast-forwards through at most this much of a wait, and any rest passes in real time.
  */
 const SECONDS = {
   /** The time to attach a pod's volumes, pull its images, and create its sandbox. */
@@ -25,7 +25,10 @@ const SECONDS = {
   emptying: 65,
   /** The time for processes to restart and take over the leases of their predecessors. */
   recovering: 20,
-  /** The margin that is added to the durations in a pod's spec. */
+  /**
+   * The extra seconds that a served cluster may fast-forward beyond a duration from a pod's spec, such as its grace
+   * period, probe delays or toleration time.
+   */
   margin: 5,
   /**
    * The most time that is skipped for any one wait. The cluster does not skip ahead at all for a toleration of this
@@ -37,7 +40,10 @@ const SECONDS = {
 /** The waiting reasons of a container that is starting normally. */
 const STARTING: readonly string[] = ["ContainerCreating", "PodInitializing"];
 
-/** The time for which a deleted pod stays visible by the clients' clock, unless its containers stop earlier. */
+/**
+ * How long, by the clients' clock, a served cluster waits before it fast-forwards through a deleted pod's grace period,
+ * so that clients can see the pod terminating. The pod disappears sooner if its containers stop earlier.
+ */
 const TERMINATING_US = 1_200_000;
 
 /** A transitional stage of an object, which is expected to end by itself within `seconds`. */

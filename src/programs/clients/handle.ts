@@ -24,7 +24,10 @@ export interface ClientPort extends Pick<Client, "n" | "host" | "hosts" | "share
   tell(text: () => string): void;
 }
 
-/** Thrown by `giveUp`. */
+/**
+ * The error that ends a user's client function without a violation. It is thrown when the client calls `giveUp`, or
+ * runs out of retries.
+ */
 export class GiveUp extends Error {}
 
 const TIMEOUT_MS = 10_000;

@@ -84,7 +84,7 @@ export class ClientRunner {
     return this.#deadlineUs !== null && this.#world.now > this.#deadlineUs;
   }
 
-  /** How many clients have ended in each way. */
+  /** Counts the user's client functions by how they ended. Those that are still running count as `stopped`. */
   counts(): Readonly<Record<string, number>> {
     const counts: Record<string, number> = {};
     for (const { state } of this.#clients) {
@@ -141,7 +141,10 @@ export class ClientRunner {
     };
   }
 
-  /** Returns a promise that an event of the run resolves. If the client has to stop, the promise stays pending. */
+  /**
+   * Suspends a client for a request or a sleep. `begin` starts the action, and calls `resume` to resolve the returned
+   * promise after a delay in virtual time. If the client has to stop, the promise stays pending.
+   */
   #wait<Value>(client: Running, begin: (resume: (afterUs: Micros, value: Value) => void) => void): Promise<Value> {
     const world = this.#world;
     return new Promise((resolve) => {

@@ -10,7 +10,8 @@ const LIMIT_MS = 120_000;
 const LINES_MAX = 12;
 
 /**
- * Creates the setup phase of one run.
+ * Creates the phase of a run in which setup programs, such as migrations, run to their end before the tested program
+ * starts.
  *
  * @param jobs the setup programs, by the names of their hosts
  */

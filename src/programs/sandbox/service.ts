@@ -21,7 +21,10 @@ export interface Service {
    * service's name.
    */
   readonly remark?: string;
-  /** The note about a limitation that is shown instead of `remark` for scenarios that name no engine. */
+  /**
+   * A note about a limitation of this service, shown next to the verdict for scenarios that do not name the service's
+   * implementation (engine). It replaces `remark`, the note for all other scenarios.
+   */
   readonly remarkWithoutEngine?: string;
   /** Formats a message to or from the service, for `replay`. If omitted, the service is assumed to speak HTTP. */
   readonly wording?: MessageFormatter;

@@ -73,7 +73,10 @@ export function withLongFault(
     });
 }
 
-/** Requests within this time of each other form a burst, which a gap does not split. */
+/**
+ * Requests within this time of each other count as one burst. The long gap that the generator inserts into a workload,
+ * so that a fault can outlast a lock or a lease, does not split a burst.
+ */
 const BURST_MS = 50;
 
 function aimedFault(

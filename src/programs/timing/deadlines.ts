@@ -9,13 +9,19 @@ const TIMESTAMP = /\b(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d(?:\.\d+)?) ?(Z|[+-]\d\
 const NUMBER = /(?<![\w.$-])-?\d{1,13}(?:\.\d+)?(?![\w.-])/g;
 
 /**
- * The minimum distance of a deadline from the current time. A closer value is just the current time, read a few steps
- * earlier.
+ * The minimum distance from the current time at which a timestamp that a program sends to a database counts as a
+ * deadline. A closer value is just the current time, read a few steps earlier.
  */
 const SHORTEST_MS = 500;
-/** The maximum distance of a deadline from the current time. A value further away is more likely a fixed date. */
+/**
+ * The maximum distance from the current time at which a timestamp that a program sends to a database counts as a
+ * deadline. A value further away is more likely a fixed date.
+ */
 const LONGEST_MS = 86_400_000;
-/** The maximum delay between a program computing a deadline and sending it. */
+/**
+ * The maximum delay between a program computing a deadline, such as `now + lease`, and sending it to a database. It is
+ * the tolerance within which two timestamps count as equally far from the clock.
+ */
 const JITTER_MS = 20;
 /**
  * The evidence needed to treat numbers as deadlines: this many distinct values must advance with the clock, over at

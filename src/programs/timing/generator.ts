@@ -9,10 +9,16 @@ import { type Actions, withAimedFault, withLongFault } from "./aimed-faults.ts";
 import { TimingObserver } from "./observer.ts";
 import { type GivenPhases, type LongRun, planTime } from "./plan.ts";
 
-/** The scale that turns shares into weights, which must be integers. */
+/**
+ * The factor that converts the fraction of runs planned for each kind of long run into a weight for the random choice
+ * between kinds. Weights must be integers.
+ */
 const PARTS = 100_000;
 
-/** The remark about durations that the fault-free run cannot reveal. */
+/**
+ * The remark that warns the user that faults may be too short for some of the programs' timeouts. Faults are fitted
+ * only to the durations that a fault-free run reveals.
+ */
 const UNSEEN =
   "faults were not fitted to deadlines in memory or files, or to timers that start after a fault; set chaosMs for long ones";
 

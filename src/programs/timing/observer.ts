@@ -22,9 +22,15 @@ export interface Timing {
   readonly idleCost: number;
 }
 
-/** The cost of starting a process, as the number of steps that take about as long. */
+/**
+ * The cost of starting a process, expressed as the number of steps that take about as long. It is used to estimate the
+ * cost of a run when long runs are planned.
+ */
 const START_COST = 300;
-/** The length of the window before the heal in which the cost of idle time is measured. */
+/**
+ * The length of the time window, just before the end of the fault phase, in which the fault-free run's steps are
+ * counted to estimate the cost of simulating idle time.
+ */
 const IDLE_US = 1_000_000;
 
 /** Measures the timing of the programs from the trace of a fault-free run. */

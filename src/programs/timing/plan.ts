@@ -2,19 +2,28 @@ import { formatMicros, joinNames } from "../../engine/narration/text.ts";
 import type { Duration } from "../sandbox/node/realm/durations.ts";
 import type { Timing } from "./observer.ts";
 
-/** The phase lengths that the simulation sets explicitly. */
+/**
+ * The lengths of the fault phase and of the settling phase after it, if the user's simulation sets them explicitly.
+ * Lengths that it omits are planned from the programs' timers and deadlines.
+ */
 export interface GivenPhases {
   readonly chaosMs?: number | undefined;
   readonly settleMs?: number | undefined;
 }
 
-/** The plan for the long runs that cover one long duration, such as a lease. */
+/**
+ * The plan for the extended runs in which one fault outlasts a particular long duration that the programs use, such as
+ * a lease.
+ */
 export interface LongRun {
-  /** The fraction of all runs that are long runs for this duration. */
+  /**
+   * The fraction of a campaign's runs that are extended according to this plan, so that a fault outlasts one long
+   * duration, such as a lease.
+   */
   readonly share: number;
   /**
-   * The length of the gap in the workload, long enough for the duration to expire on every clock; 0 if the fault phase
-   * has no room for it.
+   * The length of the pause in the workload during which a fault continues. It is long enough for the targeted
+   * duration, such as a lease, to expire on every clock. 0 if the fault phase has no room for it.
    */
   readonly gapMs: number;
   readonly observeMs: number;
@@ -22,27 +31,39 @@ export interface LongRun {
 
 /** The plan that adapts the length of runs and faults to the durations that the programs use. */
 export interface TimePlan {
-  /** Durations that the faults of an ordinary run outlast. */
+  /**
+   * The programs' timeouts and other durations that are short enough for the faults of an ordinary run to outlast them,
+   * so that they need no extended runs.
+   */
   readonly shortMs: readonly number[];
   readonly longRuns: readonly LongRun[];
   readonly settleMs: number;
-  /** Remarks about the durations that no run covers. */
+  /**
+   * Warnings for the user about the programs' timeouts and other durations that no fault outlasts, or that the runs do
+   * not wait for after the faults.
+   */
   readonly remarks: readonly string[];
 }
 
 const SETTLE_MS = 30_000;
 /**
- * The longest duration that gets long runs by default. A longer one is more likely the lifetime of a session or a cache
- * than that of a lock.
+ * The longest duration in a program, such as a timeout, for which runs are extended by default so that a fault outlasts
+ * it. A longer one is more likely the lifetime of a session or a cache than that of a lock.
  */
 const LONGEST_MS = 300_000;
-/** The fraction of runs that are long runs, provided that they cost no more than twice as much as ordinary ones. */
+/**
+ * The fraction of runs that are extended so that a fault outlasts a long duration, such as a lease. It applies if such
+ * runs cost no more than twice as much as ordinary ones, and is reduced otherwise.
+ */
 const LONG_SHARE = 0.4;
-/** The cost limits for a long run: as a multiple of an ordinary run, and in steps. */
+/**
+ * The limits on the extra cost of extending a run so that a fault outlasts a long duration, such as a lease: as a
+ * multiple of an ordinary run's cost, and in steps. By default, a duration that would cost more gets no such runs.
+ */
 const COST_MAX = { runs: 100, steps: 500_000 };
 /**
- * The weight of a duration that a program sends to a service, relative to its own timers. Such a duration is more often
- * a lock or a lease.
+ * The factor by which a duration that a program sends to a service is preferred to the program's own timers, when
+ * extended runs are divided among the long durations. Such a duration is more often a lock or a lease.
  */
 const SERVICE_WEIGHT = 4;
 /**
@@ -52,7 +73,8 @@ const SERVICE_WEIGHT = 4;
 const PERIODS_OBSERVED = 3;
 
 /**
- * Plans the long runs and the settle time from the durations that the fault-free run has shown.
+ * Plans, from the timeouts and deadlines that a fault-free run has shown, which runs to extend so that a fault outlasts
+ * a long duration, and how long the system may take to settle after the faults.
  *
  * @param windowMs the length of the fault phase in an ordinary run
  */

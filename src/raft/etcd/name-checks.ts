@@ -23,7 +23,10 @@ export class NameValidator {
     return { path, message: `Expected one of ${[...this.#known, ...(self ? ["self"] : [])].join(", ")}, not ${name}` };
   }
 
-  /** The first unknown name in an operation: in the given fields, or in `on`. */
+  /**
+   * Returns an error for the first name in a workload operation that is neither a process nor a role, or null. Checks
+   * the fields in `named`, and the operation's trigger (`on`).
+   */
   unknownInOperation(
     operation: { readonly on?: FaultPointSpec | undefined },
     index: number,
@@ -43,7 +46,10 @@ export class NameValidator {
     return this.unknown([...path, "on", "process"], on?.process) ?? this.unknown([...path, "on", "except"], on?.except);
   }
 
-  /** The first unknown name in the faults. */
+  /**
+   * Returns an error for the first name in a scenario's faults that is neither a process nor a role such as `leader`,
+   * or null if all names are valid.
+   */
   unknownInFaults(faults: readonly Fault[]): ScenarioError | null {
     for (const [i, fault] of faults.entries()) {
       const named: [(string | number)[], string][] = [];
@@ -64,7 +70,10 @@ export class NameValidator {
     return null;
   }
 
-  /** The first unknown name in a list, such as `phases.stayDown`. */
+  /**
+   * Returns an error for the first name in a list, such as `phases.stayDown`, that is neither a process nor a role.
+   * Returns null if all names are valid.
+   */
   unknownInList(path: ScenarioError["path"], list: readonly string[]): ScenarioError | null {
     for (const [i, name] of list.entries()) {
       const found = this.unknown([...path, i], name);

@@ -169,8 +169,9 @@ export const RAFT_FIELDS = [
 const BIT = fieldBits(RAFT_FIELDS);
 
 /**
- * Returns a bit mask of the {@link RAFT_FIELDS} that differ between two states. The mask is valid for any system whose
- * list of fields begins with these.
+ * Returns a bit mask of the fields that differ between two Raft states, so that observers can subscribe to changes of
+ * particular fields. The bits follow the order of {@link RAFT_FIELDS}, so the mask is valid for any system whose list
+ * of fields begins with these.
  */
 export function changedRaftFields(before: RaftState<unknown>, after: RaftState<unknown>): number {
   if (before === after) return 0;

@@ -106,7 +106,7 @@ export function describeRaftMessage(message: RaftMessage<unknown>, commands = QU
   }
 }
 
-/** Lines about the changes that a step made to a Raft member. */
+/** Returns the lines of the human-readable trace that describe how one step changed a Raft member's state. */
 function changesOf(
   id: string,
   input: Input<RaftTypes<unknown>>,
@@ -219,7 +219,10 @@ function writtenText(record: RaftRecord<unknown>, { hardState: before }: RaftDur
   }
 }
 
-/** Lines about a step of a Raft member: the message that it received, and the changes. */
+/**
+ * Returns the lines of the human-readable trace for one step of a Raft member: the message that it received, and the
+ * changes to its state.
+ */
 export function narrateRaftStep(
   id: string,
   input: Input<RaftTypes<unknown>>,
@@ -235,7 +238,10 @@ export function narrateRaftStep(
   return [...lines, ...changesOf(id, input, before, after, commands)];
 }
 
-/** A line about an effect of a Raft member, if it needs one. */
+/**
+ * Returns the line of the human-readable trace for a Raft member's write to its disk. Returns no line for any other
+ * effect.
+ */
 export function narrateRaftEffect(
   id: string,
   effect: Effect<RaftTypes<unknown>>,

@@ -166,7 +166,10 @@ export function isRaftMessage(message: { readonly kind: string }): message is Ra
   return isRaftKind(message.kind);
 }
 
-/** The input if it is for Raft, otherwise null. */
+/**
+ * Returns a store member's input as an input for its Raft layer if it is a timer or a Raft message. Returns null for
+ * any other input.
+ */
 export function raftInputOf<T extends MachineTypes>(input: Input<T>): Input<RaftTypes<unknown>> | null {
   if (input.kind === "timer") return input;
   if (input.kind !== "receive") return null;
@@ -175,8 +178,8 @@ export function raftInputOf<T extends MachineTypes>(input: Input<T>): Input<Raft
 }
 
 /**
- * Lowers the weight of a Raft trace line for use in a store's trace, where Raft matters less than in its own suite.
- * Only lines about new leaders keep their weight.
+ * Lowers the importance (weight) of a Raft trace line, which decides whether reports show it, for use in a store's
+ * trace. Raft matters less there than in its own suite. Only lines about new leaders keep their importance.
  */
 export function weightedForStore<P extends { readonly weight: Weight }>(line: P): P {
   if (line.weight === WEIGHT.turn || line.weight === WEIGHT.plumbing) return line;
@@ -184,8 +187,8 @@ export function weightedForStore<P extends { readonly weight: Weight }>(line: P)
 }
 
 /**
- * Gives a store's trace line the lowest weight for use in a Kubernetes cluster's trace, unless the line is about a new
- * leader.
+ * Gives a store's trace line the lowest importance (weight), which hides it by default, for use in a Kubernetes
+ * cluster's trace. A line about a new leader is returned unchanged.
  */
 export function weightedForCluster<P extends { readonly weight: Weight; readonly about: readonly string[] }>(
   line: P,
@@ -193,7 +196,10 @@ export function weightedForCluster<P extends { readonly weight: Weight; readonly
   return line.weight === WEIGHT.turn ? line : { ...line, weight: WEIGHT.plumbing, about: [], facts: [] };
 }
 
-/** The words with which an explanation may refer to a response, as in "acknowledged at revision 5". */
+/**
+ * The words with which the explanation of a violation may refer to a store's response, as in "acknowledged at revision
+ * 5". They let the report find the trace line of the response that the explanation mentions.
+ */
 const ANSWERED = ["answer", "answered", "acknowledged"];
 
 /** A call without an answer yet. */
@@ -212,7 +218,10 @@ export class StoreCallNarrator {
   /** The highest revision up to which a member has compacted. */
   #compacted = 0;
 
-  /** The line about a message. Call it when a client's message arrives, and when a member's message is sent. */
+  /**
+   * Returns the description of a store message for the human-readable trace. Call it when a client's message arrives,
+   * and when a member's message is sent.
+   */
   phrase(message: StoreMessage, atUs: number): MessageText {
     if (isRaftMessage(message)) return weightedForStore(describeRaftMessage(message, commandText));
     const say = (weight: Weight, what: string, about: readonly string[] = []): MessageText => ({ what, weight, about });
@@ -343,8 +352,9 @@ export class StoreCallNarrator {
   }
 
   /**
-   * Returns the trace line for a command that a member forwards to the leader. A client's call gets the lowest weight,
-   * because it already has a line; the member's own proposals do not.
+   * Returns the trace line for a command that a member forwards to the leader. The line gets the lowest importance
+   * (weight) if the command is a client's call, because that call already has a line. The member's own proposals have
+   * no other line.
    */
   #forwarded(id: string, command: string): MessageText {
     const { op } = JSON.parse(command) as Command;

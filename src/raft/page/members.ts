@@ -56,12 +56,17 @@ export function indexesIn(text: string): readonly Index[] {
   return [...text.matchAll(/\b(?:index|entry|entries) (\d+)/g)].map(([, index]) => Number(index));
 }
 
-/** Logs up to this length are shown whole. */
+/**
+ * The number of columns, one per log index, that the Raft panel of a run's HTML page aims to show. Logs up to this
+ * length are shown whole. For longer logs, the panel shows more columns only if there are more important indexes than
+ * this.
+ */
 const COLUMNS_MAX = 20;
 
 /**
- * The indexes to show, in order. For long logs: the ends of the logs, the commit indexes, the first conflict and the
- * named indexes, each with the one before and after it.
+ * Returns the log indexes that the HTML page shows as columns of the members' Raft logs, in order. For long logs, these
+ * include the ends of the logs, the commit indexes, the first conflict and the indexes in `named`, each with the one
+ * before and after it.
  */
 export function indexesToShow(members: readonly Member[], named: readonly Index[]): readonly Index[] {
   const ends = members.map(({ state }) => lastIndex(state.log));

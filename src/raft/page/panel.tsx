@@ -7,7 +7,10 @@ import { entryText, firstConflict, indexesIn, indexesToShow, type Member, roleOf
 
 interface Properties {
   readonly members: readonly Member[];
-  /** The text of the selected row. The log indexes that it mentions are highlighted. */
+  /**
+   * The text of the trace line that the reader has selected on the run's page. The panel highlights the log indexes
+   * that this text mentions.
+   */
   readonly text: string;
   /** The processes that the selected row is about. */
   readonly actors: readonly ProcessId[];

@@ -40,7 +40,10 @@ export interface BugSearchOptions {
   readonly runs?: number;
   readonly seed: number;
   readonly profile: string;
-  /** If false, each bug's `focus`, `properties` and `profile` are ignored. */
+  /**
+   * Whether to use the search hints in each seeded bug's file. If false, its fixed scenario fields (`focus`), its list
+   * of `properties` and its `profile` are ignored.
+   */
   readonly hints?: boolean;
   readonly guided?: boolean;
   readonly shrink: boolean;
@@ -62,7 +65,10 @@ export interface BugSearchResult {
 
 interface SearchContext extends Session {
   readonly options: BugSearchOptions;
-  /** The scenarios to try before a search. */
+  /**
+   * The stored counterexamples of seeded bugs. A bug's stored scenario is tried before new scenarios are generated for
+   * it. Null if there are none.
+   */
   readonly known: Counterexamples | null;
   /** Collects the scenarios that find a bug. */
   readonly kept: Counterexamples | null;
@@ -113,7 +119,10 @@ function planSearch(entry: CataloguedBug, suites: readonly AnySuite[], options: 
   return { bug, suite, plan, patched: patchedBug(entry) };
 }
 
-/** Whether a path points into a list of the scenario that is generated, rather than set by the bug's `focus`. */
+/**
+ * Returns whether a path into a scenario points at generated content, rather than at content that a seeded bug fixes in
+ * its `focus`. If the bug has a focus, only the items of lists that the focus does not set count as generated.
+ */
 function isGenerated(path: readonly PropertyKey[], focus: unknown): boolean {
   if (focus === undefined) return true;
   const list = path.findIndex((key) => typeof key === "number");

@@ -44,7 +44,10 @@ export function loadFindings(suites: readonly AnySuite[], paths: readonly string
   return [...byId.values()].sort((a, b) => a.id.localeCompare(b.id, "en", { numeric: true }));
 }
 
-/** Whether one of seatrial's own findings may be about these suites. Parsing all findings would slow down each start. */
+/**
+ * Returns whether the file of one of seatrial's own known findings may apply to any of these suites. It looks only at
+ * the file's `suites:` line, because parsing all findings would slow down each start.
+ */
 function mentionsAny(file: string, suites: readonly AnySuite[]): boolean {
   const named = /^suites: \[(.*)\]$/m.exec(readFileSync(file, "utf8"))?.[1];
   return (

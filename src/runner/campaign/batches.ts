@@ -19,7 +19,10 @@ export type StopReason = "interrupt" | "time" | "bail";
 export interface CampaignOptions extends BatchOptions {
   /** The campaign's time limit in seconds, after which no further runs start. */
   readonly secondsMax: number;
-  /** Turns on guided search. Only the local backend supports it. */
+  /**
+   * The state of guided search, which derives some runs by mutating earlier scenarios that did something new. Setting
+   * it turns guided search on. Only the local backend supports it.
+   */
   readonly guide?: Guide | undefined;
   /** The signal that is aborted when the user interrupts the command. */
   readonly signal: AbortSignal;

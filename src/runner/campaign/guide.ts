@@ -4,25 +4,34 @@ import { ScenarioPool } from "../../engine/harness/guided/pool.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { BatchRunner } from "./batch-runner.ts";
 
-/** The number of runs in one round of guided search. Changing it changes the runs of every guided campaign. */
+/**
+ * The number of runs in one round of guided search, which learns from finished runs one round at a time to choose the
+ * scenarios to mutate. Changing it changes the runs of every guided campaign.
+ */
 const ROUND_RUNS = 32;
 
 /**
- * Guides one campaign by choosing a parent scenario for each run to derive from. The parents in a round depend only on
- * the rounds before the previous one. So the runs do not depend on the number of workers, and up to two rounds can be
- * in progress at once.
+ * Runs guided search for one campaign: chooses the earlier scenario (parent) that a run mutates. Runs are grouped into
+ * rounds, and the parents in a round depend only on the rounds before the previous one. So the runs do not depend on
+ * the number of workers, and up to two rounds can be in progress at once.
  */
 export class Guide {
   readonly #plan: CampaignPlan;
   readonly #pool: ScenarioPool;
   readonly #kept: readonly Scenario[];
-  /** The parent scenarios by run number, for runs that have not ended, or whose scenario a report may ask for. */
+  /**
+   * The earlier scenario (parent) that each run of guided search mutates, by run number. An entry is kept while its run
+   * has not ended, or if a report may ask for its scenario.
+   */
   readonly #parents = new Map<number, Parent>();
   /**
    * The results of finished runs, held until their whole round has finished. Null for a run that ended with an error.
    */
   readonly #ended = new Map<number, ObservedRun | null>();
-  /** The number of runs whose parents have been chosen. */
+  /**
+   * The number of runs for which guided search has already decided which earlier scenario, if any, they mutate. Later
+   * runs have to wait.
+   */
   #planned = 0;
   /** The number of the last run that counts. With `bail`, later runs are discarded. */
   #lastRun = Number.POSITIVE_INFINITY;
@@ -38,8 +47,8 @@ export class Guide {
   }
 
   /**
-   * Adds the results of the last runs to the pool. Returns the scenarios to keep for the next campaign, including
-   * earlier ones that this campaign did not get to.
+   * Ends guided search: adds the last runs to the pool of scenarios that did something new. Returns the scenarios to
+   * keep for the next campaign, including those from an earlier campaign that this one did not get to.
    */
   finish(): readonly Scenario[] {
     const learned = this.#planned - 2 * ROUND_RUNS;
@@ -49,7 +58,10 @@ export class Guide {
     return [...this.#pool.scenarios, ...this.#kept.slice(Math.floor((learned + rest.length) / 2))];
   }
 
-  /** Returns the plan with the parents that a worker needs to generate the scenarios of these runs. */
+  /**
+   * Returns the campaign plan together with the earlier scenarios (parents) that these runs mutate, so that a worker
+   * can generate their scenarios.
+   */
   planOf(runs: readonly number[]): CampaignPlan {
     const parents = runs.flatMap((run) => (this.#parents.has(run) ? [[run, this.#parents.get(run)!] as const] : []));
     return { ...this.#plan, parents: new Map(parents) };

@@ -38,7 +38,10 @@ export interface Session {
 
 /** Everything that the runs of all suites share. */
 export interface RunContext extends Session {
-  /** Runs the corpus, and the replays for stories and pages. */
+  /**
+   * The local task runner. It executes the saved failure files and named scenarios (the corpus), and the replays that
+   * produce a violation's event list and HTML page.
+   */
   readonly pool: TaskRunner;
   readonly work: CampaignBackend;
   /** The directory for results. */
@@ -137,7 +140,10 @@ interface SuiteRun extends RunContext {
   readonly guide: Guide | undefined;
 }
 
-/** A corpus file whose violation is explained by known findings. */
+/**
+ * A saved failure file or named scenario whose run has a violation that is explained by known findings, which are known
+ * bugs of the real software.
+ */
 interface KnownFile {
   readonly findings: readonly string[];
   readonly property: string;

@@ -16,7 +16,10 @@ import { STORY_FORMAT } from "../tasks/replay.ts";
 import type { FinishedViolation } from "../tasks/tasks.ts";
 import type { RunContext, Session } from "./suite-run.ts";
 
-/** A corpus file whose run was not as expected, and how many files have the same cause. */
+/**
+ * A saved failure file or named scenario whose run did not end as the file expects, with the number of such files that
+ * have the same cause.
+ */
 interface FailingFile {
   readonly entry: CorpusEntry;
   readonly mismatch: Mismatch;
@@ -24,7 +27,10 @@ interface FailingFile {
   occurrences: number;
 }
 
-/** A finished violation: its result row, and the keys by which duplicates are merged. */
+/**
+ * A violation after shrinking and writing its failure file: its row in the campaign result, and the keys by which
+ * duplicate violations are merged.
+ */
 interface Finished {
   readonly row: ViolationRow;
   readonly cause: string;
@@ -59,7 +65,10 @@ export class ViolationCollector {
     return this.#files.size > 0;
   }
 
-  /** Adds a corpus file whose run was not as expected. */
+  /**
+   * Records a saved failure file or named scenario whose run did not end as the file expects. If an earlier file has
+   * the same cause, only that file's count of occurrences is raised.
+   */
   addFile(entry: CorpusEntry, mismatch: Mismatch, result: RunResult): void {
     const cause = causeKeyOf(result.verdict.kind === "violated" ? result.verdict.violation : mismatch);
     const same = this.#files.get(cause);

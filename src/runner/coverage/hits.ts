@@ -31,12 +31,15 @@ export interface BailingBatch {
  */
 export class HitLedger {
   #sum = new HitSum();
-  /** The batches that have not been added to the sum yet. `hits` is null while a batch is still running. */
+  /**
+   * The batches of runs whose coverage hits have not been added to the total yet, because an earlier batch may still
+   * find a violation that stops the campaign. `hits` is null while a batch is still running.
+   */
   #open: { readonly batch: BailingBatch; hits: readonly FileHits[] | null }[] = [];
   #lastRun = Number.POSITIVE_INFINITY;
 
   /**
-   * Registers the start of a task.
+   * Registers the start of a worker task whose coverage hits are to be added to the total.
    *
    * @returns a function to call with the task's hits when it has ended, even if it failed
    */
@@ -80,7 +83,10 @@ export function toCoverage(hits: readonly FileHits[]): readonly FileCoverage[] {
   return mergeCodeCoverage([hits.map(({ layout, counts }) => fillLayout(JSON.parse(layout) as FileCoverage, counts))]);
 }
 
-/** Replaces each counter index in a layout by the counter's value. Without `counts`, all hits are zero. */
+/**
+ * Returns the coverage record of a file, given its layout: the same record with a counter index in place of each hit
+ * count. The hit counts come from `counts`. Without `counts`, all hits are zero.
+ */
 export function fillLayout(layout: FileCoverage, counts: ArrayLike<number> = []): FileCoverage {
   const hitsOf = (counter: number) => counts[counter] ?? 0;
   return {

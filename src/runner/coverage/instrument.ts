@@ -47,7 +47,8 @@ function probesOf(file: SourceFile, source: string): Probes {
 }
 
 /**
- * Parses a measured file. Returns its syntax tree, its probes, and the lines that are excluded from coverage.
+ * Parses a file whose coverage is measured. Returns its syntax tree, the places at which coverage counters are inserted
+ * (probes), and the lines that are excluded from coverage.
  *
  * @throws SyntaxError that names the file
  */

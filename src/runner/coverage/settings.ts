@@ -19,7 +19,9 @@ export interface CoverageSettings {
   readonly allowExternal: boolean;
   /** Whether files that no simulation imports count as not covered. */
   readonly all: boolean;
-  /** The directories in which `all` looks. */
+  /**
+   * The directories that are searched for never-imported files, if c8's setting `all` counts such files as not covered.
+   */
   readonly src?: readonly string[];
   /**
    * On a queue worker: pairs of a local folder (`here`) and the folder with the same files on the command's machine

@@ -29,7 +29,10 @@ export type HistoryVerdict = Omit<HistoryResult, "file" | "milliseconds" | "flaw
 const TIED = "the verdict depends on the order of events that have the same time";
 const NO_SUCCESS = "no call succeeded, so the history shows nothing";
 const HINT_BOUNDS: SearchBounds = { stepsMax: 1_000_000, memoryBytesMax: 64 * 2 ** 20 };
-/** The number of linearized calls that the result keeps. Only the last ones are kept. */
+/**
+ * The maximum number of calls that the result of a failed linearizability check keeps from the longest valid order that
+ * was found. Only the last ones are kept.
+ */
 const LAST_KEPT = 100;
 
 /** Reads a history, and checks it against a model. */

@@ -79,7 +79,9 @@ function tooLarge({ bytesMax }: HeapMonitor): string {
   return `reading it takes more than ${size} MiB of memory: allow more with --memory-limit, and with NODE_OPTIONS=--max-old-space-size=4096`;
 }
 
-/** The result of a file that was not read to its end. */
+/**
+ * The placeholder fields for the result of a history file that could not be read to its end, and so was not checked.
+ */
 const UNREAD = {
   verdict: null,
   claim: null,

@@ -13,7 +13,10 @@ const BUILT_IN: ReadonlyMap<string, readonly [source: string, exported: string]>
   ["network", ["src/kubernetes/suites/network/suite.ts", "networkSuite"]],
 ]);
 
-/** The page tabs of a system that names none. Any suite may run the model of Raft. */
+/**
+ * The modules that add tabs to a run's HTML page if the simulated system names none of its own. The default is the Raft
+ * tab, because any suite may run the model of Raft.
+ */
 export const DEFAULT_TABS: readonly string[] = ["src/raft/page/tab.tsx"];
 
 export const BUILT_IN_NAMES: readonly string[] = [...BUILT_IN.keys()];

@@ -108,7 +108,7 @@ export function scenarioOfEntry(entry: CorpusEntry): Scenario {
   return entry.kind === "failure" ? entry.failure.scenario : entry.scenario;
 }
 
-/** The name of an entry: its file name without the extension. */
+/** Returns the name of a scenario or failure file in the corpus, which is its file name without the extension. */
 export function entryName({ file }: CorpusEntry): string {
   return basename(file).replace(/\.(ya?ml|json)$/, "");
 }

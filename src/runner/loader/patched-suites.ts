@@ -6,7 +6,10 @@ import { prepareEdition, unusedEdits } from "./hooks/edits.mjs";
 import { moduleOf } from "./project.ts";
 import { loadSuites, suiteNamed } from "./suites.ts";
 
-/** The suites of a worker, with and without patches in their models. Each is loaded when it is first needed. */
+/**
+ * Loads and caches a worker's suites, both unchanged and with text edits (patches) applied to their models, such as
+ * seeded bugs or fixes. Each variant is loaded when it is first needed.
+ */
 export class PatchedSuites {
   readonly #modules: readonly string[];
   readonly #suites = new Map<string, Promise<AnySuite>>();

@@ -2,8 +2,9 @@ import { describeMismatch, type ValidationError } from "../../engine/harness/sch
 import { didYouMean } from "../../engine/narration/nearest.ts";
 
 /**
- * Completes an error from a suite's `contradiction` ("Expected …") by adding the value that the file has, or the name
- * that was probably meant. Errors from `validate` are already complete.
+ * Completes the "Expected …" error that a suite reports for contradictory scenario fields (see its `contradiction`), by
+ * adding the value that the file has, or the name that was probably meant. Schema errors from `validate` are already
+ * complete.
  */
 export function rewordSchemaError({ path, message }: ValidationError, value: unknown): ValidationError {
   if (!message.startsWith("Expected ")) return { path, message };

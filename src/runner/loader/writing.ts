@@ -59,7 +59,7 @@ export function writeAtomically(file: string, text: string | Buffer, options: { 
   }
 }
 
-/** The number of characters that are written at a time. */
+/** The number of characters that streamed output, such as a trace, buffers before it writes them. */
 export const CHUNK_LENGTH = 65_536;
 
 /**

@@ -11,7 +11,10 @@ export interface PlannedMutant extends Mutant {
   readonly file: MutatedFile & SourceFile;
   /** The coverage counter that a run increments before it executes the mutated code; null if there is none. */
   readonly counter: number | null;
-  /** The counters of the branches whose condition contains the mutated code. */
+  /**
+   * The indexes of the coverage counters for the branches whose condition contains the mutated code. They tell which
+   * runs took each branch.
+   */
   readonly branches: readonly number[];
 }
 

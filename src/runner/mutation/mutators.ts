@@ -153,7 +153,10 @@ function isType({ type, declare }: Node): boolean {
   return declare === true || (type.startsWith("TS") && !hasCode.test(type));
 }
 
-/** Whether code only throws, asserts, notes a rule or defines a property. No property could notice its absence. */
+/**
+ * Returns whether a piece of code only throws, asserts, records a rule for coverage or defines a property. Such code is
+ * not mutated, because no property could notice its absence.
+ */
 function isObserver(node: SyntaxNode): boolean {
   switch (node.type) {
     case "ThrowStatement":

@@ -16,18 +16,24 @@ export interface BaselineRun {
   readonly reached: readonly string[];
 }
 
-/** For each counter that a mutant depends on, the runs that incremented it. */
+/**
+ * For each coverage counter that shows whether a mutant's code is executed, the runs without mutants that incremented
+ * that counter.
+ */
 type RunsByCounter = Map<number, BaselineRun[]>;
 
 /** Tracks which runs of one suite execute the code of each mutant. */
 export class Reach {
   readonly #runs: BaselineRun[] = [];
   readonly #files = new Map<string, { readonly sourceHash: string; readonly runs: RunsByCounter }>();
-  /** The runs by counter for each file, keyed by the file's coverage layout; null for a file without mutants. */
+  /**
+   * A cache, for each source file, of the runs that incremented each of its coverage counters. The key is the JSON that
+   * describes the file's counters (its layout). The value is null for a file without mutants.
+   */
   readonly #byLayout = new Map<string, RunsByCounter | null>();
   /**
-   * The run lists of the counters that were incremented while modules were loading. A mutant in such code may affect
-   * every run.
+   * Marks the coverage counters that were incremented while modules were loading, each represented by its list of runs.
+   * A mutant in such code may affect every run.
    */
   readonly #loaded = new Set<readonly BaselineRun[]>();
 

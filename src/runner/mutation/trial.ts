@@ -42,11 +42,14 @@ export interface TrialContext extends Session {
  */
 const FAILED_RUNS_MAX = 3;
 /**
- * The maximum number of runs whose outputs are compared for a surviving mutant. One comparison costs at least five
- * runs.
+ * The maximum number of runs whose outputs are compared with and without a surviving mutant, to show what the mutant
+ * changes. One comparison costs at least five runs.
  */
 const COMPARED_RUNS_MAX = 5;
-/** The fraction of a mutant's time limit after which no further output comparison begins. */
+/**
+ * Limits the time spent comparing the outputs of runs with and without a surviving mutant. No further comparison begins
+ * once the comparisons have taken this fraction of the mutant's time limit.
+ */
 const COMPARING_SHARE = 0.1;
 /** The minimum time limit for a task that loads modules or executes several runs. */
 const LONG_TASK_SECONDS = 300;

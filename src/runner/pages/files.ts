@@ -14,7 +14,9 @@ import {
   type SourceFunction,
 } from "../web/code/sources.ts";
 
-/** A source file, and whether it is the user's. */
+/**
+ * A source file whose code the HTML page of a run can show, and whether it belongs to the user rather than to seatrial.
+ */
 export interface PageFile extends SourceFile {
   readonly isOwn: boolean;
 }
@@ -51,7 +53,10 @@ function outsidePath(file: string): string {
   return `…/${basename(resolve(file, ".."))}/${basename(file)}`;
 }
 
-/** A file of the user's suite. */
+/**
+ * A source file of the user's suite that the HTML page of a run may show, with a flag for whether it may contain a
+ * Secret.
+ */
 export interface UserFile extends PageFile {
   /**
    * Whether the file may contain the value of a Kubernetes Secret. Redaction cannot find a value that code computes.

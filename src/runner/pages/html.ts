@@ -69,7 +69,10 @@ export async function renderRunPage(
   return renderDocument(title, script, hideSecrets(suite, scenario, data), { first });
 }
 
-/** A recorded run, with the definition of the property that it violates. */
+/**
+ * Returns the page data for a run that the browser cannot replay: its recording, the descriptions of the properties,
+ * and the source of the violated property. The user's sources are left out if they may reveal a Secret.
+ */
 function recordedRun({ properties }: AnySuite, recorded: PackedRecording, own: readonly UserFile[]) {
   const { verdict } = recorded.result;
   const violated = properties.filter(({ id }) => verdict.kind === "violated" && id === verdict.violation.property);
@@ -118,7 +121,11 @@ export async function renderHistoriesPage(result: HistoriesResult): Promise<stri
   return renderDocument(result.files.map(({ file }) => file).join(", "), script, result);
 }
 
-/** Returns the statements that import `startRunPage`, and define `extensions` as the page tabs of a suite. */
+/**
+ * Returns JavaScript source for the script of a run's HTML page. The source imports the page's entry function
+ * `startRunPage`, and defines the array `extensions` with the suite's extra tabs, imported from the modules in
+ * `pageTabs`.
+ */
 export function runPageImports(pageTabs: readonly string[]): string {
   return `
     import { startRunPage } from ${specifierOf("src/runner/web/app/main.tsx")};

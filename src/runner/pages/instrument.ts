@@ -1,5 +1,6 @@
 /**
- * Adds probes to a bundle, so that a page can tell which functions and statements a step ran.
+ * Inserts tracing calls (probes) into the bundled script of a run's HTML page, so that the page can tell which
+ * functions and statements a step ran.
  *
  * It scans esbuild's output line by line, relying on one statement per line and two-space indentation, because parsing
  * the 4 MB as the other instrumenters do takes four times as long. The source map distinguishes code from the content
@@ -8,13 +9,16 @@
 import { decode, type SourceMapSegment } from "@jridgewell/sourcemap-codec";
 import type { SourceFile, SourceFunction } from "../web/code/sources.ts";
 
-/** The name of the variable that holds the bundle's `Probes`. */
+/**
+ * The name of the variable in a page's instrumented script that holds the ring buffer of executed functions and
+ * statements (`Probes`).
+ */
 export const PROBES_GLOBAL = "__seatrialProbes";
 const PROBE = "__seatrialProbe";
 
 /**
- * The length of the ring buffer of probe hits. It is large enough for the longest steps, such as listing a thousand
- * pods.
+ * The length of the ring buffer in which a page's instrumented script records the functions and statements that it
+ * executes. It is large enough for the longest steps, such as listing a thousand pods.
  */
 const RING_LENGTH = 2 ** 21;
 
@@ -36,7 +40,10 @@ interface Opening {
    * lines.
    */
   readonly first: Code;
-  /** The function that the indented lines belong to, or null if they get no probes. */
+  /**
+   * The function that the lines inside this construct belong to, or null if no tracing calls (probes) are inserted into
+   * them.
+   */
   readonly within: Draft | null;
   readonly isFunction: boolean;
 }
@@ -49,13 +56,17 @@ interface Draft extends Omit<SourceFunction, "statements" | "lastLine"> {
 /** A line of code in the bundle. */
 interface Code {
   readonly text: string;
-  /** The source file that the line comes from, or null if that file gets no probes. */
+  /**
+   * The source file that this line of the bundle comes from, or null if no tracing calls (probes) are inserted into
+   * that file's code.
+   */
   readonly file: SourceFile | null;
   readonly line: number;
 }
 
 /**
- * Inserts probes into a bundle. Returns the new script and the instrumented functions.
+ * Inserts tracing calls (probes) into a page's bundled script, to record which functions and statements run. Returns
+ * the new script and the instrumented functions.
  *
  * @param bundle esbuild's output in the format `iife`, not minified
  * @param files the sources in the order of the source map; null for those that get no probes
@@ -153,8 +164,9 @@ function isFunctionHead(text: string, first: string, isInBlock: boolean): boolea
 }
 
 /**
- * Creates the record for a function that starts on this line, or returns null if it gets no probes. Generators and
- * async functions get none, because they do not return in stack order.
+ * Creates the record in which the instrumenter collects the statements of a function that starts on this line of the
+ * bundle. Returns null if the function gets no tracing calls (probes). Generators and async functions get none, because
+ * they do not return in stack order.
  */
 function draftOf(text: string, { text: head, file, line }: Code): Draft | null {
   if (file === null || /\basync\b|\bfunction\*|^(static )?\*/.test(`${head} ${text}`)) return null;

@@ -10,7 +10,10 @@ import type { PackedSources } from "../web/code/sources.ts";
 import { type PageFile, packSources, pageFileOf } from "./files.ts";
 import { instrumentForPage } from "./instrument.ts";
 
-/** The script of a page that shows the code behind its events. */
+/**
+ * The bundled, instrumented script of an HTML page that runs the simulator, together with the source files from which
+ * the page shows the code behind each event.
+ */
 export interface SimulatorBundle {
   readonly script: string;
   readonly files: readonly PageFile[];
@@ -29,8 +32,9 @@ export function bundleScript(contents: string): Promise<string> {
 }
 
 /**
- * Bundles the script of a page that runs the simulator. Applies the patches, and inserts probes into the models, the
- * properties and the user's files.
+ * Bundles the script of an HTML page that runs the simulator. Applies the source edits in `patches`, and inserts
+ * tracing calls (probes) into the models, the properties and the user's files, so that the page can show which code a
+ * step ran.
  */
 export function bundleSimulator(contents: string, patches: readonly Patch[]): Promise<SimulatorBundle> {
   const key = JSON.stringify([contents, patches]);

@@ -8,8 +8,9 @@ import { listModels } from "../coverage/selection.ts";
 export type PackedHits = readonly { readonly layout: string; readonly counts: readonly number[] }[];
 
 /**
- * Converts coverage hits to JSON data. Omits the layouts of models: they would be most of a batch's size, and the
- * coordinating command has the same sources.
+ * Converts coverage hits to JSON data for the queue. For seatrial's own models, omits the mapping from counters to
+ * lines and branches (the layout): it would be most of a batch's size, and the coordinating command has the same
+ * sources.
  */
 export function packHits(hits: readonly FileHits[]): PackedHits {
   return hits.map(({ layout, counts }) => {
@@ -22,8 +23,9 @@ export function packHits(hits: readonly FileHits[]): PackedHits {
 }
 
 /**
- * Prepares to restore the layouts that `packHits` omits. Reads the sources of the models now, because they may be
- * edited during a long campaign.
+ * Prepares to restore the mappings from coverage counters to lines and branches (layouts) that queue workers omit for
+ * seatrial's models: see `packHits`. Reads the sources of the models now, because they may be edited during a long
+ * campaign.
  *
  * @returns a function that restores the layouts of models. It throws SourceMismatchError when a worker has measured
  *   another version

@@ -37,7 +37,10 @@ export interface Bundle {
   readonly summary: string;
 }
 
-/** The content of a bundle, with paths from its base. */
+/**
+ * The files and symbolic links in the archive of user code that is sent to queue workers. Paths are relative to the
+ * folder that contains all archived files.
+ */
 interface Content {
   readonly files: readonly (readonly [path: string, bytes: Uint8Array])[];
   /** The symbolic links that npm or pnpm has created for packages. */
@@ -104,7 +107,10 @@ export async function packBundle(
   return { base, hash, bytes: gzipSync(bytes, { level: 1 }), summary };
 }
 
-/** Unpacks a bundle, unless that was done before. Returns the folder that takes the place of its base. */
+/**
+ * Unpacks the archive of the user's code into a queue worker's cache, unless that was done before. Returns the local
+ * folder that corresponds to the archive's base folder on the original machine.
+ */
 export function unpackBundle(hash: string, bytes: Buffer): string {
   // The folder links to this installation of seatrial.
   const name = createHash("sha256").update(`${hash} ${PROJECT_ROOT}`).digest("hex").slice(0, 24);

@@ -25,7 +25,10 @@ export interface CoverageSpec {
   readonly settings: CoverageSettings;
   /** The root directory of seatrial. */
   readonly seatrial: string;
-  /** The base directory of the bundle, or null if there is no bundle. */
+  /**
+   * The folder that contains all files in the archive of user code that is sent to workers, or null if there is no such
+   * archive.
+   */
   readonly bundle: string | null;
 }
 

@@ -11,7 +11,10 @@ export type Message =
   | { readonly kind: "call"; readonly campaign: string; readonly needs: WorkerRequirements }
   /** A campaign has finished all its runs, or has given up. */
   | { readonly kind: "over"; readonly campaign: string }
-  /** A worker is running simulations for a campaign. Sent in reply to each `call` message. */
+  /**
+   * A worker announces that it is running simulations for a campaign. It sends this in reply to each `call` message,
+   * with which the campaign looks for workers every second.
+   */
   | { readonly kind: "here"; readonly campaign: string; readonly worker: string; readonly threads: number }
   /** A worker cannot take part in a campaign. */
   | { readonly kind: "refusal"; readonly campaign: string; readonly worker: string; readonly why: string };

@@ -254,7 +254,9 @@ interface CoordinatorOptions {
 /** A callback that abandons a campaign, for the reason `why`, by aborting its signal. */
 type GiveUp = (why: string) => void;
 
-/** A campaign spec whose batch size is not known yet. */
+/**
+ * The description of a campaign that queue workers receive, before the number of runs per batch has been determined.
+ */
 type Draft = Omit<CampaignSpec, "batchRuns">;
 
 /**
@@ -296,14 +298,15 @@ export async function openCoordinator(
 }
 
 /**
- * The target size of a batch as a fraction of all runs, followed by the limits of its duration. They keep both a lost
- * batch and the overhead of fetching one cheap.
+ * The target size of a batch of runs on the queue, as a fraction of all runs. `SECONDS_MIN` and `SECONDS_MAX` limit the
+ * batch's duration. These values keep both a lost batch and the overhead of fetching one cheap.
  */
 const SHARE = 1 / 200;
 const SECONDS_MIN = 0.5;
 const SECONDS_MAX = 5;
 /**
- * The duration after which a calibration round is always considered long enough, because workers are waiting for it.
+ * Before a campaign is queued, ever larger trial batches are timed locally to choose the batch size. A trial batch that
+ * takes this long always ends the calibration, because workers are waiting for it.
  */
 const CALIBRATION_SECONDS = 1;
 

@@ -52,7 +52,10 @@ export async function packUserCode({
   return { own: { modules: files.map(placed), findings: moved, parcel: bundle?.hash ?? null }, parcel: bundle };
 }
 
-/** Modules and findings with the paths of this machine, on which the bundle was unpacked into `folder`. */
+/**
+ * Converts the machine-independent locations of the user's suite modules and known findings into paths on this queue
+ * worker. `folder` is where the archive of the user's code was unpacked.
+ */
 export function resolveUserCodePaths(
   { modules, findings }: PackedUserCode,
   folder: string,

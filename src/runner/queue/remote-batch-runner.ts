@@ -14,18 +14,24 @@ import { describeRefusal, ignoreRefusal, KEY_PREFIX, type QueueConnection, unles
 import type { WorkerRequirements } from "./requirements.ts";
 
 const CALL_MS = 1000;
-/** The number of unanswered `call` messages, one per second, after which a worker counts as gone. */
+/**
+ * The number of unanswered requests for workers (`call` messages) after which a worker counts as gone. A campaign
+ * broadcasts one such request per second.
+ */
 const CALLS_MISSED_MAX = 5;
 /**
  * The interval at which a batch's state is polled. Notifications may get lost, and so may all data of a Redis without
  * persistence.
  */
 const RECHECK_MS = 2000;
-/** The number of `call` messages, one per second, after which the user is told that there is no worker. */
+/**
+ * The number of requests for workers (`call` messages), broadcast once per second, after which the user is told that
+ * there is no worker.
+ */
 const NO_WORKER_CALLS = 3;
 /**
- * The number of `call` intervals, a second each, for which Redis may refuse commands before the campaign gives up. A
- * failover takes a few seconds.
+ * The number of seconds for which Redis may refuse commands before the campaign gives up, counted in the campaign's
+ * once-per-second `call` broadcasts. A failover takes a few seconds.
  */
 const REFUSED_CALLS_MAX = 10;
 
@@ -51,7 +57,10 @@ export class RemoteBatchRunner implements BatchRunner {
   readonly #campaign: string;
   readonly #queue: Queue<Batch, string>;
   readonly #events: QueueEvents;
-  /** For each batch id, the function that wakes the lane that waits for the batch. */
+  /**
+   * For each queued batch that is being awaited, by batch id, the function that ends the wait so that the batch's state
+   * is checked again.
+   */
   readonly #waiting = new Map<string, () => void>();
   readonly #workers = new Map<string, { readonly threads: number; readonly heardAt: number }>();
   readonly #refusals = new Map<string, string>();
@@ -62,8 +71,8 @@ export class RemoteBatchRunner implements BatchRunner {
   readonly #ledger = new HitLedger();
   readonly #givenUp = new AbortController();
   /**
-   * The current period in which Redis has been refusing commands, as the numbers of its first and last `call` message.
-   * Null if it has refused none.
+   * The current period in which Redis has been refusing commands. Its start and end are counted in the campaign's
+   * once-per-second `call` broadcasts. Null if Redis has refused none.
    */
   #refused: { readonly since: number; readonly last: number } | null = null;
   #hadWorkers = false;
@@ -126,7 +135,10 @@ export class RemoteBatchRunner implements BatchRunner {
     return made;
   }
 
-  /** Returns the coverage hits of all batches so far. The layouts of the models are omitted from them. */
+  /**
+   * Returns the coverage hits of all batches so far. For seatrial's own models, they lack the mapping from counters to
+   * lines and branches (the layout), which workers do not send.
+   */
   takeHits(): readonly FileHits[] {
     return this.#ledger.take();
   }

@@ -29,8 +29,8 @@ import { unmetEngine, unmetRequirement } from "./requirements.ts";
 /** How long to wait for another campaign after finding one that this worker cannot join. */
 const SECONDS_TO_FIND_ANOTHER = 3;
 /**
- * The time without a `call` message after which a campaign's command counts as gone. Its workers still finish the
- * batches in the queue.
+ * The time after which a worker treats a campaign's coordinating command as gone, if the command's once-per-second
+ * `call` messages have stopped. Its workers still finish the batches in the queue.
  */
 const SILENCE_SECONDS = 15;
 
@@ -187,8 +187,8 @@ export class QueueWorker {
   }
 
   /**
-   * Replies to a campaign's `call` messages until the campaign is over, or its command has disappeared and this worker
-   * is idle.
+   * Announces this worker to a campaign by replying to each of its requests for workers (`call` messages). Stops when
+   * the campaign is over, or when its command has disappeared and this worker is idle.
    */
   #announce(campaign: string, isBusy: () => boolean) {
     let silence = 0;

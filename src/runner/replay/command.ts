@@ -19,7 +19,10 @@ export interface ReplaySettings {
   readonly manifests?: string | undefined;
 }
 
-/** A run whose scenario is known. Without `hash`, it ended with an error or was not recorded. */
+/**
+ * A run for which a replay command is built: its scenario, and the trace hash that the replay should reproduce. Without
+ * `hash`, the run ended with an error or was not recorded.
+ */
 interface KnownRun {
   readonly scenario: Scenario;
   readonly hash?: string | undefined;
@@ -32,7 +35,10 @@ interface KnownRun {
 const INLINE_LENGTH_PREFERRED = 7000;
 /** The maximum length of an inline scenario. Linux accepts 131,072 bytes in one argument. */
 const INLINE_LENGTH_MAX = 120_000;
-/** The number of digits of the trace hash in `--check`. */
+/**
+ * The number of leading digits of a run's trace hash that a printed replay command passes to `--check`, to verify that
+ * the replay matches the reported run.
+ */
 const TRACE_DIGITS = 8;
 
 /** Builds the replay commands of one suite in one campaign. */
@@ -109,7 +115,10 @@ export class ReplayCommands {
   }
 }
 
-/** The value of `replay --check`. */
+/**
+ * The parsed value of `replay --check`, which verifies that a replay uses the same scenario, and produces the same
+ * trace, as the reported run.
+ */
 export interface ReplayCheck {
   /** The digest of the scenario. */
   readonly scenario: string;

@@ -48,7 +48,10 @@ export function renderReplayPage(pool: TaskRunner, run: RunPageInput, story?: re
   });
 }
 
-/** The run of a failure file, as its page shows it. */
+/**
+ * Extracts from a failure file the data that the HTML page of its run needs: the scenario, the violation, and whether
+ * the scenario was fully shrunk.
+ */
 export function recordedRunOf({ scenario, property, explanation, atUs, shrinking }: Failure) {
   const isShrunk = shrinking !== null && !shrinking.exhausted;
   return { scenario, isShrunk, violation: { property, explanation, atUs } };

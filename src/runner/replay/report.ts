@@ -33,8 +33,8 @@ export interface ReplayedRun extends ReplaySource {
   /** The known findings that explain the run's violation. */
   readonly known: readonly Finding[];
   /**
-   * If no known finding explains the violation: the different violation that the run has once all candidate findings
-   * are fixed.
+   * The violation of a different property that the run has once the fixes of all known findings that could explain it
+   * are applied. It is set only if no known finding explains the original violation.
    */
   readonly afterFixes?: Violation | null;
   /** The maximum length of a line. */

@@ -9,7 +9,10 @@ import type { PatchedSuites } from "../loader/patched-suites.ts";
 import { withOnlyProperties } from "../loader/suites.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
 
-/** A known finding in the form that workers need. */
+/**
+ * A known finding, which is a known bug of the real software that the models reproduce, reduced to what workers need to
+ * test whether it explains a violation. That includes its fix as a patch.
+ */
 export interface PatchedFinding extends Pick<Finding, "id" | "suites" | "properties"> {
   /** The upstream fix, as edits to the models. */
   readonly patch: Patch;
@@ -32,8 +35,8 @@ export type Attribution =
   | { readonly kind: "withoutBug" };
 
 /**
- * The minimum number of candidate findings at which it pays to first determine which fixes change the run. With fewer,
- * a run with each fix is cheaper.
+ * The minimum number of known findings that might explain a violation at which it pays to first determine which of
+ * their fixes change the run at all. With fewer, running the scenario once with each fix is cheaper.
  */
 const COMPARED_FIXES_MIN = 3;
 

@@ -152,7 +152,10 @@ function lineOf(suite: AnySuite, scenario: Scenario, wanted: Output, position: n
   return line;
 }
 
-/** How many characters an excerpt has on each side of a difference. */
+/**
+ * The number of characters shown on each side of the first difference, when a report quotes a trace line that differs
+ * with and without a mutant.
+ */
 const CONTEXT = 70;
 
 /** Returns an excerpt of `line`: its beginning, and the part around the first character that differs from `other`. */

@@ -95,7 +95,10 @@ function ordinal(number: number): string {
   return `${number}${rule === "one" ? "st" : rule === "two" ? "nd" : rule === "few" ? "rd" : "th"}`;
 }
 
-/** The text of each effect: with a detail in place of `%`, and without one. */
+/**
+ * The phrases that describe the kind of action (effect) of a process that triggers a fault or an operation. Each kind
+ * has two phrases: one with a detail in place of `%`, and one without a detail.
+ */
 const EFFECT_TEXTS = {
   send: ["sends %", "sends a message"],
   persist: ["writes % to its disk", "writes to its disk"],

@@ -10,11 +10,15 @@ export interface BranchTally {
   readonly violated: number;
 }
 
-/** The smallest rise of the violation rate that counts as significant. A few runs cannot establish a smaller one. */
+/**
+ * The smallest rise of the violation rate that counts as significant in the search for the event that decides a
+ * violation. The search compares the rates of reruns that diverge from the original run at different events. A few runs
+ * cannot establish a smaller rise.
+ */
 const RISE_MIN = 0.4;
 /**
- * If the violation rate is at least this high from the start, the violation does not depend on timing, because the rate
- * cannot rise much further.
+ * If reruns that are randomized from the start of the run violate the property at least at this rate, the violation
+ * counts as independent of timing. The rate then cannot rise much further for reruns that diverge later.
  */
 const MOSTLY_VIOLATED = 1 - RISE_MIN;
 
@@ -22,7 +26,10 @@ export function violationRate({ runs, violated }: BranchTally): number {
   return runs === 0 ? 0 : violated / runs;
 }
 
-/** Adds a tally to a list, summing it with an existing tally for the same event. The result is sorted by event. */
+/**
+ * Adds the counts of runs and violations for reruns that are randomized after one event to a list of such counts.
+ * Counts for the same event are summed. The result is sorted by event.
+ */
 export function mergeBranchTally(
   branches: readonly BranchTally[],
   { afterEvent, runs, violated }: BranchTally,
@@ -33,14 +40,18 @@ export function mergeBranchTally(
 }
 
 /**
- * Returns whether the violation occurs in most runs even at the earliest branch point, and so regardless of random
- * choices.
+ * Returns whether the violation occurs in most of the reruns that diverge from the original run at the earliest tested
+ * event, and so regardless of random choices.
  */
 export function isMostlyViolated([first]: readonly BranchTally[]): boolean {
   return first !== undefined && violationRate(first) >= MOSTLY_VIOLATED;
 }
 
-/** The two adjacent branches between which the violation rate rises most; null if it never rises. */
+/**
+ * Returns the two adjacent entries between which the violation rate rises most, or null if it never rises. Each entry
+ * counts the violations in reruns that diverge from the original run after one event. The entries must be sorted by
+ * event.
+ */
 export function steepestRise(branches: readonly BranchTally[]): readonly [BranchTally, BranchTally] | null {
   let best: readonly [BranchTally, BranchTally] | null = null;
   for (const [i, branch] of branches.entries()) {
@@ -53,8 +64,9 @@ export function steepestRise(branches: readonly BranchTally[]): readonly [Branch
 }
 
 /**
- * Returns the next event to try in the bisection for the rise of the violation rate. Returns null if the rise has been
- * located, or there is none.
+ * Returns the next event from which to randomize reruns, in the bisection that looks for the event after which the
+ * violation becomes likely. Returns null if that event has been located, or if the violation rate has no significant
+ * rise.
  */
 export function nextBranch(branches: readonly BranchTally[]): number | null {
   const steepest = steepestRise(branches);

@@ -19,14 +19,17 @@ export interface Row extends NarratedLine {
   readonly sentUs: Micros | null;
   /** The event in which `who` sent the message, or null if the row is not about the arrival of a message. */
   readonly sentEvent: number | null;
-  /** The story's note: how often the line is repeated, or why the violation cites it. */
+  /**
+   * The annotation that this line has in the list of events that led to the violation (the story): how often the line
+   * is repeated, or why the violation cites it.
+   */
   readonly note?: string;
 }
 
 /** The time in which a fault was active. */
 export interface FaultInterval {
   readonly kind: string;
-  /** The processes that it affected. */
+  /** The processes that the fault affected. */
   readonly targets: readonly ProcessId[];
   readonly fromUs: Micros;
   readonly toUs: Micros;
@@ -34,7 +37,7 @@ export interface FaultInterval {
   readonly index?: number;
   /** The index of the row that describes the fault. */
   readonly place?: number;
-  /** The description of its start. */
+  /** The text of the trace line that describes the start of the fault. */
   readonly text?: string;
 }
 
@@ -60,9 +63,15 @@ export interface Recording {
   readonly result: RunResult;
   /** The indexes of the rows about the step or effect at which the property failed. */
   readonly violating?: readonly number[];
-  /** The step that produced each row. Recorded only if the page's script is instrumented with probes. */
+  /**
+   * The step that produced each trace line (row). Recorded only if the page's script is instrumented to track which
+   * statements run.
+   */
   readonly origins?: readonly (LineOrigin | null)[];
-  /** The probes that were executed just before the violation. */
+  /**
+   * The record of the functions and statements (probes) that were executed just before the violation. The page uses it
+   * to show the statement of the property that failed.
+   */
   readonly violationProbes?: Int32Array | null;
 }
 
@@ -79,7 +88,10 @@ export function recordRun(suite: AnySuite, scenario: Scenario, probes: Probes | 
   return recorder.end(result);
 }
 
-/** The number of events in one slice of a run, which takes about a twentieth of a second. */
+/**
+ * The number of events that the page simulates before it lets the browser respond to the reader again. That many events
+ * take about a twentieth of a second.
+ */
 const SLICE_EVENTS = 1000;
 
 /**
@@ -109,7 +121,10 @@ class Recorder {
   readonly #scenario: Scenario;
   readonly #steps: StepLog | null;
   readonly #origins: (LineOrigin | null)[] = [];
-  /** The indexes of the latest rows about a step or an effect of the current event. */
+  /**
+   * The indexes of the latest trace lines (rows) about a step or an effect of the current event. If a property fails
+   * next, these lines are marked as the place of the violation.
+   */
   #observed: readonly number[] = [];
   #violating: readonly number[] = [];
   #violationProbes: Int32Array | null = null;

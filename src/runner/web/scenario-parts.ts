@@ -12,7 +12,10 @@ export interface EditablePart {
 
 const SETTINGS = ["system", "network", "disk", "clock", "phases", "schedule"] as const;
 
-/** The manifests in a scenario, then its settings. */
+/**
+ * Returns the parts of a scenario that the reader can edit separately on the page: each Kubernetes manifest, followed
+ * by the scenario's settings.
+ */
 export function editablePartsOf(scenario: Scenario): readonly EditablePart[] {
   const { system, workload } = scenario;
   const holders = [

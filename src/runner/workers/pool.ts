@@ -39,7 +39,10 @@ export class WorkerPool implements TaskRunner {
   readonly coverage: CoverageSettings | null;
   readonly #piscina: Piscina;
   readonly #ledger = new HitLedger();
-  /** The ledger that collects the hits of the current call of {@link measure}. */
+  /**
+   * The collector of coverage hits for the current call of {@link measure}. It keeps the hits of that call's tasks
+   * apart from the pool's other hits.
+   */
   readonly #ownLedger = new AsyncLocalStorage<HitLedger>();
 
   /** @throws UsageError when the settings for coverage cannot be read */

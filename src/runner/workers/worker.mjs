@@ -4,7 +4,10 @@ import { useCompileCache } from "../loader/hooks/cache.mjs";
 import { acceptEdits } from "../loader/hooks/edits.mjs";
 import { isCheckout, needsSourceHooks, preloadEntry } from "../loader/hooks/typescript.mjs";
 
-/** The runner imports no product, so this module is named by its URL, as built-in suites are. */
+/**
+ * The URL of the module that loads seatrial's support for simulating programs and operators (its products). The runner
+ * does not import those statically, so it names this module by its URL, as it does built-in suites.
+ */
 const PRODUCTS = new URL(`../../entries/products.${isCheckout ? "ts" : "js"}`, import.meta.url).href;
 
 const measures = workerData.coverage !== undefined;

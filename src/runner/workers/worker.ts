@@ -29,8 +29,8 @@ export async function performInWorker(kind: TaskKind, input: Tasks[TaskKind]["in
 }
 
 /**
- * Performs a task, and also returns its coverage hits if there is a meter. Only the runs of a campaign and of its
- * corpus are measured.
+ * Performs a worker task, and also returns its coverage hits if `meter`, which measures this thread's code coverage, is
+ * given. Only the runs of a campaign and of its corpus (saved failures and named scenarios) are measured.
  */
 export async function performAndMeasure(kind: TaskKind, input: Tasks[TaskKind]["input"], meter?: ThreadCoverage) {
   if (meter !== undefined && kind !== "call") {
@@ -46,8 +46,9 @@ export async function performAndMeasure(kind: TaskKind, input: Tasks[TaskKind]["
 }
 
 /**
- * An attributor that keeps its own repeated runs out of the coverage. They would otherwise count, because a suite with
- * fixes shares most of its modules with the original.
+ * Finds the origin of a violation by rerunning its scenario with the fixes of known findings, and keeps those reruns
+ * out of the code coverage. They would otherwise count, because a suite with fixes shares most of its modules with the
+ * original.
  */
 class MeasuringAttributor extends ViolationAttributor {
   readonly #meter: ThreadCoverage;

@@ -26,7 +26,7 @@ export interface Invocation {
   readonly policy: Policy;
   readonly binding: PolicyBinding;
   readonly params: KubeObject | null;
-  /** The version in which the policy sees the objects. */
+  /** The API version to which the request's objects are converted before the admission policy evaluates them. */
   readonly apiVersion: string;
 }
 

@@ -17,7 +17,10 @@ export function scopeOf({ spec }: Policy): Scope {
   return { hasParams: spec.paramKind !== undefined, variables: spec.variables ?? NO_SCOPE.variables };
 }
 
-/** Evaluates CEL expressions for one change, within a cost budget that they share. */
+/**
+ * Evaluates the CEL expressions of an admission policy or a webhook for one API request, within a cost budget that the
+ * expressions share.
+ */
 export class Evaluation {
   readonly #evaluate: ReturnType<Host["expressions"]["evaluator"]>;
   #budget: number;

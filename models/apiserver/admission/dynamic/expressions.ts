@@ -49,7 +49,10 @@ export interface Inputs {
 
 export type Evaluated = { readonly value: Json; readonly error?: undefined } | { readonly error: string };
 
-/** The fields of a kind: those of a built-in one, or the schema of a custom one. */
+/**
+ * The description of a kind's fields, against which CEL expressions are type-checked: the struct of a built-in kind, or
+ * the schema of a custom resource.
+ */
 export type Fields = { readonly kind: string } & ({ readonly struct: Struct } | { readonly schema: Schema });
 
 /** Compiles and evaluates CEL expressions. All methods are pure. */

@@ -9,8 +9,8 @@ import { attributesOf, hasOwnKind, namespaceOf, requestedVersion, subjectOf } fr
 import { type Change, type Host, type MatchResources, type Outcome, passed, type Rule } from "./types.ts";
 
 /**
- * Returns the API version in which a change matches the criteria, or null if it does not match. Without
- * `resourceRules`, every resource matches.
+ * Checks a request in admission against the resource rules and selectors of a webhook or a policy. Returns the API
+ * version in which the request matches, or null if it does not match. Without `resourceRules`, every resource matches.
  *
  * @param versions all versions in which the resource is served
  */

@@ -121,7 +121,10 @@ function withOperations(live: Json, operations: readonly Json[]): Evaluated {
   return { value };
 }
 
-/** Whether a value is an unknown field. `type` is undefined if the enclosing struct does not declare the field. */
+/**
+ * Whether a value in a policy's mutation is in an unknown field. `type` is the field's type, which is undefined if the
+ * enclosing struct does not declare the field.
+ */
 function isUndeclared(type: FieldType | undefined): boolean {
   return type === undefined;
 }

@@ -13,7 +13,10 @@ import type { AdmissionContext } from "../../strategy.ts";
 import { paramResourceOf } from "./bindings.ts";
 import { type Change, type Policy, type PolicyBinding, REGISTERED } from "./types.ts";
 
-/** Why the user may not write this policy or binding, or null. */
+/**
+ * Returns an error status if the user writes an admission policy or a binding that refers to parameter objects which
+ * the user may not read. Otherwise returns null.
+ */
 export function paramRefusal(context: AdmissionContext, { request, object, old }: Change): Status | null {
   const [spec, before] = [object, old].map((one) => (one as (Policy & PolicyBinding) | null)?.spec);
   if (object === null || spec === undefined) return null;

@@ -20,7 +20,7 @@ export function jsonOf(object: KubeObject | null): Json {
   return ENCODED.get(object)!;
 }
 
-/** The object that is changed. */
+/** Returns the object that a request in admission is about: the new object, or the stored one for a deletion. */
 export function subjectOf({ object, old }: Change): KubeObject {
   return object ?? old!;
 }
@@ -94,8 +94,8 @@ export function admissionRequestOf(context: AdmissionContext, change: Change): {
 }
 
 /**
- * Returns the Namespace whose labels a namespace selector is matched against for a change, or null if the object is not
- * in a namespace.
+ * Returns the Namespace whose labels are matched against the `namespaceSelector` of an admission webhook or policy. For
+ * a Namespace, that is the changed object itself. Returns null if the object is not in a namespace.
  */
 export function namespaceOf(context: AdmissionContext, change: Change): KubeObject | null {
   const subject = subjectOf(change);

@@ -19,7 +19,7 @@ const KINDS_MAX = 10;
 
 /**
  * Returns the status patches, each with an id, that record the type-checking result of every validating policy whose
- * generation has not been observed yet. As in `reconcile`, a patch has no UID precondition.
+ * generation has not been observed yet. As in the real controller's `reconcile`, a patch has no UID precondition.
  */
 export function typeChecksDue(objects: Lister, expressions: Expressions): readonly (readonly [string, ApiRequest])[] {
   const resource = REGISTERED.validating.policies;

@@ -31,7 +31,10 @@ export function isRegistration(resource: ResourceName): boolean {
   return ALL_REGISTERED.has(resource);
 }
 
-/** The names by which a cluster's settings disable the plugins. */
+/**
+ * The names of the admission plugins that run policies and webhooks, for the mutating and the validating phase. A
+ * cluster's settings disable the plugins by these names.
+ */
 export const PLUGINS = {
   mutating: { policies: "MutatingAdmissionPolicy", webhooks: "MutatingAdmissionWebhook" },
   validating: { policies: "ValidatingAdmissionPolicy", webhooks: "ValidatingAdmissionWebhook" },

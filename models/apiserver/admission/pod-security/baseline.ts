@@ -167,7 +167,10 @@ const seccompProfile: Check = (pod, minor) => {
   };
 };
 
-/** The safe sysctls, each with the first version that allows it. */
+/**
+ * The sysctls that the baseline Pod Security Standard allows, each with the first minor version of the standard that
+ * allows it.
+ */
 const SAFE_SYSCTLS: ReadonlyMap<string, number> = new Map([
   ["kernel.shm_rmid_forced", 0],
   ["net.ipv4.ip_local_port_range", 0],

@@ -1,7 +1,7 @@
 /** The fields of a pod that the Pod Security Standards are about. */
 import type { StringMap } from "../../../machinery/kinds/index.ts";
 
-/** The fields that both pods and containers have. */
+/** The security context fields that the Pod Security checks read, and that both pods and containers have. */
 export interface SecurityContext {
   readonly appArmorProfile?: { readonly type?: string };
   readonly runAsNonRoot?: boolean;
@@ -49,7 +49,10 @@ export interface CheckedPod {
   };
 }
 
-/** A control that a pod breaks: its short name, and the fields that break it. */
+/**
+ * A Pod Security check that a pod has failed. `reason` is the check's short name, and `detail` names the offending
+ * fields.
+ */
 export interface Violation {
   readonly reason: string;
   readonly detail: string;

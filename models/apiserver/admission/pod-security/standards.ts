@@ -11,7 +11,7 @@ export const LEVELS: readonly string[] = ["privileged", "baseline", "restricted"
 
 export interface Standard {
   readonly level: string;
-  /** `latest`, or `v1.30`. */
+  /** The version of the Pod Security Standard: `latest`, or a Kubernetes version such as `v1.30`. */
   readonly version: string;
 }
 

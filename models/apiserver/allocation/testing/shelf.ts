@@ -20,7 +20,10 @@ import {
   stepRepair,
 } from "../index.ts";
 
-/** A store that has only ranges and services. */
+/**
+ * An in-memory substitute for etcd in the allocation tests. It holds only services and the allocation ranges of their
+ * IPs and node ports.
+ */
 export class Shelf {
   revision = 1;
   readonly ranges = new Map<string, { readonly object: RangeAllocation; readonly revision: number }>();

@@ -75,7 +75,10 @@ export const API_SERVICE: KindRules<ApiService> = {
     if (service === undefined || service.port !== undefined) return object;
     return { ...object, spec: { ...object.spec, service: { ...service, port: 443 } } };
   },
-  /** Sets the Available condition at once. In the real server, a controller sets the same condition a moment later. */
+  /**
+   * Sets the Available condition of an APIService as it is written: true if the API server itself serves the API, and
+   * false if a Service does. In the real server, a controller sets the same condition a moment later.
+   */
   stamp(object, old, now) {
     const isLocal = object.spec?.service === undefined;
     if (old !== null && isLocal === (old.spec.service === undefined)) return object;

@@ -94,7 +94,10 @@ function decodedMetadata(metadata: Json): Json {
   );
 }
 
-/** Whether Go leaves the value out of JSON, unless it is behind a pointer. */
+/**
+ * Whether Go's `omitempty` leaves the value out of JSON: it is null, false, zero, or an empty string, list or object.
+ * That does not apply to a value behind a pointer.
+ */
 export function isEmpty(value: Json): boolean {
   return !value || (typeof value === "object" && Object.keys(value).length === 0);
 }

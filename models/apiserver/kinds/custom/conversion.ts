@@ -29,8 +29,8 @@ export function conversionService(definition: KubeObject): ServiceReference | un
 }
 
 /**
- * Caches the result of `withoutWebhook`. Strategies are cached per definition object, so the same immutable definition
- * must always give the same copy.
+ * Caches, for each CustomResourceDefinition, its copy with the conversion strategy `None` (see `withoutWebhook`).
+ * Strategies are cached per definition object, so the same immutable definition must always give the same copy.
  */
 const WITHOUT_WEBHOOK = new WeakMap<KubeObject, Definition>();
 
@@ -58,8 +58,8 @@ function schemaOf(definition: KubeObject, apiVersion: string): Schema | undefine
 }
 
 /**
- * Caches the result of `fromStorage` for each stored object, because lists and watches read the same objects many
- * times.
+ * Caches each stored custom resource object as it looks after the current schema has pruned and defaulted it (see
+ * `fromStorage`), because lists and watches read the same objects many times.
  */
 const READ = new WeakMap<KubeObject, readonly [definition: KubeObject, read: KubeObject]>();
 

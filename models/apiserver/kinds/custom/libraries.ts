@@ -2,7 +2,10 @@ import type { Json } from "../../../machinery/kinds/index.ts";
 import type { FieldError } from "../../strategy.ts";
 import type { Schema } from "./schema.ts";
 
-/** The pure functions that schemas need from outside the models. */
+/**
+ * The implementations of Go regular expressions and of CEL that the validation of custom resources needs. They are pure
+ * functions, passed in from outside the models.
+ */
 export interface SchemaLibraries {
   /** Compiles a regular expression in Go's syntax. Returns an error message if the pattern is not valid. */
   compilePattern(pattern: string): { test(text: string): boolean } | string;
@@ -18,7 +21,10 @@ export interface SchemaLibraries {
       old: Json | undefined,
       options?: { readonly isRoot?: boolean; readonly path?: string; readonly ratchets?: boolean },
     ): { readonly errors: readonly FieldError[]; readonly warnings: readonly string[] };
-    /** Checks the rules themselves, in a schema that is valid otherwise. */
+    /**
+     * Checks that the CEL validation rules in a CustomResourceDefinition's schema are themselves valid. The rest of the
+     * schema must already be valid.
+     */
     check(schema: Schema, path: string): readonly FieldError[];
   };
 }

@@ -40,7 +40,10 @@ export function withAcceptedNames(object: KubeObject, others: readonly KubeObjec
   return deepEqual(settled.status, status) ? definition : settled;
 }
 
-/** The definition with the names and conditions that it should have by now; the same one if it has them. */
+/**
+ * Returns a CustomResourceDefinition with the accepted names and the status conditions, such as NamesAccepted and
+ * Established, that its controllers would set by now. Returns the same object if its status is up to date.
+ */
 export function withSettledStatus(definition: Definition, all: readonly Definition[], now: Time): Definition {
   const { spec, status = {} } = definition;
   let { conditions, acceptedNames } = status;
@@ -118,7 +121,7 @@ export function approvalOf({ spec, metadata }: Definition): Condition | null {
   return result("InvalidAnnotation", `${must} with either a URL or a reason starting with "unapproved", ${see}`);
 }
 
-/** Holds a deleted definition until its objects are gone. */
+/** The finalizer that keeps a deleted CustomResourceDefinition until all objects of its custom resource are gone. */
 export const CLEANUP_FINALIZER = "customresourcecleanup.apiextensions.k8s.io";
 
 /**

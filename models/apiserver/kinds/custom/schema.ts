@@ -50,7 +50,7 @@ export interface Schema {
   readonly "x-kubernetes-validations"?: readonly ValidationRule[];
 }
 
-/** A rule in CEL. */
+/** A CEL rule in the `x-kubernetes-validations` of a custom resource's schema. */
 export interface ValidationRule {
   readonly rule: string;
   readonly message?: string;

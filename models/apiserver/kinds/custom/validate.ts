@@ -83,7 +83,10 @@ function validateValue(check: Check, schema: Schema, value: Json, path: string, 
   if (isObject(value)) validateObject(check, schema, value, path, old);
 }
 
-/** The format of a schema, or empty if Kubernetes does not know it for that type. */
+/**
+ * Returns the `format` keyword of an OpenAPI schema, such as `int32`, or "" if Kubernetes does not know that format for
+ * the schema's type.
+ */
 export function knownFormat({ type = "", format = "", "x-kubernetes-int-or-string": isEither }: Schema): string {
   if (format === "") return "";
   if (isEither === true || type === "" || type === "string") return formatCheck(format) === undefined ? "" : format;
@@ -150,7 +153,10 @@ function validateList(check: Check, schema: Schema, value: readonly Json[], path
     check.errors.push(tooMany(fieldAt(check, path), value.length, maxItems));
 }
 
-/** The keys of an item in a list of the type `map`. */
+/**
+ * Returns the fields that identify an item in a list with `x-kubernetes-list-type: map`: those that the list's schema
+ * names in `x-kubernetes-list-map-keys`.
+ */
 function keysOf(list: Schema, item: Json): Json {
   const names = list["x-kubernetes-list-map-keys"] ?? [];
   const present = isObject(item) ? names.toSorted().filter((name) => Object.hasOwn(item, name)) : [];

@@ -13,7 +13,10 @@ export type SelectorCompiler = (expression: string) => { readonly cost: number }
 export const SELECTOR_BYTES_MAX = 10 * 1024;
 const COST_MAX = 1_000_000;
 
-/** The parts of an object that have selectors. */
+/**
+ * Returns validation cursors for the parts of an object that can have CEL device selectors: the spec of a DeviceClass,
+ * or the requests and subrequests of a ResourceClaim or its template.
+ */
 function selectingParts(object: KubeObject, errors: FieldError[]): readonly Place[] {
   const spec = top(object, errors).at("spec");
   if (object.kind === "DeviceClass") return [spec];

@@ -70,7 +70,10 @@ function validateSlice(spec: Place): void {
   for (const set of limited(spec.at("sharedCounters"), 8, byName)) validateCounters(set, "name");
 }
 
-/** Checks that exactly one of the fields in `names` is set. That field says which nodes have the devices. */
+/**
+ * Checks that a ResourceSlice or a device sets exactly one of the fields in `names`, such as `nodeName` and
+ * `nodeSelector`, which say which nodes have the devices. Also validates that field.
+ */
 function validateNodes(owner: Place, names: readonly string[]): void {
   const given = owner.present(...names).filter((name) => {
     const field = owner.at(name);

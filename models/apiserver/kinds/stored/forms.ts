@@ -34,14 +34,21 @@ export interface Canonical {
   readonly hasDisabled: boolean;
 }
 
-/** The canonical form of an object. Of a custom resource, only the metadata changes. */
+/**
+ * Converts a client's object to the canonical form that the models keep: without the empty values that Go would omit,
+ * and with quantities and times in one notation. Also reports unknown fields and unparsable values. Of a custom
+ * resource, only the metadata changes.
+ */
 export function canonical(object: KubeObject): Canonical {
   const walk = walkOf(false, false);
   const result = objectIn(object, walk);
   return { object: result, unknown: walk.unknown, unparsed: walk.unparsed, hasDisabled: walk.hasDisabled };
 }
 
-/** The canonical form, without the fields of feature gates that are off. */
+/**
+ * Returns an object without the fields whose feature gates are off. The result is in canonical form: it has no empty
+ * values that Go would omit, and quantities and times are normalized.
+ */
 export function withoutDisabled(object: KubeObject): KubeObject {
   return objectIn(object, walkOf(false, true));
 }
@@ -182,9 +189,9 @@ function zeroOf(type: FieldType): Json {
 const GO_STRUCTS: readonly string[] = ["Time", "MicroTime", "Duration", "Quantity", "IntOrString", "any"];
 
 interface SpecialFields {
-  /** The fields with a default in their declaration. */
+  /** The fields of a struct for which the API's type declaration gives a default value. */
   readonly defaulted: readonly Field[];
-  /** The fields that Go always writes. */
+  /** The fields of a struct that Go always writes to JSON, even if they have no value. */
   readonly solid: readonly Field[];
 }
 

@@ -88,7 +88,10 @@ export function strategyOf(object: KubeObject): Strategy {
   return strategyFor(resourceOfKind(object.apiVersion, object.kind));
 }
 
-/** The object as the API server stores it. */
+/**
+ * Returns a test object as the API server would prepare it for a create, with the defaults and the create rules of its
+ * kind applied.
+ */
 export function created<O extends KubeObject>(object: O): O {
   const strategy = strategyOf(object);
   return strategy.prepareForCreate(strategy.defaults(object)) as O;

@@ -34,7 +34,9 @@ interface Watch {
   sequence: number;
 }
 
-/** A process without a machine. It answers each message by a function. */
+/**
+ * A stand-in for a process in a network test: a function that returns the reply to each message, or null for no reply.
+ */
 export type Stub = (from: ProcessId, message: AnyTypes["message"]) => AnyTypes["message"] | null;
 
 const SERVER = "api-1";
@@ -99,7 +101,10 @@ export class NetworkBench {
     return this.#process(id).inputs;
   }
 
-  /** Sends a message from a process that is not a machine. */
+  /**
+   * Queues a message for delivery on behalf of `from`, a process that the test plays itself instead of running a state
+   * machine for it.
+   */
   send(from: ProcessId, to: ProcessId, message: unknown): void {
     this.#mail.push({ at: this.now + LATENCY_US, to, from, message: deepFreeze(message) });
   }

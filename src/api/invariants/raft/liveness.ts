@@ -15,11 +15,14 @@ import type { ObservedMember } from "./member.ts";
 import { membershipOf } from "./membership.ts";
 import { type CheckedStatus, lastIndexOf } from "./status.ts";
 
-/** The time after the heal within which at least one process must have reported a status. */
+/**
+ * How long after the faults have ended the user's `raft` function may still have returned no status for any process.
+ * After that, the function is reported as a mistake.
+ */
 const FIRST_STATUS_US: Micros = 5_000_000;
 /**
- * How long the replication target keeps advancing with a leader's log. It is fixed after that, because a leader may
- * append forever.
+ * How long the log position that all members must reach, for the liveness check, keeps advancing with a leader's log.
+ * It is fixed after that, because a leader may append forever.
  */
 const TARGET_MOVES_US: Micros = 2_000_000;
 

@@ -16,7 +16,10 @@ function stateOf(role: MemberState["role"], currentTerm: Term, log: Log, commitI
   return { role, currentTerm, log, commitIndex, lastApplied: commitIndex, snapshot: null } as MemberState;
 }
 
-/** The initial member state after each start of a process. */
+/**
+ * The state in which Raft properties see a member of a user's Raft after each start of its process: a follower in term
+ * 0 with an empty log.
+ */
 const BLANK = stateOf("follower", 0, EMPTY_LOG, -1);
 
 /** A log entry together with the user's original command, from which it was created. */
@@ -53,7 +56,10 @@ export class ObservedMember<T extends MachineTypes> {
   #lastLed: Term = -1;
   /** The last log index that the member reported in the previous step. */
   #lastIndex: Index = -1;
-  /** Whether `state` still hides part of the reported status. */
+  /**
+   * Whether the member's `state`, which the properties read, still omits part of the status that the user's Raft has
+   * reported. Elections and commits that a crash could still undo are shown late.
+   */
   #isBehind = false;
 
   /** @param all the members of the run, this one included */

@@ -66,8 +66,9 @@ export interface ExtendedRaftStatus extends RaftStatus {
 export type StatusReader<T extends MachineTypes, Status> = (node: RunningProcess<T>) => Status | null | undefined;
 
 /**
- * The option `raft` of a simulation. With `withoutLog`, only elections are checked. `snapshots` and `membership` read
- * more of the status, and add properties.
+ * The option `raft` of a simulation, which checks a user's own Raft implementation through a function that reads each
+ * member's status. With `withoutLog`, only elections are checked. `snapshots` and `membership` read more of the status,
+ * and add properties.
  */
 export type RaftOption<T extends MachineTypes> =
   | StatusReader<T, RaftStatus>

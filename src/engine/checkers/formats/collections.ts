@@ -12,7 +12,7 @@ export interface CollectionViolation {
 
 interface Step {
   readonly at: number;
-  /** Feeds this step to the checker. Returns a message if the step exposes a violation. */
+  /** Passes this start or end of a call to the set or queue checker. Returns a message if that exposes a violation. */
   readonly take: () => unknown;
   readonly line: number;
 }
@@ -73,7 +73,9 @@ export class CollectionCalls {
     } else if (completion.type === "info") this.isComplete = false;
   }
 
-  /** The first violation, or null. */
+  /**
+   * Checks the collected calls on the set or queue in the order of the history. Returns the first violation, or null.
+   */
   fault(): CollectionViolation | null {
     for (const { take, line } of this.#steps.sort((a, b) => a.at - b.at)) {
       const message = take();

@@ -29,7 +29,8 @@ interface Put {
 }
 
 /**
- * Restricts the calls without an answer to what the other calls leave possible. Each revision is created by one call:
+ * Narrows the linearizability search for an etcd history, by restricting each unanswered call to the revisions that the
+ * other calls leave possible. Each revision is created by one call:
  *
  * - If a read found a value that only one call puts, that call created the value's revision. It took effect before the
  *   end of every call that was answered with that revision or a later one.

@@ -70,7 +70,10 @@ export function processNameOf(value: Edn | null): string | null {
 export class IndexOrderCheck {
   #last: { readonly index: bigint; readonly line: number } | null = null;
 
-  /** An error message if the index is not greater than the one before; else null. */
+  /**
+   * Records the `index` field of a history's next event. Returns an error message if it is not greater than the
+   * previous event's, and otherwise null.
+   */
   breach(value: Edn | null, line: number): string | null {
     if (value?.kind !== "whole") return null;
     const index = BigInt(value.text);
@@ -130,7 +133,9 @@ export function formatValue(value: Edn | null, notation: Notation): string {
   return value === null ? "nothing" : truncate(printEdn(value, notation));
 }
 
-/** The name of a type or an operation in the notation of the file. */
+/**
+ * Formats the name of an event type or operation as the history file writes it: `:read` in EDN, and `"read"` in JSON.
+ */
 export function formatName(name: string, notation: Notation): string {
   return notation === "edn" ? `:${name}` : JSON.stringify(name);
 }

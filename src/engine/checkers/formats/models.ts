@@ -1,7 +1,10 @@
 import { COLLECTIONS } from "./collections.ts";
 import { REGISTER_MODELS } from "./register-operations.ts";
 
-/** The operations of each model, by the names that users give. */
+/**
+ * The names of the operations that a history may contain for each kind of checked object (model), keyed by the model's
+ * name as users give it.
+ */
 const OPERATIONS = {
   register: Object.keys(REGISTER_MODELS.register.deeds),
   "cas-register": Object.keys(REGISTER_MODELS["cas-register"].deeds),

@@ -63,8 +63,9 @@ export function sortByTime(
 }
 
 /**
- * Orders events of the same time, so that as many calls as possible overlap while those of a process do not. Returns
- * the number of rounds. With only one round, nothing depends on the order.
+ * Appends history events with the same timestamp to `ordered`, so that as many calls as possible overlap while those of
+ * one process do not. It works in rounds, each taking at most one invocation and then one completion per process.
+ * Returns the number of rounds; with only one, nothing depends on the order.
  */
 function breakTies(events: readonly HistoryEvent[], ordered: HistoryEvent[]): number {
   let rounds = 0;

@@ -7,7 +7,10 @@ import { formatName, formatValue, type HistoryError, isNil, unknownOperation } f
 /** The action of an operation on a register. A lock is a register that is held or empty. */
 type RegisterAction = "read" | "write" | "delete" | "append" | "cas" | "acquire" | "release";
 
-/** The operations that a model has in histories. */
+/**
+ * Describes how histories use a register-like model: the action on the register that each operation name stands for,
+ * and whether calls have keys.
+ */
 interface ModelOperations {
   readonly deeds: Readonly<Record<string, RegisterAction>>;
   /** Whether the model is a key-value store, whose calls must have a key. A store may return "" for a missing key. */

@@ -42,7 +42,10 @@ export interface ParsedCalls<Visitor> extends Omit<CallCounts, "flaws" | "open">
   readonly notation: Notation;
   /** The visitor, after it has visited all calls. */
   readonly visitor: Visitor;
-  /** Whether the order depends on events that have the same time: see {@link TieBreak}. */
+  /**
+   * Whether events with equal timestamps leave the order of the history ambiguous, so that it depends on how such ties
+   * are broken (see {@link TieBreak}).
+   */
   readonly tied: boolean;
   readonly warnings: readonly HistoryWarning[];
 }

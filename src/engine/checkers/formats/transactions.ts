@@ -66,7 +66,10 @@ export class TransactionCalls {
   }
 }
 
-/** Reads transactions as operations on one object, the whole store. */
+/**
+ * Converts the transactions in a history into operations for the linearizability search, which treats the whole store
+ * as a single object.
+ */
 export class TransactionReader {
   readonly flaws: HistoryError[] = [];
   readonly #notation: Notation;

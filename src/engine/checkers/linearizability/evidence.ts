@@ -67,8 +67,8 @@ function orderOf<State, Op>(
   const order: { call: number; unseen: number[] }[] = [];
   const done = new Uint8Array(ranks);
   /**
-   * Maps the rank of each free call (one whose effect may have been overwritten unread) to the index in `order` before
-   * which it can take effect unseen.
+   * For each call whose effect may have been overwritten before anyone read it (a free call), the index in `order`
+   * before which it can take effect unnoticed. The key is the call's position in response order.
    */
   const places = new Map<number, number>();
   let frontier = 0;

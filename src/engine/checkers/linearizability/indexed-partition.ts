@@ -48,7 +48,8 @@ export interface IndexedPartition {
   readonly updates: Int32Array;
   readonly updateStart: Int32Array;
   /**
-   * For each entry of `updates`, the index of the previous entry in the same list that has an equal operation, or -1.
+   * For each entry in the per-response lists of open non-read calls (`updates`), the index of the previous entry in the
+   * same list that has an equal operation, or -1. The search uses this to try equal operations in only one order.
    */
   readonly twins: Int32Array;
   /**
@@ -71,12 +72,13 @@ export interface IndexedPartition {
   /** For each answered call, by rank, the number of strays (unanswered calls) that were invoked before its response. */
   readonly straysAt: Int32Array;
   /**
-   * For each response, by rank, a bit mask of the slots of the open calls that are possible in every state. Covers only
-   * slots below INLINE_BITS.
+   * For each response, in order, a bit mask of the calls in progress at that time whose operation is possible in every
+   * state. Each call has its own bit position (slot). Only positions below INLINE_BITS are covered.
    */
   readonly totals: Int32Array;
   /**
-   * For each response, by rank, the number of open or unanswered calls that neither only read nor overwrite the state.
+   * For each response, in order, the number of calls that are in progress or never answered, and that neither only read
+   * the state nor overwrite it.
    */
   readonly modifiersAt: Int32Array;
   /** The distinct operations, indexed by operation number. */

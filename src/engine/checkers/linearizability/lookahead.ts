@@ -3,7 +3,10 @@ import type { BitSets } from "./bit-sets.ts";
 import { type IndexedPartition, OVERWRITES, READS } from "./indexed-partition.ts";
 import type { TransitionCache } from "./transitions.ts";
 
-/** The number of upcoming calls that the lookahead checks, counting only calls that need one specific state. */
+/**
+ * How many upcoming calls the linearizability search examines to detect a dead end early. Only calls that are possible
+ * in just one state count, such as reads with a known result.
+ */
 const AHEAD = 24;
 /** The number (id) of the model's initial state in the table of states. */
 const INITIAL = 0;
@@ -22,20 +25,21 @@ export class Lookahead {
   /** For each operation, the number of the only state in which it is possible, or -1 if there are several. */
   private readonly needOf: Int32Array;
   /**
-   * `needy` lists the ranks of the calls that need one specific state. `needyBefore[rank]` counts those with a lower
-   * rank.
+   * `needy` lists the answered calls that are possible in only one state, such as reads, each by its rank (position in
+   * response order). `needyBefore[rank]` counts those with a lower rank.
    */
   private readonly needy: Int32Array;
   private readonly needyBefore: Int32Array;
   /**
-   * `updates` lists the ranks of all calls other than reads, in order of invocation. `updatesBefore[rank]` counts those
-   * invoked before the response of that rank.
+   * `updates` lists all answered calls other than reads in order of invocation, each by its rank (position in response
+   * order). `updatesBefore[rank]` counts those invoked before the response of that rank.
    */
   private readonly updates: Int32Array;
   private readonly updatesBefore: Int32Array;
   /**
-   * For each entry of `needy`, a cache of the call last found to produce the needed state: its rank, or `~stray` for an
-   * unanswered call.
+   * For each call that needs one specific state (the entries of `needy`), a cache of the call last found to produce
+   * that state. An answered call is stored as its position in response order, and an unanswered one as the bitwise
+   * complement of its number.
    */
   private readonly makers: Int32Array;
 
@@ -97,8 +101,9 @@ export class Lookahead {
   }
 
   /**
-   * Returns two entries per rank, chosen from the overwriting calls that were answered earlier: the call invoked last,
-   * and the last-invoked call that writes a different state from that one. An entry is -1 if there is no such call.
+   * Returns, for each answered call, two of the state-overwriting calls that were answered earlier: the one invoked
+   * last, and the last-invoked one that writes a different state from that one. Calls are identified by their position
+   * in response order, and -1 means that there is no such call.
    */
   private latestOverwrites(): Int32Array {
     const { ranks, opOf, opEffects, invokedBefore } = this.problem;
@@ -138,7 +143,8 @@ export class Lookahead {
   }
 
   /**
-   * Returns true if a search configuration certainly cannot lead to a linearization. False means that it still might.
+   * Returns true if a partial linearization (a search configuration) certainly cannot be completed, because an upcoming
+   * call needs a state that no remaining call can produce. False means that it still might be.
    */
   isHopeless(frontier: number, settled: number, used: number, state: number, strays: number): boolean {
     const { problem, needy, needOf } = this;
@@ -160,8 +166,8 @@ export class Lookahead {
   }
 
   /**
-   * Whether the call `maker` (a rank, or `~stray` for an unanswered call) can still take effect in the given search
-   * configuration.
+   * Whether the call `maker` can still take effect, given the calls that the search has already placed. `maker` is an
+   * answered call's position in response order, or the bitwise complement of an unanswered call's number.
    */
   private isLeft(maker: number, frontier: number, used: number, strays: number): boolean {
     const { invokedBefore, invokedBeforeReturn, slotOf } = this.problem;

@@ -10,15 +10,17 @@ import { DOMINATED, FULL, VisitedSet } from "./visited.ts";
 export type SearchProgress = "running" | "linearizable" | "notLinearizable" | "outOfMemory";
 
 /**
- * Special choices for a free call at the frontier (a call whose effect may already have been overwritten unread).
- * `UNSEEN`: the call took effect unseen. `SEEN`: the call must still take effect, and is tried like any other.
+ * Markers for the search's two choices about the next call in response order, when its effect may already have been
+ * overwritten before anyone read it. `UNSEEN`: the call took effect unnoticed. `SEEN`: the call must still take effect,
+ * and is tried like any other.
  */
 export const UNSEEN = 0x7fffffff;
 export const SEEN = 0x7ffffffe;
 
 /**
- * The layout of a frame of the search stack: its size, then the offsets of its fields. A frame holds a configuration,
- * and records which successors were tried.
+ * The layout of a frame on the linearizability search's stack: its size, then the offsets of its fields. A frame
+ * describes which calls have taken effect and the resulting state (a configuration), and records which next calls were
+ * already tried.
  */
 const FRAME = 9;
 const FRONTIER = 0;
@@ -27,34 +29,45 @@ const USED = 2;
 const STATE = 3;
 const STRAYS = 4;
 /**
- * The frame field for the next successor to try: an index into `problem.updates`. Values past the open updates select
- * the strays (unanswered calls).
+ * The offset of the search stack frame's field that says which call to try next, as an index into the lists of open
+ * non-read calls (`problem.updates`). Values past the current list select the unanswered calls (strays).
  */
 const CURSOR = 5;
-/** Which group of successors is being tried: one of the TURN constants. */
+/**
+ * The offset of the search stack frame's field that says which group of next calls is being tried. The search tries
+ * them in phases, and the field holds one of the `TURN_…` constants.
+ */
 const TURN = 6;
 /**
- * The frame field that says whether the effect of the last chosen call is still unread. If it is unread and came from a
- * stray (an unanswered call) that made no call free, the field holds the state before that stray. If it is unread and
- * came from another call that is possible in every state, the field is {@link CALL}. Otherwise it is {@link READ}.
+ * The offset of the search stack frame's field that says whether any read has seen the effect of the last chosen call.
+ * If none has, and that call was an unanswered one (a stray) whose overwrite could hide no open call's effect, the
+ * field holds the state before it. If none has, and it was another call that is possible in every state, the field is
+ * {@link CALL}. Otherwise it is {@link READ}.
  */
 const UNREAD = 7;
 /**
- * The frame field for the choice that led to this configuration, not counting reads: the rank of an answered call,
- * `~stray` for an unanswered call, {@link UNSEEN} or {@link SEEN}.
+ * The offset of the search stack frame's field for the choice that led to this frame, not counting reads: an answered
+ * call's position in response order, or the bitwise complement of an unanswered call's number. {@link UNSEEN} and
+ * {@link SEEN} stand for deciding that a call did, or did not, take effect unnoticed before an overwrite.
  */
 const CHOICE = 8;
 
 const READ = -1;
 const CALL = -2;
 
-/** The result codes of an attempt to push the next successor of a search configuration. */
+/**
+ * The result codes of one attempt to advance the linearizability search: it has pushed a new stack frame, has no choice
+ * left to try, has completed a linearization, or has run out of memory.
+ */
 const PUSHED = 0;
 const EXHAUSTED = 1;
 const COMPLETE = 2;
 const NO_MEMORY = 3;
 
-/** Tuning of a search. Tests use other values. */
+/**
+ * Thresholds that tune the performance of the linearizability search: when sets are stored as bit masks, and when
+ * costlier pruning begins. Tests use other values than the defaults.
+ */
 export interface SearchOptions {
   /**
    * The largest element range for which a set is stored inline as a bit mask. At most {@link INLINE_BITS}; tests use
@@ -67,18 +80,19 @@ export interface SearchOptions {
 
 export const SEARCH_OPTIONS: SearchOptions = { narrow: INLINE_BITS, deadEndsEasy: 512 };
 
-/** A cursor value past all successors, so that none is left to try. */
+/** A value for the cursor in a search stack frame that lies past all candidate calls, so that none is left to try. */
 const END = 0x7fffffff;
 
 /**
- * The phases for a frontier call that is free (its effect may already have been overwritten unread). The search first
- * assumes that it took effect unseen, and then tries it like any other call.
+ * The two phases in which the search handles the next call in response order if its effect may already have been
+ * overwritten before anyone read it. The search first assumes that it took effect unnoticed, and then tries it like any
+ * other call.
  */
 const TURN_UNSEEN = 0;
 const TURN_SEEN = 1;
 /**
- * The phases for a frontier call that is a read. The search first tries the calls that make the read possible, and then
- * the rest.
+ * The two phases in which the search handles the next call in response order if it is a read. The search first tries
+ * the calls that make the read's result possible, and then the rest.
  */
 const TURN_FITTING = 2;
 const TURN_REST = 3;
@@ -116,7 +130,10 @@ export class LinearizabilitySearch {
   private readonly transitions: TransitionCache;
   private readonly memory: MemoryBudget;
   private readonly visited: VisitedSet;
-  /** The bit set stores: `windows` for sets of open calls (by slot), and `strays` for sets of unanswered calls. */
+  /**
+   * The stores that represent the search's sets of calls as numbers: `windows` for sets of answered calls that are in
+   * progress, each identified by its bit position (slot), and `strays` for sets of unanswered calls.
+   */
   private readonly windows: BitSets;
   private readonly strays: BitSets;
   /**
@@ -131,7 +148,10 @@ export class LinearizabilitySearch {
   private stack: Int32Array;
   private depth = -1;
   private readonly furthest: number[] = [];
-  /** The furthest configuration so far: its frontier, and how many open calls are settled. */
+  /**
+   * The furthest point that the search has reached, kept for the counterexample: the position in response order of the
+   * first call that had not taken effect, and how many of the calls in progress there no longer needed to.
+   */
   private bestFrontier = -1;
   private bestSettled = -1;
   /**
@@ -142,7 +162,11 @@ export class LinearizabilitySearch {
   private shared = 0;
   private steps = 0;
   private wideBytes = 0;
-  /** The outputs of {@link settle}: the resulting configuration, and whether a read took effect. */
+  /**
+   * The outputs of {@link settle}, which applies all possible reads after a call has taken effect: the first call in
+   * response order that is still undecided, the sets of open calls that no longer need to take effect and that have
+   * done so, and whether a read took effect.
+   */
   private frontier = 0;
   private settled = 0;
   private used = 0;
@@ -178,7 +202,11 @@ export class LinearizabilitySearch {
     return this.lookahead !== null;
   }
 
-  /** The choices that lead to the furthest configuration (see {@link CHOICE}), and its frontier. */
+  /**
+   * Returns the longest partial linearization that the search has reached, for the counterexample: the calls that it
+   * chose (encoded as in {@link CHOICE}), and the position in response order of the first call that had not taken
+   * effect.
+   */
   way(): { readonly choices: readonly number[]; readonly frontier: number } {
     this.keepFurthest();
     return { choices: this.furthest, frontier: this.bestFrontier };
@@ -227,8 +255,9 @@ export class LinearizabilitySearch {
   }
 
   /**
-   * Pushes the next untried successor of the configuration at stack offset `top`, whose frontier call must still take
-   * effect. Returns a result code such as `PUSHED` or `EXHAUSTED`.
+   * Advances the search from the stack frame at offset `top`, by letting the next untried call take effect and pushing
+   * the resulting frame. Used when the earliest remaining call in response order must still take effect. Returns a
+   * result code such as `PUSHED` or `EXHAUSTED`.
    */
   private tryNext(top: number): number {
     const { problem, transitions, windows, strays: straySets, stack } = this;
@@ -310,8 +339,8 @@ export class LinearizabilitySearch {
   }
 
   /**
-   * Pushes the next untried successor of a configuration whose frontier call is free, that is, may already have taken
-   * effect unseen. First assumes that it did, and then that it did not.
+   * Advances the search from a stack frame whose next call in response order may already have taken effect unnoticed,
+   * before an overwrite. Pushes the next untried alternative: first that the call did so, and then that it did not.
    */
   private decideFree(top: number): number {
     const { stack, problem } = this;
@@ -353,8 +382,8 @@ export class LinearizabilitySearch {
   }
 
   /**
-   * Whether the lookahead proves that the configuration just computed by `settle` is a dead end. Returns false for a
-   * configuration that got further than all earlier ones, because the counterexample needs it.
+   * Whether looking at upcoming calls proves that the partial linearization just computed by `settle` cannot be
+   * completed. Returns false if it got further than all earlier ones, because the counterexample needs it.
    */
   private isHopeless(state: number, strays: number): boolean {
     return (
@@ -363,8 +392,8 @@ export class LinearizabilitySearch {
   }
 
   /**
-   * Returns the set `settled` plus all open calls that are possible in every state. After an overwrite, those calls may
-   * have taken effect unseen.
+   * Returns the set `settled`, of the calls in progress that no longer need to take effect, extended by all those that
+   * are possible in every state. After an overwrite, those calls may have taken effect unnoticed just before it.
    */
   private free(settled: number, frontier: number): number {
     const { problem, windows } = this;
@@ -379,8 +408,9 @@ export class LinearizabilitySearch {
   }
 
   /**
-   * Linearizes all open reads that are possible in the new state. Then advances the frontier to the first call that has
-   * not taken effect or is free. Stores the result in the fields `frontier`, `settled`, `used` and `read`.
+   * Linearizes all reads in progress that are possible in the new state. Then advances the frontier, a position in
+   * response order, to the first call that has not taken effect or may only have done so unnoticed. Stores the result
+   * in the fields `frontier`, `settled`, `used` and `read`.
    */
   private settle(frontier: number, settled: number, used: number, state: number): void {
     const { transitions, windows } = this;
@@ -423,7 +453,8 @@ export class LinearizabilitySearch {
    * Whether a call must wait for another open call that has an equal operation and is answered earlier. Equal
    * operations are only tried in response order.
    *
-   * @param free Whether the call itself is settled.
+   * @param free Whether the call itself no longer needs to take effect, because an overwrite may have hidden its
+   *   effect.
    */
   private twinWaits(twin: number, settled: number, used: number, free: boolean): boolean {
     const { slotOf, updates, twins } = this.problem;
@@ -471,7 +502,10 @@ export class LinearizabilitySearch {
     return true;
   }
 
-  /** Copies the choices that lead to the furthest configuration, because it is about to leave the stack. */
+  /**
+   * Saves the sequence of calls in the longest partial linearization found so far, because backtracking is about to
+   * remove it from the search stack.
+   */
   private keepFurthest(): void {
     if (this.bestDepth < 0) return;
     const { stack, furthest } = this;

@@ -9,8 +9,8 @@ const USED = 3;
 const STRAYS = 4;
 const MORE = 5;
 /**
- * The number of words in an overflow entry: the set of used calls, the set of strays (unanswered calls), and the index
- * of the next entry.
+ * The number of words in an overflow entry of the table of visited search states: the set of open calls that have taken
+ * effect, the set of unanswered calls that have, and the index of the next entry.
  */
 const PAIR = 3;
 const LENGTH_MAX = 1 << 26;
@@ -21,8 +21,9 @@ export const DOMINATED = 1;
 export const FULL = 2;
 
 /**
- * The configurations that the search has visited. A configuration consists of frontier, settled, used, strays and state
- * (see `search.ts`).
+ * The set of configurations that the linearizability search has visited. A configuration consists of the first call in
+ * response order that is still undecided (frontier), the open calls that no longer need to take effect (settled), the
+ * open and the unanswered calls that have taken effect (used and strays), and the model's state (see `search.ts`).
  *
  * A configuration is dominated by another that is identical except that it has used up fewer calls: every continuation
  * of the first is also a continuation of the second. So for each combination of frontier, settled and state, only the
@@ -39,7 +40,11 @@ export class VisitedSet {
   private table: Int32Array;
   private mask: number;
   private count = 0;
-  /** Overflow storage: linked lists of additional (used, strays) pairs. Indexes start at 1, and 0 ends a list. */
+  /**
+   * Overflow storage for visited search states that share a hash table entry, and differ only in which open calls
+   * (used) and unanswered calls (strays) have taken effect. It holds linked lists of such pairs of sets. Indexes start
+   * at 1, and 0 ends a list.
+   */
   private more: Int32Array;
   private moreCount = 1;
 
@@ -88,8 +93,9 @@ export class VisitedSet {
   }
 
   /**
-   * Adds a (used, strays) pair to the table entry at `at`, unless a stored pair is a subset of it. Replaces a stored
-   * pair that is a superset of it.
+   * Records a visit in the hash table entry at `at`, as the sets of open calls (`used`) and unanswered calls (`strays`)
+   * that have taken effect. Does nothing if a stored pair of sets is a subset of this one, and replaces a stored pair
+   * that is a superset.
    */
   private addPair(at: number, used: number, strays: number): number {
     const { table, more } = this;
@@ -121,7 +127,10 @@ export class VisitedSet {
     return ADDED;
   }
 
-  /** Whether both sets of a pair are subsets of those of another. */
+  /**
+   * Whether one search state has used up only calls that another has used up too, among both the open calls (`used`)
+   * and the unanswered ones (`strays`).
+   */
   private within(used: number, strays: number, otherUsed: number, otherStrays: number): boolean {
     return this.windows.within(used, otherUsed) && this.strays.within(strays, otherStrays);
   }

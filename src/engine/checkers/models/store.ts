@@ -214,7 +214,10 @@ type Done =
   | { readonly kind: "done"; readonly state: StoreModelState; readonly responses: readonly TxnOpResponse[] }
   | { readonly kind: "refused"; readonly code: ErrorCode };
 
-/** Applies all operations at one revision, in order. If one is refused, none is applied. */
+/**
+ * Applies the operations of a transaction to the model of the store, in order and at a single revision. If one is
+ * refused, none is applied.
+ */
 function applyAll(state: StoreModelState, ops: readonly TxnOp[]): Done {
   for (const op of ops) {
     if (op.kind === "range") {

@@ -73,7 +73,10 @@ const SEARCHED = [
   ["snapshot-isolation", "no-snapshot-order"],
 ] as const satisfies readonly (readonly [SearchedLevel, AnomalyKind])[];
 
-/** The step limit for searching a level other than the requested one: a base amount, plus an amount per transaction. */
+/**
+ * The base amount of the step limit when searching for an order of the writes that satisfies an isolation level other
+ * than the requested one. The limit also grows by an amount per transaction.
+ */
 const SIDE_STEPS = 20_000_000;
 const SIDE_STEPS_EACH = 500;
 

@@ -47,8 +47,8 @@ export function findCycle(graph: Graph, rule: CycleRule): readonly CycleEdge[] |
 }
 
 /**
- * Returns the place (twice the target node, plus one after an RW edge that may not be followed by another) that an edge
- * leads to. Returns -1 if the rule forbids the edge.
+ * Follows one dependency edge in the cycle search, and returns the new search state (place): twice the target node,
+ * plus one after a read-write edge that may not be followed by another. Returns -1 if the rule forbids the edge.
  */
 function follow({ to, kind }: Graph, rule: CycleRule, place: number, edge: number): number {
   const why = kind[edge]!;
@@ -110,8 +110,8 @@ export function rotateToEarliest<S extends CycleEdge>(cycle: readonly S[]): read
 }
 
 /**
- * Finds the shortest cycle through `start` by breadth-first search, and counts the edges examined. Auxiliary nodes do
- * not count toward the length.
+ * Finds the shortest dependency cycle through `start` by breadth-first search, and counts the edges examined. Only
+ * transactions count toward the length, not the auxiliary nodes that the graph uses to save edges.
  */
 function shortestFrom(
   graph: Graph,

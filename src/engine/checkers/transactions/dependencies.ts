@@ -18,7 +18,10 @@ interface Write {
   readonly version: number;
 }
 
-/** The size of the window of concurrent writes to a key that are compared pairwise to infer their order. */
+/**
+ * When the order of a key's concurrent writes is inferred from real time, each write is compared only with those that
+ * started next. This is the size of that window of writes.
+ */
 const OVERLAPS_MAX = 16;
 
 /**
@@ -158,7 +161,10 @@ function timesOfWrites(
   if (list.length < 2) return;
   const at = ({ writer }: Write) => transactions[writer]!;
   const byStart = [...list].sort((a, b) => at(a).invokedAt - at(b).invokedAt);
-  /** For each index in `byStart`, the two writes from that index on that ended earliest. */
+  /**
+   * For each index in the list of a key's writes sorted by start time (`byStart`), the two writes from that index on
+   * that ended earliest.
+   */
   const soonest: (readonly [Write | null, Write | null])[] = Array(byStart.length + 1);
   soonest[byStart.length] = [null, null];
   for (let i = byStart.length - 1; i >= 0; i--) {

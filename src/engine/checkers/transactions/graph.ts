@@ -105,7 +105,10 @@ export class GraphBuilder {
 export class KeyWriters {
   readonly #graph: GraphBuilder;
   readonly #writes: readonly { readonly writer: number; readonly version: number }[];
-  /** Maps each writer to its index in the list of writes. Null until the auxiliary nodes are first needed. */
+  /**
+   * Maps each transaction that wrote the key to its index in the list of writes. Null until the first call that needs
+   * the auxiliary graph nodes, which each stand for several writers.
+   */
   #places: Map<number, number> | null = null;
   /**
    * Auxiliary nodes for each index in the list of writes. `#onwards[i]` leads to the writers from index i on, and

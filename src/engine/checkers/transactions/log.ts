@@ -53,9 +53,15 @@ export const NO_WRITER = -1;
  */
 export const SEVERAL_WRITERS = -2;
 
-/** The current transaction's view of a key. */
+/**
+ * The state of one key as the transaction being recorded has seen it through its own reads and writes. Later reads of
+ * that transaction must agree with it.
+ */
 interface Touched {
-  /** For lists: the elements before the transaction's own appends. Null if the transaction has not read the list. */
+  /**
+   * For a list key: the elements that the current transaction read, without its own appends at the end. Null if the
+   * transaction has not read the list.
+   */
   base: readonly number[] | null;
   /** For lists: the versions that the transaction has appended. */
   readonly own: number[];

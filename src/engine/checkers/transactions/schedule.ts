@@ -9,7 +9,10 @@ import { type Edge, TopologicalOrder } from "./topological-order.ts";
 /** The isolation levels that can only be checked by searching for an order of the writes. */
 export type SearchedLevel = "snapshot-isolation" | "serializable" | "strict-serializable";
 
-/** Two versions of one key. */
+/**
+ * Two versions (written values) of the same key, in a proposed order. The search for an order of the writes decides one
+ * such pair at a time.
+ */
 export type VersionPair = Pick<VersionOrderChoice, "earlier" | "later">;
 
 /**
@@ -27,8 +30,8 @@ export class CommitSchedule {
   readonly #width: number;
   readonly #order: TopologicalOrder<VersionOrderChoice>;
   /**
-   * For each key, the versions whose order is not known, sorted by their commit positions as of the last
-   * `takeViolations`.
+   * For each key, the versions whose order no read reveals, sorted by where their writers committed in the schedule
+   * when the key was last checked for violations.
    */
   readonly #versions: readonly number[][];
   /**
@@ -64,14 +67,18 @@ export class CommitSchedule {
     for (const key of this.#versions.keys()) this.#changed.add(key);
   }
 
-  /** A measure of the work so far. */
+  /**
+   * The work that the schedule has done so far, counted in versions, reads, nodes and edges examined. The search for an
+   * order of the writes compares this with its step limit.
+   */
   get steps(): number {
     return this.#steps + this.#order.steps;
   }
 
   /**
-   * Returns the pairs of adjacent versions for which the schedule fits neither order. Checks only the keys that have
-   * changed since the last call.
+   * Returns the pairs of consecutive versions of a key for which the scheduled order of transactions fits neither order
+   * of the two writes, so that the search must choose one. Checks only the keys whose readers or writers have moved
+   * since the last call.
    */
   takeViolations(): VersionPair[] {
     const { position } = this.#order;
@@ -89,12 +96,19 @@ export class CommitSchedule {
     return pairs;
   }
 
-  /** Whether the schedule fits neither order of two versions. */
+  /**
+   * Whether the scheduled order of transactions contradicts both possible orders of two versions of a key. An order of
+   * versions requires that the first writer commits before the second starts, and that readers of the first version
+   * start before the second writer commits.
+   */
   isViolated({ earlier, later }: VersionPair): boolean {
     return !this.#fits(earlier, later) && !this.#fits(later, earlier);
   }
 
-  /** Makes the next {@link takeViolations} look at the key of a pair again. */
+  /**
+   * Marks the key of two versions as changed, so that the next {@link takeViolations} checks again whether the
+   * scheduled order of transactions fits that key's versions.
+   */
   revisit({ earlier }: VersionPair): void {
     this.#changed.add(this.#log.versions[earlier]!.key);
   }
@@ -129,7 +143,10 @@ export class CommitSchedule {
     return middleOf(earlier) <= middleOf(later);
   }
 
-  /** Returns the conflict that adding a choice would cause, or null if the choice can be added. */
+  /**
+   * Tests whether two versions of a key can be put in the chosen order. Returns the dependency cycle that this would
+   * create, with the choices that the cycle depends on, or null if there is no cycle.
+   */
   conflictWith(choice: VersionOrderChoice): Conflict | null {
     // Testing each group of edges separately is enough. A cycle that uses both groups can be shortened, through the
     // edge from the writer's start to its commit, to a cycle that uses only one.
@@ -142,7 +159,10 @@ export class CommitSchedule {
     return null;
   }
 
-  /** Adds a choice that causes no conflict, and moves transactions so that the schedule fits it. */
+  /**
+   * Adds the dependency edges for a chosen order of two versions, and moves transactions in the schedule to respect
+   * them. The choice must create no cycle.
+   */
   add(choice: VersionOrderChoice): void {
     const { transactions, reads, versions } = this.#log;
     for (const edges of this.#edgesOf(choice))
@@ -154,7 +174,10 @@ export class CommitSchedule {
       }
   }
 
-  /** Undoes a choice, if it was added. The order of the transactions does not change. */
+  /**
+   * Removes the dependency edges that a chosen order of two versions added, if any. The order of the transactions does
+   * not change.
+   */
   remove(choice: VersionOrderChoice): void {
     const writer = this.#writer(choice.later);
     this.#order.remove(this.#start(writer), choice);
@@ -176,7 +199,10 @@ export class CommitSchedule {
     return [[edge(this.#commit(this.#writer(choice.earlier)), this.#start(writer), WW)], ofReaders];
   }
 
-  /** Whether the schedule already respects all edges that {@link #edgesOf} gives for this order of two versions. */
+  /**
+   * Whether the schedule already fits this order of two versions: the earlier writer commits before the later writer
+   * starts, and readers of the earlier version start before the later writer commits.
+   */
   #fits(earlier: number, later: number): boolean {
     const { position } = this.#order;
     const { first, members } = this.#readsOfVersion;

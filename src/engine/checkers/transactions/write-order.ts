@@ -20,7 +20,10 @@ type Bounds = Pick<SearchBounds, "stepsMax" | "expired">;
  * their proofs use.
  */
 const CONFLICTS_MAX = 500_000;
-/** Steps between two calls of `expired`. */
+/**
+ * The number of steps after which the search for an order of the writes checks again whether its time limit has passed,
+ * by calling `expired`.
+ */
 const STEPS_PER_TIME_CHECK = 1 << 16;
 
 /**
@@ -116,8 +119,9 @@ class Search {
   }
 
   /**
-   * Adds a guess to the schedule, and resolves all conflicts that follow. Returns the final result if the level is
-   * refuted or a limit is reached, and null if the search should continue.
+   * Adds a guessed order of two versions to the schedule of transactions, and resolves each resulting dependency cycle
+   * by reversing the weakest guess involved. Returns the final result if the isolation level is refuted or a limit is
+   * reached, and null if the search should continue.
    */
   #assign(guess: Assignment): WriteOrderResult | null {
     const waiting = [guess];

@@ -10,10 +10,16 @@ import { type RunResult, runScenario } from "../run.ts";
 import type { Scenario } from "../scenario.ts";
 import type { AnySuite } from "../suite.ts";
 
-/** For the hash of each behaviour of a run, the time in milliseconds at which it first showed. */
+/**
+ * The coverage feedback of one run for guided search. Maps the hash of each behaviour, such as a branch of a model
+ * taken after a certain fault, to the time in milliseconds at which it first showed.
+ */
 export type Behaviours = ReadonlyMap<number, number>;
 
-/** The time after the start of a fault during which a rule that a process takes is attributed to that fault. */
+/**
+ * For the coverage feedback of guided search: the time after the start of a fault during which each rule (branch of a
+ * model) that a process takes is paired with that fault.
+ */
 const FAULT_US = 2_000_000;
 
 /**

@@ -10,7 +10,10 @@ interface Entry {
   readonly firsts: readonly (readonly [behaviour: number, atMs: number])[];
 }
 
-/** The most scenarios that are kept. */
+/**
+ * The number of scenarios that guided search keeps as candidates for mutation when it prunes its pool. Those with the
+ * rarest behaviours stay.
+ */
 const ENTRIES_MAX = 256;
 /** The tournament size: the number of pool entries that compete when a parent is selected. */
 const TOURNAMENT = 4;

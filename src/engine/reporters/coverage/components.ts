@@ -3,13 +3,19 @@
  * report loads no model, so the component follows from the name: it is the first part, with the exceptions below.
  */
 
-/** The first parts of the rules of the built-in models whose rules do not begin with the name of their folder. */
+/**
+ * For each built-in model whose rule names do not begin with its folder name, the first segments that they use instead,
+ * such as `vote` for Raft. Coverage reports group those rules under the model.
+ */
 const PREFIXES: Readonly<Record<string, readonly string[]>> = {
   raft: "append commit configuration election progress proposal read snapshot transfer vote".split(" "),
   network: ["dns", "traffic"],
 };
 const BUILT_IN_SUITES = /^(raft|store|control-plane|scheduler|network)$/;
-/** A custom suite runs one of those models if it has such a rule. Otherwise `vote/…` is a rule of the user's. */
+/**
+ * Rule names that reveal that a custom suite runs the built-in Raft or network model. Only then do coverage reports
+ * group rules such as `vote/…` under those models; otherwise they are the user's own rules.
+ */
 const MARKERS = ["vote/pre-vote-refused-stale-term", "dns/headless"];
 
 /**

@@ -1,7 +1,10 @@
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
 import { isRuleHit, ruleRowsOf } from "./rules.ts";
 
-/** How a gap or a failure compares with the baseline. */
+/**
+ * How a coverage gap or a failure compares with the baseline, the result of an earlier campaign: it is only in this
+ * campaign (`new`), in both (`ongoing`), or only in the baseline (`resolved`).
+ */
 export type BaselineChange = "new" | "ongoing" | "resolved";
 
 /** A situation (`sometimes` property) or rule that a suite did not reach, in this campaign or in the baseline. */
@@ -13,7 +16,10 @@ export interface CoverageGap {
   readonly change: BaselineChange | null;
 }
 
-/** Whether a suite reached each of its situations, or each of its listed rules. */
+/**
+ * Maps the name of each of a suite's situations (`sometimes` properties), or of each rule (branch of a model) that it
+ * lists, to whether any run reached it.
+ */
 function reachedIn(suite: SuiteResult, kind: CoverageGap["kind"]): ReadonlyMap<string, boolean> {
   if (kind === "situation") return new Map(Object.entries(suite.reached).map(([id, runs]) => [id, runs > 0]));
   return new Map(
@@ -25,7 +31,10 @@ export function findSuite(result: CampaignResult | undefined, name: string): Sui
   return result?.suites.find(({ suite }) => suite === name);
 }
 
-/** How an item compares with the baseline; null if it is a gap in neither. `before` is undefined for a new item. */
+/**
+ * Classifies a situation or rule as a new, ongoing or resolved coverage gap, given whether this campaign and the
+ * baseline (`before`) reached it. Returns null if it is a gap in neither. `before` is undefined for a new item.
+ */
 export function changeOf(isReached: boolean, before: boolean | undefined): BaselineChange | null {
   if (isReached) return before === false ? "resolved" : null;
   return before === false ? "ongoing" : "new";

@@ -1,7 +1,10 @@
 import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
 import { ruleRowsOf } from "./rules.ts";
 
-/** When the generated runs of a suite first showed each behaviour. */
+/**
+ * The data for a curve of coverage over the number of runs: when the generated runs of a suite first reached each
+ * situation (`sometimes` property) and each rule (branch of a model).
+ */
 export interface CoverageGrowth {
   /** How many generated runs the curve spans. */
   readonly runs: number;

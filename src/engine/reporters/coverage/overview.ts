@@ -24,7 +24,10 @@ export interface CoverageOverview {
   /** The measures to show as columns: those for which any row has data. */
   readonly measures: readonly Measure[];
   readonly suites: readonly Totals[];
-  /** The total rows that follow the rows of the suites. Empty for a single suite without unused code. */
+  /**
+   * The rows of totals below the suites in the coverage table: one for all tested code if there are several suites, and
+   * one that includes the code that no suite uses, if there is any.
+   */
   readonly totals: readonly Totals[];
   /** The components that are not fully covered, with the largest gap first. */
   readonly components: readonly Totals[];

@@ -24,7 +24,10 @@ export const MESSAGES_COMPONENT = "messages";
 /** A cache of each suite's rows, because most parts of a report need the same rows. */
 const rowsOfSuite = new WeakMap<SuiteResult, readonly RuleRow[]>();
 
-/** All rows of a suite, sorted by name. Rules that were never taken have only zeros. */
+/**
+ * Returns the rows of a suite's coverage table, which counts each rule (branch of a model) and delivered message by
+ * kind of fault. The rows are sorted by name. Rules that were never taken have only zeros.
+ */
 export function ruleRowsOf(suite: SuiteResult): readonly RuleRow[] {
   const rows = rowsOfSuite.get(suite) ?? classifyRows(suite);
   rowsOfSuite.set(suite, rows);

@@ -31,7 +31,7 @@ export function testedFiles({ suites }: CampaignResult): readonly FileCoverage[]
   return mergeCodeCoverage(suites.map(({ code }) => code ?? []));
 }
 
-/** The tested files and the unused ones. */
+/** Returns the code coverage of all files of a campaign: those that its suites test, and those that no suite uses. */
 export function allFiles(result: CampaignResult): readonly FileCoverage[] {
   return mergeCodeCoverage([testedFiles(result), result.unusedCode ?? []]);
 }
@@ -74,7 +74,10 @@ export function componentTotals(result: CampaignResult): readonly Totals[] {
     .sort(compareGaps);
 }
 
-/** Puts the larger gap first: by lines, then by rules, then by branches. */
+/**
+ * A comparator that sorts the coverage totals with more uncovered items first: by lines, then by rules, then by
+ * branches.
+ */
 export function compareGaps(a: Totals, b: Totals): number {
   const by = (measure: Measure): number => missedOf(b[measure]) - missedOf(a[measure]);
   return by("lines") || by("rules") || by("branches") || compareText(a.name, b.name);

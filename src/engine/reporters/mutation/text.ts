@@ -14,7 +14,7 @@ import { fraction, percent } from "../coverage/share.ts";
 import { formatTable } from "../format.ts";
 import type { Colors } from "../text.ts";
 
-/** The name of each outcome, in the order of reports. */
+/** The label of each possible outcome of testing a mutant, in the order in which reports list the outcomes. */
 export const OUTCOME_LABELS: readonly (readonly [MutantOutcome["kind"], string])[] = [
   ["killed", "Killed by a property"],
   ["crashed", "Crashed"],
@@ -103,7 +103,10 @@ export function describeMutant(mutant: Mutant): string {
 /** The maximum number of unreached mutants that the text report lists, because one unused function has dozens. */
 const UNREACHED_SHOWN_MAX = 20;
 
-/** The mutants that were not killed, the survivors last, and then the counts. */
+/**
+ * Renders the result of mutation testing for a terminal: the mutants that were not killed, with the survivors last, and
+ * then the count of each outcome and the score.
+ */
 export function renderMutationText(result: MutationResult, paint: Colors): string {
   const { mutants, command } = result;
   const lines: string[] = [];

@@ -3,11 +3,14 @@ import { INGRESS_CLASS_ANNOTATION } from "../../../../models/machinery/well-know
 import type { Fact } from "./types.ts";
 
 /**
- * The assumed endpoint delay of an ingress controller in the cluster, which batches changes before it reconfigures its
- * proxy.
+ * The assumed time for which an ingress controller in the cluster keeps using old endpoints after they have changed,
+ * because it batches changes before it reconfigures its proxy.
  */
 const IN_CLUSTER_SECONDS = 2;
-/** The assumed endpoint delay of a cloud load balancer, which is configured through the cloud's API. */
+/**
+ * The assumed time for which a cloud load balancer keeps using old endpoints after they have changed, because it is
+ * configured through the cloud's API.
+ */
 const CLOUD_SECONDS = 10;
 const CLOUD_CLASSES = /^(alb|gce|gce-internal|azure[-/]application-gateway)$/;
 

@@ -9,7 +9,10 @@ import { containersOf, fieldOfContainer, podLabelsOf } from "./selection.ts";
 import { allowedStartSeconds } from "./timing.ts";
 import type { Program } from "./types.ts";
 
-/** Returns the findings that follow from the inferred model of a running program. */
+/**
+ * Returns the findings that follow from what was inferred about a workload's program: a slow start, two instances that
+ * could use the same data, and a PodDisruptionBudget that does not protect its quorum.
+ */
 export function findingsAbout(program: Program, budgets: readonly PodDisruptionBudget[]): readonly Finding[] {
   return [...slowStart(program), ...twoInstances(program), ...weakBudget(program, budgets)];
 }

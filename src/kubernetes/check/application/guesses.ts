@@ -1,4 +1,7 @@
-/** Reports the guesses in the application model that affect the measured figures. */
+/**
+ * Lists what `check` guessed about the programs behind the manifests, such as their dependencies, where a guess affects
+ * the measured downtime.
+ */
 
 import { joinNames } from "../../../engine/narration/text.ts";
 import { entryPointName } from "../../cluster/driver/ingress.ts";

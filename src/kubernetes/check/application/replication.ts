@@ -72,8 +72,8 @@ const EMBEDDED_DATABASE = /sqlite|jdbc:h2:|DB_(TYPE|VENDOR)=h2$/i;
  */
 const SOLE_LEADER = /^\s*coordinator=true|leader[-_]?elect(ion)?(?<!disable.*)=false/im;
 /**
- * The weakest evidence that a workload must run as a single instance. It is weak because the Recreate strategy may have
- * been chosen by mistake.
+ * The reason that reports give when a workload is inferred to need a single instance only from its Recreate strategy.
+ * This is the weakest evidence, because the strategy may have been chosen by mistake.
  */
 export const SAYS_RECREATE = "spec.strategy.type: Recreate says that two pods of it must not run at a time";
 

@@ -23,7 +23,10 @@ interface Need {
 
 interface Path {
   readonly workloads: readonly KubeObject[];
-  /** The subset of `workloads` that must have a quorum for a request to succeed. */
+  /**
+   * The workloads behind an entry point that must have their quorum for a request to succeed. Excludes those that are
+   * reached only through a Service for metrics.
+   */
   readonly working: readonly KubeObject[];
   readonly needs: readonly Need[];
 }

@@ -68,8 +68,9 @@ function registryOf({ start, shutdown, preStop }: Timing): string {
 }
 
 /**
- * Returns a copy of a container whose image encodes `timing`. A liveness probe that cannot fail is removed, because
- * probes account for much of the simulation work in an idle cluster.
+ * Returns a copy of a container whose image name encodes its start and shutdown durations, from which the simulated
+ * runtime takes its behaviour. A liveness probe that cannot fail is removed, because probes account for much of the
+ * simulation work in an idle cluster.
  */
 function prepared(container: Container, timing: Timing): Container {
   const { livenessProbe: _, ...others } = container;

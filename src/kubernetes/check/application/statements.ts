@@ -13,7 +13,10 @@ const SECONDS_MAX = 1800;
 
 interface Shape<T> {
   readonly expected: string;
-  /** Parses the value of a statement. Returns null if the value does not have the expected shape. */
+  /**
+   * Parses the value of a statement about a program in `seatrial.expect`, such as its start time. Returns null if the
+   * value does not have the expected shape.
+   */
   readonly parse: (value: unknown, namespace: string) => T | null;
 }
 

@@ -19,7 +19,10 @@ export interface Fact<T> {
 export interface Duration {
   readonly container: string;
   readonly seconds: number;
-  /** For a start time, the original guess, before it was capped at what the probes allow. */
+  /**
+   * For a guessed start time of a container, the value before it was capped at the time that the container's probes
+   * allow for starting.
+   */
   readonly usualSeconds?: number;
 }
 

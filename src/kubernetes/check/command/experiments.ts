@@ -9,8 +9,8 @@ import { type IncidentResult, planExperiments } from "../index.ts";
 import type { SteadyState } from "../steady-state.ts";
 
 /**
- * The minimum number of experiments per thread. Fewer are not worth a thread, which needs some seconds to start and to
- * reach the steady state.
+ * The minimum number of experiments (runs of one incident on one target) per thread. Fewer are not worth a thread,
+ * which needs some seconds to start and to bring up its simulated cluster.
  */
 const EXPERIMENTS_PER_THREAD = 12;
 

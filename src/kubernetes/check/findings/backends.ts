@@ -88,7 +88,9 @@ export const calledServices: Rule = (context) =>
       return [...found.values()];
     });
 
-/** Whether two names differ by a prefix, or by a typo in one word. */
+/**
+ * Whether one object name was probably meant to be the other: they differ only by a prefix, or by a typo in one word.
+ */
 function isMistakenFor(name: string, other: string): boolean {
   if (name.endsWith(`-${other}`) || other.endsWith(`-${name}`)) return true;
   const [words, otherWords] = [name.split("-"), other.split("-")];

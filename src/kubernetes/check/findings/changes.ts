@@ -115,7 +115,10 @@ function updateErrors(object: KubeObject, old: KubeObject) {
   return strategy.validateUpdate(strategy.prepareForUpdate({ ...sent, ...applied }, stored), stored);
 }
 
-/** For each kind, the fields that the cluster adds to an object in use, as far as update validation reads them. */
+/**
+ * For each kind, a function that returns the fields that a running cluster would have added to an object, such as a
+ * claim's `Bound` status. Includes only the fields that the API server reads when it validates an update.
+ */
 const IN_USE: Readonly<Record<string, (object: Fields) => Fields>> = {
   PersistentVolumeClaim: (claim) => ({
     status: { phase: "Bound", capacity: valueAt(claim, "spec.resources.requests") },

@@ -13,9 +13,12 @@ export interface Context {
   readonly objects: readonly KubeObject[];
   /** The simulated objects that have pods. */
   readonly workloads: readonly KubeObject[];
-  /** Objects that have pods in a real cluster only, such as the custom resources of operators, and refused workloads. */
+  /**
+   * The objects that would have pods in a real cluster but have none in the simulation, such as the custom resources of
+   * operators, and workloads that the API server rejected.
+   */
   readonly unseen: readonly KubeObject[];
-  /** The hooks that do not run during an installation, such as upgrade hooks. */
+  /** The Helm or Argo CD hook objects that do not run during an installation, such as upgrade hooks. */
   readonly laterHooks?: readonly KubeObject[];
   /** The model of the programs. If omitted, nothing is known about them. */
   readonly application?: Application | undefined;

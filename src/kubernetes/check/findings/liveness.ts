@@ -19,8 +19,8 @@ interface Probed {
   readonly program: Program | undefined;
   readonly settings: readonly Setting[];
   /**
-   * The program that this container serves. Undefined if the container answers no Service, or only assists the
-   * container that does.
+   * The inferred facts about the workload's program, if this container is the one that answers its requests. Undefined
+   * if the container answers no Service, or only assists the container that does.
    */
   readonly server: Program | undefined;
 }
@@ -111,8 +111,9 @@ function needsOthers(probed: Probed): ReturnType<Check> {
 }
 
 /**
- * A probe that allows a start of at least this long is assumed to leave time for migrations. A default probe with a
- * one-minute delay allows this much, which shows that its authors have considered slow starts.
+ * A probe that gives its container at least this long to start is assumed to leave time for database migrations, and is
+ * not reported. A default probe with a one-minute delay allows this much, which shows that its authors have considered
+ * slow starts.
  */
 const MIGRATION_SECONDS = 80;
 const MIGRATES =

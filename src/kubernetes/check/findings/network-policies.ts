@@ -87,7 +87,7 @@ function mayAllowDns({ to = [], ports = [] }: TrafficRule): boolean {
   return hasPort || (ports.length === 0 && (to.length === 0 || leavesNamespace));
 }
 
-/** Requests to the pods behind a Service. */
+/** A connection from a client to the pods behind a Service, which NetworkPolicies may allow or block. */
 interface Call {
   /** The workload that sends the requests, or null for any client. */
   readonly client: KubeObject | null;

@@ -30,7 +30,7 @@ const DRAINS: readonly string[] = ["node-drained", "nodes-upgraded"];
 const NODES: readonly string[] = [...SILENT_NODES, ...DRAINS, "node-restarted", "master-lost"];
 const ROLLOUTS: readonly string[] = ["rollout", "rollout-broken"];
 
-/** The incidents in which a kind of change can make a difference. */
+/** For each kind of manifest change that `check --fix` can propose, the incidents whose outcome it can improve. */
 const CONCERNS: Readonly<Record<ManifestChange["kind"], readonly string[]>> = {
   replicas: [...NODES, ...PLANNED, ...ROLLOUTS],
   spread: NODES,
@@ -46,7 +46,10 @@ export function addressesShortfall({ kind }: ManifestChange, { incident }: Short
   return includesIncident(CONCERNS[kind], incident);
 }
 
-/** Returns all changes that could remove a workload's shortfalls, the most costly first. */
+/**
+ * Returns all manifest changes that could reduce a workload's downtime or unblock its drains and rollouts, such as more
+ * replicas or a PodDisruptionBudget. The most costly come first.
+ */
 export function candidateChanges(
   unit: FixTarget,
   objects: readonly KubeObject[],

@@ -5,7 +5,10 @@ import type { IncidentResult } from "../result.ts";
 import type { SteadyState } from "../steady-state.ts";
 import { type PeakFigures, peaksOf } from "../worst.ts";
 
-/** A figure that is worse than it should be. */
+/**
+ * A problem that `check --fix` tries to remove: in one incident, a service's measurement, such as its outage, is worse
+ * than it should be, or a drain or rollout is blocked.
+ */
 export interface Shortfall {
   /**
    * The affected service, such as `shop/web`, or the object that blocks a drain or rollout, such as
@@ -14,7 +17,7 @@ export interface Shortfall {
   readonly subject: string;
   readonly incident: string;
   readonly figure: LimitedFigure | "blocked";
-  /** The value that would be good enough. */
+  /** The value of the measurement, such as seconds of outage, that a fix has to reach to be good enough. */
   readonly aim: number;
   /** If set, only the failures to which this workload contributes count. By default, all failures count. */
   readonly workload?: string;
@@ -61,7 +64,10 @@ function ideal({ incident }: PeakFigures, figure: LimitedFigure): number {
   return isLimited ? 0 : Number.POSITIVE_INFINITY;
 }
 
-/** Returns the worst value of a shortfall's figure across the results, or 0 if no incident affects it. */
+/**
+ * Returns the worst value that the results contain for the measurement that a fix should improve, such as one service's
+ * outage in one incident. Returns 0 if no incident affects that measurement.
+ */
 export function worstFigure(
   { subject, incident, figure, workload }: Shortfall,
   results: readonly IncidentResult[],
@@ -80,7 +86,10 @@ export function causedBy(workload: string, result: IncidentResult): IncidentResu
   return { ...result, services };
 }
 
-/** Returns the amount by which `value` misses a shortfall's aim, weighted as seconds of downtime. */
+/**
+ * Returns the amount by which a measured `value` exceeds the target that a fix should reach, converted to equivalent
+ * seconds of downtime, so that different kinds of measurement can be compared.
+ */
 export function shortfallSeconds({ figure, aim }: Shortfall, value: number): number {
   const excess = Math.min(Math.max(0, value - aim), FOR_EVER);
   return excess * { outageSeconds: 1, recoveredAfterSeconds: 0.1, failedShare: 10, blocked: FOR_EVER }[figure];
@@ -88,7 +97,10 @@ export function shortfallSeconds({ figure, aim }: Shortfall, value: number): num
 
 const FOR_EVER = 3600;
 
-/** How much a figure may differ between two runs, because of other changes or the phase of heartbeats. */
+/**
+ * Returns how much a measurement, such as an outage, may differ between two runs of the search for a fix without
+ * counting as worse. Such differences come from other changes or from the timing of node heartbeats.
+ */
 export function toleranceOf({ figure }: Shortfall, value: number): number {
   return figure === "failedShare" ? 0.05 : figure === "blocked" ? 0 : Math.max(10, value / 5);
 }

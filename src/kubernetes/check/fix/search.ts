@@ -28,7 +28,10 @@ export interface FixOutcome {
   readonly unit: FixTarget;
   /** The changes that the workload needs. Empty if none of the changes that were tried helps. */
   readonly changes: readonly ManifestChange[];
-  /** The shortfalls that remain with the changes. */
+  /**
+   * The problems (shortfalls) that remain even with the changes, such as an outage that is still too long or a drain
+   * that is still blocked.
+   */
   readonly left: readonly Shortfall[];
 }
 
@@ -48,7 +51,10 @@ export interface FixSearchInput {
   readonly incidents: readonly Incident[];
   readonly results: readonly IncidentResult[];
   readonly expectations: readonly Expectation[];
-  /** Runs all incidents. */
+  /**
+   * Runs all incidents against the given manifests, starting from their fault-free steady state. The search uses this
+   * to verify a fix.
+   */
   readonly tryAll: (
     calm: SteadyState,
     manifests: Manifests,
@@ -65,8 +71,8 @@ export interface FixSearchInput {
 type Selection = ReadonlyMap<FixTarget, readonly ManifestChange[]>;
 
 /**
- * Searches for the smallest set of changes that removes the shortfalls. Starts with all changes that could help, and
- * removes them one at a time as long as no figure gets worse.
+ * Searches for the smallest set of manifest changes that removes the shortfalls, such as downtime and blocked drains.
+ * Starts with all changes that could help, and removes them one at a time as long as no measurement gets worse.
  */
 export async function searchForFix(given: FixSearchInput): Promise<FixSearchResult> {
   const experiments = new FixExperiments(given);
@@ -128,8 +134,8 @@ function otherChangesFor(
 const FOR_SEVERAL_PODS: readonly ManifestChange["kind"][] = ["preStop", "spread"];
 
 /**
- * Returns the shortfalls to which a workload contributes: those of its own services and budget, and those of the
- * services that depend on it.
+ * Returns the problems to fix (shortfalls), such as downtime and blocked drains, to which a workload contributes: those
+ * of its own services and PodDisruptionBudget, and those of the services that depend on it.
  */
 function shortfallsOf(
   { object, subjects }: ServedWorkload,
@@ -147,7 +153,10 @@ function shortfallsOf(
 }
 
 const MUCH = 0.8;
-/** The value of every figure of a workload whose pods do not all come up with the changes. */
+/**
+ * A worst-possible value that the search for a fix records in place of each measurement, such as the outage, if a
+ * workload's pods do not all come up with the proposed changes.
+ */
 const NOT_UP = Number.MAX_VALUE;
 
 function lossAt({ needs }: FixTarget, levels: readonly number[]): number {
@@ -188,8 +197,9 @@ class FixExperiments {
   }
 
   /**
-   * Measures the figure of each workload's shortfalls with the selected changes applied. The value is {@link NOT_UP} if
-   * the workload does not come up.
+   * Applies the selected manifest changes and reruns the incidents. Returns, for each workload, the measured value of
+   * each problem that it should fix, such as seconds of outage. The value is {@link NOT_UP} if the workload does not
+   * come up.
    */
   levelsWith(selection: Selection): ReadonlyMap<FixTarget, readonly number[]> {
     const { calm, manifests } = this.#start(selection);
@@ -231,7 +241,10 @@ class FixExperiments {
     return kept;
   }
 
-  /** Returns the workloads whose figures get worse without their change in `tried`. */
+  /**
+   * Tests whether each workload needs the manifest change that `tried` names for it. Reruns incidents with `selection`,
+   * which lacks those changes, and returns the workloads whose measurements become worse than in `levels`.
+   */
   #worseWithout(
     selection: Selection,
     tried: ReadonlyMap<FixTarget, ManifestChange>,
@@ -326,8 +339,8 @@ class FixExperiments {
 }
 
 /**
- * Returns the manifests' objects without the workloads other than `units` and `others`. Services and other objects are
- * kept, because they are measured.
+ * Returns the manifests' objects for a trial of a fix, keeping only the workloads being fixed (`units`) and those in
+ * `others`. Services and other objects that are not workloads are kept, because they are measured.
  */
 function objectsOf(
   { objects }: Manifests,

@@ -46,7 +46,10 @@ export interface FixTarget extends ServedWorkload {
 const PAUSE_SECONDS = 5;
 const MARGIN_SECONDS = 3;
 
-/** Returns the workloads that the given shortfalls concern, each with its own shortfalls. */
+/**
+ * Returns the workloads that `check --fix` should change: those that one of the given problems (shortfalls), such as
+ * downtime or a blocked drain, concerns. Each comes with its own problems.
+ */
 export function fixTargetsOf(objects: readonly KubeObject[], needs: readonly Shortfall[]): readonly FixTarget[] {
   return servedWorkloads(objects, [])
     .map((unit) => ({ ...unit, needs: needs.filter(({ subject }) => unit.subjects.includes(subject)) }))

@@ -203,8 +203,8 @@ function withoutForeignAffinity(spec: PodSpec, objects: readonly KubeObject[], n
 }
 
 /**
- * Changes a claim for a volume that exists only in the user's cluster, so that it gets a new volume of the default
- * class.
+ * If a PersistentVolumeClaim needs a volume that exists only in the user's cluster, changes the claim so that it gets a
+ * new volume of the default StorageClass. Returns other claims unchanged.
  */
 function provisioned(
   claim: PersistentVolumeClaim,

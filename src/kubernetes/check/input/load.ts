@@ -80,7 +80,10 @@ export function loadCheckInput(paths: readonly string[], options: InputOptions =
   return { ...input, nodes, files: paths.flatMap(listManifestFiles) };
 }
 
-/** As {@link loadCheckInput}, for files that have been read. */
+/**
+ * Builds the input of `check` from manifest files that are already in memory. Otherwise like {@link loadCheckInput},
+ * which reads them from paths.
+ */
 export function checkInputOf(files: readonly ManifestFile[], namespace = "default"): Omit<CheckInput, "files"> {
   const read = readInstallation(files, {
     namespace,
@@ -164,7 +167,10 @@ function asVersion2(object: KubeObject): KubeObject {
   return { ...fromAutoscalerV1({ ...object }), apiVersion: "autoscaling/v2" } as unknown as KubeObject;
 }
 
-/** The object in which a field is written. A Rollout may take its pod template from a Deployment. */
+/**
+ * Returns the object in whose manifest a field is written. That is `object` itself, except for the pod template of an
+ * Argo Rollout that takes its template from a Deployment.
+ */
 function holderOf(object: ObjectName, field: string, { stored }: Installation): ObjectName {
   if (object.kind !== "Rollout" || !field.startsWith("spec.template")) return object;
   const rollout = stored.find((one) => isRollout(one) && displayNameOf(one) === displayName(object));

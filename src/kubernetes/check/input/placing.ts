@@ -12,8 +12,8 @@ const ANSWER_MS = 60_000;
 const SCHEDULING_MS = 10_000;
 
 /**
- * Returns the placements that still apply: the workload's pod template is unchanged, the nodes exist, and there are no
- * more pods than the workload wants.
+ * Restricts the pod placements from a cluster dump to those that can be reproduced. Drops workloads that are not in
+ * `workloads`, nodes that do not exist, and pods beyond the number that a workload wants.
  */
 export function validPlacements(
   placements: readonly Placement[],

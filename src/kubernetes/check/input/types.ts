@@ -14,7 +14,7 @@ export interface CheckManifests extends Manifests {
   readonly notes?: readonly Finding[];
 }
 
-/** An object that is not applied. */
+/** An object from the user's manifests that `check` does not apply to the simulated cluster, with the reason. */
 export interface LeftOut {
   readonly object: KubeObject;
   readonly reason: string;

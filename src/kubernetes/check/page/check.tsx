@@ -17,7 +17,7 @@ export function startCheck(data: CheckData): void {
 
 type Figures = ServiceFigures | WorkloadFigures;
 
-/** A cell of the table. */
+/** A cell of the table in the HTML report of `check`: the measurements of one service or workload in one incident. */
 interface Cell {
   readonly subject: string;
   readonly incident: string;

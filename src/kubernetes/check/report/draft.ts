@@ -23,9 +23,15 @@ export const WEIGHTS = {
   endlessDowntime: 7000,
   unsimulated: 6000,
   longDowntime: 5000,
-  /** The weight of a rule's warning, in seconds of downtime. */
+  /**
+   * The sort weight of a risk that comes from a warning about the manifests. It ranks like this many seconds of
+   * downtime.
+   */
   finding: 400,
-  /** The weight of a warning whose harm ends once the pods have restarted, in seconds of downtime. */
+  /**
+   * The sort weight of a risk that comes from a warning whose harm ends once the pods have restarted. It ranks like
+   * this many seconds of downtime.
+   */
   restart: 30,
   /** The highest weight for a workload whose Services are only scraped for metrics, because no client waits for it. */
   metrics: 60,

@@ -3,7 +3,10 @@ import type { CheckResult, Finding, LoadedObject, Severity, WorkloadFigures } fr
 
 export const NOT_SIMULATED = "pods-not-simulated";
 
-/** The severity of each rule of release 366bd7d, whose results store no severity with their findings. */
+/**
+ * The severity of each finding rule of an earlier seatrial release (commit 366bd7d). Needed to read that release's
+ * result files, which store no severity with their findings.
+ */
 const RELEASED_RULES: Readonly<Record<string, Severity>> = {
   "taken-to-exist": "note",
   "field-not-simulated": "note",
@@ -47,7 +50,10 @@ export function isSilentService({ id }: Finding): boolean {
   return id === "no-pods-behind";
 }
 
-/** Whether release 366bd7d wrote a result. It had few rules, and kept no values of the manifests. */
+/**
+ * Whether a result was written by an earlier seatrial release (commit 366bd7d). That release had few rules for
+ * findings, and kept no values of the manifests.
+ */
 export function isOfEarlierRelease({ risks }: CheckResult): boolean {
   return risks === undefined;
 }

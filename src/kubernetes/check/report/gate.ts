@@ -6,8 +6,8 @@ import { findingsOf, isOfEarlierRelease, noveltyOf } from "./findings.ts";
 type Facts = Pick<CheckResult, "loaded" | "findings" | "incidents" | "skipped" | "problems">;
 
 /**
- * The rules that only warn about what the figures assume or leave out. Nothing is broken in these cases, so an old
- * baseline that predates these rules can still decide the verdict.
+ * The ids of the findings that only warn about what the measurements assume or leave out. Nothing is broken in these
+ * cases, so an old baseline that predates these findings can still decide the verdict, instead of leaving it unknown.
  */
 const OF_THE_MODEL: readonly string[] = [
   "may-share-a-node",

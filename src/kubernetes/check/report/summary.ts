@@ -103,8 +103,8 @@ function heightOf(lines: readonly string[]): number {
 }
 
 /**
- * The rules whose risks always have the same cause, so that they can share a paragraph. Their texts differ only in
- * names and figures.
+ * The ids of the kinds of risk that always have the same cause, so that the summary can report all affected objects in
+ * one paragraph. The texts of such risks differ only in names and figures.
  */
 const OF_ONE_CAUSE: readonly string[] = [
   "blocked-rollout",

@@ -47,9 +47,15 @@ interface Running extends ApiFaultProgress {
    * server.
    */
   readonly stale: ApiServerState | null;
-  /** The resources that clients have listed at the stale server, so that their watches go there as well. */
+  /**
+   * During a `staleApiServer` fault, the resources that clients have listed from the outdated copy of the API server,
+   * so that their following watches go there as well.
+   */
   readonly listed: readonly string[];
-  /** The watches at the stale server. */
+  /**
+   * During a `staleApiServer` fault, the watch requests that went to the outdated copy of the API server, each with its
+   * client. They catch up when the fault ends.
+   */
   readonly held: readonly { readonly client: ProcessId; readonly message: Message<"apiWatch"> }[];
   /** The watches that have missed events. */
   readonly blind: readonly WatchId[];
@@ -64,8 +70,8 @@ type State = ApiServerState & { readonly [FAULTS]?: readonly Running[] };
 
 const TIMER = "api fault ";
 /**
- * The maximum duration of a watch gap that was triggered by an object's state and waits for that state to end. The
- * limit is needed because the state may only end if the client acts.
+ * The maximum duration of a `watchGap` fault, which withholds watch events, if it was triggered by an object's state
+ * and lasts until that state ends. The limit is needed because the state may only end if the client acts.
  */
 const GAP_US_MAX = 10_000_000;
 

@@ -1,4 +1,7 @@
-/** The faults that simulations and `serve` name differently. Both accept either name, with their own fields. */
+/**
+ * The API faults that have one name in simulations and another in `seatrial serve`, with both names. Each place accepts
+ * either name, but keeps its own fields for the fault.
+ */
 const NAMES = [
   { simulation: "conflict", serve: "conflicts" },
   { simulation: "laggingCache", serve: "watchLag" },

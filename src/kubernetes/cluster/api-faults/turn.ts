@@ -5,7 +5,10 @@ import type { ApiMessage } from "../../../../models/machinery/api.ts";
 export type Message<Kind extends ApiMessage["kind"]> = Extract<ApiMessage, { readonly kind: Kind }>;
 export type Send = Extract<Effect<ApiServerTypes>, { readonly kind: "send" }>;
 
-/** One step of an API server with faults, during which the wrapped server may take several steps. */
+/**
+ * Handles one input of an API server that is wrapped for fault injection. The wrapped server may take several steps for
+ * that input, and this class collects the resulting state and effects.
+ */
 export abstract class Turn {
   readonly effects: Effect<ApiServerTypes>[] = [];
   state: ApiServerState;

@@ -20,7 +20,10 @@ const NOTICED_MS = 10_000;
  * node is healthy for a load balancer while it is up and, under the traffic policy Local, has a ready endpoint.
  */
 export class LoadBalancers {
-  /** When a load balancer or an ingress controller will next act, if nothing else changes. */
+  /**
+   * The next time at which a load balancer stops using an unhealthy node, or an ingress controller adopts new
+   * endpoints, if nothing else changes.
+   */
   changesAtMs = Number.POSITIVE_INFINITY;
   /**
    * The time since which each node has been unhealthy for a Service's load balancer, keyed by Service and node. Null

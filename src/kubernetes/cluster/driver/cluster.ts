@@ -25,7 +25,10 @@ import { affectsAvailability, sampleProxies } from "./reachability.ts";
 export interface InjectedFault {
   /** The processes that it affects. Empty if it found no target, such as a node that was already down. */
   readonly targets: readonly string[];
-  /** The faults of the simulator that it consists of, by their names in a recording. */
+  /**
+   * The low-level simulator faults, such as crashes and partitions, that make up this fault, keyed by the generated
+   * names under which they are injected and recorded.
+   */
   readonly parts: ReadonlyMap<string, Fault>;
 }
 
@@ -41,8 +44,8 @@ export class Cluster {
   /** Listeners for the answers of kubectl. The id is the one that {@link kubectl} has returned. */
   readonly onAnswer = new Set<(id: RequestId, response: KubectlResponse) => void>();
   /**
-   * A counter of injected faults and heals. After the first call of {@link runToChange}, it also counts the changes at
-   * which that method stops.
+   * A counter that grows with each injected or healed fault. After the first call of {@link runToChange}, it also grows
+   * when pods, nodes, endpoints, proxy rules or containers change.
    */
   changes = 0;
   readonly #scenario: ClusterScenario;
@@ -200,7 +203,10 @@ export class Cluster {
     return this.injectSimulated(simulatorFaultsOf(this, kind, fields));
   }
 
-  /** Injects faults of the simulator now, as one. They last until they are healed, whatever times they have. */
+  /**
+   * Injects low-level simulator faults, such as crashes and partitions, immediately, and returns one handle that heals
+   * them together. Their own start times and durations are ignored: they last until they are healed.
+   */
   injectSimulated(faults: readonly Fault[]): InjectedFault {
     const parts = new Map(faults.map((fault) => [`fault/${++this.#faultNumber}`, fault]));
     for (const [name, fault] of parts) this.#input.send(this.world, { kind: "fault", name, fault });

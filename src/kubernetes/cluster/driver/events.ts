@@ -8,13 +8,19 @@ import { resolveLookups } from "../system/lookups.ts";
 import { KUBECTL } from "../system/process-ids.ts";
 import { commandOf, type KubectlCommand, performOperation } from "../system/requests.ts";
 
-/** An action on a cluster from outside. */
+/**
+ * An action on a simulated cluster from outside: a command, the injection of a named fault, or the healing of such a
+ * fault.
+ */
 export type ClusterEvent =
   | { readonly kind: "command"; readonly operation: ClusterOperation }
   | { readonly kind: "fault"; readonly name: string; readonly fault: Fault }
   | { readonly kind: "heal"; readonly name: string };
 
-/** Carries out an event, live or in a replay. `index` is its place in the workload of the recording. */
+/**
+ * Applies a command, a fault or a heal to a simulated cluster, live or in a replay. `index` is a command's position in
+ * the workload of the recording.
+ */
 export function applyClusterEvent(world: World<ClusterTypes>, event: ClusterEvent, index: number): void {
   if (event.kind === "command") performOperation(world, event.operation, index);
   else if (event.kind === "fault") namedFaultsOf(world).begin(event.name, event.fault);
@@ -99,7 +105,10 @@ export class ScenarioLog implements InputChannel {
     return copy;
   }
 
-  /** The scenario so far. Faults that are still active end when its chaos phase does. */
+  /**
+   * Returns the commands and faults recorded so far as a replayable scenario whose fault (chaos) phase lasts until
+   * `nowMs`. Faults that are still active end when that phase does.
+   */
   scenarioAt(nowMs: number) {
     const faults = [...this.#faults.values()].map(({ fault, toMs }): Fault => {
       // Rounding removes what floating point adds below a microsecond.

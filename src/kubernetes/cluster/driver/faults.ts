@@ -60,7 +60,7 @@ export const CLUSTER_FAULTS = {
   ),
 };
 
-/** The fields of each named fault. */
+/** Maps each kind of fault that `Cluster.inject` accepts, such as `nodeLost`, to the type of its parameters. */
 export type ClusterFaults = {
   readonly [Kind in keyof typeof CLUSTER_FAULTS]: (typeof CLUSTER_FAULTS)[Kind]["schema"]["Type"];
 };
@@ -80,7 +80,10 @@ function powerFailure(cluster: Cluster, node: string): Fault {
   return { kind: "crash", atMs: 0, target: hostTargets(cluster, node)[0]!, downMs: 0, torn: false };
 }
 
-/** The names by which the simulator finds a node or a host of the control plane. */
+/**
+ * Returns the target names to use in a simulator fault so that it hits the given node or control plane host. Throws
+ * UnknownTargetError if the cluster has no such host.
+ */
 function hostTargets(cluster: Cluster, name: string): readonly string[] {
   const { world } = cluster;
   const hosts = world.processes.filter((process) => process.config.kind === "kubelet" || isControlPlane(process));

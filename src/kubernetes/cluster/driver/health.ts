@@ -104,7 +104,7 @@ export function workloadsOf(cluster: ObjectSource): readonly WorkloadSummary[] {
   );
 }
 
-/** The processes of the control plane. */
+/** Summarizes each control plane process: its id, its host, whether it is up, and whether it is a leader. */
 export function controlPlaneSummary(processes: readonly ProcessView<ClusterTypes>[]): readonly ProcessSummary[] {
   return processes.filter(isControlPlane).map(({ id, host, status, state }) => {
     const isUp = status === "up";
@@ -129,7 +129,7 @@ export interface PodSummary {
    */
   readonly status: string;
   readonly tone: Tone;
-  /** Whether kubectl still says that all its containers are ready, although they are not. */
+  /** Whether kubectl still shows all of the pod's containers as ready, although the pod is dead or unreachable. */
   readonly isUnnoticed: boolean;
 }
 

@@ -14,7 +14,10 @@ export const NEW_VERSION_START_MS = 1000;
  */
 export const ORDINARY = { image: "*", closesOnSigterm: true, pullMs: 1000, stopsAfterMs: 1000 };
 
-/** The behaviour of images in a cluster for users' manifests. */
+/**
+ * The simulated behaviour of container images in a cluster that runs users' manifests: images from the broken registry
+ * cannot be pulled, a rollout's new version takes time to start, and all others have the default behaviour.
+ */
 export const IMAGES = [
   { image: `${BROKEN_REGISTRY}/*`, pullFails: true },
   { ...ORDINARY, image: NEW_VERSION, startsAfterMs: NEW_VERSION_START_MS },

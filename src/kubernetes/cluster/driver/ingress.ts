@@ -39,7 +39,10 @@ export function hasBackends(object: KubeObject): boolean {
   return isIngress(object) || isRoute(object);
 }
 
-/** The backends of all rules, and the default one. */
+/**
+ * Returns the Service ports to which an Ingress or a Gateway API route sends requests: the backends of all its rules,
+ * and its default backend.
+ */
 export function backendsOf(entry: KubeObject): readonly Backend[] {
   return backendFieldsOf(entry).map(({ backend }) => backend);
 }

@@ -16,12 +16,18 @@ import { displayNameOf } from "./names.ts";
 type View = ProcessView<ClusterTypes>;
 type Runtime = { readonly state: RuntimeState; readonly config: RuntimeConfig };
 
-/** A cluster to which clients send requests. */
+/**
+ * The view of a simulated cluster that is needed to compute which requests would be answered: its processes, lost
+ * nodes, inspected kube-proxies and API objects.
+ */
 export interface RoutedCluster {
   readonly world: { readonly processes: readonly View[]; readonly now: Micros };
   /** Nodes without power or network. */
   readonly lost: ReadonlySet<string>;
-  /** The proxies whose rules are looked at. */
+  /**
+   * The ids of the kube-proxy processes whose forwarding rules are inspected to compute which requests would be
+   * answered.
+   */
   readonly proxies: ReadonlySet<string>;
   objects<O extends KubeObject>(resource: string): readonly O[];
 }

@@ -84,7 +84,10 @@ export function interactiveClusterSpec(objects: readonly KubeObject[], nodes: re
   return withConsoleSessions({ ...system, config: { ...config, controllers } });
 }
 
-/** Lets several commands of kubectl wait for something at the same time. */
+/**
+ * Returns the cluster options with 20 kubectl sessions, so that several kubectl commands can be waiting for something
+ * at the same time.
+ */
 export function withConsoleSessions<Options extends ClusterOptions>(options: Options): Options {
   return { ...options, config: { ...options.config, kubectl: { ...options.config?.kubectl, sessions: 20 } } };
 }

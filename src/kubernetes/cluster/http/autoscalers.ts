@@ -126,7 +126,10 @@ function cpuIn(metric: unknown, part: "target" | "current"): unknown {
   return isCpu ? at(metric, "resource", part, "averageUtilization") : undefined;
 }
 
-/** Returns the object with the annotations that carry version 2 fields replaced by the values in `carried`. */
+/**
+ * Returns an autoscaler whose conversion annotations are replaced by the entries of `carried`, as JSON. An
+ * autoscaling/v1 object uses these annotations to keep the fields that only autoscaling/v2 has.
+ */
 function withCarried(object: Loose, carried: Loose): Loose {
   const { annotations: given, ...metadata } = fieldsIn(object["metadata"]);
   const own = Object.entries(fieldsIn(given)).filter(([name]) => !DROPPED.includes(name));

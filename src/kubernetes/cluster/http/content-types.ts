@@ -3,7 +3,10 @@ import type { HttpRequest } from "./http.ts";
 import { headerOf } from "./http.ts";
 import { PROTOBUF } from "./protobuf-encoding.ts";
 
-/** How a client wants to see objects. */
+/**
+ * The form in which an API response presents objects to the client, such as protobuf, metadata only, or a table for
+ * `kubectl get`.
+ */
 export type ResponseFormat =
   | { readonly kind: "objects" }
   /** Full objects, encoded as protobuf. */
@@ -16,7 +19,10 @@ export type ResponseFormat =
   | { readonly kind: "log"; readonly container: string }
   /** The resource usage of the listed pods, or of their nodes. An empty `name` means all of them. */
   | { readonly kind: "usage"; readonly of: string; readonly name: string }
-  /** A token of a service account, for this TokenRequest. */
+  /**
+   * The response is a new token for the service account that was read, issued according to the TokenRequest in
+   * `request`.
+   */
   | { readonly kind: "token"; readonly request: Json };
 
 const OBJECTS: ResponseFormat = { kind: "objects" };

@@ -49,7 +49,10 @@ export function fromProtobufFrames(bytes: Uint8Array): readonly { readonly type:
 
 interface Part {
   readonly number: number;
-  /** An integer, the eight bytes of a float, or bytes. */
+  /**
+   * The raw value of a protobuf field as read from the wire: an integer, the eight bytes of a float, or
+   * length-delimited bytes.
+   */
   readonly value: bigint | Uint8Array;
 }
 

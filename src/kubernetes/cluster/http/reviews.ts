@@ -91,7 +91,10 @@ function tokenReviewStatus(auth: AuthContext, { spec: { token = "", audiences = 
   };
 }
 
-/** A TokenRequest that waits for its service account to be read, and the server that signs the token. */
+/**
+ * The response format for a TokenRequest: once the service account has been read, it is answered with a token. Holds
+ * the request, and the authentication context of the server that signs the token.
+ */
 export type TokenFormat = Extract<ResponseFormat, { readonly kind: "token" }> & { readonly auth?: AuthContext };
 
 /** The answer to a TokenRequest for a service account. */

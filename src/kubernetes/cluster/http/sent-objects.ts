@@ -9,7 +9,10 @@ import type { ServedResource } from "./discovery/resources.ts";
 /** A cache of the encoded form of each object, which every watch and list of that object shares. */
 const ENCODED = new WeakMap<KubeObject, KubeObject>();
 
-/** An object as Go writes it, in the version for which the client has asked. */
+/**
+ * Returns a stored object in the form that is sent to a client: converted to the requested API version, and with its
+ * fields as Go's JSON encoding would write them.
+ */
 export function asSent(resource: ServedResource, object: KubeObject): KubeObject {
   const asked = toRequestedVersion(resource, object);
   let sent = ENCODED.get(asked);

@@ -4,8 +4,8 @@ import { checkRules, validateByRules } from "../cel/index.ts";
 import { compileRe2 } from "../re2.ts";
 
 /**
- * The strategies of all kinds. Those of custom resources and their definitions also support Go's regular expressions
- * and CEL rules.
+ * Returns the API server's strategy (defaulting and validation) for a resource. The strategies for custom resources and
+ * their definitions also support Go's regular expressions and CEL validation rules.
  */
 export const strategyWithRules: ApiRules["strategyFor"] = withSchemaLibraries(API_RULES.strategyFor, {
   compilePattern: compileRe2,

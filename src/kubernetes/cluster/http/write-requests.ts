@@ -172,7 +172,10 @@ function operationsIn(body: Json): readonly Operation[] {
 
 type Operation = Readonly<Record<string, Json>>;
 
-/** The fields of autoscaling/v1 that are lists in the stored version. */
+/**
+ * Maps the JSON patch paths of the CPU percentages in an autoscaling/v1 autoscaler to the lists of metrics that hold
+ * those values in the stored version, autoscaling/v2.
+ */
 const PERCENTAGES: ReadonlyMap<string, string> = new Map([
   ["/spec/targetCPUUtilizationPercentage", "metrics"],
   ["/status/currentCPUUtilizationPercentage", "currentMetrics"],

@@ -31,7 +31,7 @@ export const SET_FLAGS = flagsNamed("namespace");
 export const LABEL_FLAGS = flagsNamed("all", "namespace", "overwrite", "selector");
 export const PATCH_FLAGS = flagsNamed("namespace", "patch", "type");
 
-/** Names one object for a command of the cluster's kubectl, whether it exists or not. */
+/** The object that a kubectl command changes, identified by resource, namespace and name. The object need not exist. */
 interface Target {
   readonly resource: ServedResource;
   readonly name: string;
@@ -133,7 +133,10 @@ export function kubectlScale(given: ParsedCommand): CommandResult {
   );
 }
 
-/** kubectl set image deployment/web main=app:v2 */
+/**
+ * Implements `kubectl set image`, as in `kubectl set image deployment/web main=app:v2`. Other `set` subcommands are
+ * rejected.
+ */
 export function kubectlSet(given: ParsedCommand): CommandResult {
   const [what, ...words] = given.words;
   if (what !== "image") throw new CommandError("error: expected set image TYPE/NAME CONTAINER=IMAGE");

@@ -24,7 +24,10 @@ export function parseCommandLine(text: string): CommandLine {
   return pipe < 0 ? { words: own, piped: null } : { words: own.slice(0, pipe), piped: own.slice(pipe + 1) };
 }
 
-/** The command after a pipe, as a function of its input. */
+/**
+ * Returns a function that filters kubectl's output through the command after a `|`. Only `grep` and `wc -l` are
+ * supported; any other command throws.
+ */
 export function pipeFilter([name, ...given]: readonly string[]): (text: string) => string {
   const options = given.filter((word) => word.startsWith("-")).join("");
   const pattern = given.find((word) => !word.startsWith("-"));

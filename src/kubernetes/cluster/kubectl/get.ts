@@ -115,7 +115,7 @@ function cellText(cell: Table["rows"][number]["cells"][number] | undefined): str
   return first === cell ? cell : `${first}...`;
 }
 
-/** `get -w`: the table, and later a line for each object that has changed. */
+/** Implements `kubectl get -w`: prints the table, and later a line for each object that has changed. */
 function watched(given: ParsedCommand, picked: readonly ResourceSelection[]): OutputStream {
   if (picked.length !== 1) throw new CommandError("error: you may only specify a single resource type");
   const [one] = picked as readonly [ResourceSelection];

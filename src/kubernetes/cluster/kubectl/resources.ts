@@ -75,7 +75,10 @@ export function notFound({ plural, group }: ServedResource, name: string): strin
   return `Error from server (NotFound): ${plural}${group === "" ? "" : `.${group}`} "${name}" not found`;
 }
 
-/** The objects that a command means, and messages about those that do not exist. */
+/**
+ * Returns the objects of one resource that a kubectl command's arguments and flags select, and an error message for
+ * each named object that does not exist.
+ */
 export function selectObjects(
   { view, flags }: ParsedCommand,
   { resource, names }: ResourceSelection,

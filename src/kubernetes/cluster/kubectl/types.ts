@@ -21,7 +21,10 @@ export interface ObjectName {
   readonly name: string;
 }
 
-/** A command for the kubectl of the cluster, and what to print when it is done. */
+/**
+ * One step of a console command line: a command for the cluster's simulated kubectl process, the object that it
+ * concerns, and the message to print when it is done.
+ */
 export interface CommandStep {
   readonly command: KubectlCommand;
   readonly about: ObjectName;

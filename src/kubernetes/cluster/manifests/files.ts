@@ -107,7 +107,10 @@ function isBelow(folder: string, path: string): boolean {
   return resolve(path).startsWith(resolve(folder) + sep);
 }
 
-/** The folders of charts, without their subcharts. */
+/**
+ * Returns the folders of the Helm charts among these files, recognized by their `Chart.yaml`. Subcharts inside another
+ * chart are omitted.
+ */
 function chartsAmong(files: readonly string[]): readonly string[] {
   const charts = files.filter((file) => basename(file) === CHART_FILE).map(dirname);
   return charts.filter((chart) => !charts.some((other) => isBelow(other, chart)));

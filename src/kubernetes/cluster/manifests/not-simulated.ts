@@ -62,7 +62,11 @@ export const IGNORED_FIELDS: Readonly<Record<string, Readonly<Record<string, str
 
 type Path = readonly string[];
 
-/** The paths of the other structs of {@link IGNORED_FIELDS} in each kind. `*` stands for each item of a list. */
+/**
+ * For each kind, the paths at which it contains API structs that have fields the simulation ignores (see
+ * {@link IGNORED_FIELDS}). Pod specs and their lifecycle hooks are located separately. `*` stands for each item of a
+ * list.
+ */
 const PLACES: Readonly<Record<string, Readonly<Record<string, readonly Path[]>>>> = {
   CronJob: { CronJobSpec: [["spec"]] },
   PersistentVolumeClaim: { PersistentVolumeClaimSpec: [["spec"]] },
@@ -98,12 +102,19 @@ const SIMULATED_FOR_CLIENTS: readonly string[] = [
   ...["MutatingWebhookConfiguration", "MutatingAdmissionPolicy", "MutatingAdmissionPolicyBinding"],
 ];
 
-/** As {@link ignoredFieldsIn}, for a cluster whose API has clients. */
+/**
+ * Returns an object's kind or fields that have no effect in a simulated cluster with external API clients, as with
+ * `serve` and operators. This is {@link ignoredFieldsIn} without those that do take effect for such clients.
+ */
 function ignoredFieldsForClients(object: KubeObject): readonly IgnoredField[] {
   return ignoredFieldsIn(object).filter(({ what }) => !SIMULATED_FOR_CLIENTS.includes(what.split(" ").at(-1)!));
 }
 
-/** As {@link ignoredFieldsForClients}, for manifests. Custom resources are left to the clients' own controllers. */
+/**
+ * Returns the parts of a manifest that have no effect in a simulated cluster with external API clients: ignored kinds
+ * and fields, and webhooks that are never called. Custom resources are not reported, because the clients' own
+ * controllers handle them.
+ */
 export function ignoredInClientManifests(object: KubeObject): readonly IgnoredField[] {
   const isCustom = structOfKind(object.apiVersion, object.kind) === undefined && !(object.kind in KINDS);
   return isCustom ? [] : [...ignoredFieldsForClients(object), ...uncalledWebhooksIn(object)];
@@ -141,7 +152,10 @@ const BEFORE_SCHEDULING: Readonly<Record<string, string>> = {
   LimitRange: "containers get no requests or limits from it",
 };
 
-/** As {@link ignoredFieldsIn}, but only for kinds that could affect which node a pod is scheduled on. */
+/**
+ * Returns a warning entry if the simulation ignores the object's kind although it could affect which node a pod is
+ * scheduled on. Unlike {@link ignoredFieldsIn}, it reports no other kinds and no fields.
+ */
 export function ignoredKindsAffectingScheduling({ kind }: KubeObject): readonly IgnoredField[] {
   const why = BEFORE_SCHEDULING[kind];
   return why === undefined ? [] : [{ what: kind, why, field: "" }];

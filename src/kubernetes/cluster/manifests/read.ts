@@ -17,7 +17,10 @@ import { asDecoded, withoutNulls } from "./nulls.ts";
 import { statusErrors } from "./status.ts";
 import type { Installation, ManifestDiagnostic, ManifestFile, ManifestObject, Manifests, SourceLine } from "./types.ts";
 
-/** A value that should be an object: a whole document, or an item of a list. */
+/**
+ * A value from a manifest file that is yet to be validated as a Kubernetes object, with its file and position. It is a
+ * whole document, or an item of a list.
+ */
 interface Candidate {
   readonly file: ManifestFile;
   readonly document: ManifestDocument;
@@ -40,7 +43,10 @@ const USUAL_RULES: StrategyFor = withSchemaLibraries(strategyFor, { compilePatte
 const TYPED_RULES: StrategyFor = (resource) =>
   USUAL_RULES(resource, { apiVersion: resource.apiVersion, kind: resource.kind, metadata: { name: "" } });
 
-/** The results of reading so far. */
+/**
+ * The state of reading a set of manifest files: the validation rules, and the objects, warnings and errors collected so
+ * far.
+ */
 interface Reading {
   readonly rules: StrategyFor;
   readonly ignoredIn: (object: KubeObject) => readonly IgnoredField[];
@@ -48,8 +54,8 @@ interface Reading {
   readonly warnings: ManifestDiagnostic[];
   readonly errors: ManifestDiagnostic[];
   /**
-   * The ignored kinds and fields, keyed by their `what`. Each entry has the first occurrence and the names of all
-   * affected objects.
+   * The kinds and fields in the manifests that the simulation ignores, keyed by the name of the kind or field. Each
+   * entry has the first occurrence and the names of all affected objects.
    */
   readonly ignored: Map<
     string,

@@ -7,8 +7,9 @@ export interface ManifestFile {
   /** Maps a field of a rendered object to its source line. Present only if a tool has rendered the text. */
   readonly sourceOf?: SourceOf;
   /**
-   * Present only for a chart: renders the chart's next upgrade, provided that `template` generates random values and
-   * cannot look up the old ones. Returns null if the template does not, or if the chart rejects such an upgrade.
+   * Renders a Helm chart again as its next upgrade would, so that the random values in `template` are generated anew.
+   * Present only for a chart. Returns null if the template generates no random values, if it can look up the old ones,
+   * or if the chart rejects such an upgrade.
    */
   readonly redraw?: (template: string) => string | null;
 }
@@ -44,7 +45,10 @@ export interface ManifestDiagnostic {
    * object.
    */
   readonly field: string;
-  /** In the words of the API or of kubectl: `Deployment.apps "web" is invalid: spec.replicas: Invalid value: …`. */
+  /**
+   * The text of the error or warning, worded as the API server or kubectl would: `Deployment.apps "web" is invalid:
+   * spec.replicas: Invalid value: …`.
+   */
   readonly message: string;
 }
 
@@ -53,11 +57,17 @@ export interface Manifests {
   readonly objects: readonly ManifestObject[];
   readonly warnings: readonly ManifestDiagnostic[];
   readonly flaws: readonly ManifestDiagnostic[];
-  /** Whether no model acts on any of the objects. */
+  /**
+   * Whether the manifests would have no effect in a simulation, because no simulated component acts on any of their
+   * objects.
+   */
   readonly nothingRuns: boolean;
 }
 
-/** Manifests, with what `check` needs to know beyond their objects. */
+/**
+ * The parsed manifests, plus what `seatrial check` also needs: the objects exactly as written, and a way to find the
+ * source line of a field.
+ */
 export interface Installation extends Manifests {
   /**
    * All objects exactly as written, with their owners and statuses, including the objects that were omitted from

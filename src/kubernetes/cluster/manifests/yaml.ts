@@ -109,7 +109,10 @@ export function stringifyYaml(value: unknown, style: { sortMapEntries?: boolean;
   return stringify(value, { compat: NOT_STRINGS, lineWidth: 0, aliasDuplicateObjects: false, ...style });
 }
 
-/** A node, with its role in the mapping around it. */
+/**
+ * A parsed YAML node that also records whether it is a key, a `<<` merge key or a value in the mapping that contains
+ * it.
+ */
 interface LoadedNode extends YamlNode {
   readonly role: "key" | "merge" | "value";
 }

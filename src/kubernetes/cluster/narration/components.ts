@@ -15,7 +15,10 @@ type State = ClusterTypes["state"];
 type Of<K extends State["kind"]> = Extract<State, { readonly kind: K }>;
 type Say = (weight: Weight, what: string, about?: readonly string[], more?: Pick<NarratedLine, "alike">) => void;
 
-/** Lines about the changes that a step made to the state of a component. Messages have lines of their own. */
+/**
+ * Returns the trace lines that describe how one step changed a component's state, such as a won election or a
+ * scheduling decision. Messages are described separately.
+ */
 export function narrateComponentStep(id: string, before: State, after: State): NarratedLine[] {
   const lines: NarratedLine[] = [];
   const say: Say = (weight, what, about = [], more = {}) => lines.push({ who: id, what, weight, about, ...more });
@@ -142,7 +145,10 @@ function containerText({ container, podNamespace, podName, attempt }: RuntimeCon
   return `container ${container} of Pod ${podNamespace}/${podName}${again}`;
 }
 
-/** Changes of the rules that a proxy writes into the kernel of its node. */
+/**
+ * Adds a trace line for each Service whose routing rules a node's proxy has added, removed or pointed at other
+ * endpoints.
+ */
 function narrateRules({ kernel: before }: Of<"proxy">, { kernel: after }: Of<"proxy">, say: Say): void {
   if (before.rules === after.rules) return;
   mapDifference(before.rules, after.rules, (service, was, is) => {

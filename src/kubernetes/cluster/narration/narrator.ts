@@ -88,8 +88,9 @@ export class ClusterNarrator implements Narrator<ClusterTypes> {
   }
 
   /**
-   * Returns the trace lines for watch events that a client receives. The events matter if they are late, or if a
-   * scheduler should react to them.
+   * Returns the trace lines for the watch events that a client receives. A line is ranked as important only if its
+   * event is late, arrives during a scheduling attempt for another pod, or is a deletion after which the scheduler does
+   * not retry its waiting pods.
    */
   #watchLines(
     id: string,

@@ -39,7 +39,10 @@ const IGNORED_FIELDS =
 /** Conditions that follow from other conditions. */
 const DERIVED_CONDITIONS = /^(ContainersReady|PodReadyToStartContainers|Initialized)$/;
 
-/** Matches the most important changes, which are listed first. */
+/**
+ * Matches the descriptions of an object's most important field changes, such as `phase Pending → Running`. A trace line
+ * lists these before the other changes.
+ */
 const FIRST = /^(marked|phase|node|replicas|finalizers|succeeded|failed|Ready|unschedulable|taints)/;
 
 /** The changes of an object: `replicas 3 → 0`, `phase Pending → Running`. Empty if nothing important has changed. */
@@ -64,7 +67,10 @@ export function describeObjectChanges(before: KubeObject, after: KubeObject): re
   return [...changes.filter((change) => FIRST.test(change)), ...changes.filter((change) => !FIRST.test(change))];
 }
 
-/** The annotations that differ, except those that only repeat other fields. */
+/**
+ * Returns the names of the annotations that differ between two versions of an object, except those that only repeat
+ * other fields.
+ */
 function changedNames(before: StringMap = {}, after: StringMap = {}): string[] {
   const names = [...new Set([...Object.keys(before), ...Object.keys(after)])];
   const isRelevant = (name: string) => name !== LAST_APPLIED && !name.startsWith(DEPLOYMENT_ANNOTATION_PREFIX);
@@ -148,13 +154,19 @@ function stateText(path: readonly string[], after: unknown): string | null {
   return `${path.at(-1)} ${status}${typeof reason === "string" ? ` (${reason})` : ""}`;
 }
 
-/** Returns the text that describes a part of an object that was added or removed. */
+/**
+ * Returns the text with which a trace line describes an added or removed field: `removed`, `added` if the new value is
+ * an object, or else the new value itself.
+ */
 function partText(after: unknown): string {
   if (after === undefined) return "removed";
   return isObject(after) ? "added" : valueText(after);
 }
 
-/** The last names of a path, without common ones such as `spec`. */
+/**
+ * Shortens a field path for a trace line to its last three names, after dropping common ones such as `spec` and
+ * `status`.
+ */
 function pathText(path: readonly string[]): string {
   const names = path.filter((name) => !/^(spec|status|conditions|template|containers|containerStatuses)$/.test(name));
   // `Ready` says the same as `Ready.status`.
@@ -170,13 +182,19 @@ function valueText(value: unknown): string {
   return quoteValue(value, 60);
 }
 
-/** The names that an explanation may use for an object: its key, and its name unless that may be an ordinary word. */
+/**
+ * Returns the names by which the explanation of a failure may mention an object: its `namespace/name` key, and its bare
+ * name unless that could be an ordinary word.
+ */
 export function aliasesOfKey(key: string): string[] {
   const name = key.slice(key.indexOf("/") + 1);
   return name !== key && /[-\d]/.test(name) ? [key, name] : [key];
 }
 
-/** The names that an explanation may use for an object, its owners, its node and its address. */
+/**
+ * Returns the names by which the explanation of a failure may mention an object or something related to it: the keys
+ * and UIDs of the object and its owners, a pod's node, and a Service's cluster IP.
+ */
 export function relatedNames(object: KubeObject): string[] {
   const namespace = object.metadata.namespace === undefined ? "" : `${object.metadata.namespace}/`;
   const names = aliasesOfKey(keyOf(object));

@@ -19,14 +19,19 @@ interface Write {
   /** The value to write. Null if the write deletes the object. */
   readonly value: string | null;
   readonly server: string;
-  /** The request that caused it; null if the server writes on its own. */
+  /**
+   * The client request that the API server was handling when it sent this write. Null if the server writes on its own.
+   */
   readonly flight: Flight | null;
   readonly askedAtUs: number;
   /** Whether the write is conditional on the object being unchanged since the server read it. */
   readonly isChecked: boolean;
 }
 
-/** The number of writes, requests and revisions to remember. */
+/**
+ * The number of recent writes, request times and commit times that the narrator keeps in order to describe later
+ * commits. Older entries are evicted.
+ */
 const WRITES_MAX = 5000;
 
 /** Describes each change of an object when it is committed, and names the client that asked for it. */
@@ -62,7 +67,10 @@ export class WriteNarrator {
     evictOldest(this.#writes, WRITES_MAX);
   }
 
-  /** Lines about the revisions that a member is the first to apply. */
+  /**
+   * Returns the trace lines for the object changes that a store member has applied. Each revision is described only
+   * once, for the first member that applies it.
+   */
   committed(member: string, { events, eventsFrom, revision: last }: StoreState, atUs: number): NarratedLine[] {
     const lines: NarratedLine[] = [];
     for (let revision = Math.max(this.#revision + 1, eventsFrom); revision <= last; revision++) {
@@ -74,7 +82,10 @@ export class WriteNarrator {
     return lines;
   }
 
-  /** The changes that an update would make, if the stored object is known. */
+  /**
+   * Describes up to three changes that an update with `object` would make to the stored object, as a suffix such as `:
+   * replicas 3 → 0`. Returns an empty string if there are none, or if the stored object is unknown.
+   */
   changesTo(object: KubeObject): string {
     const path = resourceOfKind(object.apiVersion, object.kind).storage;
     const stored = this.#objects.get(`/registry/${path}/${keyOf(object)}`);

@@ -96,7 +96,10 @@ export type ProxySpec = typeof ProxySchema.Type;
 /** The addresses of pods. The range has a block for each of 1,024 nodes. */
 export const CLUSTER_CIDR = "10.244.0.0/14";
 
-/** The scenario without the nodes' network. Controllers assign address blocks to nodes, and IPs to load balancers. */
+/**
+ * Converts a scenario of the suite `network` to one of the suite `control-plane`, which runs no proxies, DNS server or
+ * Service clients. Enables the controllers that assign address blocks to nodes, and IPs to load balancers.
+ */
 export function withoutNodeNetwork(scenario: NetworkScenario): ClusterScenario {
   const { config } = scenario.system;
   const controllers = {

@@ -12,7 +12,10 @@ interface Holder {
   readonly workload?: readonly unknown[];
 }
 
-/** The values of Secrets in a scenario, without placeholders. Each character stands for one byte. */
+/**
+ * Returns the values of all Secrets in a scenario, except those that have already been replaced by a placeholder such
+ * as `***`. Each character stands for one byte.
+ */
 export function secretValuesIn(scenario: object): ReadonlySet<string> {
   const values = new Set<string>();
   replaced(scenario, (value, isBase64) => {

@@ -21,7 +21,10 @@ type CountFields<Name extends string> = { readonly [N in Name]: ReturnType<typeo
 const duration = (ms: number, minimum: number) => withDefault(numberIn(minimum, 86_400_000), ms);
 const count = (value: number, minimum: number) => withDefault(integer(minimum, 1_000_000), value);
 
-/** Durations of a model as fields of a scenario, in milliseconds, with the model's own values as defaults. */
+/**
+ * Returns scenario schema fields for the named duration settings of a simulated component. A setting `xUs` in
+ * microseconds becomes a field `xMs` in milliseconds, which defaults to the value in `model`.
+ */
 function durations<Name extends `${string}Us`>(
   model: { readonly [N in Name]: number },
   names: readonly Name[],
@@ -31,7 +34,10 @@ function durations<Name extends `${string}Us`>(
   return Object.fromEntries(fields) as DurationFields<Name>;
 }
 
-/** Integers of a model as fields of a scenario, with the model's own values as defaults. */
+/**
+ * Returns scenario schema fields for the named integer settings of a simulated component. Each field defaults to its
+ * value in `model`.
+ */
 function counts<Name extends string>(
   model: { readonly [N in Name]: number },
   names: readonly Name[],
@@ -202,7 +208,10 @@ export const SettingsSchema = Schema.Struct({
 
 export type ClusterSettings = typeof SettingsSchema.Type;
 
-/** Converts the fields of a scenario into those of a machine: `…Ms` become `…Us`. */
+/**
+ * Converts a scenario's settings to the units that simulated processes use: each field `xMs` in milliseconds becomes a
+ * field `xUs` in microseconds. Other fields are copied.
+ */
 export function inMicros<T extends Readonly<Record<string, unknown>>>(part: T): InMicros<T> {
   const result: Record<string, unknown> = {};
   for (const [key, value] of Object.entries(part))

@@ -77,7 +77,10 @@ function assumedToExist({ kind, metadata }: KubeObject): string {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Replaces the field `manifests` by the objects of those files, which follow those in `objects`. */
+/**
+ * Reads the files that `holder.manifests` names, and returns a copy of `holder` in which their objects are appended to
+ * `objects` and the field `manifests` is removed.
+ */
 function withObjects(holder: Fields, read: (names: readonly string[]) => readonly unknown[]): Fields {
   const { manifests: names, objects = [], ...rest } = holder;
   if (!Array.isArray(names) || names.length === 0 || !names.every((name) => typeof name === "string")) return holder;
@@ -85,7 +88,10 @@ function withObjects(holder: Fields, read: (names: readonly string[]) => readonl
   return { ...rest, objects: [...objects, ...read(names)] };
 }
 
-/** The user's own objects, with the plans that generated scenarios need for them. */
+/**
+ * The objects from the user's manifests, with what the scenario generator derives from them: a description (plan) of
+ * each workload, and the minimum cluster size.
+ */
 export interface UserObjects {
   readonly objects: readonly ManifestSpec[];
   readonly plans: readonly WorkloadPlan[];

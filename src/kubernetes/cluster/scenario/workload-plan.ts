@@ -15,7 +15,10 @@ export interface WorkloadPlan {
   readonly graceSeconds: number;
   /** How long the workload's pods stay on a node that is not ready or unreachable. */
   readonly tolerationSeconds: number;
-  /** For Deployments, ReplicaSets, StatefulSets and DaemonSets. */
+  /**
+   * The `spec.minReadySeconds` of the generated workload. Applies only to Deployments, ReplicaSets, StatefulSets and
+   * DaemonSets.
+   */
   readonly minReadySeconds: number;
   readonly readinessProbe: boolean;
   readonly livenessProbe: boolean;
@@ -31,7 +34,10 @@ export interface WorkloadPlan {
   readonly claims: "none" | "Immediate" | "WaitForFirstConsumer";
   /** The manifest, if the workload comes from the user. The other fields then only describe that manifest. */
   readonly given?: ManifestSpec;
-  /** The patches that the workload's features apply to its manifests, in order. */
+  /**
+   * The patches to merge into the workload's manifests, in order. They come from the optional variations (features)
+   * that the run has drawn for this workload, such as probes or affinities.
+   */
   readonly patches?: readonly WorkloadPatch[];
 }
 
@@ -42,17 +48,20 @@ export interface WorkloadPlan {
 export interface WorkloadPatch {
   readonly metadata?: ManifestSpec;
   readonly spec?: ManifestSpec;
-  /** The spec of a Job, or of the Jobs of a CronJob. */
+  /** The fields to merge into the spec of a Job, or into that of a CronJob's Job template. */
   readonly job?: ManifestSpec;
   readonly podMetadata?: ManifestSpec;
   readonly pod?: ManifestSpec;
-  /** The container `main`. */
+  /** The fields to merge into the container named `main` in the workload's pod template. */
   readonly container?: ManifestSpec;
   /** Whether the volumes of the workload's claims are CSI disks. */
   readonly csi?: boolean;
 }
 
-/** The plan of a workload that already has a manifest. */
+/**
+ * Describes an existing workload manifest as a `WorkloadPlan`, so that generated operations can target it. The kind,
+ * name, namespace and replicas come from the manifest, and the other fields get defaults.
+ */
 export function planOfManifest(given: ManifestSpec): WorkloadPlan {
   const { name, namespace = "default" } = given["metadata"] as { readonly name: string; readonly namespace?: string };
   const { replicas } = given["spec"] as { readonly replicas?: number };

@@ -155,7 +155,10 @@ export function digestState(state: State): number {
   }
 }
 
-/** The name of a message in coverage tables and `on.detail`: its kind, with verb and resource for the API. */
+/**
+ * Returns the name by which coverage tables and fault triggers (`on.detail`) identify a message: its kind, followed for
+ * API messages by the verb and resource, as in `apiCall create pods`.
+ */
 export function messageDetail(message: Message): string {
   const { kind } = message;
   if (kind === "apiCall") {
@@ -174,7 +177,10 @@ export function messageDetail(message: Message): string {
   return kind;
 }
 
-/** The group name for all API requests that change an object, apart from heartbeats and events. */
+/**
+ * A name that stands for all API requests that change an object, as opposed to the name of one request such as `apiCall
+ * create pods`. Writes of Leases (heartbeats) and Events are excluded.
+ */
 export const API_WRITE = "apiWrite";
 
 /** Returns {@link API_WRITE} if the message is an API write to anything but leases and events, and null otherwise. */

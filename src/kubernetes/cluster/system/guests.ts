@@ -5,8 +5,9 @@ import type { ClusterSpec } from "../scenario/schema.ts";
 import { clusterSystem } from "./system.ts";
 
 /**
- * Returns a cluster with guests: processes that use its API from their own hosts. Guests have no roles, and the system
- * need not survive their loss. `T` covers the types of both the cluster and the guests.
+ * Returns a simulated cluster with additional processes (guests) that use its API from their own hosts. Fault targets
+ * such as `managerLeader` never resolve to a guest, and the system is not required to survive the loss of one. `T`
+ * covers the types of both the cluster and the guests.
  *
  * @param api the machine of the API servers, and the process that calls their admission webhooks
  */

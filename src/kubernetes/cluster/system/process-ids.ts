@@ -11,7 +11,7 @@ export interface Topology {
   readonly runtimes: readonly string[];
   readonly nodes: readonly string[];
   readonly masters: readonly string[];
-  /** The host of each member. */
+  /** The name of the host on which each member of the store (etcd) runs, in the order of `members`. */
   readonly memberHosts: readonly string[];
   /**
    * The ids of the proxies and of the Service clients: one of each per node, in suites that simulate the nodes'

@@ -16,7 +16,10 @@ export type KubectlCommand = Timeless<typeof OperationSchema.Encoded>;
 
 type Timeless<Operation> = Operation extends unknown ? Omit<Operation, "atMs" | "on"> : never;
 
-/** Performs an operation of the workload: a person gives kubectl the command. */
+/**
+ * Carries out one operation of a scenario by sending the corresponding command to the simulated kubectl. `index` is the
+ * operation's position in the scenario's workload.
+ */
 export function performOperation(world: World<ClusterTypes>, operation: ClusterOperation, index: number): void {
   const { session } = operation;
   const command = commandOf(resolveLookups(operation, world.processes));

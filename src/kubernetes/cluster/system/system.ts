@@ -44,7 +44,10 @@ const MACHINES = {
 
 const MACHINES_WITH_CEL = { ...MACHINES, apiServer: API_SERVER_WITH_CEL as unknown as Machine<ClusterTypes> };
 
-/** The processes of a cluster, and their properties for the simulator. */
+/**
+ * Builds the system that the simulator runs for a cluster: all of its processes with their hosts and configurations,
+ * and how they connect to each other.
+ */
 export function clusterSystem(spec: ClusterSpec): System<ClusterTypes> {
   const topology = topologyOf(spec);
   const configs = new ProcessConfigs(spec, topology);
@@ -132,13 +135,13 @@ function kubeletLost(host: string, lost: ReadonlySet<string>, processes: readonl
 
 /** The fields of states whose changes observers can subscribe to. */
 const FIELDS = [
-  /** Member: the state of its store. */
+  /** The state field of a store (etcd) member that holds its key-value store. */
   "application",
   /** API server: its watch caches. */
   "caches",
   /** All API clients: their informers. */
   "informers",
-  /** Controller manager: the states of its controllers. */
+  /** The state field of a controller manager that holds the states of its controllers. */
   "slots",
   /** Kubelet: its pod workers. */
   "workers",
@@ -146,7 +149,7 @@ const FIELDS = [
   "containers",
   /** Controller manager and scheduler: their leader election state. */
   "election",
-  /** kubectl: its sessions. */
+  /** The state field of kubectl that holds its sessions, each of which runs commands one after another. */
   "sessions",
   /** Kubelet: the statuses that it reports for its pods. */
   "reports",
@@ -216,7 +219,10 @@ export function changedFields(before: State, after: State): number {
   }
 }
 
-/** The fields of a scheduler's state that count as `decision` or `scheduling`. */
+/**
+ * The fields of a scheduler's state that are compared to tell observers what a step has changed. A change of
+ * `lastDecision` is reported as `decision`, and a change of any other field as `scheduling`.
+ */
 interface Scheduling {
   readonly lastDecision?: unknown;
   readonly cache: unknown;

@@ -15,7 +15,10 @@ import { CLUSTER_CIDR } from "../scenario/network.ts";
 import { rotated } from "./process-configs.ts";
 import { DNS, DNS_HOST, OUTSIDE_CLIENT, OUTSIDE_HOST } from "./process-ids.ts";
 
-/** The addresses of clients on nodes: inside the cluster's range, but outside the blocks of all nodes. */
+/**
+ * The prefix of the IP addresses of the simulated Service clients on nodes. These addresses are inside the cluster's
+ * pod range, but outside the blocks of all nodes.
+ */
 const CLIENT_ADDRESSES = "10.247.255.";
 
 /** The requests of the clients on each node, and of the client outside the cluster. */

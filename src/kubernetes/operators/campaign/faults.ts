@@ -50,7 +50,10 @@ const WriteFaultSchema = Schema.Union([
 
 export type WriteFault = typeof WriteFaultSchema.Type;
 
-/** The write faults that a scenario may state, including those under the names that `serve` uses. */
+/**
+ * The schema of a fault that an operator's write triggers, as a scenario file may give it. It also accepts the names
+ * that `seatrial serve` uses: `conflicts` for `conflict`, and `watchLag` for `laggingCache`.
+ */
 export const StatedWriteFaultSchema = Schema.Union([
   ...WriteFaultSchema.members,
   fault("conflicts", {}, "Another name for `conflict`."),
@@ -59,7 +62,10 @@ export const StatedWriteFaultSchema = Schema.Union([
 
 export type StatedWriteFault = typeof StatedWriteFaultSchema.Type;
 
-/** Returns a stated fault under the name that simulations use. */
+/**
+ * Normalizes the `kind` of a fault from a scenario file, by replacing an alias from `seatrial serve` with the name that
+ * simulations use: `watchLag` becomes `laggingCache`.
+ */
 export function writeFaultOf(stated: StatedWriteFault): WriteFault {
   return { ...stated, kind: faultNameIn("simulation", stated.kind) } as WriteFault;
 }

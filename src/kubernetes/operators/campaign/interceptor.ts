@@ -22,8 +22,8 @@ export interface Place {
 }
 
 /**
- * The callbacks through which the interceptor talks to its run. They are called in the middle of a step of an API
- * server.
+ * The callbacks through which the interceptor of an operator's API requests reports those requests to the run, and
+ * injects faults. They are called in the middle of a step of an API server.
  */
 export interface Surroundings {
   /** Called for every request of the operator, with the resource that the request watches, if any. */
@@ -40,7 +40,10 @@ export interface Surroundings {
   lastsUs(fault: WriteFault): Micros | null;
 }
 
-/** The sender of the interceptor's own requests. */
+/**
+ * The process id under which the interceptor sends its own requests to an API server, such as the patches that give an
+ * object a new resource version.
+ */
 const SELF = "interceptor";
 const LAG_TIMER = "lagging cache ";
 
@@ -191,8 +194,8 @@ export class Interceptor {
   }
 
   /**
-   * Returns the armed fault that this write triggers, or null. If several are due, the others wait for their next
-   * matching write.
+   * Counts this write towards each pending fault that waits for the n-th matching write, and returns the fault that it
+   * triggers, or null. If several are due, the others wait for their next matching write.
    */
   #faultAt(write: Write): WriteFault | null {
     let due: WriteFault | null = null;

@@ -6,8 +6,9 @@ import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { isStep, overtakenSteps, type Scenario } from "./scenario.ts";
 
 /**
- * Returns the step sequences that the operator may have seen: without steps that a later one overtook, or with later
- * edits already merged into a creation.
+ * Returns the variants of the user's command sequence that the operator may have observed because of a fault. A variant
+ * omits commands that the operator may not have finished before the next one arrived, or merges later edits into an
+ * object's creation.
  */
 export function seenVariantsOf(scenario: Scenario): readonly (readonly ClusterOperation[])[] {
   const steps = scenario.workload.filter(isStep);

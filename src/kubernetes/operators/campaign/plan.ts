@@ -18,7 +18,7 @@ export interface PlanSetup {
   readonly bases: readonly Scenario[];
   /** The workloads on custom resources, or null if there are none. */
   readonly workloads: ResourceWorkloads | null;
-  /** Whether the workloads were written by the user, rather than derived from the samples. */
+  /** Whether the user wrote the workloads, as opposed to seatrial deriving them from the sample custom resources. */
   readonly areOwn: boolean;
   readonly ids: readonly ProcessId[];
   readonly kinds: readonly Fault["kind"][];
@@ -29,16 +29,26 @@ export interface PlanSetup {
 /** While fault points remain to be tried, one run in this many has random faults instead. */
 const RANDOM_EVERY = 8;
 /**
- * Generated workloads are added as long as the planned fault points take up less than this share of the profile's runs.
+ * Limits how many generated workloads an operator campaign adds. They are added only while the planned runs, one for
+ * each fault to try (fault point) and each fault-free scenario, take up less than this share of the profile's runs.
  */
 const POINT_SHARE = 0.75;
-/** The number of runs after which the next workload is added, even if promising fault points remain. */
+/**
+ * The number of runs after which an operator campaign adds its next workload, even if high-priority faults of earlier
+ * workloads are still untried.
+ */
 const WORKLOAD_EVERY = 24;
 const GENERATED_MAX = 50;
-/** The rank penalty for a fault point that has the same theme as an earlier one. */
+/**
+ * The amount added to a fault point's rank, so that it runs later, if an earlier point injects the same fault into the
+ * same step and differs only in the preceding steps.
+ */
 const REPEAT_RANK = 4;
 
-/** The part of the plan that is known from the workloads added so far. */
+/**
+ * An operator campaign's plan as far as it follows from the workloads added so far, without the function that gives
+ * each run's scenario.
+ */
 type Known = Omit<FaultPlan<Scenario>, "runAt">;
 
 /**
@@ -52,7 +62,10 @@ export class Planner {
   readonly #plan: Plan;
   readonly #additions: Iterator<void>;
   readonly #runs: { readonly run: ReturnType<FaultPlan<Scenario>["runAt"]>; readonly known: Known }[] = [];
-  /** The names of the listed workloads that have been added to the plan. */
+  /**
+   * The names of the workloads that have been added to the plan so far, among those that the user listed or that
+   * seatrial lists by default.
+   */
   readonly #begun = new Set<string>();
   /** The fault points and fault-free scenarios that are already assigned to a run. */
   readonly #taken = new Set<RankedPoint | Scenario>();
@@ -139,7 +152,10 @@ class Plan {
   readonly faultFree: Scenario[] = [];
   /** The generated workloads in which the operator fails or does nothing. They run only if there are no others. */
   readonly failing: Scenario[] = [];
-  /** The distinct stages in which the operator works. */
+  /**
+   * The distinct workload prefixes (stages) in which the operator works correctly without faults. Runs with random
+   * faults are generated from them.
+   */
   readonly stages: Stage[] = [];
   readonly remarks = new Set<string>();
   readonly #setup: PlanSetup;
@@ -149,7 +165,10 @@ class Plan {
     this.#setup = setup;
   }
 
-  /** Adds a workload and its fault points. Returns false, without adding it, if it has more new points than `room`. */
+  /**
+   * Adds a workload to the plan, with the individual faults (fault points) to try in it. Returns false, without adding
+   * anything, if it has more new fault points than `room`.
+   */
   add(workload: ResourceWorkload, room = Number.POSITIVE_INFINITY): boolean {
     const { areOwn, failureOf } = this.#setup;
     const stages = this.#stagesOf(workload);
@@ -194,7 +213,10 @@ class Plan {
     );
   }
 
-  /** Returns the stages of a workload in the smallest cluster that has enough nodes for its pods. */
+  /**
+   * Returns a workload's prefixes (stages), one for the operator's start and one for each step, timed in the smallest
+   * cluster that has enough nodes for the workload's pods.
+   */
   #stagesOf(workload: ResourceWorkload): readonly Stage[] {
     const { bases, references, failureOf } = this.#setup;
     const stagesIn = (base: Scenario) => stagesOf(base, workload, references, failureOf);

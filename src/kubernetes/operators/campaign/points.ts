@@ -17,7 +17,10 @@ export interface RankedPoint extends FaultPoint<Scenario> {
    * or less counts as promising.
    */
   readonly rank: number;
-  /** A key for similar points: those with the same theme differ only in the steps before the one that they target. */
+  /**
+   * A key made of the kinds of fault, their trigger and the workload step that they target. Fault points with the same
+   * key differ only in the preceding steps, so all but the first get a lower priority.
+   */
   readonly theme: string;
 }
 
@@ -40,15 +43,22 @@ export const NEEDED_KIND = {
 const REPEATS_MAX = 8;
 const DOWN_MS = 1000;
 const LAG_MS = 3000;
-/** The time that an operator gets to react to a command while its cache is still missing an earlier change. */
+/**
+ * How long a gap in the operator's watches continues after the user's next command, so that the operator reacts to that
+ * command while its cache still lacks an earlier change.
+ */
 const REACTION_MS = 2000;
-/** The time that a new leader gets for its work. */
+/**
+ * The time allowed for an operator replica to finish its reconciles after it has taken over as leader. Fault points
+ * that cause a takeover add it to their durations.
+ */
 const WORK_MS = 8000;
 
 /**
- * Returns the fault points of one workload.
+ * Returns the individual faults (fault points) to try in one workload: faults at each write of the operator, restarts
+ * with stale state, and missed watch events.
  *
- * @param stages the stages of the workload in which the operator works
+ * @param stages the prefixes of the workload, one for each step, in which the operator works without faults
  */
 export function pointsOf(stages: readonly Stage[], ids: readonly ProcessId[]): readonly RankedPoint[] {
   return stages.flatMap((stage, i) => {
@@ -73,7 +83,8 @@ interface Chaos {
 }
 
 /**
- * Creates a fault point whose faults are injected in `stage`.
+ * Creates a fault point: a scenario that injects the faults of `chaos` during the workload step with which `stage`
+ * ends. Points with a lower `rank` run first.
  *
  * @param last the stage with which the run ends. Later steps are omitted, because they might repair the fault's damage
  */

@@ -19,7 +19,10 @@ export interface CheckedRun {
   readonly scenario: Scenario;
   readonly recorder: Recorder;
   readonly references: References;
-  /** The reference runs that were executed before this run began. */
+  /**
+   * The fault-free runs of the same scenario that were executed before this run began, and with which its outcome is
+   * compared first.
+   */
   readonly first: readonly Reference[];
   /** The reason why the operator does not work even without faults, or null if it works. */
   readonly obstacle: string | null;

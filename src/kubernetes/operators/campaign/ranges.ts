@@ -54,8 +54,8 @@ export function allowedCountIn(outcome: Outcome, references: readonly Outcome[])
 }
 
 /**
- * Returns the outcome adjusted to have as many objects in `group` as `expected`, with the creation or deletion count
- * reduced accordingly.
+ * Returns a run's outcome as if it had ended with as many objects of the generated name `group` as `expected` has, so
+ * that the rest can be compared with the fault-free runs. The count of creations or deletions is reduced accordingly.
  */
 function withCount(outcome: Outcome, group: string, expected: readonly Content[]): Outcome {
   const found = outcome.objects.get(group) ?? [];
@@ -77,8 +77,9 @@ function only(group: string, contents: readonly Content[]): Outcome {
 }
 
 /**
- * Returns the status with the expected value in each field that differs by exactly `surplus`, and those expected values
- * as `counts`.
+ * Adjusts a custom resource's status for a run that ended with `surplus` more objects than the fault-free runs (fewer,
+ * if negative). Each number in `found` that differs from the one in `expected` by exactly `surplus` is taken to count
+ * those objects, and gets the expected value. Also returns these expected values as `counts`.
  */
 function withoutSurplus(
   found: Content | undefined,

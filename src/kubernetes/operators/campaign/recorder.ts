@@ -70,7 +70,10 @@ export class Recorder {
   readonly errors = new Map<string, RecordedError>();
   /** The answers to the user's operations. */
   readonly answers = new Map<RequestId, KubectlResponse>();
-  /** For each id with a generated name, the actual keys of the most recent objects. */
+  /**
+   * The actual `namespace/name` keys of the most recent objects created with `generateName`, by the id that those
+   * objects share, in which `*` replaces the random suffix.
+   */
   readonly generatedKeys = new Map<string, readonly string[]>();
   readonly watched = new Set<ResourceName>();
   /** Since the user's last operation: the ids of new and deleted objects, and the resources with terminating ones. */

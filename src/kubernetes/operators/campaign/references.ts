@@ -51,7 +51,10 @@ export interface Reference {
   readonly lacksNodes: boolean;
 }
 
-/** The seed of the first reference. A run with this seed makes the same writes until its first fault. */
+/**
+ * The random seed of the first fault-free reference run. A run with faults that uses this seed makes the same writes
+ * until its first fault.
+ */
 export const REFERENCE_SEED = 1;
 /**
  * How long nothing may change before a run counts as converged. Together with the polls that confirm it, this exceeds
@@ -63,7 +66,10 @@ const START_MS = 3000;
 
 /** The number of reference runs that every run is compared with. Two are enough to show which fields are random. */
 const FIRST_VARIANTS = 2;
-/** The total number of reference runs. All are needed only for a run that differs from the first ones. */
+/**
+ * The total number of fault-free reference runs for a scenario. Only the first few are normally executed; the rest are
+ * needed only if a run's outcome differs from those.
+ */
 const ALL_VARIANTS = 6;
 /** The index of the reference run that continues until the time limit, for operators with long timers. */
 const PATIENT_VARIANT = 2;
@@ -137,8 +143,9 @@ export class References {
   }
 
   /**
-   * Returns the fault-free scenario for a reference variant. In higher variants everything starts later, so that times,
-   * UIDs and resource versions differ.
+   * Returns the scenario of the fault-free reference run with the index `variant`. The higher the index, the later the
+   * processes start and the commands are given, so that times, UIDs and resource versions differ between the reference
+   * runs.
    */
   #faultFree(scenario: Scenario, steps: readonly ClusterOperation[], variant: number): Scenario {
     const laterMs = variant * 2100;

@@ -24,7 +24,10 @@ export function leaseSecondsIn(request: ApiRequest): number | null {
   return record === undefined ? null : Number(/"leaseDurationSeconds":(\d+)/.exec(record)?.[1]) || LEASE_SECONDS;
 }
 
-/** Returns the write that a request performs, or null if the request is a read, a dry run, or about an Event. */
+/**
+ * Returns the verb, resource and object key of a write request. Returns null if the request is a read, a dry run, or
+ * about an Event.
+ */
 export function writeOf(request: ApiRequest): Write | null {
   if (request.verb === "get" || request.verb === "list" || isEvents(request.resource)) return null;
   if ("dryRun" in request && request.dryRun) return null;

@@ -5,7 +5,8 @@ import { describeWrite } from "./faults.ts";
 import type { RecordedWrite, Recorder } from "./recorder.ts";
 
 /**
- * The number of writes to one object within `LOOP_US` that counts as a hot loop, which only the time limit would end.
+ * An operator that writes one object this many times within 10 s (`LOOP_US`) is considered to be in a hot loop, which
+ * only the time limit would end.
  */
 const LOOP_WRITES = 100;
 const LOOP_US = 10_000_000;
@@ -14,7 +15,10 @@ const LOOP_US = 10_000_000;
  * activity.
  */
 const HEARTBEATS_MAX = 3;
-/** How long an exit counts as recent. This is longer than a restart plus the wait for a lease. */
+/**
+ * How long after its last exit a repeatedly exiting operator still counts as not converged. This is longer than a
+ * restart plus the wait for a lease.
+ */
 const RESTART_US = 40_000_000;
 
 /** The shortest initial probe delay that needs extra waiting. A fault-free run outlasts shorter delays anyway. */

@@ -13,7 +13,10 @@ export function isStep(operation: Operation): operation is ClusterOperation {
   return operation.kind !== "request" && !isApiFault(operation) && !isWriteFault(operation);
 }
 
-/** How long before a command a fault may begin and still find the operator idle after the previous command. */
+/**
+ * The margin before each user command in which the operator is assumed to be idle. A fault that begins within this
+ * margin cannot have kept the operator from finishing the previous command.
+ */
 export const LEAD_MS = 1000;
 
 /** Returns the commands that a fault may have kept the operator from finishing before the next command arrived. */

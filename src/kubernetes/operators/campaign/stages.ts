@@ -18,12 +18,15 @@ export interface Stage {
   readonly atMs: number;
 }
 
-/** Extra time before the next step, for runs that are slower than the reference run. */
+/**
+ * The time between the convergence of the fault-free run after one workload step and the user's next step. It allows
+ * for runs that are slower than the fault-free one.
+ */
 const MARGIN_MS = 3000;
 
 /**
- * Returns a stage for the start of the operator, and one for each step. Stops after the first stage in which the
- * operator does not work.
+ * Returns the timed prefixes (stages) of a workload, each with its fault-free run: one for the start of the operator,
+ * and one ending at each step. Stops after the first stage in which the operator does not work.
  *
  * @param base a scenario with the cluster, and without a workload
  */

@@ -54,7 +54,8 @@ export function performApiFault(world: World<ClusterTypes>, operation: ApiFaultO
 const POLL_US = 250_000;
 
 /**
- * Counts a fault that is triggered by the change of an object, but only if that change happens. Polls until `untilUs`.
+ * Counts an API fault as injected once the object change that triggers it has happened. Polls the API servers until
+ * `untilUs`, and then reports the fault as missed.
  */
 function countOnceBegun(world: World<ClusterTypes>, name: string, kind: string, untilUs: Micros): void {
   const hasBegun = world.processes.some(
@@ -66,7 +67,10 @@ function countOnceBegun(world: World<ClusterTypes>, name: string, kind: string, 
   else world.schedule(Math.min(untilUs, world.now + POLL_US), () => countOnceBegun(world, name, kind, untilUs));
 }
 
-/** The time at which the programs start. */
+/**
+ * The time at which the user's programs start, and therefore the earliest time for a generated stale API server or
+ * watch gap.
+ */
 const FIRST_MS = 3000;
 
 interface ApiFaultEpisode {

@@ -95,7 +95,10 @@ export interface HttpApiTypes extends Omit<ApiServerTypes, "message" | "state"> 
   readonly message: ApiServerTypes["message"] | ProgramTypes["message"];
 }
 
-/** The information that the API servers have about the programs of a run. */
+/**
+ * The information that an API server needs to serve the user's programs over HTTP: their process ids and namespace,
+ * whether they have a service account, and the user's functions that answer for containers.
+ */
 interface Clients {
   readonly programs: ReadonlySet<ProcessId>;
   readonly hasAccount: boolean;
@@ -163,7 +166,10 @@ function send(to: ProcessId, message: ProgramTypes["message"]): Effect<HttpApiTy
   return { kind: "send", to, message };
 }
 
-/** The state after a step of the API server, with the connections as they were before. */
+/**
+ * Returns the wrapped API server's new state, with the HTTP layer's connections and webhook calls carried over from the
+ * state `before` the step.
+ */
 function joined(after: ApiServerState, before: ServedState): ServedState {
   if (after === before) return before;
   // Mutate the new state instead of copying it, because nothing else refers to it yet.

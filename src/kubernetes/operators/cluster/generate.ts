@@ -20,7 +20,10 @@ import { apiFaultEpisode } from "./api-faults.ts";
 import { withAccountSettings } from "./service-account.ts";
 import type { ClusterSetup, OperatorScenario } from "./suite.ts";
 
-/** The settings that all runs share. */
+/**
+ * The settings from which the scenarios of a cluster simulation are generated, and which all its runs share: the
+ * cluster's options, the user's objects, the programs' hosts and the kinds of fault.
+ */
 export interface OperatorSetup {
   readonly suite: string;
   /** The cluster options as the user gave them (`options`), and with defaults filled in (`spec`). */
@@ -37,7 +40,10 @@ export interface OperatorSetup {
   readonly hasAccount?: boolean;
 }
 
-/** Kinds of fault for the programs and the API servers on which they depend. */
+/**
+ * The kinds of fault that are injected by default into the user's programs and into the API servers on which they
+ * depend.
+ */
 export const FAULTS: readonly Fault["kind"][] = ["crash", "kill", "partition", "pause", "storm", "clog"];
 
 /**
@@ -120,8 +126,8 @@ export function smallCluster(
 }
 
 /**
- * The leader election settings for a sole controller manager or scheduler, which renews its lease less often. Its start
- * may be delayed by the same period.
+ * The leader election settings for the controller manager and the scheduler of a cluster with one master. Having no
+ * rival, they renew their leases less often, which reduces idle traffic. Their start may be delayed by the same period.
  */
 const SOLE_CANDIDATE = { retryPeriodMs: 4000 };
 

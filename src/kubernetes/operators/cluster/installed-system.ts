@@ -8,7 +8,10 @@ import type { Installation } from "./installation/index.ts";
 import type { PodAnswers } from "./pods/answers.ts";
 import { type OperatorTypes, operatorSystem, type ServerWrapper } from "./system.ts";
 
-/** The settings that all runs of a simulation share. */
+/**
+ * The parts of an operator's simulated system that are the same in all runs: its installation, the user's functions
+ * that answer for containers, and an optional wrapper for the API servers.
+ */
 interface Surroundings {
   readonly installation: Installation;
   readonly answers: PodAnswers;

@@ -139,8 +139,9 @@ export function clusterParts(
   const bundles = bundle === null ? [] : [bundle];
   const { objects: own, samples, account } = installation;
   /**
-   * Adapts properties for the suite: gives them the cluster view, adds the program's assertions and guards, and
-   * prefixes their ids.
+   * Prepares properties for use in a cluster suite. Lets their conditions see the cluster's objects, adds the program's
+   * Antithesis assertions, makes them undecided after a call that could not be simulated, and prefixes their ids with
+   * the suite's.
    */
   const adapt = (given: readonly Property<OperatorTypes>[]): readonly Property<OperatorTypes>[] => {
     const seeing = given.map(
@@ -244,7 +245,10 @@ function ofCluster(scenario: OperatorScenario): ClusterScenario {
   return { ...scenario, workload: scenario.workload.filter(isOfCluster) };
 }
 
-/** The monitor of a property whose condition sees the cluster. */
+/**
+ * Creates the monitor for a property, and gives the property's conditions a view of the stored objects and the running
+ * programs. The monitor also remarks on webhooks that are registered but not called.
+ */
 function clusterMonitor(
   property: Property<OperatorTypes>,
   context: MonitorContext<OperatorTypes>,

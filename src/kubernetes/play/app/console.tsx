@@ -16,7 +16,10 @@ export interface Entry {
 interface Properties {
   readonly entries: readonly Entry[];
   readonly workloads: readonly WorkloadSummary[];
-  /** The completions for the text that they were last requested for, or null. */
+  /**
+   * The most recent completion suggestions (`words`), with the command line (`text`) for which they were requested.
+   * Null if there are none.
+   */
   readonly completions: { readonly text: string; readonly words: readonly string[] } | null;
   readonly onType: (line: string) => void;
   readonly onStop: (id: number) => void;

@@ -173,7 +173,10 @@ function pairs(text: string): readonly (readonly [name: string, value: string])[
   });
 }
 
-/** Runs `seatrial schedule` for the waiting pods of a row. */
+/**
+ * Runs the logic of `seatrial schedule` on one test case (row) for `plugin`, and returns the scheduling results of its
+ * pending pods.
+ */
 export function scheduled(plugin: string, row: Row): readonly PodResult[] {
   const { nodes: given, existing = [], pod: waiting, objects = [], args, alone = false } = row;
   const items = [...given, ...existing, waiting, ...objects];
@@ -203,7 +206,10 @@ export function scheduled(plugin: string, row: Row): readonly PodResult[] {
   return [...placements].map((placement) => podResult(placement, true));
 }
 
-/** Runs a row, and asserts that the plugin's results match the row's expectations. */
+/**
+ * Runs one test case (row) from a table of scheduler plugin tests, and asserts that the plugin's filter results and
+ * scores are the expected ones.
+ */
 export function check(plugin: string, row: Row): void {
   const name = (row.pod["metadata"] as { readonly name: string }).name;
   const result = scheduled(plugin, row).find((one) => one.name === name)!;

@@ -68,7 +68,10 @@ export class FaultController {
    * of first sight.
    */
   readonly #clocks = new Map<string, { readonly sinceUs: Micros; told: ControlStatus }>();
-  /** For each object, the earliest time at which writing its status may be retried, by the clients' clock. */
+  /**
+   * For each Fault or Clock object, by UID, the earliest time at which writing its status may be retried, by the
+   * outside clients' clock.
+   */
   readonly #retriesAt = new Map<string, Micros>();
 
   readonly #faulted: FaultListener;

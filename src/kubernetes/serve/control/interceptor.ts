@@ -22,7 +22,10 @@ export class RequestInterceptor implements Interceptor {
   readonly #cluster: ServedCluster;
   /** Crashes an API server, and restarts it after `seconds`. */
   readonly #crash: (server: string, seconds: number) => void;
-  /** The requests that are about to get a conflict. */
+  /**
+   * The client requests whose target object this fault has changed beforehand, so that they should fail with a
+   * conflict. Each is removed when its answer arrives.
+   */
   readonly #doomed = new Set<ApiRequest>();
 
   /** @param spec the fault's spec, with resources given by the API server's names for them */
@@ -101,7 +104,10 @@ export class RequestInterceptor implements Interceptor {
     return watchLag !== undefined && concerns(watchLag.resource, resource) ? watchLag.seconds * 1_000_000 : 0;
   }
 
-  /** Counts `events` as affected if the fault delays watches of `resource`. */
+  /**
+   * Adds `events` to the number of watch events that this fault has delayed, provided that the fault applies to watches
+   * of `resource`.
+   */
   delayed(resource: string, events: number): void {
     if (this.lagUs(resource) > 0) this.times += events;
   }

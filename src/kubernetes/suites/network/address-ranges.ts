@@ -35,7 +35,10 @@ export function addressRanges(nodes: number, pods: number): Arbitrary<AddressRan
     });
 }
 
-/** The addresses that the first pods of the first blocks get. */
+/**
+ * Returns the first few pod IP addresses in each of the first `blocks` per-node address blocks. These are the addresses
+ * that pods are likely to get.
+ */
 export function firstPodAddresses({ nodeMaskSize }: AddressRanges, blocks: number): readonly string[] {
   return Array.from({ length: blocks * SMALLEST_BLOCK.pods }, (_, i) => {
     const offset = Math.floor(i / SMALLEST_BLOCK.pods) * 2 ** (32 - nodeMaskSize) + 2 + (i % SMALLEST_BLOCK.pods);

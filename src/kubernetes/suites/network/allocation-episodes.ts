@@ -9,7 +9,8 @@ import { heldRequests } from "../shared/features/batch/disturbances.ts";
 import type { NetworkEpisodeContext } from "./services.ts";
 
 /**
- * The cluster IPs and node ports that the Services of these episodes request. No other generated Service chooses them.
+ * The prefix of the cluster IPs that Services request explicitly in the tests of address allocation. No other generated
+ * Service chooses the cluster IPs and node ports of these tests.
  */
 const ADDRESS_PREFIX = "10.96.0.";
 const FIRST_ADDRESS = 200;

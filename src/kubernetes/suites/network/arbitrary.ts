@@ -48,8 +48,8 @@ const sizes: Arbitrary<ClusterShape> = fc.record({
 });
 
 /**
- * The area that the suite `network` emphasises. It has few features besides those of Services, so that most pods become
- * ready and can answer requests.
+ * The group of workload kinds, features and episodes that most runs of the suite `network` favour. It has few features
+ * besides those of Services, so that most pods become ready and can answer requests.
  */
 const SERVICES: Area = {
   weight: 1,
@@ -100,7 +100,10 @@ export function networkScenario(profile: Profile, given?: readonly unknown[]): A
   );
 }
 
-/** Proxies with the real settings, or with timeouts so short that a run reaches them. */
+/**
+ * Generates the settings of the nodes' Service proxies: mostly the real defaults, and otherwise sync periods or UDP
+ * timeouts that are short enough to expire during a run.
+ */
 const proxySettings = weighted<Partial<NetworkSystem["proxy"]>>(
   [3, {}],
   [1, { minSyncMs: 200, udpTimeoutMs: 1500, udpStreamTimeoutMs: 4000 }],
@@ -147,7 +150,10 @@ function withTraffic(base: ClusterScenario, profile: Profile, isGiven: boolean):
     });
 }
 
-/** Ranges with room for any number of the user's own pods and nodes. */
+/**
+ * The pod address ranges for runs with the user's own manifests. Unlike the small generated ranges, they have room for
+ * any number of pods and nodes.
+ */
 const USER_RANGES: AddressRanges = { clusterCIDR: CLUSTER_CIDR, nodeMaskSize: 24 };
 
 function withRanges(ranges: AddressRanges, base: ClusterScenario): ClusterScenario {

@@ -257,7 +257,10 @@ const zoneChanges: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
     workload: [kubectl.label(atMs, session, objectRef("nodes", "", node), { [ZONE_LABEL]: zone })],
   }));
 
-/** The kinds of episode, with the functions that generate them. */
+/**
+ * The generators of the suite `network`'s episodes, by name. An episode is a group of related operations and faults,
+ * such as scaling a Service's workload to zero under traffic.
+ */
 const KINDS = {
   scaledToNothing: scaleToZero,
   serviceChanges,
@@ -288,5 +291,8 @@ export const USER_SERVICE_EPISODES: readonly NetworkEpisodeKind[] = [
   "nodesApart",
 ];
 
-/** Generates an episode of one of these kinds. */
+/**
+ * Generates a group of related operations and faults (an episode) for the suite `network`, of one of the kinds that the
+ * caller names.
+ */
 export const networkEpisode = episodeGenerator(KINDS);

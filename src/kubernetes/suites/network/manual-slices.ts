@@ -13,7 +13,10 @@ import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { drawEpisode, type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../shared/episode.ts";
 import type { NetworkEpisodeContext } from "./services.ts";
 
-/** The name of the service, and the addresses that its endpoints may have. */
+/**
+ * The name of the generated Service without a selector, whose EndpointSlices a user writes by hand. `MANUAL_ADDRESSES`
+ * lists the addresses that its endpoints may have.
+ */
 export const MANUAL_SERVICE = "manual";
 export const MANUAL_ADDRESSES = ["172.16.0.1", "172.16.0.2", "172.16.0.3", "172.16.0.4"];
 
@@ -76,7 +79,10 @@ function placeOf(address: string, i: number, nodes: readonly string[]): Arbitrar
     }));
 }
 
-/** Two slices change several times, and the service is sometimes handed to another proxy and back. */
+/**
+ * Generates an episode in which a user rewrites the two EndpointSlices of a Service without a selector several times.
+ * Sometimes the Service is handed to another proxy and back.
+ */
 export const manualSlices: EpisodeGenerator<NetworkEpisodeContext> = (context) => {
   const endpoint = fc.record({ at: fc.nat(MANUAL_ADDRESSES.length - 1), conditions });
   const version = fc.record({

@@ -35,7 +35,10 @@ export interface Backend {
   readonly replicas: number;
 }
 
-/** The parameters of episodes. */
+/**
+ * The facts about a run that the generators of network episodes need: its hosts and processes, the length of its fault
+ * phase, its Services, and the workloads behind them.
+ */
 export interface NetworkEpisodeContext {
   readonly cast: Topology;
   readonly chaosMs: number;
@@ -117,7 +120,10 @@ function balancedIP({ index }: ServicePlan): string {
   return `198.18.0.${100 + index}`;
 }
 
-/** Requests of the clients on nodes, to the service's DNS name. */
+/**
+ * Returns, for each protocol of a Service, the plan by which the clients on nodes repeatedly send requests to the
+ * Service's DNS name.
+ */
 export function nodeTrafficPlans(
   { name, protocols }: ServicePlan,
   { everyMs, perFlow }: TrafficShape,
@@ -165,7 +171,10 @@ function perFlowOf(protocol: "TCP" | "UDP", perFlow: number): number {
   return protocol === "TCP" ? Math.min(perFlow, 5) : perFlow;
 }
 
-/** Requests to the external addresses of each port: to the load balancer, to node ports, and to the external IP. */
+/**
+ * Returns the plans by which a client repeatedly sends requests to each port of a Service at its external addresses:
+ * the load balancer, node ports, and the external IP.
+ */
 export function externalTrafficPlans(plan: ServicePlan, { everyMs, perFlow }: TrafficShape): TrafficPlanSpec[] {
   const { name, type, protocols, index, external, chosen } = plan;
   return protocols.flatMap((protocol) => {

@@ -25,7 +25,7 @@ import { baseObjects, KINDS, plainPlans } from "./workloads.ts";
 export const SchedulerScenarioSchema = Schema.Struct({ ...clusterFields, suite: Schema.Literal("scheduler") });
 export type SchedulerScenario = typeof SchedulerScenarioSchema.Type;
 
-/** Operations that give the scheduler work. */
+/** The kinds of kubectl operation that the suite `scheduler` generates, chosen because they give the scheduler work. */
 const OPERATIONS = [
   "scale",
   "setImage",
@@ -38,7 +38,10 @@ const OPERATIONS = [
   "taint",
 ] as const satisfies readonly OperationKind[];
 
-/** The features of one run. Each run uses only some (swarm testing), so that runs differ more from each other. */
+/**
+ * The random choices for one run of the suite `scheduler`: its cluster, its settings, and its kinds of operation, fault
+ * and episode. Each run uses only some kinds (swarm testing), so that runs differ more from each other.
+ */
 interface Swarm extends ChaosPlan {
   readonly episodes: readonly SchedulingEpisodeKind[];
   readonly objects: readonly ManifestSpec[];
@@ -160,12 +163,16 @@ const STARTED_MS = 1500;
 const PRELUDE_MS = STARTED_MS + OBSTACLES_MS;
 
 /**
- * Generates the delay before the fault phase. Faults keep the scheduler from working for much of that phase, so in most
- * runs they begin only after the initial obstacle tests.
+ * Generates the delay before a run's random operations and faults. Faults keep the scheduler from working for much of
+ * the fault phase, so in most runs they begin only after the opening tests, in which pods are made unschedulable and
+ * then unblocked.
  */
 const delayOfChaos = weighted([6, PRELUDE_MS - 1000], [1, 0]);
 
-/** Begins the scenario with these operations, and delays its own operations and faults. */
+/**
+ * Inserts the operations of `prelude` at the start of a scenario, and postpones the scenario's own operations and
+ * faults by `delayMs`.
+ */
 function withPrelude(
   { system, workload, faults, phases, ...rest }: SchedulerScenario,
   prelude: SchedulerScenario["workload"],

@@ -15,7 +15,10 @@ import type { WorkloadPatch } from "../../cluster/scenario/workload-plan.ts";
 import { kubectl, objectRef } from "../shared/episode.ts";
 import type { NodePlan } from "../shared/features/scheduling/nodes.ts";
 
-/** The label by which pods choose bare nodes, and the taint that keeps all other pods away. */
+/**
+ * The key of the label that assigns a Node without a kubelet to a named pool, which pods can select. A taint with the
+ * same key keeps all other pods off these Nodes.
+ */
 export const POOL = "example.com/pool";
 const POOL_TAINT = { key: POOL, effect: "NoSchedule" } as const;
 
@@ -42,7 +45,10 @@ export function bareNode(name: string, pool: string, plan: BareNodePlan = {}): M
   };
 }
 
-/** The tolerations of pods on bare nodes, which are never ready. */
+/**
+ * The tolerations that a pod needs on Nodes without a kubelet. Such Nodes have a taint that keeps other pods away, and
+ * are never ready.
+ */
 export const POOL_TOLERATIONS = [POOL, NOT_READY_TAINT, UNREACHABLE_TAINT].map((key) => ({ key, operator: "Exists" }));
 
 /**
@@ -56,7 +62,10 @@ export function inPool(pool: string): readonly WorkloadPatch[] {
   ];
 }
 
-/** Replaces the taints of a bare node, except that of its pool. */
+/**
+ * Returns an operation that replaces the taints of a Node without a kubelet. The taint that reserves the Node for the
+ * pods of its pool is kept.
+ */
 export function taintsReplaced(node: string, taints: NodePlan["taints"]): ClusterOperation {
   return kubectl.patch(0, 3, objectRef("nodes", "", node), { spec: { taints: [POOL_TAINT, ...taints] } });
 }

@@ -12,7 +12,10 @@ import {
 } from "./episodes/pods.ts";
 import { lateBindingClaims, oneVolumeForTwo } from "./episodes/volumes.ts";
 
-/** The kinds of episode, with the functions that generate them. */
+/**
+ * The generators of the suite `scheduler`'s episodes, by name. An episode is a group of related operations and faults,
+ * such as replacing a node while pods wait for one.
+ */
 const KINDS = {
   nodeReplaced,
   nodesClosed: allNodesUnschedulable,
@@ -32,5 +35,8 @@ export type SchedulingEpisodeKind = keyof typeof KINDS;
 
 export const SCHEDULING_EPISODE_KINDS = Object.keys(KINDS) as readonly SchedulingEpisodeKind[];
 
-/** Generates an episode of one of these kinds. */
+/**
+ * Generates a group of related operations and faults (an episode) for the suite `scheduler`, of one of the kinds that
+ * the caller names.
+ */
 export const schedulingEpisode = episodeGenerator(KINDS);

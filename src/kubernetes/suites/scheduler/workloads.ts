@@ -37,7 +37,10 @@ export function baseObjects(zones: number, volumes: number): readonly ManifestSp
   return [...PRIORITY_CLASSES, ...STORAGE_CLASSES, ...made];
 }
 
-/** The names of the most common placements, for episodes that need a specific one. */
+/**
+ * The names of the most common scheduling constraints of generated pods, such as `apart` for anti-affinity. Episodes
+ * that need a specific constraint ask for it by name.
+ */
 export const POD_CONSTRAINTS = [
   "disk",
   "disks",
@@ -82,7 +85,7 @@ const CONSTRAINT_PATCHES: Readonly<Record<PodConstraint, (plan: PodPlan) => Work
 /** The parameters of the pods of an episode. */
 export interface PodPlan {
   readonly app: string;
-  /** Another app, for affinities with its pods. */
+  /** The `app` label of the other pods that these pods' affinity and anti-affinity terms select. */
   readonly friend: string;
   readonly cpu: string;
   readonly memory: string;
@@ -90,7 +93,7 @@ export interface PodPlan {
   readonly priority: Priority | null;
   readonly graceSeconds: number;
   readonly wishes: readonly PodConstraint[];
-  /** The randomly drawn placements of the pods. */
+  /** Patches that give the pods their randomly drawn scheduling constraints, such as affinities and topology spread. */
   readonly patches?: readonly WorkloadPatch[];
 }
 
@@ -110,13 +113,17 @@ export const podPlan: Arbitrary<Omit<PodPlan, "app" | "friend">> = fc.record({
   ),
 });
 
-/** All placements except requests and priority, which a pod plan sets itself. */
+/**
+ * The generators of all pod fields that affect scheduling, except resource requests and priority, which a `PodPlan`
+ * sets itself.
+ */
 const FURTHER_PLACEMENTS = Object.entries(PLACEMENTS).flatMap(([name, placement]) =>
   name === "requests" || name === "priority" ? [] : [placement],
 );
 
 /**
- * The plan of pods with up to three placements of any kind.
+ * Generates the parameters of pods with the label `app`, with up to three random kinds of scheduling constraint, such
+ * as affinities or topology spread.
  *
  * @param others the apps that their terms may select, besides their own and the workloads
  */
@@ -169,7 +176,7 @@ export const KINDS = [
 
 type Kind = (typeof KINDS)[number];
 
-/** A workload without features, whose pods all start at once. */
+/** Returns the parameters of a workload without optional variations (features), whose pods all start at once. */
 function plainPlan(kind: Kind, name: string, replicas: number): WorkloadPlan {
   const { given: _, ...defaults } = planOfManifest({ kind, metadata: { name }, spec: { replicas } });
   return { ...defaults, tolerationSeconds: 5, parallel: kind === "StatefulSet" };
@@ -220,7 +227,11 @@ interface Workload {
   readonly beside: readonly ManifestSpec[];
 }
 
-/** As {@link plainPlans}, with finished manifests whose pods follow a {@link podPlan}, for suites without features. */
+/**
+ * Generates workloads of these kinds with finished manifests, whose pods have random requests, priorities and
+ * scheduling constraints ({@link podPlan}). Suites that add no features to their workloads use it instead of
+ * {@link plainPlans}.
+ */
 export function workloadPlans(kinds: readonly Kind[]): Arbitrary<readonly Workload[]> {
   const withPods = (plan: WorkloadPlan) =>
     podPlan.map((drawn): Workload => {

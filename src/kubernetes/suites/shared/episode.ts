@@ -8,7 +8,10 @@ import { resourceOf } from "./workloads.ts";
 
 export type ClusterEpisode = Episode<ClusterOperation>;
 
-/** The parameters of a cluster's episodes. */
+/**
+ * The facts about a run that generators need to build a group of related operations and faults (an episode): its hosts
+ * and processes, its workloads, and its durations.
+ */
 export interface ClusterEpisodeContext {
   readonly cast: Topology;
   readonly chaosMs: number;

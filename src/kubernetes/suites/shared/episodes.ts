@@ -20,7 +20,10 @@ import { deletedTwice, orphanDeletion, ownerDeletedUnseen, wrongOwner } from "./
 import { barePods, memoryPressure, overcommittedNode, statusLost } from "./episodes/pods.ts";
 import { podsDeletedInUpdate, rollover } from "./episodes/rollouts.ts";
 
-/** The kinds of episode, with the functions that generate them. */
+/**
+ * The generators of a cluster's episodes, by name. An episode is a group of related operations and faults, such as a
+ * node failure during a rollout.
+ */
 const KINDS = {
   nodeGoesDuringRollout: nodeFailsDuringRollout,
   identityCutOff: statefulNodePartitioned,
@@ -61,5 +64,8 @@ export type EpisodeKind = keyof typeof KINDS;
 
 export const EPISODE_KINDS = Object.keys(KINDS) as readonly EpisodeKind[];
 
-/** Generates an episode of one of these kinds. */
+/**
+ * Generates a group of related operations and faults (an episode) for a cluster, of one of the kinds that the caller
+ * names.
+ */
 export const clusterEpisodeArbitrary = episodeGenerator(KINDS);

@@ -6,7 +6,10 @@ import type { Topology } from "../../cluster/system/process-ids.ts";
 import { kubectl, objectRef, workloadRef } from "./episode.ts";
 import { IMAGES, manifestsOf, resourceOf } from "./workloads.ts";
 
-/** The parameters of operations. */
+/**
+ * The facts about a run that are needed to generate its kubectl operations: its hosts and processes, the length of its
+ * fault phase, and its workloads.
+ */
 export interface OperationContext {
   readonly cast: Topology;
   readonly chaosMs: number;
@@ -174,7 +177,10 @@ export const startReplicas = weighted([4, 1], [5, 2], [4, 3], [1, 4], [1, 5]);
 /** An image whose program gets ready sooner or later. */
 export const goodImage = fc.constantFrom(IMAGES.v1, IMAGES.v2, IMAGES.v2, IMAGES.slow, IMAGES.flaky, IMAGES.stubborn);
 
-/** The manifests of a workload, possibly with other replicas, another image, and without one of its features. */
+/**
+ * Generates the manifests with which a user applies one of the workloads again. They may have another replica count and
+ * image, and may lack one of the workload's patches.
+ */
 function manifestsToApply(plans: readonly WorkloadPlan[]) {
   return fc
     .tuple(fc.constantFrom(...plans), startReplicas, goodImage, fc.boolean(), fc.nat(1000))

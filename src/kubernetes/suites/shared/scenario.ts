@@ -18,15 +18,24 @@ import { overlay } from "./overlay.ts";
 import { quietSettings, REAL_TIMINGS, SHORT_TIMINGS, type Timings } from "./timings.ts";
 import { IMAGE_BEHAVIOURS, IMAGES } from "./workloads.ts";
 
-/** The features of one run. Each run uses only some (swarm testing), so that runs differ more from each other. */
+/**
+ * The random choices for one cluster run: its size, its timings, and its kinds of operation, fault and episode. Each
+ * run uses only some kinds (swarm testing), so that runs differ more from each other.
+ */
 interface Swarm extends ChaosPlan {
   readonly episodes: readonly EpisodeKind[];
   readonly size: ClusterShape;
-  /** Whether the run uses {@link quietSettings}. */
+  /**
+   * Whether the run uses {@link quietSettings}, which reduce idle traffic such as heartbeats and bookmarks. They apply
+   * only to runs with shortened timings.
+   */
   readonly isQuiet: boolean;
 }
 
-/** The size and the kind of a cluster. */
+/**
+ * The dimensions of a generated cluster: its numbers of masters, nodes, zones and etcd members, where etcd runs, and
+ * its container runtime.
+ */
 export interface ClusterShape {
   readonly masters: number;
   readonly nodes: number;

@@ -73,7 +73,10 @@ function isReferenced(object: Manifest, { system, workload }: ClusterScenario): 
   return JSON.stringify([referrers, workload]).includes(reference);
 }
 
-/** The JSON text by which other objects refer to this one, or null. */
+/**
+ * Returns the JSON fragment, such as `"priorityClassName":"high"`, whose presence in another object shows that it needs
+ * this class, claim or volume. Returns null for other kinds.
+ */
 function referenceTo(object: Manifest): string | null {
   const { kind, metadata, spec = {} } = object as unknown as Named;
   switch (kind) {
@@ -187,7 +190,10 @@ export function* simplerOperations(operation: ClusterOperation): Iterable<Cluste
     yield { ...operation, objects: operation.objects.toSpliced(i, 1) } as ClusterOperation;
 }
 
-/** The scenario with another system, without faults and operations that name a removed process or host. */
+/**
+ * Returns the scenario with its cluster replaced by `system`, for shrinking. Faults and operations that name a process
+ * or host that no longer exists are dropped.
+ */
 function withSystem(scenario: ClusterScenario, system: ClusterSpec): ClusterScenario {
   const before = topologyOf(scenario.system);
   const after = new Set(namesOf(topologyOf(system)));

@@ -23,7 +23,10 @@ import { simplerOperations, simplerScenarios } from "./simplify.ts";
 
 export type ClusterSuite = Suite<ClusterTypes, ClusterSpec, ClusterOperation>;
 
-/** The rules of all components of a cluster. */
+/**
+ * The names of all decisions (rules) that the simulated components of a cluster can report. Coverage counts which of
+ * them runs reach.
+ */
 export const CLUSTER_RULES: readonly string[] = [
   ...API_SERVER_NOTES,
   ...CONTROLLER_MANAGER_NOTES,
@@ -35,8 +38,8 @@ export const CLUSTER_RULES: readonly string[] = [
 ];
 
 /**
- * The number of polls between two checks for permanently lost nodes. The check is repeated because a delayed request of
- * a lost kubelet may register its node again.
+ * While a run waits for the cluster to converge, permanently lost nodes are deleted once every this many convergence
+ * polls. The deletion is repeated because a delayed request of a lost kubelet may register its node again.
  */
 const LOST_NODES_POLLS = 10;
 

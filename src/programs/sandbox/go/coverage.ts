@@ -5,9 +5,15 @@ import { addHitSource, type FileHits } from "../../../instrumentation/counters.t
 import { preparedGoPrograms } from "../../sandbox/go/build/index.ts";
 import type { CountedFile } from "../../sandbox/go/build/instrument.ts";
 
-/** The hits in this thread, by module and then by the id of a file. They outlive the instances, so restarts add up. */
+/**
+ * The coverage counts of the Go programs in this thread, by WebAssembly module and then by file id. They outlive the
+ * WebAssembly instances, so the counts add up across restarts.
+ */
 let hits = new Map<string, Map<number, Float64Array>>();
-/** The layouts of the files, by module and then by the id of a file. */
+/**
+ * A cache of the JSON descriptions that map each Go file's coverage counters to its source code, by WebAssembly module
+ * and then by file id.
+ */
 const layouts = new Map<string, ReadonlyMap<number, string>>();
 
 /**
@@ -25,7 +31,10 @@ export function addGoHits(module: string, file: number, counters: Uint32Array): 
   counters.fill(0);
 }
 
-/** Returns the hits since the last call. A program that has run has an entry for each of its files. */
+/**
+ * Returns the coverage counts that Go programs have collected in this thread since the last call, and resets them. A
+ * program that has run has an entry for each of its files.
+ */
 function takeGoHits(pathOf: (file: string) => string): readonly FileHits[] {
   const taken = hits;
   hits = new Map();

@@ -16,7 +16,10 @@ import { GoModule } from "./wasm/module.ts";
 /** Declared here because Node's type definitions do not include WebAssembly. */
 declare const WebAssembly: { readonly RuntimeError: ErrorConstructor };
 
-/** The number of calls and jumps that the program may make between two polls of the watchdog. */
+/**
+ * The number of calls and jumps that a Go program may make before it is interrupted, so that the watchdog can check
+ * whether it is stuck in an endless loop.
+ */
 const POLL_FUEL = 2048;
 
 const projects = new Map<string, Project>();
@@ -39,7 +42,7 @@ export class Execution implements Tenant {
    */
   #journal: Journal | null = null;
   #hasGap = false;
-  /** The program counter at the last watchdog poll. */
+  /** The Go program counter at the last check for an endless loop. The watchdog uses it to read the program's stack. */
   #pc = 0;
   #printedAtPoll: number | undefined;
   readonly #keepSnapshot: (journal: Journal) => void;

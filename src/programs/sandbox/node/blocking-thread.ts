@@ -3,7 +3,10 @@ import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker, workerD
 
 interface Channel {
   readonly port: MessagePort;
-  /** The number of replies so far. */
+  /**
+   * A counter in shared memory of the worker thread's replies. The caller blocks on it with `Atomics.wait` until it
+   * changes.
+   */
   readonly replies: Int32Array;
 }
 

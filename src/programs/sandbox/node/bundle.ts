@@ -36,7 +36,9 @@ export function compileScript(module: string, around: readonly [string, string])
   return file;
 }
 
-/** A program that is ready to run in a realm. */
+/**
+ * The location of a Node program that has been prepared to run in the sandbox's isolated JavaScript context (realm).
+ */
 export interface ProgramBundle {
   /** The path of the program's main file. */
   readonly file: string;

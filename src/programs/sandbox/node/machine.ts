@@ -30,7 +30,10 @@ export interface ProgramView {
    */
   // biome-ignore lint/suspicious/noExplicitAny: like the result of JSON.parse
   readonly exports: any;
-  /** The program's answer to the last probe, or null if there has been no probe. */
+  /**
+   * The program's answer to the last probe, which is the HTTP request that reads its state for the properties. Null if
+   * there has been no probe.
+   */
   readonly seen: HttpAnswer | null;
   /** The program's exit code, or null while it is running. */
   readonly exitCode: number | null;
@@ -121,11 +124,15 @@ export interface BootDisk {
 /** A running program in any language, from one start until it ends. */
 export type RunningProgram = Pick<Realm, "exports" | "status" | "durations" | "take">;
 
-/** The key for the part of a container's state that is omitted from JSON. */
+/**
+ * The key under which a program's machine state holds the running program and the state's digest. It is a symbol, so
+ * that this part of the state is omitted from JSON.
+ */
 const HIDDEN = Symbol("hidden");
 
 /**
- * The machine types for a Node or Go program. The state holds a realm, so only its `ProgramView` part is plain data.
+ * The types of state, messages, requests and disk records with which a Node or Go program runs as a state machine of
+ * the simulator. The state also holds the running program, so only its observable part (`ProgramView`) is plain data.
  */
 export interface ProgramTypes {
   readonly state: ProgramView & { readonly [HIDDEN]: { readonly realm: RunningProgram; readonly digest: number } };
@@ -141,7 +148,10 @@ export interface ProgramTypes {
   readonly record: { readonly op: string; readonly dropped?: readonly number[] };
   readonly durable: readonly ProgramTypes["record"][];
   readonly config: ProgramConfig;
-  /** The requests and answers in the history of the clients, which has neither probes nor failed connections. */
+  /**
+   * The types of the HTTP requests and responses in the recorded history of the clients' calls. That history contains
+   * neither failed connections nor probes, the requests that read a program's state for the properties.
+   */
   readonly client: { readonly request: HttpRequest; readonly answer: HttpResponse };
 }
 
@@ -241,7 +251,10 @@ export class Realm {
     return this.#exports;
   }
 
-  /** The status information that a supervisor and the fault generator need. It is not part of the trace hash. */
+  /**
+   * The process's status, such as whether it is listening or has crashed, which a supervisor and the fault generator
+   * need. The status is not part of the trace hash.
+   */
   get status(): ProgramStatus {
     return JSON.parse(this.#kernel.status());
   }
@@ -331,7 +344,8 @@ export class Realm {
 }
 
 /**
- * Creates the machine state of a program from its observable view and its realm.
+ * Creates the state that the simulator keeps for a program's process: the observable data in `view`, plus a hidden
+ * reference to the running program (`realm`).
  *
  * @param json the view as JSON, from which the state's digest is computed
  */

@@ -185,7 +185,10 @@ export const NODE_LIBRARY = new vm.Script(
   { filename: "node:lib" },
 );
 
-/** Classes and functions that all realms share. */
+/**
+ * The names of the global classes and functions that all simulated processes (realms) take from the real Node process,
+ * instead of having their own.
+ */
 const SHARED = [
   ..."Uint8Array ArrayBuffer SharedArrayBuffer Int8Array Uint8ClampedArray Uint16Array Int16Array".split(" "),
   ..."Uint32Array Int32Array Float32Array Float64Array BigInt64Array BigUint64Array URL".split(" "),
@@ -224,7 +227,10 @@ function compileWasm(bytes: ArrayBuffer | ArrayBufferView): unknown {
 
 const { constants: ofOs, ...restOfOs } = os;
 
-/** The services that are the same for every realm. */
+/**
+ * The modules, native bindings and helpers of the real Node process that are passed into the JavaScript realm of each
+ * simulated process. They are the same for every realm.
+ */
 export const HOST_SERVICES = {
   buffer,
   string_decoder: require("node:string_decoder") as unknown,

@@ -13,14 +13,21 @@ export interface ResidentProgram {
 }
 
 /**
- * The source of a process's `$resident`: a program that is kept alive between runs, or a function that provides a value
- * from outside the sandbox at each start of the process.
+ * The source of the global `$resident`, through which a simulated process uses something outside its sandbox, such as a
+ * database engine. It is a program that is kept alive between runs, or a function that provides a value at each start
+ * of the process.
  */
 export type Resident = ResidentProgram | ((user: ProcessId) => unknown);
 
-/** The exports of a resident program that this module uses. */
+/**
+ * The optional exports through which a resident program, one that stays alive in a worker between runs, tells the
+ * loader whether it can be reused.
+ */
 interface Exports {
-  /** Returns whether the resident program has to be restarted before the next process can use it. */
+  /**
+   * Returns whether this program, which normally stays alive between runs, can no longer be reused and has to be
+   * restarted before the next process uses it.
+   */
   isSpent?(): boolean;
 }
 

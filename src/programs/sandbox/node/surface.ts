@@ -8,7 +8,10 @@ import process from "node:process";
 
 const require = createRequire(import.meta.url);
 
-/** A member of a module or a global object. */
+/**
+ * Describes a member of one of real Node's modules or global objects: its kind and, for a constant, its value. The
+ * sandbox uses this to create stand-ins for the members that it lacks.
+ */
 export type ApiMember =
   | { readonly kind: "function" | "object" }
   | { readonly kind: "constant"; readonly value: unknown };
@@ -37,8 +40,8 @@ const GLOBALS = [
 ];
 
 /**
- * The members of `process` that a realm checks for. They are listed explicitly, because the real members differ between
- * a main thread, a worker and a child process.
+ * The members of Node's `process` object for which a simulated process gets stand-ins if it lacks them. They are listed
+ * explicitly, because the real members differ between a main thread, a worker and a child process.
  */
 const OF_PROCESS = [
   ..."addUncaughtExceptionCaptureCallback dlopen execve finalization kill openStdin report".split(" "),

@@ -12,25 +12,32 @@ const BOOT_FACTOR = 3;
  */
 const GROWTH_MAX_BYTES = Math.min(2 ** 30, v8.getHeapStatistics().heap_size_limit / 3);
 
-/** Calls of `$$tick` between two polls. */
+/**
+ * The number of function calls and loop iterations (calls of `$$tick`) that a program makes between two checks by the
+ * watchdog that detects endless loops.
+ */
 export const POLL_TICKS = 64;
-/** The minimum interval between two readings of the CPU time, because a reading takes several microseconds. */
+/**
+ * The minimum real time between two readings of the CPU time by the watchdog that detects endless loops. The interval
+ * exists because a reading takes several microseconds.
+ */
 const READING_MS = 5;
 /**
- * The most CPU time that is counted between two readings. This keeps a long native call that does return from being
- * mistaken for an endless loop.
+ * The most CPU time that the watchdog counts towards a step's time limit between two of its readings. This keeps a long
+ * native call that does return from being mistaken for an endless loop.
  */
 const READING_MAX_MS = 250;
 
 /**
- * The time limit for a loop that has stalled before is this value, or SLOWEST_FACTOR times the slowest step that
- * returned if that is longer.
+ * The shortened CPU time limit after which the watchdog ends a step that is in a loop already known to be endless. The
+ * limit is this value, or SLOWEST_FACTOR times the slowest step that returned if that is longer.
  */
 const KNOWN_LOOP_LIMIT_MS = 30;
 const SLOWEST_FACTOR = 10;
 /**
- * How long the watchdog inspects every tick to locate the endless loop. `SEARCH_MS` applies after the full time limit
- * is reached, and `SHORT_SEARCH_MS` in the other cases.
+ * The CPU time for which the watchdog inspects every function call and loop iteration, to locate the endless loop in a
+ * step that has reached its full time limit. `SHORT_SEARCH_MS` applies instead if the heap has grown too much, or if
+ * the watchdog looks for a known endless loop.
  */
 const SEARCH_MS = 300;
 const SHORT_SEARCH_MS = 20;
@@ -48,7 +55,10 @@ export interface Stall<Site> {
 
 /** The watchdog's measurements of one program in this thread, kept across runs. */
 interface History {
-  /** The tick numbers of the loops that have hit the time limit before. */
+  /**
+   * The loops that have hit a step's time limit before, each identified by the number that the instrumentation passes
+   * to `$$tick` in its body.
+   */
   readonly endless: Set<number>;
   /** The CPU time of the slowest boot, and of the slowest other step, that returned. */
   readonly slowestMs: { boot: number; step: number };
@@ -62,7 +72,10 @@ interface Search<Site> {
   readonly isForKnown: boolean;
   readonly untilMs: number;
   readonly clockReads: number;
-  /** The stack at the first call of each tick. */
+  /**
+   * The call stack at the first execution of each function or loop during the search for the endless loop. The key is
+   * the number that the instrumentation gave that function or loop.
+   */
   readonly stacks: Map<number, readonly Site[]>;
 }
 
@@ -126,11 +139,12 @@ export class Watchdog<Site> {
   }
 
   /**
-   * Checks whether the current step has run for too long.
+   * Checks whether the current step has run for too long. The instrumented program calls this from its functions and
+   * loops.
    *
    * @param tick the number of the calling function or loop
    * @param clockReads the number of times that the program has read the clock since it started
-   * @returns the number of ticks until the next poll, or 0 if the step has to end
+   * @returns the number of function calls and loop iterations until the next check, or 0 if the step has to end
    */
   poll(tick: number, clockReads: number): number {
     if (this.stall !== null) return 0;
@@ -186,8 +200,9 @@ export class Watchdog<Site> {
 type TickStack = readonly [tick: number, stack: readonly unknown[]];
 
 /**
- * Returns whether the first tick is further out in the call stack or loop nesting than the second. The outermost tick
- * is reported, because it does not depend on when the limit was reached.
+ * Compares two functions or loops of a stalled step, each given by its instrumentation number (tick) and call stack.
+ * Returns whether the first is further out in the call stack or loop nesting. The watchdog reports the outermost one,
+ * because that does not depend on when the time limit was reached.
  */
 function isOuter([tick, stack]: TickStack, [otherTick, otherStack]: TickStack): boolean {
   // The scheduler of Go has no stack of the program.

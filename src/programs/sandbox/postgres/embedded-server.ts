@@ -34,7 +34,10 @@ import {
   withoutTimeoutPrefix,
 } from "./timeouts.ts";
 
-/** The `$resident` of the simulated process that serves Postgres with PGlite. */
+/**
+ * The object that the simulated Postgres process receives from outside its sandbox, as the global `$resident`, when it
+ * uses PGlite. It holds the PGlite engine, which stays alive between runs.
+ */
 export interface EmbeddedResident {
   readonly engine: NonNullable<typeof Engine>;
   /**
@@ -72,9 +75,15 @@ class EmbeddedServer {
   readonly #probe: string | null;
   readonly #observers: Observers;
   readonly #owner: EngineHost;
-  /** Whether something was written since the last probe. */
+  /**
+   * Whether something was written since the last execution of the probe query, whose rows the properties see. If not,
+   * that query need not run again.
+   */
   #hasChanged = true;
-  /** The connection that is in a transaction, or in the middle of a request. */
+  /**
+   * The connection that currently holds PGlite's only session, because it is in a transaction or in the middle of a
+   * request. Null if the session is free.
+   */
   #holder: Connection | null = null;
   /** Whether the connection that holds the session has an open transaction, or is in `pg_sleep`. */
   #isInTransaction = false;

@@ -47,8 +47,9 @@ export function findPglite(): string | null {
 }
 
 /**
- * Returns the resident that runs PGlite with a schema. Builds the schema's template database, unless an earlier command
- * has cached it. Throws if the schema has an error.
+ * Returns a function that gives each simulated Postgres process a PGlite engine with this schema. The engine stays
+ * alive between runs. Builds the schema's template database, unless an earlier command has cached it. Throws if the
+ * schema has an error.
  *
  * @param calendarMs the wall-clock time at which the schema's statements run
  */

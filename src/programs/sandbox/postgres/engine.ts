@@ -6,7 +6,7 @@ import process from "node:process";
 import { PGlite } from "@electric-sql/pglite";
 import { DataFiles, type FileSystem, type WalSink } from "./files.ts";
 
-/** Declared here because Node's type definitions do not include WebAssembly. */
+/** The type of the global `WebAssembly` object, declared here because Node's type definitions do not include it. */
 declare const WebAssembly: { readonly Module: new (bytes: Uint8Array) => object };
 
 /** The services that a simulated process provides to its PGlite engine. */

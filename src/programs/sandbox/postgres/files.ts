@@ -39,7 +39,10 @@ interface StreamOperations {
   fsync?(stream: Stream): number;
 }
 
-/** Where the write-ahead log goes. */
+/**
+ * The receiver of PGlite's writes to its write-ahead log. It stores them as journal entries on the simulated disk, so
+ * that the log can be rebuilt after a crash.
+ */
 export interface WalSink {
   append(entry: Uint8Array): void;
   sync(): void;
@@ -87,7 +90,10 @@ export class DataFiles {
     };
   }
 
-  /** Adds the files of a template: see `template.mjs`. */
+  /**
+   * Unpacks a template into the in-memory file system. A template is an archive of the files of a new database cluster
+   * with the user's schema: see `template.mjs`.
+   */
   unpack(template: Uint8Array): void {
     const length = new DataView(template.buffer, template.byteOffset).getUint32(0, true);
     const index = new TextDecoder().decode(template.subarray(4, 4 + length));

@@ -55,8 +55,8 @@ export function explainPostgresGap(host: string, name: string): string | null {
 }
 
 /**
- * Explains why a completed run proves nothing if the probe query of a Postgres still fails at its end. Returns null if
- * the probe does not fail.
+ * Explains why a completed run proves nothing if the probe query of a Postgres service, whose rows the properties
+ * check, still fails at the end of the run. Returns null if that query does not fail.
  */
 export function explainProbeFailure(host: string, state: unknown): string | null {
   const failure = (state as { exports?: { postgresProbeError?: unknown } } | null)?.exports?.postgresProbeError;

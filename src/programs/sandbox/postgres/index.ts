@@ -19,7 +19,7 @@ export interface PostgresOptions extends Pick<Service, "mayFail"> {
   readonly schema?: string | URL | readonly (string | URL)[];
   /** A query that runs after each commit. Properties find its rows in `state.exports.rows`. */
   readonly probe?: string;
-  /** The earlier name of `probe`. */
+  /** The earlier name of the option `probe`: a query that runs after each commit, and whose rows the properties see. */
   readonly look?: string;
   /**
    * The database engine. `postgres` runs the installed Postgres, whose transactions can overlap. `pglite` runs one
@@ -29,7 +29,10 @@ export interface PostgresOptions extends Pick<Service, "mayFail"> {
   readonly engine?: "postgres" | "pglite";
 }
 
-/** Creates the service. The public `postgres` in src/entries/services.ts describes it. */
+/**
+ * Creates the Postgres service for a simulation, which runs on an installed Postgres or on PGlite. Throws if no engine
+ * is installed, or if the schema has an error. The public `postgres` in src/entries/services.ts describes its use.
+ */
 export function postgres({ schema, look, probe = look, mayFail = true, engine }: PostgresOptions = {}): Service {
   if (engine !== undefined && engine !== "postgres" && engine !== "pglite")
     throw new Error(`postgres: engine: expected "postgres" or "pglite", not ${printable(JSON.stringify(engine))}`);
@@ -41,7 +44,8 @@ export function postgres({ schema, look, probe = look, mayFail = true, engine }:
   const own = installed === null ? (engine ?? "pglite") : `postgres ${installed.major}`;
 
   /**
-   * Prepares the Postgres engine for a scenario, and returns it as a resident.
+   * Prepares the database engine that a scenario uses, PGlite or an installed Postgres. Returns it as a resident: a
+   * part of the service that lives outside the sandbox, and stays alive between runs.
    *
    * @param recorded the engine that the scenario names. A scenario without one dates from when PGlite was the only
    *   engine

@@ -94,9 +94,9 @@ function replacementOf(scope: Scope, tokens: readonly Token[], i: number): strin
 }
 
 /**
- * Returns whether the function `caller` takes a setting name that has to be rewritten. With an installed Postgres,
- * `set_config` needs no rewriting, because seatrial replaces it by a version that also handles names passed as
- * parameters.
+ * Returns whether the SQL function `caller` takes the name of a setting, so that a timeout's name in its argument has
+ * to be rewritten to the name under which seatrial stores it. With an installed Postgres, `set_config` needs no
+ * rewriting, because seatrial replaces it by a version that also handles names passed as parameters.
  */
 function namesSetting({ isNative }: Scope, caller: string): boolean {
   return caller === "current_setting" || (caller === "set_config" && !isNative);

@@ -7,7 +7,10 @@ export type SchemaSource = string | URL;
 
 export interface SchemaFile {
   readonly path: string;
-  /** The part of the file to run. Its line numbers match those of the file. */
+  /**
+   * The SQL to run: the file's text without its down migration, and without psql's `\restrict` and `\unrestrict`
+   * commands. Its line numbers match those of the file.
+   */
   readonly sql: string;
 }
 
@@ -20,7 +23,10 @@ const DOWN_PART = /^\s*--[\s-]*(down migration|migrate:down|\+goose down|\+migra
 /** Matches the psql commands `\restrict` and `\unrestrict`, which pg_dump writes. */
 const RESTRICTION = /^\\(un)?restrict \w+/gm;
 
-/** The files in the order in which they run. Throws if one is missing. */
+/**
+ * Reads the SQL files of a schema, given as files or folders of migrations, and returns them in the order in which they
+ * run. Throws if one is missing.
+ */
 export function readSchema(schema: SchemaSource | readonly SchemaSource[] = []): readonly SchemaFile[] {
   return [schema].flat().flatMap((source) => {
     if (typeof source !== "string" && !(source instanceof URL))

@@ -11,7 +11,10 @@ const { $resident: resident, $unsupported: unsupported } = globalThis as unknown
   readonly $unsupported: (name: string) => never;
 };
 
-/** The rows that the probe query finds. Properties see them. */
+/**
+ * The latest rows of the probe query, which the user supplies and which runs after each commit. Properties see them as
+ * `state.exports.rows`.
+ */
 export let rows: Rows = [];
 /**
  * The error of the probe query, if it fails. Failing is normal until a migration has created its tables, but the probe

@@ -24,7 +24,10 @@ export const TIMEOUT_NAMES = Object.keys(TIMEOUT_ERRORS) as readonly TimeoutName
  */
 export const TIMEOUT_PREFIX = "seatrial.";
 
-/** The values of the timeouts that are set, as they were written. */
+/**
+ * The values of the Postgres timeout settings that are set, such as `statement_timeout`, by name. Each value is the
+ * unparsed text, as it was written.
+ */
 export type Timeouts = Readonly<Partial<Record<TimeoutName, string>>>;
 
 export function isTimeoutName(name: string | undefined): name is TimeoutName {
@@ -78,7 +81,7 @@ export function timeoutsIn(answer: readonly Message[]): Timeouts {
 
 /**
  * Returns the settings in a startup message: its parameters, and those in `options`, such as `-c search_path=shop`. The
- * names of timeouts get `TIMEOUT_PREFIX`.
+ * names of timeouts get `TIMEOUT_PREFIX`, so that Postgres stores their values without enforcing them in real time.
  */
 export function settingsIn(parameters: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const words = (parameters.get("options") ?? "").match(/(?:\\.|[^\s\\])+/g) ?? [];
@@ -92,8 +95,9 @@ export function settingsIn(parameters: ReadonlyMap<string, string>): ReadonlyMap
 }
 
 /**
- * Removes `TIMEOUT_PREFIX` from the column name in a RowDescription. This is needed because a query such as `SHOW
- * statement_timeout` names its column after the rewritten setting.
+ * Restores the original name of a timeout setting in a RowDescription's column name. seatrial renames these settings
+ * with `TIMEOUT_PREFIX` so that Postgres does not enforce them, and a query such as `SHOW statement_timeout` names its
+ * column after the renamed setting.
  */
 export function withoutTimeoutPrefix(description: Message): Message {
   const { bytes } = description;

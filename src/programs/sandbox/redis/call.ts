@@ -11,7 +11,10 @@ export interface CommandCall {
   readonly now: number;
   /** Returns a random number in [0, 1). */
   random(): number;
-  /** Called with the minimum idle time that stream entries need before this command claims them. */
+  /**
+   * Reports the minimum idle time that a stream entry needs before this command claims it from another consumer. The
+   * simulator uses such durations to choose the length of faults.
+   */
   readonly onIdleTime?: (ms: number) => void;
 }
 
@@ -19,7 +22,7 @@ export interface CommandCall {
 export type Command = readonly [arity: number, run: (call: CommandCall) => Reply | BlockedCommand];
 export type Commands = Readonly<Record<string, Command>>;
 
-/** A command that replies OK unless it throws. */
+/** Wraps `run` as the implementation of a Redis command that replies OK unless `run` throws. */
 export function replyingOk(run: (call: CommandCall) => unknown): Command[1] {
   return (call) => {
     run(call);

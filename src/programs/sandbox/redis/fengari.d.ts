@@ -1,4 +1,7 @@
-/** fengari ships no type definitions. Its functions are those of Lua's C API. */
+/**
+ * Minimal type declarations for fengari, a Lua interpreter that ships no type definitions. Its functions are those of
+ * Lua's C API.
+ */
 declare module "fengari" {
   // biome-ignore lint/suspicious/noExplicitAny: a few hundred functions on a stack
   const fengari: any;

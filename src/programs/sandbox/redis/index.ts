@@ -11,7 +11,10 @@ export interface RedisOptions extends Pick<Service, "mayFail"> {
   readonly appendfsync?: "always" | "everysec";
 }
 
-/** Creates the service. The public `redis` in src/entries/services.ts describes it. */
+/**
+ * Creates the simulated Redis service for a simulation, which listens on port 6379. The public `redis` in
+ * src/entries/services.ts describes its use.
+ */
 export function redis({ appendfsync, mayFail = true }: RedisOptions = {}): Service {
   if (appendfsync !== undefined && !["always", "everysec"].includes(appendfsync))
     throw new Error(`redis(): appendfsync is "always" or "everysec", not ${JSON.stringify(appendfsync)}`);

@@ -156,7 +156,10 @@ function createState(): State {
 
 let shared: State | undefined;
 
-/** Calls `use` with the script's function on top of the stack. Returns its result, or the error of the compiler. */
+/**
+ * Compiles a Lua script, or takes it from the cache, and calls `use` with the compiled function on top of the Lua
+ * stack. Returns the result of `use`, or an error reply if the script does not compile.
+ */
 function withCompiled<T>({ text, sha }: Pick<Script, "text" | "sha">, use: (state: State) => T): T | ErrorReply {
   shared ??= createState();
   const state = shared;

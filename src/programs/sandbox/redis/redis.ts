@@ -46,11 +46,17 @@ export interface RedisHost {
   /** Persists a batch of commands that changed data. Called before the client gets its reply. */
   keep(work: CommandBatch): void;
   readonly lua: Lua | null;
-  /** The `appendfsync` setting, which says when `keep` syncs to disk. Undefined if `keep` persists nothing. */
+  /**
+   * The Redis setting `appendfsync`, which says when persisted commands are synced to disk: `always` or `everysec`.
+   * Undefined if nothing is persisted.
+   */
   readonly appendfsync?: string | undefined;
   /** Called when a client uses a command or option that a real Redis has and this one lacks. */
   reportGap?(name: string): void;
-  /** Called with a duration that clients rely on, such as the expiry of a lock. */
+  /**
+   * Reports a duration that clients rely on, such as the expiry of a lock, so that the simulator can generate faults
+   * that outlast it.
+   */
   reportDuration?(ms: number, what: string): void;
 }
 

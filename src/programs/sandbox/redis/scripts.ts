@@ -5,7 +5,10 @@ import type { Redis } from "./redis.ts";
 import { ErrorReply, OK, type Reply } from "./reply.ts";
 import type { ServerCommand } from "./serving.ts";
 
-/** Runs scripts: see `lua.ts`. */
+/**
+ * The interface of the Lua interpreter that runs the scripts which clients send to the simulated Redis. `lua.ts`
+ * implements it.
+ */
 export interface Lua {
   /**
    * Runs a script, and returns its reply.

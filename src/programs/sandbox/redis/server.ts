@@ -33,7 +33,10 @@ function keep(entry: Entry): void {
   }
 }
 
-/** The globals that the simulator adds to a process. */
+/**
+ * The global object, typed with the members that the simulator adds to a process: `$resident` provides the Lua engine,
+ * `$unsupported` reports an unsupported call, and `$duration` reports a duration such as an expiry.
+ */
 const simulator = globalThis as {
   readonly $resident?: { readonly engine: Lua };
   $unsupported?(name: string): never;

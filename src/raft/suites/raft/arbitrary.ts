@@ -70,8 +70,8 @@ const systemSpec: Arbitrary<RaftSystemSpec> = fc
   });
 
 /**
- * The notes at which a member is in the middle of a transition. Requests wait for these notes so that they arrive at
- * such a moment.
+ * The names of the observations (notes) that a Raft member emits in the middle of a transition, such as an election.
+ * Some generated requests wait for one of these notes, so that they arrive at such a moment.
  */
 const MOMENTS = [
   "election/started",

@@ -19,7 +19,10 @@ export interface EnabledOperations {
   readonly transfers: boolean;
 }
 
-/** A random episode at a random time of the chaos. */
+/**
+ * Generates a random episode for the Raft suite, at a random time of the fault phase. An episode is a group of faults
+ * and operations that are timed to provoke one situation, such as an isolated leader.
+ */
 export function raftEpisodeArbitrary(
   base: Omit<EpisodeContext<RaftOperation>, "asking"> & { readonly voters: readonly string[] },
   enabled: EnabledOperations,

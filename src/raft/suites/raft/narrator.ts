@@ -44,7 +44,10 @@ export class RaftNarrator implements Narrator<RaftSuiteTypes> {
   }
 }
 
-/** The facts that a client learns from a response. */
+/**
+ * Returns the phrases, such as `index 5`, that a Raft response establishes for its client. If the explanation of a
+ * violation mentions such a phrase, the report includes the response's trace line.
+ */
 function factsOf(response: RaftResponse): readonly string[] {
   if (response.kind === "read") return [`lines of index ${response.appliedIndex}`];
   return response.kind === "committed" || response.kind === "superseded" ? [`index ${response.index}`] : [];

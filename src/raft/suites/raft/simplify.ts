@@ -28,8 +28,9 @@ function* fewerMembers(system: RaftSystemSpec): Iterable<RaftSystemSpec> {
 }
 
 /**
- * The scenario on another cluster. Members keep their number within their group. Operations and faults that name a
- * missing member are left out.
+ * Returns a copy of the scenario that runs on the cluster `system`, for shrinking. Members are renamed so that each
+ * keeps its position among the voters, learners or spares. Operations and faults that name a missing member are left
+ * out.
  */
 function withSystem(scenario: RaftScenario, system: RaftSystemSpec): RaftScenario {
   const before = memberIdsOf(scenario.system);

@@ -16,7 +16,10 @@ import { memberIdsOf, type RaftOperation, type RaftScenario, RaftScenarioSchema 
 import { simplerSystems } from "./simplify.ts";
 import { canElectLeader, disruptiveServer, type RaftSuiteTypes, raftSystem } from "./system.ts";
 
-/** The number of polls between two probe proposals after the faults have been healed. */
+/**
+ * After the faults have been healed, the simulator polls the cluster until it has recovered. On one in this many polls,
+ * the suite proposes an entry to test that the cluster makes progress.
+ */
 const PROBE_POLLS = 5;
 
 /** Raft alone, with every fault of the simulator. */

@@ -25,12 +25,15 @@ import {
 } from "../../etcd/raft-members.ts";
 import { memberIdsOf, type RaftScenario } from "./scenario.ts";
 
-/** A Raft member whose application is a chain of hashes over the applied commands. */
+/**
+ * The state, message and request types of the Raft suite's members. Each member's replicated application is a chain of
+ * hashes over the applied commands.
+ */
 export type RaftSuiteTypes = RaftTypes<ChainState>;
 
 const machine = raft(chain);
 
-/** The members of a scenario. Each has a host of its own. */
+/** Builds the system to simulate for a Raft scenario: one process for each member, each on a host of its own. */
 export function raftSystem(scenario: RaftScenario): System<RaftSuiteTypes> {
   const { voters, learners, spares } = scenario.system;
   const ids = memberIdsOf(scenario.system);
@@ -62,7 +65,10 @@ function configOf({ system }: RaftScenario, id: string, initialConfiguration: Co
   return Object.assign(raftConfigOf(system.config, id, initialConfiguration), system.overrides[id]);
 }
 
-/** Returns the digest of the chain's state, which is simply its hash, because that covers the whole state. */
+/**
+ * Returns the digest of the Raft suite's replicated application, a chain of hashes over the applied commands. The
+ * digest is simply the latest hash, because that covers the whole state.
+ */
 function digestChain({ hash }: ChainState): number {
   return hash;
 }

@@ -3,7 +3,11 @@ import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { Operation } from "../../../engine/harness/scenario.ts";
 import type { Fault, FaultPointSpec } from "../../../engine/simulator/faults.ts";
 
-/** Creates the operations that episodes need. A field is null if the run does not use that kind of operation. */
+/**
+ * Functions that create one suite's writes, reads and other operations, so that the Raft-based suites can share their
+ * generators of episodes (timed groups of faults and operations). A field is null if the run does not use that kind of
+ * operation.
+ */
 export interface OperationFactory<Op extends Operation> {
   /** Several writes at once. */
   write(atMs: number, to: string, count: number): Op;
@@ -13,7 +17,10 @@ export interface OperationFactory<Op extends Operation> {
   readonly demote: ((atMs: number, target: string, joint: boolean) => Op) | null;
 }
 
-/** The parameters of episodes. */
+/**
+ * The information about a run that is needed to generate an episode, a timed group of faults and operations: the
+ * members, the length of the fault phase, the election timeout, and functions that create operations.
+ */
 export interface EpisodeContext<Op extends Operation> {
   readonly members: readonly string[];
   readonly chaosMs: number;
@@ -21,7 +28,10 @@ export interface EpisodeContext<Op extends Operation> {
   readonly asking: OperationFactory<Op>;
 }
 
-/** All kinds of episode that work for any Raft cluster, and for which the run has the operations. */
+/**
+ * Returns generators for the episodes (timed groups of faults and operations) that work for any Raft cluster. Episodes
+ * that need a kind of operation which the run does not use are left out.
+ */
 export function raftEpisodes<Op extends Operation>(context: EpisodeContext<Op>): Arbitrary<Episode<Op>>[] {
   const kinds = [
     isolatedLeader(context),

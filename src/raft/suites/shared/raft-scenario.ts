@@ -6,7 +6,10 @@ import type { Operation } from "../../../engine/harness/scenario.ts";
 import type { Profile } from "../../../engine/harness/suite.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 
-/** The choices of one run that its operations, faults and episodes depend on. */
+/**
+ * The random choices that are made once per run, before its operations and faults are generated (swarm testing): the
+ * enabled kinds of fault, the length of the fault phase, the system, and the maximum clock drift.
+ */
 export interface RaftSwarm<System> {
   readonly faults: readonly Fault["kind"][];
   readonly chaosMs: number;
@@ -47,8 +50,8 @@ export function operationTime(chaosMs: number, electionTimeoutMs: number): Arbit
 }
 
 /**
- * Makes one operation in five wait until a member emits one of these notes. If such an operation is addressed to a
- * member, it goes to the member that emitted the note.
+ * Makes one generated operation in five wait until a member emits one of the named observations (notes), such as
+ * `election/won`. If such an operation is addressed to a member, it goes to the member that emitted the note.
  */
 export function sometimesAt<Op extends Operation>(notes: readonly string[], operation: Arbitrary<Op>): Arbitrary<Op> {
   const note = fc.noBias(

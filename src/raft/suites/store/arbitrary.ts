@@ -36,12 +36,15 @@ interface Swarm extends RaftSwarm<StoreSystemSpec> {
   readonly keys: number;
 }
 
-/** The time that leases and locks need to be granted, renewed and to expire. */
+/**
+ * The length below which the store suite does not shorten the fault phase of a cluster with fast heartbeats. Leases and
+ * locks need this time to be granted, to be renewed and to expire.
+ */
 const LEASES_MS = 6000;
 
 /**
- * The notes at which a member is in the middle of a transition. Calls wait for these notes so that they arrive at such
- * a moment.
+ * The names of the observations (notes) that a store member emits in the middle of a transition, such as an election or
+ * a lease's expiry. Some generated calls wait for one of these notes, so that they arrive at such a moment.
  */
 const MOMENTS = [
   "election/won",
@@ -102,7 +105,10 @@ const clientConfig = fc.record({
 /** How fast a watcher that is behind catches up: the revisions of a batch, and the milliseconds between batches. */
 const watchSyncRate = fc.constantFrom<[number, number][]>([1, 10], [2, 20], [3, 50], [10, 20], [10, 100]);
 
-/** An estimate of the highest number of revisions that a typical run creates. */
+/**
+ * An estimate of the highest number of revisions that a typical run creates. It is used to make the clients' watch
+ * timeout long enough for a watcher to catch up on all revisions.
+ */
 const REVISIONS = 400;
 
 /**
@@ -192,7 +198,10 @@ function withClients(fault: Fault, clients: readonly string[]): Fault {
   return { ...fault, side: [...fault.side, ...clients.filter((_, i) => hashPair(fault.atMs, 12 + i) % 2 === 0)] };
 }
 
-/** Points in the work of a member or a client at which a fault interrupts something. */
+/**
+ * The moments at which a generated fault may be triggered to interrupt the work of a store member or client. Each is an
+ * action of the process, such as a backend commit or the sending of an answer.
+ */
 export const STORE_POINTS: readonly EffectPoint[] = [
   { effect: "persist", detail: "backend" },
   { effect: "send", detail: "forward" },

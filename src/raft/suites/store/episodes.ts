@@ -14,7 +14,10 @@ import {
 } from "./episodes/leases.ts";
 import { laggingWatch, slowWatcher } from "./episodes/watches.ts";
 
-/** The kinds of episode. `raft` stands for all those that the suites on Raft share. */
+/**
+ * The generators of the store suite's episodes (timed groups of faults and operations), by kind. The kind `raft` stands
+ * for the episodes that all Raft-based suites share.
+ */
 const KINDS = {
   raft: (context: StoreEpisodeContext) => fc.oneof(...raftEpisodes(context)),
   transferAway: (context: StoreEpisodeContext) => leadershipTransfer(context, context.asking.transfer!),
@@ -41,14 +44,17 @@ const KINDS = {
 export type EpisodeKind = keyof typeof KINDS;
 
 /**
- * The relative frequency of each kind of episode; the default is 1. `raft` and `contention` weigh more because each
- * stands for several kinds.
+ * The relative frequency with which the store suite generates each kind of episode (a timed group of faults and
+ * operations). The default is 1. `raft` and `contention` weigh more because each stands for several kinds.
  */
 const WEIGHTS: Partial<Record<EpisodeKind, number>> = { raft: 5, contention: 3 };
 
 export const EPISODE_KINDS = Object.keys(KINDS) as readonly EpisodeKind[];
 
-/** An episode of one of these kinds, at a random time of the chaos. */
+/**
+ * Generates an episode, a timed group of faults and operations, of one of the given kinds. It starts at a random time
+ * of the fault phase.
+ */
 export function storeEpisodeArbitrary(
   kinds: readonly EpisodeKind[],
   context: StoreEpisodeContext,

@@ -52,7 +52,10 @@ export class StoreNarrator implements Narrator<StoreWorldTypes> {
     }
   }
 
-  /** Lines about an input. */
+  /**
+   * Returns the lines of the human-readable trace for a request or message that a process receives. Messages that
+   * already got a line when they were sent get none.
+   */
   #inputLines(id: string, input: Input<StoreWorldTypes>, atUs: number): NarratedLine[] {
     if (input.kind === "request") {
       const text = `${input.id}: ${workText(input.body)}`;
@@ -97,7 +100,10 @@ export class StoreNarrator implements Narrator<StoreWorldTypes> {
   }
 }
 
-/** Describes a member's backend: an index of the log, and the content at that index. */
+/**
+ * Returns the trace text for the on-disk database (backend) of a store member. The text gives the backend's revision,
+ * or points out that its recorded applied index does not match its content.
+ */
 function backendText(verb: string, { consistentIndex, content }: NonNullable<StoreDurable["backend"]>): MessageText {
   const { revision, consistentIndex: contentIndex } = content;
   const about = [`revision ${revision}`, `index ${consistentIndex}`];
@@ -107,7 +113,10 @@ function backendText(verb: string, { consistentIndex, content }: NonNullable<Sto
   return { what, weight: WEIGHT.change, about };
 }
 
-/** A line about the backend that a member will start with. */
+/**
+ * Returns the trace line that describes the on-disk database (backend) with which a store member will start. Returns no
+ * line if the member has none.
+ */
 function backendOnDisk(id: string, { backend }: StoreDurable): NarratedLine[] {
   return backend === null ? [] : [{ who: id, ...backendText("has on its disk a backend", backend) }];
 }

@@ -29,7 +29,7 @@ const LOCKS = ["lock/a", "lock/a", "lock/b"] as const;
 /** The lease ids that operations choose from. There are few, so that clients often use the same lease. */
 const LEASES = [1, 2, 3] as const;
 
-/** A random operation at a random time of the chaos. */
+/** Generates a random store operation, either a put or one of the given kinds, at a random time of the fault phase. */
 export function storeOperation(
   kinds: readonly OperationKind[],
   scope: WorkloadScope,
@@ -170,8 +170,8 @@ function operationsOf(
 }
 
 /**
- * Generates a list of up to `maxLength` items, or occasionally one whose length is just within or just beyond the
- * smallest `txnOpsMax`.
+ * Generates a list of up to `maxLength` items for a transaction. Occasionally the list is instead just within or just
+ * beyond the smallest generated limit on a transaction's operations (`txnOpsMax`).
  */
 function mostlyShort<T>(item: Arbitrary<T>, maxLength: number): Arbitrary<T[]> {
   return fc.noBias(

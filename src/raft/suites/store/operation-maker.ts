@@ -16,9 +16,9 @@ export interface WorkloadScope {
 /** The value of every write until {@link withUniqueValues} replaces it with a unique one. */
 export const PLACEHOLDER_VALUE = "v";
 
-/** The accounts between which transfers move money. */
+/** The store keys that hold the balances of the bank workload, whose transfers move money between these accounts. */
 export const ACCOUNTS = ["account/1", "account/2", "account/3"] as const;
-/** The first balance of each account. */
+/** The initial balance of each account in the bank workload, whose transfers move money between store keys. */
 const BALANCE = 100;
 
 /** Identifies a session of a client. */
@@ -76,7 +76,10 @@ export class OperationMaker {
     return hashPair(atMs, 10) % 2 === 0 ? puts : [...puts, this.remove(atMs + count - 1)];
   }
 
-  /** Deletes the key that a put at the same time would write. */
+  /**
+   * Creates a delete operation at time `atMs`. Generated operations derive their key from their time, so it deletes the
+   * key that a put at the same time would write.
+   */
   remove(atMs: number): StoreOperation {
     const range = { key: this.key(atMs), prefix: false, rangeEnd: "" };
     return { kind: "delete", atMs, ...this.place(atMs), ...range, prevKv: true };

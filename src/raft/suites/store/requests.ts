@@ -91,16 +91,19 @@ function resolveProcess(world: World<StoreWorldTypes>, name: string, self: strin
   return name === "self" ? self : (world.resolve(name)?.id ?? null);
 }
 
-/** The parameters of a request that do not come from its operation. */
+/**
+ * The values, apart from the workload operation itself, that are needed to build a store client's request: its
+ * repetition number, the latest revision that the client has seen, and the member to ask.
+ */
 interface RequestContext {
-  /** The number of the request among those of the operation. */
+  /** The position of this request among the repetitions of its workload operation, counting from 0. */
   readonly number: number;
   readonly seen: Revision;
   /** The member that the client must ask; null: any. */
   readonly endpoint: string | null;
 }
 
-/** The request that an operation makes to a client. */
+/** Converts an operation of the scenario's workload into the request that tells a simulated store client what to do. */
 export function clientRequest(operation: ClientOperation, context: RequestContext): ClientRequest {
   const { session } = operation;
   const { number, seen } = context;

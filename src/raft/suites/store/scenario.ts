@@ -108,7 +108,10 @@ const CompareSchema = Schema.Struct({
   key: Schema.String,
   target: withDefault(Schema.Literals(["version", "create", "mod", "value", "lease"]), "value"),
   result: withDefault(Schema.Literals(["equal", "notEqual", "greater", "less"]), "equal"),
-  /** A text if the target is the value, else a number. */
+  /**
+   * The value that a transaction's comparison tests against: a string if it compares the key's value, and otherwise a
+   * number, such as a revision.
+   */
   operand: Schema.Union([Schema.String, Schema.Int]),
 });
 

@@ -16,7 +16,10 @@ import { simplerOperations, simplerScenarios } from "./simplify.ts";
 import { membersOf, storeSystem } from "./system.ts";
 import { findScenarioError } from "./validation.ts";
 
-/** The number of polls between two rounds of client probes after the faults have been healed. */
+/**
+ * After the faults have been healed, the simulator polls the store until it has recovered. On one in this many polls,
+ * the clients send puts and a read to test that the store makes progress.
+ */
 const PROBE_POLLS = 10;
 
 /** A replicated store and its clients, with every fault of the simulator. */

@@ -21,7 +21,10 @@ export const CLIENT_ROLE_NAMES = ["holder"] as const;
 const member = storeMember(raftRules, COMMANDS) as unknown as Machine<StoreWorldTypes>;
 const client = storeClient as unknown as Machine<StoreWorldTypes>;
 
-/** The members of a scenario and then its clients. Each has a host of its own. */
+/**
+ * Builds the system to simulate for a store scenario: the processes of the members, followed by those of the clients,
+ * each on a host of its own.
+ */
 export function storeSystem(scenario: StoreScenario): System<StoreWorldTypes> {
   const { system } = scenario;
   const members = memberIdsOf(system);
@@ -96,7 +99,10 @@ function clientConfig({ system }: StoreScenario, id: string, endpoints: readonly
   };
 }
 
-/** The members of a world, as members of Raft. */
+/**
+ * Returns the store members among the simulated processes, without the clients, in the form that the helpers for Raft
+ * members take.
+ */
 export function membersOf(processes: readonly ProcessView<StoreWorldTypes>[]): RaftMember[] {
   return processes
     .filter(({ id }) => !isClientId(id))

@@ -8,7 +8,8 @@ import { fileURLToPath } from "node:url";
 import { cacheDirectory, lastingCacheDirectory, privateDirectory } from "../../../os/private-directory.mjs";
 
 /**
- * The cache of a checkout: in its node_modules or, if that is read-only or unsafe, in the user's cache.
+ * Returns the cache directory that seatrial uses when it runs from a source checkout. It is in the checkout's
+ * node_modules or, if that is read-only or unsafe, in the user's cache.
  *
  * @throws NoCacheError
  */
@@ -21,9 +22,9 @@ export function checkoutCache() {
 }
 
 /**
- * tsx runs the code in `tsx-UID` in the temporary directory without checking who wrote it, and fails if it cannot create
- * that folder. This turns its cache off unless the folder is private. The thread of the hooks copies the environment
- * when it starts, so call this before any hooks are registered.
+ * Turns off the cache of tsx unless its folder, `tsx-UID` in the temporary directory, is private. tsx runs the code in
+ * that folder without checking who wrote it, and fails if it cannot create the folder. The thread of the module hooks
+ * copies the environment when it starts, so call this before any hooks are registered.
  */
 export function guardTsxCache() {
   const uid = process.geteuid?.();

@@ -6,7 +6,10 @@ import { pathToFileURL } from "node:url";
 import { checkoutCache } from "./cache.mjs";
 
 const TOP = new URL("../../../../", import.meta.url);
-/** The folder of the generated modules in the cache of the checkout. */
+/**
+ * The folder, in the cache of a source checkout, for the generated compatibility modules that keep the import paths of
+ * earlier releases working.
+ */
 const GENERATED = "seatrial-released-paths";
 
 /**
@@ -35,8 +38,9 @@ export function renderReleasedModule(path, specifierOf, language) {
 }
 
 /**
- * Returns the modules that a released path imports for their side effects: the property lists, which declare the state
- * that its properties read (src/engine/checkers/state-format.ts), or the registration of the sandbox.
+ * Returns the modules that the compatibility module for an earlier release's import path has to import for their side
+ * effects. These are the property lists, which declare the state that its properties read
+ * (src/engine/checkers/state-format.ts), or the registration of the sandbox.
  *
  * @param {string} path
  */
@@ -49,8 +53,9 @@ function registrationsOf(path) {
 }
 
 /**
- * In a checkout, returns the URL from which a user's module imports a file of seatrial. This is a generated
- * compatibility module if the file's released exports have moved, or if it has properties.
+ * In a source checkout, returns the URL from which a user's module should import a file of seatrial. This is a
+ * generated compatibility module if exports that the file had in an earlier release have moved, or if the file has
+ * properties. Otherwise it is `url` itself.
  *
  * @param {string} url
  */

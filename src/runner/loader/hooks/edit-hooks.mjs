@@ -7,8 +7,8 @@ import { readFileSync } from "node:fs";
 /** For each file that was loaded without edits, the files that import it. */
 const importers = new Map();
 /**
- * For each edition number: the edited sources, the files to load again, and the edited files that have not been loaded
- * yet.
+ * The state of each edition, by its number. An edition is a copy of a suite that is loaded with edits in its models.
+ * The state holds the edited sources, the files to load again, and the edited files that have not been loaded yet.
  */
 const editions = new Map();
 

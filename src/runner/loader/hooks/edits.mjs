@@ -8,9 +8,10 @@ let port;
 const waiting = [];
 
 /**
- * Registers the hooks, unless that was done before. Call this before any other hooks are registered: Node.js calls the
- * hooks that were registered first last, so that a compiler gets the edited source. Call it also before a user's
- * module is loaded, because the hooks have to see what such a module imports.
+ * Registers the module hooks that load models with edits, such as seeded bugs, unless that was done before. Call this
+ * before any other hooks are registered: Node.js calls the hooks that were registered first last, so that a compiler
+ * gets the edited source. Call it also before a user's module is loaded, because the hooks have to see what such a
+ * module imports.
  */
 export function acceptEdits() {
   if (port !== undefined) return port;
@@ -35,8 +36,8 @@ function ask(question) {
 }
 
 /**
- * Registers an edition. Afterwards, a module whose URL ends with `?edits=EDITION` is loaded with these sources (by URL)
- * instead of the files on disk.
+ * Registers a set of edited sources, called an edition, with the module hooks. Afterwards, a module whose URL ends with
+ * `?edits=EDITION` is loaded with these sources (by URL) instead of the files on disk.
  *
  * @type {(edition: string, sources: Readonly<Record<string, string>>) => Promise<void>}
  */
@@ -45,7 +46,8 @@ export async function prepareEdition(edition, sources) {
 }
 
 /**
- * Returns the edited files that none of the edition's modules has imported.
+ * Returns the files in a registered set of edited sources (an edition) that were never imported when the suite was
+ * loaded with that set. Their edits have no effect.
  *
  * @param {string} edition
  */

@@ -14,7 +14,10 @@ const OWN_TSCONFIG = fileURLToPath(new URL("../../../../tsconfig.json", import.m
 export const isCheckout = existsSync(OWN_TSCONFIG);
 
 const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
-/** Earlier versions of Node.js cannot run TypeScript, or print a warning when they do. */
+/**
+ * Whether this Node.js runs TypeScript by itself, without a warning. Versions before 22.18 and 24.3 cannot run
+ * TypeScript, or print a warning when they do.
+ */
 const stripsTypes =
   Boolean(/** @type {{ typescript?: unknown }} */ (process.features).typescript) &&
   (major > 24 || (major === 24 && minor >= 3) || (major === 22 && minor >= 18));
@@ -54,7 +57,10 @@ export function acceptOwnSources() {
   registerHooks("./source-hooks.mjs", { data: sourceCache() });
 }
 
-/** The folder for compiled sources. Without one, the checkout is compiled at each start. */
+/**
+ * Returns the cache folder for seatrial's compiled TypeScript sources, or null if none is available. Without one, the
+ * checkout is compiled at each start.
+ */
 function sourceCache() {
   try {
     return checkoutCache();

@@ -5,12 +5,16 @@ import { actorsText, countRowsUntil, secondsText, type View } from "./view.ts";
 
 const ROW = 24;
 /**
- * The height of a tall row. It is used for the story, which has few but long lines, and when there are many lanes,
- * which leave less width for the text.
+ * The height in pixels of a tall row in a run's sequence diagram. Tall rows are used for the story (the events that led
+ * to the violation), which has few but long lines. They are also used when there are many process lanes, which leave
+ * less width for the text.
  */
 const HIGH_ROW = 36;
 const LANES_FEW = 12;
-/** The normal width of a lane, its minimum width, and the total width that many lanes are shrunk to fit. */
+/**
+ * The normal width in pixels of one process's lane in the sequence diagram. When there are many lanes, they are
+ * narrowed to fit the total width `LANES`, but not below `LANE_MIN`.
+ */
 const LANE = 28;
 const LANE_MIN = 14;
 const LANES = 260;
@@ -111,7 +115,7 @@ export function Diagram({ view, recording, at, isStory, terms, onSelect }: Prope
 }
 
 const NAME_FONT_SIZE = 11;
-/** The distance between two slanted names. */
+/** The distance in pixels that is needed between two slanted process names in the header of the sequence diagram. */
 const NAME_SPACING = 13;
 
 /**

@@ -6,10 +6,10 @@ import type { Recording, Row } from "../recording.ts";
 
 export interface TabProperties {
   readonly recording: Recording;
-  /** The line that the reader has chosen; null if the run has no lines. */
+  /** The trace line that the reader has selected on the run's page, or null if the run has no lines. */
   readonly row: Row | null;
   readonly redact: RedactingReplacer;
-  /** Chooses the last line before a virtual time. */
+  /** Moves the reader's selection on the run's page to the last trace line before a virtual time. */
   readonly onMove: (us: Micros) => void;
 }
 

@@ -230,7 +230,10 @@ function App({ suite, data, extensions, probes, first }: AppProperties) {
   );
 }
 
-/** A hook that returns the `CodeFinder` for the page's sources, or null until they have been unpacked. */
+/**
+ * A hook that returns the object which finds the source code behind a run's events (`CodeFinder`). Returns null until
+ * the sources that are embedded in the page have been unpacked.
+ */
 function useFinder(suite: AnySuite | null, data: PageData, probes: Probes | null, scenario: Scenario) {
   const [sources, setSources] = useState<Sources | null>(null);
   useEffect(() => {

@@ -12,7 +12,10 @@ interface Properties {
 
 const SHOWN_MAX = 40;
 
-/** The verdict of the changed run, and its differences from the original. */
+/**
+ * Shows the result of running the scenario with the reader's edits: its verdict, and how its trace differs from that of
+ * the original run.
+ */
 export function WhatIfOutcome({ original, changed, onGoTo }: Properties) {
   const { verdict } = changed.recording.result;
   const first = useMemo(() => firstDifferingEvent(original.recording, changed.recording), [original, changed]);

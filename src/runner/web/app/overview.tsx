@@ -9,7 +9,7 @@ const HEIGHT = 40;
 /** The shortest time span to which the overview can be zoomed. */
 const SPAN_MIN_US = 1000;
 
-/** A part of a run. */
+/** An interval of virtual time within a run, such as the part to which the timeline is zoomed. */
 export interface TimeWindow {
   readonly fromUs: Micros;
   readonly toUs: Micros;

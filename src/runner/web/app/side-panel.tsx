@@ -42,7 +42,10 @@ const COMMON_TABS = [
   { id: "whatIf", title: "What if …" },
 ];
 
-/** Everything about the chosen event: the suite's own tabs, the processes, the code, and what would happen otherwise. */
+/**
+ * The side panel of a run's page, with tabs about the selected event: the suite's own tabs, the state of the processes,
+ * the code that ran, and a what-if editor for the scenario.
+ */
 export function SidePanel(properties: Properties) {
   const { suite, data, original, changed, recording, place, finder, link, onTab, onGoTo, onMove, onRun } = properties;
   const row = recording.rows[place] ?? null;

@@ -17,7 +17,10 @@ import { actorsText, secondsText } from "./view.ts";
 interface Properties {
   readonly suite: AnySuite;
   readonly shown: DisplayedRun;
-  /** The chosen event. */
+  /**
+   * The number of the event that the reader has selected. The runs whose violation rate is measured match the original
+   * up to this event, and are randomized after it.
+   */
   readonly event: number;
   /** Runs the scenario with its latest edits. Returns whether that replaces the run that is shown. */
   readonly onStart: () => boolean;
@@ -27,7 +30,10 @@ interface Properties {
 type Work = (known: readonly BranchTally[]) => void;
 
 const RUNS = 100;
-/** The number of runs for each candidate event while the page searches for the event that decides the violation. */
+/**
+ * The number of randomized reruns for each event that the page tests while it searches for the event that decides the
+ * violation. Each rerun matches the original run up to that event.
+ */
 const RUNS_PER_BRANCH = 10;
 
 /**
@@ -60,8 +66,8 @@ export function ViolationOdds({ suite, shown, event, onStart, onGoTo }: Properti
   }, [shown]);
 
   /**
-   * Runs a batch of variations that diverge after `afterEvent`. Each run gets its own turn of the event loop, so that
-   * the page stays responsive.
+   * Reruns the scenario `runs` times, each time identically up to `afterEvent` and with different random choices after
+   * it, and counts the violations. Each run gets its own turn of the event loop, so that the page stays responsive.
    */
   const runBranch = (
     afterEvent: number,
@@ -183,7 +189,10 @@ function DecidingEvent({ branches, shown: { recording }, onGoTo }: DecidingEvent
 }
 
 const [WIDTH, HEIGHT, EDGE] = [400, 124, 8];
-/** Room for the labels of the axes. */
+/**
+ * The margins in pixels, to the left of and below the chart of the violation rate, that leave room for the labels of
+ * its axes.
+ */
 const [LEFT, BELOW] = [44, 34];
 
 interface ChartProperties {

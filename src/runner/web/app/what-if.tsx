@@ -19,7 +19,7 @@ interface Properties {
   readonly original: DisplayedRun;
   /** The latest run of the edited scenario, or null if there is none yet. */
   readonly changed: DisplayedRun | null;
-  /** The chosen event. */
+  /** The number of the event that the reader has selected in the displayed run. */
   readonly event: number;
   readonly redact: RedactingReplacer;
   readonly yaml: YamlDialect | undefined;

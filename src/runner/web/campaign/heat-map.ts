@@ -30,7 +30,10 @@ interface HeatMap {
  * names.
  */
 const ROWS_MAX = 400;
-/** The components start unfolded if there are at most this many. */
+/**
+ * In the campaign page's heat map of rule hits, the rows of each component are shown expanded at first if there are at
+ * most this many components.
+ */
 const UNFOLDED_COMPONENTS_MAX = 2;
 const LEVELS = 5;
 

@@ -28,7 +28,10 @@ export interface Call {
   /** The line of the caller's statement that made the call. */
   readonly fromLine: number;
   times: number;
-  /** The statements that ran, by line. Each value is the number of probes executed before that statement last ran. */
+  /**
+   * The statements that ran in this call, by line. Each value is a logical time: the number of instrumentation points
+   * (probes) executed before that statement last ran.
+   */
   readonly lines: Map<number, number>;
   readonly calls: Call[];
 }
@@ -37,13 +40,16 @@ export interface Call {
 export interface CallTree {
   readonly roots: readonly Call[];
   /**
-   * The innermost call that had not returned when the probes ended, with its current statement. Null if all calls
-   * returned.
+   * The innermost call that had not returned when the recording of executed code ended, with its current statement.
+   * Null if all calls returned.
    */
   readonly open: Site | null;
 }
 
-/** A statement in a call. */
+/**
+ * A place in the code that ran: a function call in the recorded call tree, and the line of one of that function's
+ * statements.
+ */
 export interface Site {
   readonly call: Call;
   readonly line: number;

@@ -19,21 +19,24 @@ export interface StepCode {
 type AnyEffect = Effect<MachineTypes>;
 
 /**
- * The number of steps to search back for the step that produced an effect. While an fsync is pending, an effect may be
- * carried out many steps later.
+ * The maximum number of a process's earlier steps that are searched for the step that produced an effect, such as a
+ * sent message. While an fsync is pending, an effect may be carried out many steps later.
  */
 const STEPS_BACK_MAX = 200;
 
 /**
- * Finds the code behind a step, by running the step again with probes and locating its rules in the statements that
- * ran.
+ * Finds the source code behind a step of a process, for the page of a run. It runs the step again while recording the
+ * executed statements, and locates among them the rules (named decisions of the model) that the step took.
  */
 export class CodeFinder {
   readonly #sources: Sources;
   readonly #probes: Probes | null;
   readonly #processes: readonly ProcessSpec<MachineTypes>[];
   readonly #lines = new Map<string, readonly string[]>();
-  /** For the name of each rule note, its key in the table that defines it, and the folder of that table. */
+  /**
+   * An index for finding the statement that records a rule, a named decision of a model such as `vote/granted`. For
+   * each rule name, it holds the key of the rule in the table that defines it, and the folder of that table.
+   */
   readonly #notes = new Map<string, { readonly key: string; readonly folder: string }>();
 
   /**
@@ -89,7 +92,7 @@ export class CodeFinder {
   /**
    * Returns the statement of a property that reported a violation, or else the last statement of its condition.
    *
-   * @param probes the probes executed between the last trace entry and the violation
+   * @param probes the record of the functions and statements executed between the last trace entry and the violation
    */
   siteOfViolation(probes: Int32Array | null, definition: Location | undefined): Site | null {
     const { roots, open } = callTreeOf(probes ?? new Int32Array(), this.#sources.functions);

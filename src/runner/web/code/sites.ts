@@ -14,12 +14,15 @@ export interface RuleTaken {
   readonly site: Site | null;
 }
 
-/** A statement with its text. */
+/** A statement that ran in a step, together with its source lines, so that its text can be searched. */
 export interface TextSite extends Site {
   readonly lines: readonly string[];
 }
 
-/** A step that has run with probes. */
+/**
+ * A step of a process that has been run again with instrumentation (probes), together with the calls and statements
+ * that it executed and the effects that it produced.
+ */
 interface ProbedStep {
   readonly step: RecordedStep;
   readonly roots: readonly Call[];
@@ -29,8 +32,9 @@ interface ProbedStep {
 }
 
 /**
- * Chooses the statement to show for a row about a whole step: one in the function named after the row's verb, or else
- * the step's first rule or request.
+ * Chooses the source statement to show for a trace line (row) that is about a whole step of a process. Prefers a
+ * statement in the function named after the line's verb, such as `commit`. Otherwise takes the statement of the step's
+ * first rule (named decision) or API request.
  */
 export function siteOfStep(ran: ProbedStep, row: LineHint | null): Site | null {
   const isArrival = row !== null && row.sentEvent !== null;
@@ -44,8 +48,9 @@ export function siteOfStep(ran: ProbedStep, row: LineHint | null): Site | null {
 }
 
 /**
- * Chooses the statement to show for a row about an effect: the statement that produces the effect, or else the last
- * rule before it.
+ * Chooses the source statement to show for a trace line (row) that is about an effect, such as a sent message. That is
+ * the statement that produces the effect, or else the one that records the last rule (named decision of the model)
+ * before it.
  */
 export function siteOfEffect(ran: ProbedStep, effect: AnyEffect, what: string): Site | null {
   const at = ran.effects.findIndex((other) => deepEqual(other, effect));
@@ -143,7 +148,10 @@ function siteOfOperation({ roots }: ProbedStep, effect: AnyEffect, what: string)
   return call === null ? null : lastSiteOf(call);
 }
 
-/** A function that runs at most this many statements is treated as a dispatcher that only passes its input on. */
+/**
+ * When the page looks for the function that handled a step's input, a function that runs at most this many statements
+ * is treated as a dispatcher that only passes its input on.
+ */
 const DISPATCH_STATEMENTS_MAX = 5;
 
 /**
@@ -193,8 +201,8 @@ function folderOf({ call }: Pick<Site, "call">): string {
 }
 
 /**
- * Returns the number of probes executed before a statement last ran, as a measure of time. The site's line may be any
- * line of the statement.
+ * Returns a logical time for ordering the statements of a step: the number of instrumentation points (probes) executed
+ * before this statement last ran. The site's line may be any line of the statement.
  */
 function timeOf({ call, line }: Site): number {
   return call.lines.get(call.function.statements.findLast((first) => first <= line) ?? line) ?? 0;

@@ -12,7 +12,10 @@ export interface Location {
   readonly line: number;
 }
 
-/** A function that is instrumented with probes. */
+/**
+ * A function in the page's script that is instrumented to record its calls and the statements that it runs, with its
+ * location in the source.
+ */
 export interface SourceFunction extends Location {
   readonly name: string;
   readonly lastLine: number;
@@ -23,7 +26,10 @@ export interface SourceFunction extends Location {
 /** The code that a page can show. */
 export interface Sources {
   readonly files: readonly SourceFile[];
-  /** The instrumented functions. A probe identifies a function by its position in this list, counting from 1. */
+  /**
+   * The instrumented functions. The record of executed code identifies a function by its position in this list,
+   * counting from 1.
+   */
   readonly functions: readonly SourceFunction[];
 }
 
@@ -82,7 +88,10 @@ export function definitionAround(lines: readonly string[], line: number): readon
   return [withComment(lines, first), last];
 }
 
-/** The first line of the comment above a line, or the line itself. */
+/**
+ * Returns the number of the line at which the comment directly above `line` begins, or `line` itself if there is no
+ * such comment.
+ */
 export function withComment(lines: readonly string[], line: number): number {
   let first = line;
   while (first > 1 && /^\s*(\/\*|\*|\/\/)/.test(lines[first - 2]!)) first--;

@@ -9,8 +9,8 @@ export interface RecordedStep {
   readonly process: ProcessId;
   readonly atUs: Micros;
   /**
-   * How to find the code that ran. A step is pure, so its state and input are kept to run it again. For a boot, the
-   * probes themselves are kept.
+   * The data from which the page finds the code that ran in this step. A step is pure, so its state and input are kept
+   * to run it again. For a boot, the record of executed statements (probes) is kept instead.
    */
   readonly how:
     | { readonly kind: "step"; readonly before: unknown; readonly input: Input<MachineTypes> }
@@ -19,7 +19,7 @@ export interface RecordedStep {
   readonly sender: LineOrigin | null;
   /** The previous step of the same process, or null. */
   readonly previous: RecordedStep | null;
-  /** The names of the rules that the step took. */
+  /** The names of the rules that the step took. A rule is a named decision of a model, such as `vote/granted`. */
   readonly notes: string[];
 }
 
@@ -32,7 +32,10 @@ export interface LineOrigin {
   readonly request?: LineOrigin | undefined;
 }
 
-/** The fields of a row that determine which rule of its step is shown. */
+/**
+ * The fields of a trace line (row) that help to choose which of the statements and decisions in its step the page shows
+ * as the code behind that line.
+ */
 export interface LineHint {
   readonly what: string;
   /** The event in which the message was sent, if the row is about a message's arrival. Otherwise null. */
@@ -44,7 +47,10 @@ interface Request {
   readonly origin: LineOrigin;
 }
 
-/** The minimum number of recent requests that are remembered for each process. */
+/**
+ * The minimum number of recent requests that are remembered for each process, so that the trace line of a later write
+ * to the cluster can be linked to the step that requested it.
+ */
 const REQUESTS_MAX = 500;
 
 /** Observes a run, and records which step produced each of its rows. */
@@ -55,7 +61,10 @@ export class StepLog {
   readonly #requests = new Map<ProcessId, Request[]>();
   readonly #requestSteps = new Map<RequestId, LineOrigin>();
   #current: LineOrigin | null = null;
-  /** The probe count at the end of the last trace entry. */
+  /**
+   * The number of instrumentation points (probes) that had been executed at the end of the last trace entry. It marks
+   * where the record of the code that ran since then begins.
+   */
   #count: number;
 
   constructor(probes: Probes) {
@@ -63,7 +72,10 @@ export class StepLog {
     this.#count = probes.count;
   }
 
-  /** Returns the probes executed since the last trace entry, or null if the ring buffer no longer holds them all. */
+  /**
+   * Returns the record of the functions and statements (probes) executed since the last trace entry, or null if the
+   * ring buffer no longer holds them all.
+   */
   probes(): Int32Array | null {
     return probesSince(this.#probes, this.#count);
   }

@@ -28,7 +28,10 @@ const PATCHING = {
   ],
 };
 
-/** The result types allowed for each role of an expression. An empty list allows any type. */
+/**
+ * The CEL result types allowed for each use (role) of an admission expression, such as a condition, a message or a JSON
+ * patch. An empty list allows any type.
+ */
 const RESULTS: Readonly<Record<Role, readonly Type[]>> = {
   condition: [BOOL],
   message: [STRING],
@@ -191,7 +194,10 @@ function evaluator(scope: Scope, inputs: Inputs): ReturnType<Expressions["evalua
   };
 }
 
-/** Converts an expression's value to the result for its role. A message that is not usable becomes null. */
+/**
+ * Converts the CEL value of an admission expression to JSON, or to a type mismatch error. If the expression's role is a
+ * message, returns its text, or null if that is empty, too long or has several lines.
+ */
 function resultOf(value: Value, role: Role): Evaluated {
   if (role === "message") return { value: usableMessage(value) };
   try {

@@ -101,7 +101,7 @@ function ofStruct({ name, fields }: Struct): Type {
   });
 }
 
-/** The type of a kind, as its OpenAPI schema declares it. */
+/** Returns the CEL type of the objects of a Kubernetes kind, as the kind's OpenAPI schema declares it. */
 export function typeOfKind(fields: Fields): Type {
   if ("struct" in fields) return ofStruct(fields.struct);
   const declared = declare(asResource(fields.schema), fields.kind);

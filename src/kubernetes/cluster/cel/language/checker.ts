@@ -286,7 +286,10 @@ class Checker {
     return this.substitutions.resolve(type);
   }
 
-  /** The types of the variables of a loop. */
+  /**
+   * Type-checks the list or map over which a CEL macro such as `all` iterates, and returns the types of its `count`
+   * loop variables.
+   */
   #iterated(range: Expr, count: number): readonly Type[] {
     const type = this.substitutions.resolve(this.check(range));
     if (type.name === "list") return count === 1 ? type.params : [INT, ...type.params];

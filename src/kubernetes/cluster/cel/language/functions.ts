@@ -26,7 +26,10 @@ export interface Operand {
 
 /** The cost of a call, without that of its arguments. */
 export interface Cost {
-  /** The highest cost, and the size of the result if it is known. */
+  /**
+   * Estimates the worst-case cost of a CEL function call before evaluation, from the types and size bounds of its
+   * arguments. Also returns the size of the result if it is known.
+   */
   estimate(args: readonly Operand[]): { readonly cost: number; readonly size?: Size };
   actual(args: List, result: Value): number;
   /**
@@ -108,7 +111,10 @@ export function hasType(value: Value, { kind, name, params }: Type): boolean {
   return value instanceof MapValue ? name === "map" : typeNameOf(value) === name;
 }
 
-/** `size` × `factor`, rounded up. */
+/**
+ * Multiplies a size by a cost factor and rounds up, for CEL cost calculations. An unbounded size stays unbounded if the
+ * factor is at least 1.
+ */
 export function scaled(size: number, factor: number): number {
   return size >= UNBOUNDED && factor >= 1 ? UNBOUNDED : Math.ceil(size * factor);
 }

@@ -16,7 +16,10 @@ export interface Program {
   readonly kind: "program";
   readonly type: Type;
   uses(variable: string): boolean;
-  /** The highest cost of an evaluation, if the variables have this type and its limits. */
+  /**
+   * Returns the worst-case cost of evaluating this CEL expression, given the type of its variables with the size limits
+   * of their schema.
+   */
   estimate(root: Type): number;
   run(variable: (name: string) => Value | undefined): Result;
 }

@@ -1,7 +1,10 @@
 /** The types of CEL, and the rules for when one type is assignable to another (cel-go checker/types.go). */
 
 export interface Type {
-  /** `variable`: a parameter of a generic function. `struct`: a type with fields. `plain`: any other. */
+  /**
+   * The category of a CEL type: `variable` for a type parameter of a generic function, `struct` for a type with fields,
+   * and `plain` for any other.
+   */
   readonly kind: "plain" | "struct" | "variable";
   readonly name: string;
   readonly params: readonly Type[];

@@ -91,7 +91,10 @@ export class Opaque<T = unknown> {
   }
 }
 
-/** The value of an expression such as `int` or `type(1)`. */
+/**
+ * Returns the CEL value that represents the type with this name, which is the result of an expression such as `int` or
+ * `type(1)`.
+ */
 export function typeValue(name: string): Opaque {
   return new Opaque("type", null, name);
 }
@@ -199,7 +202,10 @@ export function fromJson(json: Json): Value {
   return typeof json === "object" && json !== null ? new JsonMap(json as JsonObject) : json;
 }
 
-/** For each unordered list, the function that returns the identity of an element. */
+/**
+ * For each CEL list whose order does not matter (a set, or a list with keys), the function that returns the identity of
+ * an element. `==` and `+` match elements by that identity.
+ */
 const IDENTITIES = new WeakMap<List, (element: Value) => string>();
 
 /** Marks a list as a set, or as a list with keys. That changes the meaning of `==` and `+` when it is on their left. */

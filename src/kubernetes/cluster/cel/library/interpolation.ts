@@ -33,7 +33,10 @@ function hex(value: Value): string {
   return [...bytesOf(value)].map((byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
-/** A number in the notation of American English, as cel-go prints it. */
+/**
+ * Returns the formatter for a floating-point clause of CEL's `format` function. It handles NaN and infinity as cel-go
+ * prints them in American English, and passes finite numbers to `text`.
+ */
 function decimal(text: (value: number, precision: number) => string): Clause["format"] {
   return (given, precision) => {
     if (typeof given === "string" && !["NaN", "Infinity", "-Infinity"].includes(given))

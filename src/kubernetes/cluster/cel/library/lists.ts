@@ -87,7 +87,11 @@ function afford(cost: number): void {
   if (cost > CALL_COST_MAX) throw new CostLimitError();
 }
 
-/** The cost of a function that creates a list. `work` returns a size, and the cost per unit of that size. */
+/**
+ * Builds the CEL cost of a function that creates a list. For the estimate, `work` returns the size of the result and
+ * the cost per unit of that size. `actual` gives the cost at run time. Both are added to a fixed cost for the call and
+ * the new list.
+ */
 function allocating(
   work: (args: readonly Operand[]) => readonly [Size, number],
   actual: (args: List, result: Value) => number,

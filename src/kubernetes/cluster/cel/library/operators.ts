@@ -32,7 +32,10 @@ export const interpreted = (signature: string): Overload => overload(signature, 
 
 const COMPARING = ofOverload(bySizes((one, other) => reading(Math.min(one, other))));
 
-/** The types of Kubernetes' libraries whose `==` has a fixed estimate. */
+/**
+ * The estimated CEL cost of `==` for each type of Kubernetes' libraries, such as IP addresses and quantities, for which
+ * that cost does not depend on size.
+ */
 const EQUALITY_COSTS: ReadonlyMap<string, number> = new Map([
   ["net.IP", 1],
   ["net.CIDR", 1],

@@ -11,7 +11,10 @@ interface Version {
 const TYPE = "kubernetes.Semver";
 const NUMBER = /^(?:0|[1-9]\d*)$/;
 
-/** Drops a `v` and leading zeros, and adds missing numbers. */
+/**
+ * Normalizes a semantic version: drops a leading `v` and leading zeros, and fills in a missing minor or patch number
+ * with 0.
+ */
 function normalized(text: string): string {
   const [, major, minor, patch] = /^v?([^.]*)(?:\.([^.]*)(?:\.(.*))?)?$/s.exec(text)!;
   return [major!, minor ?? "0", patch ?? "0"].map((part) => part.replace(/^0+(?=\d)/, "")).join(".");

@@ -16,7 +16,7 @@ export interface CompiledRule {
 }
 
 interface CompiledRules {
-  /** The type of `self`. */
+  /** The CEL type of `self`, the variable through which the schema's validation rules see the value that they check. */
   readonly type: Declared;
   readonly rules: readonly CompiledRule[];
 }

@@ -73,7 +73,10 @@ function predecessors(schema: Schema, old: Json | undefined): (item: Json) => Js
   return (item) => items.get(keyOf(item));
 }
 
-/** Equality in which the order of a list with keys does not count (apiserver cel/common/equality.go). */
+/**
+ * Whether an update leaves a value of a custom resource unchanged. The order of a list with keys (list type `map`) does
+ * not count (apiserver cel/common/equality.go).
+ */
 function isSame(schema: Schema | undefined, value: Json, old: Json | undefined): boolean {
   // Upstream finds no counterpart for a field without a schema, such as `metadata.name`, so its object counts as changed.
   if (schema === undefined || old === undefined) return false;
@@ -88,7 +91,10 @@ function isSame(schema: Schema | undefined, value: Json, old: Json | undefined):
   return value.length === old.length && value.every((item) => isSame(schema.items, item, before(item)));
 }
 
-/** A value with its place in the object. */
+/**
+ * A value within a custom resource that is being validated by CEL rules, with its schema, its field path, and its old
+ * value in an update.
+ */
 interface Place {
   readonly schema: Schema;
   readonly value: Json;
@@ -137,7 +143,10 @@ class Validation {
       }
   }
 
-  /** Runs the rules of one value. `seen` is the value's schema as the rules see it. */
+  /**
+   * Evaluates the CEL validation rules for one value of a custom resource, and records their failures. `seen` is the
+   * value's schema as the rules see it, which for a resource includes `kind`, `apiVersion` and the name.
+   */
   #check(place: Place, seen: Schema): void {
     const compiled = compiledRulesOf(seen);
     if (compiled === null) {

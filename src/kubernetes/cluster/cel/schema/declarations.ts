@@ -47,7 +47,10 @@ export function asResource(schema: Schema): Schema {
   return resource;
 }
 
-/** The schema as rules see it. */
+/**
+ * Returns a schema as CEL validation rules see it. For an embedded resource, this adds `kind`, `apiVersion`,
+ * `metadata.name` and `metadata.generateName`. Other schemas are unchanged.
+ */
 export function visible(schema: Schema): Schema {
   return schema["x-kubernetes-embedded-resource"] === true ? asResource(schema) : schema;
 }

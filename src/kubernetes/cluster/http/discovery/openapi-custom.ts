@@ -4,7 +4,10 @@ import { INT_OR_STRING } from "../../../../../models/apiserver/kinds/custom/stru
 import { deepEqual } from "../../../../../models/machinery/equality.ts";
 import type { JsonSchema, SchemaCollector } from "./openapi-schemas.ts";
 
-/** The schema with the fields that every object has. */
+/**
+ * Returns the OpenAPI schema that the API server publishes for a custom resource: its own schema, plus `apiVersion`,
+ * `kind` and `metadata`.
+ */
 export function publishedSchema(schemas: SchemaCollector, schema: Schema | undefined): JsonSchema {
   // Clients that check objects by version 2 would refuse unknown fields.
   if (schema === undefined || (schemas.isVersion2 && keepsUnknown(schema))) return { type: "object" };

@@ -16,7 +16,10 @@ const BASIC: Readonly<Record<string, JsonSchema>> = {
   any: { type: "object" },
 };
 
-/** Types without fields that are nevertheless published as named schemas, each with its model name and schema. */
+/**
+ * The Go types that are plain values in JSON, such as Time and Quantity, but that OpenAPI nevertheless publishes as
+ * named schemas. Each has its model name and schema.
+ */
 const OWN: Readonly<Record<string, readonly [model: string, schema: JsonSchema]>> = {
   Time: ["io.k8s.apimachinery.pkg.apis.meta.v1.Time", { type: "string", format: "date-time" }],
   MicroTime: ["io.k8s.apimachinery.pkg.apis.meta.v1.MicroTime", { type: "string", format: "date-time" }],
@@ -43,7 +46,10 @@ export class SchemaCollector {
     this.isVersion2 = prefix === "#/definitions/";
   }
 
-  /** The fields that every object, or every list, has. */
+  /**
+   * Returns the OpenAPI schemas of `apiVersion`, `kind` and `metadata`, the fields that every object, or every list,
+   * has.
+   */
   metaFields(metadata: "ObjectMeta" | "ListMeta"): Readonly<Record<string, JsonSchema>> {
     return {
       apiVersion: { type: "string", description: COMMON_FIELDS.apiVersion },

@@ -138,7 +138,10 @@ const ACTIONS: Readonly<Record<string, readonly [method: string, action: string]
   delete: ["delete", "delete"],
 };
 
-/** The operations on the resources. Clients look up which kind a path has, and which parameters it takes. */
+/**
+ * Builds the `paths` section of an OpenAPI document, with the operations on each resource. Clients look up there which
+ * kind a path has, and which parameters it takes.
+ */
 function operationsOf(resources: readonly ServedResource[], isVersion2: boolean): object {
   const parameters = Object.entries(QUERY).flatMap(([type, names]) =>
     names.map((name) => ({ name, in: "query", ...(isVersion2 ? { type } : { schema: { type } }) })),

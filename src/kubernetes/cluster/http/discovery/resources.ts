@@ -53,7 +53,10 @@ export interface CustomDefinition {
 
 const ALL_VERBS = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
 
-/** The resources of the metrics server. */
+/**
+ * The discovery entries for the metrics server's resources (node and pod metrics in metrics.k8s.io), as a text table
+ * with one resource per line.
+ */
 const METRICS = `
 # metrics.k8s.io/v1beta1
 nodes,,Cluster,NodeMetrics,get+list,,

@@ -7,7 +7,10 @@ interface Amount {
   readonly value?: Quantity;
 }
 
-/** The source of an autoscaler's metric: the field of the metric that its `type` selects. */
+/**
+ * The details of one metric of a HorizontalPodAutoscaler: its name, target and current value. A metric holds them in
+ * the field that its `type` selects, such as `resource`.
+ */
 interface Source {
   readonly name?: string;
   readonly target?: Amount;

@@ -3,7 +3,7 @@ import { basename, join, resolve } from "node:path";
 import { isObject } from "../../../../../models/kernel/index.ts";
 import { parseDocuments } from "../documents.ts";
 
-/** The folders of Helm charts, and their dependencies. */
+/** Functions that recognize Helm chart folders, locate their subcharts, and supply their missing dependencies. */
 
 export const CHART_FILE = "Chart.yaml";
 

@@ -23,12 +23,15 @@ const QUANTITY = /^(\d+)(m|[kKMGT]i?)$/;
 const IMAGE = /(^i|I)mage(Name)?$/;
 const VERSION = /^(tag|imageTag|version)$/;
 /**
- * Matches the names of fields that operators pass on to pods. Values derived from the schema alone would create pods
- * that cannot run.
+ * Matches the names of custom resource fields that generated edits skip. Operators pass these fields on to pods, so
+ * values derived from the schema alone would create pods that cannot run.
  */
 const HANDED_ON =
   /affinity|securityContext|toleration|nodeSelector|topologySpread|^(env|envFrom|ports|volumes|volumeMounts|selector|accessModes|volumeMode|metadata|override)$|probe$|(?<!claim)template$|ontainers$|(^host|^share)[A-Z]|Ref$/i;
-/** Matches the names of fields that an operator usually needs, even if its schema does not require them. */
+/**
+ * Matches the names of custom resource fields that generated edits never remove, because an operator usually needs them
+ * even if the schema does not require them.
+ */
 const NEEDED = /^(spec|image|requests|resources)$|storage|claim/i;
 /** The maximum depth to which edits descend into schema objects that the resource does not set. */
 const ABSENT_DEPTH_MAX = 2;

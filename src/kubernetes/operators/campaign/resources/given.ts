@@ -7,7 +7,10 @@ import type { ResourceStep } from "../../cluster/resource-steps.ts";
 import { creation, deletion, statusUpdate, update } from "./steps.ts";
 import { identityOf, labelOf, refusalOf, type Subject, subjectOf } from "./subjects.ts";
 
-/** The initial state that the steps of a workload are resolved against. */
+/**
+ * The initial state against which the names in the steps of a user's workload are resolved: the cluster's initial
+ * objects, the sample custom resources, and the default namespace.
+ */
 export interface Start {
   /** The cluster's initial objects. */
   readonly objects: readonly KubeObject[];

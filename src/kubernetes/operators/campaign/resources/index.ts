@@ -36,7 +36,10 @@ export interface ResourceWorkloads {
   readonly remarks: readonly string[];
 }
 
-/** The maximum number of edits of one resource that each get a workload in `listed`. */
+/**
+ * If the user lists no workloads, each custom resource gets short default ones. At most this many of them test an edit
+ * of its spec.
+ */
 const LISTED_EDITS_MAX = 5;
 const GENERATED_ACTIONS_MAX = 3;
 

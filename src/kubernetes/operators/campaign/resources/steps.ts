@@ -44,8 +44,8 @@ export function specOf({ object }: Subject): Json | undefined {
 }
 
 /**
- * Returns the steps of an edit, stopping before the first one that the API server would refuse, and the resource after
- * those steps.
+ * Returns one update operation for each successive value that an edit gives a spec field, and the custom resource after
+ * those updates. Stops before the first update that the API server would refuse.
  */
 export function stepsOfEdit(subject: Subject, { path, values }: Edit) {
   const steps: ClusterOperation[] = [];

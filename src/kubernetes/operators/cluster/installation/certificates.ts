@@ -15,7 +15,10 @@ export const DEFAULT_CERTIFICATE_FOLDERS = ["webhook", "metrics"].map(
   (server) => `/tmp/k8s-${server}-server/serving-certs`,
 );
 
-/** The content of a Secret with a certificate for all Services among the objects. */
+/**
+ * Returns the files of a TLS Secret (`tls.key`, `tls.crt` and `ca.crt`), with a certificate for `localhost` and for the
+ * DNS names of all Services among the objects.
+ */
 export function certificateFiles(objects: readonly KubeObject[]): StringMap {
   const services = objects.filter(({ kind }) => kind === "Service").slice(0, SERVICES_MAX);
   const names = services.map(({ metadata }) => `${metadata.name}.${metadata.namespace}.svc`);

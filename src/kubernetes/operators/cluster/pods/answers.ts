@@ -1,7 +1,10 @@
 /** Containers run no code, so the user says what they log, and what they answer to `exec` and on their ports. */
 import type { KubeObject, Pod } from "../../../../../models/machinery/kinds/index.ts";
 
-/** The context that is passed to each of the user's functions in `exec`, `logs` and `ports`. */
+/**
+ * The argument that is common to the user's functions in the options `exec`, `logs` and `ports`, which answer in place
+ * of containers. It gives access to the cluster's objects and to state that lasts for one run.
+ */
 export interface PodCall {
   /** The objects as an API server has them in its cache. */
   readonly cluster: {
@@ -81,7 +84,10 @@ export interface PodAnswers {
   readonly ports?: Readonly<Record<number | string, PortAnswer>>;
 }
 
-/** The user's answer functions for one run, with their shared state and the calls that they did not answer. */
+/**
+ * The user's functions that answer in place of containers (`exec`, `logs` and `ports`), together with the state that
+ * they share in one run and the calls that they did not answer.
+ */
 export interface RunAnswers extends PodAnswers {
   readonly state: PodCall["state"];
   /** A sentence for each unanswered call, naming the option that could answer it. */
@@ -89,7 +95,8 @@ export interface RunAnswers extends PodAnswers {
 }
 
 /**
- * The interface through which a connection's handler acts during a step of the API server that forwards the connection.
+ * The context passed to the handler of a program's connection to a container. It lets the handler read cluster objects,
+ * call the user's answer functions, and send bytes back, during a step of the API server that forwards the connection.
  */
 export interface Line {
   readonly answers: RunAnswers;

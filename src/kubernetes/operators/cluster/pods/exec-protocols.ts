@@ -1,4 +1,7 @@
-/** The two protocols of `exec` (apimachinery pkg/util/remotecommand). One character stands for one byte. */
+/**
+ * Implements the two protocols, WebSocket and SPDY, over which `exec` streams a command's input and output
+ * (apimachinery pkg/util/remotecommand). In strings, one character stands for one byte.
+ */
 
 import { acceptanceOf, frameText, OPCODE, parseFrame } from "../../../../programs/sandbox/websocket.ts";
 import { type HttpRequest, headerOf } from "../../../cluster/http/http.ts";
@@ -8,9 +11,11 @@ import type { Line, Stream } from "./answers.ts";
 const CHANNELS = ["stdin", "stdout", "stderr", "error", "resize"] as const;
 export type Channel = (typeof CHANNELS)[number];
 
-/** A command that waits for its input. */
+/**
+ * A command that a program has started in a container with `exec`, and that runs once its standard input has arrived.
+ */
 export interface Command {
-  /** The channels that the request asks for. */
+  /** The streams, such as `stdin`, `stdout` and `stderr`, that the `exec` request asks for. */
   readonly channels: readonly Channel[];
   /** Runs the command and returns the output for each channel. The output for `error` is a Status. */
   run(stdin: string, line: Line): Partial<Record<Channel, string>>;

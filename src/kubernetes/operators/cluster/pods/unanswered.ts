@@ -4,7 +4,10 @@ import { combineMonitors } from "../../../../engine/checkers/shared-monitor.ts";
 import { printable } from "../../../../engine/narration/text.ts";
 import type { PodAnswers, RunAnswers } from "./answers.ts";
 
-/** The answers of each run, keyed by the config of one of its programs. Each run has its own config objects. */
+/**
+ * For each run, the user's functions that answer in place of containers, with the calls that they left unanswered. The
+ * key is the config object of any of the run's programs, because each run has its own config objects.
+ */
 const RUNS = new WeakMap<object, RunAnswers>();
 const REMARKS_MAX = 5;
 

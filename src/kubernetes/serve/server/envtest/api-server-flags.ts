@@ -86,8 +86,8 @@ function featureGate(item: string): string | null {
 }
 
 /**
- * Whether seatrial serves each special key of `--runtime-config`. These keys stand for several versions, or have a
- * special name.
+ * For each special key of kube-apiserver's flag `--runtime-config`, such as `api/ga` or `api/beta`, whether seatrial
+ * serves the API versions that it stands for. These keys stand for several versions, or have a special name.
  */
 const SERVED_SETS = new Map([
   ["api/v1", true],

@@ -24,7 +24,9 @@ interface Site {
   readonly context: ClusterEpisodeContext;
   readonly atMs: number;
   readonly apps: readonly string[];
-  /** Patches that are applied to every pod before its own placements. */
+  /**
+   * Patches that are applied to every pod of the episode, before the pod's own randomly drawn scheduling constraints.
+   */
   readonly patches: readonly WorkloadPatch[];
   readonly nodeChange: Arbitrary<ClusterOperation>;
 }
@@ -111,7 +113,10 @@ const images = fc.record(
   { requiredKeys: [] },
 ) as Arbitrary<Record<string, number>>;
 
-/** As {@link podChurn}, with twice as many pods, on nodes without a kubelet. */
+/**
+ * Generates an episode in which groups of pods with arbitrary scheduling constraints are created on Nodes without a
+ * kubelet, and the pods and Nodes then change. It has twice as many pods as {@link podChurn}.
+ */
 export const barePodChurn: EpisodeGenerator = (given) =>
   fc.tuple(episodeStart(given, 10_000), fc.integer({ min: 2, max: 4 })).chain(([atMs, count]) => {
     const nodes = Array.from({ length: count }, (_, i) => `bare-${i + 1}`);

@@ -33,7 +33,7 @@ const resident = fc.record({
   startSecond: fc.option(fc.nat(2), { freq: 3 }),
 });
 
-/** The sizes of the pods that fill a node of one CPU. */
+/** Generates the CPU requests of one to three pods that together fill a node with one CPU. */
 const sizes = fc.constantFrom(["1"], ["500m", "500m"], ["500m", "500m"], ["250m", "250m", "500m"]);
 
 /**
@@ -52,7 +52,7 @@ const preemptor = fc.record({
   priority: weighted<Priority | null>([1, null], [3, "high"], [3, "urgent"], [1, "patient"]),
 });
 
-/** A pod for the bare nodes of a pool. */
+/** Returns the manifest of a pod that can run only on the Nodes without a kubelet that belong to the named pool. */
 export function podOfPool(
   pool: string,
   name: string,

@@ -21,7 +21,8 @@ import { RESIZE_OBSTACLES } from "./resizes.ts";
 import { MIGRATION_OBSTACLES, STORAGE_OBSTACLES } from "./storage.ts";
 
 /**
- * Returns every pair of an obstacle kind and one of its remedies, so that all queueing hints are reached equally often.
+ * Returns one test case for each pair of a reason to reject a pod (an obstacle) and an operation that removes that
+ * reason (a remedy), so that all of the scheduler's queueing hints are reached equally often.
  */
 function casesOf(table: ObstacleTable) {
   return Object.entries(table).flatMap(([kind, { draw, remedies }]) =>
@@ -32,22 +33,25 @@ function casesOf(table: ObstacleTable) {
 const CASES = casesOf({ ...PLACEMENT_OBSTACLES, ...STORAGE_OBSTACLES });
 
 /**
- * Generates one additional resize or volume migration obstacle in half of the runs. These are drawn separately, so that
- * they make no other case rarer.
+ * Generates, in half of the runs, one extra test in which a pod is unschedulable because of an in-place resize or a
+ * migrated in-tree volume. These tests are drawn separately, so that they make no other test rarer.
  */
 const rareTrials = weighted<ObstacleTable | null>([5, null], [3, RESIZE_OBSTACLES], [2, MIGRATION_OBSTACLES]).chain(
   (table): Arbitrary<readonly Trial[]> =>
     table === null ? fc.constant([]) : fc.tuple(fc.constantFrom(...casesOf(table)).chain(trialOf)),
 );
 
-/** The time from the creation of the obstacles to their last remedy. */
+/**
+ * The duration of the opening tests of a scheduler run: from creating the objects that make pods unschedulable to the
+ * last operation that unblocks one.
+ */
 export const OBSTACLES_MS = 6000;
 
 const COUNT = { minLength: 9, maxLength: 15, size: "max" } as const;
 
 /**
- * The time between the creations of two obstacle pods. They arrive one by one, so that a remedy can be triggered by the
- * scheduling attempt of its own pod.
+ * The time between the creations of two pods that are set up to be unschedulable. The pods arrive one by one, so that
+ * the operation that unblocks a pod can be triggered by that pod's own scheduling attempt.
  */
 const APART_MS = 120;
 
@@ -119,7 +123,10 @@ const newNode = fc.record({
   csiNodeAfterMs: weighted([4, null], [1, -200], [1, 500]),
 });
 
-/** The operations of the obstacles, with times from 0. Their pods need the priority and storage classes of the suite. */
+/**
+ * Generates the opening tests of a scheduler run, in which pods are each rejected by one plugin and then unblocked. The
+ * operations' times count from 0. The pods need the priority and storage classes of the suite.
+ */
 export const obstructedPods: Arbitrary<readonly ClusterOperation[]> = fc
   .tuple(
     fc.shuffledSubarray(CASES, COUNT).chain((cases) => fc.tuple(...cases.map(trialOf))),

@@ -22,7 +22,10 @@ function selecting(key: string, operator: string, values?: readonly string[]) {
   return { namespaceSelector: { matchExpressions: [{ key, operator, ...(values !== undefined && { values }) }] } };
 }
 
-/** The fields with which an affinity term chooses namespaces. Negative selectors also match absent labels. */
+/**
+ * Generates the `namespaces` and `namespaceSelector` fields of a pod affinity term. Negative selectors also match
+ * absent labels.
+ */
 export const namespacesOfTerm = fc.constantFrom<object[]>(
   {},
   { namespaces: [SECOND] },

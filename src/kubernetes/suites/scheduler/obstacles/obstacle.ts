@@ -8,7 +8,10 @@ import { created, inPool, POOL } from "../bare-nodes.ts";
 import { podDeleted } from "../episodes/actions.ts";
 import { pod } from "../workloads.ts";
 
-/** The name of the bare node that the pods of most obstacles ask for, which is also the name of its pool. */
+/**
+ * The name of the Node without a kubelet that most deliberately unschedulable test pods ask for. It is also the name of
+ * the node pool that consists of this Node.
+ */
 export const CONTESTED = "contested";
 
 /**
@@ -21,7 +24,10 @@ export interface Obstacle {
   readonly objects?: readonly ManifestSpec[];
   /** An operation that runs after `objects` are created, and before the pod is. */
   readonly preparation?: ClusterOperation;
-  /** Labels of the contested node. */
+  /**
+   * The labels that this setup adds to the Node named `contested`, which most of the pods that are to be rejected ask
+   * for.
+   */
   readonly labels?: Readonly<Record<string, string>>;
 }
 
@@ -42,7 +48,10 @@ interface ObstacleKind {
 
 export type ObstacleTable = Readonly<Record<string, ObstacleKind>>;
 
-/** A small pod that wants the contested node. */
+/**
+ * Returns the manifest of a small pod that can run only on the Node named `contested`, which most tests of
+ * unschedulable pods share.
+ */
 export function contender(name: string, app: string, patch: WorkloadPatch = {}, more = {}): ManifestSpec {
   const plan = { app, friend: app, cpu: "100m", memory: "32Mi", image: IMAGES.v1, priority: null, graceSeconds: 0 };
   return pod(name, { ...plan, wishes: [], patches: [...inPool(CONTESTED), patch] }, more);
@@ -64,7 +73,10 @@ export function occupantOf(name: string): string {
   return `${name}-occupant`;
 }
 
-/** The key of a label that only this obstacle uses. */
+/**
+ * Returns a label key that is unique to the named test of an unschedulable pod (obstacle), so that such tests can share
+ * a node without interfering.
+ */
 export function ownKey(name: string): string {
   return `example.com/${name}`;
 }
@@ -100,7 +112,10 @@ export function relabel(resource: string, name: string, key: string, value: stri
   return kubectl.patch(0, 3, objectRef(resource, "", name), { metadata: { labels: { [key]: value } } });
 }
 
-/** Sets the obstacle's own label on the contested node. */
+/**
+ * Returns an action that unblocks an unschedulable test pod by setting that test's own label on the shared Node
+ * `contested`. A null value removes the label.
+ */
 export function relabelContested(value: string | null): Remedy {
   return (name) => relabel("nodes", CONTESTED, ownKey(name), value);
 }

@@ -1,4 +1,7 @@
-/** The obstacles that are caused by nodes and by other pods. */
+/**
+ * Test setups (obstacles) in which a scheduler plugin rejects a pod because of a node or of other pods, each with the
+ * operations that unblock the pod.
+ */
 import { UNSCHEDULABLE_TAINT } from "../../../../../models/machinery/well-known.ts";
 import { fc } from "../../../../engine/harness/fast-check.ts";
 import { kubectl, objectRef } from "../../shared/episode.ts";
@@ -22,14 +25,19 @@ import {
   relabelPod,
 } from "./obstacle.ts";
 
-/** The ways in which a term can name the pod's own namespace. */
+/**
+ * Generates the equivalent ways in which a pod affinity term can cover the pod's own namespace: no field, a
+ * `namespaces` list, or an empty `namespaceSelector`.
+ */
 const ownNamespace = fc.constantFrom<object[]>({}, {}, { namespaces: ["default"] }, { namespaceSelector: {} });
 
 /** A topology key that no node has, so that anti-affinity with this key excludes no node. */
 const UNUSED_KEY = "example.com/unused";
 
 /**
- * Generates the affinity term that causes the obstacle, and in half of the cases a second term that no remedy affects.
+ * Generates the affinity or anti-affinity terms of a test pod that is to be rejected. The first term selects `app` and
+ * causes the rejection. In half of the cases, a second term is added that is unaffected by the operations that unblock
+ * the pod.
  */
 function termsAbout(name: string, app: string, secondKey = UNUSED_KEY) {
   return fc
@@ -77,7 +85,7 @@ export const PLACEMENT_OBSTACLES: ObstacleTable = {
     remedies: [relabelContested("a")],
   },
   "same-port": occupied(hostPorts),
-  /** The occupant uses the node's only GPU, which the pod needs. */
+  /** A test in which a pod is unschedulable because another pod uses the node's only GPU. */
   "same-device": occupied(fc.constant(requestingGpus(1))),
   avoiding: {
     draw: (name) =>

@@ -11,7 +11,7 @@ import { IMAGES } from "../../shared/workloads.ts";
 import { bareNode } from "../bare-nodes.ts";
 import { type Obstacle, type ObstacleTable, occupant, occupantOf, onOwnNode } from "./obstacle.ts";
 
-/** The CPU of the whole node, and an amount that leaves room for the pod. */
+/** CPU requests for the resize tests: `ALL` fills the whole node, and `HALF` leaves room for the waiting pod. */
 const [ALL, HALF] = ["1", "500m"];
 
 function reported(name: string, status: ManifestSpec): ClusterOperation {
@@ -23,7 +23,10 @@ function resizePending(reason: "Deferred" | "Infeasible") {
   return { conditions: [{ type: "PodResizePending", status: "True", reason }] };
 }
 
-/** The obstacles in which this container of the occupant fills the node. */
+/**
+ * Returns the tests in which a pod is unschedulable because another pod's main container or sidecar fills the node
+ * while it is being resized in place.
+ */
 function resizesOf(container: "main" | "sidecar"): ObstacleTable {
   const isMain = container === "main";
   const sized = (cpu: string) => ({ name: container, resources: { requests: { cpu } } });
@@ -42,15 +45,18 @@ function resizesOf(container: "main" | "sidecar"): ObstacleTable {
     };
   };
   return {
-    /** The occupant's request was lowered, but the node has not yet accepted the resize, or has not yet applied it. */
+    /**
+     * A test in which a pod is blocked by another pod whose request was lowered, because the node has not yet accepted
+     * that resize, or has not yet applied it.
+     */
     [`shrinking-${container}`]: {
       draw: (name) =>
         fc.constantFrom(holding(ALL, HALF), holding(HALF, ALL)).map((status) => obstacle(name, HALF, status)),
       remedies: [(name) => reported(name, holding(HALF, HALF))],
     },
     /**
-     * The occupant requests more than it has been allocated. The higher request counts until the node reports the
-     * resize as infeasible.
+     * A test in which a pod is blocked by another pod that requests more than it has been allocated. The higher request
+     * counts until the node reports the resize as infeasible.
      */
     [`growing-${container}`]: {
       draw: (name) => fc.constant(obstacle(name, ALL, { ...holding(HALF, HALF), ...resizePending("Deferred") })),

@@ -1,4 +1,7 @@
-/** The obstacles that are caused by claims and volumes. */
+/**
+ * Test setups (obstacles) in which a scheduler plugin rejects a pod because of its claims or volumes, each with the
+ * operations that unblock the pod.
+ */
 import { ATTACHMENTS } from "../../../../../models/machinery/attachments.ts";
 import { REGION_LABEL } from "../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
@@ -204,8 +207,9 @@ function migratedDisk(user: string, driver: string, disk: string, isInline: bool
 
 export const MIGRATION_OBSTACLES: ObstacleTable = {
   /**
-   * The CSI driver can attach only one migrated in-tree disk, and the occupant already has one. The occupant's disk may
-   * also be the same as the pod's, or belong to another driver.
+   * A test in which a pod is blocked because the CSI driver can attach only one migrated in-tree disk, and another pod
+   * on the node already has one. That pod's disk may also be the same as the waiting pod's, or belong to another
+   * driver.
    */
   "migrated-limit": {
     draw: (name) =>

@@ -10,7 +10,10 @@ import type { Fault, FaultPointSpec } from "../../../../engine/simulator/faults.
 import type { ClusterEpisodeContext } from "../episode.ts";
 import { laggingServer } from "./watch-delays.ts";
 
-/** The kubelet rules after which a pod is in the middle of a state transition. */
+/**
+ * The names of the kubelet's decisions, such as `sync/container-starts`, that leave a pod in the middle of a state
+ * transition. Restarts are triggered right after one of them.
+ */
 const RULES = [
   "sync/container-starts",
   "sync/container-starts",

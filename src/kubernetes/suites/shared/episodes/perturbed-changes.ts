@@ -83,7 +83,10 @@ function writePoint({ process, writes }: Component): Arbitrary<FaultPointSpec> {
     .map(([point, edge]) => ({ process, effect: "send", edge, ...point }));
 }
 
-/** The parameters that all perturbations share: the affected component, and when the fault starts. */
+/**
+ * The parameters of a fault that is timed to hit a component while it works on a change: the affected component, and
+ * the fault's start and duration.
+ */
 interface Site {
   readonly context: ClusterEpisodeContext;
   readonly component: Component;
@@ -139,7 +142,10 @@ export type Perturbation = keyof typeof PERTURBATIONS;
 
 export const PERTURBATION_KINDS = Object.keys(PERTURBATIONS) as readonly Perturbation[];
 
-/** The most productive perturbations are drawn more often. */
+/**
+ * The relative frequencies of the kinds of fault that are injected while a component works on a change. The most
+ * productive kinds are drawn more often.
+ */
 const WEIGHTS: Partial<Record<Perturbation, number>> = { staleInformer: 5, restart: 2, lateWrites: 3 };
 
 function hold(start: Trigger, durationMs: number, from: string, to: string, name: string): Fault {
@@ -183,7 +189,10 @@ export function perturbationOf(
     });
 }
 
-/** Up to three changes of one workload in quick succession, with up to two faults in the work that they cause. */
+/**
+ * Generates an episode with up to three changes to one workload in quick succession, and up to two faults that hit a
+ * component while it works on those changes.
+ */
 export function perturbedChange(
   operations: readonly OperationKind[],
   perturbations: readonly Perturbation[],

@@ -89,7 +89,10 @@ export function overcommittedNode(
   );
 }
 
-/** A pod with one container. */
+/**
+ * Returns the template of a pod with one container, without a name or a node. The fields of `spec` are added to the
+ * pod's spec.
+ */
 export function shapeOf(image: string, resources: ManifestSpec, spec: ManifestSpec): PodShape {
   return { spec: { terminationGracePeriodSeconds: 4, containers: [{ name: "main", image, resources }], ...spec } };
 }
@@ -149,12 +152,12 @@ function onOneNode(
 }
 
 /**
- * The kubectl session of all commands for these pods. Sharing one ensures that the deletions at the end of the run come
- * last.
+ * The kubectl session for all commands on the generated pods that have no workload. A session runs its commands in
+ * order, so sharing one ensures that the deletions at the end of the run come last.
  */
 const SESSION = 3;
 
-/** The creation of a pod on a node, and its deletion at the end of the run. */
+/** Returns the operations that create a pod directly on `node` at `atMs`, and delete it when the fault phase ends. */
 export function boundPod(
   { chaosMs }: ClusterEpisodeContext,
   name: string,

@@ -41,7 +41,10 @@ export function staleApiServer(
   return members.map((from): Fault => ({ kind: "clog", atMs, durationMs, from, to: apiServers[server]! }));
 }
 
-/** Writes of the active controller manager at which the episode may begin. */
+/**
+ * The writes of the active controller manager, as verb and resource, after one of which it is made to stop seeing the
+ * results of its own writes.
+ */
 const WRITES = ["create pods", "create pods", "delete pods", "patch pods", "create replicasets", "update jobs/status"];
 
 /**

@@ -54,7 +54,10 @@ export type FeatureTable = Readonly<Record<string, Feature>>;
 /** The kinds of workload whose pods keep running. */
 export const SERVING_KINDS = ["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"] as const;
 
-/** Settings of controllers, by their names, as a part of a system. */
+/**
+ * Wraps settings, keyed by controller name, as `{ config: { controllers } }`, so that they can be merged into a
+ * scenario's `system`.
+ */
 export function controllerSettings(controllers: Readonly<Record<string, object>>) {
   return { config: { controllers } };
 }

@@ -120,7 +120,10 @@ export const SCHEDULING_FEATURES: FeatureTable = {
   ...Object.fromEntries(
     Object.entries(BLOCKING_FEATURES).map(([name, feature]) => [name, { ...feature, weight: BLOCKING_WEIGHT }]),
   ),
-  /** Small nodes with different labels and taints, unless the suite has made its nodes differ. */
+  /**
+   * Makes the nodes small, and gives them different labels and taints. Does not apply if the scenario already has
+   * per-node settings (`nodeOverrides`).
+   */
   variedNodes: {
     weight: 1,
     forCluster: ({ cast, system }) =>

@@ -10,7 +10,10 @@ import { overlay } from "../overlay.ts";
 import { manifestsOf } from "../workloads.ts";
 import type { ClusterFeature, ClusterPart, Feature, FeatureContext, FeatureTable, WorkloadFeature } from "./feature.ts";
 
-/** A cluster and its workloads with their features, and the operations and faults that these bring. */
+/**
+ * The result of drawing a run's optional variations (features): the cluster and the workloads with those variations
+ * applied, and the operations and faults that they add.
+ */
 export interface FeaturedRun {
   readonly system: ClusterSpec;
   readonly plans: readonly WorkloadPlan[];
@@ -33,7 +36,10 @@ const densities = fc.record({
   others: weighted([2, 0], [3, 0.03], [1, 0.1]),
 });
 
-/** The chance that a workload gets a feature that is turned on. */
+/**
+ * The probability that each workload gets an optional variation (feature), such as probes or affinities, once the run
+ * has enabled that feature.
+ */
 const WORKLOAD_SHARE = 0.75;
 
 /**
@@ -79,7 +85,10 @@ export function withFeatures(
   });
 }
 
-/** The features that a run turns on. */
+/**
+ * Generates the subset of optional variations (features) that a run enables, each with the probability that a workload
+ * or the cluster then gets it. The `emphasised` features are always enabled.
+ */
 function candidatesOf(table: FeatureTable, emphasised: readonly string[]): Arbitrary<readonly Candidate[]> {
   const shares = emphasised.length > 0 ? densities : density.map((others) => ({ emphasised: 0, others }));
   return shares.chain((share) => {
@@ -118,8 +127,8 @@ function subsetOf<T>(values: readonly T[], probabilityOf: (value: T) => number):
 }
 
 /**
- * Draws the parts of these features, in the order of their table. Of features that share an exclusion group, only one,
- * chosen at random, is kept.
+ * Generates each feature's additions to a run by calling `draw`, and returns them in the order of `features`. Of
+ * features that share an exclusion group, only one, chosen at random, is kept.
  */
 function drawCompatible<F extends Feature, Part>(
   features: readonly F[],

@@ -83,7 +83,10 @@ export function hooks(graceSeconds: number, requestsAtStart: boolean): Arbitrary
   return fc.oneof(fc.record({ postStart }), fc.record({ preStop: any }), fc.record({ postStart, preStop: any }));
 }
 
-/** Behaviours that no image of `IMAGES` has. A run that uses one adds it to its system. */
+/**
+ * Images with unusual simulated behaviour, which no image of `IMAGES` has: they stop slowly, take long to pull, or have
+ * slow hooks. A run that uses one must add it to its scenario's `system`.
+ */
 export const RARE_IMAGES = [
   { image: "slow-stop:v1", stopsAfterMs: 3000, stopsWithError: true, closesOnSigterm: true },
   { image: "large:v1", pullMs: 4000 },

@@ -125,7 +125,9 @@ export class Build {
     return { module: withBuildInfo(readFileSync(this.#output), info), stamps: this.#stamps.list() };
   }
 
-  /** The packages outside the standard library, as a native build sees them. */
+  /**
+   * Lists the given packages again as a native Linux build with cgo would see them, leaving out the standard library.
+   */
   #onLinuxWithCgo(packages: readonly GoPackage[]): readonly GoPackage[] {
     const paths = packages.filter(({ Standard }) => Standard !== true).map(({ ImportPath }) => ImportPath);
     return paths.length === 0 ? [] : this.#go.list({ ...LINUX, CGO_ENABLED: "1" }, paths);

@@ -104,7 +104,10 @@ func init() { seatrialCover.Register(${id}, ${variable}.Count[:]) }
     return { source, counted };
   }
 
-  /** The output of `cover`. It is empty for a file with a syntax error, which the compiler reports later. */
+  /**
+   * Runs `go tool cover` on a source file, and returns the source with coverage counters added. Returns an empty string
+   * for a file with a syntax error, which the compiler reports later.
+   */
   #cover(name: string, source: string, variable: string): string {
     const cached = cachePath(`${sha256([this.#go.settings.GOVERSION, variable, source].join("\n"))}.go`);
     if (useEntry(cached)) return readFileSync(cached, "utf8");
@@ -118,7 +121,10 @@ func init() { seatrialCover.Register(${id}, ${variable}.Count[:]) }
   }
 }
 
-/** Reads the tables that `cover` appends to a file. */
+/**
+ * Parses the position and the statement count of each coverage block from the tables that `go tool cover` appends to an
+ * instrumented file.
+ */
 function blocksIn(tables: string): readonly Block[] {
   const statements = [...tables.matchAll(/^\t\t(\d+), \/\/ \d+$/gm)].map(([, count]) => Number(count));
   return [...tables.matchAll(/^\t\t(\d+), (\d+), (0x\w+),/gm)].map(([, startLine, endLine, columns], i) => [

@@ -7,7 +7,10 @@ import type { Overlay } from "./overlay.ts";
 import { BuildRefusal } from "./refusal.ts";
 import type { Toolchain } from "./toolchain.ts";
 
-/** The release of Go that the hooks were written for. */
+/**
+ * The Go release for which seatrial's patches to the standard library were written. It is recommended in the error
+ * message if the patches do not apply.
+ */
 const KNOWN_RELEASE = "1.26";
 
 let hash: string | undefined;

@@ -17,7 +17,10 @@ export interface BuildInfo {
   readonly withoutCgo: readonly string[];
   /** The Antithesis assertions in the program's source, or null if the program does not use Antithesis' SDK. */
   readonly assertions: readonly AssertionCall[] | null;
-  /** The files of the main modules, for coverage. */
+  /**
+   * The program's own source files that were instrumented with coverage counters, with the positions that the counters
+   * stand for.
+   */
   readonly counted: readonly CountedFile[];
 }
 

@@ -4,7 +4,10 @@ import { dirname, join } from "node:path";
 import { sha256 } from "./cache.ts";
 import { type GoPackage, type GoSettings, isBelow } from "./toolchain.ts";
 
-/** The extent of a stamp: a single file, the source files in a folder, or everything in a folder. */
+/**
+ * The part of the file system whose state is recorded to detect an outdated Go build: a single file, the source files
+ * in a folder, or everything in a folder.
+ */
 type Scope = "file" | "sources" | "all";
 
 /** The recorded state of a file or folder that a build has read, used to detect later changes. */

@@ -60,7 +60,10 @@ const FIELDS = "ImportPath,Name,Dir,Standard,Module,GoFiles,CgoFiles,SFiles,Embe
  */
 const OWN_TAGS = ["timetzdata", "enable_antithesis_sdk"];
 
-/** The folder of our cache that takes the place of a missing module cache. */
+/**
+ * The name of the folder in seatrial's cache that serves as `GOMODCACHE` if Go's own module cache does not exist and
+ * cannot be created.
+ */
 const OWN_MODULE_CACHE = "seatrial-go-modules";
 
 export const WASI = { GOOS: "wasip1", GOARCH: "wasm", CGO_ENABLED: "0" };

@@ -32,7 +32,7 @@ export interface Mapping {
   readonly length: number;
 }
 
-/** A change of the content of a file. */
+/** A write to a file, recorded so that it can be copied into the program's memory mappings (`mmap`) of that file. */
 export interface FileChange {
   readonly inode: number;
   readonly at: number;

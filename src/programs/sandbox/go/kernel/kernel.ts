@@ -57,7 +57,10 @@ export class Kernel {
   timerUs: Micros | null = null;
   exitCode: number | null = null;
   hasCrashed = false;
-  /** The answer to the last probe. */
+  /**
+   * The program's response to the most recent `probe` request, which properties read as `state.seen`. Null before the
+   * first response.
+   */
   seen: HttpAnswer | null = null;
   #told: ProgramStatus["told"] = null;
   readonly #tcp: ReturnType<typeof createTcp>;
@@ -153,7 +156,10 @@ export class Kernel {
     for (const { run } of due) run();
   }
 
-  /** The effects of the step, once the program has paused or ended. */
+  /**
+   * Ends a step once the program has paused or exited, and returns the step's effects for the simulator. If the program
+   * has exited, first flushes its output and closes its connections.
+   */
   finish(): readonly Effect<ProgramTypes>[] {
     if (this.exitCode !== null) {
       this.output.flush();

@@ -25,7 +25,7 @@ export abstract class Socket implements Descriptor {
    * The error number of the attempt to connect, or of the failure that broke the connection. 0 if there is no error.
    */
   errno = 0;
-  /** Whether its peer speaks real TLS. */
+  /** Whether the peer is another Go program, and so performs a real TLS handshake. Other simulated peers do not. */
   hasTls = false;
 
   abstract read(length: number): Buffer | null;

@@ -18,7 +18,7 @@ export interface AssertionCall {
   /** The import path of its package, and the name of its file. */
   readonly file: string;
   readonly line: number;
-  /** Whether it is in the program's own module, and not in a dependency. */
+  /** Whether the assertion is in the program's own Go module, rather than in a dependency. */
   readonly isOwn: boolean;
 }
 

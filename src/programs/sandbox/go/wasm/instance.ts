@@ -158,7 +158,10 @@ export class Instance {
     return this.#timersNs;
   }
 
-  /** Calls a function of the overlay on a spare stack, so that the program does not notice. */
+  /**
+   * Calls one of the Go functions that seatrial adds to the runtime, using a spare goroutine and stack, and then
+   * restores the registers, so that the program is unaffected.
+   */
   #callAside(call: (block: number) => void, args: readonly number[]): void {
     if (this.#layout === null) return;
     const { sp, g } = this.#exports;

@@ -6,7 +6,7 @@ export interface Memory {
   setUint32(at: number, value: number): void;
   setUint64(at: number, value: bigint): void;
   setBytes(at: number, bytes: Uint8Array): void;
-  /** Makes the memory up to an address usable. */
+  /** Grows the program's memory so that all addresses below `end` are usable. */
   grow(end: number): void;
 }
 

@@ -6,7 +6,10 @@ import type { Journal } from "./journal.ts";
 /** Declared here because Node's type definitions do not include WebAssembly. */
 declare const WebAssembly: { readonly Module: new (bytes: Uint8Array) => object };
 
-/** A program at its first pause, which is usually the start of `main`. */
+/**
+ * The saved state of a Go program at its first pause, usually the start of `main`, with the host calls that led to it.
+ * Later starts can resume from it instead of running the package initializers again.
+ */
 export interface Snapshot {
   readonly paused: Paused;
   readonly journal: Journal;
@@ -25,7 +28,10 @@ const modules = new Map<string, GoModule>();
 /** A compiled Go program, with the instances and snapshots that all its processes in this thread share. */
 export class GoModule {
   readonly #compiled: object;
-  /** The instances of each host. The instance that was lent out longest ago comes first. */
+  /**
+   * The WebAssembly instances for each simulated host, which its processes reuse. The instance that was given to a
+   * process longest ago comes first.
+   */
   readonly #instances = new Map<string, Instance[]>();
   readonly #snapshots = new Map<string, Snapshot>();
 

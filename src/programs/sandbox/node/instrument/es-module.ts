@@ -7,8 +7,8 @@ import { childrenOf, FUNCTIONS, type SyntaxNode } from "../../../../instrumentat
 import { findReferences, namesIn } from "./references.ts";
 
 /**
- * The imports and exports of an ES module. A request number is an index into `requests`, and a null name stands for the
- * whole namespace.
+ * The imports and exports of an ES module. `requests` lists the specifiers of the modules that it imports from, and
+ * other fields refer to those by index. In a re-export, a null name stands for the whole namespace.
  */
 export interface ModuleShape {
   readonly requests: readonly string[];

@@ -13,7 +13,10 @@ export function findTicks(program: SyntaxNode, first: number): Record<"opening" 
   const [opening, closing]: Insertion[][] = [[], []];
   let ticks = first;
 
-  /** Inserts a tick at the start of a function or loop body. Returns the closing text that has to follow the body. */
+  /**
+   * Inserts a call of `$$tick`, through which the watchdog can stop an endless step, at the start of a function or loop
+   * body. Returns the closing bracket that has to follow the body, or "" if the body is a block.
+   */
   function openBody({ type, body }: SyntaxNode): string {
     const tick = `$$tick(${ticks++})`;
     if (body.type === "BlockStatement") {
@@ -35,8 +38,8 @@ export function findTicks(program: SyntaxNode, first: number): Record<"opening" 
 }
 
 /**
- * Returns whether a function body is only an identifier or an empty block. Such a body calls nothing, and needs no
- * tick.
+ * Returns whether a function body is only an identifier or an empty block. Such a body calls nothing, so it needs no
+ * `$$tick` call for the watchdog that detects endless loops.
  */
 function isTrivial({ type, body }: SyntaxNode): boolean {
   return type === "Identifier" || (type === "BlockStatement" && Array.isArray(body) && body.length === 0);

@@ -19,7 +19,8 @@ export interface StaticRequest {
 }
 
 /**
- * Wraps a module in a function, as Node does with CommonJS. All code keeps its line numbers.
+ * Returns the text insertions that wrap a module in a function, as Node does with CommonJS, and that instrument it for
+ * the sandbox. All code keeps its line numbers.
  *
  * @param isStrict if true, an ES module gets no `require`, `__filename` or `__dirname`
  * @param isTyped whether the source was compiled from TypeScript

@@ -4,7 +4,10 @@ import { extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { cacheDirectory } from "../../../../os/cache-directory.ts";
 
-/** Coverage reports and users' coverage settings find this folder by the pattern `seatrial-programs-*`. */
+/**
+ * The name of the cache folder for the code that is compiled for the sandbox. Coverage reports and users' coverage
+ * settings find this folder by the pattern `seatrial-programs-*`.
+ */
 const BUNDLE_FOLDER_NAME = "seatrial-programs-cache";
 
 /** The directory of everything that is compiled for the sandbox. All workers share it. */

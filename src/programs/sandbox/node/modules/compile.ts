@@ -141,7 +141,10 @@ function compose(outer: SourceMapMappings, inner: SourceMapMappings): SourceMapM
   );
 }
 
-/** Maps the start of each line, and the place of each insertion, to itself. That is enough to undo the insertions. */
+/**
+ * Returns a minimal identity source map for `code`, with segments only at the start of each line and at each place
+ * where instrumentation inserts text. That is enough to map positions in the instrumented code back.
+ */
 function sparseIdentity(code: string, insertions: readonly Insertion[]): SourceMapMappings {
   const offsets = [...new Set(insertions.map(({ offset }) => offset))].sort((a, b) => a - b);
   const starts = [0, ...[...code.matchAll(/\r\n?|[\n\u2028\u2029]/g)].map((end) => end.index + end[0].length)];

@@ -213,7 +213,10 @@ export class Program {
 
 type Resolutions = Map<string, string | null>;
 
-/** Provides each module of a program as a function that belongs to one realm. */
+/**
+ * Evaluates the compiled modules of a program in the V8 context (realm) of one simulated process. For each module, it
+ * provides the wrapper function that runs the module's code in that context.
+ */
 export class ModuleFunctions {
   readonly #program: Program;
   readonly #context: vm.Context;

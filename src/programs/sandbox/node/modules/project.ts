@@ -19,7 +19,10 @@ const SYSTEM_FOLDER = /^(app|data|dev|etc|home|proc|run|sys|tmp|usr|var|parent(-
 /** The file extensions that an import may omit. */
 const EXTENSIONS = ["", ".js", ".json", ".ts", ".tsx", ".jsx"];
 
-/** Returns `undefined` if a file is missing or cannot be read. */
+/**
+ * Returns the result of the file system call `read`, or `undefined` if it throws, as it does for a missing or
+ * unreadable file.
+ */
 function attempt<T>(read: () => T): T | undefined {
   try {
     return read();

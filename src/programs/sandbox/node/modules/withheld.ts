@@ -11,7 +11,10 @@ export interface WithheldList {
   /** The files and folders that were left out of the worker's copy of the project, relative to the root of the copy. */
   readonly paths: readonly string[];
   readonly packages: readonly string[];
-  /** The names that programs would find above `/app` in the original project. */
+  /**
+   * The names of the files and folders above the original project directory that programs would see directly under `/`,
+   * next to `/app`. A queue worker's copy of the project lacks them.
+   */
   readonly above: readonly string[];
 }
 
@@ -42,8 +45,8 @@ export function readWithheld(root: string): Withheld | null {
 const PREFIX = "withheld: ";
 
 /**
- * Returns the name of the unsupported call that is reported when a program accesses a withheld path or package.
- * `allowUnsupported` takes this name.
+ * Returns the name of the unsupported call that is reported when a program accesses a path or package that was left out
+ * of a queue worker's copy of the project. The option `allowUnsupported` takes this name.
  */
 export function withheldGap(pathOrPackage: string): string {
   return PREFIX + pathOrPackage;

@@ -124,8 +124,8 @@ export function installClock(host: Host) {
   }
 
   /**
-   * `overrides` holds the errors whose stack traces Node's library formats itself, each with its formatter. The kernel
-   * sets this field.
+   * The state that the realm's `Error.prepareStackTrace` consults. `overrides` holds the errors whose stack traces
+   * Node's library formats itself, each with its formatter. The kernel sets this field.
    */
   const stacks = { overrides: new WeakMap<Error, Callback>() };
   // Without the frames of the simulator, and with the user's own files and lines.

@@ -36,8 +36,8 @@ interface Inode {
    */
   origin?: string;
   /**
-   * The parent and name of a file that came with the program. Cleared when the file is copied on its first change. Only
-   * after that does the file have disk records.
+   * The parent directory and name of a project file that the program has not changed yet. The first change copies the
+   * file to the simulated disk (copy-on-write), and clears this field. Only after that does the file have disk records.
    */
   place?: { readonly parent: Inode; readonly name: string } | undefined;
   data: Buffer;
@@ -67,7 +67,7 @@ interface DiskServices {
   random(): number;
   after(us: number, fn: () => void): void;
   record(record: DiskRecord, isSynced?: boolean): void;
-  /** Writes a record, and calls back when it is durable. */
+  /** Writes a record of a file system change to the simulated disk, and calls `then` when the record is durable. */
   sync(record: DiskRecord, then: () => void): void;
 }
 
@@ -144,7 +144,10 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
     const file = node.place === undefined ? undefined : host.shippedFile(node.origin!);
     return (file?.kind === "file" ? file.read() : node.data).subarray(0, node.size);
   }
-  /** Returns the inode number by which records refer to a file. A file that came with the program is copied first. */
+  /**
+   * Prepares a file or folder to be changed, and returns the inode number by which disk records refer to it. A file
+   * that came with the program is first copied to the simulated disk (copy-on-write).
+   */
   function writable(node: Inode): number {
     if (node.place !== undefined) {
       const directory = writable(node.place.parent);

@@ -221,7 +221,10 @@ export function link(top: ModuleRecord): void {
   for (const record of records) record.state = "linked";
 }
 
-/** The object that a compiled ES module receives as `$$module`. */
+/**
+ * The object that a compiled ES module receives as `$$module`. Through it, the module registers its exports, and
+ * obtains its imports and `import.meta`.
+ */
 class Handle {
   readonly #record: EsRecord;
   #meta: object | undefined;

@@ -25,20 +25,22 @@ export type Host = typeof HOST_SERVICES & {
   readonly library: Readonly<Record<string, Callback>>;
   readonly pollTicks: number;
   /**
-   * Asks the watchdog whether the step may continue. Returns the number of ticks until the next poll, or 0 if the step
-   * must end. See `Watchdog.poll`.
+   * Asks the watchdog, which detects endless loops, whether the current step may continue. Returns how many function
+   * calls and loop iterations (ticks) the program may make before it asks again, or 0 if the step must end. See
+   * `Watchdog.poll`.
    */
   poll(tick: number, clockReads: number): number;
   /** Runs the realm's pending microtasks, which settles its promises. */
   drain(): void;
-  /** The path of the main module, and the command line after it. */
+  /** The path of the program's main module. The field `args` holds the command-line arguments that follow it. */
   readonly main: string;
   readonly args: readonly string[];
   readonly port: number | undefined;
   shippedFile(path: string): ShippedFile | undefined;
   /**
-   * Resolves an import to the path of a module, or returns null if there is none. This method and the next two delegate
-   * to `Program`.
+   * Resolves the import specifier `request` in the module `from` to the path of a module, or returns null if there is
+   * none. Like `loadModule` and `functionOf`, this method delegates to the program's modules outside the realm
+   * (`Program`).
    */
   resolveModule(request: string, from: string, kind: RequestKind): string | null;
   loadModule(path: string): LoadedModule;

@@ -33,7 +33,10 @@ export function createKernel(host: Host) {
   const { id, peers } = host;
   const { clock, random, stacks } = installClock(host);
   const gaps = createGaps(host);
-  /** The effects of this step. */
+  /**
+   * The actions (effects) that the process's current step asks the simulator to perform, such as sending messages and
+   * persisting disk records.
+   */
   let effects: KernelEffect[] = [];
   /** Lines that the program has printed in this step. */
   let printed: string[] = [];
@@ -53,8 +56,8 @@ export function createKernel(host: Host) {
   let isStalled = false;
   let ticksLeft = host.pollTicks;
   /**
-   * The number of lines printed before the first watchdog poll of this step. If the step stalls, its later lines depend
-   * on the real machine.
+   * The number of lines that the program had printed in this step when the endless-loop watchdog first checked it. If
+   * the step never returns, only these lines are kept, because the later ones depend on the real machine.
    */
   let printedAtPoll: number | undefined;
   function poll(tick: number) {
@@ -139,7 +142,8 @@ export function createKernel(host: Host) {
   /** The callbacks to run when synced writes become durable, by the serial number of the write. */
   const durable = new Map<number, () => void>();
   /**
-   * The effects that go at the end of the step's list, because all effects after a synced write wait for that write.
+   * The effects, such as synced disk writes, that are passed to the simulator after all other effects of the step. They
+   * go last because the simulator delays every effect that follows a synced write until that write is durable.
    */
   const trailing: KernelEffect[] = [];
   const record = (record: DiskRecord, sync = false) => void effects.push({ kind: "persist", record, sync });
@@ -270,7 +274,10 @@ export function createKernel(host: Host) {
       request.end(body === undefined || isText ? body : JSON.stringify(body));
     });
   }
-  /** The answer to the last probe. */
+  /**
+   * The program's answer to the last probe, which is the HTTP request that reads its state for the properties. Null
+   * before the first answer.
+   */
   let seen: HttpAnswer | null = null;
   let exported: unknown = null;
   /** The messages that the process has sent to its own sockets and has not yet received. */
@@ -338,7 +345,10 @@ export function createKernel(host: Host) {
     }
   }
 
-  /** Ends a step. */
+  /**
+   * Completes a step of the process. If the process has exited, drops the effects and output that came after
+   * `process.exit`, delivers its last responses, closes its connections, and reports the exit to the simulator.
+   */
   function finish() {
     exitIfIdle();
     if (done !== null) {
@@ -394,23 +404,32 @@ export function createKernel(host: Host) {
       if (first !== null && (due === null || first.dueUs < due)) due = first.dueUs;
       return due === null ? null : Math.max(0, due - clock.now);
     },
-    /** The effects of the input as JSON, or "" for none. */
+    /**
+     * Returns the actions (effects) that the last step asks the simulator to perform, such as sends and disk writes, as
+     * JSON. Returns "" if there are none.
+     */
     effects() {
       const all = trailing.length > 0 ? [...effects, ...trailing.splice(0)] : effects;
       return all.length === 0 ? "" : JSON.stringify(all);
     },
     /** The observable state of the process, as JSON. */
     view: () => JSON.stringify([plain(exported) ?? null, seen, exitCode, printed]),
-    /** Returns the process's `ProgramStatus` as JSON. */
+    /** Returns the process's status as JSON, such as whether it is listening or has crashed. See `ProgramStatus`. */
     status: () =>
       JSON.stringify({
         isListening: tcp.clientPort(host.port) !== undefined,
         told,
         hasCrashed,
       } satisfies ProgramStatus),
-    /** Returns the durations of the pending timers, and the reported durations, as JSON. */
+    /**
+     * Returns, as JSON, the durations of the pending timers and the durations that the program has reported with
+     * `$duration`, such as expiries. The simulator adapts the length of faults to them.
+     */
     durations: () => JSON.stringify(durations()),
-    /** Returns, as JSON, the lines that a stalled step printed before the first watchdog poll. */
+    /**
+     * Returns, as JSON, the lines that a step which never returned had printed before the endless-loop watchdog first
+     * checked it. Later lines are omitted, because they depend on the real machine.
+     */
     printedBeforeStall: () => JSON.stringify(printed.slice(0, printedAtPoll)),
   };
 }

@@ -5,12 +5,18 @@ import { bytesOf, type Callback, type Host, nothing, type RequireModule, underNa
 /** The members of `process` that the realm itself uses. The kernel adds those of an event emitter, and `nextTick`. */
 export type Process = NodeJS.EventEmitter & Pick<NodeJS.Process, "cwd" | "exitCode" | "pid"> & { nextTick: Callback };
 
-/** The kernel's services for `process`, modules and globals. */
+/**
+ * The services that the kernel of a simulated process gives to the code that builds its `process` object, built-in
+ * modules and globals. They include the clock, output, and the loading of Node's library.
+ */
 export interface Runtime {
   readonly clock: Clock;
   readonly gaps: Gaps;
   readonly requireModule: RequireModule;
-  /** `requireModule` on behalf of the program. */
+  /**
+   * Loads a built-in module of Node because the program asks for it. The sandbox's own code uses `requireModule`
+   * instead.
+   */
   importModule(name: string): object;
   print(text: string): void;
 }

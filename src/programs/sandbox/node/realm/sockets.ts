@@ -5,7 +5,10 @@ export interface Network<Message> {
   /** The addresses of processes and services, by name. */
   readonly addresses: Readonly<Record<string, string>>;
   readonly names: ReadonlyMap<string, string>;
-  /** Resolves a name. With a gateway, every name has an address. */
+  /**
+   * Returns the IP address for a host name, or undefined if the name is unknown. If the process has a gateway, which
+   * receives the connections to all unknown hosts, every name has an address.
+   */
   addressOf(name: string): string | undefined;
   readonly later: Later;
   send(to: string, message: Message): void;

@@ -44,8 +44,9 @@ export function createTcp(
   let ports = FIRST_EPHEMERAL_PORT;
 
   /**
-   * If a connection to `address` goes to the gateway, returns the requested name or address. Returns undefined if there
-   * is no gateway, or if the address is local or belongs to a peer or a service.
+   * Returns the requested name or address if a connection to `address` goes to the gateway, the processes that stand in
+   * for all unknown hosts. Returns undefined if there is no gateway, or if the address is local or belongs to a peer or
+   * a service.
    */
   function behindGateway(address: string) {
     const name = names.get(address) ?? address;

@@ -54,7 +54,10 @@ export class Backend {
     return answer;
   }
 
-  /** Writes the virtual time and other values that this session's SQL functions return. */
+  /**
+   * Writes the virtual time, the virtual process ID and a random number to this session's file. seatrial's replacements
+   * for SQL functions such as `now()` read their values from that file.
+   */
   tell(facts: SessionFacts): void {
     if (this.#file !== null) writeSync(this.#file, formatSessionFile(facts), 0);
   }

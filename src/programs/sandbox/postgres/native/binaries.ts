@@ -70,7 +70,9 @@ function unprivilegedAccount(): Installation["account"] {
   return { uid: idOf("-u"), gid: idOf("-g") };
 }
 
-/** initdb refuses a user without a passwd entry, as under `docker run --user`. */
+/**
+ * Returns whether the current user has a passwd entry. initdb refuses a user without one, as under `docker run --user`.
+ */
 function hasPasswdEntry(): boolean {
   try {
     userInfo();

@@ -22,17 +22,28 @@ export interface Clock {
   readonly calendarMs: number;
 }
 
-/** The actions that the simulated Postgres process has to take after an event, once all sessions are waiting. */
+/**
+ * The real Postgres server's result for one event, once all its sessions are waiting again. It tells the simulated
+ * Postgres process which bytes to send to clients, when to set its timer, and which probe result and unsupported calls
+ * to report.
+ */
 export interface Outcome {
   readonly output: readonly { readonly connection: number; readonly bytes: string; readonly ends: boolean }[];
   /** The time at which the simulated process has to send a `timer` event, or null if no timer is needed. */
   readonly dueMs: number | null;
-  /** The new result of the probe query, or null if there is no new result. */
+  /**
+   * The new rows or error of the probe query, which runs after commits so that properties can see the data. Null if
+   * there is no new result.
+   */
   readonly probed: { readonly rows: Rows; readonly error?: string } | null;
   readonly gaps: readonly string[];
 }
 
-/** The `$resident` of the simulated process for a real Postgres. `exchange` returns an {@link Outcome} as JSON. */
+/**
+ * The object through which the simulated Postgres process reaches the real Postgres server outside its sandbox. The
+ * process sees it as the global `$resident`. `exchange` passes one event to the server, and returns an {@link Outcome}
+ * as JSON.
+ */
 export interface NativeResident {
   exchange(event: Event, clock: Clock): string;
 }

@@ -20,7 +20,10 @@ export interface SessionFacts {
   readonly statementUs: number;
   readonly clockUs: number;
   readonly pid: number;
-  /** A random number that differs in each update. A change of it also ends `pg_sleep`. */
+  /**
+   * A random number that differs each time seatrial passes new values to the session. The replacements for Postgres's
+   * random functions use it, and the replacement for `pg_sleep` returns when it changes.
+   */
   readonly nonce: number;
 }
 

@@ -10,7 +10,10 @@ import { TIMEOUT_NAMES, TIMEOUT_PREFIX } from "../timeouts.ts";
 import { type Installation, serverEnvironment } from "./binaries.ts";
 
 export const SUPERUSER = "seatrial";
-/** The folder of the data directory with one file for each session, named by its process id: see `catalog.ts`. */
+/**
+ * The folder in Postgres's data directory that has one file for each session, named by its process id. Through that
+ * file, seatrial passes the virtual time to the session's SQL functions: see `catalog.ts`.
+ */
 export const SESSIONS_FOLDER = "seatrial";
 
 /**
@@ -194,7 +197,10 @@ export class Cluster {
     for (const [path, bytes] of snapshot) if (!kept.has(path)) this.#write(path, bytes);
   }
 
-  /** Creates the file of a session. Returns its descriptor. */
+  /**
+   * Creates the file through which seatrial passes the virtual time to the SQL functions of the session with this
+   * process ID. Returns the file's descriptor.
+   */
   openSessionFile(pid: number): number {
     const file = join(this.#data, SESSIONS_FOLDER, String(pid));
     const descriptor = fs.openSync(file, "wx", 0o600);

@@ -28,8 +28,9 @@ function callThread(call: Call): string {
 }
 
 /**
- * Returns the resident that runs an installed Postgres with a schema. Builds the schema's template database, unless an
- * earlier command has cached it. Throws if the schema has an error.
+ * Returns a function that connects each simulated Postgres process to a real server of this installation, with this
+ * schema. Builds the schema's template database, unless an earlier command has cached it. Throws if the schema has an
+ * error.
  */
 export function nativeResident(installation: Installation, schema: readonly SchemaFile[]): Resident {
   const fileOf = (texts: readonly string[]) =>

@@ -23,7 +23,10 @@ const TIME_TYPES = [1082, 1083, 1114, 1184, 1266];
  */
 const HANDLER =
   /\b(when|or)\s+(others|deadlock_detected|lock_not_available|transaction_rollback|sqlstate\s*'(40P01|55P03)')/i;
-/** The base for virtual process IDs. The first connection gets `PID_BASE + 1`. */
+/**
+ * The base for the deterministic backend process IDs that programs see instead of the real ones. The first connection
+ * gets `PID_BASE + 1`.
+ */
 const PID_BASE = 1000;
 
 /** Drives a real Postgres server for one start of the simulated process, letting only one session run at a time. */
@@ -35,8 +38,8 @@ export class LockStep implements Surroundings {
    */
   readonly #monitor: Backend;
   /**
-   * The session for the probe and for type lookups. It runs as the database owner, and fails instead of waiting for a
-   * lock.
+   * The session in which seatrial looks up types and runs the probe, the user's query whose rows the properties see. It
+   * runs as the database owner, and fails instead of waiting for a lock.
    */
   #reader: Backend | null = null;
   /** The sessions of clients, by connection number. */

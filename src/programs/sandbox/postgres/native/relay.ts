@@ -5,7 +5,10 @@ import type { Observers } from "../gaps.ts";
 import { encryptionAnswer, PORT, parseMessages } from "../protocol.ts";
 import type { Event, NativeResident, Outcome } from "./calls.ts";
 
-/** A marker file on the simulated disk, which exists once the server has been started. */
+/**
+ * The path of a marker file on the simulated disk, which exists once the Postgres server has been started. It
+ * distinguishes a restart from the first start.
+ */
 const MARK = "/data/postgres.started";
 
 export function relay(resident: NativeResident, probe: string | null, { onProbe, onGap }: Observers): void {

@@ -20,8 +20,8 @@ interface Analysis {
    */
   readonly hasLateTimeout: boolean;
   /**
-   * The statements that contain a string such as 'now', each with that string replaced by a parameter so that its type
-   * can be looked up.
+   * The statements that contain a string such as 'now', which would read the real clock if it has a date or time type.
+   * In each, that string is replaced by a parameter, so that Postgres can be asked for its type.
    */
   readonly doubts: readonly Doubt[];
 }
@@ -141,8 +141,8 @@ function fitsInTransaction(words: readonly string[]): boolean {
 }
 
 /**
- * SQL keywords and common functions that write nothing. If a word is missing from this list, queries that use it only
- * get slower.
+ * The SQL keywords and common functions that are known to write nothing. A statement that calls any other function is
+ * treated as a write. If a word is missing from this list, queries that use it only get slower.
  */
 const READS_ONLY = new Set(
   `select from join lateral using on where having and or not in any all exists as by over filter union values case when
@@ -150,8 +150,9 @@ const READS_ONLY = new Set(
 );
 
 /**
- * Returns whether a statement may write. A call of any function outside `READS_ONLY` counts as a write, wherever it
- * appears. In `words`, a quoted name is an empty string.
+ * Returns whether the SQL statement with these words may write. A call of any function that is not on the list of
+ * read-only functions (`READS_ONLY`) counts as a write, wherever it appears. In `words`, a quoted name is an empty
+ * string.
  */
 function mayWrite(words: readonly string[]): boolean {
   const isCall = (word: string, i: number) => words[i + 1] === "(" && /^(\w|$)/.test(word) && !READS_ONLY.has(word);

@@ -81,7 +81,8 @@ const COMMIT_MS_MAX = 5;
 const [POLL_MS_MIN, POLL_MS_MAX] = [3, 24];
 
 /**
- * `ANSWERED` has the message kinds Parse, Bind, Close, Describe and Execute. Unless it fails, each such message gets
+ * The protocol message kinds that are counted to tell when Postgres has answered all messages of an extended-protocol
+ * request. `ANSWERED` has the kinds Parse, Bind, Close, Describe and Execute. Unless it fails, each such message gets
  * exactly one reply whose kind is in `COMPLETIONS`.
  */
 const [ANSWERED, COMPLETIONS] = [new Set("PBCDE"), new Set("123TnCIs")];
@@ -306,7 +307,8 @@ export class Session {
     const { backend } = this;
     const answer: Message[] = [];
     /**
-     * The error for which the backend has been signalled, or null. Until the backend reports an error, it may still
+     * The error, such as a timeout, that the client should see once the backend reacts to the cancel or terminate
+     * signal that seatrial has sent it. Null if no signal was sent. Until the backend reports an error, it may still
      * appear blocked.
      */
     let awaited = this.#proceedBackend();

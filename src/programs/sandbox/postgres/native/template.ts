@@ -23,14 +23,17 @@ export interface TemplateOrder {
   readonly installation: Installation;
   readonly schema: readonly SchemaFile[];
   /**
-   * `file` is the template file to write. `emptyFile` caches the template without a schema, which is the slower part to
-   * create.
+   * The path to which the template, the saved files of a database with the schema applied, is written. The field
+   * `emptyFile` names the cache of the template without a schema, which is the slower part to create.
    */
   readonly file: string;
   readonly emptyFile: string;
 }
 
-/** Extensions that only a superuser may create, although they reach nothing outside the database. */
+/**
+ * Matches the extensions that only a superuser may create, although they reach nothing outside the database. The
+ * statements of a schema that create them are therefore run as a superuser.
+ */
 const HARMLESS = /^(vector|postgis(_topology)?|earthdistance|moddatetime|bloom|pg_stat_statements|pg_uuidv7|plpgsql)$/;
 
 export function readTemplate(file: string): Template {
@@ -96,8 +99,9 @@ async function runSchema(cluster: Cluster, superuser: Backend, schema: readonly 
 }
 
 /**
- * Returns whether a statement is `CREATE EXTENSION [IF NOT EXISTS] name` or `COMMENT ON EXTENSION name` for one of the
- * `HARMLESS` extensions.
+ * Returns whether a statement is `CREATE EXTENSION [IF NOT EXISTS] name` or `COMMENT ON EXTENSION name` for an
+ * extension that needs a superuser but reaches nothing outside the database (`HARMLESS`). Such a statement is run as a
+ * superuser.
  */
 function isAboutHarmlessExtension({ tokens }: Statement): boolean {
   const head = tokens.slice(0, 6).map(({ value }) => value);

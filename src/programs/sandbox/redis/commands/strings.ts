@@ -50,13 +50,16 @@ function edit({ store }: CommandCall, key: string, change: (text: string) => str
   return text;
 }
 
-/** The sum for INCRBY and HINCRBY. */
+/** Adds two 64-bit integers for INCRBY and HINCRBY. Throws an error reply if the sum overflows. */
 export function addLongs(before: bigint, by: bigint): bigint {
   if (!fitsLong(before + by)) throw new ErrorReply("ERR increment or decrement would overflow");
   return before + by;
 }
 
-/** The sum for INCRBYFLOAT and HINCRBYFLOAT. */
+/**
+ * Adds two decimal numbers for INCRBYFLOAT and HINCRBYFLOAT, and returns the sum as Redis formats it. Throws an error
+ * reply if an operand is invalid, or if the sum is not finite.
+ */
 export function addFloats(before: string, by: string, message?: string): string {
   if (!Number.isFinite(parseDouble(before, message) + parseDouble(by)))
     throw new ErrorReply("ERR increment would produce NaN or Infinity");

@@ -141,7 +141,10 @@ function recipeOperation(
   }
 }
 
-/** Many clients change the same few keys at once, by a recipe that must not lose a change. */
+/**
+ * Generates an episode in which many clients change the same few keys at once. They use a client procedure (recipe)
+ * that must not lose a change: an increment, a transfer, or an operation on a set or a queue.
+ */
 export function contention(context: StoreEpisodeContext): Arbitrary<StoreEpisode> {
   const recipe = fc.noBias(fc.constantFrom<Recipe[]>("increment", "transfer", "set", "queue"));
   return fc

@@ -6,7 +6,10 @@ import type { StoreOperation } from "../scenario.ts";
 
 export type StoreEpisode = Episode<StoreOperation>;
 
-/** The parameters of a store's episodes. */
+/**
+ * The information that is needed to generate an episode, a timed group of faults and operations, for the store suite:
+ * the run's members, clients, keys and timing, and a factory for operations.
+ */
 export interface StoreEpisodeContext extends EpisodeContext<StoreOperation>, WorkloadScope {
   /** Creates the operations of the episode. */
   readonly doing: OperationMaker;
@@ -33,5 +36,5 @@ export function anySession({ clients, sessions }: WorkloadScope): Arbitrary<Clie
   return fc.record({ client: fc.constantFrom(...clients), session: fc.integer({ min: 0, max: sessions - 1 }) });
 }
 
-/** A number of writes. */
+/** Generates the number of writes in one burst of a store episode, from 1 to 6. */
 export const writeCount = fc.integer({ min: 1, max: 6 });

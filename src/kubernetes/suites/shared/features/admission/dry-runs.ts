@@ -22,8 +22,8 @@ const NAMESPACE = "checked";
  */
 const CREATES_MAX = 330;
 /**
- * Like `CREATES_MAX`, for the kinds that need CEL. Fewer runs try these kinds, and this limit sends each of their
- * examples about as often as the other examples.
+ * The maximum number of example objects that one run creates as dry runs, for the kinds whose validation needs CEL.
+ * Fewer runs try these kinds, and this limit sends each of their examples about as often as those of other kinds.
  */
 const CREATES_WITH_CEL_MAX = 85;
 const PATCHES_MAX = 24;

@@ -96,7 +96,10 @@ export function storageClass(name: string): Arbitrary<ManifestSpec> {
   }));
 }
 
-/** Merges several parts into one. All parts that have a `system` must have the same one. */
+/**
+ * Merges the objects, operations and faults that several generators add to a run. Null entries are skipped. All parts
+ * that have `system` settings must have the same ones.
+ */
 export function joinParts(parts: readonly (ClusterPart | null)[]): ClusterPart {
   const system = parts.find((part) => part?.system !== undefined)?.system;
   return {

@@ -29,7 +29,10 @@ function atEvent(atMs: number, nth: number) {
   return { atMs, on: { effect: "send", detail: "apiWatchEvents nodes", nth, edge: "before" } } as const;
 }
 
-/** Repeats a part between one and `maxLength` times in one run. */
+/**
+ * Generates between one and `maxLength` independent instances of `part`, and merges their objects, operations and
+ * faults into one run.
+ */
 function tries(part: Arbitrary<ClusterPart>, maxLength: number): Arbitrary<ClusterPart> {
   return fc.array(part, { minLength: 1, maxLength, size: "max" }).map(joinParts);
 }

@@ -34,7 +34,10 @@ const PATCHES: readonly ManifestSpec[] = [
   { metadata: { ownerReferences: [controller("one"), controller("two")] } },
 ];
 
-/** A kind of object, with patches of its own, of which some are not allowed. */
+/**
+ * A kind of object that several users write concurrently: its initial content, and patches specific to that kind, some
+ * of which the API server does not allow.
+ */
 interface Subject {
   readonly apiVersion: string;
   readonly kind: string;
@@ -115,7 +118,10 @@ function command(resource: string, name: string): Arbitrary<Timeless<ClusterOper
   return fc.oneof({ weight: 3, arbitrary: patch }, { weight: 1, arbitrary: others });
 }
 
-/** A list in small pages, while its objects change. */
+/**
+ * Generates a `kubectl get` of `resource` or of pods, with random selectors and mostly in small pages, to run while
+ * those objects change.
+ */
 function listing(resource: string): Arbitrary<Timeless<ClusterOperation>> {
   return fc.record({
     kind: fc.constant("get"),

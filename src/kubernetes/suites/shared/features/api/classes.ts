@@ -65,7 +65,10 @@ export function ingressClasses(context: FeatureContext): Arbitrary<ClusterPart> 
 
 const SESSION = 1;
 
-/** The writes and watches of the controller that protects VolumeAttributesClasses from deletion. */
+/**
+ * The writes and watches of the controller that protects VolumeAttributesClasses from deletion, at which faults are
+ * aimed.
+ */
 export const PROTECTION_WORK = {
   writes: [`update ${ATTRIBUTES_CLASSES}`],
   watches: [ATTRIBUTES_CLASSES, "persistentvolumes", "persistentvolumeclaims"],

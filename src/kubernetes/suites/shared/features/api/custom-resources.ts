@@ -47,7 +47,7 @@ const [integer, string] = [{ type: "integer" }, { type: "string" }];
 const KEYED = { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["name"] };
 const slot = (size: object, more: object = {}) => objectWith({ name: string, size }, { required: ["name"], ...more });
 
-/** Generates a list of one or two slots, each with a name and a size. */
+/** Generates a value for a list field of a test custom resource: one or two entries, each with a name and a size. */
 function slotsOf(size: Arbitrary<number>): Arbitrary<readonly object[]> {
   return some(["a", "b"], 1).chain((names) => fc.tuple(...names.map((name) => size.map((size) => ({ name, size })))));
 }

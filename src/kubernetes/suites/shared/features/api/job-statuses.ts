@@ -11,7 +11,10 @@ import { episodeStart, session } from "../../episode.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
 import { command, manifest } from "./rounds.ts";
 
-/** A Job that no controller of the cluster manages gets a status, and then all examples of changes as dry runs. */
+/**
+ * Generates a test of Job status validation. A Job that no controller of the cluster manages is given a status, and all
+ * example patches are then sent to it as dry runs.
+ */
 export function jobStatuses(context: FeatureContext): Arbitrary<ClusterPart> {
   return fc.tuple(fc.constantFrom(...JOB_STATES), episodeStart(context, 1000), session).map(([state, atMs, by]) => {
     const { status = {}, spec } = merged(JOB.shape.sample, state);

@@ -11,7 +11,10 @@ export const LABEL_KEYS = ["tier", "rank", "example.com/team"];
 export const LABEL_VALUES = ["a", "b", "", "1", "2", "10", "2x"];
 const DATA_KEYS = ["x", "y", "z"];
 const FINALIZERS = ["example.com/a", "example.com/b", "example.com/c"];
-/** The namespaces used as owners. They are never deleted, so the garbage collector leaves their dependents alone. */
+/**
+ * The Namespaces that the `ownerReferences` of generated ConfigMaps point to. They are never deleted, so the garbage
+ * collector leaves their dependents alone.
+ */
 const OWNERS = ["default", "kube-system", "verbs"];
 
 /** A map of up to two of the keys. */
@@ -45,7 +48,7 @@ function owner(name: string): Arbitrary<ManifestSpec> {
 }
 const ownerReferences = some(OWNERS, 1, 3).chain((names) => fc.tuple(...names.map(owner)));
 
-/** The data and metadata of a whole object. */
+/** Generates the data, labels, finalizers and owner references of a ConfigMap. */
 export const content = fc
   .tuple(someOf({ data: mapOf(DATA_KEYS, text) }), labels, someOf({ finalizers, ownerReferences }))
   .map(([data, drawn, lists]) => ({ ...data, metadata: { labels: drawn, ...lists } }));

@@ -35,7 +35,7 @@ function binding(home: string, kind: string, name: string, subjects: readonly ob
   );
 }
 
-/** A role, and its binding to a user in the whole cluster. */
+/** Returns a ClusterRole with these rules, and a ClusterRoleBinding that grants it to the user `to`. */
 function granted(name: string, to: string, rules: readonly PolicyRule[]): readonly ManifestSpec[] {
   return [role("", name, { rules }), binding("", "ClusterRole", name, [user(to)])];
 }

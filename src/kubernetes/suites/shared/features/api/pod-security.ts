@@ -170,8 +170,8 @@ function standardsAt(version: string | null): Arbitrary<Command> {
 }
 
 /**
- * Generates commands that try the same pods under one version of the standards and under the version before it. The
- * standard that is set last stays for the other requests of the round.
+ * Generates commands that create the same pods under two successive versions of the Pod Security Standards that judge
+ * them differently. The standard that is set last stays in force for the requests that follow.
  */
 const acrossVersions = fc.constantFrom(...BY_VERSION).chain(([minor, changes]) =>
   some(changes, Math.min(changes.length, 5), Math.min(changes.length, 5))

@@ -70,7 +70,10 @@ function expressionsOf(phase: Phase, hasParams: boolean): Arbitrary<object> {
   });
 }
 
-/** The versions of a policy, and of its binding. */
+/**
+ * Returns two generators: one for the manifest of an admission policy, and one for that of its binding. Each drawn
+ * value is a version with which a user may replace the object.
+ */
 function versionsOf(phase: Phase, hasParams: boolean): readonly Arbitrary<ManifestSpec>[] {
   const name = hasParams ? "with-parameters" : "plain";
   const conditions = weighted([3, 0], [1, 1], [1, 2]).chain((length) => some([...CONDITIONS.keys()], length, length));

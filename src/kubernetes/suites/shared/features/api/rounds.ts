@@ -64,14 +64,17 @@ export const command = {
   }),
 };
 
-/** An object is replaced by another version, deleted, or deleted and created again. */
+/**
+ * Generates the commands for one change of an object: applying one of its `versions`, deleting it, or deleting and
+ * recreating it.
+ */
 export function changeOf(versions: Arbitrary<ManifestSpec>): Arbitrary<readonly Command[]> {
   return versions.chain((one) =>
     weighted([3, [command.apply(one)]], [1, [command.delete(one)]], [1, [command.delete(one), command.apply(one)]]),
   );
 }
 
-/** Up to `maxLength` of the values, each length equally often. */
+/** Generates between `minLength` and `maxLength` of the values, in random order. Each length is equally likely. */
 export function some<T>(values: readonly T[], minLength = 0, maxLength = 2): Arbitrary<T[]> {
   return fc.shuffledSubarray([...values], { minLength, maxLength });
 }
@@ -81,13 +84,16 @@ interface Rounds {
   readonly objects: Arbitrary<readonly ManifestSpec[]>;
   readonly change: Arbitrary<readonly Command[]>;
   readonly request: Arbitrary<Command>;
-  /** How many requests a round has. */
+  /** The number of requests to send with each change of the objects that govern them, such as roles or policies. */
   readonly count: number;
 }
 
 const ROUNDS = 4;
 
-/** Generates the faults, if any, that begin with a round at `atMs`. */
+/**
+ * Generates the faults, if any, for a batch of requests that begins at `atMs`: the API servers lag behind the store, or
+ * one is killed just as it calls the store.
+ */
 export function faultsOf({ cast }: FeatureContext, atMs: number): Arbitrary<readonly Fault[]> {
   return fc
     .tuple(fc.integer({ min: 100, max: 2500 }), fc.integer({ min: 1, max: 6 }))

@@ -9,7 +9,9 @@ import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef, session, 
 import { goodImage } from "../../operations.ts";
 import { IMAGES } from "../../workloads.ts";
 
-/** An operation, given its time and its session. */
+/**
+ * A function that builds one kubectl operation, given the time at which it runs and the kubectl session that runs it.
+ */
 export type Step = (atMs: number, session: number) => ClusterOperation;
 
 /**
@@ -51,12 +53,15 @@ export function inTurn(
  */
 const nextImage = fc.oneof(goodImage, fc.constantFrom("app:v3", "app:v4", "app:v5"));
 
-/** Sets an image whose pods get ready. */
+/** Generates a step that starts a rollout of the workload, by default to an image whose pods become ready. */
 export function rollout(plan: WorkloadPlan, image: Arbitrary<string> = nextImage): Arbitrary<Step> {
   return image.map((image) => (atMs, session) => kubectl.setImage(atMs, session, workloadRef(plan), image));
 }
 
-/** Sets an image whose pods get ready late or never. Without a probe, a pod is ready as soon as it runs. */
+/**
+ * Generates a step that starts a rollout of the workload to an image whose pods become ready late or never. Without a
+ * probe, a pod is ready as soon as it runs.
+ */
 export function slowRollout(plan: WorkloadPlan): Arbitrary<Step> {
   const images = plan.readinessProbe ? ["slow:v2", IMAGES.broken, IMAGES.missing] : [IMAGES.missing, "missing:v2"];
   return rollout(plan, fc.constantFrom<string[]>(...images));

@@ -28,7 +28,10 @@ const unhealthyPolicy = fc.constantFrom(null, "IfHealthyBudget", "AlwaysAllow");
 /** The limits of a disruption budget that allows an eviction however few pods are healthy. */
 const NO_LIMIT = { minAvailable: 0, maxUnavailable: null };
 
-/** Limits that allow evictions from all workloads, or from most. */
+/**
+ * Generates a `minAvailable` or `maxUnavailable` for a PodDisruptionBudget that is lenient enough to allow evictions
+ * from all or most workloads.
+ */
 const lenientLimit = fc.constantFrom<ManifestSpec[]>(
   NO_LIMIT,
   { minAvailable: null, maxUnavailable: 2 },
@@ -163,7 +166,7 @@ function drain(atMs: number, session: number, node: string): readonly ClusterOpe
   ];
 }
 
-/** Drains, some of them at the same time, so that their evictions compete for a budget. */
+/** Generates up to two node drains, often at the same time, so that their evictions compete for a disruption budget. */
 function drains(context: FeatureContext, fromMs?: number, countMin = 1): Arbitrary<readonly ClusterOperation[]> {
   const one = fc.tuple(fc.constantFrom(0, 0, 1500), session, anyNode(context));
   return fc
@@ -176,8 +179,9 @@ function budgetRef({ name, namespace }: WorkloadPlan) {
 }
 
 /**
- * The limit of these budgets changes several times. Then their controller falls behind, and the limit changes
- * twice more, with drains right after that. The last limit is lenient, so that later drains can end.
+ * Generates an episode in which node drains race with changes to the workloads' disruption budgets. The budgets' limit
+ * changes several times. Then the disruption controller falls behind, and the limit changes twice more, right before
+ * the drains. The last limit is lenient, so that later drains can end.
  */
 function contestedDrains(plans: readonly WorkloadPlan[], context: FeatureContext): Arbitrary<ClusterEpisode> {
   return fc

@@ -18,7 +18,10 @@ export function whileJobsRun({ chaosMs }: FeatureContext): Arbitrary<number> {
     .chain((max) => fc.integer({ min: Math.min(3000, chaosMs), max: Math.min(max, chaosMs) }));
 }
 
-/** The Job of a workload. For a CronJob, it is the oldest one. */
+/**
+ * Returns the reference with which an operation targets a workload's Job: the Job itself, or the oldest Job of a
+ * CronJob.
+ */
 export function jobRef({ kind, name, namespace }: WorkloadPlan) {
   return objectRef("jobs", namespace, kind === "Job" ? name : `${name}-*`);
 }

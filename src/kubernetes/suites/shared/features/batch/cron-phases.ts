@@ -64,7 +64,10 @@ function writes(operation: ClusterOperation, key: string): boolean {
   return objectsOf(operation).some((object) => object["kind"] === "CronJob" && keyOf(object) === key);
 }
 
-/** A session in which no command waits for the cluster, if there is one. */
+/**
+ * Returns the number of a kubectl session that no drain or waiting deletion can block, so that its commands run on
+ * time. Returns 0 if there is no such session.
+ */
 function idleSession({ system, workload }: ClusterScenario): number {
   const waiting = workload.filter((one) => one.kind === "drain" || (one.kind === "delete" && one.wait));
   const sessions = Array.from({ length: system.config.kubectl.sessions }, (_, session) => session);

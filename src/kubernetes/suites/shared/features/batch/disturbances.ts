@@ -12,14 +12,17 @@ import { delayedWatchEvents, laggingServer } from "../../episodes/watch-delays.t
 import type { FeatureContext } from "../feature.ts";
 
 /**
- * Returns a trigger for the `nth` time after `atMs` that a controller rule applies. The trigger fires before the rule's
- * request is sent.
+ * Returns a fault trigger for the `nth` time after `atMs` that a controller makes the named decision (rule), such as to
+ * create a pod. The trigger fires before the resulting request is sent.
  */
 export function atRule({ name }: Note, nth = 1, atMs = 0): Required<Trigger> {
   return { atMs, on: { effect: "note", detail: name, nth, edge: "after" } };
 }
 
-/** Generates a trigger for one of the first few times that one of these rules applies. */
+/**
+ * Generates a fault trigger for one of the first few times that a controller makes one of these named decisions
+ * (rules).
+ */
 export function anyRule(...rules: readonly Note[]): Arbitrary<Required<Trigger>> {
   const nth = weighted([5, 1], [2, 2], [1, 3], [1, 4], [1, 6]);
   return fc.tuple(fc.constantFrom(...rules), nth).map(([rule, nth]) => atRule(rule, nth));
@@ -63,7 +66,10 @@ export function lateEvents({ cast }: FeatureContext, start: Arbitrary<Trigger>, 
     .map(([resource, start, durationMs]) => delayedWatchEvents(cast, resource, start, durationMs));
 }
 
-/** The manager dies right after one of these requests. Its successor may list from a cache that lacks the result. */
+/**
+ * Generates faults that kill the active controller manager right after it sends one of these requests, such as `create
+ * pods`. Its successor may list from a cache that lacks the result.
+ */
 export function restartAfter(context: FeatureContext, ...requests: readonly string[]): Arbitrary<readonly Fault[]> {
   const { cast, leaseMs } = context;
   return fc

@@ -8,7 +8,10 @@ import type { FeatureContext, FeatureTable } from "../feature.ts";
 import { jobRef, upTo } from "./changes.ts";
 import { anyRule, heldRequests, lateEvents, restartAfter } from "./disturbances.ts";
 
-/** The rules of the Job controller, each with the API request that follows it. */
+/**
+ * Pairs of a named decision of the Job controller and the API request that follows it, such as `create pods`. Faults
+ * are aimed at these pairs.
+ */
 const REQUESTS = [
   [note.creating, "create pods"],
   [note.deleting, "delete pods"],
@@ -88,7 +91,7 @@ function isJob({ kind }: WorkloadPlan): boolean {
   return kind === "Job" || kind === "CronJob";
 }
 
-/** Returns a cluster part with these faults, or null if the run has no Jobs. */
+/** Returns a generator that adds these faults to a run, or null if the run has no Jobs for them to affect. */
 function withJobs({ plans }: FeatureContext, faults: Arbitrary<readonly (readonly Fault[])[]>) {
   return plans.some(isJob) ? faults.map((drawn) => ({ faults: drawn.flat() })) : null;
 }

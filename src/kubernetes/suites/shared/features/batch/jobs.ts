@@ -241,7 +241,10 @@ export const JOB_FEATURES: FeatureTable = {
   },
 };
 
-/** A part of a Job's spec, and later changes of it. */
+/**
+ * Generates fields for a Job's initial spec from `job`, and operations that later patch the spec with each of `changes`
+ * in turn.
+ */
 function withChanges(
   plan: WorkloadPlan,
   context: FeatureContext,

@@ -30,7 +30,10 @@ export function sequence(startMs: number, actions: readonly Action[]): Arbitrary
   });
 }
 
-/** Between half of `count` and `count` actions, one after another. */
+/**
+ * Generates the operations of between `count / 2` and `count` user actions, which run one after another from a random
+ * start time.
+ */
 export function timeline(
   context: ClusterEpisodeContext,
   action: Arbitrary<Action>,

@@ -13,7 +13,10 @@ const NAMESPACE = "tenant";
 const NAMESPACE_REF = objectRef("namespaces", "", NAMESPACE);
 const metadata = { name: "content", namespace: NAMESPACE };
 
-/** Objects for a namespace, by resource. Each is named `content`. */
+/**
+ * One sample object for each of several resources, with which a namespace is filled to test its deletion. Each object
+ * is named `content`.
+ */
 const CONTENTS: readonly (readonly [resource: string, manifest: ManifestSpec])[] = [
   ["pods", barePod(metadata, {}, IMAGES.stubborn)],
   ["configmaps", { apiVersion: "v1", kind: "ConfigMap", metadata }],
@@ -25,7 +28,10 @@ const CONTENTS: readonly (readonly [resource: string, manifest: ManifestSpec])[]
 /** Settings that make the namespace controller also delete the resources that optional controllers create. */
 export const OTHER_CONTENTS = { customResources: ["serviceaccounts", "endpoints"] };
 
-/** Generates a kind of request that is delayed until the controller manager's timeout for it has expired. */
+/**
+ * Generates the verb and resource of a request with which the namespace controller empties a namespace. A fault then
+ * delays such requests until the controller manager's timeout has expired.
+ */
 const failingRequest = fc.constantFrom(
   "list pods",
   "list secrets",

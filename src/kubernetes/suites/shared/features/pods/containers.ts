@@ -25,7 +25,10 @@ function oneOrTwo(prefix: string, container: Arbitrary<ManifestSpec>): Arbitrary
     .map((list) => list.map((one, i) => ({ name: `${prefix}-${i + 1}`, ...one })));
 }
 
-/** Turns probes into a patch whose handlers replace those of any probes that the workload already has. */
+/**
+ * Converts generated probes to a container patch that first removes each probe's existing `httpGet` handler, so that
+ * the new handler replaces it instead of being merged with it.
+ */
 function replacing(drawn: ManifestSpec): ManifestSpec {
   return Object.fromEntries(
     Object.entries(drawn).map(([name, probe]) => [name, { httpGet: null, ...(probe as object) }]),

@@ -12,7 +12,10 @@ const KEY = "needed";
 
 type Kind = "Secret" | "ConfigMap";
 
-/** The ways in which a pod can name a Secret or a ConfigMap. */
+/**
+ * Returns one workload patch for each way in which a pod can refer to the named Secret or ConfigMap, such as mounting
+ * it as a volume.
+ */
 function references(kind: Kind, name: string, optional: boolean): readonly WorkloadPatch[] {
   const field = kind === "Secret" ? "secret" : "configMap";
   const items = [{ key: KEY, path: "file" }];

@@ -78,7 +78,10 @@ export const NODE_FEATURES: FeatureTable = {
   },
 };
 
-/** Nodes restart. One of them has run a pod with probes from the start, which may or may not be ready. */
+/**
+ * Generates restarts of nodes, and a pod with probes that runs on one node from the start, so that it may live through
+ * a restart. The pod may or may not be ready.
+ */
 function restartsBesideOldPod(context: FeatureContext): Arbitrary<ClusterPart> {
   const image = fc.constantFrom(IMAGES.v1, IMAGES.broken, IMAGES.broken);
   return fc

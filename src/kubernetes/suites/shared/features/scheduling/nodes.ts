@@ -17,7 +17,7 @@ export const RACK = "example.com/rack";
 export const GPU = "example.com/gpu";
 export const DEDICATED = "example.com/dedicated";
 
-/** A node that differs from the others. */
+/** The capacity, labels, extended resources and taints of one generated node. */
 export interface NodePlan {
   readonly cpu: string;
   readonly memory: string;
@@ -64,7 +64,10 @@ export function nodePlans(count: number): Arbitrary<readonly NodePlan[]> {
     .map(([first, ...rest]) => (first === undefined ? [] : [{ ...first, taints: [] }, ...rest]));
 }
 
-/** Gives nodes the labels and resources that pods ask for, unless the suite has made its nodes differ. */
+/**
+ * Gives the nodes the disk and rack labels, GPUs and ephemeral storage that generated pods ask for. Adds nothing if the
+ * scenario already has per-node settings (`nodeOverrides`).
+ */
 export function equippedNodes({ cast, system }: FeatureContext): ClusterPart {
   if (system.nodeOverrides.length > 0) return {};
   const nodeOverrides = cast.nodes.map((name, i) => ({

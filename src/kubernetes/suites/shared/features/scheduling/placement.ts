@@ -15,10 +15,15 @@ export interface PlacementSubject {
 export interface Placement {
   /** Whether the placement often leaves pods unschedulable. */
   readonly blocks: boolean;
-  /** Exclusion groups, as for a feature: placements that share a group are never combined. */
+  /**
+   * The names of groups of mutually exclusive scheduling constraints. A pod never gets two constraints that share a
+   * group.
+   */
   readonly groups?: readonly string[];
   draw(subject: PlacementSubject): Arbitrary<WorkloadPatch>;
-  /** The objects and nodes that the fields refer to. */
+  /**
+   * Returns the objects and node settings that must be added to the run because the generated pod fields refer to them.
+   */
   needs?(context: FeatureContext): ClusterPart;
 }
 

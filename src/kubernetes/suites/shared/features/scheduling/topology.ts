@@ -6,11 +6,17 @@ import type { WorkloadPatch } from "../../../../cluster/scenario/workload-plan.t
 import { equippedNodes, oneOrTwo, RACK, termWeight } from "./nodes.ts";
 import { type PlacementSubject, type PlacementTable, PREFERRED, REQUIRED } from "./placement.ts";
 
-/** A second namespace, and the label by which terms select it. */
+/**
+ * The name of a second namespace for testing pod affinity across namespaces. `TEAM` is the label by which affinity
+ * terms select it.
+ */
 export const OTHER_NAMESPACE = "neighbours";
 export const TEAM = "example.com/team";
 
-/** A label of some pods, for `matchLabelKeys`. */
+/**
+ * The key of a label that some generated pods have, and that their affinity terms and spread constraints may list in
+ * `matchLabelKeys`.
+ */
 const TIER = "example.com/tier";
 
 export type AffinityKind = "podAffinity" | "podAntiAffinity";

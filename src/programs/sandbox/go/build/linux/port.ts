@@ -82,7 +82,10 @@ function replaceByGap(importPath: string, one: FunctionDeclaration): Edit {
   return { start: one.bodyStart, end: one.end, text: gapBody(one, `seatrialUnsupported(${JSON.stringify(name)})`) };
 }
 
-/** A compiler error in a file that the caller already knows, so only the line is recorded. */
+/**
+ * A Go compiler error with its line number. It has no file name, because the caller handles the errors of one file at a
+ * time.
+ */
 export interface LineError {
   readonly line: number;
   readonly message: string;
