@@ -1,7 +1,6 @@
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
-import { needsSourceHooks } from "./src/runner/loader/hooks/typescript.mjs";
 import { SkipReporter } from "./test/skip-reporter.ts";
 import { TimeReporter } from "./test/time-reporter.ts";
 
@@ -14,12 +13,11 @@ const isCounting = process.argv.includes("--coverage") || process.env["SEATRIAL_
 const hasWorkersOption = process.argv.some((word) => /^--max-?workers\b/i.test(word));
 const timesFile = process.env["SEATRIAL_TEST_TIMES"];
 
-/** Where Node.js runs TypeScript, it imports the sources itself: through Vite, simulations take half as long again. */
-const NATIVE_IMPORTS = !needsSourceHooks &&
-  !isCounting && {
-    experimental: { viteModuleRunner: false, nodeLoader: false },
-    execArgv: ["--import", fileURLToPath(new URL("test/native-imports.mjs", import.meta.url))],
-  };
+/** Node.js imports the sources itself: through Vite, simulations take half as long again. */
+const NATIVE_IMPORTS = !isCounting && {
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+  execArgv: ["--import", fileURLToPath(new URL("test/native-imports.mjs", import.meta.url))],
+};
 /** The end-to-end tests that call `vi.mock`, which needs Vite. */
 const WITH_MOCKS = ["src/cli/commands/bugs.e2e.test.ts"];
 const E2E = { globalSetup: "test/e2e-setup.ts", testTimeout: 180_000, hookTimeout: 600_000 };

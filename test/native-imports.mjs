@@ -1,16 +1,15 @@
 // Prepares a test process in which Node.js imports the sources itself, instead of Vite.
-import { readFileSync } from "node:fs";
 import module from "node:module";
-import { useCompileCache } from "../src/runner/loader/hooks/cache.mjs";
+import process from "node:process";
+import { checkoutCache, useCompileCache } from "../src/runner/loader/hooks/cache.mjs";
+import { needsSourceHooks, registerHooks } from "../src/runner/loader/hooks/typescript.mjs";
+import { resolve } from "./import-hooks.mjs";
 
-const TOP = new URL("..", import.meta.url);
-const { paths } = JSON.parse(readFileSync(new URL("tsconfig.json", TOP), "utf8")).compilerOptions;
+/** @import { InThreadHooks } from "../src/runner/loader/hooks/typescript.mjs" */
 
-/** @type {import("node:module").ResolveHook} Examples import seatrial by its name. */
-const resolve = (specifier, context, nextResolve) =>
-  nextResolve(Object.hasOwn(paths, specifier) ? new URL(paths[specifier][0], TOP).href : specifier, context);
-
-/** @type {import("../src/runner/loader/hooks/typescript.mjs").InThreadHooks} */ (
-  /** @type {unknown} */ (module)
-).registerHooks({ resolve });
 useCompileCache();
+if (needsSourceHooks) {
+  await import("../src/runner/loader/hooks/packages.mjs");
+  process.setSourceMapsEnabled(true);
+  registerHooks(new URL("import-hooks.mjs", import.meta.url).href, { data: checkoutCache() });
+} /** @type {InThreadHooks} */ /** @type {unknown} */ else (module).registerHooks({ resolve });

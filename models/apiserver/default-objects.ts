@@ -32,7 +32,9 @@ export function kubernetesService(range: string): KubeObject {
 }
 
 /**
- * Returns the default objects other than the `kubernetes` Service, in their stored form.
+ * Returns the objects that an API server creates at startup to tell clients about itself, in their stored form: the
+ * Endpoints, EndpointSlice and IPAddress of the `kubernetes` Service (but not the Service), the default ServiceCIDR,
+ * and the ConfigMap `extension-apiserver-authentication`.
  *
  * @param range the service cluster IP range
  * @param authority the cluster's CA certificate, in PEM

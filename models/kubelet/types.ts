@@ -52,10 +52,13 @@ export interface KubeletConfig {
   readonly runtimeRequestTimeoutUs: Micros;
   /** How long the runtime may be silent before the node is not ready [30 s]. */
   readonly runtimeDownUs: Micros;
-  /** Backoff of containers that exit, and of failed image pulls: 10 s, doubling to 300 s, forgotten after 600 s. */
+  /** The first backoff between restarts of a container that exits [10 s]. It doubles with each restart. */
   readonly backoffUs: Micros;
+  /** The longest restart backoff [300 s]. The backoff is forgotten once a container has run for twice this time. */
   readonly backoffMaxUs: Micros;
+  /** The first backoff after a failed image pull [10 s]. It doubles with each failure. */
   readonly imageBackoffUs: Micros;
+  /** The longest backoff after a failed image pull [300 s]. */
   readonly imageBackoffMaxUs: Micros;
   /** How long until a failed sync of a pod is repeated [10 s]. */
   readonly syncBackoffUs: Micros;

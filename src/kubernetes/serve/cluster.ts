@@ -211,7 +211,7 @@ export class ServedCluster implements ApiBackend {
     ]);
   }
 
-  /** The cluster's own processes. */
+  /** All simulated processes, such as API servers and kubelets, except the one that represents the outside clients. */
   get processes(): readonly ProcessView<ClusterTypes>[] {
     return this.driver.world.processes.slice(0, -1);
   }

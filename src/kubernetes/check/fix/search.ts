@@ -118,6 +118,8 @@ export async function searchForFix(given: FixSearchInput): Promise<FixSearchResu
 /**
  * Returns the changes for a second attempt at a workload: stronger ones or, if its pods did not all come up, ones that
  * add no pods.
+ *
+ * @param levels the result of the first attempt for each problem of the workload, such as its seconds of downtime
  */
 function otherChangesFor(
   unit: FixTarget,

@@ -51,7 +51,7 @@ export function isOwnSource(url) {
 }
 
 /** @type {(source: string, file: string) => Promise<string>} */
-async function compiled(source, file) {
+export async function compiled(source, file) {
   const options = { loader: "ts", format: "esm", sourcefile: file, sourcemap: "inline", sourcesContent: false };
   const key = createHash("sha256").update(COMPILER).update(JSON.stringify(options)).update(source).digest("hex");
   const compile = async () => (await require("esbuild").transform(source, options)).code;
