@@ -1,6 +1,8 @@
 /** The CPU time of an import and of one-run campaigns in an installed package, side by side with the last release. */
+
 import { execFileSync } from "node:child_process";
-import { cpSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { PROJECT_ROOT } from "../src/runner/loader/project.ts";
@@ -8,7 +10,7 @@ import type { Figure } from "./benchmarks.ts";
 import { withRelease } from "./release.ts";
 
 const RELEASE = "0d0f7a5e";
-const ROUNDS = 9;
+const ROUNDS = 7;
 
 const importing = (...modules: readonly string[]) => [
   "--input-type=module",
@@ -20,9 +22,12 @@ const running = (what: string) => ["node_modules/.bin/seatrial", "run", what, "-
 /** A project, and the arguments of Node in it. */
 type Command = readonly [project: string, args: readonly string[]];
 
-export function startUp(): Promise<readonly Omit<Figure, "ratio">[]> {
-  return withRelease((release) => {
-    const [before, now] = [install(release, join(release, "before")), install(PROJECT_ROOT, join(release, "now"))];
+export async function startUp(): Promise<readonly Omit<Figure, "ratio">[]> {
+  // Not below a checkout, whose tsconfig.json would lead the imports of the examples to its sources.
+  const scratch = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
+  try {
+    const before = await withRelease((release) => install(release, join(scratch, "before")), RELEASE);
+    const now = install(PROJECT_ROOT, join(scratch, "now"));
     const campaign = (name: string, what: string) =>
       compare(`start-up ${name}`, [now, running(what)], [before, running(what)], RELEASE);
     const libraries = importing("fast-check", "effect/Schema");
@@ -31,7 +36,9 @@ export function startUp(): Promise<readonly Omit<Figure, "ratio">[]> {
       campaign("two-phase-commit", "examples/two-phase-commit/simulation.ts"),
       campaign("raft", "raft"),
     ];
-  }, RELEASE);
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
+  }
 }
 
 /** Packs a checkout, and installs it with its examples in a new project. Returns the project's folder. */

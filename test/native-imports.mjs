@@ -12,4 +12,7 @@ if (needsSourceHooks) {
   await import("../src/runner/loader/hooks/packages.mjs");
   process.setSourceMapsEnabled(true);
   registerHooks(new URL("import-hooks.mjs", import.meta.url).href, { data: checkoutCache() });
-} /** @type {InThreadHooks} */ /** @type {unknown} */ else (module).registerHooks({ resolve });
+} else {
+  const inThread = /** @type {InThreadHooks} */ (/** @type {unknown} */ (module));
+  inThread.registerHooks({ resolve });
+}

@@ -13,6 +13,8 @@ const FLAGS = [
   ["--max-valid-polymorphic-map-count=4", "--max-valid-polymorphic-map-count=10"],
 ] as const;
 
+const IS_NODE_20 = process.versions.v8.startsWith("11.3.");
+
 let current = false;
 
 export function tuneV8For({ manifests, binaries }: Pick<Suite, "manifests" | "binaries">): void {
@@ -28,7 +30,7 @@ export function tuneV8For({ manifests, binaries }: Pick<Suite, "manifests" | "bi
  * Node.js 20.
  */
 export function setOptimizationLimited(isLimited: boolean): void {
-  if (isLimited === current || !process.versions.v8.startsWith("11.3.")) return;
+  if (isLimited === current || !IS_NODE_20) return;
   current = isLimited;
   for (const [usual, limited] of FLAGS) setFlagsFromString(isLimited ? limited : usual);
 }
@@ -39,4 +41,18 @@ export function setOptimizationLimited(isLimited: boolean): void {
  */
 function limitHeapGrowth(): void {
   setFlagsFromString("--heap-growing-percent=50");
+}
+
+/** The flags that make V8 wait longer before it optimizes a function. Unlike the others, they leave no slower code. */
+const DELAYS = FLAGS.slice(0, 2);
+let isDelayed = false;
+
+/**
+ * Says whether V8 waits longer before it optimizes. Corpus files and a few generated runs end before optimized code
+ * would repay its compilation. Has an effect only in Node.js 20.
+ */
+export function setOptimizationDelayed(delayed: boolean): void {
+  if (delayed === isDelayed || !IS_NODE_20) return;
+  isDelayed = delayed;
+  for (const [usual, late] of DELAYS) setFlagsFromString(delayed || current ? late : usual);
 }

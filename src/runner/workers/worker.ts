@@ -3,9 +3,16 @@ import type { ThreadCoverage } from "../coverage/meter.ts";
 import type { CoverageSettings } from "../coverage/settings.ts";
 import { PatchedSuites } from "../loader/patched-suites.ts";
 import { ViolationAttributor } from "../tasks/attribution.ts";
-import { type CallTask, performTask, type SuiteTasks, type TaskKind, type Tasks } from "../tasks/tasks.ts";
+import {
+  type BatchTask,
+  type CallTask,
+  performTask,
+  type SuiteTasks,
+  type TaskKind,
+  type Tasks,
+} from "../tasks/tasks.ts";
 import type { PoolOptions } from "./pool.ts";
-import { tuneV8For } from "./v8-flags.ts";
+import { setOptimizationDelayed, tuneV8For } from "./v8-flags.ts";
 
 export type WorkerData = Required<Pick<PoolOptions, "suites" | "findings">> & {
   readonly coverage?: CoverageSettings;
@@ -16,6 +23,9 @@ export type WorkerData = Required<Pick<PoolOptions, "suites" | "findings">> & {
 const { suites, findings } = workerData as WorkerData;
 const patchedSuites = new PatchedSuites(suites);
 
+/** A campaign of at most this many runs is too short to gain from early optimization. */
+const FEW_RUNS = 20;
+
 /** Performs a task. The first task with a suite loads it. */
 export async function performInWorker(kind: TaskKind, input: Tasks[TaskKind]["input"]): Promise<unknown> {
   if (kind === "call") {
@@ -24,6 +34,7 @@ export async function performInWorker(kind: TaskKind, input: Tasks[TaskKind]["in
   }
   if (kind === "loadingHits") throw new Error("this worker does not measure coverage");
   const task = input as SuiteTasks[typeof kind]["input"];
+  setOptimizationDelayed(kind === "scenario" || (kind === "batch" && (task as BatchTask).plan.runs <= FEW_RUNS));
   if (kind === "batch") tuneV8For(await patchedSuites.suite(task.suite));
   return performTask(kind, new ViolationAttributor(patchedSuites, task.suite, findings, task.bug ?? null), task);
 }
