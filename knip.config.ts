@@ -21,7 +21,7 @@ export default {
     "src/runner/coverage/hooks.ts",
     "src/programs/sandbox/*/server.ts",
     "src/programs/sandbox/postgres/native/thread.ts",
-    "test/{native-imports,fixtures/postgres/server}.mjs",
+    "test/{e2e-setup,native-imports,import-hooks,fixtures/postgres/server}.mjs",
     "src/programs/sandbox/node/{addon-thread.ts,realm/*}",
     "src/runner/web/app/{main,history}.tsx",
     "src/{raft,kubernetes}/page/tab.tsx",

@@ -20,7 +20,7 @@ const NATIVE_IMPORTS = !isCounting && {
 };
 /** The end-to-end tests that call `vi.mock`, which needs Vite. */
 const WITH_MOCKS = ["src/cli/commands/bugs.e2e.test.ts"];
-const E2E = { globalSetup: "test/e2e-setup.ts", testTimeout: 180_000, hookTimeout: 600_000 };
+const E2E = { globalSetup: "test/e2e-setup.mjs", testTimeout: 180_000, hookTimeout: 600_000 };
 
 export default defineConfig({
   // Examples import seatrial by its name.

@@ -34,7 +34,7 @@ const PARTS: Record<string, { paths: string[]; imports: string[] }> = {
   operators: { paths: ["src/kubernetes/operators/"], imports: ["kubernetes", "programs"] },
   init: { paths: ["src/init/"], imports: ["kubernetes", "programs", "runner"] },
   entries: { paths: ["src/entries/", "src/index.ts", "src/vitest.ts"], imports: ["operators", "runner"] },
-  cli: { paths: ["src/cli/"], imports: ["entries", "init", "play", "schedule"] },
+  cli: { paths: ["src/cli/"], imports: ["entries", "init", "play", "schedule", "raftPage"] },
   compat: { paths: ["src/compat/"], imports: ["cli"] },
 };
 
@@ -146,7 +146,8 @@ describe("architecture", () => {
 
   test("a part imports only the parts that the table allows", () => {
     const forbidden = OWN_IMPORTS.filter(
-      ({ file, target, isEager }) => !mayImport(partOf(file)!, partOf(target)) && (isEager || target !== STORE_TYPES),
+      ({ file, target, isEager }) =>
+        !mayImport(partOf(file)!, partOf(target)) && (isEager || target !== STORE_TYPES || partOf(file) !== "engine"),
     );
     expect(forbidden.map(({ file, target }) => `${file} imports ${target}`)).toEqual([]);
   });

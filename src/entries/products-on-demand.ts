@@ -1,7 +1,4 @@
-/**
- * Loads the support for programs and for operators at first use, with `require`, so that `simulate` stays synchronous.
- * In the published package, this module replaces products.ts, which imports both eagerly.
- */
+/** Replaces products.ts where `require` can load the products: each at its first use, so `simulate` stays synchronous. */
 
 import { createRequire } from "node:module";
 import { extname } from "node:path";

@@ -1,7 +1,7 @@
 /**
- * Eagerly imports the two large parts of seatrial that `simulate` may need: the support for programs and for operators.
- * A checkout and bundlers use this module, because they cannot load a module synchronously. In a package, Node.js gets
- * products-on-demand.ts instead (see `imports` in package.json).
+ * The large products behind `simulate`, loaded with the entry point. Bundlers, Vite, suites with edits, and a checkout
+ * on a Node.js that cannot strip types use this module. All others get products-on-demand.ts instead (see `imports` in
+ * package.json, and `preloadEntry`).
  */
 import * as operators from "../kubernetes/operators/index.ts";
 import * as programs from "../programs/index.ts";

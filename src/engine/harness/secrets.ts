@@ -5,16 +5,23 @@ import type { AnySuite } from "./suite.ts";
 
 const NO_SECRETS: Secrets = { find: () => new Set(), hide: (data) => data };
 
+let fallback: Secrets | undefined;
+
+/** Sets the way to find secret values for systems that name none, such as custom ones that only have `concealed`. */
+export function registerFallbackSecrets(secrets: Secrets): void {
+  fallback = secrets;
+}
+
 /**
  * Returns the functions with which the scenario's system finds and hides secret values, such as those of Kubernetes
- * Secrets. Returns null if no system can be built from the scenario.
+ * Secrets. Returns null if no system can be built from the scenario, and there is no fallback.
  */
 export function secretsOf(suite: AnySuite, scenario: Scenario): Secrets | null {
   try {
-    return suite.system(scenario).secrets ?? NO_SECRETS;
+    return suite.system(scenario).secrets ?? fallback ?? NO_SECRETS;
   } catch {
     // The run of this scenario ends with the same error, and reports it.
-    return null;
+    return fallback ?? null;
   }
 }
 
@@ -38,5 +45,5 @@ export function scenarioRedactor(suite: AnySuite, scenario: Scenario): Redactor 
 
 /** Returns plain data about a scenario with placeholders for its secret values. Throws if it has no valid system. */
 export function hideSecrets<T extends object>(suite: AnySuite, scenario: Scenario, data: T): T {
-  return suite.system(scenario).secrets?.hide(data) ?? data;
+  return (suite.system(scenario).secrets ?? fallback ?? NO_SECRETS).hide(data);
 }

@@ -41,9 +41,7 @@ export async function loadBuiltIn(names: readonly string[], query = ""): Promise
   return suites;
 }
 
-/** Returns the suite with the way in which the built-in clusters find secret values. */
-export async function withBuiltInSecrets(suite: AnySuite): Promise<AnySuite> {
-  const file = pathToFileURL(join(PROJECT_ROOT, "src/kubernetes/cluster/scenario/scenario-secrets.ts"));
-  const { CLUSTER_SECRETS: secrets } = await import(moduleOf(file.href));
-  return { ...suite, system: (scenario) => ({ ...suite.system(scenario), secrets }) };
+/** Loads the module that finds the secret values of the built-in clusters, and so makes it the fallback of all suites. */
+export async function loadBuiltInSecrets(): Promise<void> {
+  await import(moduleOf(pathToFileURL(join(PROJECT_ROOT, "src/kubernetes/cluster/scenario/scenario-secrets.ts")).href));
 }

@@ -5,7 +5,7 @@ import { hasUnknownSecrets, hideSecrets, scenarioRedactor } from "../../engine/h
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import type { StoryLine } from "../../engine/narration/story.ts";
 import { escapeXml } from "../../engine/reporters/junit.ts";
-import { DEFAULT_TABS, locateBuiltIn, withBuiltInSecrets } from "../loader/built-in.ts";
+import { DEFAULT_TABS, loadBuiltInSecrets, locateBuiltIn } from "../loader/built-in.ts";
 import type { PatchedBug } from "../tasks/attribution.ts";
 import { programProcessesOf } from "../tasks/recorded.ts";
 import { redactedPage } from "../tasks/redaction.ts";
@@ -41,10 +41,10 @@ export interface RunSource {
  * contains a recording of the run instead. So does the page of a suite whose source may contain a Secret.
  */
 export async function renderRunPage(
-  { title, suite: given, scenario, modules, bug, ...known }: RunPageInput,
+  { title, suite, scenario, modules, bug, ...known }: RunPageInput,
   { record, story }: RunSource,
 ): Promise<string> {
-  const suite = hasUnknownSecrets(given, scenario) ? await withBuiltInSecrets(given) : given;
+  if (hasUnknownSecrets(suite, scenario)) await loadBuiltInSecrets();
   const own = await userFilesOf(modules, scenarioRedactor(suite, scenario));
   const needsRecording =
     programProcessesOf(suite, scenario).length > 0 || own.some(({ mayHoldSecret }) => mayHoldSecret);

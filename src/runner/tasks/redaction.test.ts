@@ -17,11 +17,14 @@ const scenario = {
 };
 
 /** A suite whose scenarios have a Secret, and whose monitor ends each run in this way. */
-function suiteThat(end: (context: MonitorContext<never>) => unknown): AnySuite {
+function suiteThat(
+  end: (context: MonitorContext<never>) => unknown,
+  own: object = { secrets: CLUSTER_SECRETS },
+): AnySuite {
   return {
     ...COUNTER,
     arbitrary: () => fc.constant(scenario),
-    system: (given) => ({ ...COUNTER.system(given), secrets: CLUSTER_SECRETS }),
+    system: (given) => ({ ...COUNTER.system(given), ...own }),
     properties: [
       {
         id: "counter/quotes",
@@ -36,6 +39,10 @@ function suiteThat(end: (context: MonitorContext<never>) => unknown): AnySuite {
 describe.each([
   ["the reason of an undecided run", suiteThat(({ undecided }) => undecided(`it read ${VALUE}`))],
   ["an error", suiteThat(() => assert.fail(`it read ${VALUE}`))],
+  [
+    "an error of a system that only has `concealed`",
+    suiteThat(() => assert.fail(`it read ${VALUE}`), { concealed: (_: string, value: unknown) => value }),
+  ],
 ])("%s has no value of a Secret", (_, suite) => {
   const expectRedacted = (output: unknown) => {
     expect(JSON.stringify(output)).toContain("it read ***");

@@ -45,14 +45,13 @@ function limitHeapGrowth(): void {
 
 /** The flags that make V8 wait longer before it optimizes a function. Unlike the others, they leave no slower code. */
 const DELAYS = FLAGS.slice(0, 2);
-let isDelayed = false;
 
 /**
  * Says whether V8 waits longer before it optimizes. Corpus files and a few generated runs end before optimized code
  * would repay its compilation. Has an effect only in Node.js 20.
  */
 export function setOptimizationDelayed(delayed: boolean): void {
-  if (delayed === isDelayed || !IS_NODE_20) return;
-  isDelayed = delayed;
+  if (!IS_NODE_20) return;
+  // The flags belong to the process, so another thread may have changed them since the last call.
   for (const [usual, late] of DELAYS) setFlagsFromString(delayed || current ? late : usual);
 }

@@ -34,8 +34,9 @@ export async function performInWorker(kind: TaskKind, input: Tasks[TaskKind]["in
   }
   if (kind === "loadingHits") throw new Error("this worker does not measure coverage");
   const task = input as SuiteTasks[typeof kind]["input"];
-  setOptimizationDelayed(kind === "scenario" || (kind === "batch" && (task as BatchTask).plan.runs <= FEW_RUNS));
   if (kind === "batch") tuneV8For(await patchedSuites.suite(task.suite));
+  if (kind !== "load")
+    setOptimizationDelayed(kind === "scenario" || (kind === "batch" && (task as BatchTask).plan.runs <= FEW_RUNS));
   return performTask(kind, new ViolationAttributor(patchedSuites, task.suite, findings, task.bug ?? null), task);
 }
 

@@ -1,11 +1,13 @@
 import { invalidBase64Offset } from "../../../../models/machinery/base64.ts";
 import { requestId } from "../../../engine/harness/run.ts";
+import { registerFallbackSecrets } from "../../../engine/harness/secrets.ts";
 import { bytesOf, HIDDEN, Redactor, textOf } from "../../../engine/narration/redactor.ts";
 import type { Secrets } from "../../../engine/simulator/secrets.ts";
 import { bytesOfValue, isPlaceholder, replaceInPatch, replaceSecretValues, type SecretReplacer } from "./secrets.ts";
 
 /** Finds and hides the values of Secrets for all systems with a cluster. */
 export const CLUSTER_SECRETS: Secrets = { find: secretValuesIn, hide: withoutSecretValues };
+registerFallbackSecrets(CLUSTER_SECRETS);
 
 /** A scenario of any suite, or a part of one, that may contain values of Secrets. */
 interface Holder {

@@ -40,13 +40,15 @@ export function renderReleasedModule(path, specifierOf, language) {
 /**
  * Returns the modules that the compatibility module for an earlier release's import path has to import for their side
  * effects. These are the property lists, which declare the state that its properties read
- * (src/engine/checkers/state-format.ts), or the registration of the sandbox.
+ * (src/engine/checkers/state-format.ts), the sandbox, or the search for Secrets.
  *
  * @param {string} path
  */
 function registrationsOf(path) {
   const [top, folder] = path.split("/");
   if (path === "src/host/bundle.ts") return ["src/programs/sandbox/for-runner.ts"];
+  if (Object.hasOwn(RELEASED.get(path) ?? {}, "src/kubernetes/cluster/scenario/secrets.ts"))
+    return ["src/kubernetes/cluster/scenario/scenario-secrets.ts"];
   if (top !== "properties") return [];
   if (folder === "raft" || folder === "store") return [`properties/${folder}/index.ts`];
   return ["properties/control-plane.ts", "properties/scheduling.ts", "properties/network/index.ts"];

@@ -1,4 +1,4 @@
-/** The interface by which a suite adds a tab to the page of a run. The suite names the module in `pageTabs`. */
+/** The interface by which a suite adds a tab to the page of a run. Its system names the module in `pageTabs`. */
 import type { ComponentChildren } from "preact";
 import type { Micros } from "../../../../models/kernel/index.ts";
 import type { RedactingReplacer } from "../changes.ts";

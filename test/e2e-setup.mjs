@@ -1,11 +1,12 @@
-/** The global setup of the end-to-end tests: one folder for the package that they share. */
+// The global setup of the end-to-end tests: one folder for the package that they share. It is JavaScript, because
+// vitest's main process imports it without hooks.
 import { mkdtempSync, realpathSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { TestProject } from "vitest/node";
 
-export default function setup(project: TestProject): () => Promise<void> {
+/** @param {import("vitest/node").TestProject} project */
+export default function setup(project) {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "seatrial-package-")));
   project.provide("packageFolder", folder);
   // This takes many seconds, in which vitest has to go on and stop its last worker.
