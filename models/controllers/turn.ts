@@ -82,8 +82,14 @@ export class ManagerTurn extends ApiClientTurn<ControllerManagerTypes> {
   override end(): Step<ControllerManagerTypes> {
     const { slots } = this.state;
     // Replace the array of slots only if a slot changed, because observers detect changes by identity.
-    if (this.#open.some((open, at) => open !== undefined && !isSame(open.slot, slots[at]!)))
-      this.state.slots = slots.map((_, at) => this.slot(at));
+    let changed: ControllerSlot[] | null = null;
+    for (let at = 0; at < this.#open.length; at++) {
+      const slot = this.#open[at]?.slot;
+      if (slot === undefined || isSame(slot, slots[at]!)) continue;
+      changed ??= slots.slice();
+      changed[at] = slot;
+    }
+    this.state.slots = changed ?? slots;
     this.state.election = this.election.state;
     return super.end();
   }

@@ -5,6 +5,7 @@ export * from "./copy-with.ts";
 export * from "./interned.ts";
 export * from "./is-object.ts";
 export * from "./machine.ts";
+export * from "./memoized.ts";
 export * from "./notes.ts";
 export * from "./ordered-map.ts";
 export * from "./turn.ts";

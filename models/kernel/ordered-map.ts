@@ -88,15 +88,13 @@ export function orderedMapFrom<V>(entries: Iterable<readonly [string, V]>): Orde
 /** The value of `key`, or undefined when the key is not there. */
 export function mapGet<V>(map: OrderedMap<V>, key: string): V | undefined {
   const leaf = leafFor(map.root, key);
-  const index = lowerBound(leaf.keys, key);
-  return index < leaf.keys.length && leaf.keys[index] === key ? leaf.slots[index] : undefined;
+  const index = indexIn(leaf.keys, key);
+  return index < 0 ? undefined : leaf.slots[index];
 }
 
 /** Whether there is an entry for `key`. */
 export function mapHas<V>(map: OrderedMap<V>, key: string): boolean {
-  const { keys } = leafFor(map.root, key);
-  const index = lowerBound(keys, key);
-  return index < keys.length && keys[index] === key;
+  return indexIn(leafFor(map.root, key).keys, key) >= 0;
 }
 
 /** Returns a map with `key` set to `value`. Returns `map` itself if the key already has that value (===). */
@@ -215,6 +213,15 @@ function upperBound(keys: readonly string[], key: string): number {
   return low;
 }
 
+/**
+ * Returns the index of a key in a leaf, or -1. A test for equality is much cheaper than one for order, so this is faster
+ * than a binary search: the same string is recognized by its address, and most others by their length.
+ */
+function indexIn(keys: readonly string[], key: string): number {
+  for (let i = 0; i < keys.length; i++) if (keys[i] === key) return i;
+  return -1;
+}
+
 function leafFor<V>(root: Node<V>, key: string): Leaf<V> {
   let node = root;
   while (!isLeaf(node)) node = node.slots[upperBound(node.keys, key)]!;
@@ -272,8 +279,8 @@ function withTwo<V>(node: Inner<V>, index: number, child: Node<V>): Inner<V> {
 function nodeWithout<V>(node: Node<V>, key: string): Node<V> {
   const { level, size, keys } = node;
   if (isLeaf(node)) {
-    const index = lowerBound(keys, key);
-    if (index === keys.length || keys[index] !== key) return node;
+    const index = indexIn(keys, key);
+    if (index < 0) return node;
     return { level: 0, size: size - 1, keys: removed(keys, index), slots: removed(node.slots, index) };
   }
   const { slots } = node;

@@ -1,4 +1,5 @@
 import { canonicalJson } from "../kernel/equality.ts";
+import { isObject, memoized } from "../kernel/index.ts";
 import type { Uid } from "./kinds/index.ts";
 
 /** The characters of generated names. They leave out vowels, 0, 1 and 3 (apimachinery util/rand). */
@@ -28,12 +29,19 @@ export function safeEncode(text: string | number): string {
   return encoded;
 }
 
+/** The hash of a value's canonical JSON. A controller asks for that of the same pod template in every sync. */
+export function contentHash(value: unknown): number {
+  return isObject(value) ? objectHash(value) : fnv32a(canonicalJson(value));
+}
+
+const objectHash = memoized((object: object) => fnv32a(canonicalJson(object)));
+
 /**
  * The hash of a pod template, which ends the name of its ReplicaSet (controller_utils.go, ComputeHash). It is computed
  * from the template's canonical JSON, not from Go's dump of the structure, so its value differs from the real one.
  */
 export function templateHash(template: unknown, collisionCount: number | null | undefined): string {
-  const hash = fnv32a(canonicalJson(template));
+  const hash = contentHash(template);
   return safeEncode(
     collisionCount === null || collisionCount === undefined ? hash : fnv32a(`/${collisionCount}`, hash),
   );

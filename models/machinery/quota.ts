@@ -2,7 +2,7 @@
  * Computes how much of a ResourceQuota each object uses (kubernetes pkg/quota/v1/evaluator/core). The API server and
  * the quota controller share these rules.
  */
-import type { Micros } from "../kernel/index.ts";
+import { copyWith, type Micros, memoized } from "../kernel/index.ts";
 import type { ResourceName } from "./api.ts";
 import type {
   ContainerStatus,
@@ -80,10 +80,9 @@ function countNameOf(resource: ResourceName): string {
 
 /** Returns the amounts that an object uses in a ResourceQuota (Usage). */
 export function usageOf(resource: ResourceName, object: KubeObject, wall: Micros): Amounts {
+  if (resource === "pods") return isCharged(object as Pod, wall) ? chargedUsage(object as Pod) : POD_COUNT;
   const own = { [countNameOf(resource)]: 1 };
   switch (resource) {
-    case "pods":
-      return isCharged(object as Pod, wall) ? { ...own, ...podUsage(object as Pod) } : own;
     case "services":
       return { ...own, services: 1, ...portUsage(object as Service) };
     case "persistentvolumeclaims":
@@ -92,6 +91,10 @@ export function usageOf(resource: ResourceName, object: KubeObject, wall: Micros
       return PLAIN.includes(resource) ? { ...own, [resource]: 1 } : own;
   }
 }
+
+const POD_COUNT: Amounts = Object.freeze({ "count/pods": 1 });
+
+const chargedUsage = memoized((pod: Pod) => copyWith(POD_COUNT, podUsage(pod)));
 
 /**
  * Whether a pod's resources count against quotas. They do not once the pod has terminated, or its deletion grace period

@@ -1,3 +1,4 @@
+import { copyWith } from "../kernel/index.ts";
 import type { ResourceName } from "./api.ts";
 import type { KubeObject } from "./kinds/index.ts";
 
@@ -183,7 +184,7 @@ export function isGroup(storage: string): boolean {
 export function resourceOfKind(apiVersion: string, kind: string): ResourceInfo {
   const known = BY_KIND.get(kind);
   if (known !== undefined && known.apiVersion === apiVersion) return known;
-  return { ...resourceNamed(regularResource(apiVersion, kind, true).name), kind, apiVersion };
+  return copyWith(resourceNamed(regularResource(apiVersion, kind, true).name), { kind, apiVersion });
 }
 
 /**
@@ -193,13 +194,14 @@ export function resourceOfKind(apiVersion: string, kind: string): ResourceInfo {
 export function resourceAmong({ apiVersion, kind }: KubeObject, others: readonly KubeObject[]): ResourceName {
   const { name: guess, group } = resourceOfKind(apiVersion, kind);
   if (!group.includes(".")) return guess;
-  const defined = others.flatMap((other) => {
+  const defined: ResourceName[] = [];
+  for (const other of others) {
+    if (other.kind !== "CustomResourceDefinition") continue;
     const { spec } = other as {
       readonly spec?: { readonly group?: string; readonly names?: { readonly kind?: string } };
     };
-    const isItsOwn = other.kind === "CustomResourceDefinition" && spec?.group === group && spec.names?.kind === kind;
-    return isItsOwn ? other.metadata.name : [];
-  });
+    if (spec?.group === group && spec.names?.kind === kind) defined.push(other.metadata.name);
+  }
   return defined.includes(guess) ? guess : (defined[0] ?? guess);
 }
 

@@ -1,3 +1,4 @@
+import { copyWith } from "../kernel/index.ts";
 import type { ApiResponse, ResourceName, Status, StatusCause, StatusReason } from "./api.ts";
 import type { KubeObject } from "./kinds/index.ts";
 import { resourceNamed } from "./resources.ts";
@@ -9,8 +10,8 @@ import { resourceNamed } from "./resources.ts";
 type Details = NonNullable<Status["details"]>;
 
 export function failure(reason: StatusReason | "", code: number, message: string, details?: Details): Status {
-  const status = { kind: "Status", apiVersion: "v1", status: "Failure", message, reason, code } as const;
-  return details === undefined ? status : { ...status, details };
+  const status: Status = { kind: "Status", apiVersion: "v1", status: "Failure", message, reason, code };
+  return details === undefined ? status : copyWith(status, { details });
 }
 
 /** The answer to a deletion that leaves no object. */

@@ -9,9 +9,9 @@ properties: [workloads/apps/collisions-are-counted]
 edits:
   - file: models/machinery/hash.ts
     find: |2
-        const hash = fnv32a(canonicalJson(template));
+        const hash = contentHash(template);
     replace: |2
-        const hash = fnv32a(canonicalJson(template)) % 1;
+        const hash = contentHash(template) % 1;
   - file: models/controllers/deployment/steps.ts
     find: |2
         return statusWrite(work, { collisionCount: (work.deployment.status?.collisionCount ?? 0) + 1 });

@@ -98,7 +98,6 @@ export function kindStrategy<O extends KubeObject>(resource: ResourceInfo, rules
   const generation = rules.generation as ((object: KubeObject, old: KubeObject) => boolean) | undefined;
   const name = rules.name ?? dnsSubdomain;
   const finalizer = rules.hasPlainFinalizers === true ? validateCustomFinalizerName : validateFinalizerName;
-  const mistyped = (object: KubeObject, old: KubeObject | null) => typeErrorsOf(struct, object, old);
   return {
     resource,
     type: structType(struct),
@@ -114,7 +113,7 @@ export function kindStrategy<O extends KubeObject>(resource: ResourceInfo, rules
       return rules.create === undefined ? fresh : rules.create(fresh as O);
     },
     validate(object) {
-      const wrong = mistyped(object, null);
+      const wrong = typeErrorsOf(struct, object);
       if (wrong.length > 0) return wrong;
       const errors: FieldError[] = [];
       validateObjectMeta(object.metadata, resource.namespaced, name, errors, finalizer);
@@ -128,7 +127,7 @@ export function kindStrategy<O extends KubeObject>(resource: ResourceInfo, rules
       return counted(updated, old, generation);
     },
     validateUpdate(object, old) {
-      const wrong = mistyped(object, old);
+      const wrong = typeErrorsOf(struct, object);
       if (wrong.length > 0) return wrong;
       const errors: FieldError[] = [];
       validateObjectMetaUpdate(object, old, errors, finalizer);
@@ -142,7 +141,7 @@ export function kindStrategy<O extends KubeObject>(resource: ResourceInfo, rules
       return rules.updateStatus === undefined ? written : rules.updateStatus(written as O, old as O);
     },
     validateStatusUpdate(object, old) {
-      const wrong = mistyped(object, old);
+      const wrong = typeErrorsOf(struct, object);
       if (wrong.length > 0) return wrong;
       const errors: FieldError[] = [];
       validateObjectMetaUpdate(object, old, errors, finalizer);
@@ -155,7 +154,7 @@ export function kindStrategy<O extends KubeObject>(resource: ResourceInfo, rules
       return {
         prepare: (object, old) => counted(own.update(keptMeta(object, old) as O, old as O), old, generation),
         validate(object, old) {
-          const wrong = mistyped(object, old);
+          const wrong = typeErrorsOf(struct, object);
           if (wrong.length > 0) return wrong;
           const errors: FieldError[] = [];
           validateObjectMetaUpdate(object, old, errors, finalizer);
@@ -218,7 +217,7 @@ export function customStrategy(resource: ResourceInfo, object?: KubeObject): Str
     },
     prepareForUpdate: (object, old) => counted(keptMeta(withStatusOf(object, old, resource), old), old, changed),
     validateUpdate(object, old) {
-      const wrong = typeErrorsOf(struct, object, old);
+      const wrong = typeErrorsOf(struct, object);
       if (wrong.length > 0) return wrong;
       const errors: FieldError[] = [];
       validateObjectMetaUpdate(object, old, errors, finalizerCheck);
@@ -257,8 +256,8 @@ function withoutStatus(object: KubeObject, resource: ResourceInfo): KubeObject {
 function withStatusOf(object: KubeObject, old: KubeObject, resource: ResourceInfo): KubeObject {
   if (!resource.hasStatus) return object;
   const before = (old as UnstructuredObject).status;
-  const { status, ...rest } = object as UnstructuredObject;
-  if (status === before) return object;
+  if ((object as UnstructuredObject).status === before) return object;
+  const { status: _, ...rest } = object as UnstructuredObject;
   return before === undefined ? rest : copyWith<UnstructuredObject>(rest, { status: before });
 }
 
@@ -287,9 +286,10 @@ function customStatusUpdate(object: KubeObject, old: KubeObject): KubeObject {
 }
 
 function withGeneration(object: KubeObject, generation: number | null): KubeObject {
-  const { generation: before, ...metadata } = object.metadata;
-  if (generation === null) return before === undefined ? object : copyWith(object, { metadata });
-  return before === generation ? object : copyWith(object, { metadata: copyWith(object.metadata, { generation }) });
+  if (object.metadata.generation === (generation ?? undefined)) return object;
+  if (generation !== null) return copyWith(object, { metadata: copyWith(object.metadata, { generation }) });
+  const { generation: _, ...metadata } = object.metadata;
+  return copyWith(object, { metadata });
 }
 
 /**

@@ -1,4 +1,4 @@
-import { isObject } from "../../kernel/index.ts";
+import { isObject, memoized } from "../../kernel/index.ts";
 import { invalidBase64Offset } from "../../machinery/base64.ts";
 import type { FieldType, Struct } from "../../machinery/types/index.ts";
 import type { FieldError } from "../strategy.ts";
@@ -36,26 +36,35 @@ function flagsOf(type: FieldType, value: unknown): number {
       return flags;
     }
     case "struct":
-      return structFlags(type.of, value, null);
+      return structFlags(type.of, value, flagsOf);
   }
 }
 
-/**
- * Returns the bit flags of a struct's decoding problems. Skips the fields that the value shares with `checked`, which
- * has already passed this check.
- */
-function structFlags(struct: Struct, value: unknown, checked: object | null): number {
+/** Returns the bit flags of a struct's decoding problems. `flagsOfField` computes those of one field. */
+function structFlags(struct: Struct, value: unknown, flagsOfField: typeof flagsOf): number {
   if (!isObject(value)) return MISTYPED;
   let flags = 0;
   for (const name of struct.always) if ((value as Record<string, unknown>)[name] === undefined) flags |= NULL;
   for (const key in value) {
-    const inner = (value as Record<string, unknown>)[key];
-    if (checked !== null && inner === (checked as Record<string, unknown>)[key]) continue;
     const field = struct.fields.get(key);
-    flags |= field === undefined ? UNKNOWN : flagsOf(field.type, inner);
+    flags |= field === undefined ? UNKNOWN : flagsOfField(field.type, (value as Record<string, unknown>)[key]);
   }
   return flags;
 }
+
+/**
+ * Returns the bit flags of a whole object. Those of its metadata, spec and status are remembered, because a request
+ * checks each of them several times, and most writes leave the spec as it was.
+ */
+function objectFlags(struct: Struct, value: unknown): number {
+  return value === null || value === undefined ? NULL : structFlags(struct, value, partFlags);
+}
+
+function partFlags(type: FieldType, value: unknown): number {
+  return isObject(value) ? flagsByType(type)(value) : flagsOf(type, value);
+}
+
+const flagsByType = memoized((type: FieldType) => memoized((part: object) => flagsOf(type, part)));
 
 interface Found {
   /** The paths of the unknown fields, such as `spec.template.spec.containers[0].image`. */
@@ -66,20 +75,16 @@ interface Found {
 /** The paths of the fields that the type of a value does not have, in the order in which they are written. */
 export function unknownFieldsOf(struct: Struct, value: unknown): readonly string[] {
   const type = { kind: "struct", of: struct } as const;
-  if ((flagsOf(type, value) & UNKNOWN) === 0) return NOTHING;
+  if ((objectFlags(struct, value) & UNKNOWN) === 0) return NOTHING;
   const found: Found = { unknown: [], mistyped: [] };
   visit(type, value, "", "", found);
   return found.unknown;
 }
 
-/**
- * The errors for values of the wrong type. A server finds them while it decodes a request, and answers with BadRequest.
- *
- * @param checked an object without such errors, which may share parts with the value
- */
-export function typeErrorsOf(struct: Struct, value: unknown, checked: object | null = null): readonly FieldError[] {
+/** The errors for values of the wrong type. A server finds them while it decodes a request, and answers with BadRequest. */
+export function typeErrorsOf(struct: Struct, value: unknown): readonly FieldError[] {
   const type = { kind: "struct", of: struct } as const;
-  if ((structFlags(struct, value, checked) & MISTYPED) === 0) return NOTHING;
+  if ((objectFlags(struct, value) & MISTYPED) === 0) return NOTHING;
   const found: Found = { unknown: [], mistyped: [] };
   visit(type, value, "", "", found);
   return found.mistyped;
@@ -123,7 +128,7 @@ function visit(type: FieldType, value: unknown, path: string, owner: string, fou
  */
 export function decoded<T>(struct: Struct, value: T): T | null {
   const type = { kind: "struct", of: struct } as const;
-  const flags = flagsOf(type, value);
+  const flags = objectFlags(struct, value);
   if ((flags & MISTYPED) !== 0) return null;
   return (flags & NULL) === 0 ? value : (withoutNulls(type, value) as T);
 }

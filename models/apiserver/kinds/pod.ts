@@ -1,4 +1,4 @@
-import { copyWith } from "../../kernel/index.ts";
+import { copyWith, memoized } from "../../kernel/index.ts";
 import { deepEqual } from "../../machinery/equality.ts";
 import type { ContainerStatus, NodeSelectorTerm, Pod, PodSpec, Toleration } from "../../machinery/kinds/index.ts";
 import { isPodTerminal, qosClass } from "../../machinery/pods.ts";
@@ -20,9 +20,12 @@ import { validateSentPodStatus, withKeptStatus } from "./pod-status.ts";
 import { podSubresources } from "./pod-subresources.ts";
 import { podWarnings } from "./warnings/pods.ts";
 
+/** Applies the defaults of a pod's spec. Most writes of a pod change only its status, and keep the spec. */
+const specDefaults = memoized((spec: PodSpec) => podDefaults(withPositiveGrace(spec)));
+
 export const POD: KindRules<Pod> = {
   generation: specChanged,
-  defaults: (pod) => mapped(pod, "spec", (spec) => podDefaults(withPositiveGrace(spec))),
+  defaults: (pod) => mapped(pod, "spec", specDefaults),
   create: (pod) => newPod(withMergedLabelKeys(pod)),
   // An update of the status cannot change the owners (core/pod status strategy PrepareForUpdate).
   updateStatus: (pod, old) => withMetaOf(pod, old, "ownerReferences"),

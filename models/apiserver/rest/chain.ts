@@ -1,4 +1,4 @@
-import { mapGet } from "../../kernel/index.ts";
+import { mapGet, memoized } from "../../kernel/index.ts";
 import type { Status } from "../../machinery/api.ts";
 import type { KubeObject } from "../../machinery/kinds/index.ts";
 import { keyFor } from "../../machinery/meta.ts";
@@ -10,7 +10,7 @@ import { rangeInCache } from "../cacher/reading.ts";
 import { note } from "../notes.ts";
 import type { AdmissionContext, AdmissionPlugin, FieldError } from "../strategy.ts";
 import type { ServerTurn } from "../turn.ts";
-import type { Flight } from "../types.ts";
+import type { ApiServerConfig, Flight } from "../types.ts";
 import { warn } from "../warnings.ts";
 import { lookedUpObject } from "./lookups.ts";
 
@@ -38,12 +38,13 @@ export function contextOf(turn: ServerTurn, flight: Flight): AdmissionContext {
   };
 }
 
-function pluginsOf({ state, rules }: ServerTurn): readonly AdmissionPlugin[] {
-  const { disableAdmissionPlugins, protectsAttributesClasses } = state.config;
-  return disableAdmissionPlugins === undefined
-    ? rules.admission
-    : defaultPluginsWithout(disableAdmissionPlugins, protectsAttributesClasses);
+function pluginsOf({ state: { config }, rules }: ServerTurn): readonly AdmissionPlugin[] {
+  return config.disableAdmissionPlugins === undefined ? rules.admission : defaultPluginsOf(config);
 }
+
+const defaultPluginsOf = memoized(({ disableAdmissionPlugins = [], protectsAttributesClasses }: ApiServerConfig) =>
+  defaultPluginsWithout(disableAdmissionPlugins, protectsAttributesClasses),
+);
 
 /** Runs all mutating admission plugins, and returns the resulting object (admission.MutationInterface). */
 export function admit(turn: ServerTurn, flight: Flight, object: KubeObject, old: KubeObject | null): KubeObject {

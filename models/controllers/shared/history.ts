@@ -1,9 +1,9 @@
 import { canonicalJson } from "../../kernel/equality.ts";
-import { copyWith } from "../../kernel/index.ts";
+import { copyWith, memoized } from "../../kernel/index.ts";
 import type { ApiRequest } from "../../machinery/api.ts";
 import { createRequest, deleteRequest, updateRequest } from "../../machinery/client/requests.ts";
 import { deepEqual } from "../../machinery/equality.ts";
-import { fnv32a, safeEncode } from "../../machinery/hash.ts";
+import { contentHash, fnv32a, safeEncode } from "../../machinery/hash.ts";
 import type { ControllerRevision, Json, KubeObject, PodTemplateSpec, StringMap } from "../../machinery/kinds/index.ts";
 import { controllerReference } from "../../machinery/meta.ts";
 import { namespaceOf } from "./pod-control.ts";
@@ -12,9 +12,10 @@ import { namespaceOf } from "./pod-control.ts";
  * The content of a revision: a patch that restores the template of the owner (controller/statefulset, getPatch). Its
  * fields are sorted, because clients compare its bytes with those of their own patch (daemon.Match, statefulset.Match).
  */
-export function templatePatch(template: PodTemplateSpec): Json {
-  return JSON.parse(canonicalJson({ spec: { template: { ...template, $patch: "replace" } } })) as Json;
-}
+export const templatePatch = memoized(
+  (template: PodTemplateSpec) =>
+    JSON.parse(canonicalJson({ spec: { template: { ...template, $patch: "replace" } } })) as Json,
+);
 
 export function templateOf(revision: ControllerRevision): PodTemplateSpec {
   const { spec } = revision.data as unknown as { readonly spec: { readonly template: Record<string, unknown> } };
@@ -48,7 +49,7 @@ export function isEqualRevision(one: ControllerRevision, two: ControllerRevision
  * collision leads to a different name (history.HashControllerRevision).
  */
 export function revisionHash(data: Json, collisionCount: number | undefined): string {
-  const hash = fnv32a(canonicalJson(data));
+  const hash = contentHash(data);
   return safeEncode(collisionCount === undefined ? hash : fnv32a(String(collisionCount), hash));
 }
 

@@ -171,8 +171,16 @@ export function queueLength(queue: WorkQueue): number {
  * have the same object shape.
  */
 function changed(queue: WorkQueue, changes: Partial<WorkQueue>): WorkQueue {
-  const { line, places, dirty, processing, delayed, dueOf, failures, bucketFullAt = 0 } = queue;
-  return Object.assign({ line, places, dirty, processing, delayed, dueOf, failures, bucketFullAt }, changes);
+  return {
+    line: changes.line ?? queue.line,
+    places: changes.places ?? queue.places,
+    dirty: changes.dirty ?? queue.dirty,
+    processing: changes.processing ?? queue.processing,
+    delayed: changes.delayed ?? queue.delayed,
+    dueOf: changes.dueOf ?? queue.dueOf,
+    failures: changes.failures ?? queue.failures,
+    bucketFullAt: changes.bucketFullAt ?? queue.bucketFullAt ?? 0,
+  };
 }
 
 function firstDelayed(queue: WorkQueue): { readonly due: Micros; readonly key: string } | null {

@@ -1,4 +1,5 @@
 /** Converts a change to an AdmissionRequest (apiserver admission/plugin/webhook/request/admissionreview.go). */
+import { memoized } from "../../../kernel/index.ts";
 import type { ApiRequest, Status } from "../../../machinery/api.ts";
 import type { Json, KubeObject } from "../../../machinery/kinds/index.ts";
 import { parseApiVersion, resourceNamed } from "../../../machinery/resources.ts";
@@ -8,16 +9,14 @@ import { encoded } from "../../kinds/stored/forms.ts";
 import type { AdmissionContext } from "../../strategy.ts";
 import type { Change } from "./types.ts";
 
-const ENCODED = new WeakMap<KubeObject, Json>();
+const encodedOnce = memoized((object: KubeObject) => encoded(object));
 
 /**
  * Returns an object's JSON as Go serializes it. Patches rely on the empty structs that Go includes, such as the
  * `resources` of a container.
  */
 export function jsonOf(object: KubeObject | null): Json {
-  if (object === null) return null;
-  if (!ENCODED.has(object)) ENCODED.set(object, encoded(object) as unknown as Json);
-  return ENCODED.get(object)!;
+  return object === null ? null : (encodedOnce(object) as unknown as Json);
 }
 
 /** Returns the object that a request in admission is about: the new object, or the stored one for a deletion. */
@@ -52,8 +51,10 @@ export function attributesOf(change: Change, apiVersion = change.apiVersion ?? r
   const { metadata, kind } = subjectOf(change);
   const subresource = subresourceOf(change);
   const namespace = hasOwnKind(request) ? request.namespace : metadata.namespace;
+  const { group, version } = parseApiVersion(apiVersion);
   return {
-    ...parseApiVersion(apiVersion),
+    group,
+    version,
     resource: request.resource.split(".")[0]!,
     subresource,
     namespace: kind === "Namespace" ? metadata.name : (namespace ?? ""),

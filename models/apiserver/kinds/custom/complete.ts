@@ -1,4 +1,4 @@
-import { isObject } from "../../../kernel/index.ts";
+import { isObject, memoized } from "../../../kernel/index.ts";
 import type { Json } from "../../../machinery/kinds/index.ts";
 import { type FieldType, structNamed } from "../../../machinery/types/index.ts";
 import { decoded } from "../decoding.ts";
@@ -102,21 +102,11 @@ export function isEmpty(value: Json): boolean {
   return !value || (typeof value === "object" && Object.keys(value).length === 0);
 }
 
-/**
- * Caches the default values of each schema's properties. Schemas never change, and most have many fields but few
- * defaults.
- */
-const DEFAULTS = new WeakMap<Schema, readonly (readonly [name: string, value: Json])[]>();
-
-function defaultsOf(schema: Schema): readonly (readonly [name: string, value: Json])[] {
-  let known = DEFAULTS.get(schema);
-  if (known === undefined) {
-    const all = Object.entries(schema.properties ?? {}).map(([name, field]) => [name, field.default ?? null] as const);
-    known = all.filter(([, value]) => value !== null);
-    DEFAULTS.set(schema, known);
-  }
-  return known;
-}
+/** Returns the default values of a schema's properties. Most schemas have many fields but few defaults. */
+const defaultsOf = memoized((schema: Schema): readonly (readonly [name: string, value: Json])[] => {
+  const all = Object.entries(schema.properties ?? {}).map(([name, field]) => [name, field.default ?? null] as const);
+  return all.filter(([, value]) => value !== null);
+});
 
 function presentOr({ nullable, default: preset }: Schema, value: Json): Json | undefined {
   return value === null && nullable !== true ? (preset ?? undefined) : value;

@@ -1,6 +1,6 @@
 /** Converts custom resources between their versions (apiextensions-apiserver pkg/apiserver/conversion). */
 
-import { isObject } from "../../../kernel/index.ts";
+import { isObject, memoized } from "../../../kernel/index.ts";
 import type { ReviewOutcome } from "../../../machinery/api.ts";
 import type { Json, KubeObject, StringMap } from "../../../machinery/kinds/index.ts";
 import type { Errors } from "../fields.ts";
@@ -29,24 +29,13 @@ export function conversionService(definition: KubeObject): ServiceReference | un
 }
 
 /**
- * Caches, for each CustomResourceDefinition, its copy with the conversion strategy `None` (see `withoutWebhook`).
- * Strategies are cached per definition object, so the same immutable definition must always give the same copy.
- */
-const WITHOUT_WEBHOOK = new WeakMap<KubeObject, Definition>();
-
-/**
  * Returns a copy of a CustomResourceDefinition with the conversion strategy `None`. The copy still names the webhook's
- * Service.
+ * Service. Strategies are cached per definition object, so the same definition always gives the same copy.
  */
-export function withoutWebhook(definition: KubeObject): KubeObject {
+export const withoutWebhook = memoized((definition: KubeObject): KubeObject => {
   const { spec } = definition as Definition;
-  if (!WITHOUT_WEBHOOK.has(definition))
-    WITHOUT_WEBHOOK.set(definition, {
-      ...definition,
-      spec: { ...spec, conversion: { ...spec.conversion, strategy: "None" } },
-    });
-  return WITHOUT_WEBHOOK.get(definition)!;
-}
+  return { ...definition, spec: { ...spec, conversion: { ...spec.conversion, strategy: "None" } } } as Definition;
+});
 
 /** The version in which objects are written to the store: `example.com/v1`. */
 export function storageVersion(definition: KubeObject): string {

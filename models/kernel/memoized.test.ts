@@ -1,0 +1,13 @@
+import { expect, test } from "vitest";
+import { memoized } from "./memoized.ts";
+
+test("a result is computed once for each object, even if it is null or zero", () => {
+  const computed: number[][] = [];
+  const first = memoized((list: number[]) => {
+    computed.push(list);
+    return list[0] ?? null;
+  });
+  const [zero, equal, empty] = [[0], [0], []];
+  expect([zero, empty, zero, empty, equal].map((list) => first(list))).toEqual([0, null, 0, null, 0]);
+  expect(computed).toEqual([zero, empty, equal]);
+});
