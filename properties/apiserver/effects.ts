@@ -165,6 +165,7 @@ function fits(before: unknown, patch: unknown, after: unknown, mode: Mode, name 
   if (patch === undefined) return before === undefined || name === "tolerations" || same(before, after);
   // A field that is removed may get its default again.
   if (patch === null || after === undefined) return true;
+  if (mode === "replace" && patch === after) return true;
   if (typeof patch !== "object") return patch === after || isRewritten(patch, after, name);
   if (Array.isArray(patch)) {
     const key = MERGE_KEYS[name];

@@ -1,7 +1,7 @@
 import { mapDifference, mapEach, mapGet, type ProcessId } from "../../models/kernel/index.ts";
 import type { Informer } from "../../models/machinery/client/types.ts";
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
-import { apiOf, earlierInformer, selectionOf } from "../cluster/informers.ts";
+import { apiOf, eachChangedInformer, selectionOf } from "../cluster/informers.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 
 /**
@@ -22,11 +22,9 @@ export const informersGoForward: ClusterProperty = {
         const old = apiOf(before);
         const now = apiOf(after);
         if (old === null || now === null || old.informers === now.informers || old.bootedAt !== now.bootedAt) return;
-        for (let i = 0; i < now.informers.length; i++) {
-          const informer = now.informers[i]!;
-          const earlier = earlierInformer(old.informers, informer, i);
-          if (earlier !== undefined && earlier !== informer) compare(context, ledger, id, earlier, informer);
-        }
+        eachChangedInformer(old.informers, now.informers, (informer, earlier) => {
+          if (earlier !== undefined) compare(context, ledger, id, earlier, informer);
+        });
       },
     });
   },

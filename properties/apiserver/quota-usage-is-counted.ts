@@ -1,10 +1,10 @@
-import { type Micros, mapDifference, mapEach, mapGet, mapHas } from "../../models/kernel/index.ts";
+import { type Micros, mapDifference, mapEach, mapHas } from "../../models/kernel/index.ts";
 import type { ResourceName } from "../../models/machinery/api.ts";
 import type { Informer } from "../../models/machinery/client/types.ts";
 import type { KubeObject, Pod, ResourceQuota } from "../../models/machinery/kinds/index.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterProperty, ClusterState } from "../cluster/cluster-property.ts";
-import { apiOf, earlierInformer } from "../cluster/informers.ts";
+import { apiOf, eachChangedInformer, informerOf } from "../cluster/informers.ts";
 import { isTerminal, keyOf, same } from "../cluster/objects.ts";
 import { usageOf } from "../cluster/quota-usage.ts";
 import { quotaControllerOf, whyOtherLimits, whyOtherUsage } from "./quota-status.ts";
@@ -37,6 +37,7 @@ export const quotaUsageIsCounted: ClusterProperty = {
       onStep({ id }, before, after, { wall }) {
         if (after.kind !== "controllerManager" || calls.ledger.lastRevision("resourcequotas") === 0) return;
         walls.set(id, wall);
+        if (apiOf(before)!.informers === after.api.informers) return;
         const queue = quotaControllerOf(after)?.queue;
         if (queue === undefined || quotaControllerOf(before) === undefined) return;
         for (const quota of quotasToCount(apiOf(before)!.informers, after.api.informers)) {
@@ -70,17 +71,12 @@ function objectsIn(informer: Informer | undefined): readonly KubeObject[] {
  * are new or have new limits, and those that count an object which was deleted or has terminated.
  */
 function quotasToCount(before: readonly Informer[], after: readonly Informer[]): readonly ResourceQuota[] {
-  const quotas = () => objectsIn(after.find(({ spec }) => spec.resource === "resourcequotas")) as ResourceQuota[];
+  const quotas = () => objectsIn(informerOf(after, "resourcequotas")) as ResourceQuota[];
   const found: ResourceQuota[] = [];
-  after.forEach((informer, i) => {
-    const {
-      objects,
-      spec: { resource },
-    } = informer;
-    const earlier = earlierInformer(before, informer, i)?.objects ?? objects;
-    if (earlier === objects || resource === "events") return;
-    mapDifference(earlier, objects, (key) => {
-      const [old, now] = [mapGet(earlier, key), mapGet(objects, key)] as ResourceQuota[];
+  eachChangedInformer(before, after, ({ objects, spec: { resource } }, earlier) => {
+    if (earlier === undefined || resource === "events") return;
+    mapDifference(earlier.objects, objects, (_key, oldObject, newObject) => {
+      const [old, now] = [oldObject, newObject] as (ResourceQuota | undefined)[];
       if (resource === "resourcequotas" && now !== undefined) {
         if (old === undefined || !same(old.spec?.hard, now.spec?.hard)) found.push(now);
       } else if (old !== undefined && (now === undefined || hasEnded(old, now))) {

@@ -2,6 +2,7 @@
  * The desired state of a cluster: how many pods of which image each workload should have. This is computed in the
  * simplest possible way, only from the objects that people wrote. Properties compare it with the real cluster.
  */
+import { memoized } from "../../models/kernel/index.ts";
 import type {
   DaemonSet,
   Deployment,
@@ -29,10 +30,10 @@ import type { ClusterLedger, Stored } from "./ledger.ts";
 import { controllerOf, isDeleting, selects } from "./objects.ts";
 
 /** Returns a pod template without the `pod-template-hash` label, by which a Deployment tells its ReplicaSets apart. */
-export function templateOf({ metadata = {}, ...rest }: PodTemplateSpec): object {
+export const templateOf = memoized(({ metadata = {}, ...rest }: PodTemplateSpec): object => {
   const { [POD_TEMPLATE_HASH_LABEL]: _hash, ...labels } = metadata.labels ?? {};
   return { ...rest, metadata: { ...metadata, labels } };
-}
+});
 
 /** The pods that a workload should have. */
 export interface DesiredPods {

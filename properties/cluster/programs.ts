@@ -26,6 +26,7 @@ const BUILT_IN_GATES = ["PodScheduled", "PodReadyToStartContainers", "Initialize
 export class Programs {
   readonly #processes: readonly ClusterProcess[];
   #behaviours: readonly Behaviour[] | null = null;
+  readonly #byImage = new Map<string, Behaviour | undefined>();
 
   constructor({ processes }: ClusterContext) {
     this.#processes = processes;
@@ -98,7 +99,8 @@ export class Programs {
 
   #of({ image = "" }: Container): Behaviour | undefined {
     this.#behaviours ??= behavioursOf(this.#processes);
-    return behaviourOfImage(this.#behaviours, image);
+    if (!this.#byImage.has(image)) this.#byImage.set(image, behaviourOfImage(this.#behaviours, image));
+    return this.#byImage.get(image);
   }
 }
 

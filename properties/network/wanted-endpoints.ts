@@ -2,7 +2,8 @@
  * An independent computation of the expected contents of a service's EndpointSlices, written from the documentation of
  * EndpointSlices.
  */
-import type { Endpoint, EndpointSlice, Node, Pod, Service } from "../../models/machinery/kinds/index.ts";
+import { mapEntries, memoized, type OrderedMap } from "../../models/kernel/index.ts";
+import type { Endpoint, EndpointSlice, KubeObject, Node, Pod, Service } from "../../models/machinery/kinds/index.ts";
 import {
   HEADLESS_LABEL,
   SERVICE_NAME_LABEL,
@@ -32,11 +33,18 @@ export function managedSlices(views: Views, service: Service): readonly Endpoint
 
 /** The pods that a service selects, that have an address, and that have not ended. */
 export function podsBehind(views: Views, { metadata, spec }: Service): readonly Pod[] {
-  return views
-    .all<Pod>("pods")
-    .filter((pod) => pod.metadata.namespace === metadata.namespace && pod.status?.podIP && !isTerminal(pod))
-    .filter((pod) => selects({ matchLabels: spec.selector ?? {} }, pod.metadata.labels));
+  const selector = { matchLabels: spec.selector ?? {} };
+  return addressedPods(views.objects("pods")).filter(
+    (pod) => pod.metadata.namespace === metadata.namespace && selects(selector, pod.metadata.labels),
+  );
 }
+
+/** The pods in a cache that have an address and have not ended. */
+const addressedPods = memoized((pods: OrderedMap<KubeObject>) =>
+  mapEntries(pods)
+    .map(([, pod]) => pod as Pod)
+    .filter((pod) => pod.status?.podIP && !isTerminal(pod)),
+);
 
 export function lacksNode(views: Views, { spec: { nodeName } }: Pod): boolean {
   return nodeName !== undefined && views.get("nodes", nodeName) === undefined;

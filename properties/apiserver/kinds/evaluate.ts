@@ -2,7 +2,7 @@
  * Evaluates a value against a shape, the description of a field's type, defaults and validation rules, to predict how
  * the API server must treat the value.
  */
-import { isObject } from "../../../models/kernel/index.ts";
+import { copyWith, isObject, memoized } from "../../../models/kernel/index.ts";
 import { same } from "../../cluster/objects.ts";
 import { type Rule, rule, type Shape, type Value } from "./shape.ts";
 
@@ -22,13 +22,27 @@ function hasType({ type }: Shape, value: Value): boolean {
   return type === "any" || (type === "integer" ? Number.isInteger(value) : typeof value === type);
 }
 
+/** Returns the fields of an object's shape, each with its name. */
+const fieldsOf = memoized(({ fields = {} }: Shape) => Object.entries(fields));
+
 /**
- * Returns the fields or elements of a value, each as its path segment, its shape and its value. The value must have the
- * shape's type.
+ * Returns the fields or elements of a value, each as its path segment, its shape and its value. Of the absent fields,
+ * only those are listed that `isWanted` selects. The value must have the shape's type.
  */
-function partsOf({ type, fields = {}, each }: Shape, value: Value): readonly (readonly [string, Shape, Value])[] {
-  if (type === "object") return Object.entries(fields).map(([name, field]) => [name, field, value[name]]);
-  return each === undefined ? [] : Object.entries(value).map(([key, element]) => [key, each, element]);
+function partsOf(
+  shape: Shape,
+  value: Value,
+  isWanted: (absent: Shape, name: string) => boolean = () => false,
+): readonly (readonly [string, Shape, Value])[] {
+  const { type, each } = shape;
+  if (type !== "object")
+    return each === undefined ? [] : Object.entries(value).map(([key, element]) => [key, each, element]);
+  const parts: (readonly [string, Shape, Value])[] = [];
+  for (const entry of fieldsOf(shape)) {
+    const inner = value[entry[0]];
+    if (inner !== undefined || isWanted(entry[1], entry[0])) parts.push([entry[0], entry[1], inner]);
+  }
+  return parts;
 }
 
 function pathOf(path: string, { type }: Shape, step: string): string {
@@ -60,11 +74,11 @@ export function completed(shape: Shape, value: Value): Value {
     return Object.fromEntries(Object.entries(value).map(([key, element]) => [key, complete(element)]));
   }
   if (fields === undefined) return prepare?.(value) ?? value;
-  const result = { ...value };
-  for (const [name, field] of Object.entries(fields)) {
+  const result = copyWith(value, {});
+  for (const [name, field] of fieldsOf(shape)) {
     const stated = result[name] ?? field.fallback?.(result);
-    if (stated === undefined) delete result[name];
-    else result[name] = completed(field, stated);
+    if (stated !== undefined) result[name] = completed(field, stated);
+    else if (name in result) delete result[name];
   }
   return prepare?.(result) ?? result;
 }
@@ -83,7 +97,7 @@ export interface ShapeError {
  * object's own rules may assume that its fields are valid.
  */
 export function shapeErrorOf(shape: Shape, value: Value, path = ""): ShapeError | null {
-  for (const [step, part, inner] of partsOf(shape, value)) {
+  for (const [step, part, inner] of partsOf(shape, value, ({ isRequired }) => isRequired === true)) {
     const isAbsent = shape.type === "object" && (inner === undefined || inner === "");
     const at = pathOf(path, shape, step);
     const found = isAbsent
@@ -125,7 +139,7 @@ export function differenceOf(shape: Shape, due: Value, given: Value, path = ""):
   const hasMore = () => shape.each !== undefined && Object.keys(given).length > Object.keys(due).length;
   if (isScalar || due === undefined || given === undefined || (!shape.isExtended && hasMore()))
     return same(due, given) ? null : `${path} is ${textOf(given)}, where ${textOf(due)} is due`;
-  for (const [step, part, inner] of partsOf(shape, due)) {
+  for (const [step, part, inner] of partsOf(shape, due, (_field, name) => given[name] !== undefined)) {
     const found = differenceOf(part, inner, given[step], pathOf(path, shape, step));
     if (found !== null) return found;
   }

@@ -65,8 +65,9 @@ export function checkIdle<C extends Exclude<ControllerName, "horizontal-pod-auto
     onStep(process, _before, state, { now, wall }) {
       if (state.kind !== "controllerManager" || state.phase !== "leading" || context.now() - checkedAt < EVERY_US)
         return;
+      if (ledger.all(resources[0]!).size === 0) return;
       const slot = state.slots.find(({ name }) => name === controller);
-      if (slot?.started !== true || ledger.all(resources[0]!).size === 0) return;
+      if (slot?.started !== true) return;
       const view = new View(state.api.informers);
       if (resources.some((one) => Number(view.informer(one)?.resourceVersion ?? 0) < ledger.lastRevision(one))) return;
       checkedAt = context.now();

@@ -3,6 +3,7 @@ import type { ResourceName } from "../../../models/machinery/api.ts";
 import { ORPHAN_PREFIX } from "../../../models/machinery/client/indexers.ts";
 import type { Informer } from "../../../models/machinery/client/types.ts";
 import type { KubeObject, LabelSelector } from "../../../models/machinery/kinds/index.ts";
+import { informerOf } from "../../cluster/informers.ts";
 import { joinKey, selects, uidOf } from "../../cluster/objects.ts";
 
 /** An object that selects and owns others. */
@@ -17,7 +18,7 @@ export class View {
   }
 
   informer(resource: ResourceName): Informer | undefined {
-    return this.#informers.find(({ spec }) => spec.resource === resource);
+    return informerOf(this.#informers, resource);
   }
 
   get<O extends KubeObject>(resource: ResourceName, namespace: string | undefined, name: string): O | undefined {

@@ -11,7 +11,7 @@ import type { WorkQueue } from "../../../models/machinery/client/workqueue.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { Monitor } from "../../../src/engine/checkers/property.ts";
 import type { ClusterContext, ClusterInput } from "../../cluster/cluster-property.ts";
-import { cachedObject } from "../../cluster/informers.ts";
+import { cachedObject, informerOf } from "../../cluster/informers.ts";
 import { clusterLedgerOf } from "../../cluster/ledger.ts";
 import { FedOnce, sharedByRun } from "../../cluster/shared.ts";
 
@@ -30,7 +30,7 @@ export class View {
   }
 
   informer(resource: ResourceName): Informer | undefined {
-    return this.state.api.informers.find(({ spec }) => spec.resource === resource);
+    return informerOf(this.state.api.informers, resource);
   }
 
   get<O extends KubeObject>(resource: ResourceName, key: string): O | null {
@@ -134,7 +134,7 @@ class Syncs {
     leader.leastOffsetUs = Math.min(leader.leastOffsetUs, input.wall - input.now);
     const answer = input.kind === "receive" && input.message.kind === "apiAnswer" ? input.message : null;
     if (answer?.response.kind === "list" && before.api.informers !== after.api.informers) leader.lists++;
-    if (before.slots !== after.slots)
+    if (before.slots !== after.slots && before.api.calls !== after.api.calls)
       after.slots.forEach((slot, at) => {
         const listeners = slot.tasks === before.slots[at]?.tasks ? undefined : this.#listeners.get(slot.name);
         if (listeners === undefined) return;

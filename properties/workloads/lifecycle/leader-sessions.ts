@@ -7,7 +7,7 @@ import type { PendingCall } from "../../../models/machinery/client/types.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { Evidence, Monitor } from "../../../src/engine/checkers/property.ts";
 import type { ClusterContext, ClusterInput, ClusterProcess } from "../../cluster/cluster-property.ts";
-import { earlierInformer } from "../../cluster/informers.ts";
+import { eachChangedInformer } from "../../cluster/informers.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../../cluster/ledger.ts";
 import { FedOnce, sharedByRun } from "../../cluster/shared.ts";
 import { isMissing, isSuccess, Sync } from "./sync.ts";
@@ -60,6 +60,8 @@ export class LeaderSession {
   #pausedUs: Micros;
   /** The syncs that wait for an answer, by controller and key. */
   readonly #syncs = new Map<string, Sync>();
+  /** The index of each controller in the manager's state. A manager always runs the same controllers. */
+  readonly #slotIndexes: ReadonlyMap<string, number>;
   readonly #failedAt = new Map<string, Micros>();
   readonly #seen = new Map<ResourceName, Seen<KubeObject>[]>();
   readonly #checks = new Map<string, ((request: ApiRequest, sync: Sync) => void)[]>();
@@ -70,6 +72,7 @@ export class LeaderSession {
     this.#context = context;
     this.#process = process;
     this.#state = state;
+    this.#slotIndexes = new Map(state.slots.map(({ name }, at) => [name, at]));
     this.#pausedUs = process.pausedUs ?? 0;
     this.nowUs = nowUs;
   }
@@ -85,7 +88,8 @@ export class LeaderSession {
 
   /** Returns the work queue and the state of a controller, or undefined if the manager does not run it. */
   slot(controller: string): ControllerSlot | undefined {
-    return this.#state.slots.find(({ name }) => name === controller);
+    const at = this.#slotIndexes.get(controller);
+    return at === undefined ? undefined : this.#state.slots[at];
   }
 
   /** Whether a controller runs, waits for no answer, and has no failed key that it will try again. */
@@ -160,17 +164,17 @@ export class LeaderSession {
     const old = this.views;
     this.earlierViews = old;
     this.views = views;
-    for (const [at, informer] of views.informers.entries()) {
-      const { spec, objects } = informer;
-      const known = earlierInformer(old.informers, informer, at)?.objects ?? emptyOrderedMap<KubeObject>();
-      if (known === objects) continue;
-      const ofAny = spec.resource === "leases" ? [] : (this.#seen.get("*") ?? []);
-      const listeners = [...(this.#seen.get(spec.resource) ?? []), ...ofAny];
-      if (listeners.length === 0) continue;
+    eachChangedInformer(old.informers, views.informers, ({ spec, objects }, earlier) => {
+      const known = earlier?.objects ?? emptyOrderedMap<KubeObject>();
+      if (known === objects) return;
+      const own = this.#seen.get(spec.resource);
+      const ofAny = spec.resource === "leases" ? undefined : this.#seen.get("*");
+      if (own === undefined && ofAny === undefined) return;
       mapDifference(known, objects, (key, before, after) => {
-        for (const listener of listeners) listener(key, before, after);
+        if (own !== undefined) for (const listener of own) listener(key, before, after);
+        if (ofAny !== undefined) for (const listener of ofAny) listener(key, before, after);
       });
-    }
+    });
   }
 
   #follow(before: ControllerManagerState, input: ClusterInput): void {
@@ -180,6 +184,7 @@ export class LeaderSession {
       if (call === undefined) ended.push(old!);
       else if (old === undefined) made.push(call);
     });
+    if (ended.length + made.length === 0) return;
     // A read that is made again after a broken connection keeps its tag.
     const isOnce = (others: readonly PendingCall[]) => (call: PendingCall) =>
       !others.some(({ tag }) => tag === call.tag);

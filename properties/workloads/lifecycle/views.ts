@@ -2,6 +2,7 @@ import { emptyOrderedMap, mapEach, mapGet, type OrderedMap } from "../../../mode
 import type { ResourceName } from "../../../models/machinery/api.ts";
 import type { Informer } from "../../../models/machinery/client/types.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import { informerOf } from "../../cluster/informers.ts";
 import type { ClusterLedger } from "../../cluster/ledger.ts";
 
 const NOTHING = emptyOrderedMap<KubeObject>();
@@ -15,7 +16,7 @@ export class Views {
   }
 
   objects(resource: ResourceName): OrderedMap<KubeObject> {
-    return this.#informer(resource)?.objects ?? NOTHING;
+    return informerOf(this.informers, resource)?.objects ?? NOTHING;
   }
 
   get<O extends KubeObject>(resource: ResourceName, key: string): O | undefined {
@@ -32,11 +33,7 @@ export class Views {
 
   /** Whether the informer of a resource has seen its last change. */
   isCurrent(resource: ResourceName, ledger: ClusterLedger): boolean {
-    return Number(this.#informer(resource)?.resourceVersion ?? 0) >= ledger.lastRevision(resource);
-  }
-
-  #informer(resource: ResourceName): Informer | undefined {
-    return this.informers.find(({ spec }) => spec.resource === resource);
+    return Number(informerOf(this.informers, resource)?.resourceVersion ?? 0) >= ledger.lastRevision(resource);
   }
 }
 

@@ -19,6 +19,7 @@ export class RuleCoverage {
   readonly #rows: Row[] = [];
   readonly #byName = new NameTable((name) => this.#addRow(name));
   readonly #columnOf = new Map<string, number>();
+  readonly #zeros: readonly number[];
   readonly #active: number[];
   /**
    * The columns that a hit currently counts in: those of the active faults, or the `none` column if no fault is active.
@@ -29,7 +30,8 @@ export class RuleCoverage {
   constructor(faultKinds: readonly string[]) {
     this.columns = ["none", ...faultKinds];
     for (const [column, name] of this.columns.entries()) this.#columnOf.set(name, column);
-    this.#active = this.columns.map(() => 0);
+    this.#zeros = this.columns.map(() => 0);
+    this.#active = this.#zeros.slice();
   }
 
   /**
@@ -67,7 +69,7 @@ export class RuleCoverage {
   }
 
   #addRow(name: string): Row {
-    const row = { name, counts: this.columns.map(() => 0), recent: 0 };
+    const row = { name, counts: this.#zeros.slice(), recent: 0 };
     this.#rows.push(row);
     return row;
   }
