@@ -43,7 +43,7 @@ export function tuneV8For(
   const isProtocol = basedOn === "raft" || basedOn === "store" || (walks !== undefined && !isExhaustive);
   // Cluster suites are the only ones that take manifests.
   setFlags(manifests !== undefined ? "cluster" : isProtocol ? "protocol" : "usual");
-  if (binaries !== undefined) limitHeapGrowth();
+  if (binaries !== undefined || manifests !== undefined) limitHeapGrowth();
 }
 
 /**
@@ -64,7 +64,8 @@ function setFlags(column: keyof typeof COLUMN): void {
 
 /**
  * Lets the heap grow by half between two full collections, instead of fourfold. Go programs have hundreds of megabytes
- * of code and memory beside the heap, and a worker would otherwise need more than 1 GB.
+ * of code and memory beside the heap, and a worker would otherwise need more than 1 GB. The runs of a cluster would
+ * leave three times as much garbage in the heap as the worker has in use.
  */
 function limitHeapGrowth(): void {
   setFlagsFromString("--heap-growing-percent=50");
