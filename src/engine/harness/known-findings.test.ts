@@ -36,7 +36,15 @@ test("a run may show several findings, even if they violate different properties
     ["second", "c"],
   ]);
   expect(findings).toEqual(["a", "c"]);
-  expect(tried).toEqual(["a", "b", "ab", "abc", "bc", "ac", "a"]);
+  expect(tried).toEqual(["a", "b", "ab", "ac"]);
+});
+
+test("a fix that changes nothing alone is still tried beside the others before a violation counts as new", async () => {
+  const findings = await attributeToFindings({ property: "first" }, false, FINDINGS, async (ids) => {
+    const violation = { property: ids.includes("a") ? "third" : "first" };
+    return { verdict: ids.length > 1 ? { kind: "holds" } : { kind: "violated", violation } } as RunResult;
+  });
+  expect(findings).toEqual(["a", "b"]);
 });
 
 test("a finding explains its violation even if the fix of a later one happens to avoid both", async () => {

@@ -42,7 +42,7 @@ export type Finding = typeof FindingSchema.Type;
 export type CandidateFinding = Pick<Finding, "id" | "properties">;
 
 /** The parts of a violation that are needed to attribute it to a known finding. */
-type Violated = Pick<Violation, "property"> & Partial<Pick<Violation, "evidence">>;
+type Violated = Pick<Violation, "property"> & Partial<Pick<Violation, "evidence" | "event" | "atUs">>;
 
 /** Runs the scenario again with the fixes of some findings. Null if these fixes cannot be combined. */
 export type RunWithFixes = (ids: readonly string[]) => Promise<RunResult | null>;
@@ -53,11 +53,21 @@ export function candidateFindings<S extends CandidateFinding>(findings: readonly
 }
 
 /**
+ * Selects the findings of `ids` whose fix is worth a run of its own, beside the fixes in `applied`. It may leave out
+ * those that would not change the run, which ends with the violation `failed`.
+ */
+export type SelectFixes = (
+  applied: readonly string[],
+  ids: readonly string[],
+  failed: Violated,
+) => Iterable<string> | AsyncIterable<string>;
+
+/**
  * Returns the ids of the known findings that explain a violation, or null if the violation is new.
  *
- * Reruns the scenario with the fix of each candidate alone. If no single fix is enough, applies them together, along
- * with the candidates for any property that still fails, because one run can show two findings. The whole run must pass
- * with the fixes, so that a finding cannot hide another violation.
+ * Reruns the scenario with the fix of each candidate alone. If no single fix is enough, it applies those together that
+ * have changed the run, and goes on with the candidates for the property that still fails, because one run can show
+ * several findings. The whole run must pass with the fixes, so that a finding cannot hide another violation.
  *
  * @param isLiveness whether the violation came after the faults were healed; a rerun with a liveness exemption then
  *   proves nothing
@@ -67,33 +77,58 @@ export async function attributeToFindings(
   isLiveness: boolean,
   findings: readonly CandidateFinding[],
   runFixed: RunWithFixes,
+  selectFixes: SelectFixes = (_applied, ids) => ids,
 ): Promise<readonly string[] | null> {
-  const candidates = candidateFindings(findings, violation.property).map(({ id }) => id);
-  if (candidates.length === 0) return null;
-  const holds = (result: RunResult | null) => result !== null && isFixed(result, isLiveness, violation);
-  let left: RunResult | null = null;
-  for (const id of candidates) {
-    left = await runFixed([id]);
-    if (holds(left)) return [id];
+  const candidatesOf = ({ property }: Violated) => candidateFindings(findings, property).map(({ id }) => id);
+  const candidates = candidatesOf(violation);
+  const run = oncePerSet(runFixed);
+  const isEnough = async (ids: readonly string[]) => {
+    const result = await run(ids);
+    return result !== null && isFixed(result, isLiveness, violation);
+  };
+  let applied: readonly string[] = [];
+  for (let failed: Violated | null = violation; applied.length === 0 || !(await isEnough(applied)); ) {
+    const untried = (ids: readonly string[]) => ids.filter((id) => !applied.includes(id));
+    const next = failed === null ? [] : untried(candidatesOf(failed));
+    // A fix that changes nothing on its own may still be needed beside the others.
+    const added = next.length > 0 ? await usefulFixes(applied, next, failed!) : untried(candidates);
+    if (added.length === 0) return null;
+    applied = [...applied, ...added];
+    failed = violationOf(await run(applied));
   }
-  let together: readonly string[] = candidates;
-  for (let tried = 1; ; ) {
-    if (together.length > tried) left = await runFixed(together);
-    tried = together.length;
-    if (holds(left)) break;
-    if (left?.verdict.kind !== "violated") return null;
-    const next = candidateFindings(findings, left.verdict.violation.property).map(({ id }) => id);
-    const more = next.filter((id) => !together.includes(id));
-    if (more.length === 0) return null;
-    together = [...together, ...more];
-  }
-  for (const id of together) {
-    const fewer = together.filter((other) => other !== id);
+  for (const id of applied) {
+    const fewer = applied.filter((other) => other !== id);
     // Keep at least one candidate for the original violation. The fix for a later violation may avoid the first one
     // merely by changing the timing.
-    if (fewer.some((other) => candidates.includes(other)) && holds(await runFixed(fewer))) together = fewer;
+    if (fewer.some((other) => candidates.includes(other)) && (await isEnough(fewer))) applied = fewer;
   }
-  return together;
+  return applied;
+
+  /** Returns the first of `ids` that makes the run pass, or else those that change its end, or else all of them. */
+  async function usefulFixes(before: readonly string[], ids: readonly string[], failed: Violated) {
+    const changing: string[] = [];
+    for await (const id of selectFixes(before, ids, failed)) {
+      if (await isEnough([...before, id])) return [id];
+      const left = violationOf(await run([...before, id]));
+      if (left?.property !== failed.property || left.event !== failed.event || left.atUs !== failed.atUs)
+        changing.push(id);
+    }
+    return changing.length > 0 ? changing : ids;
+  }
+}
+
+function violationOf(result: RunResult | null): Violation | null {
+  return result?.verdict.kind === "violated" ? result.verdict.violation : null;
+}
+
+/** Wraps `runFixed` so that it runs each set of fixes only once. */
+function oncePerSet(runFixed: RunWithFixes): RunWithFixes {
+  const results = new Map<string, Promise<RunResult | null>>();
+  return (ids) => {
+    const key = ids.toSorted().join();
+    if (!results.has(key)) results.set(key, runFixed(ids));
+    return results.get(key)!;
+  };
 }
 
 /**

@@ -1,6 +1,12 @@
 import { EditError, type Patch } from "../../engine/harness/bugs.ts";
 import { differingVariants } from "../../engine/harness/differing-variants.ts";
-import { attributeToFindings, candidateFindings, type Finding, isFixed } from "../../engine/harness/known-findings.ts";
+import {
+  attributeToFindings,
+  candidateFindings,
+  type Finding,
+  isFixed,
+  type SelectFixes,
+} from "../../engine/harness/known-findings.ts";
 import { type RunResult, runScenario, type Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { IsSameCause } from "../../engine/harness/shrink.ts";
@@ -104,16 +110,13 @@ export class ViolationAttributor {
     // If the scenario exists to show one finding, that one is tried first.
     const isExpected = ({ id }: PatchedFinding) => id === scenario.expect?.finding;
     const suspects = [...this.#findings].sort((a, b) => Number(isExpected(b)) - Number(isExpected(a)));
-    const candidates = candidateFindings(suspects, violation.property);
-    const isCompared = candidates.length >= COMPARED_FIXES_MIN && !candidates.some(isExpected);
-    const fixed = isCompared ? await this.#eachFixed(candidates) : null;
-    const alone = fixed && (await this.#sufficientFix(fixed, scenario, isLiveness, violation));
-    if (alone !== null) return { kind: "known", findings: [alone] };
-    // Skip single fixes that were already tried above. The run with all fixes still happens, and also covers a fix that
-    // changes something other than a machine.
-    const runFixed = async (ids: readonly string[]) =>
-      fixed !== null && ids.length === 1 ? null : this.#runFixed(scenario, ids);
-    const findings = await attributeToFindings(violation, isLiveness, suspects, runFixed);
+    const findings = await attributeToFindings(
+      violation,
+      isLiveness,
+      suspects,
+      (ids) => this.#runFixed(scenario, ids),
+      (applied, ids, failed) => this.#changingFixes(scenario, applied, ids, failed),
+    );
     return findings === null ? { kind: "new" } : { kind: "known", findings };
   }
 
@@ -174,38 +177,38 @@ export class ViolationAttributor {
   }
 
   /**
-   * Returns the suite with each finding's fix applied on its own, by finding id. Returns null if a fix edits the same
-   * text as a seeded bug.
+   * Yields the findings of `ids` whose fix changes the run of a scenario with the fixes in `applied`, starting with the
+   * one that changes it earliest. Yields all of them if finding that out would cost more than it saves.
    */
-  async #eachFixed(findings: readonly PatchedFinding[]): Promise<ReadonlyMap<string, AnySuite> | null> {
-    const fixed = new Map<string, AnySuite>();
+  async *#changingFixes(...[scenario, applied, ids, failed]: [Scenario, ...Parameters<SelectFixes>]) {
+    const isCompared = ids.length >= COMPARED_FIXES_MIN && !ids.includes(scenario.expect?.finding ?? "");
+    const variants = isCompared ? await this.#eachAdded(applied, ids) : null;
+    if (variants === null) return yield* ids;
+    // This run ends where the failed one did: at the violation, or when the liveness properties stop waiting.
+    const all = (await this.#fixed(applied))!;
+    const properties = all.properties.filter(({ id, kind }) => id === failed.property || kind === "eventually");
+    const differing = differingVariants({ ...all, properties }, scenario, variants);
+    this.#charge(failed.event ?? 0);
+    for (;;) {
+      const { done, value: id } = await outsidePromiseJobs(all, () => differing.next());
+      if (done === true) return;
+      yield id;
+    }
+  }
+
+  /**
+   * Returns the suite with the fixes in `applied` and one more, for each of `ids`. Returns null if a fix edits the same
+   * text as another or as a seeded bug.
+   */
+  async #eachAdded(applied: readonly string[], ids: readonly string[]): Promise<ReadonlyMap<string, AnySuite> | null> {
+    const variants = new Map<string, AnySuite>();
     try {
-      for (const { id, patch } of findings) fixed.set(id, await this.#with([patch]));
+      for (const id of ids) variants.set(id, await this.#with(this.#patchesOf([...applied, id])));
     } catch (error) {
       if (error instanceof EditError) return null;
       throw error;
     }
-    return fixed;
-  }
-
-  /**
-   * Returns the id of a finding whose fix alone makes the run hold, or null. Tries only the fixes that change the run,
-   * starting with the one that changes it earliest.
-   */
-  async #sufficientFix(
-    fixed: ReadonlyMap<string, AnySuite>,
-    scenario: Scenario,
-    isLiveness: boolean,
-    violation: Violation,
-  ): Promise<string | null> {
-    const suite = await this.#with([]);
-    const differing = differingVariants(suite, scenario, fixed);
-    this.#charge(violation.event);
-    for (;;) {
-      const { done, value: id } = await outsidePromiseJobs(suite, () => differing.next());
-      if (done === true) return null;
-      if (isFixed(await this.#run(fixed.get(id)!, scenario), isLiveness, violation)) return id;
-    }
+    return variants;
   }
 
   async #run(suite: AnySuite, scenario: Scenario): Promise<RunResult> {
@@ -226,11 +229,15 @@ export class ViolationAttributor {
   /** The suite with the fixes of findings, or null if two fixes change the same text. */
   async #fixed(ids: readonly string[]): Promise<AnySuite | null> {
     try {
-      return await this.#with(this.#findings.filter(({ id }) => ids.includes(id)).map(({ patch }) => patch));
+      return await this.#with(this.#patchesOf(ids));
     } catch (error) {
       if (error instanceof EditError && ids.length > 1) return null;
       throw error;
     }
+  }
+
+  #patchesOf(ids: readonly string[]): readonly Patch[] {
+    return this.#findings.filter(({ id }) => ids.includes(id)).map(({ patch }) => patch);
   }
 
   async #with(patches: readonly Patch[]): Promise<AnySuite> {
