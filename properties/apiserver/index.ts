@@ -24,6 +24,7 @@ import { noLostUpdate } from "./no-lost-update.ts";
 import { observedGenerationNotAhead } from "./observed-generation-not-ahead.ts";
 import { oneControllerOwner } from "./one-controller-owner.ts";
 import { onlyLeadersWrite } from "./only-leaders-write.ts";
+import { overduePodsReleaseQuota } from "./overdue-pods-release-quota.ts";
 import { patchesAreExact } from "./patches-are-exact.ts";
 import { podSecurityIsEnforced } from "./pod-security-is-enforced.ts";
 import { policiesAreTypeChecked } from "./policies-are-type-checked.ts";
@@ -67,6 +68,7 @@ export const apiServerProperties: readonly ClusterProperty[] = [
   admissionSetsDefaults,
   quotasAreCharged,
   quotaUsageIsCounted,
+  overduePodsReleaseQuota,
   quotaUsageConverges,
   bindingsAreChecked,
   invalidChangesAreRefused,

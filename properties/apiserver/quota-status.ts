@@ -1,7 +1,8 @@
 /** Compares the status of a ResourceQuota with the limits and the usage that it should report. */
 import type { ControllerSlot } from "../../models/controllers/types.ts";
-import type { Micros } from "../../models/kernel/index.ts";
+import { type Micros, mapEntries } from "../../models/kernel/index.ts";
 import type { ResourceName } from "../../models/machinery/api.ts";
+import type { Informer } from "../../models/machinery/client/types.ts";
 import type { KubeObject, ResourceQuota } from "../../models/machinery/kinds/index.ts";
 import type { ClusterState } from "../cluster/cluster-property.ts";
 import { microsOf } from "../cluster/objects.ts";
@@ -11,6 +12,13 @@ import { isInScope, milliOf, usageOf } from "../cluster/quota-usage.ts";
 export function quotaControllerOf(state: ClusterState | null): ControllerSlot | undefined {
   if (state?.kind !== "controllerManager" || state.phase !== "leading") return undefined;
   return state.slots.find(({ name, started }) => name === "resourcequota" && started);
+}
+
+/** Returns all objects in these informers, each with its resource. */
+export function cachedObjectsOf(informers: readonly Informer[]): readonly (readonly [ResourceName, KubeObject])[] {
+  return informers.flatMap(({ spec, objects }) =>
+    mapEntries(objects).map(([, object]) => [spec.resource, object] as const),
+  );
 }
 
 /** Describes how the limits in a quota's status differ from those in its spec, or returns null if they are equal. */
@@ -26,8 +34,7 @@ export function whyOtherLimits({ spec, status }: ResourceQuota): string | null {
 
 /**
  * Describes how the usage in a quota's status differs from that of the given objects, or returns null if they agree. A
- * pod that is being deleted stops counting one grace period after its deletion was due (pods.go, QuotaV1Pod). From then
- * on, both counting it and not counting it are accepted.
+ * pod that is being deleted stops counting one grace period after its deletion was due (pods.go, QuotaV1Pod).
  *
  * @param wall the controller's wall-clock time when it counted; if omitted, any pod that is being deleted may have
  *   stopped counting
@@ -35,7 +42,7 @@ export function whyOtherLimits({ spec, status }: ResourceQuota): string | null {
 export function whyOtherUsage(
   quota: ResourceQuota,
   objects: readonly (readonly [ResourceName, KubeObject])[],
-  wall: Micros = Infinity,
+  wall?: Micros,
 ): string | null {
   const own = objects.filter(
     ([resource, object]) =>
@@ -45,8 +52,9 @@ export function whyOtherUsage(
     let [least, most] = [0, 0];
     for (const [resource, object] of own) {
       const usage = usageOf(name, resource, object) ?? 0;
-      most += usage;
-      if (resource !== "pods" || name === "count/pods" || !mayBeReleased(object, wall)) least += usage;
+      const isReleased = resource === "pods" && name !== "count/pods" && isOverdue(object, wall ?? Infinity);
+      if (!isReleased) least += usage;
+      if (!isReleased || wall === undefined) most += usage;
     }
     const told = quota.status?.used?.[name];
     if (milliOf(told) < least || milliOf(told) > most)
@@ -55,7 +63,8 @@ export function whyOtherUsage(
   return null;
 }
 
-function mayBeReleased({ metadata }: KubeObject, wall: Micros): boolean {
+/** Whether the grace period of a pod has passed a second time since its deletion. */
+export function isOverdue({ metadata }: KubeObject, wall: Micros): boolean {
   const { deletionTimestamp, deletionGracePeriodSeconds = 0 } = metadata;
   return deletionTimestamp !== undefined && wall > microsOf(deletionTimestamp) + deletionGracePeriodSeconds * 1_000_000;
 }

@@ -1,13 +1,13 @@
-import { type Micros, mapDifference, mapEach, mapHas } from "../../models/kernel/index.ts";
-import type { ResourceName } from "../../models/machinery/api.ts";
+import { type Micros, mapDifference, mapHas } from "../../models/kernel/index.ts";
 import type { Informer } from "../../models/machinery/client/types.ts";
 import type { KubeObject, Pod, ResourceQuota } from "../../models/machinery/kinds/index.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterProperty, ClusterState } from "../cluster/cluster-property.ts";
-import { apiOf, eachChangedInformer, informerOf } from "../cluster/informers.ts";
+import { apiOf, eachChangedInformer } from "../cluster/informers.ts";
 import { isTerminal, keyOf, same } from "../cluster/objects.ts";
 import { usageOf } from "../cluster/quota-usage.ts";
-import { quotaControllerOf, whyOtherLimits, whyOtherUsage } from "./quota-status.ts";
+import { Views } from "../workloads/lifecycle/views.ts";
+import { cachedObjectsOf, quotaControllerOf, whyOtherLimits, whyOtherUsage } from "./quota-status.ts";
 
 /**
  * Checks that the quota controller writes the right usage, and recounts as soon as usage is released. The periodic
@@ -35,9 +35,10 @@ export const quotaUsageIsCounted: ClusterProperty = {
     return calls.with({
       concerns: { changes: ["informers", "slots"], messages: [], notes: [] },
       onStep({ id }, before, after, { wall }) {
-        if (after.kind !== "controllerManager" || calls.ledger.lastRevision("resourcequotas") === 0) return;
+        if (after.kind !== "controllerManager") return;
         walls.set(id, wall);
-        if (apiOf(before)!.informers === after.api.informers) return;
+        if (calls.ledger.lastRevision("resourcequotas") === 0 || apiOf(before)!.informers === after.api.informers)
+          return;
         const queue = quotaControllerOf(after)?.queue;
         if (queue === undefined || quotaControllerOf(before) === undefined) return;
         for (const quota of quotasToCount(apiOf(before)!.informers, after.api.informers)) {
@@ -54,16 +55,7 @@ export const quotaUsageIsCounted: ClusterProperty = {
 };
 
 function whyWrong(quota: ResourceQuota, state: ClusterState, wall?: Micros): string | null {
-  const cached = apiOf(state)!.informers.flatMap((informer) =>
-    objectsIn(informer).map((object): [ResourceName, KubeObject] => [informer.spec.resource, object]),
-  );
-  return whyOtherLimits(quota) ?? whyOtherUsage(quota, cached, wall);
-}
-
-function objectsIn(informer: Informer | undefined): readonly KubeObject[] {
-  const objects: KubeObject[] = [];
-  if (informer !== undefined) mapEach(informer.objects, "", null, (object) => void objects.push(object));
-  return objects;
+  return whyOtherLimits(quota) ?? whyOtherUsage(quota, cachedObjectsOf(apiOf(state)!.informers), wall);
 }
 
 /**
@@ -71,7 +63,7 @@ function objectsIn(informer: Informer | undefined): readonly KubeObject[] {
  * are new or have new limits, and those that count an object which was deleted or has terminated.
  */
 function quotasToCount(before: readonly Informer[], after: readonly Informer[]): readonly ResourceQuota[] {
-  const quotas = () => objectsIn(informerOf(after, "resourcequotas")) as ResourceQuota[];
+  const quotas = () => new Views(after).all<ResourceQuota>("resourcequotas");
   const found: ResourceQuota[] = [];
   eachChangedInformer(before, after, ({ objects, spec: { resource } }, earlier) => {
     if (earlier === undefined || resource === "events") return;

@@ -1,14 +1,11 @@
 import type { RequestId } from "../../models/kernel/index.ts";
-import type { ResourceQuota } from "../../models/machinery/kinds/index.ts";
+import type { ResourceQuota, UnstructuredObject } from "../../models/machinery/kinds/index.ts";
 import type { Revision } from "../../models/store/types.ts";
 import { growsBeyond } from "../cluster/admission.ts";
 import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { namespaceOf } from "../cluster/objects.ts";
+import { namespaceOf, same } from "../cluster/objects.ts";
 import { cachedRevisionOf, remember, versionsSince } from "./history.ts";
-
-/** The resources whose usage an update can increase. */
-const GROWING = ["services", "persistentvolumeclaims"];
 
 /**
  * Checks that an update does not increase usage beyond a quota. A quota counts as exceeded only if it had no room in
@@ -17,7 +14,8 @@ const GROWING = ["services", "persistentvolumeclaims"];
 export const quotasLimitUpdates: ClusterProperty = {
   id: "apiserver/quotas-limit-updates",
   kind: "always",
-  summary: "An update increases the usage of a service or a claim only if its quotas have room for the difference.",
+  summary:
+    "An update increases the usage of an object, or moves it into the scope of a quota, only if its quotas have room for the difference.",
   source: "kubernetes pkg/quota/v1/evaluator/core, Handles; apiserver pkg/admission/plugin/resourcequota, CheckRequest",
   monitor(context) {
     const calls = callLedgerOf(context);
@@ -25,8 +23,8 @@ export const quotasLimitUpdates: ClusterProperty = {
     /** The updates that may still be carried out, with the revision of their server's caches. */
     const open = new Map<RequestId, { readonly object: string; readonly knownFrom: Revision }>();
     calls.listen({
-      resources: GROWING,
       called({ id, server, request }) {
+        if (request.verb === "create" || ("subresource" in request && request.subresource === "status")) return;
         const object = `${request.resource} ${keyOfRequest(request)}`;
         remember(open, id, { object, knownFrom: cachedRevisionOf(context, server) });
       },
@@ -34,8 +32,9 @@ export const quotasLimitUpdates: ClusterProperty = {
         if (response.kind !== "status" || response.status.code < 500) open.delete(id);
       },
     });
-    ledger.on(GROWING, ({ resource, key, before, after, revision }) => {
-      if (before === null || after === null) return;
+    ledger.on<UnstructuredObject>("*", ({ resource, key, before, after, revision }) => {
+      if (before === null || after === null || ledger.all("resourcequotas").size === 0) return;
+      if (same(before.spec, after.spec)) return;
       const updates = [...open.values()].filter(({ object }) => object === `${resource} ${key}`);
       const from = Math.min(revision, ...updates.map(({ knownFrom }) => knownFrom));
       for (const name of ledger.all("resourcequotas").keys()) {

@@ -88,7 +88,8 @@ export function growsBeyond(
 ): boolean {
   if (!isInScope(quota, after)) return false;
   return Object.entries(quota.status?.hard ?? {}).some(([name, hard]) => {
-    const added = (usageOf(name, resource, after) ?? 0) - (usageOf(name, resource, before) ?? 0);
+    const used = isInScope(quota, before) ? (usageOf(name, resource, before) ?? 0) : 0;
+    const added = (usageOf(name, resource, after) ?? 0) - used;
     return added > 0 && milliOf(quota.status?.used?.[name]) + added > milliOf(hard);
   });
 }

@@ -47,6 +47,8 @@ export class LeaderSession {
   /** The contents of the informers before their last change. */
   earlierViews = this.views;
   nowUs: Micros;
+  /** The wall-clock time of the manager's last step. */
+  wallUs: Micros = 0;
   /**
    * The controller manager's monotonic time, excluding the periods in which its process was paused (unlike
    * {@link nowUs}). Delays of controllers are measured by it.
@@ -155,6 +157,7 @@ export class LeaderSession {
     this.awakeUs += Math.min(ranUs, state.config.election.retryPeriodUs);
     this.#pausedUs = pausedUs;
     this.nowUs = input.now;
+    this.wallUs = input.wall;
     if (state.api.informers !== this.views.informers) this.#look(new Views(state.api.informers));
     for (const listener of this.#stepped) listener();
     if (state.api.calls !== before.api.calls) this.#follow(before, input);

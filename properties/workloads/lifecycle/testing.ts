@@ -10,6 +10,7 @@ import { ClusterHarness, type Loose, objectOf, withMeta } from "../../cluster/te
 const MANAGER = "controller-manager-1";
 const WATCHED = [
   ...RESOURCES.map(({ name }) => name),
+  "resourcequotas",
   "serviceaccounts",
   "endpoints",
   CLUSTER_ROLES,
@@ -157,14 +158,15 @@ export class TermStory {
       objects: this.#objects.get(resource) ?? emptyOrderedMap(),
       resourceVersion: String(revision),
     }));
+    const name = this.#controller;
     const state = {
       config: { settings: this.#settings, election: { retryPeriodUs: 2_000_000 } },
       election: { identity: MANAGER, leading: true },
       api: { informers, calls: this.#calls },
-      slots: [{ name: this.#controller, started: true, queue: this.#queue, tasks: this.#calls }],
+      slots: [{ name, config: this.#settings[name], started: true, queue: this.#queue, tasks: this.#calls }],
     };
     const input = this.#answer === null ? { kind: "timer" } : { kind: "receive", message: this.#answer };
-    this.harness.step(MANAGER, state, { ...input, now } as Loose);
+    this.harness.step(MANAGER, state, { ...input, now, wall: now } as Loose);
   }
 }
 
