@@ -10,6 +10,8 @@ export const REASONS = {
   noNode: "a pod fits on no node",
   noScheduler: "a pod is gated or has another scheduler",
   noVolume: "a claim has no volume",
+  claimInUse: "a user has deleted a claim that a pod still uses",
+  disowned: "a user has removed the owner of an operator's pod",
   noSecret: "a pod needs a Secret or ConfigMap that is missing",
   quota: "a quota refuses a new object",
   "limit range": "a limit range refuses a new object",

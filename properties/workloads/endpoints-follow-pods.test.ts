@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterHarness, type Loose, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, ownedBy, podOf, withMeta } from "../cluster/testing.ts";
 import { endpointsFollowPods } from "./endpoints-follow-pods.ts";
 
 const service = objectOf("Service", "web", { spec: { selector: { app: "web" } } });
@@ -43,4 +43,11 @@ test("pending while slices and pods differ", () => {
       .put(slice("s", ["10.0.0.1", true]))
       .remove(service).pending,
   ).toBe("service default/web is gone, but still has endpoints");
+});
+
+test("a slice that has been orphaned outlives its service", () => {
+  const orphan = slice("s", ["10.0.0.1", true]);
+  const owned = () => harness().put(withMeta(orphan, ownedBy(service)));
+  expect(owned().remove(service).pending).toMatch(/still has endpoints/);
+  expect(owned().put(orphan).remove(service).pending).toBeNull();
 });

@@ -2,7 +2,7 @@ import type { EndpointSlice, Pod, Service } from "../../models/machinery/kinds/i
 import { SERVICE_NAME_LABEL } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
-import { isDeleting, isReady, isTerminal, namespaceOf, selects } from "../cluster/objects.ts";
+import { controllerOf, isDeleting, isReady, isTerminal, namespaceOf, selects, uidOf } from "../cluster/objects.ts";
 
 /**
  * Checks that a service's EndpointSlices eventually list exactly its pods: those in its namespace that it selects, that
@@ -16,10 +16,16 @@ export const endpointsFollowPods: ClusterProperty = {
     "kubernetes staging/src/k8s.io/endpointslice/utils.go, ShouldPodBeInEndpoints, podToEndpoint; kubernetes#50067, #125638, #47711, #85353",
   monitor(context) {
     const ledger = clusterLedgerOf(context);
+    /** The slices that have lost their owner. Nothing deletes those once their service is gone. */
+    const orphans = new Set<string>();
+    ledger.on("endpointslices", ({ before, after }) => {
+      if (before === null || after === null) return;
+      if (controllerOf(before) && !controllerOf(after)) orphans.add(uidOf(after));
+    });
     return ledger.with({
       pending() {
         const wanted = wantedIn(ledger);
-        const told = toldIn(ledger);
+        const told = toldIn(ledger, orphans);
         for (const [service, endpoints] of wanted) {
           const why = whyDifferent(service, endpoints, told.get(service) ?? new Map());
           if (why !== null) return why;
@@ -74,12 +80,13 @@ export function wantedIn(
   return wanted;
 }
 
-function toldIn(ledger: ClusterLedger): Map<string, Endpoints> {
+function toldIn(ledger: ClusterLedger, orphans: ReadonlySet<string>): Map<string, Endpoints> {
   const told = new Map<string, Endpoints>();
   for (const { key, object } of ledger.all<EndpointSlice>("endpointslices").values()) {
     const name = object.metadata.labels?.[SERVICE_NAME_LABEL];
     if (name === undefined || isDeleting(object)) continue;
     const service = `${namespaceOf(key)}/${name}`;
+    if (orphans.has(uidOf(object)) && ledger.get("services", service) === undefined) continue;
     const endpoints = told.get(service) ?? new Map();
     told.set(service, endpoints);
     for (const { addresses, conditions, targetRef } of object.endpoints ?? [])

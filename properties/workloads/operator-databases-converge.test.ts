@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { ClusterHarness, type Loose, objectOf, podOf } from "../cluster/testing.ts";
+import { deleteRequest, patchRequest } from "../../models/machinery/client/requests.ts";
+import { ClusterHarness, type Loose, objectOf, podOf, withMeta } from "../cluster/testing.ts";
 import { operatorDatabasesConverge } from "./operator-databases-converge.ts";
 import { claim, database, labels } from "./operator-testing.ts";
 
@@ -46,4 +47,24 @@ test("pending while a claim of a deleted database is left, but only where an ope
 
 test("nothing is pending if a claim is larger than its database now asks for", () => {
   expect(harness().put(database(1)).put(claim(0, "3Gi")).put(instance(0, "3Gi")).pending).toBeNull();
+});
+
+test("the claim of a running instance may be terminating only if a user has deleted it", () => {
+  const deletedBy = (process: string) => {
+    const run = harness().put(database(1)).put(claim(0)).put(instance(0));
+    run.call(process, deleteRequest("persistentvolumeclaims", "default", "data-orders-0"));
+    return run.put(withMeta(claim(0), { deletionTimestamp: "2026-01-01T00:00:00Z" })).pending;
+  };
+  expect(deletedBy("kubectl")).toBeNull();
+  expect(deletedBy("controller-manager-1")).toMatch(/whose claim is being deleted/);
+});
+
+test("a deleted database need not go while a pod stays from which a user has removed the owner", () => {
+  const patchedBy = (process: string) => {
+    const run = harness().put(database(1)).put(claim(0)).put(instance(0));
+    run.call(process, patchRequest("pods", "default", "orders-0", { metadata: { ownerReferences: null } }));
+    return run.put(withMeta(database(1), { deletionTimestamp: "2026-01-01T00:00:00Z" })).pending;
+  };
+  expect(patchedBy("kubectl")).toBeNull();
+  expect(patchedBy("controller-manager-1")).toMatch(/is being deleted/);
 });

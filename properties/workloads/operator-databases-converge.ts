@@ -1,8 +1,9 @@
 import { DATABASES, type Database } from "../../models/controllers/database-operator/types.ts";
 import type { PersistentVolumeClaim, Pod } from "../../models/machinery/kinds/index.ts";
+import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
-import { isDeleting, isReady, joinKey, namespaceOf, quantityOf } from "../cluster/objects.ts";
+import { controllerOf, isDeleting, isReady, joinKey, namespaceOf, quantityOf, uidOf } from "../cluster/objects.ts";
 import { type Programs, programsOf } from "../cluster/programs.ts";
 import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
 import type { Reason } from "../exemptions/reasons.ts";
@@ -27,7 +28,19 @@ export const operatorDatabasesConverge: ClusterProperty = {
     const exemptions = exemptionsOf(context);
     const { ledger } = exemptions;
     const programs = programsOf(context);
-    const reasonOf = (database: Stored) => obstacleOf(exemptions, programs, database as Stored<Database>);
+    /** The UIDs of the claims that a user has asked to delete, and of the pods that a user has asked to patch. */
+    const touched = new Set<string>();
+    callLedgerOf(context).listen({
+      resources: ["persistentvolumeclaims", "pods"],
+      called({ request }, { config }) {
+        if (config.kind !== "kubectl" || request.verb !== (request.resource === "pods" ? "patch" : "delete")) return;
+        const stored = ledger.get(request.resource, keyOfRequest(request));
+        if (stored !== undefined) touched.add(uidOf(stored.object));
+      },
+    });
+    const reasonOf = (database: Stored) =>
+      obstacleOf(exemptions, programs, database as Stored<Database>) ??
+      obstacleByUser(ledger, (database as Stored<Database>).object, touched);
     return exemptions.with(
       [DATABASES],
       {
@@ -61,6 +74,24 @@ function obstacleOf(exemptions: Exemptions, programs: Programs, database: Stored
   // The operator has to replace an instance with an old, broken image.
   const reason = exemptions.ofWorkload(database);
   return reason === "program" ? exemptions.ofCreation(database) : reason;
+}
+
+/**
+ * Returns how a user has blocked a Database, or null. The operator adopts no pod that has lost its owner, and a deleted
+ * claim stays for as long as its pod does.
+ */
+function obstacleByUser(ledger: ClusterLedger, database: Database, touched: ReadonlySet<string>): Reason | null {
+  const { name, namespace } = database.metadata;
+  for (const stored of ledger.all<Pod>("pods").values()) {
+    const { object: pod } = stored;
+    const ordinal = pod.metadata.namespace === namespace ? ordinalIn(database, stored) : -1;
+    if (ordinal < 0 || isDeleting(pod)) continue;
+    if (controllerOf(pod) === undefined && touched.has(uidOf(pod))) return "disowned";
+    if (isDeleting(database) || ordinal >= database.spec.replicas || !isReady(pod)) continue;
+    const claim = ledger.get("persistentvolumeclaims", joinKey(namespace, `data-${name}-${ordinal}`))?.object;
+    if (claim !== undefined && isDeleting(claim) && touched.has(uidOf(claim))) return "claimInUse";
+  }
+  return null;
 }
 
 function whyPending(ledger: ClusterLedger, { key, object: database }: Stored<Database>): string | null {

@@ -12,9 +12,13 @@ edits:
     find: |2
         const blocking = blockingDependents(turn.state, node.identity.uid);
     replace: |2
+        // The flag in the graph stays set after the finalizer has gone.
+        const stillWaits = ({ identity: { resource, namespace, name } }: GraphNode) =>
+          turn.view(resource).byKey(namespace === "" ? name : `${namespace}/${name}`)?.metadata.finalizers?.includes(FOREGROUND);
         const waitsForNode = (one: GraphNode, path: readonly GraphNode[]): boolean =>
           one.identity.uid === node.identity.uid ||
           (one.deletingDependents &&
+            stillWaits(one) === true &&
             !path.includes(one) &&
             blockingDependents(turn.state, one.identity.uid).some((next) => waitsForNode(next, [...path, one])));
         const blocking = blockingDependents(turn.state, node.identity.uid).filter((one) => !waitsForNode(one, []));

@@ -7,7 +7,8 @@ suites: [control-plane]
 properties: [workloads/jobs-end]
 scenario: scenarios/control-plane/job-pod-gone-before-it-was-seen.yaml
 # After a broken watch, the new list lacks the pod, so its creation is never observed. The expectation expires after
-# five minutes, but nothing queues the Job then. The fix stops expecting pods that an up-to-date cache lacks.
+# five minutes, but nothing queues the Job then. By the source, a pod that has lost its owner by then has the same
+# effect. The fix stops expecting pods that an up-to-date cache lacks, or has without an owner.
 edits:
   - file: models/controllers/job/manage.ts
     find: |2
@@ -23,7 +24,7 @@ edits:
         const { [key]: own, ...made } = turn.state.made ?? {};
         if (own !== undefined) turn.state = { ...turn.state, made };
         const expected = mapGet(turn.state.expectations, key);
-        if (expected?.creations > 0 && own?.some((pod) => turn.view("pods").byKey(pod) === null))
+        if (expected?.creations > 0 && own?.some((pod) => !turn.view("pods").byKey(pod)?.metadata.ownerReferences?.length))
           turn.state = { ...turn.state, expectations: mapSet(turn.state.expectations, key, { ...expected, creations: 0 }) };
         const job = turn.view<Job>("jobs").byKey(key);
   # The list of those pods outlives the deletion of another Job.

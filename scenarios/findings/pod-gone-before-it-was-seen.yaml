@@ -15,7 +15,8 @@ scenario: scenarios/control-plane/pod-gone-before-it-was-seen.yaml
 # After a broken watch, the new list lacks the pod or has it with its deletionTimestamp, so its creation is never
 # observed. The expectation expires after five minutes, but nothing queues the set before its next event or resync
 # (controller_utils.go, ExpectationsTimeout). The fix stops expecting pods that are gone from an up-to-date cache.
-# Reproduced for all three kinds with a list that lacks the pod. A list that has it terminating was only read.
+# Reproduced for all three kinds with a list that lacks the pod. A list that has it terminating, or without an
+# owner, was only read.
 edits:
   - file: models/controllers/shared/writes.ts
     find: 'import { retry } from "./answers.ts";'
@@ -29,7 +30,7 @@ edits:
     replace: |2
         const expected = turn.state.expectations && mapGet(turn.state.expectations, key);
         const made = (expected?.made ?? []).map((pod) => turn.view("pods").byKey(pod));
-        if (made.some((pod) => pod === null || isDeleting(pod)) && expected.creations > 0)
+        if (made.some((pod) => pod === null || isDeleting(pod) || !pod.metadata.ownerReferences?.length) && expected.creations > 0)
           turn.state = { ...turn.state, expectations: mapSet(turn.state.expectations, key, { ...expected, creations: 0 }) };
         const left = withoutWrites(writes, key);
   - file: models/controllers/shared/writes.ts

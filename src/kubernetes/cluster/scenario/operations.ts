@@ -8,11 +8,15 @@ const common = {
   on: Schema.optionalKey(PointSchema),
   session: withDefault(integer(0, 99), 0, "The terminal of the person. Commands of one session run one after another."),
 };
+const RESOURCE = "The plural name of the resource, such as deployments.";
 const named = {
   ...common,
-  resource: described(Schema.String, "The plural name of the resource, such as deployments."),
+  resource: described(Schema.String, `${RESOURCE} \`*2\` means the third of those that have objects in the namespace.`),
   namespace: withDefault(Schema.String, "default"),
-  name: described(Schema.String, "The name of the object. `web-*` means the first one whose name begins with `web-`."),
+  name: described(
+    Schema.String,
+    "The name of the object. `web-*` means the first one whose name begins with `web-`, and `web-*2` the third.",
+  ),
 };
 const onNode = { ...common, node: described(Schema.String, "The name of the node, such as node-1.") };
 const as = Schema.optionalKey(
@@ -139,7 +143,7 @@ export const OperationSchema = Schema.Union([
     "get",
     {
       ...common,
-      resource: named.resource,
+      resource: described(Schema.String, RESOURCE),
       namespace: withDefault(Schema.String, "default", "Empty: all namespaces."),
       labelSelector: withDefault(Schema.String, ""),
       fieldSelector: withDefault(Schema.String, ""),

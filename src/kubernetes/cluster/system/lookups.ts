@@ -1,6 +1,6 @@
-import type { ApiServerState } from "../../../../models/apiserver/types.ts";
+import type { Cache } from "../../../../models/apiserver/types.ts";
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
-import { mapEach, mapGet } from "../../../../models/kernel/index.ts";
+import { mapEntries, mapGet } from "../../../../models/kernel/index.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import type { ProcessView } from "../../../engine/simulator/system.ts";
 import type { ClusterOperation } from "../scenario/operations.ts";
@@ -9,33 +9,50 @@ type View = ProcessView<ClusterTypes>;
 
 const LOOKUP = /^(uid|version)Of\/([^/]*)\/([^/]*)\/([^/]*)/;
 
+/** Matches a name that selects among live objects or resources: a prefix, a `*`, and a position that defaults to 0. */
+const SELECTION = /^([^*]*)\*(\d*)$/;
+
+/** Whether the name of an object or a resource selects one of those that exist when its operation is performed. */
+export function isSelection(name: string): boolean {
+  return SELECTION.test(name);
+}
+
 /**
- * Replaces the parts of an operation that a person would look up first, from the cache of a running API server. A
- * `name` that ends with `*` becomes that of the first object with this prefix. `uidOf/services/default/web` becomes the
- * UID of that object (`uidOf/namespaces//extra` if cluster-scoped), and `versionOf/…` its resourceVersion. Without
- * such an object, the text stays.
+ * Replaces the parts of an operation that a person would look up first, from the cache of a running API server. The
+ * `name` `web-*` becomes that of the first object with this prefix, and `web-*2` that of the third, counted around if
+ * there are fewer. A `resource` can select in the same way among those that have objects in the namespace.
+ * `uidOf/services/default/web` becomes the UID of that object (`uidOf/namespaces//extra` if cluster-scoped), and
+ * `versionOf/…` its resourceVersion. Without such an object, the text stays.
  */
 export function resolveLookups(operation: ClusterOperation, processes: readonly View[]): ClusterOperation {
-  const named =
-    "name" in operation && operation.name?.endsWith("*")
-      ? { ...operation, name: firstName({ ...operation, name: operation.name }, processes) ?? operation.name }
-      : operation;
+  const named = "name" in operation ? withSelected(operation, processes) : operation;
   return JSON.stringify(named).includes("Of/") ? (withLookups(named, processes) as ClusterOperation) : named;
 }
 
-function firstName(
-  { resource, namespace, name }: { resource: string; namespace: string; name: string },
+function withSelected<Named extends { resource: string; namespace: string; name?: string }>(
+  operation: Named,
   processes: readonly View[],
-): string | null {
-  const from = `${namespace === "" ? "" : `${namespace}/`}${name.slice(0, -1)}`;
-  let found: string | null = null;
-  const objects = cacheOf(resource, processes);
-  if (objects !== null)
-    mapEach(objects, from, `${from}\uffff`, (object) => {
-      found = (object as KubeObject).metadata.name;
-      return false;
-    });
-  return found;
+): Named {
+  const { namespace, name = "" } = operation;
+  if (!isSelection(name) && !isSelection(operation.resource)) return operation;
+  const caches = cachesOf(processes);
+  const used = () => caches.filter((cache) => namesIn(cache, namespace).length > 0).map((cache) => cache.resource);
+  const resource = selected(operation.resource, used);
+  const cache = caches.find((one) => one.resource === resource);
+  return { ...operation, resource, name: selected(name, () => (cache === undefined ? [] : namesIn(cache, namespace))) };
+}
+
+/** Returns the candidate that a name selects, or the name itself if it selects none. */
+function selected(name: string, candidates: () => readonly string[]): string {
+  const [, prefix, position] = SELECTION.exec(name) ?? [];
+  const matching = prefix === undefined ? [] : candidates().filter((one) => one.startsWith(prefix));
+  return matching[Number(position) % matching.length] ?? name;
+}
+
+/** The names of a cache's objects in a namespace, in order. The empty namespace has the cluster-scoped objects. */
+function namesIn({ objects }: Cache, namespace: string): readonly string[] {
+  const metadata = mapEntries(objects).map(([, object]) => object.metadata);
+  return metadata.filter((one) => (one.namespace ?? "") === namespace).map(({ name }) => name);
 }
 
 function withLookups(value: unknown, processes: readonly View[]): unknown {
@@ -48,15 +65,12 @@ function withLookups(value: unknown, processes: readonly View[]): unknown {
 function lookedUp(text: string, processes: readonly View[]): string | null {
   const [, field, resource = "", namespace = "", name = ""] = LOOKUP.exec(text) ?? [];
   if (field === undefined) return null;
-  const objects = cacheOf(resource, processes);
-  const object = objects === null ? undefined : mapGet(objects, namespace === "" ? name : `${namespace}/${name}`);
+  const objects = cachesOf(processes).find((cache) => cache.resource === resource)?.objects;
+  const object = objects && mapGet(objects, namespace === "" ? name : `${namespace}/${name}`);
   return (object as KubeObject | undefined)?.metadata[field === "uid" ? "uid" : "resourceVersion"] ?? null;
 }
 
-function cacheOf(resource: string, processes: readonly View[]): ApiServerState["caches"][number]["objects"] | null {
-  for (const { status, state } of processes) {
-    if (status !== "up" || state?.kind !== "apiServer") continue;
-    return state.caches.find((cache) => cache.resource === resource)?.objects ?? null;
-  }
-  return null;
+function cachesOf(processes: readonly View[]): readonly Cache[] {
+  for (const { status, state } of processes) if (status === "up" && state?.kind === "apiServer") return state.caches;
+  return [];
 }

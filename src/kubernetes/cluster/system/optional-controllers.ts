@@ -1,7 +1,14 @@
+import { DISCOVERY } from "../../../../models/controllers/discovery/index.ts";
 import type { ControllerSettings } from "../../../../models/controllers/types.ts";
-import { OPTIONAL_RESOURCES } from "../../../../models/machinery/resources.ts";
+import {
+  OPTIONAL_RESOURCES,
+  RESOURCES,
+  type ResourceNames,
+  STORED_RESOURCES,
+} from "../../../../models/machinery/resources.ts";
 import { type ClusterOperation, objectsStoredBy } from "../scenario/operations.ts";
 import type { ClusterSpec } from "../scenario/schema.ts";
+import { isSelection } from "./lookups.ts";
 
 /** The controllers that only work on objects of one kind, and are disabled by default. */
 const CONTROLLERS: Readonly<Record<string, string>> = {
@@ -30,8 +37,8 @@ export function controllerSettingsFor(
 }
 
 /**
- * Returns a scenario's system with the optional controllers enabled that are needed by objects that its operations
- * create later.
+ * Returns a scenario's system with the optional controllers enabled that its operations need: those of objects that they
+ * create later, and discovery if the garbage collector must finish a deletion that it would not see without.
  */
 export function withControllersOfWorkload<Spec extends ClusterSpec>(scenario: {
   readonly system: Spec;
@@ -43,7 +50,13 @@ export function withControllersOfWorkload<Spec extends ClusterSpec>(scenario: {
   const settings = system.config.controllers as ControllerSettings;
   const controllers = controllerSettingsFor(
     later.filter((object) => String(object["kind"]) in CONTROLLERS && isNew(object)),
-    settings,
+    !(DISCOVERY in settings) && workload.some(needsDiscovery) ? { ...settings, [DISCOVERY]: {} } : settings,
   );
   return controllers === settings ? system : { ...system, config: { ...system.config, controllers } };
+}
+
+function needsDiscovery(operation: ClusterOperation): boolean {
+  if (operation.kind !== "delete" || (operation.propagation ?? "Background") === "Background") return false;
+  const isNamed = ({ name }: ResourceNames) => name === operation.resource;
+  return isSelection(operation.resource) || (STORED_RESOURCES.some(isNamed) && !RESOURCES.some(isNamed));
 }

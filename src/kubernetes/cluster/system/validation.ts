@@ -4,6 +4,7 @@ import { raftConfigError } from "../../../raft/etcd/raft-config.ts";
 import type { ClusterOperation } from "../scenario/operations.ts";
 import type { ClusterScenario } from "../scenario/scenario.ts";
 import type { ClusterSpec, ManifestSpec } from "../scenario/schema.ts";
+import { isSelection } from "./lookups.ts";
 import { hostsOf, KUBECTL, processIdsOf, type Topology, topologyOf } from "./process-ids.ts";
 import { CLUSTER_ROLES, isKubeletOf } from "./roles.ts";
 
@@ -95,7 +96,7 @@ function operationContradiction(
       path: [...path, "session"],
       message: `Expected less than ${config.kubectl.sessions} (system.config.kubectl.sessions)`,
     };
-  if ("resource" in operation) {
+  if ("resource" in operation && !("name" in operation && isSelection(operation.resource))) {
     const message = resourceNameError(operation.resource);
     if (message !== null) return { path: [...path, "resource"], message };
   }
