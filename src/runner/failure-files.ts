@@ -25,8 +25,9 @@ export function foundRunOf(
   found: FoundViolation,
 ): FoundRun {
   const { suite, seed, profile } = campaign.plan;
-  // The seed and the run number give the timed run, but not a script that a walk or a search has made.
-  const origin = found.scenario.schedule.kind === "script" ? null : { seed, profile: profile.name, run: found.run };
+  // The seed and the run number give the timed run, but not a script of a walk or a search, nor a component run.
+  const isDerived = found.scenario.schedule.kind === "script" || found.isOfComponent === true;
+  const origin = isDerived ? null : { seed, profile: profile.name, run: found.run };
   return { suite, bug: null, origin, modules: campaign.modules, binaries: campaign.suite?.binaries, ...found };
 }
 

@@ -53,3 +53,10 @@ test("a parallel set creates and removes all pods in one sync", () => {
   expect(parallel(0).deletes(pod(1)).updates(set).violated).toMatch(/leaves pod web-0 to a later sync/);
   expect(parallel(4).creates(pod(2)).updates(set).violated).toMatch(/leaves pod web-3 to a later sync/);
 });
+
+test("a pending pod gets its missing claim before the status is written", () => {
+  const set = web("StatefulSet", { volumeClaimTemplates });
+  const pending = () => story({ volumeClaimTemplates }, webPod("StatefulSet", 0, 2, { phase: "Pending" }));
+  expect(pending().creates(claim).updates(set).violated).toBeNull();
+  expect(pending().updates(set).violated).toBe("does not create the missing claim data-web-0 of a pending pod");
+});

@@ -12,7 +12,7 @@ export const statefulSetChangesAreJustified: ClusterProperty = {
   id: "workloads/apps/statefulset-changes-are-justified",
   kind: "always",
   summary:
-    "A StatefulSet creates only missing ordinals, after their claims. It deletes only pods that have ended, are surplus or are due for an update, and gives claims the owner that their retention policy names.",
+    "A StatefulSet creates only missing ordinals, after their claims, and replaces the missing claims of pending pods. It deletes only pods that have ended, are surplus or are due for an update, and gives claims the owner that their retention policy names.",
   source:
     "kubernetes pkg/controller/statefulset: stateful_set_control.go, updateStatefulSet; stateful_pod_control.go, CreateStatefulPod; stateful_set_utils.go, updateClaimOwnerRefForSetAndPod",
   monitor: (context) => checkRequests(context, { statefulset: unlessClaimingRevisions(checkRequest) }),
@@ -69,7 +69,7 @@ function ofDeletion(sync: Sync<StatefulSet>, name: string, { view }: Moment): st
 
 /**
  * Checks that a StatefulSet's sync has finished its work when it writes the status. A sync without a failure must have
- * corrected the owners of the claims of all pods that it reached.
+ * corrected the owners of the claims of all pods that it reached, and created the missing claims of the pending ones.
  */
 function ofStatus(sync: Sync<StatefulSet>, { view, wall }: Moment): string | null {
   const { owner: set } = sync;
@@ -81,6 +81,8 @@ function ofStatus(sync: Sync<StatefulSet>, { view, wall }: Moment): string | nul
     const isReached = pod !== undefined && !isTerminal(pod) && (!isAwaited || phaseOf(pod) === "Pending");
     const wrong = isReached ? neglectedClaim(sync, pod.metadata.name, view) : undefined;
     if (wrong !== undefined) return `leaves claim ${wrong} with an owner against its policy`;
+    const missing = pod !== undefined && phaseOf(pod) === "Pending" ? missingClaim(sync, pod.metadata.name) : undefined;
+    if (missing !== undefined) return `does not create the missing claim ${missing} of a pending pod`;
     if (isAwaited) break;
   }
   return isOrdered(set) ? null : leftForLater(sync, view);
@@ -125,6 +127,15 @@ function neglectedClaim(sync: Sync<StatefulSet>, pod: string, view: View): strin
     const seen = isWritten ? undefined : view.get<PersistentVolumeClaim>(CLAIMS, set.metadata.namespace, claim);
     return seen !== undefined && hasWrongOwner(sync, seen, ordinalOf(set, pod));
   });
+}
+
+/** Returns the name of a claim of the pod that the sync has neither seen at any time nor created, if there is one. */
+function missingClaim({ owner: set, moments, exchanges }: Sync<StatefulSet>, pod: string): string | undefined {
+  return claimNames(set, pod).find(
+    (claim) =>
+      moments.every(({ view }) => view.get(CLAIMS, set.metadata.namespace, claim) === undefined) &&
+      !exchanges.some(({ request }) => createdBy(request, CLAIMS)?.metadata.name === claim),
+  );
 }
 
 function ofClaim(sync: Sync<StatefulSet>, claim: PersistentVolumeClaim, isNew: boolean): string | null {

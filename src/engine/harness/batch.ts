@@ -1,6 +1,7 @@
-/** Executes the runs of a campaign, each with the walks that follow it. */
+/** Executes the runs of a campaign, each with the walks and the component runs that follow it. */
 import { AUDITED_RUNS, confirmViolation, runAudited } from "./audit.ts";
 import {
+  addCoverage,
   addNotes,
   addRun,
   type BatchResult,
@@ -9,8 +10,10 @@ import {
   emptyTotals,
   type FoundViolation,
   type NumberedSearch,
+  type RunTotals,
   scenarioOf,
 } from "./campaign.ts";
+import { componentRunsAfter } from "./component-runs.ts";
 import { errorNameOf, type RunError } from "./condition-error.ts";
 import { notesOfPlan } from "./fault-plan.ts";
 import { type RunResult, runScenario } from "./run.ts";
@@ -59,12 +62,35 @@ export function runBatch(
       if (faultPlan !== undefined) addNotes(sums, notesOfPlan(faultPlan, run, result));
       if (verdict.kind === "violated") violations.push({ run, scenario, violation: verdict.violation, hash, events });
       if (verdict.kind === "unknown") unknown.push({ run, reason: verdict.reason });
+      if (search === undefined) addComponentRuns({ sums, violations, unknown }, suite, plan, run);
     } catch (error) {
       faults.push({ run, message: describeError(error), errorName: errorNameOf(error) });
     }
     if (stopAtViolation === true && violations.length > 0) break;
   }
   return { hashes, sums, violations, known: [], unknown, faults, ...(searches.length > 0 && { searches }) };
+}
+
+/** Makes the component runs that follow a run, and adds their results to those of its batch. */
+function addComponentRuns(
+  {
+    sums,
+    violations,
+    unknown,
+  }: { sums: RunTotals; violations: FoundViolation[]; unknown: BatchResult["unknown"][0][] },
+  suite: AnySuite,
+  plan: CampaignPlan,
+  run: number,
+): void {
+  for (const { scenario, result } of componentRunsAfter(suite, plan, run)) {
+    const { verdict, hash, events } = result;
+    addCoverage(sums, result, run);
+    addNotes(sums, { componentRuns: 1 });
+    // A violation does not end the group, because a known finding may explain it.
+    if (verdict.kind === "violated")
+      violations.push({ run, scenario, violation: verdict.violation, hash, events, isOfComponent: true });
+    if (verdict.kind === "unknown") unknown.push({ run, reason: verdict.reason });
+  }
 }
 
 /** The outcome of one run of a campaign. If it has a violation, `scenario` and `result` are those of the counterexample. */

@@ -40,6 +40,8 @@ export interface FoundViolation {
   readonly violation: Violation;
   readonly hash: string;
   readonly events: number;
+  /** Set if the scenario is that of a component run which has followed the run with this number. */
+  readonly isOfComponent?: true;
   /** In a campaign with a base revision: why the violation counts as new or as pre-existing. */
   readonly comparison?: string;
 }
@@ -98,6 +100,8 @@ export interface RunTotals {
   workloads?: Record<string, number> | undefined;
   /** The number of walks that followed the runs. The other totals count them as parts of those runs. */
   walks?: number | undefined;
+  /** The number of component runs. The other totals count their events and coverage, but not the runs themselves. */
+  componentRuns?: number | undefined;
 }
 
 /** The results of some runs of a campaign. */
@@ -141,8 +145,9 @@ export function scenarioOf(
 ): Scenario {
   if (plan.stored !== undefined) return plan.stored;
   const faultPlan = suite.planFaults?.(plan.seed, plan.profile, plan.given, run);
+  const arbitrary = () => faultPlan?.random ?? suite.arbitrary(plan.profile, plan.given, { seed: plan.seed, run });
   const scenario = faultPlan?.runAt(run)?.scenario ?? {
-    ...sampleArbitrary(faultPlan?.random ?? suite.arbitrary(plan.profile, plan.given), plan.seed, run),
+    ...sampleArbitrary(arbitrary(), plan.seed, run),
     seed: runSeedOf(plan.seed, run) >>> 0,
   };
   if (plan.focus === undefined) return scenario;
@@ -296,18 +301,10 @@ export function emptyTotals(): RunTotals {
  */
 export function addRun(sums: RunTotals, result: RunResult, run?: number): void {
   sums.runs++;
-  sums.events += result.events;
   sums.virtualUs += result.virtualUs;
-  for (const id of result.reached) sums.reached[id] = (sums.reached[id] ?? 0) + 1;
   // A result that a user has built may have only the deprecated field.
   addCounts(sums.struck, result.faultCounts ?? result.struck);
-  addRows(sums.coverage, result.coverage);
-  if (run !== undefined) {
-    for (const id of result.reached) sums.firstReached[id] = Math.min(sums.firstReached[id] ?? run, run);
-    const runIfHit = (count: number) => (count > 0 ? run : -1);
-    for (const [row, counts] of Object.entries(result.coverage))
-      keepFirstRuns(sums.firstRuns, row, counts.map(runIfHit));
-  }
+  addCoverage(sums, result, run);
   for (const { reason } of distinctExemptions(result)) addCounts(sums.exemptObjects, { [reason]: 1 });
   const remarks = result.remarks && Object.fromEntries(result.remarks.map((remark) => [remark, 1]));
   addNotes(sums, { clients: result.clients, remarks });
@@ -315,6 +312,17 @@ export function addRun(sums: RunTotals, result: RunResult, run?: number): void {
   sums.excused++;
   const exemption = normalizeMessage(result.excuse);
   sums.excuses[exemption] = (sums.excuses[exemption] ?? 0) + 1;
+}
+
+/** Adds the events of a run to the totals, with the rules and situations that it has reached. See {@link addRun}. */
+export function addCoverage(sums: RunTotals, result: RunResult, run?: number): void {
+  sums.events += result.events;
+  for (const id of result.reached) sums.reached[id] = (sums.reached[id] ?? 0) + 1;
+  addRows(sums.coverage, result.coverage);
+  if (run === undefined) return;
+  for (const id of result.reached) sums.firstReached[id] = Math.min(sums.firstReached[id] ?? run, run);
+  const runIfHit = (count: number) => (count > 0 ? run : -1);
+  for (const [row, counts] of Object.entries(result.coverage)) keepFirstRuns(sums.firstRuns, row, counts.map(runIfHit));
 }
 
 type Tables = "coverage" | "firstRuns";
@@ -338,9 +346,10 @@ export function addTotals(
  */
 export function addNotes(
   to: RunTotals,
-  from: Pick<RunTotals, "clients" | "remarks" | "faultPoints" | "workloads" | "walks">,
+  from: Pick<RunTotals, "clients" | "remarks" | "faultPoints" | "workloads" | "walks" | "componentRuns">,
 ): void {
-  if (from.walks !== undefined) to.walks = (to.walks ?? 0) + from.walks;
+  for (const count of ["walks", "componentRuns"] as const)
+    if (from[count] !== undefined) to[count] = (to[count] ?? 0) + from[count];
   if (from.clients !== undefined) to.clients = addTallies(to.clients, from.clients);
   for (const table of ["remarks", "faultPoints", "workloads"] as const) {
     const counts = from[table];

@@ -47,7 +47,7 @@ export const KnownFindingSchema = Schema.Struct({
   affects: Schema.String,
   evidence: FindingEvidence,
   properties: described(Texts, "The properties that the runs violated."),
-  runs: described(Count, "How many generated runs show it."),
+  runs: described(Count, "How many generated runs and component runs show it."),
   files: described(Count, "How many files of earlier failures and named scenarios show it."),
   scenario: described(TextOrNull, "The scenario that the finding names; null if it names none."),
   example: described(TextOrNull, "The failure file of one of the generated runs."),
@@ -74,6 +74,7 @@ export const SuiteResultSchema = Schema.Struct({
   verdict: VerdictSchema,
   runs: Count,
   walks: optional(Count, "How many walks were made beside the runs. Events, faults and coverage include them."),
+  componentRuns: optional(Count, "How many runs of single components were made. Events and coverage include them."),
   verification: optional(
     Schema.Struct({
       isWidening: described(Schema.Boolean, "Whether seatrial chose the bounds, and widened them."),

@@ -182,10 +182,14 @@ class Run<T extends MachineTypes> {
     this.#scenario = scenario;
     this.#eventsMax = options.eventsMax ?? EVENTS_MAX;
     this.#sliceEvents = sliceEvents;
-    this.#endsBeforeHeal = scenario.schedule.kind === "script" && scenario.schedule.endsRun === true;
+    const applying = suite.propertiesOf?.(scenario);
+    this.#endsBeforeHeal =
+      applying !== undefined || (scenario.schedule.kind === "script" && scenario.schedule.endsRun === true);
     this.#variation = options.variation ?? null;
     const system = suite.system(scenario);
-    const watched = suite.properties.filter(({ id }) => options.properties?.includes(id) ?? true) as Property<T>[];
+    const watched = suite.properties.filter(
+      ({ id }) => (applying?.includes(id) ?? true) && (options.properties?.includes(id) ?? true),
+    ) as Property<T>[];
     const { schedule, workload } = scenario;
     const isPlayed = schedule.kind === "script" && options.director === undefined;
     this.#player = isPlayed ? new ScriptPlayer(schedule.events, workload) : null;

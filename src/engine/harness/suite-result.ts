@@ -97,7 +97,7 @@ function verificationOf(
 
 /**
  * Returns the fields of a suite's result that only some suites have: the counts of client responses, remarks, fault
- * points, workloads and walks. Absent fields are omitted.
+ * points, workloads, walks and component runs. Absent fields are omitted.
  */
 export function notesOf({
   clients,
@@ -105,9 +105,11 @@ export function notesOf({
   faultPoints,
   workloads,
   walks,
-}: RunTotals): Pick<SuiteResult, "clients" | "remarks" | "faultPoints" | "workloads" | "walks"> {
+  componentRuns,
+}: RunTotals): Pick<SuiteResult, "clients" | "remarks" | "faultPoints" | "workloads" | "walks" | "componentRuns"> {
   return {
     ...(walks !== undefined && { walks }),
+    ...(componentRuns !== undefined && { componentRuns }),
     ...(clients !== undefined && { clients: withoutIdleSample(clients) }),
     ...(remarks !== undefined && { remarks: sortedByKey(remarks) }),
     ...(faultPoints !== undefined && { faultPoints }),

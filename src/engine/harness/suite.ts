@@ -154,6 +154,25 @@ export interface Walks<Op extends Operation = Operation> {
   runEvents(): number;
 }
 
+/** The seed of a campaign, and the number of one of its runs. */
+export interface RunPlace {
+  readonly seed: number;
+  readonly run: number;
+}
+
+/** The settings for the component runs of a suite: short runs of a single component on a small generated input. */
+export interface ComponentRuns<S = Scenario> {
+  /** Generates their scenarios. The suite's `propertiesOf` must have a list for each. */
+  readonly arbitrary: Arbitrary<S>;
+  /** Returns how many of them follow each generated run. */
+  count(profile: Profile): number;
+  /**
+   * The suite's `arbitrary` and `system`. A copy of the suite that replaces either makes no component runs, because
+   * they would test other scenarios or processes than its own.
+   */
+  readonly of: { readonly arbitrary: unknown; readonly system: unknown };
+}
+
 /** A system, its faults and operations, and its properties. The harness knows nothing else about the system. */
 export interface Suite<
   T extends MachineTypes = MachineTypes,
@@ -194,8 +213,9 @@ export interface Suite<
    * Generates scenarios.
    *
    * @param given the user's own objects that each run begins with; see {@link ManifestReader}
+   * @param place the run of a campaign that is generated, so that the first runs can take turns at the suite's features
    */
-  arbitrary(profile: Profile, given?: readonly unknown[]): Arbitrary<S>;
+  arbitrary(profile: Profile, given?: readonly unknown[], place?: RunPlace): Arbitrary<S>;
   /**
    * For a suite that enumerates faults: returns the plan that determines the runs of a campaign, instead of
    * `arbitrary`. Called for each run.
@@ -206,6 +226,13 @@ export interface Suite<
   planFaults?(seed: number, profile: Profile, given?: readonly unknown[], run?: number): FaultPlan<S>;
   /** If set, a campaign makes walks beside its generated runs. */
   readonly walks?: Walks<Op>;
+  /** If set, a campaign makes runs of single components beside its generated runs. */
+  readonly componentRuns?: ComponentRuns<S>;
+  /**
+   * For a scenario that runs only a part of the system, returns the ids of the properties that apply. Such a run ends
+   * with its fault phase. Returns undefined for all other scenarios.
+   */
+  propertiesOf?(scenario: S): readonly string[] | undefined;
   /** If set, `verify` can explore the suite exhaustively. */
   readonly exploration?: Exploration<Op>;
   /** The bounds that `verify` uses unless it is given others. Without any, it widens its bounds until its time is up. */

@@ -127,10 +127,14 @@ function searchesRow(suite: SuiteResult): string {
 
 function suiteRow(suite: SuiteResult): string {
   const runs = suite.corpus > 0 ? `${formatCount(suite.runs)} + ${suite.corpus}` : formatCount(suite.runs);
+  const beside = [
+    ...(suite.walks ? [pluralize(suite.walks, "walk")] : []),
+    ...(suite.componentRuns ? [pluralize(suite.componentRuns, "component run")] : []),
+  ];
   const cells = [
     text(suite.suite),
     MARKS[suite.verdict],
-    suite.walks ? `${runs}, and ${pluralize(suite.walks, "walk")}` : runs,
+    [runs, ...beside].join(", and "),
     formatSeconds(suite.virtualSeconds),
     shortNumber(suite.events),
     shortNumber(suite.eventsPerSecond),

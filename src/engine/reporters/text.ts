@@ -107,17 +107,22 @@ function suiteTable(suites: readonly SuiteResult[], paint: Colors): string {
   const situations = suites.map(situationsOf);
   const isOfSearches = isVerification({ suites });
   const hasWalks = suites.some(({ walks = 0 }) => walks > 0);
-  const rows = suites.map(({ runs, corpus, walks = 0, properties, virtualSeconds, wallSeconds }, i) => [
-    formatCount(runs + corpus),
-    ...(hasWalks ? [formatCount(walks)] : []),
-    String(properties.filter(({ kind }) => kind !== "sometimes").length),
-    `${situations[i]!.filter(([, times]) => times > 0).length} of ${situations[i]!.length}`,
-    isOfSearches ? formatCount(statesOf([suites[i]!])) : formatSeconds(virtualSeconds),
-    formatSeconds(wallSeconds),
-  ]);
+  const hasComponentRuns = suites.some(({ componentRuns = 0 }) => componentRuns > 0);
+  const rows = suites.map(
+    ({ runs, corpus, walks = 0, componentRuns = 0, properties, virtualSeconds, wallSeconds }, i) => [
+      formatCount(runs + corpus),
+      ...(hasWalks ? [formatCount(walks)] : []),
+      ...(hasComponentRuns ? [formatCount(componentRuns)] : []),
+      String(properties.filter(({ kind }) => kind !== "sometimes").length),
+      `${situations[i]!.filter(([, times]) => times > 0).length} of ${situations[i]!.length}`,
+      isOfSearches ? formatCount(statesOf([suites[i]!])) : formatSeconds(virtualSeconds),
+      formatSeconds(wallSeconds),
+    ],
+  );
   const heads = [
     isOfSearches ? "searches" : "runs",
     ...(hasWalks ? ["walks"] : []),
+    ...(hasComponentRuns ? ["component runs"] : []),
     "properties",
     "situations",
     isOfSearches ? "states" : "simulated",
@@ -233,6 +238,7 @@ function describeSearches(suite: SuiteResult): string {
 function describeRuns({
   runs,
   walks = 0,
+  componentRuns = 0,
   corpus,
   wallSeconds,
   virtualSeconds,
@@ -242,6 +248,7 @@ function describeRuns({
   const made = [
     ...(runs > 0 || corpus === 0 ? [pluralize(runs, "generated run")] : []),
     ...(walks > 0 ? [pluralize(walks, "walk")] : []),
+    ...(componentRuns > 0 ? [pluralize(componentRuns, "component run")] : []),
     ...(corpus > 0 ? [pluralize(corpus, "corpus file")] : []),
   ];
   const speed = `${pluralize(events, "event")}, ${shortNumber(eventsPerSecond)} a second`;

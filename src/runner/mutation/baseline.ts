@@ -33,7 +33,10 @@ export async function runBaseline(planned: MutationPlan, options: MutateOptions,
       const { value: batch, hits } = await pool.measure(() => local.make(runs, giveUp));
       sums.get(suite)!.add(hits);
       // Use only runs that hold. A run that shows a known finding cannot reveal the effect of a mutant.
-      const holds = batch !== null && batch.violations.length + batch.known.length + batch.unknown.length === 0;
+      const holds =
+        batch !== null &&
+        batch.violations.length + batch.unknown.length === 0 &&
+        batch.known.every(({ isOfComponent }) => isOfComponent === true);
       if (holds)
         for (const run of batch.hashes) {
           const { events, reached, walks } = batch.sums;

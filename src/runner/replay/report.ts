@@ -61,11 +61,11 @@ export function verdictLines(replayed: ReplayedRun): string[] {
   }
   const { verdict } = outcome.result;
   switch (verdict.kind) {
-    case "holds":
-      return [
-        title,
-        `  ${paint.good("HOLDS")}: ${pluralize(suite.properties.length, "property", "properties")} checked`,
-      ];
+    case "holds": {
+      const applying = suite.propertiesOf?.(replayed.scenario);
+      const count = suite.properties.filter(({ id }) => applying?.includes(id) ?? true).length;
+      return [title, `  ${paint.good("HOLDS")}: ${pluralize(count, "property", "properties")} checked`];
+    }
     case "unknown":
       return [title, `  ${paint.doubtful("UNDECIDED")}: ${printable(verdict.reason)}`];
     case "violated":

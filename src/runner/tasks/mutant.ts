@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import { withWalks } from "../../engine/harness/batch.ts";
 import type { Patch } from "../../engine/harness/bugs.ts";
 import { type CampaignPlan, describeError, type FoundViolation, scenarioOf } from "../../engine/harness/campaign.ts";
+import { componentRunsAfter } from "../../engine/harness/component-runs.ts";
 import { OUTPUTS, type OutputDifference } from "../../engine/harness/mutation.ts";
 import { type RunOptions, runScenario } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
@@ -25,7 +26,7 @@ export type MutantRun =
   | { readonly kind: "violated"; readonly found: FoundViolation }
   | { readonly kind: "crashed" | "timedOut"; readonly reason: string };
 
-/** Repeats a run of the campaign with the mutant, and the walks that follow it. */
+/** Repeats a run of the campaign with the mutant, and the walks and component runs that follow it. */
 export async function runMutant(
   suite: AnySuite,
   task: RunTask & { readonly eventsMax: number },
@@ -50,7 +51,11 @@ export async function runMutant(
     );
     const { verdict, hash, events } = last.result;
     const total = last.walks?.total ?? timed;
-    if (verdict.kind === "holds") return { kind: "holds", hash, events: total.events, reached: total.reached };
+    if (verdict.kind === "holds") {
+      const { found, events: more } = await componentRunsWithMutant(suite, task, attributor);
+      if (found !== null) return { kind: "violated", found: redactCounterexample(original, found) };
+      return { kind: "holds", hash, events: total.events + more, reached: total.reached };
+    }
     if (verdict.kind === "unknown") return { kind: "timedOut", reason: redact(verdict.reason) };
     // An exception in a machine says nothing about the strength of the user's properties, so it is not a kill.
     if (verdict.violation.evidence["isException"] === true) return crash(redact(verdict.violation.explanation));
@@ -59,6 +64,20 @@ export async function runMutant(
   } catch (error) {
     return crash(redact(describeError(error)));
   }
+}
+
+/** Makes the component runs that follow a run, up to the first one that only the mutant violates. */
+async function componentRunsWithMutant(suite: AnySuite, { plan, run }: RunTask, attributor: ViolationAttributor) {
+  let total = 0;
+  for (const { scenario, result } of componentRunsAfter(suite, plan, run)) {
+    const { verdict, hash, events } = result;
+    total += events;
+    if (verdict.kind !== "violated" || (await attributor.attribute(scenario, verdict.violation)).kind !== "new")
+      continue;
+    const found: FoundViolation = { run, scenario, violation: verdict.violation, hash, events, isOfComponent: true };
+    return { found, events: total };
+  }
+  return { found: null, events: total };
 }
 
 /** The error message with which a mutant's loop throws instead of running forever. */

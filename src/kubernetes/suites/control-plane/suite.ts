@@ -3,35 +3,55 @@ import { controlPlaneProperties } from "../../../../properties/control-plane.ts"
 import { standardProfiles } from "../../../engine/generators/profiles.ts";
 import { clusterFields } from "../../cluster/scenario/scenario.ts";
 import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
-import { withApiRuns } from "../shared/api-runs.ts";
-import { withCronJobsInFaultPhase } from "../shared/features/batch/cron-phases.ts";
+import { AUTOSCALER, DEPLOYMENT, QUOTA, REPLICASET } from "../components/controllers.ts";
+import { componentField, withComponentRuns } from "../components/index.ts";
+import { DAEMONSET, STATEFULSET } from "../components/sets.ts";
 import { clusterScenario } from "../shared/scenario.ts";
 import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../shared/suite-base.ts";
+import { generatedCluster } from "./arbitrary.ts";
 
-export const ControlPlaneScenarioSchema = Schema.Struct({ ...clusterFields, suite: Schema.Literal("control-plane") });
+const COMPONENTS = {
+  replicaset: REPLICASET,
+  deployment: DEPLOYMENT,
+  statefulset: STATEFULSET,
+  daemonset: DAEMONSET,
+  "horizontal-pod-autoscaler": AUTOSCALER,
+  resourcequota: QUOTA,
+};
+
+/** So many runs of single controllers take about a tenth as long as one run of a whole cluster. */
+const COMPONENT_RUNS = 100;
+
+export const ControlPlaneScenarioSchema = Schema.Struct({
+  ...clusterFields,
+  ...componentField(COMPONENTS),
+  suite: Schema.Literal("control-plane"),
+});
 
 /**
  * The suite that simulates a Kubernetes cluster and a user with kubectl. It checks the cluster's invariants, and that
  * the cluster converges to the desired state.
  */
-export const controlPlaneSuite: ClusterSuite = {
-  name: "control-plane",
-  basedOn: "control-plane",
-  summary: "Kubernetes: API servers on the store, controllers, a scheduler, kubelets and runtimes that converge",
-  schema: ControlPlaneScenarioSchema,
-  profiles: standardProfiles(
-    { start: 2, smoke: 10, quick: 100, ci: 300, long: 5000 },
-    {
-      small: { chaosMsMax: 50_000, operationsMax: 14, faultsMax: 4, episodesMax: 5 },
-      ci: { chaosMsMax: 80_000, operationsMax: 32, faultsMax: 8, episodesMax: 8 },
-      long: { chaosMsMax: 180_000, operationsMax: 60, faultsMax: 30, episodesMax: 15 },
-    },
-  ),
-  properties: controlPlaneProperties,
-  ...CLUSTER_SUITE_BASE,
-  arbitrary: (profile, given) =>
-    given === undefined
-      ? withApiRuns(clusterScenario(profile).map(withCronJobsInFaultPhase), profile)
-      : clusterScenario(profile, given),
-  excuse: (world) => lostProcessExemption(world.processes),
-};
+export const controlPlaneSuite: ClusterSuite = withComponentRuns(
+  {
+    name: "control-plane",
+    basedOn: "control-plane",
+    summary: "Kubernetes: API servers on the store, controllers, a scheduler, kubelets and runtimes that converge",
+    schema: ControlPlaneScenarioSchema,
+    profiles: standardProfiles(
+      { start: 2, smoke: 10, quick: 100, ci: 300, long: 5000 },
+      {
+        small: { chaosMsMax: 50_000, operationsMax: 14, faultsMax: 4, episodesMax: 5 },
+        ci: { chaosMsMax: 80_000, operationsMax: 32, faultsMax: 8, episodesMax: 8 },
+        long: { chaosMsMax: 180_000, operationsMax: 60, faultsMax: 30, episodesMax: 15 },
+      },
+    ),
+    properties: controlPlaneProperties,
+    ...CLUSTER_SUITE_BASE,
+    arbitrary: (profile, given, place) =>
+      given === undefined ? generatedCluster(profile, place) : clusterScenario(profile, given),
+    excuse: (world) => lostProcessExemption(world.processes),
+  },
+  COMPONENTS,
+  COMPONENT_RUNS,
+);

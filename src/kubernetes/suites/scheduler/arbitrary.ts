@@ -7,6 +7,8 @@ import { clusterFields } from "../../cluster/scenario/scenario.ts";
 import { type ClusterSpec, clusterWith, type ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { settingsWith } from "../../cluster/scenario/settings.ts";
 import { planUserObjects, type UserObjects } from "../../cluster/scenario/user-manifests.ts";
+import { componentField } from "../components/index.ts";
+import { SCHEDULER } from "../components/scheduler.ts";
 import { type ChaosPlan, withFaultsAndOperations, withFeaturesAndChaos } from "../shared/chaos.ts";
 import type { ClusterEpisodeContext } from "../shared/episode.ts";
 import { schedulerSettings } from "../shared/features/scheduling.ts";
@@ -21,8 +23,14 @@ import { type NodePlan, nodePlans } from "./nodes.ts";
 import { OBSTACLES_MS, obstructedPods } from "./obstacles/index.ts";
 import { baseObjects, KINDS, plainPlans } from "./workloads.ts";
 
+export const COMPONENTS = { scheduler: SCHEDULER };
+
 /** The schema of a scenario of the suite `scheduler`, which has the same fields as one of `control-plane`. */
-export const SchedulerScenarioSchema = Schema.Struct({ ...clusterFields, suite: Schema.Literal("scheduler") });
+export const SchedulerScenarioSchema = Schema.Struct({
+  ...clusterFields,
+  ...componentField(COMPONENTS),
+  suite: Schema.Literal("scheduler"),
+});
 export type SchedulerScenario = typeof SchedulerScenarioSchema.Type;
 
 /** The kinds of kubectl operation that the suite `scheduler` generates, chosen because they give the scheduler work. */

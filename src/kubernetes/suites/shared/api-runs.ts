@@ -34,13 +34,13 @@ const CONFIG: GeneratorConfig = {
   features: API_FEATURES,
 };
 
+export function apiRun(profile: Profile): Arbitrary<ClusterScenario> {
+  return clusterScenario({ ...profile, chaosMsMax: Math.min(profile.chaosMsMax, CHAOS_MS_MAX) }, undefined, CONFIG);
+}
+
 /** Replaces a fraction of the usual scenarios by API-only runs. */
 export function withApiRuns(usual: Arbitrary<ClusterScenario>, profile: Profile): Arbitrary<ClusterScenario> {
-  const ofApi = clusterScenario(
-    { ...profile, chaosMsMax: Math.min(profile.chaosMsMax, CHAOS_MS_MAX) },
-    undefined,
-    CONFIG,
-  );
+  const ofApi = apiRun(profile);
   return usual.chain((scenario) =>
     fc.noBias(fc.integer({ min: 1, max: EVERY })).chain((drawn) => (drawn === EVERY ? ofApi : fc.constant(scenario))),
   );

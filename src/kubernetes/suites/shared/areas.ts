@@ -5,7 +5,7 @@
  */
 
 import { weighted } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc, sampleArbitrary } from "../../../engine/harness/fast-check.ts";
 import { WORKLOAD_KINDS, type WorkloadKind } from "../../cluster/scenario/workload-plan.ts";
 import type { EpisodeKind } from "./episodes.ts";
 import { WATCH_FEATURES } from "./features/admission/watches.ts";
@@ -140,3 +140,13 @@ const anyArea = weighted(...Object.values(AREAS).map((area) => [area.weight, are
 export const emphasisedAreas: Arbitrary<readonly Area[]> = weighted([1, 0], [6, 2], [5, 3]).chain((length) =>
   fc.uniqueArray(anyArea, { minLength: length, maxLength: length }),
 );
+
+/**
+ * Returns the areas of the first runs of a campaign: all of them, two in each run, in an order that depends on the seed.
+ * Chance alone would leave a rare area out of the first 30 runs in one campaign of seven.
+ */
+export function firstAreas(seed: number): readonly (readonly Area[])[] {
+  const all = Object.values(AREAS);
+  const order = sampleArbitrary(fc.shuffledSubarray(all, { minLength: all.length }), seed, 0);
+  return order.flatMap((_, i) => (i % 2 === 0 ? [order.slice(i, i + 2)] : []));
+}

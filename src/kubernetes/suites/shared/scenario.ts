@@ -96,7 +96,7 @@ const sizes: Arbitrary<ClusterShape> = fc.record({
   snapshots: weighted([3, false], [1, true]),
 });
 
-const DEFAULT_CONFIG: GeneratorConfig = {
+export const DEFAULT_CONFIG: GeneratorConfig = {
   workloads: WORKLOAD_KINDS,
   episodes: EPISODE_KINDS,
   sizes,

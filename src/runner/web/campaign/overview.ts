@@ -61,11 +61,13 @@ function renderFigures({ virtualSeconds, suites }: CampaignResult, totals: Total
   const figure = (value: string, label: string): Markup => html`<div><dt>${label}</dt><dd>${value}</dd></div>`;
   const share = (value: Share, label: string): Content => value.total > 0 && figure(percent(value), label);
   const walks = suites.reduce((sum, suite) => sum + (suite.walks ?? 0), 0);
+  const componentRuns = suites.reduce((sum, suite) => sum + (suite.componentRuns ?? 0), 0);
   const effort = isVerification({ suites })
     ? [figure(formatCount(runs), runs === 1 ? "search" : "searches"), figure(formatCount(statesOf(suites)), "states")]
     : [
         figure(formatCount(runs), runs === 1 ? "run" : "runs"),
         walks > 0 && figure(formatCount(walks), walks === 1 ? "walk" : "walks"),
+        componentRuns > 0 && figure(formatCount(componentRuns), "component runs"),
         figure(formatSeconds(virtualSeconds), "simulated"),
         figure(formatCount(faults), "faults injected"),
       ];

@@ -158,6 +158,21 @@ function growingService(context: ClusterEpisodeContext): Arbitrary<ClusterPart> 
   }));
 }
 
+/** A pod that gets a deadline, and so enters a quota of the scope Terminating, which may be full. */
+function podGettingDeadline(context: ClusterEpisodeContext): Arbitrary<ClusterPart> {
+  const spec = {
+    schedulingGates: [{ name: "example.com/hold" }],
+    containers: [{ name: "main", image: IMAGES.job, resources: { limits: { cpu: "20m", memory: "16Mi" } } }],
+  };
+  return fc.tuple(episodeStart(context, 0), session, fc.constantFrom("0", "0", "9")).map(([atMs, by, pods]) => ({
+    workload: [kubectl.patch(atMs, by, objectRef("pods", TENANT, "timed"), { spec: { activeDeadlineSeconds: 3600 } })],
+    objects: [
+      namespaced("Pod", TENANT, "timed", { spec }),
+      namespaced("ResourceQuota", TENANT, "deadlines", { spec: { hard: { pods }, scopes: ["Terminating"] } }),
+    ],
+  }));
+}
+
 export function tenant(context: ClusterEpisodeContext): Arbitrary<ClusterPart> {
   const priorityClass = {
     apiVersion: "scheduling.k8s.io/v1",
@@ -174,6 +189,7 @@ export function tenant(context: ClusterEpisodeContext): Arbitrary<ClusterPart> {
   return fc
     .tuple(
       operations(context).map((workload) => ({ objects: [namespaceManifest(TENANT), priorityClass], workload })),
+      sometimes(podGettingDeadline(context)),
       changingQuota(context, [TENANT, "all"], hard),
       sometimes(scoped),
       fc.option(changingPolicy(context, "limitranges", ranges), { freq: 4 }),

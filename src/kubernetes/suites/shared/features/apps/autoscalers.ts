@@ -1,4 +1,4 @@
-import { weighted } from "../../../../../engine/generators/arbitrary.ts";
+import { merged, weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
@@ -76,6 +76,15 @@ const rules = fc.record(
 
 const limits = fc.record({ minReplicas: fc.constantFrom(1, 1, 2), maxReplicas: fc.integer({ min: 2, max: 6 }) });
 
+const metrics = fc.array(metric, { maxLength: 2 });
+const behavior = fc.record({ scaleUp: rules, scaleDown: rules }, { requiredKeys: [] });
+
+/**
+ * Generates the spec of an autoscaler, without its target. Without `behavior`, the controller has other limits and
+ * stabilizes in another way.
+ */
+export const autoscalerSpec = merged(limits, fc.oneof(fc.record({ metrics }), fc.record({ metrics, behavior })));
+
 const settings = fc.record({
   syncUs: micros(2, 4),
   downscaleStabilizationUs: micros(0, 10),
@@ -150,18 +159,12 @@ function changingLoad(plan: WorkloadPlan, context: FeatureContext) {
       { weight: 1, arbitrary: fc.record({ spec: limits }) },
     ),
   );
-  const metrics = fc.array(metric, { maxLength: 2 });
-  const behavior = fc.record({ scaleUp: rules, scaleDown: rules }, { requiredKeys: [] });
-  // Without `behavior`, the controller has other limits and stabilizes in another way.
-  const spec = fc.oneof(fc.record({ metrics }), fc.record({ metrics, behavior }));
   const rival = { ...refOf(plan), name: `rival-of-${plan.name}` };
   const create: Step = (atMs, session) =>
     kubectl.apply(atMs, session, [autoscalerOf(plan, { name: rival.name }, { maxReplicas: 6 })]);
   const remove: Step = (atMs, session) => kubectl.delete(atMs, session, rival);
   return {
-    autoscaler: fc
-      .tuple(fc.option(load), limits, spec)
-      .map(([load, limits, spec]) => autoscalerOf(plan, load, { ...limits, ...spec })),
+    autoscaler: fc.tuple(fc.option(load), autoscalerSpec).map(([load, spec]) => autoscalerOf(plan, load, spec)),
     steps: fc.oneof(
       { weight: 4, arbitrary: inTurn(context, change, SETTLE, change, SETTLE, change) },
       { weight: 1, arbitrary: inTurn(context, fc.constant(create), SETTLE, change, SETTLE, fc.constant(remove)) },

@@ -1,0 +1,44 @@
+import type { ControllerSettings } from "../../../../models/controllers/types.ts";
+import { timeOf } from "../../../../models/machinery/time.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { stubUid } from "../../cluster/system/stub-api.ts";
+
+/** The scheduler or a controller, as runs of that component alone test it. */
+export interface Component {
+  /**
+   * The ids of the properties that judge the component's decisions by its own caches and requests. No other property
+   * applies, because the run has no store.
+   */
+  readonly properties: readonly string[];
+  /** The settings that a controller needs in order to decide within a few milliseconds. */
+  readonly settings?: ControllerSettings[string];
+  /** Generates the objects that the component finds, with their statuses. */
+  readonly objects: Arbitrary<readonly ManifestSpec[]>;
+}
+
+/** Returns the timestamp of some seconds before the start of a run. */
+export function ago(seconds: number): string {
+  return timeOf(-seconds * 1_000_000);
+}
+
+/** Generates `part` in the given share of all cases, and otherwise a part without fields. */
+export function sometimes(share: number, part: Arbitrary<object>): Arbitrary<object> {
+  const weight = Math.round(share * 100);
+  return fc.oneof({ weight: 100 - weight, arbitrary: fc.constant({}) }, { weight, arbitrary: part });
+}
+
+/** Generates one of several values, each of which may have other fields. */
+export function oneOf(...values: readonly object[]): Arbitrary<object> {
+  return fc.constantFrom(...values);
+}
+
+/** Generates a list of `minLength` to `maxLength` items, where each length is equally likely. */
+export function listOf<T>(item: Arbitrary<T>, minLength: number, maxLength: number): Arbitrary<T[]> {
+  return fc.array(item, { minLength, maxLength, size: "max" });
+}
+
+/** Returns the metadata that makes an object the dependent of another one in the same run. */
+export function controlledBy(kind: string, name: string, apiVersion = "apps/v1") {
+  return { ownerReferences: [{ apiVersion, kind, name, uid: stubUid(kind, name), controller: true }] };
+}

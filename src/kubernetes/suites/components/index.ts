@@ -1,0 +1,99 @@
+/** Adds runs of single components to a suite with a cluster. */
+import * as Schema from "effect/Schema";
+import type { ClusterTypes } from "../../../../models/cluster/types.ts";
+import type { Machine } from "../../../../models/kernel/index.ts";
+import { fc } from "../../../engine/harness/fast-check.ts";
+import { described } from "../../../engine/harness/schema.ts";
+import type { Profile } from "../../../engine/harness/suite.ts";
+import type { ProcessSpec, System } from "../../../engine/simulator/system.ts";
+import type { ScenarioError } from "../../../raft/etcd/name-checks.ts";
+import { refusalOf } from "../../cluster/manifests/index.ts";
+import { type ClusterScenario, scenarioWith } from "../../cluster/scenario/scenario.ts";
+import { asKubeObject } from "../../cluster/system/requests.ts";
+import { stubApi } from "../../cluster/system/stub-api.ts";
+import { clusterSystem } from "../../cluster/system/system.ts";
+import type { ClusterSuite } from "../shared/suite-base.ts";
+import type { Component } from "./component.ts";
+
+type Components = Readonly<Record<string, Component>>;
+
+/** The component that a scenario runs alone, or undefined if it runs a whole cluster. */
+function componentOf(scenario: ClusterScenario): string | undefined {
+  return (scenario as { readonly component?: string }).component;
+}
+
+/** Returns the field by which the scenarios of a suite name one of its components. */
+export function componentField(components: Components) {
+  const description =
+    "Runs only this component. It finds `system.objects` with their statuses, and its writes change nothing. Only the properties of its decisions are checked.";
+  return { component: Schema.optionalKey(described(Schema.Literals(Object.keys(components)), description)) };
+}
+
+/** The length of a generated run. It is long enough for a component's first decisions, and ends before any retry. */
+const DURATION_MS = 50;
+
+/** The number of component runs after each generated run in the profile `start`, which must end within seconds. */
+const START_COUNT = 10;
+
+/**
+ * Returns a suite that can run each of these components alone.
+ *
+ * @param count how many such runs a campaign makes after each generated run
+ */
+export function withComponentRuns(suite: ClusterSuite, components: Components, count: number): ClusterSuite {
+  const system: ClusterSuite["system"] = (scenario) => {
+    const name = componentOf(scenario);
+    return name === undefined ? suite.system(scenario) : systemWithOnly(name, components[name]!, scenario);
+  };
+  const base = scenarioWith({ system: { nodes: 0 }, phases: { chaosMs: DURATION_MS } });
+  const scenarios = Object.entries(components).map(([component, { objects }]) =>
+    objects.map((drawn) => ({ ...base, component, system: { ...base.system, objects: drawn } })),
+  );
+  return {
+    ...suite,
+    system,
+    ...(suite.notes && { notes: { ...suite.notes, system } }),
+    propertiesOf: (scenario) => components[componentOf(scenario) ?? ""]?.properties,
+    contradiction: (scenario) =>
+      suite.contradiction(scenario) ?? (componentOf(scenario) === undefined ? null : componentError(scenario)),
+    remarks(scenario) {
+      const name = componentOf(scenario);
+      if (name === undefined) return suite.remarks?.(scenario) ?? [];
+      return [
+        `${name} runs alone on the scenario's system.objects, which checks only ${components[name]!.properties.join(", ")}`,
+      ];
+    },
+    componentRuns: {
+      of: { arbitrary: suite.arbitrary, system },
+      arbitrary: fc.oneof(...scenarios),
+      count: ({ name }: Profile) => (name === "start" ? START_COUNT : count),
+    },
+  };
+}
+
+/** Returns the first master of a scenario's cluster, with only one component and a stub in place of its API server. */
+function systemWithOnly(name: string, component: Component, { system: spec }: ClusterScenario): System<ClusterTypes> {
+  const whole = clusterSystem({ ...spec, masters: 1, nodes: 0 });
+  const processes = whole.processes.flatMap((process): ProcessSpec<ClusterTypes>[] => {
+    const { config } = process;
+    if (config.kind === "apiServer")
+      return [{ ...process, machine: stubApi(spec.objects.map(asKubeObject)) as unknown as Machine<ClusterTypes> }];
+    if (name === "scheduler") return config.kind === "scheduler" ? [process] : [];
+    if (config.kind !== "controllerManager") return [];
+    const settings = { [name]: { ...component.settings, ...config.settings[name] } };
+    return [{ ...process, config: { ...config, controllers: [name], settings } }];
+  });
+  return { ...whole, processes };
+}
+
+/** Returns the first part of a scenario that a run of one component cannot have, or null. */
+function componentError({ system, workload, faults }: ClusterScenario): ScenarioError | null {
+  if (workload.length > 0)
+    return { path: ["workload"], message: "Not valid with `component`: such a run has no kubectl" };
+  if (faults.length > 0) return { path: ["faults"], message: "Not valid with `component`: such a run has no faults" };
+  for (const [i, object] of system.objects.entries()) {
+    const message = refusalOf(asKubeObject(object));
+    if (message !== null) return { path: ["system", "objects", i], message };
+  }
+  return null;
+}

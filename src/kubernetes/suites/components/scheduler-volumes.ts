@@ -1,0 +1,93 @@
+/** The claims, volumes and disks in the scheduler's small clusters. */
+import * as keys from "../../../../models/machinery/well-known.ts";
+import { fc } from "../../../engine/harness/fast-check.ts";
+import { listOf, oneOf, sometimes } from "./component.ts";
+import type { Aspect } from "./scheduler.ts";
+
+const size = fc.constantFrom("1Gi", "2Gi", "3Gi");
+
+/** Generates the part of a volume that ties it to a zone: a node affinity, a label, or nothing. */
+const place = fc.constantFrom("zone-1", "zone-2").chain((zone) => {
+  const nodeSelectorTerms = [{ matchExpressions: [{ key: keys.ZONE_LABEL, operator: "In", values: [zone] }] }];
+  return fc.constantFrom<{ labels?: object; nodeAffinity?: object }[]>(
+    { nodeAffinity: { required: { nodeSelectorTerms } } },
+    { nodeAffinity: { required: { nodeSelectorTerms } } },
+    { labels: { [keys.ZONE_LABEL]: zone } },
+    {},
+  );
+});
+
+function volumeOf(name: string, { labels, ...affinity }: { labels?: object }, spec: object, phase: string) {
+  return {
+    apiVersion: "v1",
+    kind: "PersistentVolume",
+    metadata: { name, ...(labels && { labels }) },
+    spec: { ...affinity, ...spec, csi: { driver: "csi.example.com", volumeHandle: name } },
+    status: { phase },
+  };
+}
+
+function claimOf(metadata: object, storage: string, spec: object, phase: string) {
+  const own = { resources: { requests: { storage } }, ...spec };
+  return { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec: own, status: { phase } };
+}
+
+/** Generates the part of a pod that mounts one of two claims. */
+function mounting(prefix: string) {
+  const claimName = fc.constantFrom(`${prefix}-0`, `${prefix}-1`);
+  const volume = fc.record({ name: fc.constant(prefix), persistentVolumeClaim: fc.record({ claimName }) });
+  return sometimes(0.5, fc.record({ spec: fc.record({ volumes: listOf(volume, 1, 1) }) }));
+}
+
+const boundClaims = listOf(fc.tuple(place, fc.constantFrom("ReadWriteOnce", "ReadWriteOncePod")), 2, 2).map((all) =>
+  all.flatMap(([where, mode], i) => {
+    const name = `bound-${i}`;
+    const claimRef = { namespace: "default", name };
+    const metadata = { name, annotations: { [keys.BIND_COMPLETED_ANNOTATION]: "yes" } };
+    return [
+      volumeOf(name, where, { accessModes: [mode], capacity: { storage: "1Gi" }, claimRef }, "Bound"),
+      claimOf(metadata, "1Gi", { accessModes: [mode], volumeName: name }, "Bound"),
+    ];
+  }),
+);
+
+const delayedClaims = fc
+  .tuple(
+    fc.constantFrom(keys.NO_PROVISIONER, keys.NO_PROVISIONER, "csi.example.com"),
+    listOf(size, 2, 2),
+    listOf(fc.tuple(place, size), 0, 3),
+  )
+  .map(([provisioner, claims, volumes]) => {
+    const common = { accessModes: ["ReadWriteOnce"], storageClassName: "delayed" };
+    return [
+      {
+        apiVersion: "storage.k8s.io/v1",
+        kind: "StorageClass",
+        metadata: { name: "delayed" },
+        provisioner,
+        volumeBindingMode: "WaitForFirstConsumer",
+      },
+      ...claims.map((storage, i) => claimOf({ name: `delayed-${i}` }, storage, common, "Pending")),
+      ...volumes.map(([where, storage], i) =>
+        volumeOf(`free-${i}`, where, { ...common, capacity: { storage } }, "Available"),
+      ),
+    ];
+  });
+
+const disk = oneOf(
+  { gcePersistentDisk: { pdName: "one" } },
+  { gcePersistentDisk: { pdName: "one", readOnly: true } },
+  { gcePersistentDisk: { pdName: "two" } },
+  { awsElasticBlockStore: { volumeID: "one" } },
+);
+
+export const VOLUME_ASPECTS: Readonly<Record<string, Aspect>> = {
+  boundClaims: { pod: mounting("bound"), objects: boundClaims },
+  delayedClaims: { pod: mounting("delayed"), objects: delayedClaims },
+  disks: {
+    pod: sometimes(
+      0.6,
+      disk.map((source) => ({ spec: { volumes: [{ name: "disk", ...source }] } })),
+    ),
+  },
+};

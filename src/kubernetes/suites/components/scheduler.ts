@@ -1,0 +1,331 @@
+/**
+ * Small clusters for the scheduler's filters, scores and choice of victims. A run uses only a few aspects of scheduling,
+ * but most of its pods and nodes have those, so that rare combinations of them occur often.
+ */
+import type { Pod } from "../../../../models/machinery/kinds/index.ts";
+import * as keys from "../../../../models/machinery/well-known.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { asKubeObject } from "../../cluster/system/requests.ts";
+import { overlay } from "../shared/overlay.ts";
+import { ago, type Component, listOf, oneOf, sometimes } from "./component.ts";
+import { VOLUME_ASPECTS } from "./scheduler-volumes.ts";
+
+/** An aspect of scheduling, as the parts that it adds to each pod and node, and its other objects. */
+export interface Aspect {
+  readonly pod?: Arbitrary<object>;
+  readonly node?: Arbitrary<object>;
+  readonly objects?: Arbitrary<readonly object[]>;
+}
+
+const inSpec = (fields: Arbitrary<object>) => fields.map((spec) => ({ spec }));
+const inContainer = (fields: Arbitrary<object>) =>
+  inSpec(fields.map((main) => ({ containers: [{ name: "main", ...main }] })));
+const optional = (fields: Record<string, Arbitrary<unknown>>) => fc.record(fields, { requiredKeys: [] });
+const few = <T>(item: Arbitrary<T>) => fc.oneof(listOf(item, 1, 1), listOf(item, 1, 2));
+/** Generates a part of a field's value in half of the cases. */
+const maybe = (name: string, value: Arbitrary<unknown>) => sometimes(0.5, fc.record({ [name]: value }));
+const merged = (...parts: Arbitrary<object>[]) => fc.tuple(...parts).map((all) => Object.assign({}, ...all));
+
+const app = fc.constantFrom("a", "a", "b");
+const topologyKey = fc.constantFrom(keys.HOSTNAME_LABEL, keys.ZONE_LABEL);
+const weight = fc.constantFrom(1, 30, 100);
+
+const selector = fc.oneof(
+  { weight: 6, arbitrary: app.map((name) => ({ matchLabels: { app: name } })) },
+  {
+    weight: 2,
+    arbitrary: oneOf(
+      { matchExpressions: [{ key: "app", operator: "NotIn", values: ["b"] }] },
+      { matchExpressions: [{ key: "app", operator: "In", values: ["a", "b"] }] },
+      { matchExpressions: [{ key: "app", operator: "Exists" }] },
+      {},
+    ),
+  },
+);
+
+const requests = optional({
+  cpu: fc.constantFrom("0", "300m", "500m", "1"),
+  memory: fc.constantFrom("0", "256Mi", "512Mi", "1Gi"),
+});
+
+const taint = fc.record({
+  key: fc.constantFrom("t", "t", "u"),
+  value: fc.constantFrom("1", "2"),
+  effect: fc.constantFrom("NoSchedule", "NoSchedule", "NoExecute", "PreferNoSchedule"),
+});
+
+const toleration = oneOf(
+  { key: "t", operator: "Exists" },
+  { key: "t", operator: "Exists" },
+  { key: "t", value: "1" },
+  { key: "t", operator: "Exists", effect: "NoSchedule" },
+  { key: "u", operator: "Exists", effect: "PreferNoSchedule" },
+  { key: keys.UNSCHEDULABLE_TAINT, operator: "Exists" },
+  { operator: "Exists" },
+);
+
+const nodeTerm = oneOf(
+  { matchExpressions: [{ key: keys.ZONE_LABEL, operator: "In", values: ["zone-1"] }] },
+  { matchExpressions: [{ key: keys.ZONE_LABEL, operator: "NotIn", values: ["zone-1"] }] },
+  { matchExpressions: [{ key: "size", operator: "Gt", values: ["1"] }] },
+  { matchExpressions: [{ key: "size", operator: "Lt", values: ["3"] }] },
+  { matchExpressions: [{ key: "size", operator: "DoesNotExist" }] },
+  { matchFields: [{ key: "metadata.name", operator: "In", values: ["node-1"] }] },
+  { matchFields: [{ key: "metadata.name", operator: "NotIn", values: ["node-2"] }] },
+);
+
+const podTerm = merged(
+  fc.record({ topologyKey, labelSelector: selector }),
+  sometimes(0.2, oneOf({ matchLabelKeys: ["tier"] }, { mismatchLabelKeys: ["tier"] })),
+  sometimes(
+    0.2,
+    oneOf({ namespaces: ["other"] }, { namespaceSelector: {} }, { namespaceSelector: { matchLabels: { team: "b" } } }),
+  ),
+);
+
+const podTerms = merged(
+  maybe("requiredDuringSchedulingIgnoredDuringExecution", few(podTerm)),
+  maybe("preferredDuringSchedulingIgnoredDuringExecution", few(fc.record({ weight, podAffinityTerm: podTerm }))),
+);
+
+const constraint = merged(
+  fc.record({ topologyKey, maxSkew: fc.constantFrom(1, 1, 1, 2), labelSelector: selector }),
+  oneOf(
+    { whenUnsatisfiable: "DoNotSchedule" },
+    { whenUnsatisfiable: "DoNotSchedule" },
+    { whenUnsatisfiable: "DoNotSchedule", minDomains: 3 },
+    { whenUnsatisfiable: "ScheduleAnyway" },
+  ),
+  sometimes(0.3, oneOf({ nodeAffinityPolicy: "Ignore" })),
+  sometimes(0.5, oneOf({ nodeTaintsPolicy: "Honor" })),
+  sometimes(0.2, oneOf({ matchLabelKeys: ["tier"] })),
+);
+
+const budget = fc.tuple(selector, fc.nat(1)).map(([chosen, disruptionsAllowed]) => ({
+  apiVersion: "policy/v1",
+  kind: "PodDisruptionBudget",
+  metadata: { name: "budget" },
+  spec: { selector: chosen, minAvailable: 1 },
+  status: { observedGeneration: 1, disruptionsAllowed, currentHealthy: 2, desiredHealthy: 1, expectedPods: 2 },
+}));
+
+const image = (name: string, megabytes: number) => ({ names: [name], sizeBytes: megabytes * 1_000_000 });
+
+const ASPECTS: Readonly<Record<string, Aspect>> = {
+  resources: {
+    pod: inContainer(fc.record({ resources: fc.record({ requests }) })),
+    node: fc.record({
+      status: fc.record({
+        allocatable: fc.record({
+          cpu: fc.constantFrom("1", "2"),
+          memory: fc.constantFrom("1Gi", "2Gi"),
+          pods: fc.constantFrom("2", "20", "20"),
+        }),
+      }),
+    }),
+  },
+  podResources: {
+    pod: inSpec(
+      merged(
+        maybe(
+          "initContainers",
+          few(
+            merged(fc.record({ resources: fc.record({ requests }) }), maybe("restartPolicy", fc.constant("Always"))),
+          ).map((list) => list.map((fields, i) => ({ name: `init-${i}`, image: "app:v1", ...fields }))),
+        ),
+        sometimes(0.2, fc.record({ overhead: requests })),
+        sometimes(0.2, oneOf({ resources: { requests: { cpu: "3", memory: "3Gi" } } })),
+      ),
+    ),
+    node: oneOf({ status: { allocatable: { cpu: "3", memory: "4Gi" } } }, {}),
+  },
+  devices: {
+    pod: sometimes(0.6, inContainer(oneOf({ resources: { limits: { "example.com/gpu": "1" } } }))),
+    node: sometimes(
+      0.7,
+      fc.constantFrom("1", "2").map((count) => ({ status: { allocatable: { "example.com/gpu": count } } })),
+    ),
+  },
+  ports: {
+    pod: inContainer(
+      maybe(
+        "ports",
+        merged(
+          fc.record({ containerPort: fc.constant(80), hostPort: fc.constantFrom(80, 80, 81) }),
+          sometimes(0.4, oneOf({ hostIP: "10.0.0.1" }, { hostIP: "10.0.0.2" }, { protocol: "UDP" })),
+        ).map((port) => [port]),
+      ),
+    ),
+  },
+  taints: {
+    pod: inSpec(maybe("tolerations", few(toleration))),
+    node: inSpec(
+      merged(
+        sometimes(
+          0.6,
+          fc.record({ taints: fc.uniqueArray(taint, { minLength: 1, maxLength: 2, selector: ({ key }) => key }) }),
+        ),
+        sometimes(0.1, oneOf({ unschedulable: true })),
+      ),
+    ),
+  },
+  nodeAffinity: {
+    pod: inSpec(
+      merged(
+        sometimes(0.2, oneOf({ nodeSelector: { [keys.ZONE_LABEL]: "zone-1" } })),
+        merged(
+          maybe("requiredDuringSchedulingIgnoredDuringExecution", fc.record({ nodeSelectorTerms: few(nodeTerm) })),
+          maybe("preferredDuringSchedulingIgnoredDuringExecution", few(fc.record({ weight, preference: nodeTerm }))),
+        ).map((nodeAffinity) => ({ affinity: { nodeAffinity } })),
+      ),
+    ),
+    node: sometimes(
+      0.7,
+      fc.constantFrom("1", "2", "3").map((size) => ({ metadata: { labels: { size } } })),
+    ),
+  },
+  podAffinity: { pod: inSpec(maybe("affinity", fc.record({ podAffinity: podTerms }))) },
+  podAntiAffinity: { pod: inSpec(sometimes(0.7, fc.record({ affinity: fc.record({ podAntiAffinity: podTerms }) }))) },
+  spread: {
+    pod: inSpec(
+      sometimes(
+        0.8,
+        fc.record({
+          topologySpreadConstraints: fc.uniqueArray(constraint, {
+            minLength: 1,
+            maxLength: 2,
+            selector: (one) => `${one.topologyKey} ${one.whenUnsatisfiable}`,
+          }),
+        }),
+      ),
+    ),
+  },
+  defaultSpread: {
+    objects: app.map((name) => [
+      {
+        apiVersion: "v1",
+        kind: "Service",
+        metadata: { name },
+        spec: { selector: { app: name }, ports: [{ port: 80 }] },
+      },
+    ]),
+  },
+  namespaces: { pod: maybe("metadata", oneOf({ namespace: "other" })) },
+  budgets: { objects: budget.map((one) => [one]) },
+  images: {
+    pod: inContainer(maybe("image", fc.constantFrom("large:v1", "small:v1"))),
+    node: fc.subarray([image("large:v1", 900), image("small:v1", 60)]).map((images) => ({ status: { images } })),
+  },
+  ...VOLUME_ASPECTS,
+};
+
+/** The aspects that interact with most others are drawn more often. */
+const anyAspect = fc.constantFrom(
+  ...Object.keys(ASPECTS),
+  ...["resources", "taints", "podAntiAffinity", "spread", "spread"],
+);
+
+const NAMESPACES = [
+  { apiVersion: "v1", kind: "Namespace", metadata: { name: "default", labels: { team: "a" } } },
+  { apiVersion: "v1", kind: "Namespace", metadata: { name: "other", labels: { team: "b" } } },
+];
+
+const NODE = { apiVersion: "v1", kind: "Node", status: { allocatable: { cpu: "8", memory: "16Gi", pods: "20" } } };
+const POD = { apiVersion: "v1", kind: "Pod", spec: { containers: [{ name: "main", image: "app:v1" }] } };
+
+const zone = fc.constantFrom("zone-1", "zone-1", "zone-2", "zone-2", "zone-3", null);
+const labels = merged(fc.record({ app }), sometimes(0.4, fc.record({ tier: fc.constantFrom("x", "y") })));
+const nodeName = (nodes: number) => fc.integer({ min: 1, max: nodes }).map((number) => `node-${number}`);
+
+/** Generates the parts of a pod that runs on a node. Few pods are being deleted, because known findings concern those. */
+function running(nodes: number): Arbitrary<object> {
+  return fc.record({
+    metadata: sometimes(0.04, oneOf({ deletionTimestamp: ago(-30), deletionGracePeriodSeconds: 30 })),
+    spec: fc.record({ nodeName: nodeName(nodes), priority: fc.constantFrom(0, 0, 0, 5, 10) }),
+    status: fc.record({ phase: fc.constant("Running"), startTime: fc.constantFrom(ago(10), ago(20), ago(30)) }),
+  });
+}
+
+/** Generates the parts of a pod that waits for a node. It may have been nominated to one. */
+function waiting(nodes: number): Arbitrary<object> {
+  return merged(
+    inSpec(
+      merged(
+        fc.record({ priority: fc.constantFrom(0, 5, 10, 10) }),
+        sometimes(0.05, oneOf({ preemptionPolicy: "Never" })),
+      ),
+    ),
+    sometimes(
+      0.2,
+      nodeName(nodes).map((nominatedNodeName) => ({ status: { phase: "Pending", nominatedNodeName } })),
+    ),
+  );
+}
+
+function joined(parts: readonly object[]): ManifestSpec {
+  return parts.reduce(overlay) as ManifestSpec;
+}
+
+/**
+ * Gives each node room for only as many pods as it runs, plus its number in `spare`. Preemption and nominations matter
+ * only for pods that fit nowhere, and the other aspects seldom exclude every node.
+ */
+function crowded(nodes: readonly ManifestSpec[], pods: readonly ManifestSpec[], spare: readonly number[]) {
+  const names = pods.map((pod) => (asKubeObject(pod) as Pod).spec.nodeName);
+  return nodes.map((node, i) => {
+    const count = names.filter((name) => name === `node-${i + 1}`).length + spare[i]!;
+    return joined([node, { status: { allocatable: { pods: String(count) } } }]);
+  });
+}
+
+function clusterWith(aspects: readonly Aspect[], nodeCount: number): Arbitrary<readonly ManifestSpec[]> {
+  const podParts = [labels.map((own) => ({ metadata: { labels: own } })), ...aspects.flatMap(({ pod }) => pod ?? [])];
+  const named = (prefix: string) => (pods: object[][]) =>
+    pods.map((parts, i) => joined([POD, { metadata: { name: `${prefix}-${i + 1}` } }, ...parts]));
+  const nodes = listOf(fc.tuple(zone, ...aspects.flatMap(({ node }) => node ?? [])), nodeCount, nodeCount).map((all) =>
+    all.map(([inZone, ...parts], i) => {
+      const name = `node-${i + 1}`;
+      const metadata = { name, labels: { [keys.HOSTNAME_LABEL]: name, [keys.ZONE_LABEL]: inZone } };
+      return joined([NODE, { metadata }, ...(parts as object[])]);
+    }),
+  );
+  return fc
+    .tuple(
+      fc.option(listOf(fc.constantFrom(0, 0, 0, 1), nodeCount, nodeCount), { freq: 2 }),
+      nodes,
+      listOf(fc.tuple(running(nodeCount), ...podParts), 1, 2 * nodeCount).map(named("running")),
+      listOf(fc.tuple(waiting(nodeCount), ...podParts), 2, 5).map(named("waiting")),
+      ...aspects.flatMap(({ objects }) => objects ?? []),
+    )
+    .map(([spare, drawnNodes, bound, ...others]) => [
+      ...NAMESPACES,
+      ...(spare === null ? drawnNodes : crowded(drawnNodes, bound, spare)),
+      ...bound,
+      ...(others.flat() as ManifestSpec[]),
+    ]);
+}
+
+export const SCHEDULER: Component = {
+  properties: [
+    "skew-within-bounds",
+    "nominated-room-is-kept",
+    "victims-are-needed",
+    "scores-are-exact",
+    "decisions-are-the-naive-ones",
+    "preempts-when-allowed",
+    "smallest-volumes-are-chosen",
+    "requests-follow-decisions",
+    "statuses-say-why",
+    "filters-are-exact",
+    "queue-is-in-order",
+  ].map((name) => `scheduler/${name}`),
+  objects: fc
+    .tuple(fc.uniqueArray(anyAspect, { minLength: 2, maxLength: 5 }), fc.constantFrom(1, 2, 2, 3, 3, 4))
+    .chain(([names, nodes]) =>
+      clusterWith(
+        names.map((name) => ASPECTS[name]!),
+        nodes,
+      ),
+    ),
+};
