@@ -55,7 +55,7 @@ export interface Strategy {
    * @param sent the object of a create as it arrived, or null for an update
    */
   stamp?(object: KubeObject, old: KubeObject | null, now: Time, sent: KubeObject | null): KubeObject;
-  /** Checks an object that a client has sent over http for errors that no component of the cluster makes. */
+  /** Runs further checks on an object that a client has sent over HTTP, or that a component of the cluster writes. */
   validateSent?(object: KubeObject, old: KubeObject | null, sent: SentAs): readonly FieldError[];
   /** Returns the warnings that the client receives for a valid object (WarningsOnCreate, WarningsOnUpdate). */
   warnings?(object: KubeObject, old: KubeObject | null): readonly string[];

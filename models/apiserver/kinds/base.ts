@@ -44,9 +44,7 @@ export interface KindRules<O extends KubeObject = KubeObject> {
   /** Restores further fields that an update of the status cannot change. The spec is always restored. */
   readonly updateStatus?: (object: O, old: O) => O;
   readonly validateStatus?: (object: O, old: O, errors: Errors) => void;
-  /**
-   * Additional checks for a status that a client has sent over HTTP. Statuses that built-in components write skip them.
-   */
+  /** Additional checks for a status that a client has sent over HTTP, or that a component of the cluster writes. */
   readonly validateSentStatus?: (object: O, old: O, errors: Errors) => void;
   /**
    * Checks details that are visible only in the object as the client wrote it, such as empty lists. `old` is null for a
@@ -54,8 +52,8 @@ export interface KindRules<O extends KubeObject = KubeObject> {
    */
   readonly validateWritten?: (sent: SentAs, old: O | null, errors: Errors) => void;
   /**
-   * Runs the extra validation that depends on the API version in which a client has sent the object over HTTP. `old` is
-   * null for a new object.
+   * Runs the extra validation that depends on the API version in which a client or a component has sent the object.
+   * `old` is null for a new object.
    */
   readonly validateVersion?: (apiVersion: string, object: O, old: O | null, errors: Errors) => void;
   /**

@@ -588,3 +588,11 @@ describe("lists", () => {
     expect(list.kind === "list" && list.items.map(({ metadata }) => metadata.name)).toEqual(["a"]);
   });
 });
+
+test("the status that a controller writes is validated as strictly as one that comes over HTTP", () => {
+  const stored = world.object<Deployment>("a", createRequest(deployment("web")));
+  const writing = (replicas: number) => updateRequest({ ...stored, status: { replicas } } as Deployment, "status");
+  const user = "system:kube-controller-manager";
+  expect(world.failure("a", writing(-1), user).message).toContain("status.replicas: Invalid value: -1");
+  expect(world.object<Deployment>("a", writing(1), user).status?.replicas).toBe(1);
+});

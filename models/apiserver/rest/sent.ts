@@ -1,6 +1,6 @@
 /**
  * Handles objects that clients send over HTTP. The server decodes them as Go does, and returns errors and warnings
- * about them. Objects from the cluster's own components need none of this.
+ * about them. Objects from the cluster's own components need no decoding, and are only validated.
  */
 
 import { copyWith } from "../../kernel/index.ts";
@@ -156,8 +156,8 @@ export function stamped(
 }
 
 /**
- * Returns `errors` plus the validation errors that apply only to objects that clients send. If the object is valid,
- * adds its warnings to the request.
+ * Returns `errors` plus those of the strict validation, which applies to requests over HTTP and to the writes of the
+ * cluster's own components. If an object from a client is valid, adds its warnings to the request.
  *
  * @param written the object before it was converted to canonical form
  */
@@ -170,13 +170,14 @@ export function withSentErrors(
   written: KubeObject,
 ): readonly FieldError[] {
   const { request } = flight;
-  if (!isSent(request) || errors.some(({ reason }) => reason === "FieldValueTypeInvalid")) return errors;
+  const isStrict = isSent(request) || flight.user.startsWith("system:");
+  if (!isStrict || errors.some(({ reason }) => reason === "FieldValueTypeInvalid")) return errors;
   const { subresource, apiVersion = object.apiVersion } = request as Extract<ApiRequest, { verb: "update" }>;
   const all = [...errors, ...(strategy.validateSent?.(object, old, { subresource, apiVersion, written }) ?? [])];
   const { generateName } = object.metadata;
   if (old !== null && generateName && generateName !== old.metadata.generateName)
     invalidAll(all, "metadata.generateName", generateName, pathSegment(`${generateName}a`));
-  if (all.length === 0 && subresource === "")
+  if (all.length === 0 && subresource === "" && isSent(request))
     for (const text of strategy.warnings?.(object, old) ?? []) warn(flight, text);
   return all;
 }
