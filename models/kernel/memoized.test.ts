@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { memoized } from "./memoized.ts";
+import { forgetMemos, memoized } from "./memoized.ts";
 
 test("a result is computed once for each object, even if it is null or zero", () => {
   const computed: number[][] = [];
@@ -10,4 +10,11 @@ test("a result is computed once for each object, even if it is null or zero", ()
   const [zero, equal, empty] = [[0], [0], []];
   expect([zero, empty, zero, empty, equal].map((list) => first(list))).toEqual([0, null, 0, null, 0]);
   expect(computed).toEqual([zero, empty, equal]);
+});
+
+test("a result is computed again after the memos have been emptied", () => {
+  const [copy, list] = [memoized((items: number[]) => [...items]), [1]];
+  const first = copy(list);
+  forgetMemos();
+  expect(copy(list)).not.toBe(first);
 });

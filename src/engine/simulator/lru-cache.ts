@@ -1,9 +1,12 @@
+import { forgetMemos } from "../../../models/kernel/index.ts";
+
 /** The number of times that all caches were cleared. A cache empties itself when it sees this change. */
 let epoch = 0;
 
 /** Empties all caches of this thread. */
 export function clearAllCaches(): void {
   epoch++;
+  forgetMemos();
 }
 
 /** A least-recently-used cache with string keys. Values are shared, so callers must not mutate them. */

@@ -19,7 +19,7 @@ const TEST_SUPPORT = /(?:\.test\.ts|\/testing\.ts)$|\/(?:testing|testdata)\//;
  * The files that are not measured because they fill tables that live as long as a thread. Their hits would depend on
  * the workers, not on the runs.
  */
-const ONCE_PER_THREAD = ["models/kernel/interned.ts", "models/machinery/types/index.ts"];
+const ONCE_PER_THREAD = ["models/kernel/interned.ts", "models/kernel/memoized.ts", "models/machinery/types/index.ts"];
 /** Matches the paths of seatrial's own code. */
 const OWN = /^(?:dist|models|properties|src)\//;
 
