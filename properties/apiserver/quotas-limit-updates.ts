@@ -4,7 +4,7 @@ import type { Revision } from "../../models/store/types.ts";
 import { growsBeyond } from "../cluster/admission.ts";
 import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { namespaceOf, same } from "../cluster/objects.ts";
+import { isDeleting, namespaceOf, same } from "../cluster/objects.ts";
 import { cachedRevisionOf, remember, versionsSince } from "./history.ts";
 
 /**
@@ -34,7 +34,8 @@ export const quotasLimitUpdates: ClusterProperty = {
     });
     ledger.on<UnstructuredObject>("*", ({ resource, key, before, after, revision }) => {
       if (before === null || after === null || ledger.all("resourcequotas").size === 0) return;
-      if (same(before.spec, after.spec)) return;
+      // A pod that is being deleted may have stopped counting.
+      if (same(before.spec, after.spec) || (resource === "pods" && isDeleting(after))) return;
       const updates = [...open.values()].filter(({ object }) => object === `${resource} ${key}`);
       const from = Math.min(revision, ...updates.map(({ knownFrom }) => knownFrom));
       for (const name of ledger.all("resourcequotas").keys()) {

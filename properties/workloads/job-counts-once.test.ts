@@ -125,3 +125,14 @@ test("a success too many may come from a creation without a clear answer, or fro
   expect(surplus(story().creates(jobPodOf("a")).refused(403, "Forbidden").harness)).toMatch(/wants only 2/);
   expect(surplus(story().harness.put(jobPodOf("a", { deleting: true })))).toBeNull();
 });
+
+test("a pod that has succeeded counts once more only after the Job has adopted it again", () => {
+  const counted = () => harness().put(job({ succeeded: 1 }));
+  const orphaned = () => counted().put(podOf("a", { phase: "Succeeded" }));
+  expect(orphaned().put(job({ succeeded: 2 })).violated).toMatch(/only 1 of its pods succeeded/);
+  expect(
+    orphaned()
+      .put(pod("a", "Succeeded"))
+      .put(job({ succeeded: 2 })).violated,
+  ).toBeNull();
+});
