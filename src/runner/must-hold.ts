@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { runAudited } from "../engine/harness/audit.ts";
 import { runBatch } from "../engine/harness/batch.ts";
 import { addRun, BatchCollector, emptyTotals, runNumbersOf } from "../engine/harness/campaign.ts";
+import { withoutComponentRuns } from "../engine/harness/component-runs.ts";
 import { runSeedOf } from "../engine/harness/fast-check.ts";
 import type { Scenario } from "../engine/harness/scenario.ts";
 import type { AnySuite } from "../engine/harness/suite.ts";
@@ -41,7 +42,8 @@ export function mustHold(suite: AnySuite, test: TestRun): void {
       fail(scenarioOfEntry(entry), entry.file, `${suite.summary}: ${entry.file} does not end as it should${why}`);
   }
   const tally = new BatchCollector();
-  tally.add(redactBatch(suite, plan, runBatch(suite, plan, runNumbersOf(plan), { stopAtViolation: true })));
+  const batch = runBatch(withoutComponentRuns(suite), plan, runNumbersOf(plan), { stopAtViolation: true });
+  tally.add(redactBatch(suite, plan, batch));
   if (tally.violations[0] !== undefined) {
     const found = foundRunOf({ plan, modules, suite }, tally.violations[0]);
     const shrunk = shrinkViolation(suite, found.scenario);

@@ -13,8 +13,8 @@ import {
   type RunTotals,
   scenarioOf,
 } from "./campaign.ts";
-import { componentRunsAfter } from "./component-runs.ts";
-import { errorNameOf, type RunError } from "./condition-error.ts";
+import { componentScenariosAfter, componentsHash } from "./component-runs.ts";
+import { errorNameOf } from "./condition-error.ts";
 import { notesOfPlan } from "./fault-plan.ts";
 import { type RunResult, runScenario } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
@@ -44,17 +44,16 @@ export function runBatch(
 ): BatchResult {
   const { onRun, stopAtViolation } = options;
   const sums = emptyTotals();
-  const hashes: { run: number; hash: string }[] = [];
+  const hashes: BatchResult["hashes"][number][] = [];
   const violations: FoundViolation[] = [];
-  const unknown: { run: number; reason: string }[] = [];
-  const faults: (RunError & { run: number })[] = [];
+  const unknown: OpenBatch["unknown"] = [];
+  const faults: OpenBatch["faults"] = [];
   const searches: NumberedSearch[] = [];
   for (const run of runs) {
     onRun?.(run);
     try {
       const { scenario, result, search, walks } = executeRun(suite, plan, run, options);
       const { verdict, hash, events } = result;
-      hashes.push({ run, hash });
       if (search !== undefined) searches.push({ run, search });
       addRun(sums, walks === undefined ? result : walks.total, run);
       if (walks !== undefined) addNotes(sums, { walks: walks.count });
@@ -62,7 +61,9 @@ export function runBatch(
       if (faultPlan !== undefined) addNotes(sums, notesOfPlan(faultPlan, run, result));
       if (verdict.kind === "violated") violations.push({ run, scenario, violation: verdict.violation, hash, events });
       if (verdict.kind === "unknown") unknown.push({ run, reason: verdict.reason });
-      if (search === undefined) addComponentRuns({ sums, violations, unknown }, suite, plan, run);
+      const batch = { sums, violations, unknown, faults };
+      const components = search === undefined ? addComponentRuns(batch, suite, plan, run) : undefined;
+      hashes.push({ run, hash, ...(components !== undefined && { components }) });
     } catch (error) {
       faults.push({ run, message: describeError(error), errorName: errorNameOf(error) });
     }
@@ -71,26 +72,39 @@ export function runBatch(
   return { hashes, sums, violations, known: [], unknown, faults, ...(searches.length > 0 && { searches }) };
 }
 
-/** Makes the component runs that follow a run, and adds their results to those of its batch. */
-function addComponentRuns(
-  {
-    sums,
-    violations,
-    unknown,
-  }: { sums: RunTotals; violations: FoundViolation[]; unknown: BatchResult["unknown"][0][] },
-  suite: AnySuite,
-  plan: CampaignPlan,
-  run: number,
-): void {
-  for (const { scenario, result } of componentRunsAfter(suite, plan, run)) {
+/** The results of a batch while it is being made. */
+interface OpenBatch {
+  readonly sums: RunTotals;
+  readonly violations: FoundViolation[];
+  readonly unknown: BatchResult["unknown"][number][];
+  readonly faults: BatchResult["faults"][number][];
+}
+
+/**
+ * Makes the component runs that follow a run, and adds their results to those of its batch. A violation does not end
+ * them, because a known finding may explain it. Returns the hash of their trace hashes, if there were any.
+ */
+function addComponentRuns(batch: OpenBatch, suite: AnySuite, plan: CampaignPlan, run: number): string | undefined {
+  const hashes: string[] = [];
+  for (const scenario of componentScenariosAfter(suite, plan, run)) {
+    let result: RunResult;
+    try {
+      result = runScenario(suite, scenario);
+    } catch (error) {
+      const message = `in a component run: ${describeError(error)}`;
+      batch.faults.push({ run, scenario, message, errorName: errorNameOf(error) });
+      break;
+    }
     const { verdict, hash, events } = result;
-    addCoverage(sums, result, run);
-    addNotes(sums, { componentRuns: 1 });
-    // A violation does not end the group, because a known finding may explain it.
+    hashes.push(hash);
+    addCoverage(batch.sums, result, run);
+    addNotes(batch.sums, { componentRuns: 1 });
     if (verdict.kind === "violated")
-      violations.push({ run, scenario, violation: verdict.violation, hash, events, isOfComponent: true });
-    if (verdict.kind === "unknown") unknown.push({ run, reason: verdict.reason });
+      batch.violations.push({ run, scenario, violation: verdict.violation, hash, events, isOfComponent: true });
+    if (verdict.kind === "unknown")
+      batch.unknown.push({ run, scenario, reason: `in a component run: ${verdict.reason}` });
   }
+  return componentsHash(hashes);
 }
 
 /** The outcome of one run of a campaign. If it has a violation, `scenario` and `result` are those of the counterexample. */

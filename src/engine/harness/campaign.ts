@@ -104,16 +104,24 @@ export interface RunTotals {
   componentRuns?: number | undefined;
 }
 
+/** A run of a campaign, or a component run that has followed it. */
+export interface NumberedRun {
+  readonly run: number;
+  /** The scenario of a component run, which the run number does not identify. */
+  readonly scenario?: Scenario;
+}
+
 /** The results of some runs of a campaign. */
 export interface BatchResult {
-  readonly hashes: readonly { readonly run: number; readonly hash: string }[];
+  /** The trace hash of each run. `components` is a hash of those of the component runs that have followed it. */
+  readonly hashes: readonly { readonly run: number; readonly hash: string; readonly components?: string }[];
   readonly sums: RunTotals;
   readonly violations: readonly FoundViolation[];
   /** Runs that violate a property only because of known findings. */
   readonly known: readonly KnownRun[];
-  readonly unknown: readonly { readonly run: number; readonly reason: string }[];
+  readonly unknown: readonly (NumberedRun & { readonly reason: string })[];
   /** Runs that ended with an error of a model, a property or the harness. They appear nowhere else. */
-  readonly faults: readonly (RunError & { readonly run: number })[];
+  readonly faults: readonly (RunError & NumberedRun)[];
   /** For `verify`: the searches that were made. */
   readonly searches?: readonly NumberedSearch[];
 }
@@ -187,6 +195,7 @@ export function describeError(error: unknown): string {
 /** The runs that show a known finding. */
 export interface KnownRuns {
   readonly runs: number;
+  readonly componentRuns?: number;
   /** The ids of the properties that these runs violate. */
   readonly properties: readonly string[];
   readonly first: KnownRun;
@@ -203,8 +212,8 @@ export class BatchCollector {
   violationCount = 0;
   /** The runs that show each known finding, keyed by the id of the finding. */
   readonly known = new Map<string, KnownRuns>();
-  readonly unknown: { readonly run: number; readonly reason: string }[] = [];
-  readonly faults: (RunError & { readonly run: number })[] = [];
+  readonly unknown: BatchResult["unknown"][number][] = [];
+  readonly faults: BatchResult["faults"][number][] = [];
   readonly searches: NumberedSearch[] = [];
   readonly #hashes = new RunHashes();
   /** The number of violating runs, by property and then by cause. */
@@ -246,9 +255,10 @@ export class BatchCollector {
   }
 
   #addKnown(id: string, found: KnownRun): void {
-    const before = this.known.get(id) ?? { runs: 0, properties: [], first: found };
+    const before: KnownRuns = this.known.get(id) ?? { runs: 0, properties: [], first: found };
     this.known.set(id, {
-      runs: before.runs + 1,
+      ...before,
+      ...(found.isOfComponent ? { componentRuns: (before.componentRuns ?? 0) + 1 } : { runs: before.runs + 1 }),
       properties: [...new Set([...before.properties, found.violation.property])].sort(),
       first: found.run < before.first.run ? found : before.first,
     });

@@ -1,7 +1,7 @@
 /** Runs of a single component on a small generated input. A campaign makes a group of them after each of its runs. */
+import { hashTexts } from "../simulator/hash.ts";
 import type { CampaignPlan } from "./campaign.ts";
 import { fc, runSeedOf } from "./fast-check.ts";
-import { type RunResult, runScenario } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
 import type { AnySuite, ComponentRuns } from "./suite.ts";
 
@@ -27,12 +27,13 @@ export function componentScenariosAfter(suite: AnySuite, plan: Plan, run: number
     .filter((scenario) => suite.propertiesOf!(scenario)!.some((id) => checked.has(id)));
 }
 
-/** Makes the component runs that follow a generated run, one by one. */
-export function* componentRunsAfter(
-  suite: AnySuite,
-  plan: Plan,
-  run: number,
-): Generator<{ readonly scenario: Scenario; readonly result: RunResult }> {
-  for (const scenario of componentScenariosAfter(suite, plan, run))
-    yield { scenario, result: runScenario(suite, scenario) };
+/** Combines the trace hashes of a group of component runs. An empty group has no hash. */
+export function componentsHash(hashes: readonly string[]): string | undefined {
+  return hashes.length === 0 ? undefined : hashTexts(hashes);
+}
+
+/** Returns a copy of a suite for a campaign that cannot apply known findings. Component runs would soon meet one. */
+export function withoutComponentRuns(suite: AnySuite): AnySuite {
+  const { componentRuns, ...others } = suite;
+  return componentRuns === undefined ? suite : others;
 }

@@ -464,7 +464,8 @@ class Run<T extends MachineTypes> {
       ...(this.#player?.hasSkipped === true ? [SKIPPED_EVENTS] : []),
       ...(isUnchecked ? [NO_HEAL] : []),
     ];
-    const remarks = [...new Set([...(this.#suite.remarks?.(this.#scenario) ?? []), ...ofMonitors, ...ofScript])];
+    const ofSuite = [...(this.#suite.remarks?.(this.#scenario) ?? []), ...remarksOnPart(this.#suite, this.#scenario)];
+    const remarks = [...new Set([...ofSuite, ...ofMonitors, ...ofScript])];
     const faultCounts = Object.fromEntries(world.faultCounts);
     const missed = this.#missed();
     return {
@@ -542,4 +543,14 @@ function agendaOf<T extends MachineTypes>(scenario: Scenario, director: Director
  */
 export function requestId(index: number, number: number): RequestId {
   return number === 0 ? `op${index}` : `op${index}.${number}`;
+}
+
+/** Names the properties that apply to a scenario which runs only a part of the system. */
+function remarksOnPart(suite: Pick<AnySuite, "properties" | "propertiesOf">, scenario: Scenario): readonly string[] {
+  const applying = suite.propertiesOf?.(scenario);
+  if (applying === undefined) return [];
+  const ids = suite.properties.map(({ id }) => id).filter((id) => applying.includes(id));
+  const checked =
+    ids.length === 0 ? "no property of this suite applies" : `only these properties apply: ${ids.join(", ")}`;
+  return [`one component runs alone on the objects of the scenario, and ${checked}`];
 }

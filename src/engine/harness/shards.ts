@@ -140,6 +140,7 @@ function mergeFindings(rows: readonly KnownFindingRow[]): readonly KnownFindingR
     ...same[0]!,
     properties: [...new Set(same.flatMap(({ properties }) => properties))].sort(),
     runs: sumBy(same, ({ runs }) => runs),
+    ...(same.some((row) => row.componentRuns) && { componentRuns: sumBy(same, (row) => row.componentRuns ?? 0) }),
     files: sumBy(same, ({ files }) => files),
     example: same.find(({ example }) => example !== null)?.example ?? null,
     replay: same.find(({ replay }) => replay !== null)?.replay ?? null,

@@ -55,7 +55,7 @@ export function suiteResultOf(
     events,
     virtualSeconds: virtualUs / 1e6,
     eventsPerSecond: eventsPerSecond(events, facts.wallSeconds),
-    unknown: [...unknown, ...tally.unknown],
+    unknown: [...unknown, ...tally.unknown.map(({ run, reason }) => ({ run, reason }))],
     reached: Object.fromEntries(reachable.map(({ id }) => [id, reached[id] ?? 0])),
     firstReached: sortedByKey(firstReached),
     excused,

@@ -155,7 +155,7 @@ export interface Walks<Op extends Operation = Operation> {
 }
 
 /** The seed of a campaign, and the number of one of its runs. */
-export interface RunPlace {
+export interface RunOrigin {
   readonly seed: number;
   readonly run: number;
 }
@@ -213,9 +213,9 @@ export interface Suite<
    * Generates scenarios.
    *
    * @param given the user's own objects that each run begins with; see {@link ManifestReader}
-   * @param place the run of a campaign that is generated, so that the first runs can take turns at the suite's features
+   * @param origin the run that is generated, so that the first runs of a campaign can cover all features
    */
-  arbitrary(profile: Profile, given?: readonly unknown[], place?: RunPlace): Arbitrary<S>;
+  arbitrary(profile: Profile, given?: readonly unknown[], origin?: RunOrigin): Arbitrary<S>;
   /**
    * For a suite that enumerates faults: returns the plan that determines the runs of a campaign, instead of
    * `arbitrary`. Called for each run.

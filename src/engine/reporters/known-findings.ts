@@ -8,8 +8,9 @@ export function nameOfFinding({ id, reference }: Pick<KnownFindingRow, "id" | "r
 }
 
 /** Where a finding was seen: `3 runs`, `1 run and 2 files`. */
-export function describeOccurrences({ runs, files }: Pick<KnownFindingRow, "runs" | "files">): string {
-  const parts = [...(runs > 0 ? [pluralize(runs, "run")] : []), ...(files > 0 ? [pluralize(files, "file")] : [])];
+export function describeOccurrences(row: Pick<KnownFindingRow, "runs" | "componentRuns" | "files">): string {
+  const counts = { run: row.runs, "component run": row.componentRuns ?? 0, file: row.files };
+  const parts = Object.entries(counts).flatMap(([noun, count]) => (count > 0 ? [pluralize(count, noun)] : []));
   return parts.join(" and ");
 }
 

@@ -4,6 +4,7 @@ import { addRun, BatchCollector, type CampaignPlan, emptyTotals, runCount } from
 import { errorNameOf } from "../../engine/harness/condition-error.ts";
 import { runSeedOf } from "../../engine/harness/fast-check.ts";
 import type { CampaignResult, SuiteResult } from "../../engine/harness/result.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { suiteResultOf } from "../../engine/harness/suite-result.ts";
 import { suiteVerdictOf } from "../../engine/harness/verdict.ts";
@@ -118,8 +119,8 @@ async function runPhases(
       ? { tally: new BatchCollector(), stoppedBy: corpus.stoppedBy }
       : await runGenerated(run);
   const faults = [...corpus.faults];
-  for (const [i, { run: number, ...error }] of tally.faults.entries()) {
-    const replay = i < COMMANDS_MAX ? await replayCommandOf(run, number) : null;
+  for (const [i, { run: number, scenario, ...error }] of tally.faults.entries()) {
+    const replay = i < COMMANDS_MAX ? await replayCommandOf(run, number, scenario) : null;
     faults.push({ suite: suite.name, run: number, seed: runSeedOf(plan.seed, number) >>> 0, ...error, replay });
   }
   const wallSeconds = secondsSince(started);
@@ -143,7 +144,9 @@ async function runPhases(
   });
   const unknown = await Promise.all(
     result.unknown.map(async (row, i) => {
-      const replay = row.run === null || i >= COMMANDS_MAX ? null : await replayCommandOf(run, row.run);
+      if (row.run === null || i >= COMMANDS_MAX) return row;
+      const source = tally.unknown.find((one) => one.run === row.run && one.reason === row.reason);
+      const replay = await replayCommandOf(run, row.run, source?.scenario);
       return replay === null ? row : { ...row, replay };
     }),
   );
@@ -263,12 +266,16 @@ function runGenerated(run: SuiteRun): Promise<CampaignOutcome> {
 /**
  * Returns the command that replays a generated run. The scenario is generated in a worker task, because generating it
  * may be what fails.
+ *
+ * @param ofComponent the scenario of a component run, which is replayed instead
  */
 async function replayCommandOf(
   { pool, plan, commands, runSecondsMax, signal }: SuiteRun,
   run: number,
+  ofComponent?: Scenario,
 ): Promise<string | null> {
   if (plan.verification !== undefined) return null;
+  if (ofComponent !== undefined) return commands.forScenario({ scenario: ofComponent }, false);
   const limit = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(Math.max(runSecondsMax, 30) * 1000))]);
   const scenario = await pool.run("generate", { suite: plan.suite, plan, run }, limit).catch(() => null);
   return commands.forRun({ seed: plan.seed, profile: plan.profile.name, run }, scenario && { scenario });
@@ -282,7 +289,14 @@ function findingRowOf(run: SuiteRun, finding: KnownFinding, tally: BatchCollecto
   const inRuns = tally.known.get(finding.id);
   const inFiles = files.filter(({ findings }) => findings.includes(finding.id)).map(({ property }) => property);
   const properties = [...new Set([...(inRuns?.properties ?? []), ...inFiles])].sort();
-  const counts = { properties, runs: inRuns?.runs ?? 0, files: inFiles.length, example: null };
+  const { runs = 0, componentRuns } = inRuns ?? {};
+  const counts = {
+    properties,
+    runs,
+    ...(componentRuns !== undefined && { componentRuns }),
+    files: inFiles.length,
+    example: null,
+  };
   if (inRuns === undefined) return inFiles.length === 0 ? null : findingRow(finding, counts, run.modules);
   const found = foundRunOf(run, inRuns.first);
   // Do not save it in `failures`, where later campaigns would treat it as a failure.

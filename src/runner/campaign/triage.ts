@@ -103,7 +103,7 @@ export class Triage {
       if (isPreexisting) {
         this.#announce(found, `run ${found.run}`);
         this.#tally.add({ ...joinBatches([]), violations: [compared] });
-        if (found.scenario.schedule.kind !== "script") this.#endedRuns++;
+        if (found.scenario.schedule.kind !== "script" && found.isOfComponent !== true) this.#endedRuns++;
         continue;
       }
       violations.push(compared);

@@ -35,7 +35,7 @@ export async function runBaseline(planned: MutationPlan, options: MutateOptions,
       // Use only runs that hold. A run that shows a known finding cannot reveal the effect of a mutant.
       const holds =
         batch !== null &&
-        batch.violations.length + batch.unknown.length === 0 &&
+        batch.violations.length + batch.unknown.length + batch.faults.length === 0 &&
         batch.known.every(({ isOfComponent }) => isOfComponent === true);
       if (holds)
         for (const run of batch.hashes) {

@@ -11,6 +11,8 @@ export interface BaselineRun {
   readonly plan: CampaignPlan;
   readonly run: number;
   readonly hash: string;
+  /** The hash of the component runs that have followed the run. */
+  readonly components?: string;
   readonly events: number;
   readonly hasWalks?: boolean;
   /** The ids of the `sometimes` properties that the run reaches. */

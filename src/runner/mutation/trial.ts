@@ -143,8 +143,9 @@ export class Trial {
         if (await worker.run("isKill", kill, this.#longSeconds)) return this.#saveKill(baseline, result.found);
         changed.push(baseline);
       } else if (result.kind !== "holds") failures.push({ ...result, suite, run: baseline.run });
-      // The hash covers only the timed run. The events also count its walks and component runs.
-      else if (result.hash !== baseline.hash || result.events !== baseline.events) changed.push(baseline);
+      // The hash covers only the timed run. The events also count its walks.
+      else if ((["hash", "events", "components"] as const).some((field) => result[field] !== baseline[field]))
+        changed.push(baseline);
     }
     return failures[0] ?? this.#compare(changed);
   }

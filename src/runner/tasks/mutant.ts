@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { withWalks } from "../../engine/harness/batch.ts";
 import type { Patch } from "../../engine/harness/bugs.ts";
 import { type CampaignPlan, describeError, type FoundViolation, scenarioOf } from "../../engine/harness/campaign.ts";
-import { componentRunsAfter } from "../../engine/harness/component-runs.ts";
+import { componentScenariosAfter, componentsHash } from "../../engine/harness/component-runs.ts";
 import { OUTPUTS, type OutputDifference } from "../../engine/harness/mutation.ts";
 import { type RunOptions, runScenario } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
@@ -22,7 +22,14 @@ interface RunTask {
 }
 
 export type MutantRun =
-  | { readonly kind: "holds"; readonly hash: string; readonly events: number; readonly reached: readonly string[] }
+  | {
+      readonly kind: "holds";
+      readonly hash: string;
+      /** The hash of the component runs. */
+      readonly components?: string | undefined;
+      readonly events: number;
+      readonly reached: readonly string[];
+    }
   | { readonly kind: "violated"; readonly found: FoundViolation }
   | { readonly kind: "crashed" | "timedOut"; readonly reason: string };
 
@@ -51,11 +58,8 @@ export async function runMutant(
     );
     const { verdict, hash, events } = last.result;
     const total = last.walks?.total ?? timed;
-    if (verdict.kind === "holds") {
-      const { found, events: more } = await componentRunsWithMutant(suite, task, attributor);
-      if (found !== null) return { kind: "violated", found: redactCounterexample(original, found) };
-      return { kind: "holds", hash, events: total.events + more, reached: total.reached };
-    }
+    if (verdict.kind === "holds")
+      return await withComponentRuns(suite, task, attributor, { hash, events: total.events, reached: total.reached });
     if (verdict.kind === "unknown") return { kind: "timedOut", reason: redact(verdict.reason) };
     // An exception in a machine says nothing about the strength of the user's properties, so it is not a kill.
     if (verdict.violation.evidence["isException"] === true) return crash(redact(verdict.violation.explanation));
@@ -66,18 +70,28 @@ export async function runMutant(
   }
 }
 
-/** Makes the component runs that follow a run, up to the first one that only the mutant violates. */
-async function componentRunsWithMutant(suite: AnySuite, { plan, run }: RunTask, attributor: ViolationAttributor) {
-  let total = 0;
-  for (const { scenario, result } of componentRunsAfter(suite, plan, run)) {
-    const { verdict, hash, events } = result;
+/** Continues a run that holds with its component runs, up to the first one that only the mutant violates. */
+async function withComponentRuns(
+  suite: AnySuite,
+  { plan, run, eventsMax }: RunTask & { readonly eventsMax: number },
+  attributor: ViolationAttributor,
+  held: Omit<Extract<MutantRun, { kind: "holds" }>, "kind">,
+): Promise<MutantRun> {
+  const original = await attributor.original();
+  const hashes: string[] = [];
+  let total = held.events;
+  for (const scenario of componentScenariosAfter(original, plan, run)) {
+    const { verdict, hash, events } = runAfresh(suite, scenario, { eventsMax });
+    hashes.push(hash);
     total += events;
-    if (verdict.kind !== "violated" || (await attributor.attribute(scenario, verdict.violation)).kind !== "new")
-      continue;
+    if (verdict.kind === "unknown") return { kind: "timedOut", reason: verdict.reason };
+    if (verdict.kind === "holds") continue;
+    clearAllCaches();
+    if ((await attributor.attribute(scenario, verdict.violation)).kind !== "new") continue;
     const found: FoundViolation = { run, scenario, violation: verdict.violation, hash, events, isOfComponent: true };
-    return { found, events: total };
+    return { kind: "violated", found: redactCounterexample(original, found) };
   }
-  return { found: null, events: total };
+  return { kind: "holds", ...held, events: total, components: componentsHash(hashes) };
 }
 
 /** The error message with which a mutant's loop throws instead of running forever. */
@@ -109,9 +123,9 @@ export async function isKill(
 }
 
 /**
- * Compares a run with and without the mutant. Returns the difference in the most visible kind of output, or null if
- * there is none. Times are not compared. The trace hash cannot be used for this: it includes states, omits replies, and
- * covers only part of some messages.
+ * Compares a run and its component runs with and without the mutant. Returns the difference in the most visible kind of
+ * output of the first one that has any, or null. Times are not compared. The trace hash cannot be used for this: it
+ * includes states, omits replies, and covers only part of some messages.
  */
 export async function compareOutputs(
   suite: AnySuite,
@@ -119,7 +133,14 @@ export async function compareOutputs(
   attributor: ViolationAttributor,
 ): Promise<OutputDifference | null> {
   const original = await attributor.original();
-  const scenario = scenarioOf(original, plan, run);
+  for (const scenario of [scenarioOf(original, plan, run), ...componentScenariosAfter(original, plan, run)]) {
+    const difference = differenceIn(original, suite, scenario);
+    if (difference !== null) return difference;
+  }
+  return null;
+}
+
+function differenceIn(original: AnySuite, suite: AnySuite, scenario: Scenario): OutputDifference | null {
   const [before, after] = [digestsOf(original, scenario), digestsOf(suite, scenario)];
   for (const output of OUTPUTS) {
     const [left, right] = [before[output], after[output]];

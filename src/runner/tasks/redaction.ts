@@ -50,7 +50,7 @@ export function redactBatch(suite: AnySuite, plan: CampaignPlan, batch: BatchRes
   return {
     ...batch,
     faults: batch.faults.map((fault) => ({ ...fault, message: redact(fault.run, fault.message) })),
-    unknown: batch.unknown.map(({ run, reason }) => ({ run, reason: redact(run, reason) })),
+    unknown: batch.unknown.map((row) => ({ ...row, reason: redact(row.run, row.reason) })),
     violations: batch.violations.map((found) => redactCounterexample(suite, found)),
     known: batch.known.map((found) => redactCounterexample(suite, found)),
   };

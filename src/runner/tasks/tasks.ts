@@ -12,6 +12,7 @@ import {
   scenarioOf,
 } from "../../engine/harness/campaign.ts";
 import type { Outcome } from "../../engine/harness/comparison.ts";
+import { withoutComponentRuns } from "../../engine/harness/component-runs.ts";
 import { errorNameOf, TaskError } from "../../engine/harness/condition-error.ts";
 import { eventHashes, type Failure } from "../../engine/harness/failure.ts";
 import { runRemainingWalks } from "../../engine/harness/remaining-walks.ts";
@@ -187,7 +188,8 @@ export interface TaskRunner {
  * findings.
  */
 export function inThisThread(suite: AnySuite): TaskRunner {
-  const attributor = new ViolationAttributor({ suite: async () => suite }, suite.name, [], null);
+  const own = withoutComponentRuns(suite);
+  const attributor = new ViolationAttributor({ suite: async () => own }, suite.name, [], null);
   return {
     workers: 1,
     load: async () => {},
@@ -233,7 +235,7 @@ async function runBatchTask(suite: AnySuite, task: BatchTask, attributor: Violat
     const part = await outsidePromiseJobs(suite, () =>
       runBatch(suite, plan, runs.slice(made), { onRun, stopAtViolation, search, afterWalk }),
     );
-    made += part.hashes.length + part.faults.length;
+    made += new Set([...part.hashes, ...part.faults].map(({ run }) => run)).size;
     parts.push(withRemarkOnWalks(await attribute(part, attributor, onRun), suite, plan));
     // A known finding does not stop a campaign.
     if (stopAtViolation && parts.at(-1)!.violations.length > 0) break;
@@ -251,10 +253,13 @@ function withSelfCheck(
 ): BatchResult {
   const made = result.hashes.map(({ run }) => run);
   const again = runBatch(suite, plan, made, { onRun, afterWalk: () => false });
-  const hashOf = new Map(again.hashes.map(({ run, hash }) => [run, hash]));
-  const faults = result.hashes
-    .filter(({ run, hash }) => hashOf.get(run) !== hash)
-    .map(({ run }) => ({ run, message: difference(suite, scenarioOf(suite, plan, run)), errorName: "Error" }));
+  const repeated = new Map(again.hashes.map((one) => [one.run, one]));
+  const faults = result.hashes.flatMap(({ run, hash, components }) => {
+    const error = (message: string) => [{ run, message, errorName: "Error" }];
+    if (repeated.get(run)?.hash !== hash) return error(difference(suite, scenarioOf(suite, plan, run)));
+    const isSame = repeated.get(run)!.components === components;
+    return isSame ? [] : error("not deterministic: the component runs after this run, made twice, gave two hashes");
+  });
   return { ...result, faults: [...result.faults, ...faults] };
 }
 

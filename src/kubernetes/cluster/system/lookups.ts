@@ -19,7 +19,7 @@ export function isSelection(name: string): boolean {
 
 /**
  * Replaces the parts of an operation that a person would look up first, from the cache of a running API server. The
- * `name` `web-*` becomes that of the first object with this prefix, and `web-*2` that of the third, counted around if
+ * `name` `web-*` becomes that of the first object with this prefix, and `web-*2` that of the third, wrapping around if
  * there are fewer. A `resource` can select in the same way among those that have objects in the namespace.
  * `uidOf/services/default/web` becomes the UID of that object (`uidOf/namespaces//extra` if cluster-scoped), and
  * `versionOf/…` its resourceVersion. Without such an object, the text stays.

@@ -38,7 +38,7 @@ export function controllerSettingsFor(
 
 /**
  * Returns a scenario's system with the optional controllers enabled that its operations need: those of objects that they
- * create later, and discovery if the garbage collector must finish a deletion that it would not see without.
+ * create later, and discovery if the garbage collector must finish the deletion of an object of an optional kind.
  */
 export function withControllersOfWorkload<Spec extends ClusterSpec>(scenario: {
   readonly system: Spec;

@@ -1,4 +1,5 @@
 import type { ControllerSettings } from "../../../../models/controllers/types.ts";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { timeOf } from "../../../../models/machinery/time.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
@@ -11,10 +12,22 @@ export interface Component {
    * applies, because the run has no store.
    */
   readonly properties: readonly string[];
+  /** The kind of object on which the component decides. A run without one would check nothing. */
+  readonly subject: Subject;
   /** The settings that a controller needs in order to decide within a few milliseconds. */
   readonly settings?: ControllerSettings[string];
   /** Generates the objects that the component finds, with their statuses. */
   readonly objects: Arbitrary<readonly ManifestSpec[]>;
+}
+
+interface Subject {
+  /** A noun with its article, for messages. */
+  readonly name: string;
+  is(this: void, object: KubeObject): boolean;
+}
+
+export function ofKind(kind: string): Subject {
+  return { name: `a ${kind}`, is: (object) => object.kind === kind };
 }
 
 /** Returns the timestamp of some seconds before the start of a run. */
@@ -23,7 +36,7 @@ export function ago(seconds: number): string {
 }
 
 /** Generates `part` in the given share of all cases, and otherwise a part without fields. */
-export function sometimes(share: number, part: Arbitrary<object>): Arbitrary<object> {
+export function withProbability(share: number, part: Arbitrary<object>): Arbitrary<object> {
   const weight = Math.round(share * 100);
   return fc.oneof({ weight: 100 - weight, arbitrary: fc.constant({}) }, { weight, arbitrary: part });
 }

@@ -50,6 +50,13 @@ describe.each([controlPlaneSuite, schedulerSuite] as AnySuite[])("$name", (suite
     expect(componentScenariosAfter(copy, planOf(suite), 0)).toEqual([]);
   });
 
+  test("a scenario that leaves the component no decision is refused", () => {
+    const { system, phases } = scenarios[0]!;
+    const pathWith = (part: object) => suite.contradiction({ ...scenarios[0]!, ...part })?.path;
+    expect(pathWith({ phases: { ...phases, chaosMs: 0 } })).toEqual(["phases", "chaosMs"]);
+    expect(pathWith({ system: { ...(system as object), objects: [] } })).toEqual(["system", "objects"]);
+  });
+
   test("a fault or an operation is refused, because it would have no effect", () => {
     const faults = [{ kind: "crash", atMs: 0, target: "master-1", downMs: 1 } as const];
     expect(suite.contradiction({ ...scenarios[0]!, faults })).toMatchObject({ path: ["faults"] });

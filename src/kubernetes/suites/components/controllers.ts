@@ -1,11 +1,11 @@
 /** Small inputs for the decisions of controllers: the order of scale-down, and the arithmetic of rollouts, autoscalers and quotas. */
-import { POD_TEMPLATE_HASH_LABEL } from "../../../../models/machinery/well-known.ts";
+import * as keys from "../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { namespaced, quotaScope, someAmounts } from "../shared/features/admission/policies.ts";
 import { autoscalerSpec } from "../shared/features/apps/autoscalers.ts";
-import { ago, type Component, controlledBy, listOf, oneOf, sometimes } from "./component.ts";
+import { ago, type Component, controlledBy, listOf, ofKind, oneOf, withProbability } from "./component.ts";
 import { LABELS, replicaSet, somePods, TEMPLATE } from "./pods.ts";
 
 const ofApps = (...names: string[]) => names.map((name) => `workloads/apps/${name}`);
@@ -13,6 +13,7 @@ const ownedBy = (set: string) => fc.constant({ metadata: controlledBy("ReplicaSe
 
 /** A ReplicaSet with too many or too few pods. Another set of its Deployment may have pods on the same nodes. */
 export const REPLICASET: Component = {
+  subject: ofKind("ReplicaSet"),
   properties: ofApps("scale-down-order", "replicaset-changes-are-justified", "statuses-match-the-view"),
   objects: fc
     .record({
@@ -39,6 +40,7 @@ const setCounts = fc.tuple(
 
 /** A Deployment in the middle of a rolling update, which may have been scaled since its last sync. */
 export const DEPLOYMENT: Component = {
+  subject: ofKind("Deployment"),
   properties: ofApps("deployment-changes-are-justified", "statuses-match-the-view"),
   objects: fc
     .record({
@@ -65,11 +67,11 @@ export const DEPLOYMENT: Component = {
         },
       };
       const replicaSets = sets.map(([size, missing, unavailable], i) => {
-        const hash = { [POD_TEMPLATE_HASH_LABEL]: `hash-${i + 1}` };
+        const hash = { [keys.POD_TEMPLATE_HASH_LABEL]: `hash-${i + 1}` };
         const annotations = {
-          "deployment.kubernetes.io/revision": String(i + 1),
-          "deployment.kubernetes.io/desired-replicas": String(before),
-          "deployment.kubernetes.io/max-replicas": String(before + surge),
+          [keys.REVISION_ANNOTATION]: String(i + 1),
+          [keys.DESIRED_REPLICAS_ANNOTATION]: String(before),
+          [keys.MAX_REPLICAS_ANNOTATION]: String(before + surge),
         };
         const replicas = Math.max(0, size - missing);
         const available = Math.max(0, replicas - unavailable);
@@ -100,13 +102,14 @@ const withoutRequests = oneOf({ spec: { containers: [{ name: "main", resources: 
 
 /** An autoscaler whose pods may be starting, unready or gone, and whose target may have another number of replicas. */
 export const AUTOSCALER: Component = {
+  subject: ofKind("HorizontalPodAutoscaler"),
   properties: ofApps("autoscalers-follow-their-metrics"),
   settings: { syncUs: 30_000, downscaleStabilizationUs: 0 },
   objects: fc
     .tuple(
       autoscalerSpec,
-      sometimes(0.9, load),
-      somePods("web", 6, sometimes(0.03, withoutRequests)),
+      withProbability(0.9, load),
+      somePods("web", 6, withProbability(0.03, withoutRequests)),
       weighted([4, 0], [1, 1], [1, -1]),
     )
     .map(([spec, metadata, pods, more]) => [
@@ -132,9 +135,9 @@ const charged = fc
       { initContainers: [{ name: "setup", image: "app:v1", resources: { limits: { cpu: "1" } } }] },
       { resources: { requests: { cpu: "500m" }, limits: { cpu: "2" } } },
     ),
-    sometimes(0.2, oneOf({ overhead: { cpu: "10m", memory: "16Mi" } })),
-    sometimes(0.3, oneOf({ activeDeadlineSeconds: 60 })),
-    sometimes(0.4, oneOf({ priorityClassName: "high" }, { priorityClassName: "low" })),
+    withProbability(0.2, oneOf({ overhead: { cpu: "10m", memory: "16Mi" } })),
+    withProbability(0.3, oneOf({ activeDeadlineSeconds: 60 })),
+    withProbability(0.4, oneOf({ priorityClassName: "high" }, { priorityClassName: "low" })),
   )
   .map((parts) => ({ spec: Object.assign({}, ...parts) }));
 
@@ -170,7 +173,7 @@ const counted = fc.oneof(
   fc
     .tuple(
       fc.constantFrom("500Mi", "2Gi"),
-      sometimes(0.6, oneOf({ storageClassName: "fast" }, { storageClassName: "slow" })),
+      withProbability(0.6, oneOf({ storageClassName: "fast" }, { storageClassName: "slow" })),
     )
     .map(([storage, named]) => {
       const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage } }, ...named };
@@ -180,6 +183,7 @@ const counted = fc.oneof(
 
 /** Quotas without a status, in a namespace with pods, services and claims. */
 export const QUOTA: Component = {
+  subject: ofKind("ResourceQuota"),
   properties: ["apiserver/quota-usage-is-counted"],
   objects: fc
     .tuple(hard, quotaScope(["high"]), somePods("web", 4, charged), listOf(counted, 0, 3))

@@ -54,14 +54,9 @@ export function withComponentRuns(suite: ClusterSuite, components: Components, c
     system,
     ...(suite.notes && { notes: { ...suite.notes, system } }),
     propertiesOf: (scenario) => components[componentOf(scenario) ?? ""]?.properties,
-    contradiction: (scenario) =>
-      suite.contradiction(scenario) ?? (componentOf(scenario) === undefined ? null : componentError(scenario)),
-    remarks(scenario) {
-      const name = componentOf(scenario);
-      if (name === undefined) return suite.remarks?.(scenario) ?? [];
-      return [
-        `${name} runs alone on the scenario's system.objects, which checks only ${components[name]!.properties.join(", ")}`,
-      ];
+    contradiction(scenario) {
+      const component = components[componentOf(scenario) ?? ""];
+      return suite.contradiction(scenario) ?? (component === undefined ? null : componentError(component, scenario));
     },
     componentRuns: {
       of: { arbitrary: suite.arbitrary, system },
@@ -86,8 +81,11 @@ function systemWithOnly(name: string, component: Component, { system: spec }: Cl
   return { ...whole, processes };
 }
 
-/** Returns the first part of a scenario that a run of one component cannot have, or null. */
-function componentError({ system, workload, faults }: ClusterScenario): ScenarioError | null {
+/** Returns the first part of a scenario that a run of one component cannot have, or that leaves it no decision. */
+function componentError(
+  component: Component,
+  { system, workload, faults, phases }: ClusterScenario,
+): ScenarioError | null {
   if (workload.length > 0)
     return { path: ["workload"], message: "Not valid with `component`: such a run has no kubectl" };
   if (faults.length > 0) return { path: ["faults"], message: "Not valid with `component`: such a run has no faults" };
@@ -95,5 +93,14 @@ function componentError({ system, workload, faults }: ClusterScenario): Scenario
     const message = refusalOf(asKubeObject(object));
     if (message !== null) return { path: ["system", "objects", i], message };
   }
-  return null;
+  if (phases.chaosMs < DURATION_MS)
+    return {
+      path: ["phases", "chaosMs"],
+      message: `Expected at least ${DURATION_MS}, in which a component can decide`,
+    };
+  if (system.objects.map(asKubeObject).some(component.subject.is)) return null;
+  return {
+    path: ["system", "objects"],
+    message: `Expected ${component.subject.name}, on which the component can decide`,
+  };
 }

@@ -4,7 +4,7 @@ import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { overlay } from "../shared/overlay.ts";
-import { ago, listOf, oneOf, sometimes } from "./component.ts";
+import { ago, listOf, oneOf, withProbability } from "./component.ts";
 
 export const LABELS = { app: "web" };
 
@@ -37,11 +37,11 @@ const stage = fc.record({
   isReady: weighted([5, true], [1, false]),
   ages: fc.tuple(age, age),
   restarts: fc.tuple(weighted([3, 0], [1, 2]), weighted([3, 0], [1, 1])),
-  deletion: sometimes(
+  deletion: withProbability(
     0.12,
     fc.constantFrom(-20, 20, 40).map((due) => ({ deletionTimestamp: ago(due), deletionGracePeriodSeconds: 30 })),
   ),
-  cost: sometimes(
+  cost: withProbability(
     0.15,
     oneOf(...["-1", "0", "7"].map((cost) => ({ annotations: { [DELETION_COST_ANNOTATION]: cost } }))),
   ),

@@ -1,7 +1,7 @@
 /** The claims, volumes and disks in the scheduler's small clusters. */
 import * as keys from "../../../../models/machinery/well-known.ts";
 import { fc } from "../../../engine/harness/fast-check.ts";
-import { listOf, oneOf, sometimes } from "./component.ts";
+import { listOf, oneOf, withProbability } from "./component.ts";
 import type { Aspect } from "./scheduler.ts";
 
 const size = fc.constantFrom("1Gi", "2Gi", "3Gi");
@@ -36,7 +36,7 @@ function claimOf(metadata: object, storage: string, spec: object, phase: string)
 function mounting(prefix: string) {
   const claimName = fc.constantFrom(`${prefix}-0`, `${prefix}-1`);
   const volume = fc.record({ name: fc.constant(prefix), persistentVolumeClaim: fc.record({ claimName }) });
-  return sometimes(0.5, fc.record({ spec: fc.record({ volumes: listOf(volume, 1, 1) }) }));
+  return withProbability(0.5, fc.record({ spec: fc.record({ volumes: listOf(volume, 1, 1) }) }));
 }
 
 const boundClaims = listOf(fc.tuple(place, fc.constantFrom("ReadWriteOnce", "ReadWriteOncePod")), 2, 2).map((all) =>
@@ -85,7 +85,7 @@ export const VOLUME_ASPECTS: Readonly<Record<string, Aspect>> = {
   boundClaims: { pod: mounting("bound"), objects: boundClaims },
   delayedClaims: { pod: mounting("delayed"), objects: delayedClaims },
   disks: {
-    pod: sometimes(
+    pod: withProbability(
       0.6,
       disk.map((source) => ({ spec: { volumes: [{ name: "disk", ...source }] } })),
     ),

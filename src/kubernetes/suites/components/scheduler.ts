@@ -8,7 +8,7 @@ import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { overlay } from "../shared/overlay.ts";
-import { ago, type Component, listOf, oneOf, sometimes } from "./component.ts";
+import { ago, type Component, listOf, oneOf, withProbability } from "./component.ts";
 import { VOLUME_ASPECTS } from "./scheduler-volumes.ts";
 
 /** An aspect of scheduling, as the parts that it adds to each pod and node, and its other objects. */
@@ -24,7 +24,7 @@ const inContainer = (fields: Arbitrary<object>) =>
 const optional = (fields: Record<string, Arbitrary<unknown>>) => fc.record(fields, { requiredKeys: [] });
 const few = <T>(item: Arbitrary<T>) => fc.oneof(listOf(item, 1, 1), listOf(item, 1, 2));
 /** Generates a part of a field's value in half of the cases. */
-const maybe = (name: string, value: Arbitrary<unknown>) => sometimes(0.5, fc.record({ [name]: value }));
+const maybe = (name: string, value: Arbitrary<unknown>) => withProbability(0.5, fc.record({ [name]: value }));
 const merged = (...parts: Arbitrary<object>[]) => fc.tuple(...parts).map((all) => Object.assign({}, ...all));
 
 const app = fc.constantFrom("a", "a", "b");
@@ -77,8 +77,8 @@ const nodeTerm = oneOf(
 
 const podTerm = merged(
   fc.record({ topologyKey, labelSelector: selector }),
-  sometimes(0.2, oneOf({ matchLabelKeys: ["tier"] }, { mismatchLabelKeys: ["tier"] })),
-  sometimes(
+  withProbability(0.2, oneOf({ matchLabelKeys: ["tier"] }, { mismatchLabelKeys: ["tier"] })),
+  withProbability(
     0.2,
     oneOf({ namespaces: ["other"] }, { namespaceSelector: {} }, { namespaceSelector: { matchLabels: { team: "b" } } }),
   ),
@@ -97,9 +97,9 @@ const constraint = merged(
     { whenUnsatisfiable: "DoNotSchedule", minDomains: 3 },
     { whenUnsatisfiable: "ScheduleAnyway" },
   ),
-  sometimes(0.3, oneOf({ nodeAffinityPolicy: "Ignore" })),
-  sometimes(0.5, oneOf({ nodeTaintsPolicy: "Honor" })),
-  sometimes(0.2, oneOf({ matchLabelKeys: ["tier"] })),
+  withProbability(0.3, oneOf({ nodeAffinityPolicy: "Ignore" })),
+  withProbability(0.5, oneOf({ nodeTaintsPolicy: "Honor" })),
+  withProbability(0.2, oneOf({ matchLabelKeys: ["tier"] })),
 );
 
 const budget = fc.tuple(selector, fc.nat(1)).map(([chosen, disruptionsAllowed]) => ({
@@ -134,15 +134,15 @@ const ASPECTS: Readonly<Record<string, Aspect>> = {
             merged(fc.record({ resources: fc.record({ requests }) }), maybe("restartPolicy", fc.constant("Always"))),
           ).map((list) => list.map((fields, i) => ({ name: `init-${i}`, image: "app:v1", ...fields }))),
         ),
-        sometimes(0.2, fc.record({ overhead: requests })),
-        sometimes(0.2, oneOf({ resources: { requests: { cpu: "3", memory: "3Gi" } } })),
+        withProbability(0.2, fc.record({ overhead: requests })),
+        withProbability(0.2, oneOf({ resources: { requests: { cpu: "3", memory: "3Gi" } } })),
       ),
     ),
     node: oneOf({ status: { allocatable: { cpu: "3", memory: "4Gi" } } }, {}),
   },
   devices: {
-    pod: sometimes(0.6, inContainer(oneOf({ resources: { limits: { "example.com/gpu": "1" } } }))),
-    node: sometimes(
+    pod: withProbability(0.6, inContainer(oneOf({ resources: { limits: { "example.com/gpu": "1" } } }))),
+    node: withProbability(
       0.7,
       fc.constantFrom("1", "2").map((count) => ({ status: { allocatable: { "example.com/gpu": count } } })),
     ),
@@ -153,7 +153,7 @@ const ASPECTS: Readonly<Record<string, Aspect>> = {
         "ports",
         merged(
           fc.record({ containerPort: fc.constant(80), hostPort: fc.constantFrom(80, 80, 81) }),
-          sometimes(0.4, oneOf({ hostIP: "10.0.0.1" }, { hostIP: "10.0.0.2" }, { protocol: "UDP" })),
+          withProbability(0.4, oneOf({ hostIP: "10.0.0.1" }, { hostIP: "10.0.0.2" }, { protocol: "UDP" })),
         ).map((port) => [port]),
       ),
     ),
@@ -162,34 +162,36 @@ const ASPECTS: Readonly<Record<string, Aspect>> = {
     pod: inSpec(maybe("tolerations", few(toleration))),
     node: inSpec(
       merged(
-        sometimes(
+        withProbability(
           0.6,
           fc.record({ taints: fc.uniqueArray(taint, { minLength: 1, maxLength: 2, selector: ({ key }) => key }) }),
         ),
-        sometimes(0.1, oneOf({ unschedulable: true })),
+        withProbability(0.1, oneOf({ unschedulable: true })),
       ),
     ),
   },
   nodeAffinity: {
     pod: inSpec(
       merged(
-        sometimes(0.2, oneOf({ nodeSelector: { [keys.ZONE_LABEL]: "zone-1" } })),
+        withProbability(0.2, oneOf({ nodeSelector: { [keys.ZONE_LABEL]: "zone-1" } })),
         merged(
           maybe("requiredDuringSchedulingIgnoredDuringExecution", fc.record({ nodeSelectorTerms: few(nodeTerm) })),
           maybe("preferredDuringSchedulingIgnoredDuringExecution", few(fc.record({ weight, preference: nodeTerm }))),
         ).map((nodeAffinity) => ({ affinity: { nodeAffinity } })),
       ),
     ),
-    node: sometimes(
+    node: withProbability(
       0.7,
       fc.constantFrom("1", "2", "3").map((size) => ({ metadata: { labels: { size } } })),
     ),
   },
   podAffinity: { pod: inSpec(maybe("affinity", fc.record({ podAffinity: podTerms }))) },
-  podAntiAffinity: { pod: inSpec(sometimes(0.7, fc.record({ affinity: fc.record({ podAntiAffinity: podTerms }) }))) },
+  podAntiAffinity: {
+    pod: inSpec(withProbability(0.7, fc.record({ affinity: fc.record({ podAntiAffinity: podTerms }) }))),
+  },
   spread: {
     pod: inSpec(
-      sometimes(
+      withProbability(
         0.8,
         fc.record({
           topologySpreadConstraints: fc.uniqueArray(constraint, {
@@ -235,13 +237,13 @@ const NODE = { apiVersion: "v1", kind: "Node", status: { allocatable: { cpu: "8"
 const POD = { apiVersion: "v1", kind: "Pod", spec: { containers: [{ name: "main", image: "app:v1" }] } };
 
 const zone = fc.constantFrom("zone-1", "zone-1", "zone-2", "zone-2", "zone-3", null);
-const labels = merged(fc.record({ app }), sometimes(0.4, fc.record({ tier: fc.constantFrom("x", "y") })));
+const labels = merged(fc.record({ app }), withProbability(0.4, fc.record({ tier: fc.constantFrom("x", "y") })));
 const nodeName = (nodes: number) => fc.integer({ min: 1, max: nodes }).map((number) => `node-${number}`);
 
 /** Generates the parts of a pod that runs on a node. Few pods are being deleted, because known findings concern those. */
 function running(nodes: number): Arbitrary<object> {
   return fc.record({
-    metadata: sometimes(0.04, oneOf({ deletionTimestamp: ago(-30), deletionGracePeriodSeconds: 30 })),
+    metadata: withProbability(0.04, oneOf({ deletionTimestamp: ago(-30), deletionGracePeriodSeconds: 30 })),
     spec: fc.record({ nodeName: nodeName(nodes), priority: fc.constantFrom(0, 0, 0, 5, 10) }),
     status: fc.record({ phase: fc.constant("Running"), startTime: fc.constantFrom(ago(10), ago(20), ago(30)) }),
   });
@@ -253,10 +255,10 @@ function waiting(nodes: number): Arbitrary<object> {
     inSpec(
       merged(
         fc.record({ priority: fc.constantFrom(0, 5, 10, 10) }),
-        sometimes(0.05, oneOf({ preemptionPolicy: "Never" })),
+        withProbability(0.05, oneOf({ preemptionPolicy: "Never" })),
       ),
     ),
-    sometimes(
+    withProbability(
       0.2,
       nodeName(nodes).map((nominatedNodeName) => ({ status: { phase: "Pending", nominatedNodeName } })),
     ),
@@ -307,6 +309,7 @@ function clusterWith(aspects: readonly Aspect[], nodeCount: number): Arbitrary<r
 }
 
 export const SCHEDULER: Component = {
+  subject: { name: "a Pod without a node", is: (object) => object.kind === "Pod" && !(object as Pod).spec.nodeName },
   properties: [
     "skew-within-bounds",
     "nominated-room-is-kept",

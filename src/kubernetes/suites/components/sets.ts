@@ -1,9 +1,10 @@
 /** Small inputs for the controllers that give each pod an identity: an ordinal with its claims, or a node. */
+import { CLAIM_PROTECTION_FINALIZER } from "../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { overlay } from "../shared/overlay.ts";
-import { ago, type Component, controlledBy, listOf, oneOf, sometimes } from "./component.ts";
+import { ago, type Component, controlledBy, listOf, ofKind, oneOf, withProbability } from "./component.ts";
 import { LABELS, somePods, TEMPLATE } from "./pods.ts";
 
 const setOf = (kind: string, spec: object): ManifestSpec => ({
@@ -24,7 +25,7 @@ const claimOf = (pod: string) =>
     [2, null],
     [1, controlledBy("StatefulSet", "web")],
     [1, controlledBy("Pod", pod, "v1")],
-    [1, { deletionTimestamp: ago(5), finalizers: ["kubernetes.io/pvc-protection"] }],
+    [1, { deletionTimestamp: ago(5), finalizers: [CLAIM_PROTECTION_FINALIZER] }],
   ).map((metadata): readonly ManifestSpec[] =>
     metadata === null
       ? []
@@ -38,8 +39,9 @@ const claimOf = (pod: string) =>
         ],
   );
 
-/** A StatefulSet whose pods are outdated, and whose pods and claims may be missing, surplus or on their way out. */
+/** A StatefulSet whose pods are outdated, and whose pods and claims may be missing, surplus or terminating. */
 export const STATEFULSET: Component = {
+  subject: ofKind("StatefulSet"),
   properties: ["statefulset-changes-are-justified", "statuses-match-the-view"].map((id) => `workloads/apps/${id}`),
   objects: fc
     .tuple(
@@ -62,8 +64,8 @@ export const STATEFULSET: Component = {
 };
 
 const node = fc.tuple(
-  sometimes(0.7, oneOf({ metadata: { labels: { role: "web" } } })),
-  sometimes(
+  withProbability(0.7, oneOf({ metadata: { labels: { role: "web" } } })),
+  withProbability(
     0.3,
     fc.constantFrom("NoSchedule", "NoExecute").map((effect) => ({ spec: { taints: [{ key: "t", effect }] } })),
   ),
@@ -71,6 +73,7 @@ const node = fc.tuple(
 
 /** A DaemonSet whose pods are outdated, and whose nodes may have no pod, several, or one that must not run there. */
 export const DAEMONSET: Component = {
+  subject: ofKind("DaemonSet"),
   properties: ["daemonset-changes-are-justified", "statuses-match-the-view"].map((id) => `workloads/apps/${id}`),
   objects: fc
     .tuple(
@@ -83,7 +86,10 @@ export const DAEMONSET: Component = {
           { rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } },
         ),
       }),
-      sometimes(0.5, oneOf({ nodeSelector: { role: "web" } }, { tolerations: [{ key: "t", operator: "Exists" }] })),
+      withProbability(
+        0.5,
+        oneOf({ nodeSelector: { role: "web" } }, { tolerations: [{ key: "t", operator: "Exists" }] }),
+      ),
       listOf(node, 1, 3),
       somePods("web", 3, fc.constant({ metadata: controlledBy("DaemonSet", "web") })),
     )

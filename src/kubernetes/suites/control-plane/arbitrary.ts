@@ -1,5 +1,5 @@
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
-import type { Profile, RunPlace } from "../../../engine/harness/suite.ts";
+import type { Profile, RunOrigin } from "../../../engine/harness/suite.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import { apiRun, withApiRuns } from "../shared/api-runs.ts";
 import { type Area, emphasisedAreas, firstAreas } from "../shared/areas.ts";
@@ -11,13 +11,13 @@ import { clusterScenario, DEFAULT_CONFIG } from "../shared/scenario.ts";
  * Generates a cluster with its workloads. The first runs of a campaign go through all areas of features, and the next
  * one is an API-only run. All later runs are drawn freely.
  */
-export function generatedCluster(profile: Profile, place?: RunPlace): Arbitrary<ClusterScenario> {
+export function generatedCluster(profile: Profile, origin?: RunOrigin): Arbitrary<ClusterScenario> {
   const emphasising = (areas: Arbitrary<readonly Area[]>) =>
     withGenericUser(clusterScenario(profile, undefined, { ...DEFAULT_CONFIG, areas }).map(withCronJobsInFaultPhase));
-  if (place !== undefined) {
-    const first = firstAreas(place.seed);
-    if (place.run < first.length) return emphasising(fc.constant(first[place.run]!));
-    if (place.run === first.length) return apiRun(profile);
+  if (origin !== undefined) {
+    const first = firstAreas(origin.seed);
+    if (origin.run < first.length) return emphasising(fc.constant(first[origin.run]!));
+    if (origin.run === first.length) return apiRun(profile);
   }
   return withApiRuns(emphasising(emphasisedAreas), profile);
 }

@@ -19,7 +19,7 @@ const COMPONENTS = {
   resourcequota: QUOTA,
 };
 
-/** So many runs of single controllers take about a tenth as long as one run of a whole cluster. */
+/** The number of component runs after each run of a whole cluster. Together they take a tenth as long as it does. */
 const COMPONENT_RUNS = 100;
 
 export const ControlPlaneScenarioSchema = Schema.Struct({
@@ -48,8 +48,8 @@ export const controlPlaneSuite: ClusterSuite = withComponentRuns(
     ),
     properties: controlPlaneProperties,
     ...CLUSTER_SUITE_BASE,
-    arbitrary: (profile, given, place) =>
-      given === undefined ? generatedCluster(profile, place) : clusterScenario(profile, given),
+    arbitrary: (profile, given, origin) =>
+      given === undefined ? generatedCluster(profile, origin) : clusterScenario(profile, given),
     excuse: (world) => lostProcessExemption(world.processes),
   },
   COMPONENTS,

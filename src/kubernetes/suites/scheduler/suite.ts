@@ -5,7 +5,7 @@ import { withComponentRuns } from "../components/index.ts";
 import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../shared/suite-base.ts";
 import { COMPONENTS, SchedulerScenarioSchema, schedulerScenario } from "./arbitrary.ts";
 
-/** So many runs of the scheduler alone take about half as long as one run of a whole cluster. */
+/** The number of component runs after each run of a whole cluster. Together they take about half as long as it does. */
 const COMPONENT_RUNS = 150;
 
 /** Tests the scheduler with small nodes and demanding workloads: its invariants, and that no pod waits needlessly. */
