@@ -131,9 +131,9 @@ test("clients ask a program, and it is looked at while the system settles", () =
   });
   const workload = [5000, 6000].map((atMs) => ({ kind: "request", atMs, to: "operator-1" }));
   expect(run(suite, { system: { nodes: 0 }, workload }).verdict).toEqual({ kind: "holds" });
-  const drawn = sampleArbitrary(suite.arbitrary(suite.profiles["smoke"]!), 1, 1);
-  expect(drawn.workload.some(({ kind }) => kind === "request")).toBe(true);
-  expect([validate(suite.schema, drawn).kind, suite.contradiction(drawn)]).toEqual(["fits", null]);
+  const drawn = [1, 2, 3, 4].map((run) => sampleArbitrary(suite.arbitrary(suite.profiles["smoke"]!), 1, run));
+  expect(drawn.flatMap(({ workload }) => workload).some(({ kind }) => kind === "request")).toBe(true);
+  for (const one of drawn) expect([validate(suite.schema, one).kind, suite.contradiction(one)]).toEqual(["fits", null]);
 });
 
 test("a program serves an admission webhook", () => {
