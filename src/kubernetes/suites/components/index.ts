@@ -101,6 +101,6 @@ function componentError(
   if (system.objects.map(asKubeObject).some(component.subject.is)) return null;
   return {
     path: ["system", "objects"],
-    message: `Expected ${component.subject.name}, on which the component can decide`,
+    message: `The component has nothing to decide without ${component.subject.name}`,
   };
 }
