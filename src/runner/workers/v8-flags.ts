@@ -43,7 +43,8 @@ export function tuneV8For(
   const isProtocol = basedOn === "raft" || basedOn === "store" || (walks !== undefined && !isExhaustive);
   // Cluster suites are the only ones that take manifests.
   setFlags(manifests !== undefined ? "cluster" : isProtocol ? "protocol" : "usual");
-  if (binaries !== undefined || manifests !== undefined) limitHeapGrowth();
+  if (binaries !== undefined) limitHeapGrowth(50);
+  else if (manifests !== undefined) limitHeapGrowth(30);
 }
 
 /**
@@ -63,12 +64,12 @@ function setFlags(column: keyof typeof COLUMN): void {
 }
 
 /**
- * Lets the heap grow by half between two full collections, instead of fourfold. Go programs have hundreds of megabytes
- * of code and memory beside the heap, and a worker would otherwise need more than 1 GB. The runs of a cluster would
- * leave three times as much garbage in the heap as the worker has in use.
+ * Lets the heap grow by this percentage between two full collections, instead of fourfold. Go programs have hundreds of
+ * megabytes of code and memory beside the heap, and a worker would otherwise need more than 1 GB. The runs of a cluster
+ * would leave three times as much garbage in the heap as the worker has in use.
  */
-function limitHeapGrowth(): void {
-  setFlagsFromString("--heap-growing-percent=50");
+function limitHeapGrowth(percent: number): void {
+  setFlagsFromString(`--heap-growing-percent=${percent}`);
 }
 
 /** The flags that make V8 wait longer before it optimizes a function. Unlike the others, they leave no slower code. */
