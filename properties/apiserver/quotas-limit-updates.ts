@@ -1,5 +1,5 @@
 import type { RequestId } from "../../models/kernel/index.ts";
-import type { ResourceQuota, UnstructuredObject } from "../../models/machinery/kinds/index.ts";
+import type { Pod, ResourceQuota, UnstructuredObject } from "../../models/machinery/kinds/index.ts";
 import type { Revision } from "../../models/store/types.ts";
 import { growsBeyond } from "../cluster/admission.ts";
 import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
@@ -34,8 +34,10 @@ export const quotasLimitUpdates: ClusterProperty = {
     });
     ledger.on<UnstructuredObject>("*", ({ resource, key, before, after, revision }) => {
       if (before === null || after === null || ledger.all("resourcequotas").size === 0) return;
-      // A pod that is being deleted may have stopped counting.
-      if (same(before.spec, after.spec) || (resource === "pods" && isDeleting(after))) return;
+      if (same(before.spec, after.spec)) return;
+      // A terminating pod may have stopped counting, and then a deadline charges it to no further quota.
+      const [was, now] = [before, after].map((pod) => (pod as unknown as Pod).spec?.activeDeadlineSeconds);
+      if (resource === "pods" && isDeleting(after) && was !== now) return;
       const updates = [...open.values()].filter(({ object }) => object === `${resource} ${key}`);
       const from = Math.min(revision, ...updates.map(({ knownFrom }) => knownFrom));
       for (const name of ledger.all("resourcequotas").keys()) {

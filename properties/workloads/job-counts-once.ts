@@ -223,12 +223,16 @@ function followPod(pods: Map<Uid, Map<Uid, Outcome>>, { before, after, revision 
   // An orphaned pod may still count for its former Job, whose controller may not have heard of the change.
   const known = owner === undefined ? formerJobOf(pods, uid) : subMap(pods, owner.uid);
   if (known === undefined) return;
-  const wasKnown = known.has(uid);
   const outcome = known.get(uid) ?? { succeeded: false, failed: false };
   known.set(uid, outcome);
   // Adoption gives a pod a new tracking finalizer, even if it has ended. So a pod that was counted before it lost its
   // owner counts once more (job_controller.go, getPodsForJob).
-  if (owner !== undefined && before !== null && controllerOf(before) === undefined && wasKnown)
+  if (
+    owner !== undefined &&
+    before !== null &&
+    controllerOf(before) === undefined &&
+    (outcome.succeeded || outcome.failed)
+  )
     known.set(`${uid} before ${revision}`, { ...outcome });
   if (phaseOf(pod) === "Succeeded") outcome.succeeded = true;
   else if (after === null || isDeleting(pod) || isTerminal(pod)) outcome.failed = true;
