@@ -18,7 +18,12 @@ export interface ProgressState {
 
 export function progressOf({ sums, violationCount, faults }: BatchCollector, total: number | null): ProgressState {
   const figures = { events: sums.events, virtualSeconds: sums.virtualUs / 1e6, violations: violationCount };
-  return { done: sums.runs + faults.length, total, ...figures, faults: faults.length };
+  return {
+    done: sums.runs + faults.filter(({ scenario }) => scenario === undefined).length,
+    total,
+    ...figures,
+    faults: faults.length,
+  };
 }
 
 /** Returns the seconds that have elapsed since `started`, a value of `performance.now()`. */

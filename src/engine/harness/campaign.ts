@@ -120,7 +120,10 @@ export interface BatchResult {
   /** Runs that violate a property only because of known findings. */
   readonly known: readonly KnownRun[];
   readonly unknown: readonly (NumberedRun & { readonly reason: string })[];
-  /** Runs that ended with an error of a model, a property or the harness. They appear nowhere else. */
+  /**
+   * Runs that ended with an error of a model, a property or the harness. They appear nowhere else, but a generated run
+   * is still counted if one of its component runs has an error.
+   */
   readonly faults: readonly (RunError & NumberedRun)[];
   /** For `verify`: the searches that were made. */
   readonly searches?: readonly NumberedSearch[];

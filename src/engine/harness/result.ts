@@ -51,7 +51,7 @@ export const KnownFindingSchema = Schema.Struct({
   componentRuns: optional(Count, "How many component runs show it."),
   files: described(Count, "How many files of earlier failures and named scenarios show it."),
   scenario: described(TextOrNull, "The scenario that the finding names; null if it names none."),
-  example: described(TextOrNull, "The failure file of one of the generated runs."),
+  example: described(TextOrNull, "The failure file of one of the generated runs or component runs."),
   replay: described(TextOrNull, "The command that replays the scenario, or else the example."),
 });
 

@@ -204,7 +204,7 @@ async function searchBug(search: BugSearch, pool: WorkerPool, context: SearchCon
     id: bug.id,
     title: bug.title,
     suite: bug.suite,
-    runs: sums.runs + faults.length,
+    runs: sums.runs + faults.filter(({ scenario }) => scenario === undefined).length,
     seconds: secondsSince(started),
     found: first !== undefined,
     ...(first === undefined ? NO_COUNTEREXAMPLE : await saveAndReplay(search, first, isRecorded, pool, context)),

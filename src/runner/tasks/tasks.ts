@@ -12,7 +12,7 @@ import {
   scenarioOf,
 } from "../../engine/harness/campaign.ts";
 import type { Outcome } from "../../engine/harness/comparison.ts";
-import { withoutComponentRuns } from "../../engine/harness/component-runs.ts";
+import { componentScenariosAfter, withoutComponentRuns } from "../../engine/harness/component-runs.ts";
 import { errorNameOf, TaskError } from "../../engine/harness/condition-error.ts";
 import { eventHashes, type Failure } from "../../engine/harness/failure.ts";
 import { runRemainingWalks } from "../../engine/harness/remaining-walks.ts";
@@ -257,8 +257,12 @@ function withSelfCheck(
   const faults = result.hashes.flatMap(({ run, hash, components }) => {
     const error = (message: string) => [{ run, message, errorName: "Error" }];
     if (repeated.get(run)?.hash !== hash) return error(difference(suite, scenarioOf(suite, plan, run)));
-    const isSame = repeated.get(run)!.components === components;
-    return isSame ? [] : error("not deterministic: the component runs after this run, made twice, gave two hashes");
+    if (repeated.get(run)!.components === components) return [];
+    const differs = (one: Scenario) => new Set([one, one].map((same) => runScenario(suite, same).hash)).size > 1;
+    const scenario = componentScenariosAfter(suite, plan, run).find(differs);
+    if (scenario === undefined)
+      return error("not deterministic: the component runs after this run, made twice, gave two hashes");
+    return [{ run, scenario, message: `in a component run: ${difference(suite, scenario)}`, errorName: "Error" }];
   });
   return { ...result, faults: [...result.faults, ...faults] };
 }

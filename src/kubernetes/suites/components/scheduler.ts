@@ -2,7 +2,7 @@
  * Small clusters for the scheduler's filters, scores and choice of victims. A run uses only a few aspects of scheduling,
  * but most of its pods and nodes have those, so that rare combinations of them occur often.
  */
-import type { Pod } from "../../../../models/machinery/kinds/index.ts";
+import type { KubeObject, Pod } from "../../../../models/machinery/kinds/index.ts";
 import * as keys from "../../../../models/machinery/well-known.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
@@ -308,8 +308,14 @@ function clusterWith(aspects: readonly Aspect[], nodeCount: number): Arbitrary<r
     ]);
 }
 
+function isWaiting(object: KubeObject): boolean {
+  if (object.kind !== "Pod" || object.metadata.deletionTimestamp !== undefined) return false;
+  const { nodeName, schedulerName = "default-scheduler", schedulingGates = [] } = (object as Pod).spec;
+  return !nodeName && schedulerName === "default-scheduler" && schedulingGates.length === 0;
+}
+
 export const SCHEDULER: Component = {
-  subject: { name: "a Pod without a node", is: (object) => object.kind === "Pod" && !(object as Pod).spec.nodeName },
+  subject: { name: "a Pod that waits for the default scheduler", is: isWaiting },
   properties: [
     "skew-within-bounds",
     "nominated-room-is-kept",
