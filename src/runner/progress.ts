@@ -1,6 +1,6 @@
 import { performance } from "node:perf_hooks";
 import process from "node:process";
-import type { BatchCollector } from "../engine/harness/campaign.ts";
+import { type BatchCollector, endedRunCount } from "../engine/harness/campaign.ts";
 import { formatCount, pluralize } from "../engine/narration/numbers.ts";
 import { printable, truncate } from "../engine/narration/text.ts";
 import { formatSeconds, shortNumber } from "../engine/reporters/format.ts";
@@ -19,7 +19,7 @@ export interface ProgressState {
 export function progressOf({ sums, violationCount, faults }: BatchCollector, total: number | null): ProgressState {
   const figures = { events: sums.events, virtualSeconds: sums.virtualUs / 1e6, violations: violationCount };
   return {
-    done: sums.runs + faults.filter(({ scenario }) => scenario === undefined).length,
+    done: endedRunCount({ sums, faults }),
     total,
     ...figures,
     faults: faults.length,

@@ -79,8 +79,12 @@ export const schedule = weighted<Scenario["schedule"]>(
 );
 
 /** Draws from both arbitraries, and merges the fields. */
-export function merged<A extends object, B extends object>(a: Arbitrary<A>, b: Arbitrary<B>): Arbitrary<A & B> {
-  return fc.tuple(a, b).map(([left, right]) => ({ ...left, ...right }));
+export function merged<A extends object, B extends object>(
+  a: Arbitrary<A>,
+  b: Arbitrary<B>,
+  ...more: Arbitrary<object>[]
+): Arbitrary<A & B> {
+  return fc.tuple(a, b, ...more).map((parts) => Object.assign({}, ...parts));
 }
 
 /** The duration of the chaos phase: a multiple of 100 ms, up to the profile's limit. */

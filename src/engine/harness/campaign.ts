@@ -167,6 +167,11 @@ export function scenarioOf(
   return decode(suite.schema, mergeScenarioPart(scenario, plan.focus), what) as Scenario;
 }
 
+/** Returns the number of generated runs that have ended, with a verdict or with an error. */
+export function endedRunCount({ sums, faults }: Pick<BatchResult, "sums" | "faults">): number {
+  return sums.runs + faults.filter(({ scenario }) => scenario === undefined).length;
+}
+
 export function joinBatches(batches: readonly BatchResult[]): BatchResult {
   if (batches.length === 1) return batches[0]!;
   const sums = emptyTotals();

@@ -2,6 +2,7 @@
 import { hashTexts } from "../simulator/hash.ts";
 import type { CampaignPlan } from "./campaign.ts";
 import { fc, runSeedOf } from "./fast-check.ts";
+import { applicableProperties } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
 import type { AnySuite, ComponentRuns } from "./suite.ts";
 
@@ -20,11 +21,10 @@ export function componentScenariosAfter(suite: AnySuite, plan: Plan, run: number
   const settings = componentRunsOfSuite(suite);
   if (settings === undefined || (plan.focus ?? plan.stored ?? plan.given) !== undefined) return [];
   const seed = runSeedOf(runSeedOf(plan.seed, run), 0);
-  const checked = new Set(suite.properties.map(({ id }) => id));
   return fc
     .sample(settings.arbitrary, { seed, numRuns: settings.count(plan.profile), unbiased: true })
     .map((scenario, i) => ({ ...scenario, suite: suite.name, seed: runSeedOf(seed, i) >>> 0 }))
-    .filter((scenario) => suite.propertiesOf!(scenario)!.some((id) => checked.has(id)));
+    .filter((scenario) => applicableProperties(suite, scenario).length > 0);
 }
 
 /** Combines the trace hashes of a group of component runs. An empty group has no hash. */

@@ -182,13 +182,13 @@ class Run<T extends MachineTypes> {
     this.#scenario = scenario;
     this.#eventsMax = options.eventsMax ?? EVENTS_MAX;
     this.#sliceEvents = sliceEvents;
-    const applying = suite.propertiesOf?.(scenario);
     this.#endsBeforeHeal =
-      applying !== undefined || (scenario.schedule.kind === "script" && scenario.schedule.endsRun === true);
+      suite.propertiesOf?.(scenario) !== undefined ||
+      (scenario.schedule.kind === "script" && scenario.schedule.endsRun === true);
     this.#variation = options.variation ?? null;
     const system = suite.system(scenario);
-    const watched = suite.properties.filter(
-      ({ id }) => (applying?.includes(id) ?? true) && (options.properties?.includes(id) ?? true),
+    const watched = applicableProperties(suite, scenario).filter(
+      ({ id }) => options.properties?.includes(id) ?? true,
     ) as Property<T>[];
     const { schedule, workload } = scenario;
     const isPlayed = schedule.kind === "script" && options.director === undefined;
@@ -464,7 +464,10 @@ class Run<T extends MachineTypes> {
       ...(this.#player?.hasSkipped === true ? [SKIPPED_EVENTS] : []),
       ...(isUnchecked ? [NO_HEAL] : []),
     ];
-    const ofSuite = [...(this.#suite.remarks?.(this.#scenario) ?? []), ...remarksOnPart(this.#suite, this.#scenario)];
+    const ofSuite = [
+      ...(this.#suite.remarks?.(this.#scenario) ?? []),
+      ...remarksOnComponent(this.#suite, this.#scenario),
+    ];
     const remarks = [...new Set([...ofSuite, ...ofMonitors, ...ofScript])];
     const faultCounts = Object.fromEntries(world.faultCounts);
     const missed = this.#missed();
@@ -545,11 +548,18 @@ export function requestId(index: number, number: number): RequestId {
   return number === 0 ? `op${index}` : `op${index}.${number}`;
 }
 
-/** Names the properties that apply to a scenario which runs only a part of the system. */
-function remarksOnPart(suite: Pick<AnySuite, "properties" | "propertiesOf">, scenario: Scenario): readonly string[] {
-  const applying = suite.propertiesOf?.(scenario);
-  if (applying === undefined) return [];
-  const ids = suite.properties.map(({ id }) => id).filter((id) => applying.includes(id));
+type PropertiesOfSuite = Pick<AnySuite, "properties" | "propertiesOf">;
+
+/** Returns the properties of a suite that apply to a scenario. Unless it is a component run, that is all of them. */
+export function applicableProperties(suite: PropertiesOfSuite, scenario: Scenario): AnySuite["properties"] {
+  const ids = suite.propertiesOf?.(scenario);
+  return ids === undefined ? suite.properties : suite.properties.filter(({ id }) => ids.includes(id));
+}
+
+/** Returns the remark that names the properties of a component run. Any other scenario has no such remark. */
+function remarksOnComponent(suite: PropertiesOfSuite, scenario: Scenario): readonly string[] {
+  if (suite.propertiesOf?.(scenario) === undefined) return [];
+  const ids = applicableProperties(suite, scenario).map(({ id }) => id);
   const checked =
     ids.length === 0 ? "no property of this suite applies" : `only these properties apply: ${ids.join(", ")}`;
   return [`one component runs alone on the objects of the scenario, and ${checked}`];

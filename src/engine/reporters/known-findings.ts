@@ -1,6 +1,7 @@
 import { describeAffected } from "../harness/known-findings.ts";
 import type { KnownFindingRow } from "../harness/result.ts";
 import { pluralize } from "../narration/numbers.ts";
+import { joinNames } from "../narration/text.ts";
 
 /** The name by which people look for a finding: its upstream issue, such as etcd#12345, or else its id. */
 export function nameOfFinding({ id, reference }: Pick<KnownFindingRow, "id" | "reference">): string {
@@ -11,7 +12,7 @@ export function nameOfFinding({ id, reference }: Pick<KnownFindingRow, "id" | "r
 export function describeOccurrences(row: Pick<KnownFindingRow, "runs" | "componentRuns" | "files">): string {
   const counts = { run: row.runs, "component run": row.componentRuns ?? 0, file: row.files };
   const parts = Object.entries(counts).flatMap(([noun, count]) => (count > 0 ? [pluralize(count, noun)] : []));
-  return parts.join(" and ");
+  return parts.length === 0 ? "" : joinNames(parts);
 }
 
 /** Describes a known finding on one line: `etcd#12345, 3 runs: A member votes twice (etcd 3.5 to 3.6.9)`. */

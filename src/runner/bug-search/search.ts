@@ -10,6 +10,7 @@ import { isObject } from "../../../models/kernel/index.ts";
 import {
   type BatchCollector,
   type CampaignPlan,
+  endedRunCount,
   type FoundViolation,
   scenarioOf,
 } from "../../engine/harness/campaign.ts";
@@ -204,7 +205,7 @@ async function searchBug(search: BugSearch, pool: WorkerPool, context: SearchCon
     id: bug.id,
     title: bug.title,
     suite: bug.suite,
-    runs: sums.runs + faults.filter(({ scenario }) => scenario === undefined).length,
+    runs: endedRunCount({ sums, faults }),
     seconds: secondsSince(started),
     found: first !== undefined,
     ...(first === undefined ? NO_COUNTEREXAMPLE : await saveAndReplay(search, first, isRecorded, pool, context)),

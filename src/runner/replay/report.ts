@@ -2,7 +2,7 @@ import { isConditionError, isContractError } from "../../engine/harness/conditio
 import type { Failure } from "../../engine/harness/failure.ts";
 import type { Finding } from "../../engine/harness/known-findings.ts";
 import { describeAffected } from "../../engine/harness/known-findings.ts";
-import { distinctExemptions, type RunResult, type Violation } from "../../engine/harness/run.ts";
+import { applicableProperties, distinctExemptions, type RunResult, type Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
@@ -62,8 +62,7 @@ export function verdictLines(replayed: ReplayedRun): string[] {
   const { verdict } = outcome.result;
   switch (verdict.kind) {
     case "holds": {
-      const applying = suite.propertiesOf?.(replayed.scenario);
-      const count = suite.properties.filter(({ id }) => applying?.includes(id) ?? true).length;
+      const count = applicableProperties(suite, replayed.scenario).length;
       return [title, `  ${paint.good("HOLDS")}: ${pluralize(count, "property", "properties")} checked`];
     }
     case "unknown":

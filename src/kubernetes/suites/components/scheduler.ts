@@ -4,6 +4,7 @@
  */
 import type { KubeObject, Pod } from "../../../../models/machinery/kinds/index.ts";
 import * as keys from "../../../../models/machinery/well-known.ts";
+import { merged } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
@@ -25,7 +26,6 @@ const optional = (fields: Record<string, Arbitrary<unknown>>) => fc.record(field
 const few = <T>(item: Arbitrary<T>) => fc.oneof(listOf(item, 1, 1), listOf(item, 1, 2));
 /** Generates a part of a field's value in half of the cases. */
 const maybe = (name: string, value: Arbitrary<unknown>) => withProbability(0.5, fc.record({ [name]: value }));
-const merged = (...parts: Arbitrary<object>[]) => fc.tuple(...parts).map((all) => Object.assign({}, ...all));
 
 const app = fc.constantFrom("a", "a", "b");
 const topologyKey = fc.constantFrom(keys.HOSTNAME_LABEL, keys.ZONE_LABEL);
@@ -91,7 +91,7 @@ const podTerms = merged(
 
 const constraint = merged(
   fc.record({ topologyKey, maxSkew: fc.constantFrom(1, 1, 1, 2), labelSelector: selector }),
-  oneOf(
+  fc.constantFrom(
     { whenUnsatisfiable: "DoNotSchedule" },
     { whenUnsatisfiable: "DoNotSchedule" },
     { whenUnsatisfiable: "DoNotSchedule", minDomains: 3 },
