@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import process from "node:process";
-import type { CampaignPlan, FoundViolation } from "../engine/harness/campaign.ts";
+import { type CampaignPlan, type FoundViolation, isDerived } from "../engine/harness/campaign.ts";
 import { FAILURE_FORMAT, type Failure } from "../engine/harness/failure.ts";
 import type { Scenario } from "../engine/harness/scenario.ts";
 import { describeFsError, displayPath } from "../os/files.ts";
@@ -25,9 +25,7 @@ export function foundRunOf(
   found: FoundViolation,
 ): FoundRun {
   const { suite, seed, profile } = campaign.plan;
-  // The seed and the run number give the timed run, but not a script of a walk or a search, nor a component run.
-  const isDerived = found.scenario.schedule.kind === "script" || found.isOfComponent === true;
-  const origin = isDerived ? null : { seed, profile: profile.name, run: found.run };
+  const origin = isDerived(found) ? null : { seed, profile: profile.name, run: found.run };
   return { suite, bug: null, origin, modules: campaign.modules, binaries: campaign.suite?.binaries, ...found };
 }
 

@@ -2,9 +2,9 @@ import { join } from "node:path";
 import { runAudited } from "../engine/harness/audit.ts";
 import { runBatch } from "../engine/harness/batch.ts";
 import { addRun, BatchCollector, emptyTotals, runNumbersOf } from "../engine/harness/campaign.ts";
-import { withoutComponentRuns } from "../engine/harness/component-runs.ts";
 import { runSeedOf } from "../engine/harness/fast-check.ts";
 import type { Scenario } from "../engine/harness/scenario.ts";
+import { withoutSideSearches } from "../engine/harness/side-searches.ts";
 import type { AnySuite } from "../engine/harness/suite.ts";
 import { suiteResultOf } from "../engine/harness/suite-result.ts";
 import { NO_COLORS } from "../engine/reporters/text.ts";
@@ -42,7 +42,7 @@ export function mustHold(suite: AnySuite, test: TestRun): void {
       fail(scenarioOfEntry(entry), entry.file, `${suite.summary}: ${entry.file} does not end as it should${why}`);
   }
   const tally = new BatchCollector();
-  const batch = runBatch(withoutComponentRuns(suite), plan, runNumbersOf(plan), { stopAtViolation: true });
+  const batch = runBatch(withoutSideSearches(suite), plan, runNumbersOf(plan), { stopAtViolation: true });
   tally.add(redactBatch(suite, plan, batch));
   if (tally.violations[0] !== undefined) {
     const found = foundRunOf({ plan, modules, suite }, tally.violations[0]);

@@ -1,6 +1,7 @@
 /** Turns the plan of a campaign into one of exhaustive searches. */
 import type { Bounds } from "../engine/explorer/types.ts";
 import { planSearches, searchCount } from "../engine/harness/search-plan.ts";
+import { sideSearchIn } from "../engine/harness/side-searches.ts";
 import { walksOfSuite } from "../engine/harness/walk-budget.ts";
 import type { SuitePlan } from "./campaign/run-suites.ts";
 import { UsageError } from "./loader/usage-error.ts";
@@ -17,9 +18,19 @@ export function planVerification(
   bounds: readonly Partial<Bounds>[] | undefined,
   bytesMax: number,
 ): SuitePlan {
+  const worlds = sideSearchIn(suite, plan, "smallWorlds")?.worlds;
+  if (worlds !== undefined) {
+    if (bounds !== undefined)
+      throw new UsageError(`${suite.name}: --bounds does not apply; each small world has its own`);
+    const names = worlds.map(({ name }) => name);
+    const verification = { given: names.map(() => ({})), widened: [], bytesMax, worlds: names };
+    const properties = suite.properties.filter(({ id }) => worlds.some((world) => world.properties.includes(id)));
+    const searches = { ...plan, runs: names.length, verification };
+    return { suite: { ...suite, properties }, plan: searches, corpus: [], unreadable: [] };
+  }
   if (suite.exploration === undefined)
     throw new UsageError(
-      `${suite.name}: verify takes only your own state machines, not programs or built-in suites; use seatrial run`,
+      `${suite.name}: verify takes only your own state machines, raft and control-plane; use seatrial run`,
     );
   if (walksOfSuite(suite) === undefined)
     throw new UsageError(

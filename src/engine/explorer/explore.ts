@@ -40,6 +40,8 @@ export interface ExploreOptions<Op> {
   readonly statesMax: number;
   /** Runs a script in the simulator, and returns whether it violates a property there. */
   confirm(script: Omit<Script, "kind">, workload: readonly Op[]): boolean;
+  /** If set, gets the path to each state that violates a property. The simulator is not asked, and the search goes on. */
+  readonly collect?: SearchContext["collect"];
   /** Whether one of those scripts has reached a `sometimes` property. */
   isReached(this: void, id: string): boolean;
   /** Runs a script only to look for a breach of the machine contract, such as data outside the state. */
@@ -106,7 +108,7 @@ class Attempt<Op> {
     const allowed = allowedBy(exploration.faults);
     const isConnected = system.connected?.(ids[0]!, ids.at(-1)!) === true;
     const kind = networkKindOf(allowed, isConnected, precision);
-    const processes = new Processes(system, allowed, precision, meter);
+    const processes = new Processes(system, allowed, precision, meter, exploration.identity);
     const requests: (readonly Stimulus[])[][] = ids.map(() => []);
     const requestsOf = (process: number, n: number) =>
       exploration.asked.includes(ids[process]!)
@@ -131,6 +133,7 @@ class Attempt<Op> {
       },
       isConnected,
       hasClients: exploration.asked.length > 0,
+      skipsIdleRequests: exploration.skipsIdleRequests === true,
       hasAllSteps: precision.hasAllSteps,
       phase: "disturbed",
       requestsTo: (process, n) => (requests[process]![n] ??= requestsOf(process, n)),
@@ -148,7 +151,8 @@ class Attempt<Op> {
     } catch (error) {
       if (!(error instanceof SearchStop)) throw error;
       end = error.end;
-      const part = error.message === "" && !this.#isSafe ? this.#safety?.growingPart(this.#ids) : null;
+      const isMeasured = error.message === "" && !this.#isSafe && this.#options.exploration.identity === undefined;
+      const part = isMeasured ? this.#safety?.growingPart(this.#ids) : null;
       reason = part ? `${part} keeps growing` : error.message;
     }
     const { rules, isCut } = this.#space;
@@ -180,6 +184,7 @@ class Attempt<Op> {
         context.poll();
         return false;
       },
+      collect: this.#options.collect,
       isReached: this.#options.isReached,
       doubt: (suspicion) => this.#doubt(suspicion),
       poll: (more = 0) => {
@@ -214,6 +219,7 @@ class Attempt<Op> {
       bytesMax,
       statesMax,
       symmetry,
+      watchesGrowth: exploration.identity === undefined,
     });
     if (result.kind === "violated") return "violated";
     symmetry?.checkAllSteps(context.poll);

@@ -35,6 +35,8 @@ interface Setting extends SearchContext {
   readonly bytesMax: number;
   readonly statesMax: number;
   readonly symmetry: Symmetry | null;
+  /** Whether a field that keeps growing ends the search. With an `identity`, such a field may not be a part of the state. */
+  readonly watchesGrowth: boolean;
 }
 
 const ASSUMED_ORDER = {
@@ -190,7 +192,7 @@ class FairSearch {
     const region = { first, starts: [] as number[], targets: [] as number[], moves: [] as Move[] };
     for (let at = first, look = FIRST_LOOK; at < store.size; at++) {
       if (at % 256 === 0) this.#poll(region.moves.length);
-      if (at - first === look) {
+      if (at - first === look && this.#setting.watchesGrowth) {
         look *= 2;
         const part = growingPartOf(this.#space, store, at, ids, GROWTHS_MAX[this.#isTimed ? "timed" : "untimed"]);
         if (part !== null && confirm(this.#pathTo(first, region))) return { kind: "violated" };
@@ -251,8 +253,12 @@ class FairSearch {
   ): LivenessResult | null {
     const loop = this.#fairLoop(region, component, bad);
     if (loop === null) return null;
-    const { confirm } = this.#setting;
+    const { confirm, collect } = this.#setting;
     const path = this.#pathTo(region.first + bad, region);
+    if (collect !== undefined) {
+      collect(suspicion, { ...path, loop });
+      return null;
+    }
     // The first round belongs to the script, where a message of the cycle can still be a duplicate.
     if (confirm(path) || (loop.length > 0 && confirm({ ...path, moves: [...path.moves, ...loop], loop })))
       return { kind: "violated" };

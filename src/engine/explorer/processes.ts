@@ -6,7 +6,7 @@ import type { Allowed, Interruption } from "../simulator/script/schema.ts";
 import { messageDetail, type System } from "../simulator/system.ts";
 import { Encoder, UnknownNumber } from "./encoding.ts";
 import { type MemoryMeter, Pool, type Pooled } from "./pool.ts";
-import { type Precision, type ReportingMachine, SearchRestart, SearchStop } from "./types.ts";
+import { type Exploration, type Precision, type ReportingMachine, SearchRestart, SearchStop } from "./types.ts";
 
 /** Something that can happen to a process. Its `id` is unique among the stimuli of that process. */
 export type Stimulus = { readonly id: number; readonly process: number } & (
@@ -81,6 +81,7 @@ export class Processes {
   readonly #precision: Precision;
   readonly #meter: MemoryMeter;
   readonly #encoder: Encoder;
+  readonly #identity: Exploration["identity"];
   readonly #values: Pool<Pooled>;
   readonly #batches: readonly Pool<Batch>[];
   readonly #indexes: ReadonlyMap<string, number>;
@@ -88,7 +89,14 @@ export class Processes {
   /** The use that the present step has made of the clock. */
   #clockUse: Error | "stored" | null = null;
 
-  constructor(system: System<MachineTypes>, allowed: Allowed, precision: Precision, meter: MemoryMeter) {
+  constructor(
+    system: System<MachineTypes>,
+    allowed: Allowed,
+    precision: Precision,
+    meter: MemoryMeter,
+    identity?: Exploration["identity"],
+  ) {
+    this.#identity = identity;
     this.#system = system;
     this.#allowed = allowed;
     this.#precision = precision;
@@ -111,6 +119,12 @@ export class Processes {
 
   pooled(value: unknown): Pooled {
     return this.#values.get(this.#encoder.encode(value), (id) => ({ id, value }));
+  }
+
+  #pooledState(value: unknown): Pooled {
+    if (this.#identity === undefined) return this.pooled(value);
+    // No encoded value begins with a space.
+    return this.#values.get(` ${this.#identity(value)}`, (id) => ({ id, value }));
   }
 
   signal(process: number, kind: "restart" | "stop"): Stimulus {
@@ -146,7 +160,7 @@ export class Processes {
       const origin = { local, stimulus };
       const { durable, unsynced, timers, batches, replies, started } = this.#carryOut(origin, effects);
       const next = this.#local(
-        { ...local, state: isSame ? local.state : this.pooled(state), timers, durable, unsynced },
+        { ...local, state: isSame ? local.state : this.#pooledState(state), timers, durable, unsynced },
         origin,
       );
       failure ??= this.#takeFailure(local);

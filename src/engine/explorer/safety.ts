@@ -12,6 +12,8 @@ export interface SearchContext {
   readonly judge: Judge;
   /** Runs a path in the simulator, and returns whether it violates a property there. */
   confirm(path: Path): boolean;
+  /** If set, gets each suspicion instead of the simulator, and the search goes on. */
+  readonly collect?: ((suspicion: Suspicion, path: Path) => void) | undefined;
   /** Whether some path has reached a `sometimes` property in the simulator. */
   isReached(this: void, id: string): boolean;
   /** Called for a suspicion that the simulator has not confirmed. */
@@ -190,7 +192,12 @@ export class SafetySearch {
     for (const { move, suspicion } of this.#toRun.splice(0)) {
       const doubts = suspicion === null ? 0 : (this.#doubts.get(suspicion.property) ?? 0);
       if (doubts >= DOUBTS_MAX) continue;
-      if (this.#context.confirm({ boots: this.boots, moves: [...this.movesTo(this.#at), move] })) return true;
+      const path = { boots: this.boots, moves: [...this.movesTo(this.#at), move] };
+      if (suspicion !== null && this.#context.collect !== undefined) {
+        this.#context.collect(suspicion, path);
+        continue;
+      }
+      if (this.#context.confirm(path)) return true;
       if (suspicion === null) continue;
       if (move.outcome.crash !== null && !this.space.rules.hasAllSteps)
         throw new SearchRestart({ hasAllSteps: true, hasHistory: true });

@@ -51,6 +51,8 @@ export interface Rules {
    */
   readonly phase: "disturbed" | "ordered" | "patient" | "eager";
   readonly hasClients: boolean;
+  /** Whether a request that changes nothing is no transition. */
+  readonly skipsIdleRequests: boolean;
   /** Whether steps that change nothing are transitions too. */
   readonly hasAllSteps: boolean;
   /** Returns the stimuli for the request with a number. */
@@ -252,6 +254,7 @@ export class StateSpace {
     const n = this.#row[COLUMN.requests]!;
     for (const request of this.rules.requestsTo(local.process, n)) {
       const outcome = local.state === null ? idleOutcome(local) : this.rules.processes.whole(local, request);
+      if (outcome === local.idle && this.rules.skipsIdleRequests) continue;
       this.#emit(local, request, outcome, -1, COLUMN.requests);
       if (hasCrashes && local.state !== null) this.#emitCrashes(local, request, -1, COLUMN.requests);
     }

@@ -55,6 +55,23 @@ export const SearchSchema = Schema.Struct({
 /** The facts of one exhaustive search. */
 export type Search = typeof SearchSchema.Type;
 
+export const WorldSearchSchema = Schema.Struct({
+  subject: described(Schema.String, "The part of the system that the suite's small worlds verify."),
+  world: Schema.String,
+  bounds: Schema.String,
+  run: described(Schema.Int, "The run of the campaign after which the search was made."),
+  end: SearchSchema.fields.end,
+  states: SearchSchema.fields.states,
+  transitions: Schema.Int,
+  known: described(
+    Schema.Record(Schema.String, Schema.Int),
+    "For each known finding, how many of the search's counterexamples it explains.",
+  ),
+});
+
+/** The facts of the exhaustive search of a small world. */
+export type WorldSearch = typeof WorldSearchSchema.Type;
+
 /** An event in the history of the clients. */
 export type HistoryEvent =
   | { readonly kind: "call"; readonly id: string; readonly host: ProcessId; readonly request: unknown }
@@ -87,6 +104,13 @@ export interface Exploration<Op = unknown> {
   readonly symmetric: readonly (readonly ProcessId[])[];
   /** Sentences about what the search leaves out. */
   readonly remarks: readonly string[];
+  /**
+   * Returns a text that is equal for two states of a machine only if they behave alike, like TLC's `VIEW`. The search
+   * keeps the first of them. By default, states must be equal.
+   */
+  readonly identity?: (state: unknown) => string;
+  /** Whether a request that changes nothing is left out, instead of counting towards the bound. */
+  readonly skipsIdleRequests?: boolean;
   /** Returns the alternatives for the request that has the number `n`, from 0. */
   requests(n: number): readonly PossibleRequest<Op>[];
   /** Makes the monitors that observe these processes take their history from `read`. */

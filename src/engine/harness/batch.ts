@@ -20,6 +20,7 @@ import { type RunResult, runScenario } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
 import type { SearchPlan } from "./search-plan.ts";
 import type { SearchOutcome } from "./searches.ts";
+import { remarksOnSideSearches } from "./side-searches.ts";
 import type { AnySuite } from "./suite.ts";
 import { walkStepsAfter } from "./walk-budget.ts";
 import { repeatWalk, walksOf } from "./walks.ts";
@@ -61,6 +62,7 @@ export function runBatch(
       if (faultPlan !== undefined) addNotes(sums, notesOfPlan(faultPlan, run, result));
       if (verdict.kind === "violated") violations.push({ run, scenario, violation: verdict.violation, hash, events });
       if (verdict.kind === "unknown") unknown.push({ run, reason: verdict.reason });
+      if (search === undefined) addNotes(sums, { remarks: remarksOnSideSearches(suite, plan) });
       const batch = { sums, violations, unknown, faults };
       const components = search === undefined ? addComponentRuns(batch, suite, plan, run) : undefined;
       hashes.push({ run, hash, ...(components !== undefined && { components }) });

@@ -1,4 +1,4 @@
-import type { Search } from "../explorer/types.ts";
+import type { Search, WorldSearch } from "../explorer/types.ts";
 import { sumBy } from "../simulator/collections.ts";
 import { mergeScenarioPart } from "./bugs.ts";
 import { causeKeyOf, normalizeMessage } from "./cause.ts";
@@ -31,6 +31,8 @@ export interface CampaignPlan {
   readonly stored?: Scenario;
   /** For `verify`: the exhaustive searches, which take the place of the generated runs. */
   readonly verification?: SearchPlan;
+  /** Set if the campaign explores no small worlds. */
+  readonly skipsSmallWorlds?: true;
 }
 
 /** A run that violated a property. */
@@ -42,8 +44,15 @@ export interface FoundViolation {
   readonly events: number;
   /** Set if the scenario is that of a component run which has followed the run with this number. */
   readonly isOfComponent?: true;
+  /** Set if the scenario confirms a counterexample of a small world, which was explored after that run. */
+  readonly isOfWorld?: true;
   /** In a campaign with a base revision: why the violation counts as new or as pre-existing. */
   readonly comparison?: string;
+}
+
+/** Whether a violation comes from a walk, a search or a component run, so that the run number does not give its scenario. */
+export function isDerived({ scenario, isOfComponent, isOfWorld }: FoundViolation): boolean {
+  return scenario.schedule.kind === "script" || isOfComponent === true || isOfWorld === true;
 }
 
 /** A run whose violation is explained by known findings. */
@@ -104,11 +113,13 @@ export interface RunTotals {
   componentRuns?: number | undefined;
 }
 
-/** A run of a campaign, or a component run that has followed it. */
+/** A run of a campaign, or a component run or a search that has followed it. */
 export interface NumberedRun {
   readonly run: number;
-  /** The scenario of a component run, which the run number does not identify. */
+  /** The scenario of a component run or of a small world, which the run number does not identify. */
   readonly scenario?: Scenario;
+  /** Set if the search of a small world is meant. */
+  readonly isOfWorld?: true;
 }
 
 /** The results of some runs of a campaign. */
@@ -127,6 +138,8 @@ export interface BatchResult {
   readonly faults: readonly (RunError & NumberedRun)[];
   /** For `verify`: the searches that were made. */
   readonly searches?: readonly NumberedSearch[];
+  /** The searches of small worlds that were made. */
+  readonly worlds?: readonly WorldSearch[];
 }
 
 export interface NumberedSearch {
@@ -169,7 +182,7 @@ export function scenarioOf(
 
 /** Returns the number of generated runs that have ended, with a verdict or with an error. */
 export function endedRunCount({ sums, faults }: Pick<BatchResult, "sums" | "faults">): number {
-  return sums.runs + faults.filter(({ scenario }) => scenario === undefined).length;
+  return sums.runs + faults.filter(({ scenario, isOfWorld }) => scenario === undefined && !isOfWorld).length;
 }
 
 export function joinBatches(batches: readonly BatchResult[]): BatchResult {
@@ -177,8 +190,10 @@ export function joinBatches(batches: readonly BatchResult[]): BatchResult {
   const sums = emptyTotals();
   for (const batch of batches) addTotals(sums, batch.sums);
   const searches = batches.flatMap((batch) => batch.searches ?? []);
+  const worlds = batches.flatMap((batch) => batch.worlds ?? []);
   return {
     ...(searches.length > 0 && { searches }),
+    ...(worlds.length > 0 && { worlds }),
     sums,
     hashes: batches.flatMap((batch) => batch.hashes),
     violations: batches.flatMap((batch) => batch.violations),
@@ -223,6 +238,7 @@ export class BatchCollector {
   readonly unknown: BatchResult["unknown"][number][] = [];
   readonly faults: BatchResult["faults"][number][] = [];
   readonly searches: NumberedSearch[] = [];
+  readonly worlds: WorldSearch[] = [];
   readonly #hashes = new RunHashes();
   /** The number of violating runs, by property and then by cause. */
   readonly #occurrences = new Map<string, Map<string, number>>();
@@ -244,6 +260,8 @@ export class BatchCollector {
     this.faults.sort(byRun);
     this.searches.push(...(batch.searches ?? []));
     this.searches.sort(byRun);
+    this.worlds.push(...(batch.worlds ?? []));
+    this.worlds.sort(byRun);
     addTotals(this.sums, batch.sums);
   }
 

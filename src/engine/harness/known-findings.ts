@@ -44,8 +44,11 @@ export type CandidateFinding = Pick<Finding, "id" | "properties">;
 /** The parts of a violation that are needed to attribute it to a known finding. */
 type Violated = Pick<Violation, "property"> & Partial<Pick<Violation, "evidence" | "event" | "atUs">>;
 
+/** The parts of a run's result that show whether a fix works. */
+type Rerun = Pick<RunResult, "verdict" | "excuse" | "exemptObjects">;
+
 /** Runs the scenario again with the fixes of some findings. Null if these fixes cannot be combined. */
-export type RunWithFixes = (ids: readonly string[]) => Promise<RunResult | null>;
+export type RunWithFixes = (ids: readonly string[]) => Promise<Rerun | null>;
 
 /** Returns the known findings that can cause a violation of the given property. */
 export function candidateFindings<S extends CandidateFinding>(findings: readonly S[], property: string): readonly S[] {
@@ -117,13 +120,13 @@ export async function attributeToFindings(
   }
 }
 
-function violationOf(result: RunResult | null): Violation | null {
+function violationOf(result: Rerun | null): Violation | null {
   return result?.verdict.kind === "violated" ? result.verdict.violation : null;
 }
 
 /** Wraps `runFixed` so that it runs each set of fixes only once. */
 function oncePerSet(runFixed: RunWithFixes): RunWithFixes {
-  const results = new Map<string, Promise<RunResult | null>>();
+  const results = new Map<string, Promise<Rerun | null>>();
   return (ids) => {
     const key = ids.toSorted().join();
     if (!results.has(key)) results.set(key, runFixed(ids));
@@ -136,7 +139,7 @@ function oncePerSet(runFixed: RunWithFixes): RunWithFixes {
  * have no exemption that the failed run lacked, either for the whole run or for an object under the violated property.
  * If that property listed the objects that must recover, only their exemptions count.
  */
-export function isFixed(result: RunResult, isLiveness: boolean, violation?: Violated): boolean {
+export function isFixed(result: Rerun, isLiveness: boolean, violation?: Violated): boolean {
   if (result.verdict.kind !== "holds") return false;
   if (!isLiveness) return true;
   const before = (violation?.evidence?.["exempt"] ?? []) as readonly string[];

@@ -1,5 +1,5 @@
 import * as Schema from "effect/Schema";
-import { BoundsSchema, SearchSchema } from "../explorer/types.ts";
+import { BoundsSchema, SearchSchema, WorldSearchSchema } from "../explorer/types.ts";
 import { described, optional, withDefault } from "../simulator/schema.ts";
 import { ClientTallySchema } from "./client-tally.ts";
 import { FileCoverageSchema } from "./code-coverage.ts";
@@ -76,10 +76,12 @@ export const SuiteResultSchema = Schema.Struct({
   runs: Count,
   walks: optional(Count, "How many walks were made beside the runs. Events, faults and coverage include them."),
   componentRuns: optional(Count, "How many runs of single components were made. Events and coverage include them."),
+  smallWorlds: optional(Schema.Array(WorldSearchSchema), "The exhaustive searches of the suite's small worlds."),
   verification: optional(
     Schema.Struct({
       isWidening: described(Schema.Boolean, "Whether seatrial chose the bounds, and widened them."),
       searches: Schema.Array(SearchSchema),
+      worlds: optional(Count, "For a suite with small worlds: how many of them were to be explored."),
       hasErrors: optional(Schema.Boolean, "Whether a search ended with an error. No property counts as verified then."),
       unfinished: optional(
         Schema.Array(BoundsSchema),

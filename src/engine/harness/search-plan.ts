@@ -9,6 +9,8 @@ export interface SearchPlan {
   readonly widened: readonly Widened[];
   /** The memory limit of each search. */
   readonly bytesMax: number;
+  /** For a suite with small worlds: their names, one for each run. They have bounds of their own. */
+  readonly worlds?: readonly string[];
 }
 
 type Widened = Exclude<keyof Bounds, "duplicates">;

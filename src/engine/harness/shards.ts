@@ -83,8 +83,10 @@ function mergeSuite(parts: readonly SuiteResult[], isLacking: boolean): SuiteRes
   const wallSeconds = Math.max(...parts.map((suite) => suite.wallSeconds));
   const isIncomplete = isLacking || parts.some(({ interrupted }) => interrupted === true);
   const code = mergeCode(parts.map((suite) => suite.code));
+  const smallWorlds = parts.flatMap((suite) => suite.smallWorlds ?? []).sort(byRun);
   return {
     ...first,
+    ...(smallWorlds.length > 0 && { smallWorlds }),
     ...(isIncomplete && { interrupted: true }),
     runs,
     corpus: sumBy(parts, ({ corpus }) => corpus),

@@ -65,6 +65,7 @@ export function suiteResultOf(
     ...(suite.binaries !== undefined && { binaries: suite.binaries }),
     ...(suite.campaign !== undefined && { campaign: suite.campaign }),
     ...notesOf(sums),
+    ...(tally.worlds.length > 0 && { smallWorlds: tally.worlds }),
     ...(plan.verification && { verification: verificationOf(plan.verification, tally) }),
     faults: Object.fromEntries(kinds.flatMap((kind) => (faultCounts[kind] ? [[kind, faultCounts[kind]]] : []))),
     coverage: {
@@ -85,11 +86,12 @@ function verificationOf(
   { searches, faults }: BatchCollector,
 ): NonNullable<SuiteResult["verification"]> {
   const unfinished = plan.given.flatMap((_, run) =>
-    searches.some((made) => made.run === run) ? [] : [plannedBounds(plan, run)],
+    plan.worlds !== undefined || searches.some((made) => made.run === run) ? [] : [plannedBounds(plan, run)],
   );
   return {
     isWidening: plan.given.length === 0,
     searches: searches.map(({ search }) => search),
+    ...(plan.worlds !== undefined && { worlds: plan.worlds.length }),
     ...(faults.length > 0 && { hasErrors: true }),
     ...(unfinished.length > 0 && { unfinished }),
   };

@@ -9,6 +9,7 @@ import type { World } from "../simulator/world.ts";
 import type { ClientTally } from "./client-tally.ts";
 import type { Arbitrary } from "./fast-check.ts";
 import type { Operation, Scenario } from "./scenario.ts";
+import type { SmallWorlds } from "./small-worlds.ts";
 
 /** The size of a campaign and its runs. */
 export interface Profile {
@@ -160,17 +161,21 @@ export interface RunOrigin {
   readonly run: number;
 }
 
+/** A search that a campaign makes beside its generated runs, and that builds its own scenarios and processes. */
+export interface SideSearch {
+  /**
+   * The suite's `arbitrary` and `system`. A copy of the suite that replaces either does not make this search, because
+   * it would test other scenarios or processes than the copy's own.
+   */
+  readonly of: { readonly arbitrary: unknown; readonly system: unknown };
+}
+
 /** The settings for the component runs of a suite: short runs of a single component on a small generated input. */
-export interface ComponentRuns<S = Scenario> {
+export interface ComponentRuns<S = Scenario> extends SideSearch {
   /** Generates their scenarios. The suite's `propertiesOf` must have a list for each. */
   readonly arbitrary: Arbitrary<S>;
   /** Returns how many of them follow each generated run. */
   count(profile: Profile): number;
-  /**
-   * The suite's `arbitrary` and `system`. A copy of the suite that replaces either makes no component runs, because
-   * they would test other scenarios or processes than its own.
-   */
-  readonly of: { readonly arbitrary: unknown; readonly system: unknown };
 }
 
 /** A system, its faults and operations, and its properties. The harness knows nothing else about the system. */
@@ -228,6 +233,8 @@ export interface Suite<
   readonly walks?: Walks<Op>;
   /** If set, a campaign makes runs of single components beside its generated runs. */
   readonly componentRuns?: ComponentRuns<S>;
+  /** If set, a campaign explores small worlds exhaustively beside its generated runs, and `verify` explores all of them. */
+  readonly smallWorlds?: SmallWorlds<S>;
   /**
    * For a scenario that runs only a part of the system, returns the ids of the properties that apply. Such a run ends
    * with its fault phase. Returns undefined for all other scenarios.

@@ -12,7 +12,13 @@ import {
 import { describeUnreached, describeUntried } from "./fault-plan.ts";
 import { preexistingCaveat, preexistingProblem } from "./preexisting.ts";
 import type { CampaignResult, SuiteResult } from "./result.ts";
-import { describeUnfinished, isVerification, verificationCaveats, verificationProblems } from "./verification.ts";
+import {
+  describeUnfinished,
+  isVerification,
+  verificationCaveats,
+  verificationProblems,
+  worldCaveats,
+} from "./verification.ts";
 
 /** A reason, other than a violation, why a campaign does not pass. */
 export interface Problem {
@@ -91,7 +97,7 @@ function suiteProblems(suite: SuiteResult, { faults, shard }: Pick<CampaignResul
   // coverage.
   if (suite.violations.length > 0 || errors > 0) return problems;
   if (suite.verification !== undefined) {
-    for (const message of verificationProblems(suite.verification)) add("unverified", message);
+    for (const message of verificationProblems(suite.verification, suite.smallWorlds)) add("unverified", message);
     return problems;
   }
   const hidden = shard.of === 1 ? preexistingProblem(suite) : null;
@@ -128,6 +134,7 @@ export function caveatsOf(result: CampaignResult): readonly string[] {
     const preexisting = preexistingCaveat(suite, result);
     if (preexisting !== null) caveats.push(preexisting);
     if (suite.campaign !== undefined) caveats.push(`${suite.suite}: ${suite.campaign}.`);
+    caveats.push(...worldCaveats(suite).map((sentence) => `${suite.suite}: ${sentence}.`));
     if (suite.verification !== undefined) {
       const isCutOff = suite.violations.length > 0 || suite.verification.hasErrors === true;
       const sentences = isCutOff

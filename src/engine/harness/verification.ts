@@ -1,5 +1,5 @@
 /** The verdict of `verify`, and the sentences that say how far it goes. */
-import { BOUND_NAMES, type Bounds, type Search } from "../explorer/types.ts";
+import { BOUND_NAMES, type Bounds, type Search, type WorldSearch } from "../explorer/types.ts";
 import { pluralize } from "../narration/numbers.ts";
 import { joinNames } from "../narration/text.ts";
 import { groupBy, sumBy } from "../simulator/collections.ts";
@@ -25,14 +25,19 @@ export function isVerification({ suites }: Pick<CampaignResult, "suites">): bool
 /** The sum of the states of all searches. Searches with different bounds share states, which count each time. */
 export function statesOf(suites: readonly SuiteResult[]): number {
   return sumBy(
-    suites.flatMap(({ verification }) => verification?.searches ?? []),
+    suites.flatMap(({ verification, smallWorlds = [] }) => [...(verification?.searches ?? []), ...smallWorlds]),
     ({ states }) => states,
   );
 }
 
 /** Says where `verify` found a violation, such as "within requests=2,timers=0,crashes=0". Returns null for `run`. */
-export function describeViolatedBounds({ verification, violations }: SuiteResult, run: number | null): string | null {
+export function describeViolatedBounds(
+  { verification, violations, smallWorlds }: SuiteResult,
+  run: number | null,
+): string | null {
   if (verification === undefined) return null;
+  const world = smallWorlds?.find((search) => search.run === run);
+  if (world !== undefined) return `in ${describeWorld(world)}`;
   const violated = verification.searches.filter(({ end }) => end === "violated");
   // The first violation belongs to the first violated search. Violations with the same cause are merged, so any later
   // one may belong to any of the other searches.
@@ -46,10 +51,13 @@ export function describeViolatedBounds({ verification, violations }: SuiteResult
 }
 
 /** Returns the reasons why a verification without a violation does not pass. */
-export function verificationProblems(verification: Verification): readonly string[] {
+export function verificationProblems(
+  verification: Verification,
+  worlds: readonly WorldSearch[] = [],
+): readonly string[] {
   const byReason = groupBy([...unjudgedOf(verification)], ([, reason]) => reason);
   return [
-    ...stopProblems(verification),
+    ...stopProblems(verification, worlds),
     ...livenessProblems(verification),
     ...[...byReason].map(([reason, all]) => `not verified: ${joinNames(all.map(([id]) => id))}, because ${reason}`),
   ];
@@ -62,7 +70,12 @@ export function whyUnverified(suite: SuiteResult, { id, kind }: SuiteResult["pro
   if (violations.length > 0) return "not verified, because another property is violated";
   const reason = unjudgedOf(verification).get(id);
   if (reason !== undefined) return `not verified, because ${reason}`;
-  const [problem] = [...stopProblems(verification), ...(kind === "eventually" ? livenessProblems(verification) : [])];
+  if (suite.unknown.length > 0 && verification.worlds !== undefined)
+    return "not verified, because a counterexample is not confirmed";
+  const [problem] = [
+    ...stopProblems(verification, suite.smallWorlds ?? []),
+    ...(kind === "eventually" ? livenessProblems(verification) : []),
+  ];
   const isCutOff = interrupted === true || verification.hasErrors === true;
   return problem ?? (isCutOff ? "not verified, because the searches did not finish" : null);
 }
@@ -73,7 +86,11 @@ export function describeUnfinished({ unfinished = [] }: Verification): readonly 
 }
 
 /** Widening always ends with stopped searches, so these count only if no search is complete. */
-function stopProblems(verification: Verification): readonly string[] {
+function stopProblems(verification: Verification, worlds: readonly WorldSearch[]): readonly string[] {
+  if (verification.worlds !== undefined) {
+    const left = verification.worlds - worlds.length;
+    return [...describeStoppedWorlds(worlds), ...(left > 0 ? [`${pluralize(left, "small world")} not explored`] : [])];
+  }
   const { searches, isWidening, unfinished = [] } = verification;
   if (searches.length + unfinished.length === 0) return ["no search has finished"];
   // The suite has no violation, so a known finding explains that of the search.
@@ -127,6 +144,41 @@ export function verificationCaveats({ searches, isWidening }: Verification): rea
     ...stopped.slice(0, STOPPED_MAX).map(describeStop),
     ...new Set(complete.flatMap(({ remarks }) => remarks)),
   ];
+}
+
+/** The most small worlds that a sentence names with the same bounds. It counts them if there are more. */
+const NAMED_WORLDS_MAX = 4;
+
+/** Returns sentences that state what the searches of small worlds cover. In `verify`, stopped ones are problems instead. */
+export function worldCaveats({ smallWorlds = [], verification }: SuiteResult): readonly string[] {
+  const complete = smallWorlds.filter(({ end }) => end === "complete");
+  const scopes = [...groupBy(complete, ({ bounds }) => bounds)].map(([bounds, same]) => {
+    const names = same.map(({ world }) => world);
+    return `${names.length > NAMED_WORLDS_MAX ? pluralize(names.length, "small world") : joinNames(names)} (${bounds})`;
+  });
+  const states = pluralize(
+    sumBy(complete, (search) => search.states),
+    "state",
+  );
+  const findings = [...new Set(smallWorlds.flatMap(({ known }) => Object.keys(known)))].sort();
+  const apart = findings.length === 0 ? "" : `, apart from ${pluralize(findings.length, "known finding")},`;
+  return [
+    ...(complete.length > 0 ? [`${complete[0]!.subject} holds${apart} in all ${states} of ${scopes.join("; ")}`] : []),
+    ...(verification === undefined ? describeStoppedWorlds(smallWorlds) : []),
+  ];
+}
+
+/** A search that ends as `violated` is left out, because the report shows its counterexample. */
+function describeStoppedWorlds(searches: readonly WorldSearch[]): readonly string[] {
+  return searches.flatMap((search) => {
+    if (search.end === "complete" || search.end === "violated") return [];
+    const why = search.end === "size" ? "the search was stopped as too large" : describeEnd(search.end);
+    return `not verified for ${describeWorld(search)}: ${why} after ${pluralize(search.states, "state")}`;
+  });
+}
+
+export function describeWorld({ world, bounds }: Pick<WorldSearch, "world" | "bounds">): string {
+  return `the small world ${world} (${bounds})`;
 }
 
 function largestFirst(searches: readonly Search[]): readonly Search[] {

@@ -1,4 +1,4 @@
-import type { NumberedSearch } from "../../engine/harness/campaign.ts";
+import type { BatchResult } from "../../engine/harness/campaign.ts";
 import { plannedBounds, type SearchPlan } from "../../engine/harness/search-plan.ts";
 import { describeBounds } from "../../engine/harness/verification.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
@@ -23,17 +23,18 @@ export class SearchProgress {
     this.#show();
   }
 
-  finish(searches: readonly NumberedSearch[]): void {
-    for (const { run, search } of searches) {
+  finish({ searches = [], worlds = [] }: BatchResult): void {
+    for (const { run, end } of [...searches.map(({ run, search }) => ({ run, end: search.end })), ...worlds]) {
       this.#running.delete(run);
-      if (search.end === "complete") this.#complete++;
+      if (end === "complete") this.#complete++;
     }
     this.#show();
   }
 
   #show(): void {
     const running = [...this.#running].map(
-      ([run, states]) => `${shortNumber(states)} states for ${describeBounds(plannedBounds(this.#plan, run))}`,
+      ([run, states]) =>
+        `${shortNumber(states)} states for ${this.#plan.worlds?.[run] ?? describeBounds(plannedBounds(this.#plan, run))}`,
     );
     this.#progress.update([pluralize(this.#complete, "complete search", "complete searches"), ...running].join("; "));
   }

@@ -119,8 +119,8 @@ async function runPhases(
       ? { tally: new BatchCollector(), stoppedBy: corpus.stoppedBy }
       : await runGenerated(run);
   const faults = [...corpus.faults];
-  for (const [i, { run: number, scenario, ...error }] of tally.faults.entries()) {
-    const replay = i < COMMANDS_MAX ? await replayCommandOf(run, number, scenario) : null;
+  for (const [i, { run: number, scenario, isOfWorld, ...error }] of tally.faults.entries()) {
+    const replay = i < COMMANDS_MAX && !isOfWorld ? await replayCommandOf(run, number, scenario) : null;
     faults.push({ suite: suite.name, run: number, seed: runSeedOf(plan.seed, number) >>> 0, ...error, replay });
   }
   const wallSeconds = secondsSince(started);
@@ -243,7 +243,7 @@ function runGenerated(run: SuiteRun): Promise<CampaignOutcome> {
   let errors = 0;
   const onBatch: CampaignOptions["onBatch"] = (batch, tally) => {
     // A violation or an error ends the searches at once, so the report follows without delay.
-    if (searching) return searching.finish(batch.searches ?? []);
+    if (searching) return searching.finish(batch);
     for (const found of batch.violations) run.collector.saveEarly(foundRunOf(run, found), found.run);
     // Print only the first few errors, because a single mistake can make every run end with one.
     for (const { run: number, message } of batch.faults)
@@ -267,15 +267,15 @@ function runGenerated(run: SuiteRun): Promise<CampaignOutcome> {
  * Returns the command that replays a generated run. The scenario is generated in a worker task, because generating it
  * may be what fails.
  *
- * @param ofComponent the scenario of a component run, which is replayed instead
+ * @param derived the scenario of a component run or of a small world, which is replayed instead
  */
 async function replayCommandOf(
   { pool, plan, commands, runSecondsMax, signal }: SuiteRun,
   run: number,
-  ofComponent?: Scenario,
+  derived?: Scenario,
 ): Promise<string | null> {
+  if (derived !== undefined) return commands.forScenario({ scenario: derived }, false);
   if (plan.verification !== undefined) return null;
-  if (ofComponent !== undefined) return commands.forScenario({ scenario: ofComponent }, false);
   const limit = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(Math.max(runSecondsMax, 30) * 1000))]);
   const scenario = await pool.run("generate", { suite: plan.suite, plan, run }, limit).catch(() => null);
   return commands.forRun({ seed: plan.seed, profile: plan.profile.name, run }, scenario && { scenario });

@@ -6,6 +6,7 @@ import {
   CAUSES_MAX,
   type CampaignPlan,
   type FoundViolation,
+  isDerived,
   joinBatches,
 } from "../../engine/harness/campaign.ts";
 import { causeKeyOf } from "../../engine/harness/cause.ts";
@@ -103,7 +104,7 @@ export class Triage {
       if (isPreexisting) {
         this.#announce(found, `run ${found.run}`);
         this.#tally.add({ ...joinBatches([]), violations: [compared] });
-        if (found.scenario.schedule.kind !== "script" && found.isOfComponent !== true) this.#endedRuns++;
+        if (!isDerived(found)) this.#endedRuns++;
         continue;
       }
       violations.push(compared);

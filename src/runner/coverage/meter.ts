@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import Module from "node:module";
 import { extname } from "node:path";
 import type { FileCoverage } from "../../engine/harness/code-coverage.ts";
-import { componentRunsOfSuite } from "../../engine/harness/component-runs.ts";
+import { keepingSideSearches } from "../../engine/harness/side-searches.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { walksOfSuite } from "../../engine/harness/walk-budget.ts";
 import { clearAllCaches } from "../../engine/simulator/lru-cache.ts";
@@ -74,7 +74,6 @@ export class ThreadCoverage {
     };
     const arbitrary: AnySuite["arbitrary"] = (...given) => uncounted(() => suite.arbitrary(...given));
     const walks = walksOfSuite(suite);
-    const componentRuns = componentRunsOfSuite(suite);
     const system: AnySuite["system"] = (scenario) => {
       this.#runs++;
       // Clear the caches, or a run's hits would depend on the runs before it.
@@ -86,7 +85,7 @@ export class ThreadCoverage {
       arbitrary,
       system,
       ...(walks && { walks: { ...walks, arbitrary, runEvents: () => uncounted(() => walks.runEvents()) } }),
-      ...(componentRuns && { componentRuns: { ...componentRuns, of: { arbitrary, system } } }),
+      ...keepingSideSearches(suite, { arbitrary, system }),
       ...(suite.planFaults && { planFaults: (...given) => uncounted(() => suite.planFaults!(...given)) }),
     };
   }

@@ -28,7 +28,8 @@ export async function runBaseline(planned: MutationPlan, options: MutateOptions,
   const sums = new Map(plans.map(({ suite }) => [suite.name, new HitSum()]));
   const campaign: CampaignBackend["campaign"] = async (plan, limits) => {
     const { suite } = plan;
-    const local = new LocalBatchRunner(pool, plan, limits);
+    // Mutants are not explored, so code that only a search reaches must not count as reached.
+    const local = new LocalBatchRunner(pool, { ...plan, skipsSmallWorlds: true }, limits);
     const make: BatchRunner["make"] = async (runs, giveUp) => {
       const { value: batch, hits } = await pool.measure(() => local.make(runs, giveUp));
       sums.get(suite)!.add(hits);

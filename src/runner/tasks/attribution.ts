@@ -11,6 +11,7 @@ import { type RunResult, runScenario, type Violation } from "../../engine/harnes
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { IsSameCause } from "../../engine/harness/shrink.ts";
 import type { OtherCause, Trial } from "../../engine/harness/shrink-trial.ts";
+import type { Counterexample, SmallWorld } from "../../engine/harness/small-worlds.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import type { PatchedSuites } from "../loader/patched-suites.ts";
 import { withOnlyProperties } from "../loader/suites.ts";
@@ -117,6 +118,37 @@ export class ViolationAttributor {
       (ids) => this.#runFixed(scenario, ids),
       (applied, ids, failed) => this.#changingFixes(scenario, applied, ids, failed),
     );
+    return findings === null ? { kind: "new" } : { kind: "known", findings };
+  }
+
+  /**
+   * Finds the origin of a counterexample of a small world, by repeating its steps there.
+   *
+   * @param likely the findings whose fixes are tried first
+   */
+  async attributeInWorld(
+    { name, properties }: SmallWorld,
+    { steps, explanation }: Counterexample,
+    likely: readonly string[],
+  ): Promise<Attribution> {
+    const repeatIn = ({ smallWorlds }: AnySuite) =>
+      smallWorlds!.worlds.find((one) => one.name === name)!.repeat!(steps);
+    if (this.#bug !== null) return { kind: repeatIn(await this.original()) === null ? "new" : "withoutBug" };
+    // A small world does not tell its properties apart, so any finding that may violate one of them is a candidate.
+    const suspects = this.#findings
+      .filter((finding) => finding.properties.some((id) => properties.includes(id)))
+      .sort((a, b) => Number(likely.includes(b.id)) - Number(likely.includes(a.id)))
+      .map(({ id }) => ({ id, properties: [name] as const }));
+    const violationOf = (text: string) => ({ property: name, explanation: text, evidence: {}, event: 0, atUs: 0 });
+    const findings = await attributeToFindings(violationOf(explanation), false, suspects, async (ids) => {
+      const suite = await this.#fixed(ids);
+      if (suite === null) return null;
+      const left = repeatIn(suite);
+      return {
+        verdict: left === null ? { kind: "holds" } : { kind: "violated", violation: violationOf(left) },
+        excuse: null,
+      };
+    });
     return findings === null ? { kind: "new" } : { kind: "known", findings };
   }
 

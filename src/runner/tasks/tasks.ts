@@ -6,13 +6,14 @@ import {
   type BatchResult,
   type CampaignPlan,
   describeError,
+  emptyTotals,
   type FoundViolation,
   joinBatches,
   type KnownRun,
   scenarioOf,
 } from "../../engine/harness/campaign.ts";
 import type { Outcome } from "../../engine/harness/comparison.ts";
-import { componentScenariosAfter, withoutComponentRuns } from "../../engine/harness/component-runs.ts";
+import { componentScenariosAfter } from "../../engine/harness/component-runs.ts";
 import { errorNameOf, TaskError } from "../../engine/harness/condition-error.ts";
 import { eventHashes, type Failure } from "../../engine/harness/failure.ts";
 import { runRemainingWalks } from "../../engine/harness/remaining-walks.ts";
@@ -20,8 +21,11 @@ import { type RunResult, runScenario, type Violation } from "../../engine/harnes
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import { type IsSameCause, SHRINK_BUDGET, type ShrinkBudget, shrink } from "../../engine/harness/shrink.ts";
 import { runTrial, type Trial, type TrialOutcome } from "../../engine/harness/shrink-trial.ts";
+import { withoutSideSearches } from "../../engine/harness/side-searches.ts";
+import { worldsAfter } from "../../engine/harness/small-worlds.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { walkStepsAfter } from "../../engine/harness/walk-budget.ts";
+import { hashTexts } from "../../engine/simulator/hash.ts";
 import { firstDifference, renderLine, type TraceLine, TraceRecorder } from "../../engine/simulator/trace.ts";
 import type { FileHits } from "../../instrumentation/counters.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
@@ -188,7 +192,7 @@ export interface TaskRunner {
  * findings.
  */
 export function inThisThread(suite: AnySuite): TaskRunner {
-  const own = withoutComponentRuns(suite);
+  const own = withoutSideSearches(suite);
   const attributor = new ViolationAttributor({ suite: async () => own }, suite.name, [], null);
   return {
     workers: 1,
@@ -231,17 +235,36 @@ async function runBatchTask(suite: AnySuite, task: BatchTask, attributor: Violat
   const search: RunBatchOptions["search"] = (verification, run, base) =>
     searches!.runSearch(suite, verification, run, base, goesOn);
   const parts: BatchResult[] = [];
-  for (let made = 0; made < runs.length; ) {
+  // A known finding does not stop a campaign.
+  const isStopped = () => stopAtViolation && parts.some(({ violations }) => violations.length > 0);
+  for (let made = 0; made < runs.length && !isStopped(); ) {
+    const exploring = runs.findIndex((run, i) => i >= made && worldsAfter(suite, plan, run).length > 0);
+    const next = runs.slice(made, exploring < 0 ? undefined : exploring + 1);
     const part = await outsidePromiseJobs(suite, () =>
-      runBatch(suite, plan, runs.slice(made), { onRun, stopAtViolation, search, afterWalk }),
+      plan.verification?.worlds === undefined
+        ? runBatch(suite, plan, next, { onRun, stopAtViolation, search, afterWalk })
+        : emptyRuns(next),
     );
     made += new Set([...part.hashes, ...part.faults].map(({ run }) => run)).size;
     parts.push(withRemarkOnWalks(await attribute(part, attributor, onRun), suite, plan));
-    // A known finding does not stop a campaign.
-    if (stopAtViolation && parts.at(-1)!.violations.length > 0) break;
+    const run = runs[made - 1]!;
+    for (const world of worldsAfter(suite, plan, run)) {
+      if (isStopped()) break;
+      onRun(run);
+      const { exploreWorld } = await import("./small-worlds.ts");
+      const explored = await exploreWorld({ suite, plan, run, world, attributor, goesOn, onProgress: afterWalk });
+      Atomics.store(current, 1, -1);
+      parts.push(explored);
+    }
   }
   const result = joinBatches(parts);
   return selfCheck ? outsidePromiseJobs(suite, () => withSelfCheck(suite, plan, result, onRun)) : result;
+}
+
+/** In `verify`, a run consists only of the search of the small world that follows it. */
+function emptyRuns(runs: readonly number[]): BatchResult {
+  const hashes = runs.map((run) => ({ run, hash: hashTexts([String(run)]) }));
+  return { ...joinBatches([]), hashes, sums: { ...emptyTotals(), runs: runs.length } };
 }
 
 /** Repeats the runs of a batch, and adds an error for each that differs. */

@@ -1,0 +1,57 @@
+/** Small worlds: small configurations of a part of a suite's system, whose states are explored exhaustively. */
+import type { Explored, ExploreOptions } from "../explorer/explore.ts";
+import type { CampaignPlan } from "./campaign.ts";
+import type { Scenario } from "./scenario.ts";
+import { sideSearchIn } from "./side-searches.ts";
+import type { AnySuite, SideSearch } from "./suite.ts";
+
+/** The explorer, with the limits of one search. It is passed in, so that a suite does not load its code. */
+export type Explorer = <Op>(options: Omit<ExploreOptions<Op>, "bytesMax" | "statesMax" | "goesOn">) => Explored;
+
+/** A path of a small world that violates a property. It counts only once a run of the whole system has confirmed it. */
+export interface Counterexample<S = Scenario> {
+  readonly explanation: string;
+  /** The names of its steps. */
+  readonly steps: readonly string[];
+  /** Returns scenarios of the suite that imitate the steps, the most faithful one first. */
+  scenarios(): Iterable<S>;
+}
+
+export interface SmallWorld<S = Scenario> {
+  /** The name of the world, which is unique in its suite. */
+  readonly name: string;
+  /** The bounds of the search, such as `terms=2,crashes=1`. */
+  readonly bounds: string;
+  /** The ids of the suite's properties that the search checks. */
+  readonly properties: readonly string[];
+  /** About how many states the world has. It decides when a campaign explores it, and when the search gives up. */
+  readonly size: number;
+  /** Explores the world, and returns its counterexamples, the shortest first. */
+  search(explore: Explorer): { readonly explored: Explored; readonly counterexamples: readonly Counterexample<S>[] };
+  /**
+   * Takes the steps of a counterexample again, as far as they are possible, and returns the explanation of a violation
+   * or null. Without this method, only the confirming runs are compared with known findings and seeded bugs.
+   */
+  repeat?(steps: readonly string[]): string | null;
+}
+
+export interface SmallWorlds<S = Scenario> extends SideSearch {
+  /** The name of what the worlds verify together, such as "reconciliation". */
+  readonly subject: string;
+  /** The worlds, in the order in which a campaign explores them. */
+  readonly worlds: readonly SmallWorld<S>[];
+  /** How many states a campaign may explore for each of its generated runs. */
+  readonly statesPerRun: number;
+}
+
+/** Returns the small worlds that a campaign explores after one of its runs. In `verify`, each run has one. */
+export function worldsAfter(suite: AnySuite, plan: CampaignPlan, run: number): readonly SmallWorld[] {
+  const settings = sideSearchIn(suite, plan, "smallWorlds");
+  if (settings === undefined) return [];
+  if (plan.verification !== undefined) return settings.worlds.slice(run, run + 1);
+  let states = 0;
+  return settings.worlds.filter(({ size }) => {
+    states += size;
+    return Math.floor(states / settings.statesPerRun) === run;
+  });
+}

@@ -1,0 +1,133 @@
+/** Explores a small world, and decides what its counterexamples are worth. */
+import { type Explored, explore } from "../../engine/explorer/explore.ts";
+import type { WorldSearch } from "../../engine/explorer/types.ts";
+import {
+  type BatchResult,
+  type CampaignPlan,
+  describeError,
+  type FoundViolation,
+  joinBatches,
+  type KnownRun,
+} from "../../engine/harness/campaign.ts";
+import { errorNameOf } from "../../engine/harness/condition-error.ts";
+import { runScenario } from "../../engine/harness/run.ts";
+import type { Counterexample, SmallWorld } from "../../engine/harness/small-worlds.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { describeWorld } from "../../engine/harness/verification.ts";
+import { groupBy } from "../../engine/simulator/collections.ts";
+import type { ViolationAttributor } from "./attribution.ts";
+
+export interface WorldTask {
+  readonly suite: AnySuite;
+  readonly plan: CampaignPlan;
+  readonly run: number;
+  readonly world: SmallWorld;
+  readonly attributor: ViolationAttributor;
+  /** Called often, with the number of states so far. Returns false when the time is up. */
+  goesOn(this: void, states: number): boolean;
+  /** Called after each counterexample, so that the watchdog sees progress. */
+  onProgress(this: void): void;
+}
+
+const BYTES_MAX = 2 ** 31;
+
+/** A search gives up at this multiple of its world's usual size, plus a minimum. A bug can make the states endless. */
+const [SIZE_FACTOR, STATES_MIN] = [3, 20_000];
+
+/** The most counterexamples with the same origin that are tried in the whole system. */
+const CONFIRMATIONS_MAX = 4;
+
+/**
+ * Explores a world. A counterexample that no known finding explains is a violation if a run of the whole system confirms
+ * it, and otherwise leaves the campaign undecided. `verify` also confirms one counterexample of each known finding.
+ */
+export async function exploreWorld(task: WorldTask): Promise<BatchResult> {
+  const { suite, plan, run, world, goesOn } = task;
+  const limits = {
+    bytesMax: plan.verification?.bytesMax ?? BYTES_MAX,
+    statesMax: SIZE_FACTOR * world.size + STATES_MIN,
+    goesOn,
+  };
+  try {
+    const { explored, counterexamples } = world.search((options) => explore({ ...options, ...limits }));
+    const { unexplained, explained } = await sortOut(task, counterexamples);
+    const batch = await settle(task, unexplained);
+    const known = [...batch.known];
+    if (plan.verification !== undefined)
+      for (const [ids, same] of groupBy(explained, ({ findings }) => findings.join())) {
+        const isSame = ({ findings }: KnownRun) => findings.join() === ids;
+        const confirmed = await confirm(task, same, (found) => "findings" in found && isSame(found));
+        known.push(...confirmed.filter((found) => "findings" in found).filter(isSame));
+      }
+    const counts: Record<string, number> = {};
+    for (const id of [...explained, ...batch.known].flatMap(({ findings }) => findings))
+      counts[id] = (counts[id] ?? 0) + 1;
+    const { states, transitions } = explored.search;
+    const end = batch.violations.length + batch.unknown.length > 0 ? "violated" : endOf(explored);
+    const names = { subject: suite.smallWorlds!.subject, world: world.name, bounds: world.bounds };
+    return { ...batch, known, worlds: [{ ...names, run, end, states, transitions, known: counts }] };
+  } catch (error) {
+    const message = `in ${describeWorld({ world: world.name, bounds: world.bounds })}: ${describeError(error)}`;
+    return { ...joinBatches([]), faults: [{ run, message, errorName: errorNameOf(error), isOfWorld: true }] };
+  }
+}
+
+/** A search is complete only if it has judged all its properties, and has not ended at a known finding. */
+function endOf({ search: { end, safetyOnly, unjudged } }: Explored): WorldSearch["end"] {
+  if (end === "violated" || unjudged.length > 0) return "unsupported";
+  return safetyOnly?.end ?? end;
+}
+
+type Explained = Counterexample & Pick<KnownRun, "findings">;
+
+/** Separates the counterexamples that known findings explain. It stops once there are enough others to confirm. */
+async function sortOut({ world, attributor, onProgress }: WorldTask, all: readonly Counterexample[]) {
+  const unexplained: Counterexample[] = [];
+  const explained: Explained[] = [];
+  const likely = new Set<string>();
+  for (const one of all) {
+    const origin = world.repeat && (await attributor.attributeInWorld(world, one, [...likely]));
+    if (origin?.kind === "known") {
+      explained.push({ ...one, findings: origin.findings });
+      for (const id of origin.findings) likely.add(id);
+    } else if (origin?.kind !== "withoutBug" && unexplained.push(one) === CONFIRMATIONS_MAX) break;
+    onProgress();
+  }
+  return { unexplained, explained };
+}
+
+/** Returns the violation that confirms one of the counterexamples, or else the first one as an undecided run. */
+async function settle(task: WorldTask, unexplained: readonly Counterexample[]): Promise<BatchResult> {
+  const { run, world } = task;
+  const [first] = unexplained;
+  if (first === undefined) return joinBatches([]);
+  const confirmed = await confirm(task, unexplained, (found) => !("findings" in found));
+  const violations = confirmed.filter((found) => !("findings" in found));
+  if (violations.length > 0) return { ...joinBatches([]), violations };
+  const [scenario] = first.scenarios();
+  const reason = `${describeWorld({ world: world.name, bounds: world.bounds })} has a counterexample that no run of the whole system confirms: ${first.explanation}, after these steps: ${first.steps.join("; ")}`;
+  return { ...joinBatches([]), unknown: [{ run, reason, scenario: scenario! }] };
+}
+
+/** Runs the scenarios of some counterexamples, and returns their violations up to the first one that is wanted. */
+async function confirm(
+  { suite, run, attributor, onProgress }: WorldTask,
+  counterexamples: readonly Counterexample[],
+  isWanted: (found: FoundViolation | KnownRun) => boolean,
+): Promise<readonly (FoundViolation | KnownRun)[]> {
+  const confirmed: (FoundViolation | KnownRun)[] = [];
+  for (const counterexample of counterexamples.slice(0, CONFIRMATIONS_MAX))
+    for (const imitation of counterexample.scenarios()) {
+      onProgress();
+      const scenario = { ...imitation, suite: suite.name };
+      const { verdict, hash, events } = runScenario(suite, scenario);
+      if (verdict.kind !== "violated") continue;
+      const { violation } = verdict;
+      const origin = await attributor.attribute(scenario, violation);
+      if (origin.kind === "withoutBug" || (await attributor.hidesBug(scenario, violation))) continue;
+      const found = { run, scenario, violation, hash, events, isOfWorld: true } as const;
+      confirmed.push(origin.kind === "known" ? { ...found, findings: origin.findings } : found);
+      if (isWanted(confirmed.at(-1)!)) return confirmed;
+    }
+  return confirmed;
+}
