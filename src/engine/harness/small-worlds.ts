@@ -1,12 +1,12 @@
 /** Small worlds: small configurations of a part of a suite's system, whose states are explored exhaustively. */
-import type { Explored, ExploreOptions } from "../explorer/explore.ts";
+import type { Explored } from "../explorer/explore.ts";
+import type { Explorer } from "../explorer/transition-system.ts";
 import type { CampaignPlan } from "./campaign.ts";
 import type { Scenario } from "./scenario.ts";
 import { sideSearchIn } from "./side-searches.ts";
 import type { AnySuite, SideSearch } from "./suite.ts";
 
-/** The explorer, with the limits of one search. It is passed in, so that a suite does not load its code. */
-export type Explorer = <Op>(options: Omit<ExploreOptions<Op>, "bytesMax" | "statesMax" | "goesOn">) => Explored;
+export type { Explorer };
 
 /** A path of a small world that violates a property. It counts only once a run of the whole system has confirmed it. */
 export interface Counterexample<S = Scenario> {
@@ -18,12 +18,14 @@ export interface Counterexample<S = Scenario> {
 }
 
 export interface SmallWorld<S = Scenario> {
-  /** The name of the world, which is unique in its suite. */
+  /** The name of the world. A suite may list it several times, with other bounds. */
   readonly name: string;
   /** The bounds of the search, such as `terms=2,crashes=1`. */
   readonly bounds: string;
   /** The ids of the suite's properties that the search checks. */
   readonly properties: readonly string[];
+  /** The ids of further properties that a counterexample may violate in the whole system. */
+  readonly related?: readonly string[];
   /** About how many states the world has. It decides when a campaign explores it, and when the search gives up. */
   readonly size: number;
   /** Explores the world, and returns its counterexamples, the shortest first. */

@@ -54,6 +54,10 @@ export const FaultSchema = Schema.Union([
       TargetNames,
       "Only messages of these names are held back, for instance those of one stream; also between processes of one host, because something other than the network may hold them. Left out: all messages that use the network.",
     ),
+    onlyFirstMs: optional(
+      Milliseconds,
+      "Only the messages that are sent in this many milliseconds from the fault's start are held back. Later ones overtake them.",
+    ),
   }),
   kind("storm", "All links lose, duplicate, reorder or delay messages.", {
     ...startFields,
@@ -258,8 +262,9 @@ function planLinkFault<T extends MachineTypes>(
       return { links: ids.flatMap((a) => ids.map((b) => world.link(a, b))), targetText: "", inject: degrade(fault) };
     }
     case "clog": {
-      const { messages = null } = fault;
-      const inject = clog(world, { messages });
+      const { messages = null, onlyFirstMs } = fault;
+      const only = onlyFirstMs !== undefined && { sentUs: [world.now, world.now + onlyFirstMs * 1000] as const };
+      const inject = clog(world, { messages, ...only });
       if (messages === null) return { links: networkLinks(world, from, to), targetText, inject };
       const links = from.flatMap((a) => to.filter((b) => a !== b).map((b) => world.link(a, b)));
       return { links, targetText: ` of ${messages.join(", ")}${targetText}`, inject };

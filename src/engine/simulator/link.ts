@@ -21,6 +21,8 @@ export interface LinkDegradation {
 export interface Clog {
   /** The kinds or details of the messages to hold back, or null to hold back all messages. */
   readonly messages: readonly string[] | null;
+  /** If set, only the messages that are sent from the first time on, and before the second, are held back. */
+  readonly sentUs?: readonly [from: Micros, to: Micros];
 }
 
 /** A directed link from one process to another. */
@@ -161,10 +163,17 @@ function localArrival(link: Link, number: number, nowUs: Micros): Micros {
   return link.lastDueUs;
 }
 
-/** Whether a fault holds a message back on its link. */
-export function isHeldBack<T extends MachineTypes>(link: Link, message: T["message"], system: System<T>): boolean {
+/** Whether a fault holds back a message that was sent on a link at some time. */
+export function isHeldBack<T extends MachineTypes>(
+  link: Link,
+  message: T["message"],
+  atUs: Micros,
+  system: System<T>,
+): boolean {
   return link.clogs.some(
-    ({ messages }) => messages === null || messages.some((name) => isMessageNamed(system, message, name)),
+    ({ messages, sentUs }) =>
+      (sentUs === undefined || (sentUs[0] <= atUs && atUs < sentUs[1])) &&
+      (messages === null || messages.some((name) => isMessageNamed(system, message, name))),
   );
 }
 

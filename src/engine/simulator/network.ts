@@ -21,7 +21,7 @@ export class Network<T extends MachineTypes> {
   readonly #links: (Link | undefined)[][];
   readonly #profile: NetworkProfile;
   readonly #reliableProfile: NetworkProfile;
-  #held: { link: Link; event: WorldEvent<T> }[] = [];
+  #held: { link: Link; event: WorldEvent<T>; atUs: number }[] = [];
 
   constructor(
     system: System<T>,
@@ -81,8 +81,8 @@ export class Network<T extends MachineTypes> {
     const due = arrivalTime(way, profile, now);
     if (due === -1) return "lost";
     const event = this.#delivery(from, to, way.connection ? to.incarnation : ANY_INCARNATION, message);
-    if (due === ARRIVES_AFTER_HEAL || (link.clogs.length > 0 && isHeldBack(link, message, this.#system))) {
-      this.#held.push({ link, event });
+    if (due === ARRIVES_AFTER_HEAL || (link.clogs.length > 0 && isHeldBack(link, message, now, this.#system))) {
+      this.#held.push({ link, event, atUs: now });
       return "onItsWay";
     }
     this.#agenda.push(due, event);
@@ -113,16 +113,18 @@ export class Network<T extends MachineTypes> {
         copyLinkState(link, before);
         if (before.datagrams !== null) this.#datagrams(link).sent = before.datagrams.sent;
       }
-    this.#held = other.#held.map(({ link, event }) => {
+    this.#held = other.#held.map(({ link, event, atUs }) => {
       const [from, to] = [processes.find(({ id }) => id === link.from)!, processes.find(({ id }) => id === link.to)!];
-      return { link: this.link(from, to), event: events.of(event) };
+      return { link: this.link(from, to), event: events.of(event), atUs };
     });
   }
 
   /** Sends the messages of a link that no fault holds back any more. */
   release(link: Link): void {
     if (this.#held.length === 0 || (link.retransmits && link.cuts > 0)) return;
-    const free = this.#held.filter((held) => held.link === link && !isHeldBack(link, held.event.payload, this.#system));
+    const free = this.#held.filter(
+      (held) => held.link === link && !isHeldBack(link, held.event.payload, held.atUs, this.#system),
+    );
     if (free.length === 0) return;
     const gone = new Set(free);
     this.#held = this.#held.filter((entry) => !gone.has(entry));
@@ -160,10 +162,14 @@ export class Network<T extends MachineTypes> {
     if (stuck !== undefined && link.retransmits) {
       // The link is blocked, so hold the refusal back. The sender keeps retrying, and learns of the refusal once it
       // gets through.
-      this.#held.push({ link: stuck, event: this.#delivery(to, from, from.incarnation, refusal) });
+      this.#held.push({
+        link: stuck,
+        event: this.#delivery(to, from, from.incarnation, refusal),
+        atUs: this.#agenda.now,
+      });
       return;
     }
-    if (link.clogs.length > 0 || back.clogs.length > 0) return;
+    if ([...link.clogs, ...back.clogs].some(({ sentUs }) => sentUs === undefined)) return;
     const reached = arrivalTime(link, profile, this.#agenda.now);
     const due = reached < 0 ? -1 : arrivalTime(back, profile, reached);
     if (due >= 0) this.#agenda.push(due, this.#delivery(to, from, from.incarnation, refusal));

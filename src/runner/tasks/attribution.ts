@@ -127,16 +127,16 @@ export class ViolationAttributor {
    * @param likely the findings whose fixes are tried first
    */
   async attributeInWorld(
-    { name, properties }: SmallWorld,
+    { name, bounds, properties, related = [] }: SmallWorld,
     { steps, explanation }: Counterexample,
     likely: readonly string[],
   ): Promise<Attribution> {
     const repeatIn = ({ smallWorlds }: AnySuite) =>
-      smallWorlds!.worlds.find((one) => one.name === name)!.repeat!(steps);
+      smallWorlds!.worlds.find((one) => one.name === name && one.bounds === bounds)!.repeat!(steps);
     if (this.#bug !== null) return { kind: repeatIn(await this.original()) === null ? "new" : "withoutBug" };
     // A small world does not tell its properties apart, so any finding that may violate one of them is a candidate.
     const suspects = this.#findings
-      .filter((finding) => finding.properties.some((id) => properties.includes(id)))
+      .filter((finding) => finding.properties.some((id) => properties.includes(id) || related.includes(id)))
       .sort((a, b) => Number(likely.includes(b.id)) - Number(likely.includes(a.id)))
       .map(({ id }) => ({ id, properties: [name] as const }));
     const violationOf = (text: string) => ({ property: name, explanation: text, evidence: {}, event: 0, atUs: 0 });

@@ -86,7 +86,8 @@ async function sortOut({ world, attributor, onProgress }: WorldTask, all: readon
   const explained: Explained[] = [];
   const likely = new Set<string>();
   for (const one of all) {
-    const origin = world.repeat && (await attributor.attributeInWorld(world, one, [...likely]));
+    // A fair cycle may not repeat, and any fix would then seem to explain it.
+    const origin = !world.repeat?.(one.steps) ? undefined : await attributor.attributeInWorld(world, one, [...likely]);
     if (origin?.kind === "known") {
       explained.push({ ...one, findings: origin.findings });
       for (const id of origin.findings) likely.add(id);

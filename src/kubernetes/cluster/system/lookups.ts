@@ -6,6 +6,7 @@ import type { ProcessView } from "../../../engine/simulator/system.ts";
 import type { ClusterOperation } from "../scenario/operations.ts";
 
 type View = ProcessView<ClusterTypes>;
+type Objects = Pick<Cache, "resource" | "objects">;
 
 const LOOKUP = /^(uid|version)Of\/([^/]*)\/([^/]*)\/([^/]*)/;
 
@@ -25,17 +26,21 @@ export function isSelection(name: string): boolean {
  * `versionOf/…` its resourceVersion. Without such an object, the text stays.
  */
 export function resolveLookups(operation: ClusterOperation, processes: readonly View[]): ClusterOperation {
-  const named = "name" in operation ? withSelected(operation, processes) : operation;
-  return JSON.stringify(named).includes("Of/") ? (withLookups(named, processes) as ClusterOperation) : named;
+  return resolveLookupsIn(operation, cachesOf(processes));
+}
+
+/** Like {@link resolveLookups}, but looks into these objects. */
+export function resolveLookupsIn(operation: ClusterOperation, caches: readonly Objects[]): ClusterOperation {
+  const named = "name" in operation ? withSelected(operation, caches) : operation;
+  return JSON.stringify(named).includes("Of/") ? (withLookups(named, caches) as ClusterOperation) : named;
 }
 
 function withSelected<Named extends { resource: string; namespace: string; name?: string }>(
   operation: Named,
-  processes: readonly View[],
+  caches: readonly Objects[],
 ): Named {
   const { namespace, name = "" } = operation;
   if (!isSelection(name) && !isSelection(operation.resource)) return operation;
-  const caches = cachesOf(processes);
   const used = () => caches.filter((cache) => namesIn(cache, namespace).length > 0).map((cache) => cache.resource);
   const resource = selected(operation.resource, used);
   const cache = caches.find((one) => one.resource === resource);
@@ -50,22 +55,22 @@ function selected(name: string, candidates: () => readonly string[]): string {
 }
 
 /** The names of a cache's objects in a namespace, in order. The empty namespace has the cluster-scoped objects. */
-function namesIn({ objects }: Cache, namespace: string): readonly string[] {
+function namesIn({ objects }: Objects, namespace: string): readonly string[] {
   const metadata = mapEntries(objects).map(([, object]) => object.metadata);
   return metadata.filter((one) => (one.namespace ?? "") === namespace).map(({ name }) => name);
 }
 
-function withLookups(value: unknown, processes: readonly View[]): unknown {
-  if (typeof value === "string") return lookedUp(value, processes) ?? value;
-  if (Array.isArray(value)) return value.map((one) => withLookups(one, processes));
+function withLookups(value: unknown, caches: readonly Objects[]): unknown {
+  if (typeof value === "string") return lookedUp(value, caches) ?? value;
+  if (Array.isArray(value)) return value.map((one) => withLookups(one, caches));
   if (typeof value !== "object" || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, withLookups(inner, processes)]));
+  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, withLookups(inner, caches)]));
 }
 
-function lookedUp(text: string, processes: readonly View[]): string | null {
+function lookedUp(text: string, caches: readonly Objects[]): string | null {
   const [, field, resource = "", namespace = "", name = ""] = LOOKUP.exec(text) ?? [];
   if (field === undefined) return null;
-  const objects = cachesOf(processes).find((cache) => cache.resource === resource)?.objects;
+  const objects = caches.find((cache) => cache.resource === resource)?.objects;
   const object = objects && mapGet(objects, namespace === "" ? name : `${namespace}/${name}`);
   return (object as KubeObject | undefined)?.metadata[field === "uid" ? "uid" : "resourceVersion"] ?? null;
 }

@@ -105,7 +105,7 @@ const REQUEST_DEFAULTS = {
   deletecollection: { ...SELECTION, options: {} },
 };
 
-function requestOf(operation: Extract<ClusterOperation, { kind: "raw" }>): ApiRequest | ApiWatchRequest {
+export function requestOf(operation: Extract<ClusterOperation, { kind: "raw" }>): ApiRequest | ApiWatchRequest {
   const { kind: _kind, atMs: _atMs, on: _on, session: _session, ...given } = operation;
   return { ...REQUEST_DEFAULTS[given.verb], ...given } as ApiRequest | ApiWatchRequest;
 }

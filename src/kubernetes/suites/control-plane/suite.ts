@@ -8,6 +8,7 @@ import { componentField, withComponentRuns } from "../components/index.ts";
 import { DAEMONSET, STATEFULSET } from "../components/sets.ts";
 import { clusterScenario } from "../shared/scenario.ts";
 import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../shared/suite-base.ts";
+import { withSmallWorlds } from "../small-worlds/index.ts";
 import { generatedCluster } from "./arbitrary.ts";
 
 const COMPONENTS = {
@@ -32,26 +33,28 @@ export const ControlPlaneScenarioSchema = Schema.Struct({
  * The suite that simulates a Kubernetes cluster and a user with kubectl. It checks the cluster's invariants, and that
  * the cluster converges to the desired state.
  */
-export const controlPlaneSuite: ClusterSuite = withComponentRuns(
-  {
-    name: "control-plane",
-    basedOn: "control-plane",
-    summary: "Kubernetes: API servers on the store, controllers, a scheduler, kubelets and runtimes that converge",
-    schema: ControlPlaneScenarioSchema,
-    profiles: standardProfiles(
-      { start: 2, smoke: 10, quick: 100, ci: 300, long: 5000 },
-      {
-        small: { chaosMsMax: 50_000, operationsMax: 14, faultsMax: 4, episodesMax: 5 },
-        ci: { chaosMsMax: 80_000, operationsMax: 32, faultsMax: 8, episodesMax: 8 },
-        long: { chaosMsMax: 180_000, operationsMax: 60, faultsMax: 30, episodesMax: 15 },
-      },
-    ),
-    properties: controlPlaneProperties,
-    ...CLUSTER_SUITE_BASE,
-    arbitrary: (profile, given, origin) =>
-      given === undefined ? generatedCluster(profile, origin) : clusterScenario(profile, given),
-    excuse: (world) => lostProcessExemption(world.processes),
-  },
-  COMPONENTS,
-  COMPONENT_RUNS,
+export const controlPlaneSuite: ClusterSuite = withSmallWorlds(
+  withComponentRuns(
+    {
+      name: "control-plane",
+      basedOn: "control-plane",
+      summary: "Kubernetes: API servers on the store, controllers, a scheduler, kubelets and runtimes that converge",
+      schema: ControlPlaneScenarioSchema,
+      profiles: standardProfiles(
+        { start: 2, smoke: 10, quick: 100, ci: 300, long: 5000 },
+        {
+          small: { chaosMsMax: 50_000, operationsMax: 14, faultsMax: 4, episodesMax: 5 },
+          ci: { chaosMsMax: 80_000, operationsMax: 32, faultsMax: 8, episodesMax: 8 },
+          long: { chaosMsMax: 180_000, operationsMax: 60, faultsMax: 30, episodesMax: 15 },
+        },
+      ),
+      properties: controlPlaneProperties,
+      ...CLUSTER_SUITE_BASE,
+      arbitrary: (profile, given, origin) =>
+        given === undefined ? generatedCluster(profile, origin) : clusterScenario(profile, given),
+      excuse: (world) => lostProcessExemption(world.processes),
+    },
+    COMPONENTS,
+    COMPONENT_RUNS,
+  ),
 );
