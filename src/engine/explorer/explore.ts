@@ -5,6 +5,7 @@ import { joinNames } from "../narration/text.ts";
 import { type Allowed, allowedBy, beyondScripts, type Script } from "../simulator/script/schema.ts";
 import type { System } from "../simulator/system.ts";
 import { eventOf, eventsOf, type Path } from "./counterexample.ts";
+import { Folds } from "./folds.ts";
 import { growingField } from "./growth.ts";
 import { Histories } from "./histories.ts";
 import { Inboxes, type NetworkKind } from "./inboxes.ts";
@@ -28,6 +29,9 @@ import {
 } from "./types.ts";
 import { Zones } from "./zones.ts";
 
+/** A path as the simulator can run it. */
+export type Scripted<Op> = [script: Omit<Script, "kind">, workload: readonly Op[]];
+
 export interface ExploreOptions<Op> {
   /** Creates the system. Its machines must not change their arguments. */
   system(): System<MachineTypes>;
@@ -40,8 +44,13 @@ export interface ExploreOptions<Op> {
   readonly statesMax: number;
   /** Runs a script in the simulator, and returns whether it violates a property there. */
   confirm(script: Omit<Script, "kind">, workload: readonly Op[]): boolean;
-  /** If set, gets the path to each state that violates a property. The simulator is not asked, and the search goes on. */
-  readonly collect?: SearchContext["collect"];
+  /**
+   * If set, gets the path to each state that violates a property, and a function that returns its script. The simulator
+   * is not asked, and the search goes on.
+   */
+  readonly collect?: ((suspicion: Suspicion, path: Path, scriptOf: () => Scripted<Op>) => void) | undefined;
+  /** The number of calls of `collect` after which the search ends as `violated`. By default, there is no limit. */
+  readonly collectedMax?: number;
   /** Whether one of those scripts has reached a `sometimes` property. */
   isReached(this: void, id: string): boolean;
   /** Runs a script only to look for a breach of the machine contract, such as data outside the state. */
@@ -108,7 +117,8 @@ class Attempt<Op> {
     const allowed = allowedBy(exploration.faults);
     const isConnected = system.connected?.(ids[0]!, ids.at(-1)!) === true;
     const kind = networkKindOf(allowed, isConnected, precision);
-    const processes = new Processes(system, allowed, precision, meter, exploration.identity);
+    const folds = exploration.fold === undefined ? null : new Folds(exploration.fold, meter);
+    const processes = new Processes(system, allowed, precision, meter, exploration, folds);
     const requests: (readonly Stimulus[])[][] = ids.map(() => []);
     const requestsOf = (process: number, n: number) =>
       exploration.asked.includes(ids[process]!)
@@ -122,6 +132,7 @@ class Attempt<Op> {
       processes,
       inboxes: new Inboxes(kind, ids.length, meter),
       histories: precision.hasHistory ? new Histories(ids, meter) : null,
+      folds,
       zones: precision.isTimed ? new Zones(meter) : null,
       allowed,
       bounds: {
@@ -134,6 +145,7 @@ class Attempt<Op> {
       isConnected,
       hasClients: exploration.asked.length > 0,
       skipsIdleRequests: exploration.skipsIdleRequests === true,
+      restartsAtOnce: exploration.restartsAtOnce === true,
       hasAllSteps: precision.hasAllSteps,
       phase: "disturbed",
       requestsTo: (process, n) => (requests[process]![n] ??= requestsOf(process, n)),
@@ -174,8 +186,11 @@ class Attempt<Op> {
   }
 
   #search(): "complete" | "violated" {
-    const { exploration, bytesMax, statesMax } = this.#options;
+    const { exploration, bytesMax, statesMax, collect, collectedMax } = this.#options;
     const [space, ids, judge, meter] = [this.#space, this.#ids, this.#judge, this.#meter];
+    if (exploration.fold !== undefined && this.#precision.hasHistory)
+      throw new SearchStop("unsupported", "a search with a fold cannot keep the history of the clients");
+    let collected = 0;
     const context: SearchContext = {
       judge,
       confirm: (path) => {
@@ -184,7 +199,13 @@ class Attempt<Op> {
         context.poll();
         return false;
       },
-      collect: this.#options.collect,
+      collect:
+        collect === undefined
+          ? null
+          : (suspicion, path) => {
+              collect(suspicion, path, () => this.#scriptOf(path));
+              return ++collected === collectedMax;
+            },
       isReached: this.#options.isReached,
       doubt: (suspicion) => this.#doubt(suspicion),
       poll: (more = 0) => {
@@ -209,7 +230,10 @@ class Attempt<Op> {
     // One whole run without faults gives the monitors with a memory their final checks.
     const kept = space.inFlight(safety.store.load(0));
     if (context.confirm({ boots: safety.boots, moves: [], disturbed: 0, kept })) return "violated";
-    if (judge.awaited.length === 0) return "complete";
+    const isOnlyForSafety = (exploration.constraint ?? exploration.fold) !== undefined;
+    if (isOnlyForSafety)
+      for (const id of judge.awaited) judge.unjudged.set(id, "the search has a state constraint or a fold");
+    if (isOnlyForSafety || judge.awaited.length === 0) return "complete";
     this.#isSafe = true;
     const result = checkLiveness({
       ...context,
@@ -233,7 +257,7 @@ class Attempt<Op> {
     return "complete";
   }
 
-  #scriptOf(path: Path): [script: Omit<Script, "kind">, workload: readonly Op[]] {
+  #scriptOf(path: Path): Scripted<Op> {
     const { exploration } = this.#options;
     const ids = this.#ids;
     const workload = path.moves.flatMap(({ stimulus }) =>

@@ -65,6 +65,8 @@ export class Judge {
   readonly newlyReached: string[] = [];
   /** The ids of the liveness properties. */
   readonly awaited: readonly string[];
+  /** Whether {@link check} has any property to evaluate. */
+  readonly hasConditions: boolean;
   readonly #views: readonly View[];
   /** For each process, the id of the state that its view shows. */
   readonly #shown: Int32Array;
@@ -108,6 +110,7 @@ export class Judge {
     this.#liveness = watch(({ dependsOn, kind }) => dependsOn !== undefined && kind === "eventually");
     this.#ofHistory = watch(({ dependsOn, kind }) => dependsOn === "history" && kind !== "eventually");
     this.#ofStates = this.#ofStates.filter(({ monitor }) => monitor.onBoot !== undefined);
+    this.hasConditions = this.#ofStates.length + this.#ofHistory.length > 0;
     this.awaited = this.#liveness.map(({ id }) => id);
     for (const { id, dependsOn, kind } of properties)
       if (dependsOn === undefined && kind !== "sometimes") this.unjudged.set(id, "its monitor has a memory of its own");

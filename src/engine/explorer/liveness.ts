@@ -255,10 +255,7 @@ class FairSearch {
     if (loop === null) return null;
     const { confirm, collect } = this.#setting;
     const path = this.#pathTo(region.first + bad, region);
-    if (collect !== undefined) {
-      collect(suspicion, { ...path, loop });
-      return null;
-    }
+    if (collect !== null) return collect(suspicion, { ...path, loop }) ? { kind: "violated" } : null;
     // The first round belongs to the script, where a message of the cycle can still be a duplicate.
     if (confirm(path) || (loop.length > 0 && confirm({ ...path, moves: [...path.moves, ...loop], loop })))
       return { kind: "violated" };

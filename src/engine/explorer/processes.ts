@@ -5,6 +5,7 @@ import { firstEffects } from "../simulator/script/agenda.ts";
 import type { Allowed, Interruption } from "../simulator/script/schema.ts";
 import { messageDetail, type System } from "../simulator/system.ts";
 import { Encoder, UnknownNumber } from "./encoding.ts";
+import type { Change, Folds } from "./folds.ts";
 import { type MemoryMeter, Pool, type Pooled } from "./pool.ts";
 import { type Exploration, type Precision, type ReportingMachine, SearchRestart, SearchStop } from "./types.ts";
 
@@ -61,6 +62,10 @@ export interface Outcome {
   readonly crash: Interruption | null;
   /** The explanation of an exception in the step. */
   readonly failure: string | null;
+  /** The step as the fold sees it, or null. */
+  readonly change: Change | null;
+  /** Whether the step leaves the state constraint, and so is no transition. */
+  readonly isExcluded: boolean;
 }
 
 const OTHER_BOOTS = [2, 3, 4, 1000];
@@ -82,6 +87,8 @@ export class Processes {
   readonly #meter: MemoryMeter;
   readonly #encoder: Encoder;
   readonly #identity: Exploration["identity"];
+  readonly #constraint: Exploration["constraint"];
+  readonly #folds: Folds | null;
   readonly #values: Pool<Pooled>;
   readonly #batches: readonly Pool<Batch>[];
   readonly #indexes: ReadonlyMap<string, number>;
@@ -94,9 +101,12 @@ export class Processes {
     allowed: Allowed,
     precision: Precision,
     meter: MemoryMeter,
-    identity?: Exploration["identity"],
+    { identity, constraint }: Exploration,
+    folds: Folds | null,
   ) {
     this.#identity = identity;
+    this.#constraint = constraint;
+    this.#folds = folds;
     this.#system = system;
     this.#allowed = allowed;
     this.#precision = precision;
@@ -151,12 +161,15 @@ export class Processes {
 
   #computeWhole(local: Local, stimulus: Stimulus): Outcome {
     const { state, effects } = this.#step(local, stimulus);
-    if (stimulus.kind === "message") this.#count(messageDetail(this.#system, stimulus.message));
-    for (const effect of effects) if (effect.kind === "note") this.#count(effect.name);
     const isSame = local.state !== null && hasSameFields(local.state.value, state);
     let failure = this.#takeFailure(local);
+    const isExcluded = failure === null && local.state !== null && this.#constraint?.(state) === false;
+    if (!isExcluded) this.#countRules(stimulus, effects);
     let outcome = idleOutcome(local);
-    if (!isSame || effects.length > 0 || stimulus.kind === "timer" || failure !== null) {
+    if (isExcluded) {
+      outcome = { ...outcome, isExcluded };
+      this.#meter.bytes += OUTCOME_BYTES;
+    } else if (!isSame || effects.length > 0 || stimulus.kind === "timer" || failure !== null) {
       const origin = { local, stimulus };
       const { durable, unsynced, timers, batches, replies, started } = this.#carryOut(origin, effects);
       const next = this.#local(
@@ -165,7 +178,8 @@ export class Processes {
       );
       failure ??= this.#takeFailure(local);
       const isIdle = next === local && batches.length + replies.length + started.length === 0 && failure === null;
-      if (!isIdle) outcome = { next, batches, replies, started, crash: null, failure };
+      const change = this.#folds?.changeOf(local.state, next.state!) ?? null;
+      if (!isIdle) outcome = { next, batches, replies, started, crash: null, failure, change, isExcluded };
       if (!isIdle) this.#meter.bytes += OUTCOME_BYTES;
     }
     this.#checkUses(local, stimulus);
@@ -175,7 +189,8 @@ export class Processes {
   }
 
   #computeCrashing(local: Local, stimulus: Stimulus): readonly Outcome[] {
-    const effects = stimulus.kind === "stop" ? NONE : this.#step(local, stimulus).effects;
+    const { change, isExcluded } = stimulus.kind === "stop" ? idleOutcome(local) : this.whole(local, stimulus);
+    const effects = stimulus.kind === "stop" || isExcluded ? NONE : this.#step(local, stimulus).effects;
     this.#takeFailure(local);
     const outcomes = new Map<string, Outcome>();
     const origin = { local, stimulus };
@@ -193,7 +208,8 @@ export class Processes {
         );
         const key = `${next.id} ${sent.map(({ to, id }) => `${to}:${id}`)} ${replies.length} ${failure}`;
         const crash = { kind, ...(keep > 0 && { keep }), afterEffects };
-        if (!outcomes.has(key)) outcomes.set(key, { next, batches: sent, replies, started: NONE, crash, failure });
+        const outcome = { next, batches: sent, replies, started: NONE, crash, failure, change, isExcluded };
+        if (!outcomes.has(key)) outcomes.set(key, outcome);
       }
     }
     this.#meter.bytes += ENTRY_BYTES + outcomes.size * OUTCOME_BYTES;
@@ -320,8 +336,10 @@ export class Processes {
     return (this.#system.processes[process]!.machine as ReportingMachine).takeFailure?.() ?? null;
   }
 
-  #count(rule: string): void {
-    this.rules.set(rule, (this.rules.get(rule) ?? 0) + 1);
+  #countRules(stimulus: Stimulus, effects: readonly Effect<MachineTypes>[]): void {
+    const count = (rule: string) => this.rules.set(rule, (this.rules.get(rule) ?? 0) + 1);
+    if (stimulus.kind === "message") count(messageDetail(this.#system, stimulus.message));
+    for (const effect of effects) if (effect.kind === "note") count(effect.name);
   }
 
   /** Throws if the last step depends on something that this search leaves out. */
@@ -350,7 +368,16 @@ export class Processes {
 
 /** Returns the outcome of a step that does nothing, or of an input that finds a process down. */
 export function idleOutcome(local: Local): Outcome {
-  local.idle ??= { next: local, batches: NONE, replies: NONE, started: NONE, crash: null, failure: null };
+  local.idle ??= {
+    next: local,
+    batches: NONE,
+    replies: NONE,
+    started: NONE,
+    crash: null,
+    failure: null,
+    change: null,
+    isExcluded: false,
+  };
   return local.idle;
 }
 

@@ -12,8 +12,8 @@ export interface SearchContext {
   readonly judge: Judge;
   /** Runs a path in the simulator, and returns whether it violates a property there. */
   confirm(path: Path): boolean;
-  /** If set, gets each suspicion instead of the simulator, and the search goes on. */
-  readonly collect?: ((suspicion: Suspicion, path: Path) => void) | undefined;
+  /** If set, gets each suspicion instead of the simulator. It returns whether the search ends. */
+  readonly collect: ((suspicion: Suspicion, path: Path) => boolean) | null;
   /** Whether some path has reached a `sometimes` property in the simulator. */
   isReached(this: void, id: string): boolean;
   /** Called for a suspicion that the simulator has not confirmed. */
@@ -79,6 +79,8 @@ export class SafetySearch {
     this.#hasSleepSets =
       symmetry === null &&
       space.rules.zones === null &&
+      space.rules.folds === null &&
+      !space.rules.restartsAtOnce &&
       !space.rules.hasAllSteps &&
       space.rules.bounds.messages === "unlimited" &&
       space.count < 32;
@@ -86,7 +88,7 @@ export class SafetySearch {
     this.#sampled = context.judge.unjudged.size > 0 ? boots.map(({ outcome }) => outcome.next.id) : null;
     symmetry?.checkInitial(row);
     store.add(row, -1);
-    const suspicion = context.judge.check(space, row);
+    const suspicion = space.suspicionIn(row) ?? context.judge.check(space, row);
     if (suspicion !== null) context.doubt(suspicion);
   }
 
@@ -112,9 +114,9 @@ export class SafetySearch {
   readonly #visit = (next: Int32Array, local: Local, stimulus: Stimulus, outcome: Outcome): void => {
     const { store } = this;
     this.transitions++;
-    let suspicion: Suspicion | null = null;
+    let suspicion = this.space.suspicionIn(next);
     if (outcome.failure !== null) suspicion = { property: EXCEPTION, explanation: outcome.failure };
-    else {
+    else if (suspicion === null) {
       const index = store.size;
       const isNew = store.add(this.#symmetry === null ? next : this.#normalized(next), this.#at) === index;
       if (isNew && this.#hasSleepSets) this.#setAsleep(index, next, local, stimulus, outcome);
@@ -147,6 +149,7 @@ export class SafetySearch {
 
   #check(row: Int32Array): Suspicion | null {
     const { judge } = this.#context;
+    if (!judge.hasConditions) return null;
     const suspicion = judge.check(this.space, row);
     if (suspicion === null) this.#symmetry?.safe.check(row, (image) => judge.check(this.space, image));
     return suspicion;
@@ -193,13 +196,13 @@ export class SafetySearch {
       const doubts = suspicion === null ? 0 : (this.#doubts.get(suspicion.property) ?? 0);
       if (doubts >= DOUBTS_MAX) continue;
       const path = { boots: this.boots, moves: [...this.movesTo(this.#at), move] };
-      if (suspicion !== null && this.#context.collect !== undefined) {
-        this.#context.collect(suspicion, path);
+      if (suspicion !== null && this.#context.collect !== null) {
+        if (this.#context.collect(suspicion, path)) return true;
         continue;
       }
       if (this.#context.confirm(path)) return true;
       if (suspicion === null) continue;
-      if (move.outcome.crash !== null && !this.space.rules.hasAllSteps)
+      if (move.outcome.crash !== null && !this.space.rules.hasAllSteps && this.space.rules.folds === null)
         throw new SearchRestart({ hasAllSteps: true, hasHistory: true });
       this.#doubts.set(suspicion.property, doubts + 1);
       this.#context.doubt(suspicion);

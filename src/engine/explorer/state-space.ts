@@ -1,15 +1,18 @@
 /** The global states of a system, as rows of integers, and the transitions between them. */
 import { GAP_US, LATENCY_MAX_US } from "../simulator/script/agenda.ts";
 import type { Allowed } from "../simulator/script/schema.ts";
+import type { Folds } from "./folds.ts";
 import type { Histories } from "./histories.ts";
 import type { Inboxes } from "./inboxes.ts";
+import type { Suspicion } from "./judge.ts";
 import { idleOutcome, type Local, type Message, type Outcome, type Processes, type Stimulus } from "./processes.ts";
 import { type Bounds, limitOf } from "./types.ts";
 import type { Deadline, Zones } from "./zones.ts";
 
 /**
  * The columns that all processes share, at the start of a row. The counters stay 0 for a bound that is unlimited. Then
- * come two columns for each process: the id of its state, and the id of its inbox.
+ * come two columns for each process: the id of its state, and the id of its inbox. In a search with a fold, `history`
+ * holds the id of the fold's value.
  */
 export const COLUMN = { requests: 0, timers: 1, crashes: 2, duplicates: 3, history: 4, zone: 5 } as const;
 export const SHARED_COLUMNS = 6;
@@ -38,6 +41,8 @@ export interface Rules {
   readonly inboxes: Inboxes;
   /** Null if no property reads the history. */
   readonly histories: Histories | null;
+  /** Null if the search has no fold. Otherwise `histories` is null. */
+  readonly folds: Folds | null;
   /** Null if any timer may fire at any time. */
   readonly zones: Zones | null;
   readonly allowed: Allowed;
@@ -53,6 +58,8 @@ export interface Rules {
   readonly hasClients: boolean;
   /** Whether a request that changes nothing is no transition. */
   readonly skipsIdleRequests: boolean;
+  /** Whether a process that is down starts before anything else happens, in every phase. */
+  readonly restartsAtOnce: boolean;
   /** Whether steps that change nothing are transitions too. */
   readonly hasAllSteps: boolean;
   /** Returns the stimuli for the request with a number. */
@@ -110,6 +117,7 @@ export class StateSpace {
       boots.push({ local, stimulus, outcome });
       row[localColumn(process)] = outcome.next.id;
       this.#deliver(row, outcome);
+      this.#fold(row, outcome);
     }
     if (zones !== null) row[COLUMN.zone] = zones.starting(this.deadlinesOf(row)).id;
     return { row, boots };
@@ -125,9 +133,10 @@ export class StateSpace {
     this.#visit = visit;
     const { phase, histories } = this.rules;
     const isDisturbed = this.#isDisturbed;
-    if (!isDisturbed && (this.#restartFirst() || (phase === "ordered" && this.#deliverFirst()))) return;
+    if (!isDisturbed && (this.#restartFirst(false) || (phase === "ordered" && this.#deliverFirst()))) return;
     const mayFire = isDisturbed || phase === "eager" || this.isQuiet(row);
     const hasCrashes = this.#mayCrash && this.#isWithin(COLUMN.crashes);
+    if (this.rules.restartsAtOnce && this.#restartFirst(hasCrashes)) return;
     if (this.#messagesMax < Number.POSITIVE_INFINITY && this.#takeOwnMessage(hasCrashes)) return;
     const hasRequests = isDisturbed && this.rules.hasClients && this.#isWithin(COLUMN.requests);
     // Without crashes, no process is down.
@@ -194,12 +203,13 @@ export class StateSpace {
     return false;
   }
 
-  #restartFirst(): boolean {
+  #restartFirst(hasCrashes: boolean): boolean {
     for (let process = 0; process < this.count; process++) {
       const local = this.localOf(this.#row, process);
       if (local.state !== null) continue;
       const stimulus = this.rules.processes.signal(process, "restart");
       this.#emit(local, stimulus, this.rules.processes.whole(local, stimulus), -1, -1);
+      if (hasCrashes) this.#emitCrashes(local, stimulus, -1, -1);
       return true;
     }
     return false;
@@ -272,6 +282,7 @@ export class StateSpace {
    * @param counter the column of the counter that the move raises, or -1
    */
   #emit(local: Local, stimulus: Stimulus, outcome: Outcome, inbox: number, counter: number): void {
+    if (outcome.isExcluded) return;
     const { histories, zones } = this.rules;
     const row = this.#row;
     const next = this.#next;
@@ -291,6 +302,7 @@ export class StateSpace {
       if (step.replies.length > 0 || step.isDown || stimulus.kind === "request")
         next[COLUMN.history] = histories.after(histories.pool.items[row[COLUMN.history]!]!, step).id;
     }
+    this.#fold(next, outcome);
     if (zones !== null && !this.#passTime(next, stimulus, outcome)) return;
     isChanged ||= next[inboxColumn(process)] !== row[inboxColumn(process)] || counter === COLUMN.requests;
     isChanged ||= next[COLUMN.history] !== row[COLUMN.history] || next[COLUMN.zone] !== row[COLUMN.zone];
@@ -303,6 +315,16 @@ export class StateSpace {
     const surplus = this.#messagesMax === Number.POSITIVE_INFINITY ? 0 : this.#countInFlight(next) - this.#messagesMax;
     if (surplus <= 0) this.#visit(next, local, stimulus, outcome);
     else this.#lose(surplus, 0, 0, { local, stimulus, outcome });
+  }
+
+  #fold(row: Int32Array, { change }: Outcome): void {
+    if (change !== null) row[COLUMN.history] = this.rules.folds!.after(row[COLUMN.history]!, change);
+  }
+
+  /** Returns the violation that the fold has found on the way to a state, or null. */
+  suspicionIn(row: Int32Array): Suspicion | null {
+    const { folds } = this.rules;
+    return folds === null ? null : folds.suspicionOf(row[COLUMN.history]!);
   }
 
   /** Returns the messages between different processes. */

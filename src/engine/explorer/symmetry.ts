@@ -49,7 +49,7 @@ export class Swap {
     const { processes, inboxes, histories } = this.#space.rules;
     const process = (column - SHARED_COLUMNS) >> 1;
     let image: { readonly id: number };
-    if (column === COLUMN.history) image = this.#history(histories!.pool.items[id]!);
+    if (column === COLUMN.history) image = histories === null ? { id } : this.#history(histories.pool.items[id]!);
     else if (column === localColumn(process)) image = this.#local(processes.locals[process]!.items[id]!);
     else {
       const { messages } = inboxes.pools[process]!.items[id]!;
@@ -98,7 +98,9 @@ export class Swap {
     assign(this.#locals, outcome.next, image.next);
     const factsOf = ({ replies, failure, batches, next }: Outcome) =>
       `${replies.map(({ id, response }) => `${id}=${response.id}`)} ${failure === null} ${batches.length} ${next.timers.length}`;
-    if (factsOf(outcome) !== factsOf(image)) differ();
+    if (factsOf(outcome) !== factsOf(image) || outcome.isExcluded !== image.isExcluded) differ();
+    // A value of the fold is its own image only if the fold sees the same changes.
+    if (outcome.change !== image.change) this.refuse("are not alike for the fold");
     for (const { to, messages } of outcome.batches) {
       const images = image.batches.find((batch) => batch.to === this.#process(to))?.messages ?? [];
       if (images.length !== messages.length) differ();

@@ -94,6 +94,25 @@ export interface PossibleRequest<Op> {
   operation(to: ProcessId): Op;
 }
 
+/**
+ * Safety properties with a memory, as a pure function of the changes of single processes. Its value is a part of the
+ * state, like a history variable of TLA+. Views and values are plain data. If they hold times or counts of events,
+ * equal states never meet.
+ */
+export interface Fold<State = unknown, View = unknown, Value = unknown> {
+  readonly initial: Value;
+  /** Returns the part of a machine's state that the properties read. Symmetry needs views without interchangeable names. */
+  view(state: State): View;
+  /**
+   * Returns the value after a process has started, or after a step has changed its view. As in a run, a step counts
+   * even if a crash interrupts its effects.
+   *
+   * @param before null for a start
+   * @param violate reports a violation. Only the first call counts
+   */
+  next(value: Value, before: View | null, after: View, violate: (property: string, explanation: string) => void): Value;
+}
+
 /** The knowledge that a suite must supply, so that its states can be explored exhaustively. */
 export interface Exploration<Op = unknown> {
   /** The kinds of fault that may happen. */
@@ -111,6 +130,18 @@ export interface Exploration<Op = unknown> {
   readonly identity?: (state: unknown) => string;
   /** Whether a request that changes nothing is left out, instead of counting towards the bound. */
   readonly skipsIdleRequests?: boolean;
+  /**
+   * Whether a state of a machine is within the bounds, like TLC's `CONSTRAINT`. A step to any other state is left out,
+   * and is not judged. Liveness is then not judged either.
+   */
+  readonly constraint?: (state: unknown) => boolean;
+  /** With a fold, no property may read the history of the clients, and liveness is not judged. */
+  readonly fold?: Fold;
+  /**
+   * Whether a process that has crashed starts again before anything else happens. That loses no state of the machines
+   * if messages may be late and timers fire at any time, but conditions never see two processes down.
+   */
+  readonly restartsAtOnce?: boolean;
   /** Returns the alternatives for the request that has the number `n`, from 0. */
   requests(n: number): readonly PossibleRequest<Op>[];
   /** Makes the monitors that observe these processes take their history from `read`. */

@@ -1,0 +1,90 @@
+/** The values of a {@link Fold}. Each pair of a value and a change is folded only once. */
+import { Encoder } from "./encoding.ts";
+import type { Suspicion } from "./judge.ts";
+import { type MemoryMeter, Pool, type Pooled } from "./pool.ts";
+import type { Fold } from "./types.ts";
+
+/** A step as the fold sees it. */
+export interface Change {
+  readonly id: number;
+  readonly before: Pooled | null;
+  readonly after: Pooled;
+}
+
+interface Folded extends Pooled {
+  /** The violation that takes the place of a value. */
+  readonly suspicion: Suspicion | null;
+  /** The ids of the values that follow, by the id of the change. */
+  readonly next: Map<number, number>;
+}
+
+const ENTRY_BYTES = 40;
+
+export class Folds {
+  readonly #fold: Fold;
+  readonly #meter: MemoryMeter;
+  readonly #encoder = new Encoder(false);
+  readonly #views: Pool<Pooled>;
+  readonly #viewOfState = new Map<Pooled, Pooled>();
+  readonly #changes: Pool<Change>;
+  readonly #values: Pool<Folded>;
+
+  constructor(fold: Fold, meter: MemoryMeter) {
+    this.#fold = fold;
+    this.#meter = meter;
+    this.#views = new Pool(meter);
+    this.#changes = new Pool(meter);
+    this.#values = new Pool(meter);
+    // The initial value has the id 0.
+    this.#idOf(fold.initial, null);
+  }
+
+  /** Returns the change between two states of a machine, or null if the fold sees none. */
+  changeOf(from: Pooled | null, to: Pooled): Change | null {
+    const [before, after] = [from && this.#viewOf(from), this.#viewOf(to)];
+    return before === after ? null : this.#changes.get(`${before?.id} ${after.id}`, (id) => ({ id, before, after }));
+  }
+
+  /** Returns the id of the value that follows from a value and a change. */
+  after(id: number, change: Change): number {
+    const folded = this.#values.items[id]!;
+    return folded.next.get(change.id) ?? this.#compute(folded, change);
+  }
+
+  suspicionOf(id: number): Suspicion | null {
+    return this.#values.items[id]!.suspicion;
+  }
+
+  #compute(folded: Folded, { id, before, after }: Change): number {
+    if (folded.suspicion !== null) return folded.id;
+    let suspicion: Suspicion | null = null;
+    const value = this.#fold.next(
+      folded.value,
+      before === null ? null : before.value,
+      after.value,
+      (property, explanation) => {
+        suspicion ??= { property, explanation };
+      },
+    );
+    const next = suspicion === null && value === folded.value ? folded.id : this.#idOf(value, suspicion);
+    folded.next.set(id, next);
+    this.#meter.bytes += ENTRY_BYTES;
+    return next;
+  }
+
+  #idOf(value: unknown, suspicion: Suspicion | null): number {
+    const key = this.#encoder.encode([suspicion, suspicion === null ? value : null]);
+    return this.#values.get(key, (id) => ({ id, value, suspicion, next: new Map() })).id;
+  }
+
+  #viewOf(state: Pooled): Pooled {
+    let view = this.#viewOfState.get(state);
+    if (view === undefined) {
+      const value = this.#fold.view(state.value);
+      view = this.#views.get(this.#encoder.encode(value), (id) => ({ id, value }));
+      this.#viewOfState.set(state, view);
+      this.#meter.bytes += ENTRY_BYTES;
+    }
+    return view;
+  }
+}
