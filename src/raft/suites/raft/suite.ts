@@ -13,6 +13,7 @@ import { raftScenario } from "./arbitrary.ts";
 import { RaftNarrator } from "./narrator.ts";
 import { memberIdsOf, type RaftOperation, type RaftScenario, RaftScenarioSchema } from "./scenario.ts";
 import { simplerSystems } from "./simplify.ts";
+import { raftWorlds } from "./small-worlds/index.ts";
 import { canElectLeader, disruptiveServer, type RaftSuiteTypes, raftSystem } from "./system.ts";
 
 /**
@@ -21,14 +22,13 @@ import { canElectLeader, disruptiveServer, type RaftSuiteTypes, raftSystem } fro
  */
 const PROBE_POLLS = 5;
 
-/** Raft alone, with every fault of the simulator. */
-export const raftSuite: SuiteOf<RaftSuiteTypes, RaftScenario> = {
+const suite: SuiteOf<RaftSuiteTypes, RaftScenario> = {
   name: "raft",
   basedOn: "raft",
   summary: "Raft with pre-vote, joint consensus, learners, snapshots and linearizable reads",
   schema: RaftScenarioSchema,
   profiles: standardProfiles(
-    { start: 250, smoke: 2000, quick: 6000, ci: 10_000, long: 100_000 },
+    { start: 150, smoke: 2000, quick: 6000, ci: 10_000, long: 100_000 },
     {
       small: { chaosMsMax: 20_000, operationsMax: 20, faultsMax: 6, episodesMax: 4 },
       ci: { chaosMsMax: 30_000, operationsMax: 40, faultsMax: 12, episodesMax: 6 },
@@ -58,6 +58,9 @@ export const raftSuite: SuiteOf<RaftSuiteTypes, RaftScenario> = {
   narrator: () => new RaftNarrator(),
   simplify: simplerSystems,
 };
+
+/** Raft alone, with every fault of the simulator. */
+export const raftSuite: SuiteOf<RaftSuiteTypes, RaftScenario> = { ...suite, smallWorlds: raftWorlds(suite) };
 
 function perform(world: World<RaftSuiteTypes>, operation: RaftOperation, index: number, self: string | null): void {
   const to = operation.to === "self" ? self : world.resolve(operation.to)?.id;
