@@ -1,7 +1,7 @@
 /** The exhaustive searches of `verify`. In a campaign, each takes the place of one generated run. */
 import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Property } from "../checkers/property.ts";
-import { explore } from "../explorer/explore.ts";
+import { type Explored, explore } from "../explorer/explore.ts";
 import type { Search } from "../explorer/types.ts";
 import { FAULT_KINDS } from "../simulator/faults.ts";
 import { hashTexts } from "../simulator/hash.ts";
@@ -36,7 +36,7 @@ export function runSearch(
   const exact = { ...base, clock: { driftMax: 0, skewMaxUs: 0 } };
   const reachedInRuns = new Set<string>();
   let found = null as Pick<SearchOutcome, "result" | "scenario"> | null;
-  const { search, reached, rules } = explore({
+  const explored = explore({
     system: () => suite.system(exact),
     properties: suite.properties,
     exploration: suite.exploration!,
@@ -53,11 +53,16 @@ export function runSearch(
       return found !== null;
     },
   });
+  const { search, reached } = explored;
   const isReached = ({ id, kind, dependsOn }: Property<MachineTypes>) =>
     kind === "sometimes" || dependsOn === undefined ? reachedInRuns.has(id) : reached.includes(id);
-  const coverage = Object.fromEntries([...rules].map(([rule, count]) => [rule, [count, ...FAULT_KINDS.map(() => 0)]]));
-  const totals = { reached: suite.properties.filter(isReached).map(({ id }) => id), coverage };
+  const totals = { reached: suite.properties.filter(isReached).map(({ id }) => id), coverage: coverageOf(explored) };
   return { search, scenario: found?.scenario ?? base, result: { ...(found?.result ?? resultOf(search)), ...totals } };
+}
+
+/** Returns the rules that a search has taken, in the form of a run's coverage. */
+export function coverageOf({ rules }: Explored): Record<string, number[]> {
+  return Object.fromEntries([...rules].map(([rule, count]) => [rule, [count, ...FAULT_KINDS.map(() => 0)]]));
 }
 
 function resultOf(search: Search): RunResult {

@@ -391,8 +391,10 @@ function verdictPart(result: CampaignResult, { paint, paragraph, verbose }: Layo
   if (violations.length + faults.length === 0 && stoppedBy !== "interrupt") {
     // After `npm start`, suggest a full command, because the user has no command line to add options to.
     const more = profile === "start" ? "npx seatrial run" : "--runs, --profile ci or --time 10m";
+    // Small worlds have their own bounds.
+    const bounds = suites.some(({ verification }) => verification?.worlds !== undefined) ? "" : "--bounds, ";
     if (isOfSearches)
-      next.push("Other limits: --bounds, --time, --memory. Random tests beyond the bounds: npx seatrial run");
+      next.push(`Other limits: ${bounds}--time, --memory. Random tests beyond the bounds: npx seatrial run`);
     else if (!generated && suites.some(({ corpus }) => corpus > 0))
       next.push("See what happens in a file: npx seatrial replay FILE --trace");
     else next.push(`More runs: ${more}.${verbose ? "" : " Details: npx seatrial report --verbose"}`);

@@ -11,6 +11,7 @@ import {
 } from "../../engine/harness/campaign.ts";
 import { errorNameOf } from "../../engine/harness/condition-error.ts";
 import { runScenario } from "../../engine/harness/run.ts";
+import { coverageOf } from "../../engine/harness/searches.ts";
 import type { Counterexample, SmallWorld } from "../../engine/harness/small-worlds.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { describeWorld } from "../../engine/harness/verification.ts";
@@ -65,7 +66,9 @@ export async function exploreWorld(task: WorldTask): Promise<BatchResult> {
     const { states, transitions } = explored.search;
     const end = batch.violations.length + batch.unknown.length > 0 ? "violated" : endOf(explored);
     const names = { subject: suite.smallWorlds!.subject, world: world.name, bounds: world.bounds };
-    return { ...batch, known, worlds: [{ ...names, run, end, states, transitions, known: counts }] };
+    // In a campaign, the coverage of rules describes the runs and their faults.
+    const sums = plan.verification === undefined ? batch.sums : { ...batch.sums, coverage: coverageOf(explored) };
+    return { ...batch, sums, known, worlds: [{ ...names, run, end, states, transitions, known: counts }] };
   } catch (error) {
     const message = `in ${describeWorld({ world: world.name, bounds: world.bounds })}: ${describeError(error)}`;
     return { ...joinBatches([]), faults: [{ run, message, errorName: errorNameOf(error), isOfWorld: true }] };

@@ -84,6 +84,11 @@ describe("with a seeded bug", () => {
     expect(validateScenario(raftSuite, violations[0]!.scenario)).toMatchObject({ kind: "fits" });
   });
 
+  test("verify counts the rules of a search", async () => {
+    const { sums } = await verify("writes", "B03");
+    expect(sums.coverage["election/won"]![0]).toBeGreaterThan(0);
+  });
+
   test("a counterexample shrinks and replays, and holds without the bug", async () => {
     const { task, violations } = await verify("pre-votes", "B01");
     const { scenario, hash } = await pool.run("finish", { ...task, scenario: violations[0]!.scenario, shrink: true });
