@@ -49,6 +49,7 @@ export const KnownFindingSchema = Schema.Struct({
   properties: described(Texts, "The properties that the runs violated."),
   runs: described(Count, "How many generated runs show it."),
   componentRuns: optional(Count, "How many component runs show it."),
+  counterexamples: optional(Count, "How many counterexamples of small worlds it explains."),
   files: described(Count, "How many files of earlier failures and named scenarios show it."),
   scenario: described(TextOrNull, "The scenario that the finding names; null if it names none."),
   example: described(TextOrNull, "The failure file of one of the generated runs or component runs."),

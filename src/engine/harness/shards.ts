@@ -143,6 +143,7 @@ function mergeFindings(rows: readonly KnownFindingRow[]): readonly KnownFindingR
     properties: [...new Set(same.flatMap(({ properties }) => properties))].sort(),
     runs: sumBy(same, ({ runs }) => runs),
     ...(same.some((row) => row.componentRuns) && { componentRuns: sumBy(same, (row) => row.componentRuns ?? 0) }),
+    ...(same.some((row) => row.counterexamples) && { counterexamples: sumBy(same, (row) => row.counterexamples ?? 0) }),
     files: sumBy(same, ({ files }) => files),
     example: same.find(({ example }) => example !== null)?.example ?? null,
     replay: same.find(({ replay }) => replay !== null)?.replay ?? null,

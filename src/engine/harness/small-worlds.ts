@@ -1,6 +1,7 @@
 /** Small worlds: small configurations of a part of a suite's system, whose states are explored exhaustively. */
 import type { Explored } from "../explorer/explore.ts";
 import type { Explorer } from "../explorer/transition-system.ts";
+import type { WorldSearch } from "../explorer/types.ts";
 import type { CampaignPlan } from "./campaign.ts";
 import type { Scenario } from "./scenario.ts";
 import { sideSearchIn } from "./side-searches.ts";
@@ -20,8 +21,8 @@ export interface Counterexample<S = Scenario> {
 export interface SmallWorld<S = Scenario> {
   /** The name of the world. A suite may list it several times, with other bounds. */
   readonly name: string;
-  /** The bounds of the search, such as `terms=2,crashes=1`. */
-  readonly bounds: string;
+  /** The bounds of the search, such as `{ terms: 2, crashes: "unlimited" }`. */
+  readonly bounds: WorldSearch["bounds"];
   /** The ids of the suite's properties that the search checks. */
   readonly properties: readonly string[];
   /** The ids of further properties that a counterexample may violate in the whole system. */

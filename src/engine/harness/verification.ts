@@ -1,5 +1,5 @@
 /** The verdict of `verify`, and the sentences that say how far it goes. */
-import { BOUND_NAMES, type Bounds, type Search, type WorldSearch } from "../explorer/types.ts";
+import { BOUND_NAMES, type Bounds, limitOf, type Search, type WorldSearch } from "../explorer/types.ts";
 import { pluralize } from "../narration/numbers.ts";
 import { joinNames } from "../narration/text.ts";
 import { groupBy, sumBy } from "../simulator/collections.ts";
@@ -146,16 +146,10 @@ export function verificationCaveats({ searches, isWidening }: Verification): rea
   ];
 }
 
-/** The most small worlds that a sentence names with the same bounds. It counts them if there are more. */
-const NAMED_WORLDS_MAX = 4;
-
 /** Returns sentences that state what the searches of small worlds cover. In `verify`, stopped ones are problems instead. */
 export function worldCaveats({ smallWorlds = [], verification }: SuiteResult): readonly string[] {
   const complete = smallWorlds.filter(({ end }) => end === "complete");
-  const scopes = [...groupBy(complete, ({ bounds }) => bounds)].map(([bounds, same]) => {
-    const names = same.map(({ world }) => world);
-    return `${names.length > NAMED_WORLDS_MAX ? pluralize(names.length, "small world") : joinNames(names)} (${bounds})`;
-  });
+  const scope = `${pluralize(complete.length, "small world")}, with ${describeRanges(complete)}`;
   const states = pluralize(
     sumBy(complete, (search) => search.states),
     "state",
@@ -163,9 +157,21 @@ export function worldCaveats({ smallWorlds = [], verification }: SuiteResult): r
   const findings = [...new Set(smallWorlds.flatMap(({ known }) => Object.keys(known)))].sort();
   const apart = findings.length === 0 ? "" : `, apart from ${pluralize(findings.length, "known finding")},`;
   return [
-    ...(complete.length > 0 ? [`${complete[0]!.subject} holds${apart} in all ${states} of ${scopes.join("; ")}`] : []),
+    ...(complete.length > 0 ? [`${complete[0]!.subject} holds${apart} in all ${states} of ${scope}`] : []),
     ...(verification === undefined ? describeStoppedWorlds(smallWorlds) : []),
   ];
+}
+
+/** Names the range of each bound that all searches have, as in `terms=1..2`. */
+function describeRanges(searches: readonly WorldSearch[]): string {
+  const names = Object.keys(searches[0]?.bounds ?? {}).filter((name) => searches.every(({ bounds }) => name in bounds));
+  const ranges = names.map((name) => {
+    const values = searches
+      .map(({ bounds }) => bounds[name] as Bounds["timers"])
+      .sort((a, b) => limitOf(a) - limitOf(b));
+    return `${name}=${[...new Set([values[0], values.at(-1)])].join("..")}`;
+  });
+  return ranges.join(", ");
 }
 
 /** A search that ends as `violated` is left out, because the report shows its counterexample. */
@@ -178,7 +184,7 @@ function describeStoppedWorlds(searches: readonly WorldSearch[]): readonly strin
 }
 
 export function describeWorld({ world, bounds }: Pick<WorldSearch, "world" | "bounds">): string {
-  return `the small world ${world} (${bounds})`;
+  return `the small world ${world} (${Object.entries(bounds).map((entry) => entry.join("="))})`;
 }
 
 function largestFirst(searches: readonly Search[]): readonly Search[] {

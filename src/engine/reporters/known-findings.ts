@@ -9,8 +9,15 @@ export function nameOfFinding({ id, reference }: Pick<KnownFindingRow, "id" | "r
 }
 
 /** Where a finding was seen: `3 runs`, `1 run and 2 files`. */
-export function describeOccurrences(row: Pick<KnownFindingRow, "runs" | "componentRuns" | "files">): string {
-  const counts = { run: row.runs, "component run": row.componentRuns ?? 0, file: row.files };
+export function describeOccurrences(
+  row: Pick<KnownFindingRow, "runs" | "componentRuns" | "counterexamples" | "files">,
+): string {
+  const counts = {
+    run: row.runs,
+    "component run": row.componentRuns ?? 0,
+    "explored path": row.counterexamples ?? 0,
+    file: row.files,
+  };
   const parts = Object.entries(counts).flatMap(([noun, count]) => (count > 0 ? [pluralize(count, noun)] : []));
   return parts.length === 0 ? "" : joinNames(parts);
 }

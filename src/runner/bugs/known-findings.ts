@@ -109,7 +109,10 @@ export function findingsForWorkers(findings: readonly KnownFinding[]): readonly 
 }
 
 /** How often the runs of a suite have shown a finding. `example` is the failure file of one such run. */
-export type FindingCounts = Pick<KnownFindingRow, "properties" | "runs" | "componentRuns" | "files" | "example">;
+export type FindingCounts = Pick<
+  KnownFindingRow,
+  "properties" | "runs" | "componentRuns" | "counterexamples" | "files" | "example"
+>;
 
 /** Creates the row of the campaign result for a known finding that occurred in some runs. */
 export function findingRow(

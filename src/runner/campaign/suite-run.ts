@@ -9,6 +9,7 @@ import type { AnySuite } from "../../engine/harness/suite.ts";
 import { suiteResultOf } from "../../engine/harness/suite-result.ts";
 import { suiteVerdictOf } from "../../engine/harness/verdict.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
+import { sumBy } from "../../engine/simulator/collections.ts";
 import { displayPath } from "../../os/files.ts";
 import { unlessAborted } from "../abort.ts";
 import type { Base } from "../base/base.ts";
@@ -290,14 +291,17 @@ function findingRowOf(run: SuiteRun, finding: KnownFinding, tally: BatchCollecto
   const inFiles = files.filter(({ findings }) => findings.includes(finding.id)).map(({ property }) => property);
   const properties = [...new Set([...(inRuns?.properties ?? []), ...inFiles])].sort();
   const { runs = 0, componentRuns } = inRuns ?? {};
+  const counterexamples = sumBy(tally.worlds, ({ known }) => known[finding.id] ?? 0);
   const counts = {
     properties,
     runs,
     ...(componentRuns !== undefined && { componentRuns }),
+    ...(counterexamples > 0 && { counterexamples }),
     files: inFiles.length,
     example: null,
   };
-  if (inRuns === undefined) return inFiles.length === 0 ? null : findingRow(finding, counts, run.modules);
+  if (inRuns === undefined)
+    return inFiles.length + counterexamples === 0 ? null : findingRow(finding, counts, run.modules);
   const found = foundRunOf(run, inRuns.first);
   // Do not save it in `failures`, where later campaigns would treat it as a failure.
   const file = join(run.reports, "findings", `${run.plan.suite}-${finding.id}.json`);

@@ -1,3 +1,4 @@
+import { deepEqual } from "../../../models/kernel/equality.ts";
 import { EditError, type Patch } from "../../engine/harness/bugs.ts";
 import { differingVariants } from "../../engine/harness/differing-variants.ts";
 import {
@@ -132,7 +133,7 @@ export class ViolationAttributor {
     likely: readonly string[],
   ): Promise<Attribution> {
     const repeatIn = ({ smallWorlds }: AnySuite) =>
-      smallWorlds!.worlds.find((one) => one.name === name && one.bounds === bounds)!.repeat!(steps);
+      smallWorlds!.worlds.find((one) => one.name === name && deepEqual(one.bounds, bounds))!.repeat!(steps);
     if (this.#bug !== null) return { kind: repeatIn(await this.original()) === null ? "new" : "withoutBug" };
     // A small world does not tell its properties apart, so any finding that may violate one of them is a candidate.
     const suspects = this.#findings

@@ -53,7 +53,7 @@ export async function exploreWorld(task: WorldTask): Promise<BatchResult> {
     const { explored, counterexamples } = world.search((options) => explore({ ...options, ...limits }));
     const { unexplained, explained } = await sortOut(task, counterexamples);
     const batch = await settle(task, unexplained);
-    const known = [...batch.known];
+    const known: KnownRun[] = [];
     if (plan.verification !== undefined)
       for (const [ids, same] of groupBy(explained, ({ findings }) => findings.join())) {
         const isSame = ({ findings }: KnownRun) => findings.join() === ids;
@@ -61,8 +61,7 @@ export async function exploreWorld(task: WorldTask): Promise<BatchResult> {
         known.push(...confirmed.filter((found) => "findings" in found).filter(isSame));
       }
     const counts: Record<string, number> = {};
-    for (const id of [...explained, ...batch.known].flatMap(({ findings }) => findings))
-      counts[id] = (counts[id] ?? 0) + 1;
+    for (const id of explained.flatMap(({ findings }) => findings)) counts[id] = (counts[id] ?? 0) + 1;
     const { states, transitions } = explored.search;
     const end = batch.violations.length + batch.unknown.length > 0 ? "violated" : endOf(explored);
     const names = { subject: suite.smallWorlds!.subject, world: world.name, bounds: world.bounds };

@@ -8,21 +8,30 @@ import type { WorldSearch, WorldSpec } from "./types.ts";
 import { LAG, World } from "./world.ts";
 import { WORLDS } from "./worlds/index.ts";
 
-/** A run of a whole cluster takes about as long as four times as many states. */
-const STATES_PER_RUN = 3000;
+/** A run of a whole cluster takes about as long as a search of four times as many states. */
+const STATES_PER_RUN = 1500;
 
-/** Returns a suite that also explores the controllers, the smallest world first. */
+/** Loading the fix of a known finding takes about as long as a search of this many states. */
+const FINDING_STATES = 1000;
+
+/** Returns a suite that also explores the controllers, the cheapest search first. */
 export function withSmallWorlds(suite: ClusterSuite): ClusterSuite {
-  const searches = WORLDS.flatMap((spec) => spec.searches.map((search) => smallWorldOf(suite, spec, search)));
-  const worlds = searches.sort((a, b) => a.size - b.size);
+  const searches = WORLDS.flatMap((spec) => spec.searches.map((search) => ({ spec, search })));
+  const worlds = searches
+    .sort((a, b) => costOf(a.search) - costOf(b.search))
+    .map(({ spec, search }) => smallWorldOf(suite, spec, search));
   const of = { arbitrary: suite.arbitrary, system: suite.system };
   return { ...suite, smallWorlds: { of, subject: "reconciliation", worlds, statesPerRun: STATES_PER_RUN } };
+}
+
+function costOf({ size, findings = [] }: WorldSearch): number {
+  return size + FINDING_STATES * findings.length;
 }
 
 function smallWorldOf(
   suite: ClusterSuite,
   given: WorldSpec,
-  { disturbances, size, ...own }: WorldSearch,
+  { disturbances, size, findings: _, ...own }: WorldSearch,
 ): SmallWorld<ClusterScenario> {
   const spec = { ...given, ...own };
   const { properties = [], related = [], editsMax = 1, lag = LAG, faults } = spec;
@@ -32,14 +41,20 @@ function smallWorldOf(
   const world = () => (kept ??= create());
   return {
     name: spec.name,
-    bounds: `disturbances=${disturbances},edits=${Math.min(editsMax, disturbances)},lag=${lag}${faults === undefined ? "" : `,faults=${faults.join("+") || "none"}`}`,
+    bounds: {
+      disturbances,
+      edits: Math.min(spec.edits.length === 0 ? 0 : editsMax, disturbances),
+      lag,
+      ...(faults !== undefined && { faults: faults.join("+") || "none" }),
+    },
     properties,
     related,
     size,
     search(explore) {
-      const { explored, paths } = exploreTransitions(create(), disturbances, explore);
+      const searched = create();
+      const { explored, paths } = exploreTransitions(searched, disturbances, explore);
       const counterexamples = paths.map((path) => ({ ...path, scenarios: () => imitations(world(), path.steps) }));
-      return { explored, counterexamples };
+      return { explored: { ...explored, rules: searched.rules }, counterexamples };
     },
     repeat: (steps) => repeatSteps(world(), steps),
   };

@@ -25,6 +25,8 @@ export interface Fixtures {
   readonly hasDiscovery: boolean;
   /** The number of events by which an informer may lag. */
   readonly lag: number;
+  /** Counts a rule that a controller has taken. */
+  note(name: string): void;
   /** Has the API handle a controller's request, and checks the safety properties. */
   serve(store: Store, request: ApiRequest, wall: Micros): Served;
 }
@@ -211,7 +213,10 @@ export class WorldTurn {
   }
 
   #enqueueAfter(at: number, key: string, us: Micros): void {
-    if (us <= 0) return this.enqueue(at, key);
+    if (us <= 0) {
+      this.enqueue(at, key);
+      return;
+    }
     const { delayed } = this.state.slots[at]!;
     const due = this.state.now + us;
     if (delayed.some(([one, before]) => one === key && before <= due)) return;
@@ -228,7 +233,8 @@ export class WorldTurn {
       const response = at === SUBJECT && this.requestFault !== null ? this.#lose(request) : this.serve(request);
       if (at === SUBJECT && response !== null) {
         const calls = [...this.state.slots[at]!.calls, { key, task, name: nameOf(request), response }];
-        return this.#change(at, { calls: calls.sort((a, b) => compareText(a.key, b.key)) });
+        this.#change(at, { calls: calls.sort((a, b) => compareText(a.key, b.key)) });
+        return;
       }
       outcome = this.#with(at, (controller, turn) => controller.answered(turn, key, task, response));
     } while (outcome.kind === "call");
@@ -266,7 +272,7 @@ export class WorldTurn {
       },
       enqueue: (key) => this.enqueue(at, key),
       enqueueAfter: (key, us) => this.#enqueueAfter(at, key, us),
-      note() {},
+      note: ({ name }) => this.#fixtures.note(name),
     };
     const result = call(controllers[at]!, turn);
     if (turn.state !== before) this.#change(at, { state: turn.state });

@@ -70,6 +70,8 @@ export interface WorldSearch extends Pick<WorldSpec, "faults" | "lag"> {
   readonly disturbances: number;
   /** About how many states the search has. */
   readonly size: number;
+  /** The ids of the known findings that explain the counterexamples of the search. */
+  readonly findings?: readonly string[];
 }
 
 /** An informer, with the events that it has yet to get. */

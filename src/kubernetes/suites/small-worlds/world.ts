@@ -65,6 +65,8 @@ export class World implements TransitionSystem<WorldState> {
   /** The state before the first requests. */
   readonly settled: WorldState;
   readonly disturbances: readonly string[];
+  /** How often the controllers have taken each of their rules. */
+  readonly rules = new Map<string, number>();
   readonly #api = new Api();
   readonly #judge: Judge;
   readonly #fixtures: Fixtures;
@@ -93,6 +95,7 @@ export class World implements TransitionSystem<WorldState> {
       informers: new Map(mergedInformers(controllers).map(({ resource, indexes }) => [resource, indexes])),
       hasDiscovery: spec.controllers.includes(DISCOVERY),
       lag: spec.lag ?? LAG,
+      note: (name) => void this.rules.set(name, (this.rules.get(name) ?? 0) + 1),
       serve: (store, request, wall) => this.#serve(store, request, wall, MANAGER_USER),
     };
     this.settled = this.#settle();

@@ -112,7 +112,13 @@ export const APPS_WORLDS: readonly WorldSpec[] = [
     ],
     searches: [
       { disturbances: 1, size: 3100 },
-      { disturbances: 2, size: 11_000, faults: ["relist", "restart", "fail"], lag: 3 },
+      {
+        disturbances: 2,
+        size: 11_000,
+        faults: ["relist", "restart", "fail"],
+        lag: 3,
+        findings: ["owner-replaced-during-a-relist", "pod-gone-before-it-was-seen"],
+      },
     ],
   },
   {
@@ -123,8 +129,13 @@ export const APPS_WORLDS: readonly WorldSpec[] = [
     edits: [FORCE_POD, RELABEL_POD, DISOWN_POD, scale(replicaSet, 1), deletion(replicaSet, ORPHAN)],
     lag: 3,
     searches: [
-      { disturbances: 1, size: 1700 },
-      { disturbances: 2, size: 2400, faults: ["relist"] },
+      { disturbances: 1, size: 1700, findings: ["terminating-pod-loses-its-owner"] },
+      {
+        disturbances: 2,
+        size: 2400,
+        faults: ["relist"],
+        findings: ["adopted-pod-gone-before-it-was-seen", "terminating-pod-loses-its-owner"],
+      },
     ],
   },
   {
@@ -133,7 +144,7 @@ export const APPS_WORLDS: readonly WorldSpec[] = [
     setup: [create(replicaSet)],
     first: [patch(replicaSet, { spec: { minReadySeconds: 5 } })],
     edits: [replacement(replicaSet), UNREADY_POD, deletion(replicaSet, FOREGROUND)],
-    searches: [{ disturbances: 1, size: 600 }],
+    searches: [{ disturbances: 1, size: 600, findings: ["replicaset-status-on-a-successor"] }],
   },
   {
     name: "replicationcontroller",
@@ -189,7 +200,7 @@ export const APPS_WORLDS: readonly WorldSpec[] = [
     ],
     faults: [],
     lag: 0,
-    searches: [{ disturbances: 1, size: 1200 }],
+    searches: [{ disturbances: 1, size: 1200, findings: ["kubernetes-102551"] }],
   },
   {
     ...DEPLOYMENT,
@@ -216,7 +227,7 @@ export const APPS_WORLDS: readonly WorldSpec[] = [
         }),
       ),
     ],
-    searches: [{ disturbances: 1, size: 160 }],
+    searches: [{ disturbances: 1, size: 160, findings: ["kubernetes-125568"] }],
   },
   {
     ...STATEFULSET,
@@ -225,7 +236,7 @@ export const APPS_WORLDS: readonly WorldSpec[] = [
     edits: [DELETE_POD, FAIL_POD, scale(statefulSet, 0), scale(statefulSet, 2), replacement(statefulSet)],
     searches: [
       { disturbances: 1, size: 3800 },
-      { disturbances: 2, size: 7600, faults: ["relist", "restart"] },
+      { disturbances: 2, size: 7600, faults: ["relist", "restart"], findings: ["owner-replaced-during-a-relist"] },
     ],
   },
   {
@@ -242,7 +253,7 @@ export const APPS_WORLDS: readonly WorldSpec[] = [
     ],
     faults: ["restart"],
     lag: 0,
-    searches: [{ disturbances: 2, size: 180 }],
+    searches: [{ disturbances: 2, size: 180, findings: ["ended-pods-block-scaling-down"] }],
   },
   {
     ...STATEFULSET,
@@ -251,7 +262,7 @@ export const APPS_WORLDS: readonly WorldSpec[] = [
     setup: [create(parallelSet)],
     first: setImage(parallelSet, "missing:v1").requests,
     edits: [setImage(parallelSet, "app:v2")],
-    searches: [{ disturbances: 1, size: 1600 }],
+    searches: [{ disturbances: 1, size: 1600, findings: ["kubernetes-137409", "statefulset-counts-below-zero"] }],
   },
   {
     ...STATEFULSET,
@@ -259,7 +270,7 @@ export const APPS_WORLDS: readonly WorldSpec[] = [
     setup: [create(parallelSet)],
     first: setImage(parallelSet, "app:v2").requests,
     edits: [setImage(parallelSet, "app:v3"), setImage(parallelSet, "app:v1"), DELETE_POD],
-    searches: [{ disturbances: 1, size: 4700 }],
+    searches: [{ disturbances: 1, size: 4700, findings: ["statefulset-counts-below-zero"] }],
   },
   {
     ...STATEFULSET,
@@ -269,7 +280,7 @@ export const APPS_WORLDS: readonly WorldSpec[] = [
     edits: [creation(owningSet), DELETE_POD],
     searches: [
       { disturbances: 1, size: 320 },
-      { disturbances: 2, size: 2600 },
+      { disturbances: 2, size: 2600, findings: ["statefulset-ignores-its-claims"] },
     ],
   },
   {
@@ -280,7 +291,7 @@ export const APPS_WORLDS: readonly WorldSpec[] = [
     first: scale(statefulSet, 0).requests,
     edits: [edit("deletes a pod in the foreground", remove(["pods", "web-0"], FOREGROUND))],
     lag: 1,
-    searches: [{ disturbances: 1, size: 1000 }],
+    searches: [{ disturbances: 1, size: 1000, findings: ["surplus-pod-and-its-claim-wait"] }],
   },
   {
     ...DAEMONSET,
@@ -288,8 +299,18 @@ export const APPS_WORLDS: readonly WorldSpec[] = [
     first: [create(daemonSet)],
     edits: [DELETE_POD, FAIL_POD, DISOWN_POD, replacement(daemonSet)],
     searches: [
-      { disturbances: 1, size: 5200 },
-      { disturbances: 2, size: 6800, faults: ["relist"], lag: 3 },
+      { disturbances: 1, size: 5200, findings: ["daemonset-expects-pods-of-its-predecessor"] },
+      {
+        disturbances: 2,
+        size: 6800,
+        faults: ["relist"],
+        lag: 3,
+        findings: [
+          "daemonset-expects-pods-of-its-predecessor",
+          "owner-replaced-during-a-relist",
+          "pod-gone-before-it-was-seen",
+        ],
+      },
     ],
   },
   {
@@ -301,7 +322,7 @@ export const APPS_WORLDS: readonly WorldSpec[] = [
       edit("deletes a node", remove(["nodes", "node-2"])),
       edit("taints a node", patch(["nodes", "node-2"], { spec: { taints: [{ key: "gone", effect: "NoExecute" }] } })),
     ],
-    searches: [{ disturbances: 2, size: 170 }],
+    searches: [{ disturbances: 2, size: 170, findings: ["daemonset-ignores-a-deleted-node"] }],
   },
   {
     ...DAEMONSET,
@@ -317,7 +338,7 @@ export const APPS_WORLDS: readonly WorldSpec[] = [
     first: setImage(daemonSet, "app:v2").requests,
     edits: [DELETE_POD],
     faults: ["clockBack", "restart", "loseAnswer", "wait"],
-    searches: [{ disturbances: 1, size: 3300 }],
+    searches: [{ disturbances: 1, size: 3300, findings: ["daemonset-surge-behind-a-clock"] }],
   },
   {
     name: "autoscaler",

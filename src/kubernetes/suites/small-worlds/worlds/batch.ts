@@ -111,8 +111,13 @@ export const BATCH_WORLDS: readonly WorldSpec[] = [
     ],
     lag: 3,
     searches: [
-      { disturbances: 1, size: 10_000 },
-      { disturbances: 2, size: 2900, faults: ["relist"] },
+      { disturbances: 1, size: 10_000, findings: ["job-counts-a-gone-pod-again"] },
+      {
+        disturbances: 2,
+        size: 2900,
+        faults: ["relist"],
+        findings: ["job-counts-a-gone-pod-again", "job-pod-first-seen-terminating", "job-pod-gone-before-it-was-seen"],
+      },
     ],
   },
   {
@@ -122,8 +127,13 @@ export const BATCH_WORLDS: readonly WorldSpec[] = [
     edits: [edit("suspends the Job", patch(job, { spec: { suspend: true } }))],
     faults: ["clockBack", "restart", "loseAnswer"],
     searches: [
-      { disturbances: 1, size: 4900 },
-      { disturbances: 2, size: 2400, faults: ["clockBack"] },
+      { disturbances: 1, size: 4900, findings: ["job-behind-a-clock", "suspended-job-cannot-finish"] },
+      {
+        disturbances: 2,
+        size: 2400,
+        faults: ["clockBack"],
+        findings: ["job-behind-a-clock", "suspended-job-cannot-finish"],
+      },
     ],
   },
   {
@@ -140,8 +150,13 @@ export const BATCH_WORLDS: readonly WorldSpec[] = [
       edit("replaces the Job", remove(job, { propagationPolicy: "Background" }), create(jobWith({ suspend: true }))),
     ],
     searches: [
-      { disturbances: 1, size: 3800 },
-      { disturbances: 2, size: 12_000, faults: ["relist", "fail"] },
+      { disturbances: 1, size: 3800, findings: ["job-counts-a-gone-pod-again"] },
+      {
+        disturbances: 2,
+        size: 12_000,
+        faults: ["relist", "fail"],
+        findings: ["deleted-job-leaves-a-finalizer", "job-replaced-during-a-relist", "owner-replaced-during-a-relist"],
+      },
     ],
   },
   {
@@ -152,7 +167,7 @@ export const BATCH_WORLDS: readonly WorldSpec[] = [
     edits: [
       edit("relabels a pod and deletes its Job in the foreground", ...RELABEL_POD.requests, remove(job, FOREGROUND)),
     ],
-    searches: [{ disturbances: 1, size: 8300 }],
+    searches: [{ disturbances: 1, size: 8300, findings: ["unselected-pod-holds-its-job"] }],
   },
   {
     ...JOB,
@@ -163,7 +178,7 @@ export const BATCH_WORLDS: readonly WorldSpec[] = [
     faults: ["restart"],
     horizonUs: 30_000_000,
     lag: 1,
-    searches: [{ disturbances: 1, size: 30 }],
+    searches: [{ disturbances: 1, size: 30, findings: ["indexed-job-holds-its-namespace"] }],
   },
   {
     name: "ttl-after-finished",
@@ -204,7 +219,7 @@ export const BATCH_WORLDS: readonly WorldSpec[] = [
     edits: [],
     goal: lateCronJob,
     horizonUs: 70_000_000,
-    searches: [{ disturbances: 1, size: 6 }],
+    searches: [{ disturbances: 1, size: 6, findings: ["cron-interval-with-a-deadline"] }],
   },
   {
     name: "disruption",

@@ -116,8 +116,8 @@ export const LIFECYCLE_WORLDS: readonly WorldSpec[] = [
     setup: [create(owner), create(dependent)],
     edits: [deletion(owner), deletion(owner, FOREGROUND), deletion(owner, ORPHAN), replacement(owner)],
     searches: [
-      { disturbances: 2, size: 1600 },
-      { disturbances: 3, size: 380, faults: ["relist", "restart"] },
+      { disturbances: 2, size: 1600, findings: ["owner-replaced-during-a-relist"] },
+      { disturbances: 3, size: 380, faults: ["relist", "restart"], findings: ["owner-replaced-during-a-relist"] },
     ],
   },
   {
@@ -131,8 +131,8 @@ export const LIFECYCLE_WORLDS: readonly WorldSpec[] = [
     ],
     editsMax: 2,
     searches: [
-      { disturbances: 2, size: 380 },
-      { disturbances: 3, size: 1400 },
+      { disturbances: 2, size: 380, findings: ["adopted-during-a-second-deletion"] },
+      { disturbances: 3, size: 1400, findings: ["adopted-during-a-second-deletion"] },
     ],
   },
   {
@@ -141,7 +141,9 @@ export const LIFECYCLE_WORLDS: readonly WorldSpec[] = [
     setup: [create(owner), create(configMap("other", blocking(owner))), patch(owner, { metadata: blocking(other) })],
     edits: [deletion(owner, FOREGROUND), deletion(other, FOREGROUND)],
     editsMax: 2,
-    searches: [{ disturbances: 2, size: 2800, faults: ["relist", "restart"] }],
+    searches: [
+      { disturbances: 2, size: 2800, faults: ["relist", "restart"], findings: ["foreground-deletion-of-a-cycle"] },
+    ],
   },
   {
     ...GARBAGE,
@@ -153,7 +155,7 @@ export const LIFECYCLE_WORLDS: readonly WorldSpec[] = [
     ],
     edits: [deletion(priority("parent", 1)), deletion(owner, ORPHAN)],
     editsMax: 2,
-    searches: [{ disturbances: 2, size: 2100 }],
+    searches: [{ disturbances: 2, size: 2100, findings: ["invalid-owner-removed"] }],
   },
   {
     ...GARBAGE,
@@ -205,7 +207,7 @@ export const LIFECYCLE_WORLDS: readonly WorldSpec[] = [
     goal: inEachNamespace("serviceaccounts", "default"),
     searches: [
       { disturbances: 1, size: 30 },
-      { disturbances: 3, size: 210 },
+      { disturbances: 3, size: 210, findings: ["root-certificate-changed-before-it-was-seen"] },
     ],
   },
   {
@@ -217,7 +219,7 @@ export const LIFECYCLE_WORLDS: readonly WorldSpec[] = [
     goal: inEachNamespace("configmaps", "kube-root-ca.crt"),
     searches: [
       { disturbances: 1, size: 30 },
-      { disturbances: 3, size: 210 },
+      { disturbances: 3, size: 210, findings: ["root-certificate-changed-before-it-was-seen"] },
     ],
   },
   {
@@ -270,8 +272,8 @@ export const LIFECYCLE_WORLDS: readonly WorldSpec[] = [
     editsMax: 2,
     goal: unevicted,
     searches: [
-      { disturbances: 2, size: 280 },
-      { disturbances: 3, size: 1500 },
+      { disturbances: 2, size: 280, findings: ["shorter-toleration-is-ignored"] },
+      { disturbances: 3, size: 1500, findings: ["shorter-toleration-is-ignored"] },
     ],
   },
   {
@@ -287,7 +289,7 @@ export const LIFECYCLE_WORLDS: readonly WorldSpec[] = [
     goal: readyOnLostNode,
     horizonUs: 40_000_000,
     lag: 1,
-    searches: [{ disturbances: 2, size: 13_000 }],
+    searches: [{ disturbances: 2, size: 13_000, findings: ["pods-stay-ready-after-a-lost-answer"] }],
   },
   {
     name: "resourcequota",

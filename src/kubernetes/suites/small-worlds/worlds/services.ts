@@ -37,8 +37,8 @@ export const SERVICE_WORLDS: readonly WorldSpec[] = [
     first: [create(service)],
     edits: [DELETE_SLICE, DELETE_POD, UNREADY_POD, replacement(service)],
     searches: [
-      { disturbances: 1, size: 180 },
-      { disturbances: 2, size: 2100 },
+      { disturbances: 1, size: 180, findings: ["kubernetes-141592"] },
+      { disturbances: 2, size: 2100, findings: ["kubernetes-141592", "slice-deleted-under-a-new-leader"] },
     ],
   },
   {
@@ -51,7 +51,7 @@ export const SERVICE_WORLDS: readonly WorldSpec[] = [
     edits: [deletion(endpoints), RELABEL_POD, UNREADY_POD, deletion(service)],
     searches: [
       { disturbances: 1, size: 93 },
-      { disturbances: 2, size: 440 },
+      { disturbances: 2, size: 440, findings: ["endpoints-gone-before-they-were-seen"] },
     ],
   },
   {
@@ -63,8 +63,8 @@ export const SERVICE_WORLDS: readonly WorldSpec[] = [
     first: [create(endpoints)],
     edits: [DELETE_SLICE, edit("changes the address", patch(endpoints, subsetsWith("192.0.2.2"))), deletion(endpoints)],
     searches: [
-      { disturbances: 1, size: 69 },
-      { disturbances: 2, size: 570 },
+      { disturbances: 1, size: 69, findings: ["kubernetes-141592"] },
+      { disturbances: 2, size: 570, findings: ["kubernetes-141592"] },
     ],
   },
   {

@@ -55,9 +55,7 @@ export function raftWorld(suite: AnySuite, spec: WorldSpec): SmallWorld<RaftScen
   return {
     name,
     size,
-    bounds: Object.entries({ members: voters + spares, ...bounds })
-      .map((bound) => bound.join("="))
-      .join(","),
+    bounds: { members: voters + spares, ...bounds },
     properties: FOLDED_PROPERTIES,
     search(explore) {
       const base = baseOf(spec);
