@@ -1,9 +1,9 @@
-import type { Index, MemberId } from "../../models/raft/types.ts";
+import type { Index, MemberId, Progress } from "../../models/raft/types.ts";
 import { memoryByProcess } from "../../src/engine/checkers/step-audit.ts";
 import { lastIndex } from "./log.ts";
 import { inForce } from "./quorum.ts";
 import type { MemberState, RaftProperty } from "./raft-property.ts";
-import { auditSteps, hasRoom, type MessageOf, progressOf, TOPIC, windowOf } from "./steps.ts";
+import { auditSteps, hasRoom, type MessageOf, progressOf, type RaftStep, TOPIC, windowOf } from "./steps.ts";
 
 /**
  * Checks that a leader respects its limits on the size and number of appends in flight. An append is in flight until
@@ -27,6 +27,8 @@ export const flowControl: RaftProperty = {
         const flows = flowsOf(process, after.currentTerm);
         if (input.kind === "receive" && input.message.term === after.currentTerm)
           answered(flows.get(input.from), input.message);
+        const stalled = checkProbe(step);
+        if (stalled !== null) return stalled;
         for (const { to, message } of sent) {
           if (message.kind === "installSnapshot") flows.delete(to);
           if (message.kind !== "appendEntries" || message.entries.length === 0) continue;
@@ -37,7 +39,7 @@ export const flowControl: RaftProperty = {
         if (inForce(after) !== inForce(before))
           for (const id of flows.keys()) if (progressOf(after, id) === undefined) flows.delete(id);
         for (const peer of after.leader.progress)
-          if (peer.nextIndex <= lastIndex(after.log) && hasRoom(peer, after.config))
+          if (peer.nextIndex <= lastIndex(after.log) && mayTakeMore(peer, flows.get(peer.id), after))
             return `holds index ${peer.nextIndex} back from ${peer.id}, although the window has room`;
         return null;
       },
@@ -52,6 +54,29 @@ interface Flow {
   inFlight: Index[];
   /** Whether the peer has sent any response since the last append. */
   isAnswered: boolean;
+}
+
+/** Whether a peer's window has room by the messages, even if the leader's own record of the window says otherwise. */
+function mayTakeMore(peer: Progress, flow: Flow | undefined, { config }: MemberState): boolean {
+  return hasRoom(peer, config) || (peer.mode === "replicate" && (flow?.inFlight.length ?? 0) < windowOf(config));
+}
+
+/**
+ * Checks that a leader resumes replication to a peer once that peer has acknowledged more of the log, and the next
+ * entry is not compacted. The rules for the window apply only from then on.
+ */
+function checkProbe({ before, after, input }: RaftStep): string | null {
+  if (input.kind !== "receive" || input.message.term !== before.currentTerm) return null;
+  const { from, message } = input;
+  if (message.kind !== "installSnapshotReply" && !(message.kind === "appendEntriesReply" && message.success))
+    return null;
+  const { matchIndex } = message;
+  if (matchIndex <= (progressOf(before, from)?.matchIndex ?? matchIndex) || matchIndex < after.log.prevIndex)
+    return null;
+  const mode = progressOf(after, from)?.mode ?? "replicate";
+  return mode === "replicate"
+    ? null
+    : `keeps ${from} in the mode ${mode}, although it has acknowledged index ${matchIndex}`;
 }
 
 function answered(flow: Flow | undefined, message: MessageOf<string>): void {

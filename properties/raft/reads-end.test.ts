@@ -53,3 +53,7 @@ test("holds when the member has crashed or was removed", () => {
   const configurations = [{ index: 1, configuration: configurationOf(["m1"]) }];
   expect(late(cluster().request("m2", "r", { kind: "read" }).step("m1", { configurations }))).toBeNull();
 });
+
+test("pending when a lost read outlives its term", () => {
+  expect(late(forwarded().step("m3", { currentTerm: 9 }))).toMatch(/although its term \d is over/);
+});

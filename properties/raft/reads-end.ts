@@ -1,4 +1,5 @@
 import type { Micros, RequestId } from "../../models/kernel/index.ts";
+import type { Term } from "../../models/raft/types.ts";
 import { currentLeader, describeMembers, inForce, isMember, takesPart } from "./quorum.ts";
 import type { RaftProperty } from "./raft-property.ts";
 import { graceUs } from "./settling.ts";
@@ -8,6 +9,8 @@ type Turn = "the member" | "the leader" | "nobody";
 
 interface OpenRead {
   readonly askedAt: Micros;
+  /** The term of the last message about the read. A paused member handles a request later than it arrives. */
+  term: Term;
   turn: Turn;
 }
 
@@ -31,10 +34,10 @@ export const readsEnd: RaftProperty = {
      * Records which process has to act next on a read. Request IDs are unique, so a read can be found by its ID in any
      * message.
      */
-    function passTurn(id: RequestId, turn: Turn): void {
+    function passTurn({ id, term }: { readonly id: RequestId; readonly term: Term }, turn: Turn): void {
       for (const reads of open) {
         const read = reads?.get(id);
-        if (read !== undefined) read.turn = turn;
+        if (read !== undefined) Object.assign(read, { turn, term });
       }
     }
 
@@ -43,11 +46,11 @@ export const readsEnd: RaftProperty = {
       onRequest({ index }, id, body) {
         if (body.kind !== "read") return;
         open[index] ??= new Map();
-        open[index].set(id, { askedAt: context.now(), turn: "the member" });
+        open[index].set(id, { askedAt: context.now(), term: 0, turn: "the member" });
         count++;
       },
       onSend(_process, _to, message) {
-        if (message.kind === "readIndex" || message.kind === "readIndexReply") passTurn(message.id, "nobody");
+        if (message.kind === "readIndex" || message.kind === "readIndexReply") passTurn(message, "nobody");
       },
       onStep(_process, before, _after, input) {
         if (count === 0 || input.kind !== "receive") return;
@@ -55,8 +58,8 @@ export const readsEnd: RaftProperty = {
         // A member that leads no longer ignores the read. So does one in a later term: it has refused its own reads.
         if (message.kind !== "readIndex" && message.kind !== "readIndexReply") return;
         if (message.term !== before.currentTerm) return;
-        if (message.kind === "readIndexReply") passTurn(message.id, "the member");
-        else if (before.role === "leader") passTurn(message.id, "the leader");
+        if (message.kind === "readIndexReply") passTurn(message, "the member");
+        else if (before.role === "leader") passTurn(message, "the leader");
       },
       onReply({ index }, id) {
         if (open[index]?.delete(id)) count--;
@@ -73,9 +76,12 @@ export const readsEnd: RaftProperty = {
         for (const process of context.processes) {
           const { id, index } = process;
           if (!takesPart(process) || !isMember(configuration, id)) continue;
-          for (const [read, { askedAt, turn }] of open[index] ?? [])
-            if (turn !== "nobody" && context.now() - askedAt > graceUs(leader))
-              return `read ${read} of ${id} is not answered: it is for ${turn} to act`;
+          for (const [read, { askedAt, term, turn }] of open[index] ?? []) {
+            if (context.now() - askedAt <= graceUs(leader)) continue;
+            if (turn !== "nobody") return `read ${read} of ${id} is not answered: it is for ${turn} to act`;
+            if (term < process.state.currentTerm)
+              return `read ${read} of ${id} is not answered, although its term ${term} is over`;
+          }
         }
         return null;
       },

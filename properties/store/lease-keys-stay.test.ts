@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { append, mapDelete } from "../../models/kernel/index.ts";
+import { append, mapDelete, mapSet } from "../../models/kernel/index.ts";
 import type { StoreState } from "../../models/store/types.ts";
 import { leaseKeysStay } from "./lease-keys-stay.ts";
 import { LeaseStory, TTL_US } from "./lease-testing.ts";
@@ -61,6 +61,10 @@ test("violated when the end of a lease leaves a key, or deletes one of another l
   });
   expect(ended(story().grant(7, "a").grant(8, "b"), deletes)).toBe('the end of lease 7 deletes "b", which is on 8');
   const other = { ...tombstone, key: "a" };
-  const part = ({ revision, events }: StoreState) => ({ revision: revision + 1, events: append(events, [other]) });
+  const part = ({ revision, events, keys }: StoreState) => ({
+    revision: revision + 1,
+    events: append(events, [other]),
+    keys: mapSet(keys, "a", [other]),
+  });
   expect(ended(story().grant(7, "a", "b"), part)).toBe('lease 7 is gone, and its key "b" is not');
 });

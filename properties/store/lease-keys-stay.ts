@@ -1,7 +1,8 @@
-import type { Micros } from "../../models/kernel/index.ts";
+import { type Micros, mapEach } from "../../models/kernel/index.ts";
 import type { Key, Lease, LeaseId } from "../../models/store/types.ts";
+import { liveVersion } from "./content.ts";
 import { driftBoundOf, leaseLedgerOf } from "./lease-ledger.ts";
-import type { StoreContext, StoreProperty } from "./store-property.ts";
+import type { Member, StoreContext, StoreProperty } from "./store-property.ts";
 
 /**
  * The tolerance in the check that a lease lasts for its whole TTL. It covers the errors that rounding times to whole
@@ -27,6 +28,7 @@ export const leaseKeysStay: StoreProperty = {
     const driftBound = driftBoundOf(context);
     ledger.listen({
       gone(lease, member) {
+        checkNoKeyIsLeft(context, lease.id, member);
         if (lease.revokeAsked) return;
         const now = context.now();
         const end = lease.renewedAt + Math.floor(lease.ttlUs / driftBound) - ROUNDING_US;
@@ -45,7 +47,7 @@ export const leaseKeysStay: StoreProperty = {
 
 function checkKeys(
   context: StoreContext,
-  { id, keys }: Lease,
+  { id }: Lease,
   deleted: readonly { readonly key: Key; readonly lease: LeaseId }[],
 ): void {
   for (const { key, lease } of deleted)
@@ -60,7 +62,12 @@ function checkKeys(
       );
       return;
     }
-  const left = keys.find((key) => !deleted.some((gone) => gone.key === key));
-  if (left !== undefined)
-    context.violate(`lease ${id} is gone, and its key "${left}" is not`, { lease: id, key: left });
+}
+
+/** Looks at the keys themselves, because a lease's own list of its keys may be incomplete. */
+function checkNoKeyIsLeft(context: StoreContext, id: LeaseId, { state }: Member): void {
+  mapEach(state.raft.application.keys, "", null, (versions, key) => {
+    if (liveVersion(versions)?.lease === id)
+      context.violate(`lease ${id} is gone, and its key "${key}" is not`, { lease: id, key });
+  });
 }

@@ -80,6 +80,8 @@ export class LeaseLedger {
   /** The log index of the last applied command that this record of leases reflects. */
   #applied = 0;
   #revision: Revision = 1;
+  /** By process index: the last term in which the member took the leases over. */
+  readonly #primaryTerms: Term[] = [];
   #leases: OrderedMap<Lease> = emptyOrderedMap();
 
   constructor(context: StoreContext) {
@@ -94,7 +96,10 @@ export class LeaseLedger {
         if (before.kind !== "member" || after.kind !== "member") return;
         if (before.raft.application !== after.raft.application) this.#take(process as Member, after.raft.application);
         const { primaryTerm } = after.server.lessor;
-        if (primaryTerm !== 0 && primaryTerm !== before.server.lessor.primaryTerm) this.primaryAt = context.now();
+        // A leader that takes the leases over again in its term does not get more time for that.
+        if (primaryTerm === 0 || primaryTerm === this.#primaryTerms[process.index]) return;
+        this.#primaryTerms[process.index] = primaryTerm;
+        this.primaryAt = context.now();
       },
       onRequest: (process, _id, body) => {
         if (isMember(process) && body.kind === "leaseRevoke") this.#askRevoke(body.id);

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import type { ClientRequest } from "../../models/client/types.ts";
 import { WatchStory } from "./watch-testing.ts";
 import { watchesCatchUp } from "./watches-catch-up.ts";
 
@@ -32,4 +33,9 @@ test("gives what is new the grace time, and no more; a watch that is over is not
   expect(run.harness.pending).toMatch(/has not been told of revision 3/);
   run.harness.stepClient("c1", { watches: [] });
   expect(run.harness.pending).toBeNull();
+});
+
+test("pending when a client neither serves a watch nor has ended it", () => {
+  const watch = { kind: "watch", session: 0, create: {}, forUs: 0 } as ClientRequest;
+  expect(story().harness.ask("c1", "lost", watch).pending).toBe("c1 neither serves watch lost nor has ended it");
 });

@@ -1,4 +1,4 @@
-import type { Micros } from "../../models/kernel/index.ts";
+import type { Micros, RequestId } from "../../models/kernel/index.ts";
 import type { Revision } from "../../models/store/types.ts";
 import { type Client, isClient, isMember, type StoreContext, type StoreProperty } from "./store-property.ts";
 import { type WatchLedger, watchLedgerOf } from "./watch-ledger.ts";
@@ -21,9 +21,22 @@ export const watchesCatchUp: StoreProperty = {
     let target: Revision = -1;
     let setAt: Micros = 0;
     let met = false;
+    /** The watches that applications have asked for and that have not been answered, with their clients. */
+    const asked = new Map<RequestId, Client>();
     return ledger.feed.with({
       concerns: { changes: [], messages: [], notes: [] },
+      onRequest(process, id, body) {
+        if (body.kind === "watch" && isClient(process)) asked.set(id, process);
+      },
+      onRequestLost: (_process, id) => void asked.delete(id),
+      onReply: (_process, id) => void asked.delete(id),
+      onCrash(process) {
+        for (const [id, client] of asked) if (client === process) asked.delete(id);
+      },
       pending() {
+        for (const [id, client] of asked)
+          if (client.status === "up" && !client.state.watches.some(({ work }) => work === id))
+            return `${client.id} neither serves watch ${id} nor has ended it`;
         const { latest } = ledger.history.events;
         if (target < 0) target = latest;
         const behind = firstBehind(context, ledger, target);
