@@ -18,7 +18,8 @@ import { sharedByRun } from "./shared.ts";
  */
 export class Abandoned {
   readonly #uids = new Set<Uid>();
-  readonly #nodes = new Set<string>();
+  /** The nodes that have ever been deleted or out of service, and whether each of them still is. */
+  readonly #nodes = new Map<string, boolean>();
 
   constructor(context: ClusterContext) {
     const calls = callLedgerOf(context);
@@ -40,12 +41,14 @@ export class Abandoned {
     this.#watchLateEnds(calls);
     this.#watchLateNodes(calls);
     ledger.on<Node>("nodes", ({ key, after }) => {
-      if (after === null || after.spec?.taints?.some((taint) => taint.key === OUT_OF_SERVICE_TAINT))
-        this.#nodes.add(key);
+      const isLost = after === null || after.spec?.taints?.some((taint) => taint.key === OUT_OF_SERVICE_TAINT) === true;
+      if (isLost || this.#nodes.has(key)) this.#nodes.set(key, isLost);
     });
-    ledger.on<Pod>("pods", ({ before }) => {
-      if (before?.spec.nodeName !== undefined && this.#nodes.has(before.spec.nodeName))
-        this.#uids.add(before.metadata.uid ?? "");
+    ledger.on<Pod>("pods", ({ key, before }) => {
+      const isLost = this.#nodes.get(before?.spec.nodeName ?? "");
+      // The pod garbage collector may act after the node is back.
+      if (isLost === true || (isLost === false && isBeingCollected(context, calls, key)))
+        this.#uids.add(uidOf(before!));
     });
   }
 
@@ -53,9 +56,9 @@ export class Abandoned {
     return this.#uids.has(uid);
   }
 
-  /** Whether a Node of this name was ever deleted, or out of service. */
+  /** Whether the Node of this name is deleted, or out of service. */
   hasNode(node: string): boolean {
-    return this.#nodes.has(node);
+    return this.#nodes.get(node) === true;
   }
 
   /**
@@ -100,6 +103,17 @@ export class Abandoned {
     const uid = stored?.object.metadata.uid;
     if (uid !== undefined) this.#uids.add(uid);
   }
+}
+
+/** Whether a controller manager's request to end a pod, or to delete it by force, may be taking effect. */
+function isBeingCollected({ processes }: ClusterContext, calls: CallLedger, key: string): boolean {
+  return [...calls.unsettled()].some(
+    ({ from, request }) =>
+      request.resource === "pods" &&
+      keyOfRequest(request) === key &&
+      (request.verb === "delete" ? request.options.gracePeriodSeconds === 0 : endedBy(request) !== null) &&
+      processes.some(({ id, config }) => id === from && config.kind === "controllerManager"),
+  );
 }
 
 /** Returns the UID of the pod to which a request gives a terminal phase, or null. */

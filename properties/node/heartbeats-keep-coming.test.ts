@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { mapSet } from "../../models/kernel/index.ts";
 import { heartbeatsKeepComing } from "./heartbeats-keep-coming.ts";
 import { KubeletHarness } from "./kubelet/testing.ts";
 
@@ -16,7 +17,21 @@ test("the lease is renewed every 10 s, with its duration", () => {
 });
 
 test("the status is reported every five minutes", () => {
-  const run = new KubeletHarness(heartbeatsKeepComing).step({ node: { isRegistered: true, leaseIsBusy: true } });
+  const run = new KubeletHarness(heartbeatsKeepComing, {}, { leaseRenewUs: Infinity });
   expect(run.tick(1, 305).violated).toBeNull();
   expect(run.tick(10).violated).toMatch(/has not reported its node for 315 s/);
+});
+
+test("only a request within its timeout excuses a late renewal", () => {
+  const flagged = new KubeletHarness(heartbeatsKeepComing).step({ node: { isRegistered: true, leaseIsBusy: true } });
+  expect(flagged.tick(1, 11).violated).toMatch(/has not renewed its lease/);
+  const run = new KubeletHarness(heartbeatsKeepComing);
+  const calls = mapSet(run.state.api.calls, "1", { informer: -1, request: { resource: "leases" } });
+  expect(run.step({ api: { ...run.state.api, calls } }).tick(1, 30, 1, 10).violated).toBeNull();
+  expect(run.tick(1).violated).toMatch(/has not renewed its lease/);
+});
+
+test("a kubelet that has not registered its node must keep trying", () => {
+  const run = new KubeletHarness(heartbeatsKeepComing, {}, { leaseRenewUs: Infinity });
+  expect(run.step({ node: { isRegistered: false } }).tick(1, 315).violated).toMatch(/has not reported its node/);
 });

@@ -4,9 +4,11 @@ import { microsOf } from "../cluster/objects.ts";
 import { secondsText } from "./kubelet/pods.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
 
+/** The longest wait between two attempts to register a node (kubelet_node_status.go, registerWithAPIServer). */
+const REGISTRATION_RETRY_US = 7_000_000;
+
 /**
- * Checks that a kubelet renews its lease and reports its node's status periodically. Time in which the kubelet waits
- * for a response does not count.
+ * Checks that a kubelet renews its lease and reports its node's status periodically. Time in which the kubelet waits for a response does not count, up to the timeout of the request.
  */
 export const heartbeatsKeepComing: ClusterProperty = {
   id: "node/heartbeats-keep-coming",
@@ -39,11 +41,12 @@ export const heartbeatsKeepComing: ClusterProperty = {
         },
         tick() {
           const { now, state } = kubelet;
-          leaseNow = state.node.leaseIsBusy ? Infinity : Math.min(leaseNow, now);
-          statusNow = state.node.isBusy || !state.node.isRegistered ? Infinity : Math.min(statusNow, now);
+          leaseNow = kubelet.awaits("leases") ? Infinity : Math.min(leaseNow, now);
+          statusNow = kubelet.awaits("nodes") ? Infinity : Math.min(statusNow, now);
           if (now - leaseNow > leaseRenewUs)
             kubelet.violate(`has not renewed its lease for ${secondsText(now - leaseNow)}`);
-          if (now - statusNow > nodeStatusReportUs + nodeStatusUpdateUs)
+          const pauseUs = Math.max(nodeStatusReportUs, state.node.isRegistered ? 0 : REGISTRATION_RETRY_US);
+          if (now - statusNow > pauseUs + nodeStatusUpdateUs)
             kubelet.violate(`has not reported its node for ${secondsText(now - statusNow)}`);
         },
       };

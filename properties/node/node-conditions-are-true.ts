@@ -32,7 +32,7 @@ export const nodeConditionsAreTrue: ClusterProperty = {
         },
         tick() {
           const { node, state, config } = kubelet;
-          const isIdle = state.node.isRegistered && !state.node.isBusy && node !== null;
+          const isIdle = state.node.isRegistered && !kubelet.awaits("nodes") && node !== null;
           const type = isIdle ? wrongCondition(kubelet, node.status ?? {}, evictedNow) : null;
           if (type === null) return;
           const condition = `${type} ${writes} ${kubelet.recoveries} ${node?.metadata.resourceVersion}`;

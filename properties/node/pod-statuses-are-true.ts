@@ -1,6 +1,6 @@
 import { mapGet } from "../../models/kernel/index.ts";
 import type { KubeletState, PodWorker } from "../../models/kubelet/types.ts";
-import type { Container, PodStatus } from "../../models/machinery/kinds/index.ts";
+import type { Container, PodStatus, Uid } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { containersOf, isSidecar } from "../cluster/containers.ts";
 import { conditionOf, isTerminal, isTrue, microsOf, phaseOf } from "../cluster/objects.ts";
@@ -20,8 +20,12 @@ export const podStatusesAreTrue: ClusterProperty = {
   source:
     "kubernetes concepts, Pod Lifecycle: Pod phase, Pod conditions, Pod readiness; pkg/kubelet/kubelet_pods.go, getPhase; pkg/kubelet/status/generate.go",
   monitor: (context) =>
-    watchKubelets(context, (kubelet) =>
-      checkStatuses(kubelet, (worker, status, old) => {
+    watchKubelets(context, (kubelet) => {
+      /** The start time that each pod had in the API when this kubelet first heard of it. */
+      const startTimes = new Map<Uid, string | undefined>();
+      const listener = checkStatuses(kubelet, (worker, status, old) => {
+        if ((startTimes.get(worker.uid) ?? status.startTime) !== status.startTime)
+          return `${podText(worker)} with another start time than it had before the kubelet started`;
         const phase = duePhase(worker, status, old);
         const wrong =
           phase !== null && phase !== status.phase
@@ -30,8 +34,14 @@ export const podStatusesAreTrue: ClusterProperty = {
               wrongTime(kubelet, worker, status, old) ??
               wrongField(kubelet, worker, status, old));
         return wrong === null ? null : `${podText(worker)} with ${wrong}`;
-      }),
-    ),
+      });
+      return {
+        ...listener,
+        changed({ uid, pod }, old) {
+          if (old === undefined) startTimes.set(uid, pod.status?.startTime);
+        },
+      };
+    }),
 };
 
 /**

@@ -1,4 +1,4 @@
-import { mapGet } from "../../models/kernel/index.ts";
+import { mapGet, mapHas } from "../../models/kernel/index.ts";
 import type { KubeletState } from "../../models/kubelet/types.ts";
 import type { Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
@@ -38,11 +38,13 @@ export const statusesReachTheApi: ClusterProperty = {
   },
 };
 
-function differenceOf({ workers, reports }: KubeletState, running: RunningLedger, pod: Pod): string | null {
+function differenceOf({ workers, reports, calls }: KubeletState, running: RunningLedger, pod: Pod): string | null {
   const uid = uidOf(pod);
   const worker = mapGet(workers, uid);
   if (worker === undefined) return "has no kubelet that knows the pod";
-  if (worker.calls.length > 0 || worker.waitsFor.length > 0) return null;
+  // `node/stops-are-not-late` checks that a call ends in time.
+  if (worker.calls.some((id) => mapHas(calls, id)) || worker.waitsFor.some((victim) => running.of(victim).length > 0))
+    return null;
   const own = mapGet(reports, uid)?.status;
   if (own?.phase !== phaseOf(pod) || isTrue(own.conditions, "Ready") !== isReady(pod))
     return "has another phase or readiness than its kubelet has computed";

@@ -40,3 +40,24 @@ test("the main containers of a terminating pod stop together, before its sidecar
   expect(stopsMain({ initContainers: [spec("other", { restartPolicy: "Always" })] })).toBeNull();
   expect(stopsMain({ containers: [spec("main"), spec("other")] })).toMatch(/container other .* together with/);
 });
+
+test("a worker notices a shorter grace period and a new spec", () => {
+  const ignoring = (change: Loose) => {
+    const run = new KubeletHarness(stopsAreNotLate);
+    const { workers } = run.state;
+    return run.pod(change).step({ workers }).tick(1).violated;
+  };
+  expect(ignoring({ metadata: { labels: { a: "b" } } })).toBeNull();
+  expect(ignoring({ metadata: { deletionGracePeriodSeconds: 1 } })).toMatch(/does not notice the new grace period/);
+  expect(ignoring({ spec: { activeDeadlineSeconds: 50 } })).toMatch(/does not notice the change of pod default\/web/);
+});
+
+test("a worker waits only for a call that is in progress and within its timeout", () => {
+  const asked = (kind: string, fields: Loose) =>
+    new KubeletHarness(stopsAreNotLate, {}, { runtimeRequestTimeoutUs: 10_000_000 }).ask(kind, fields).tick(1);
+  expect(asked("runPodSandbox", {}).tick(10).violated).toBeNull();
+  expect(asked("runPodSandbox", {}).tick(11).violated).toMatch(/does not give up the call runPodSandbox/);
+  expect(asked("stopContainer", { containerId: "main", graceUs: 5_000_000 }).tick(15).violated).toBeNull();
+  expect(asked("postStart", { containerId: "main" }).tick(500).violated).toBeNull();
+  expect(new KubeletHarness(stopsAreNotLate).worker({ calls: ["9"] }).tick(1).violated).toMatch(/its call has ended/);
+});

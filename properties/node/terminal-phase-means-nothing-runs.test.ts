@@ -52,3 +52,13 @@ test("holds when the pod garbage collector has missed a node that registers late
   expect(collected(harness())).not.toBeNull();
   expect(late().put(pod("Failed")).violated).not.toBeNull();
 });
+
+test("after a deleted node is back, only the pod garbage collector may still end its pods", () => {
+  const back = () => harness().remove(node).put(node);
+  expect(back().put(pod("Failed")).violated).toMatch(/but its container main runs/);
+  const run = back();
+  const patch = { metadata: { uid: "Pod-a" }, status: { phase: "Failed" } };
+  const target = { resource: "pods", namespace: "default", name: "a" };
+  run.call("controller-manager-1", { verb: "patch", ...target, subresource: "status", patch });
+  expect(run.put(pod("Failed")).violated).toBeNull();
+});

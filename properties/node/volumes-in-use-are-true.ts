@@ -37,7 +37,8 @@ export const volumesInUseAreTrue: ClusterProperty = {
         },
         tick() {
           const { node, state, config, syncedNow } = kubelet;
-          if (node === null || !state.node.isRegistered || state.node.isBusy || !knowsWhatRuns(kubelet, state)) return;
+          if (node === null || !state.node.isRegistered || kubelet.awaits("nodes") || !knowsWhatRuns(kubelet, state))
+            return;
           const [listed, used] = [node.status?.volumesInUse ?? [], claimsUsed(state)];
           const claim = [...listed, ...used].find((one) => listed.includes(one) !== used.includes(one));
           if (claim === undefined) return;

@@ -1,5 +1,6 @@
 import { emptyOrderedMap, mapDelete, mapGet, mapSet } from "../../../models/kernel/index.ts";
 import { KUBELET_DEFAULTS } from "../../../models/kubelet/defaults.ts";
+import { API_DEFAULTS } from "../../../models/machinery/client/api.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { ClusterHarness, type Loose, podOf } from "../../cluster/testing.ts";
 import { containerOf } from "../testing.ts";
@@ -55,7 +56,7 @@ export class KubeletHarness {
   /** @param podSpec the spec of the pod `web`, or null to start without a pod */
   constructor(property: ClusterProperty, podSpec: Loose = {}, config: Loose = {}) {
     const state = {
-      config: { ...KUBELET_DEFAULTS, node: "node-1", address: "192.168.0.1", ...config },
+      config: { ...KUBELET_DEFAULTS, api: API_DEFAULTS, node: "node-1", address: "192.168.0.1", ...config },
       api: {
         calls: empty(),
         informers: ["pods", "nodes"].map((resource) => ({ spec: { resource }, synced: true, objects: empty() })),

@@ -1,5 +1,6 @@
-import { type Micros, mapEach, mapGet } from "../../../models/kernel/index.ts";
+import { type Micros, mapEach, mapEntries, mapGet } from "../../../models/kernel/index.ts";
 import type { CriCall, KubeletConfig, KubeletState, PodWorker } from "../../../models/kubelet/types.ts";
+import type { ResourceName } from "../../../models/machinery/api.ts";
 import type { Informer } from "../../../models/machinery/client/types.ts";
 import type { Container, Node, PodStatus } from "../../../models/machinery/kinds/index.ts";
 import type { CriRequest, CriResult, PodSnapshot, RuntimeContainer } from "../../../models/runtime/types.ts";
@@ -132,6 +133,18 @@ export class KubeletView {
     }
     seen.lastNow = this.now;
     return this.now - seen.firstNow;
+  }
+
+  /**
+   * Whether the kubelet waits for the answer to a request about a resource, and the request's timeout has not passed.
+   * Call this at each periodic check.
+   */
+  awaits(resource: ResourceName): boolean {
+    const { requestTimeoutUs } = this.config.api;
+    return mapEntries(this.state.api.calls).some(
+      ([id, { request, informer }]) =>
+        informer < 0 && request.resource === resource && this.heldUs(`call ${id}`) <= requestTimeoutUs,
+    );
   }
 
   get pods(): Informer | undefined {
