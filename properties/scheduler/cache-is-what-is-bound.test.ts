@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { orderedMapFrom } from "../../models/kernel/index.ts";
+import { finishBinding } from "../../models/scheduler/cache.ts";
 import { podInfoOf } from "../../models/scheduler/framework/pod-info.ts";
 import { ClusterHarness, type Loose, objectOf } from "../cluster/testing.ts";
 import { cacheIsWhatIsBound } from "./cache-is-what-is-bound.ts";
@@ -38,6 +39,16 @@ test("violated by an assumed pod that is not being bound", () => {
   expect(seen({ ...good, bindings: orderedMapFrom([]) })).toBe(
     "scheduler-1 has assumed default/y on n1, but is not binding it",
   );
+});
+
+test("a pod whose binding has finished stays assumed only until its node or its deletion is seen", () => {
+  const finished = (...pods: Loose[]) => {
+    const cache = finishBinding(good.cache, assumed.metadata.uid);
+    return seen({ ...good, cache, bindings: orderedMapFrom([]), api: schedulerState([n1], [bound, ...pods]).api });
+  };
+  expect(finished(waits)).toBeNull();
+  expect(finished()).toBe("scheduler-1 has assumed default/y on n1, but the pod does not exist");
+  expect(finished(assumed)).toMatch(/still only assumes default\/y/);
 });
 
 test("violated by a nomination of a deleted pod", () => {

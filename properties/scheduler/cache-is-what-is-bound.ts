@@ -104,8 +104,11 @@ function wrongCached(state: SchedulerState, cached: CachedPod, uid: Uid, pod: Po
   const there = mapGet(state.cache.nodes, node)?.pods.find(({ id }) => id === uid);
   if (there === undefined) return `has ${key} on ${node}, but does not count it there`;
   if (assumed) {
-    if (bindingFinished || mapHas(state.bindings, uid) || mapHas(state.waiting, uid)) return null;
-    return `has assumed ${key} on ${node}, but is not binding it`;
+    if (mapHas(state.bindings, uid) || mapHas(state.waiting, uid)) return null;
+    if (!bindingFinished) return `has assumed ${key} on ${node}, but is not binding it`;
+    // A finished binding keeps a pod assumed only until the informer shows its node or its deletion.
+    if (pod?.metadata.uid !== uid) return `has assumed ${key} on ${node}, but the pod does not exist`;
+    return (pod.spec.nodeName ?? "") === "" ? null : `still only assumes ${key} on ${node}, but knows that it is bound`;
   }
   if (pod === undefined || pod.metadata.uid !== uid) return `has ${key} on ${node}, but the pod does not exist`;
   const bound = pod.spec.nodeName ?? "";

@@ -67,9 +67,11 @@ test("not pending for a nominated pod whose anti-affinity selects the replacemen
     const terms = [{ topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: { app } } }];
     const spec = { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } } };
     const preemptor = pendingPod("a", { priority: 5, spec, status: { nominatedNodeName: "n1" } });
-    return harness().put(preemptor).put(pendingPod("low"));
+    const victim = pendingPod("victim", { node: "n1" });
+    return harness().put(victim).remove(victim).put(preemptor).put(pendingPod("low"));
   };
   expect(avoiding("web").pending).toBeNull();
+  expect(avoiding("web").after(61).pending).toContain("pod default/a is not bound");
   expect(avoiding("web").exemptions.map(({ object }) => object)).toEqual(["Pod default/a", "Pod default/low"]);
   expect(avoiding("other").pending).toContain("pod default/a is not bound");
   expect(avoiding("other").exemptions).toEqual([]);

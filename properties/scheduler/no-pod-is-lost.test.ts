@@ -20,3 +20,13 @@ test("holds while the pod is queued, tried or being bound", () => {
   expect(seen({ ...state, bindings: orderedMapFrom([[a.metadata.uid, {}]]) })).toBeNull();
   expect(seen({ ...state, phase: "standby" })).toBeNull();
 });
+
+test("a finished binding counts only if the store has the pod on a node", () => {
+  const pods = orderedMapFrom([[a.metadata.uid, { bindingFinished: true }]]);
+  const storedAs = (pod: Loose) =>
+    new ClusterHarness(noPodIsLost, undefined, { "scheduler-1": schedulerState([], []) })
+      .put(pod)
+      .step("scheduler-1", { ...state, cache: { ...state.cache, pods } }).violated;
+  expect(storedAs(pendingPod("a", { node: "n1" }))).toBeNull();
+  expect(storedAs(a)).toMatch(/does nothing about it/);
+});

@@ -2,6 +2,7 @@ import { mapGet, mapHas } from "../../models/kernel/index.ts";
 import type { Pod } from "../../models/machinery/kinds/index.ts";
 import type { SchedulerState } from "../../models/scheduler/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { informed } from "./decisions.ts";
 import { waitsForNode } from "./feasible.ts";
 
@@ -16,7 +17,8 @@ export const noPodIsLost: ClusterProperty = {
   source:
     "kubernetes pkg/scheduler/schedule_one.go, handleSchedulingFailure and handleBindingCycleError; kubernetes#49314, #101877",
   monitor(context) {
-    return {
+    const ledger = clusterLedgerOf(context);
+    return ledger.with({
       concerns: { changes: ["scheduling"], messages: [], notes: [] },
       onStep({ id }, before, after) {
         if (after.kind !== "scheduler" || after.phase !== "leading") return;
@@ -31,22 +33,33 @@ export const noPodIsLost: ClusterProperty = {
           return;
         for (const [key, object] of informed(after, "pods")) {
           const pod = object as Pod;
-          if (!waitsForNode(pod) || isHandled(after, key, pod.metadata.uid ?? "")) continue;
+          if (!waitsForNode(pod) || isHandled(ledger, after, key, pod.metadata.uid ?? "")) continue;
           context.violate(`${id} knows that ${key} waits for a node, but does nothing about it`, { scheduler: id });
           return;
         }
       },
-    };
+    });
   },
 };
 
-function isHandled({ queue, attempt, bindings, waiting, cache }: SchedulerState, key: string, uid: string): boolean {
+function isHandled(
+  ledger: ClusterLedger,
+  { queue, attempt, bindings, waiting, cache }: SchedulerState,
+  key: string,
+  uid: string,
+): boolean {
   return (
     mapGet(queue.pods, key)?.uid === uid ||
     attempt?.queued.uid === uid ||
     mapHas(bindings, uid) ||
     mapHas(waiting, uid) ||
     // The API server has confirmed the binding, and the informer does not show it yet.
-    mapGet(cache.pods, uid)?.bindingFinished === true
+    (mapGet(cache.pods, uid)?.bindingFinished === true && !isUnbound(ledger, uid))
   );
+}
+
+/** Whether the store has a pod without a node, so that no binding of it has succeeded. */
+function isUnbound(ledger: ClusterLedger, uid: string): boolean {
+  const stored = ledger.byUid(uid)?.object as Pod | undefined;
+  return stored !== undefined && (stored.spec.nodeName ?? "") === "";
 }

@@ -11,6 +11,12 @@ test("pending while a waiting pod is nominated", () => {
   expect(run.put(pendingPod("a", { node: "n1", status: { nominatedNodeName: "n1" } })).pending).toBeNull();
 });
 
+/** A run in which a pod has just been removed from n1. */
+function afterPreemption(): ClusterHarness {
+  const victim = pendingPod("victim", { node: "n1", priority: -1 });
+  return new ClusterHarness(nominationsEnd).put(victim).remove(victim);
+}
+
 test("not pending if anti-affinity keeps the pod out of its zone", () => {
   const term = (topologyKey: string) => ({ topologyKey, labelSelector: { matchLabels: { app: "web" } } });
   const apart = (topologyKey: string) => ({
@@ -18,12 +24,14 @@ test("not pending if anti-affinity keeps the pod out of its zone", () => {
   });
   const status = { nominatedNodeName: "n1" };
   const pending = (...pods: readonly object[]) =>
-    pods.reduce<ClusterHarness>((run, pod) => run.put(pod), new ClusterHarness(nominationsEnd)).pending;
+    pods.reduce<ClusterHarness>((run, pod) => run.put(pod), afterPreemption()).pending;
   const ZONE = "topology.kubernetes.io/zone";
   expect(pending(pendingPod("a", { status, spec: apart(ZONE) }))).toBeNull();
   expect(pending(pendingPod("a", { status }), pendingPod("b", { node: "n2", spec: apart(ZONE) }))).toBeNull();
   expect(pending(pendingPod("a", { status, spec: apart("kubernetes.io/hostname") }))).toContain("is nominated to n1");
-  expect(new ClusterHarness(nominationsEnd).put(pendingPod("a", { status, spec: apart(ZONE) })).exemptions).toEqual([
+  const contested = () => afterPreemption().put(pendingPod("a", { status, spec: apart(ZONE) }));
+  expect(contested().after(61).pending).toContain("is nominated to n1");
+  expect(contested().exemptions).toEqual([
     { object: "Pod default/a", reason: "the victims of a preemption may keep returning" },
   ]);
 });
@@ -36,7 +44,7 @@ test("not pending if a replaced victim can take the pod's claim, or its place in
   const bare = withMeta(pendingPod("b", { node: "n1", spec: { volumes } }), { labels: { app: "web" } });
   const replaced = withMeta(bare, ownedBy(objectOf("ReplicaSet", "web")));
   const pending = (victim: Loose, spec: Loose, mode = "ReadWriteOnce") =>
-    new ClusterHarness(nominationsEnd)
+    afterPreemption()
       .put(objectOf("PersistentVolumeClaim", "data", { spec: { accessModes: [mode] } }))
       .put(victim)
       .put(nominated(spec)).pending;

@@ -2,7 +2,8 @@ import type { Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { isDeleting, keyOf } from "../cluster/objects.ts";
-import { contestedExemption, contestedPods, priorityOf, waitsForNode } from "./feasible.ts";
+import { contestedExemption, priorityOf, waitsForNode } from "./feasible.ts";
+import { stillContestedPods } from "./repeated-preemptions.ts";
 
 /**
  * Checks that a nominated pod is eventually bound, or loses its nomination. The property ignores pods whose victims may
@@ -18,7 +19,7 @@ export const nominationsEnd: ClusterProperty = {
     const ledger = clusterLedgerOf(context);
     return ledger.with({
       pending() {
-        const exempt = [...contestedPods(ledger), ...stalledPods(context, ledger)];
+        const exempt = [...stillContestedPods(ledger, context.now()), ...stalledPods(context, ledger)];
         for (const { key, object: pod } of ledger.all<Pod>("pods").values()) {
           const node = pod.status?.nominatedNodeName ?? "";
           if (node !== "" && waitsForNode(pod) && !exempt.includes(pod))
@@ -27,7 +28,7 @@ export const nominationsEnd: ClusterProperty = {
         return null;
       },
       exemptions: () => [
-        ...contestedPods(ledger).map(contestedExemption),
+        ...stillContestedPods(ledger, context.now()).map(contestedExemption),
         ...stalledPods(context, ledger).map((pod) => ({
           object: `Pod ${keyOf(pod)}`,
           reason: "no kubelet completes the deletion of a victim",
