@@ -22,3 +22,8 @@ test("grace period and propagation are those of a request", () => {
   expect(deleting({ ...forced, propagationPolicy: "Orphan" }).remove(podA).violated).toMatch(/finalizer orphan is due/);
   expect(deleting({}).put(podB).remove(podB).violated).toMatch(/nobody asked/);
 });
+
+test("only the objects of a definition may go without a request", () => {
+  const role = { apiVersion: "rbac.authorization.k8s.io/v1", kind: "Role", metadata: podA.metadata };
+  expect(new ClusterHarness(deletionsFollowOptions).put(role).remove(role).violated).toMatch(/nobody asked for that/);
+});

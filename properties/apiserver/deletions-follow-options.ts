@@ -1,6 +1,7 @@
 import type { RequestId } from "../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse } from "../../models/machinery/api.ts";
 import type { DeleteOptions, Eviction, KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
+import { DEFINITIONS } from "../../models/machinery/resources.ts";
 import { type ApiCall, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Change, type ClusterLedger, objectsAt } from "../cluster/ledger.ts";
@@ -37,7 +38,8 @@ export const deletionsFollowOptions: ClusterProperty = {
       },
     });
     calls.ledger.on("*", (change) => {
-      const why = whyUnasked(change, open);
+      const isCustom = calls.ledger.lastChanges(DEFINITIONS).has(change.resource);
+      const why = isCustom ? null : whyUnasked(change, open);
       if (why !== null) context.violate(`${change.resource} ${change.key} ${why}`, { revision: change.revision });
     });
     return calls.with();
@@ -87,7 +89,7 @@ function whyWrongCollection(ledger: ClusterLedger, { request, sentAt }: ApiCall,
 }
 
 function whyUnasked({ resource, key, before, after }: Change, open: ReadonlyMap<RequestId, ApiRequest>): string | null {
-  if (before === null || resource === "events" || resource.includes(".")) return null;
+  if (before === null || resource === "events") return null;
   const [had, has] = [before, after].map((object) => object?.metadata.deletionGracePeriodSeconds ?? 0) as [
     number,
     number,

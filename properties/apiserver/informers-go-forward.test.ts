@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
+import { emptyOrderedMap, mapSet, orderedMapFrom } from "../../models/kernel/index.ts";
 import { ClusterHarness, type Loose, podOf, withMeta } from "../cluster/testing.ts";
 import { informersGoForward } from "./informers-go-forward.ts";
 
@@ -9,7 +9,7 @@ function informer(version: number, objects: Readonly<Record<string, number>>, mo
     map = mapSet(map, `default/${name}`, withMeta(podOf(name), { resourceVersion: String(at) }));
   const spec = { resource: "pods", labelSelector: "", fieldSelector: "" };
   const resourceVersion = version === 0 ? "" : String(version);
-  return { spec, phase: "watching", objects: map, synced: true, resourceVersion, ...more };
+  return { spec, phase: "watching", objects: map, indexes: {}, synced: true, resourceVersion, ...more };
 }
 
 /** The store has had a at 2, b at 3, a changed at 4, b gone at 5; an informer goes from one state to another. */
@@ -49,4 +49,13 @@ test("violated by a change that was left out, invented, or missed by a list", ()
     /has no default\/b, where the store had version 3/,
   );
   expect(goes(listing, informer(3, { a: 2 }))).toMatch(/has no default\/b/);
+});
+
+test("violated by an index that has a changed object under another controller", () => {
+  const filed = (...entries: readonly string[]) => {
+    const byController = orderedMapFrom(entries.map((entry) => [entry, orderedMapFrom([["default/a", true]])]));
+    return goes(listing, informer(2, { a: 2 }, { indexes: { byController } }));
+  };
+  expect(filed("orphan/default")).toBeNull();
+  expect(filed("ReplicaSet-web")).toMatch(/indexes default\/a under a wrong controller/);
 });

@@ -1,8 +1,11 @@
-import { mapDifference, mapEach, mapGet, type ProcessId } from "../../models/kernel/index.ts";
+import { mapDifference, mapEach, mapGet, mapHas, type ProcessId } from "../../models/kernel/index.ts";
+import { ORPHAN_PREFIX } from "../../models/machinery/client/indexers.ts";
 import type { Informer } from "../../models/machinery/client/types.ts";
+import type { KubeObject } from "../../models/machinery/kinds/index.ts";
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
 import { apiOf, eachChangedInformer, selectionOf } from "../cluster/informers.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
+import { controllerOf } from "../cluster/objects.ts";
 
 /**
  * Checks that an informer's cache only moves forward and matches the store. After watch events, only the keys that
@@ -11,7 +14,8 @@ import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 export const informersGoForward: ClusterProperty = {
   id: "apiserver/informers-go-forward",
   kind: "always",
-  summary: "An informer never goes back to an older version, and its cache is what the store had at its version.",
+  summary:
+    "An informer never goes back to an older version, and its cache is what the store had at its version, indexed by controller.",
   source:
     'kubernetes client-go tools/cache/reflector.go, relistResourceVersion: "Ensure that we don\'t go back in time"; kubernetes#67998',
   monitor(context) {
@@ -50,6 +54,9 @@ function compare(context: ClusterContext, ledger: ClusterLedger, id: ProcessId, 
     return;
   }
   if (!now.synced) return;
+  const misfiled = misfiledKey(old, now);
+  if (misfiled !== null)
+    context.violate(`the informer of ${id} for ${resource} indexes ${misfiled} under a wrong controller`);
   const keys = old.synced && old.phase === "watching" ? changedKeys(ledger, old, now, from, to) : allKeys(ledger, now);
   if (keys !== null && keys.size > 0) compareKeys(context, ledger, id, now, to, keys);
 }
@@ -105,4 +112,26 @@ function compareKeys(
     );
     return;
   }
+}
+
+/**
+ * Returns the key of a changed object that the index by controller has under another than its present controller, or
+ * null. The properties of workloads read this index as their controllers do, and so would share its errors.
+ */
+function misfiledKey(old: Informer, now: Informer): string | null {
+  const index = now.indexes.byController;
+  if (index === undefined) return null;
+  const entryOf = (object: KubeObject | undefined) =>
+    object && (controllerOf(object)?.uid ?? `${ORPHAN_PREFIX}${object.metadata.namespace ?? ""}`);
+  const isUnder = (entry: string, key: string) => {
+    const keys = mapGet(index, entry);
+    return keys !== undefined && mapHas(keys, key);
+  };
+  let misfiled: string | null = null;
+  mapDifference(old.objects, now.objects, (key, before, after) => {
+    const [was, is] = [entryOf(before), entryOf(after)];
+    if ((is !== undefined && !isUnder(is, key)) || (was !== undefined && was !== is && isUnder(was, key)))
+      misfiled = key;
+  });
+  return misfiled;
 }

@@ -1,6 +1,6 @@
 import type { Deployment, HorizontalPodAutoscaler, Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import type { Stored } from "../cluster/ledger.ts";
+import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { isDeleting, isTerminal, joinKey, namespaceOf, phaseOf, quantityOf, selects } from "../cluster/objects.ts";
 import { isReadyInTheFuture } from "../exemptions/clocks.ts";
 import { exemptionsOf } from "../exemptions/index.ts";
@@ -64,7 +64,7 @@ export const autoscalersConverge: ClusterProperty = {
               object,
               target,
               isShared ||
-                isAmbiguous(object.status) ||
+                (isAmbiguous(object.status) && hasRival(ledger, key)) ||
                 isEmpty ||
                 podsOf(target).some(distortsMetrics) ||
                 reasonOf(stored) !== null,
@@ -104,4 +104,10 @@ function whyWrong({ metadata, spec }: HorizontalPodAutoscaler, target: Deploymen
   const { selectPolicy, tolerance = TOLERANCE } = spec.behavior?.[ratio > 1 ? "scaleUp" : "scaleDown"] ?? {};
   const isTolerated = selectPolicy === "Disabled" || Math.abs(ratio - 1) <= quantityOf(tolerance) + ROUNDED;
   return isRight || isTolerated ? null : `and a load for ${rightFor(load)}`;
+}
+
+/** Whether another autoscaler exists that could select the same pods. Without one, no selector is ambiguous. */
+function hasRival(ledger: ClusterLedger, key: string): boolean {
+  const keys = [...ledger.all("horizontalpodautoscalers").keys()];
+  return keys.some((other) => other !== key && namespaceOf(other) === namespaceOf(key));
 }

@@ -1,11 +1,11 @@
 import type { DaemonSet, Deployment, Pod, ReplicaSet, StatefulSet } from "../../models/machinery/kinds/index.ts";
-import { isPodActive, isPodAvailable, isPodReady } from "../../models/machinery/pods.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { daemonNodes } from "../cluster/desired.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
-import { isDeleting } from "../cluster/objects.ts";
+import { isActive, isDeleting, isReady } from "../cluster/objects.ts";
 import { calendarOfTheLeader } from "../exemptions/clocks.ts";
 import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
+import { isAvailable } from "./apps/counts.ts";
 import { podsOf } from "./converging.ts";
 import { nodeOf } from "./one-daemon-pod-on-a-node.ts";
 
@@ -31,12 +31,12 @@ export const availablePodsAreCounted: ClusterProperty = {
     const { ledger } = exemptions;
     return exemptions.with(["replicasets", "statefulsets", "daemonsets"], {
       // A program that crashes again and again does not stay ready.
-      pending: () => firstMiscounted(exemptions, (pod) => isPodReady(pod) && exemptions.ofPod(pod) === null),
+      pending: () => firstMiscounted(exemptions, (pod) => isReady(pod) && exemptions.ofPod(pod) === null),
       atEnd() {
         const wall = calendarOfTheLeader(ledger, context.now());
         if (wall === null) return;
         const why = firstMiscounted(exemptions, (pod, seconds) =>
-          isPodAvailable(pod, 2 * seconds + MORE_SECONDS, wall),
+          isAvailable(pod, { spec: { minReadySeconds: 2 * seconds + MORE_SECONDS } }, wall),
         );
         if (why !== null) context.violate(`${why}, longer than its minReadySeconds`);
       },
@@ -51,7 +51,7 @@ function firstMiscounted(exemptions: Exemptions, isDue: IsDue): string | null {
   const { ledger } = exemptions;
   const counts = (set: Stored<ReplicaSet | StatefulSet | DaemonSet>, pod: Pod | null) =>
     pod !== null &&
-    isPodActive(pod) &&
+    isActive(pod) &&
     isDue(pod, set.object.spec.minReadySeconds ?? 0) &&
     exemptions.ofAvailability(set, pod) === null;
   const due = (set: Stored<ReplicaSet | StatefulSet>) =>

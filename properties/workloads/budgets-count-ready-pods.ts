@@ -1,10 +1,9 @@
 import { mapEntries } from "../../models/kernel/index.ts";
 import type { Pod, PodDisruptionBudget } from "../../models/machinery/kinds/index.ts";
-import { matchesLabels, selectorOf } from "../../models/machinery/selectors.ts";
 import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { apiOf } from "../cluster/informers.ts";
-import { isDeleting, isReady, isTerminal } from "../cluster/objects.ts";
+import { isDeleting, isReady, isTerminal, selects } from "../cluster/objects.ts";
 
 /**
  * Checks that a PodDisruptionBudget counts no more healthy pods than its controller sees ready. That count determines
@@ -29,12 +28,12 @@ export const budgetsCountReadyPods: ClusterProperty = {
         // If the controller cannot count pods, the numbers stay as they were.
         const failed = budget.status?.conditions?.some(({ reason }) => reason === "SyncFailed") === true;
         if (told === 0 || informer === undefined || failed) return;
-        const selector = selectorOf(budget.spec.selector);
+
         let ready = 0;
         for (const [, object] of mapEntries(informer.objects)) {
           const pod = object as Pod;
           if (pod.metadata.namespace !== budget.metadata.namespace || !isReady(pod)) continue;
-          if (!isDeleting(pod) && !isTerminal(pod) && matchesLabels(selector, pod.metadata.labels)) ready++;
+          if (!isDeleting(pod) && !isTerminal(pod) && selects(budget.spec.selector, pod.metadata.labels)) ready++;
         }
         if (told > ready)
           context.violate(

@@ -38,6 +38,18 @@ test("a failed pod must not wait for the next one in a namespace that is being d
   expect(run.put(objectOf("Namespace", "default", { metadata })).after(60).pending).toMatch(/is being deleted/);
 });
 
+function withBinder(): ClusterHarness {
+  const run = new ClusterHarness(deletedObjectsGo);
+  Object.assign(run.process("controller-manager-1").config, { controllers: ["persistentvolume-binder"] });
+  return run;
+}
+
+test("a deleted claim that no pod uses must go", () => {
+  const metadata = { deletionTimestamp: "2026-01-01T00:00:00Z", finalizers: ["kubernetes.io/pvc-protection"] };
+  const run = withBinder().put(objectOf("PersistentVolumeClaim", "data", { metadata }));
+  expect(run.after(20).pending).toMatch(/^persistentvolumeclaims default\/data is being deleted/);
+});
+
 test("an owner may wait for a claim that a pod of somebody else uses", () => {
   const deleted = (finalizer: string) => ({ deletionTimestamp: "2026-01-01T00:00:00Z", finalizers: [finalizer] });
   const set = objectOf("StatefulSet", "db", { metadata: deleted("foregroundDeletion") });
@@ -50,7 +62,7 @@ test("an owner may wait for a claim that a pod of somebody else uses", () => {
     node: "a",
     spec: { volumes: [{ name: "d", persistentVolumeClaim: { claimName: "data" } }] },
   });
-  const run = new ClusterHarness(deletedObjectsGo)
+  const run = withBinder()
     .put(set)
     .put(objectOf("PersistentVolumeClaim", "data", { metadata }));
   expect(run.put(user).after(20).pending).toBeNull();

@@ -1,12 +1,13 @@
 import type { Micros } from "../../models/kernel/index.ts";
 import type { Job, KubeObject, Namespace, PersistentVolumeClaim, Pod } from "../../models/machinery/kinds/index.ts";
 import { CLAIM_PROTECTION_FINALIZER, JOB_TRACKING_FINALIZER } from "../../models/machinery/well-known.ts";
-import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { controllerOf, isDeleting, uidOf } from "../cluster/objects.ts";
 import { announcedEnding, JobFacts } from "./batch/job-facts.ts";
+import { runsController } from "./leaders.ts";
 import { awaits, blocks, FOREGROUND, hasInvalidOwner } from "./lifecycle/owners.ts";
-import { protectors } from "./lifecycle/storage.ts";
+import { BINDER, protectors } from "./lifecycle/storage.ts";
 
 /** Finalizers that the cluster's own controllers remove. */
 const OWN: readonly string[] = ["orphan", "foregroundDeletion", JOB_TRACKING_FINALIZER];
@@ -28,7 +29,12 @@ export const deletedObjectsGo: ClusterProperty = {
       pending() {
         for (const resource of ledger.resources())
           for (const { key, object, atUs } of ledger.all(resource).values())
-            if (isDeleting(object) && isOurs(object) && context.now() - atUs > GRACE_US && !isHeld(ledger, object)) {
+            if (
+              isDeleting(object) &&
+              isOurs(context, ledger, object) &&
+              context.now() - atUs > GRACE_US &&
+              !isHeld(ledger, object)
+            ) {
               const { finalizers = [], deletionTimestamp } = object.metadata;
               return `${resource} ${key} is being deleted${finalizers.length === 0 ? "" : `, with finalizers ${finalizers.join(", ")}`}, and should have been gone by ${deletionTimestamp}`;
             }
@@ -38,8 +44,16 @@ export const deletedObjectsGo: ClusterProperty = {
   },
 };
 
-function isOurs({ metadata }: KubeObject): boolean {
-  return (metadata.finalizers ?? []).every((finalizer) => OWN.includes(finalizer));
+/** Whether the cluster's own controllers must remove all finalizers of an object. */
+function isOurs(context: ClusterContext, ledger: ClusterLedger, object: KubeObject): boolean {
+  const isUnused = () => protectors(allPods(ledger), object as PersistentVolumeClaim).length === 0;
+  return (object.metadata.finalizers ?? []).every(
+    (one) => OWN.includes(one) || (one === CLAIM_PROTECTION_FINALIZER && isUnused() && runsController(context, BINDER)),
+  );
+}
+
+function allPods(ledger: ClusterLedger): Pod[] {
+  return [...ledger.all<Pod>("pods").values()].map(({ object }) => object);
 }
 
 /**
@@ -52,7 +66,7 @@ function isHeld(ledger: ClusterLedger, object: KubeObject, path: readonly KubeOb
   if (object.kind === "Pod" && awaitsSuccessor(ledger, object as Pod)) return true;
   const holds = (other: KubeObject) => !path.includes(other) && isHeld(ledger, other, [...path, object]);
   if (finalizers.includes(CLAIM_PROTECTION_FINALIZER)) {
-    const pods = [...ledger.all<Pod>("pods").values()].map((stored) => stored.object);
+    const pods = allPods(ledger);
     if (protectors(pods, object as PersistentVolumeClaim).some((pod) => holds(pod) || isKept(ledger, pod))) return true;
   }
   if (object.kind === "Namespace") {

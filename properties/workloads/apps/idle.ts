@@ -8,6 +8,7 @@ import type { Monitor } from "../../../src/engine/checkers/property.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../../cluster/ledger.ts";
 import { isDeleting, keyOf, selects, uidOf } from "../../cluster/objects.ts";
+import { AwaitedPods } from "./awaited-pods.ts";
 import { availableAt } from "./counts.ts";
 import { type ControllerName, resourceOf, type Subjects, type Sync, syncsOf } from "./syncs.ts";
 import { type Owner, View } from "./view.ts";
@@ -52,7 +53,8 @@ export function checkIdle<C extends Exclude<ControllerName, "horizontal-pod-auto
 ): Monitor<ClusterTypes> {
   const [ledger, syncs] = [clusterLedgerOf(context), syncsOf(context)];
   const resources = [resourceOf(controller), ...reads];
-  syncs.listen(controller, () => {});
+  const awaited = new AwaitedPods();
+  syncs.listen(controller, (sync, request) => awaited.requested(sync, request));
   let checkedAt = Number.NEGATIVE_INFINITY;
   let checked: readonly unknown[] = [];
   let hasSteadyClocks = true;
@@ -62,9 +64,11 @@ export function checkIdle<C extends Exclude<ControllerName, "horizontal-pod-auto
     onFault(kind) {
       if (kind === "clockJump" || kind === "clockRate") hasSteadyClocks = false;
     },
-    onStep(process, _before, state, { now, wall }) {
-      if (state.kind !== "controllerManager" || state.phase !== "leading" || context.now() - checkedAt < EVERY_US)
-        return;
+    onStep(process, before, state, input) {
+      const { now, wall } = input;
+      if (state.kind !== "controllerManager" || state.phase !== "leading") return;
+      awaited.stepped(process, before, input);
+      if (context.now() - checkedAt < EVERY_US) return;
       if (ledger.all(resources[0]!).size === 0) return;
       const slot = state.slots.find(({ name }) => name === controller);
       if (slot?.started !== true) return;
@@ -78,6 +82,7 @@ export function checkIdle<C extends Exclude<ControllerName, "horizontal-pod-auto
         const key = keyOf(owner);
         const namespace = ledger.get("namespaces", owner.metadata.namespace ?? "")?.object;
         if (isBusy(slot, key) || isDeleting(owner) || namespace === undefined || isDeleting(namespace)) continue;
+        if (expectsPods(slot, key) && awaited.mayBeMissed(state.election.identity, owner)) continue;
         const due = mapGet(slot.queue.dueOf, key);
         const latest = ofLeader(state, syncs.latest(process, controller, key));
         const wakeAt = due === undefined ? null : wall + due - now;
@@ -97,11 +102,17 @@ function ofLeader({ election }: ControllerManagerState, sync: Sync | undefined):
 }
 
 /**
- * Whether a controller has a key queued, in progress or in backoff, or has unmet expectations for it. A controller that
- * misses an expected event may wait until its expectations expire.
+ * Whether a controller has a key queued, in progress or in backoff.
  */
-function isBusy({ queue, state }: ControllerSlot, key: string): boolean {
-  if (mapHas(queue.dirty, key) || mapHas(queue.processing, key) || mapHas(queue.failures, key)) return true;
+function isBusy({ queue }: ControllerSlot, key: string): boolean {
+  return mapHas(queue.dirty, key) || mapHas(queue.processing, key) || mapHas(queue.failures, key);
+}
+
+/**
+ * Whether a controller has unmet expectations for a key. They excuse it only if the messages show that an expected
+ * event may never come. The controller then waits until the expectations expire.
+ */
+function expectsPods({ state }: ControllerSlot, key: string): boolean {
   const expectations = (state as { readonly expectations?: Expectations } | null)?.expectations;
   const expected = expectations && mapGet(expectations, key);
   return expected !== undefined && (expected.creations > 0 || expected.deletions > 0);

@@ -1,5 +1,6 @@
 import { emptyOrderedMap, orderedMapFrom } from "../../../models/kernel/index.ts";
 import { cacheOf, emptyCache } from "../../../models/machinery/client/cache.ts";
+import { expectCreations, NO_EXPECTATIONS } from "../../../models/machinery/client/expectations.ts";
 import { EMPTY_QUEUE, queueAdd, queueAddAfter } from "../../../models/machinery/client/workqueue.ts";
 import { resourceOfKind } from "../../../models/machinery/resources.ts";
 import {
@@ -114,6 +115,12 @@ export class SyncStory {
 
   dequeues(): this {
     this.#slot = { ...this.#slot, queue: EMPTY_QUEUE };
+    return this;
+  }
+
+  /** The controller expects the event of one more pod. */
+  expectsPod(): this {
+    this.#slot = { ...this.#slot, state: { expectations: expectCreations(NO_EXPECTATIONS, this.#key, 1, 0) } };
     return this;
   }
 
