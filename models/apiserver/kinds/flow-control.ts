@@ -151,6 +151,8 @@ export const PRIORITY_LEVEL: KindRules = {
     if ((level.metadata.name === "exempt") !== (type.text === "Exempt"))
       type.invalid("must be 'Exempt' if and only if `name` is 'exempt'");
     type.requireOneOf(["Exempt", "Limited"]);
+    if (level.metadata.name === "exempt" && (type.text !== "Exempt" || limited.isSet))
+      spec.invalid("spec of 'exempt' except the 'spec.exempt' field must equal the fixed value");
     if (type.text === "Exempt") {
       if (limited.isSet) limited.forbid("must be nil if the type is not Limited");
       validateShares(exempt);

@@ -6,7 +6,7 @@ import { containerResourceName, validateNotNegative, validateQuantity } from "./
 import { type Errors, forbidden, invalid, notSupported, required } from "./fields.ts";
 import { filled, mapped } from "./fill.ts";
 import { dnsLabel, pathSegment } from "./names.ts";
-import { Place } from "./place.ts";
+import { Place, top } from "./place.ts";
 
 const CPU: readonly MetricSpec[] = [
   { type: "Resource", resource: { name: "cpu", target: { type: "Utilization", averageUtilization: 80 } } },
@@ -46,6 +46,13 @@ export const HORIZONTAL_POD_AUTOSCALER: KindRules<HorizontalPodAutoscaler> = {
       groupVersion(text, kind !== "ReplicationController"),
     );
   },
+  // An empty list of policies gets no default (copyHPAScalingRules), but the canonical form does not show it.
+  validateWritten({ subresource, written }, _old, errors) {
+    for (const name of subresource === "" ? ["scaleUp", "scaleDown"] : []) {
+      const policies = top(written, errors).at("spec").at("behavior").at(name).at("policies");
+      if (policies.isSet) policies.require("must specify at least one Policy");
+    }
+  },
   validateStatus: ({ status }, _old, errors) => {
     validateNotNegative(status?.currentReplicas, "status.currentReplicas", errors);
     validateNotNegative(status?.desiredReplicas, "status.desiredReplicas", errors);
@@ -60,8 +67,9 @@ function validate({ spec }: HorizontalPodAutoscaler, errors: Errors): void {
   const { minReplicas = 1, maxReplicas, scaleTargetRef, metrics = [], behavior } = spec ?? {};
   if (minReplicas < 1) errors.push(invalid("spec.minReplicas", minReplicas, "must be greater than or equal to 1"));
   if (!maxReplicas) errors.push(required("spec.maxReplicas", "must be set and greater than 0"));
-  else if (maxReplicas < minReplicas)
-    errors.push(invalid("spec.maxReplicas", maxReplicas, "must be greater than or equal to `minReplicas`"));
+  else if (maxReplicas < 0) errors.push(invalid("spec.maxReplicas", maxReplicas, "must be greater than or equal to 1"));
+  if ((maxReplicas ?? 0) < minReplicas)
+    errors.push(invalid("spec.maxReplicas", maxReplicas ?? 0, "must be greater than or equal to `minReplicas`"));
   validateTargetNames(new Place(scaleTargetRef, "spec.scaleTargetRef", errors));
   new Place(metrics, "spec.metrics", errors).items.forEach(validateMetric);
   if (minReplicas === 0 && !metrics.some(({ type }) => type === "Object" || type === "External"))

@@ -29,8 +29,8 @@ export function validateJobStatus(job: Job, { status: old = {} }: Job, errors: E
   validateTimes(status, (name) => changes(name) || (name === "completionTime" && turns("Complete")), errors);
   const finishes = isFinished(status) !== isFinished(old);
   if (isFinished(status)) validateEnd(job, (name) => finishes || changes(name), errors);
-  const { active = 0, ready = 0 } = status;
-  if ((changes("ready") || changes("active")) && ready > active)
+  const { active = 0, ready } = status;
+  if ((changes("ready") || changes("active")) && ready !== undefined && ready > active)
     errors.push(invalid("status.ready", ready, "cannot set more ready pods than active"));
   validateChange(job, old, errors);
 }

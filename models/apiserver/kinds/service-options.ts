@@ -12,11 +12,7 @@ import { type Place, top } from "./place.ts";
  */
 export function withSentDefaults(service: Service): Service {
   const { type, clusterIP, selector } = service.spec;
-  if (type === "ExternalName") {
-    // Upstream drops a valid policy whenever it reads such a service (service/storage, defaultOnRead).
-    const { internalTrafficPolicy: policy, ...spec } = service.spec;
-    return policy === "Cluster" || policy === "Local" ? { ...service, spec } : service;
-  }
+  if (type === "ExternalName") return service;
   // Without a selector, a headless service may have endpoints of both families.
   const policy =
     service.spec.ipFamilyPolicy ??

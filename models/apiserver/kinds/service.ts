@@ -15,8 +15,8 @@ import { serviceWarnings, validateBalancers, validateSentService, withSentDefaul
 export const SERVICE: KindRules<Service> = {
   name: dnsLabel,
   defaults: (service) => mapped(service, "spec", serviceDefaults),
-  create: (service) => ({ ...service, status: { loadBalancer: {} } }),
-  update: keepAllocated,
+  create: (service) => ({ ...withoutUnusedPolicy(service), status: { loadBalancer: {} } }),
+  update: (service, old) => withoutUnusedPolicy(keepAllocated(service, old)),
   validate: validateService,
   validateUpdate: validateServiceUpdate,
   validateVersion: (_version, service, old, errors) => validateSentService(top(service, errors), old),
@@ -56,8 +56,8 @@ function isExternallyAccessible({ type, externalIPs = [] }: Partial<ServiceSpec>
 }
 
 function portDefaults(port: ServicePort): ServicePort {
-  const target = port.targetPort === 0 || port.targetPort === "" ? { ...port, targetPort: port.port } : port;
-  return filled(target, { protocol: "TCP", ...(port.port === undefined ? {} : { targetPort: port.port }) });
+  const target = port.targetPort === 0 || port.targetPort === "" ? { ...port, targetPort: port.port ?? 0 } : port;
+  return filled(target, { protocol: "TCP", targetPort: port.port ?? 0 });
 }
 
 /**
@@ -75,6 +75,13 @@ function keepAllocated(service: Service, old: Service): Service {
   const whole =
     isCleared && old.spec.clusterIP ? { ...service, spec: { ...service.spec, clusterIP: old.spec.clusterIP } } : listed;
   return withoutTypeDependent(withAllocated(whole, old), old);
+}
+
+/** Upstream drops a valid internal traffic policy whenever it reads an alias (service/storage, defaultOnRead). */
+function withoutUnusedPolicy(service: Service): Service {
+  if (service.spec?.type !== "ExternalName") return service;
+  const { internalTrafficPolicy: policy, ...spec } = service.spec;
+  return policy === "Cluster" || policy === "Local" ? { ...service, spec } : service;
 }
 
 const TYPES = ["ClusterIP", "ExternalName", "LoadBalancer", "NodePort"];

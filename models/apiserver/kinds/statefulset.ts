@@ -103,8 +103,10 @@ function validateStatefulSet(set: StatefulSet, errors: Errors): void {
   const claims = spec.volumeClaimTemplates ?? [];
   const volumes = claims.map(({ metadata }) => metadata?.name ?? "");
   claims.forEach((claim, index) => {
-    const volume = new Place(claim.metadata?.name, `spec.template.spec.volumes[${index}].name`, errors);
-    volume.requireValid(dnsLabel);
+    const volume = `spec.template.spec.volumes[${index}]`;
+    const name = new Place(claim.metadata?.name, `${volume}.name`, errors);
+    name.shownAt(`${volume}.persistentVolumeClaim.claimName`).require();
+    name.requireValid(dnsLabel);
     validateClaimSpec(claim.spec ?? {}, `spec.volumeClaimTemplates[${index}].spec`, errors);
   });
   // The controller sets both names of each pod.

@@ -240,12 +240,13 @@ function validateStoredVersions({ spec, status }: Definition, errors: Errors): v
   const versions = spec.versions ?? [];
   const field = "status.storedVersions";
   if (stored.length === 0) return void errors.push(invalid(field, null, "must have at least one stored version"));
-  for (const { name, storage } of versions)
+  for (const { name = "", storage } of versions)
     if (storage === true && !stored.includes(name))
       errors.push(invalid(field, stored, `must have the storage version ${name}`));
   stored.forEach((name, i) => {
     const detail = `missing from spec.versions; ${name} was previously a storage version, and must remain in spec.versions until a storage migration ensures no data remains persisted in ${name} and removes ${name} from status.storedVersions`;
-    if (!versions.some((version) => version.name === name)) errors.push(invalid(`${field}[${i}]`, name, detail));
+    if (!versions.some((version) => (version.name ?? "") === name))
+      errors.push(invalid(`${field}[${i}]`, name, detail));
   });
 }
 

@@ -95,7 +95,8 @@ function isDecodable(definition: Definition): boolean {
 function withStoredVersion(definition: Definition): Definition {
   const { spec, status } = definition;
   const before = status?.storedVersions ?? [];
-  const stored = Array.isArray(spec?.versions) ? spec.versions.find((one) => one?.storage === true)?.name : undefined;
+  const version = Array.isArray(spec?.versions) ? spec.versions.find((one) => one?.storage === true) : undefined;
+  const stored = version && (version.name ?? "");
   if (stored === undefined || before.includes(stored)) return definition;
   return { ...definition, status: { ...status, storedVersions: [...before, stored] } };
 }

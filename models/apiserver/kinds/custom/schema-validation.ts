@@ -205,7 +205,7 @@ function validateDefault(
   const found: Errors = [];
   if (inMeta === null) {
     if (pruned(schema, value, isResource) !== value) errors.push(invalid(path, value, "must not have unknown fields"));
-    validateEmbedded(schema, value, path, found);
+    validateEmbedded(isResource ? { ...schema, "x-kubernetes-embedded-resource": true } : schema, value, path, found);
   } else {
     const problems: Errors = [];
     validateResource({ apiVersion: "v1", kind: "Any", ...inMeta(value) }, "", problems);
