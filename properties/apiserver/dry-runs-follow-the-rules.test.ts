@@ -3,52 +3,84 @@ import { createRequest, patchRequest } from "../../models/machinery/client/reque
 import { ClusterHarness, type Loose, objectOf } from "../cluster/testing.ts";
 import { dryRunsFollowTheRules } from "./dry-runs-follow-the-rules.ts";
 
-const REFUSED = { kind: "status", status: { code: 422, message: "no" } } as never;
-const secret = (more: Loose = {}) => ({
+const refusal = (...causes: readonly (readonly [field: string, reason: string])[]) => ({
+  kind: "status",
+  status: { code: 422, message: "no", details: { causes: causes.map(([field, reason]) => ({ field, reason })) } },
+});
+const example = (kind: string, more: Loose = {}) => ({
   apiVersion: "v1",
-  kind: "Secret",
-  metadata: { name: "a", namespace: "default" },
+  kind,
+  metadata: { name: "sample", namespace: "checked" },
   ...more,
 });
+const secret = (more: Loose = {}) => example("Secret", more);
 
-/** The violation if a dry run is answered with this object, or refused. */
+/** The violation if a dry run is answered with this object or refusal. */
 function violationOf(request: Loose, answer: Loose, run = new ClusterHarness(dryRunsFollowTheRules)): string | null {
   const id = run.call("kubectl", { ...request, dryRun: true });
-  return (answer === REFUSED ? run.answer(id, REFUSED) : run.done(id, answer)).violated;
+  return (answer.kind === "status" ? run.answer(id, answer) : run.done(id, answer)).violated;
 }
 
-test("an invalid object must be refused, and a valid one accepted with its defaults", () => {
-  const invalid = secret({ type: "Opaque", data: { "a/b": "" } });
-  expect(violationOf(createRequest(invalid), REFUSED)).toBeNull();
-  expect(violationOf(createRequest(invalid), invalid)).toBe(
-    "api-1 answers a dry run of a create of secrets default/a with success, although data has a key that is wrong: it must be a file name",
+test("a valid example must be accepted with the defaults that kube-apiserver gives it, and with nothing else", () => {
+  const request = createRequest(secret());
+  expect(violationOf(request, secret({ type: "Opaque" }))).toBeNull();
+  expect(violationOf(request, secret())).toBe(
+    'api-1 answers a dry run of a create of secrets checked/sample with an object in which /type is nothing, where kube-apiserver has "Opaque"',
   );
-  expect(violationOf(createRequest(secret()), secret({ type: "Opaque" }))).toBeNull();
-  expect(violationOf(createRequest(secret()), secret())).toMatch('type is nothing, where "Opaque" is due');
-  expect(violationOf(createRequest(secret()), REFUSED)).toMatch("although it is valid");
+  expect(violationOf(request, secret({ type: "Opaque", immutable: true }))).toMatch("/immutable is true");
+  expect(violationOf(request, secret({ type: "Opaque", data: {} }))).toBeNull();
+  expect(violationOf(request, refusal())).toMatch("although kube-apiserver accepts it");
 });
 
-test("the refusal of an example must name the invalid field", () => {
-  const request = createRequest(secret({ metadata: { name: "A", namespace: "default" } }));
-  const refusedAt = (field: string, sent = request) => {
-    const run = new ClusterHarness(dryRunsFollowTheRules);
-    const status = { code: 422, message: "no", details: { causes: [{ field }] } };
-    return run.answer(run.call("kubectl", { ...sent, dryRun: true }), { kind: "status", status } as never).violated;
+test("an invalid example must be refused for the recorded fields and reasons", () => {
+  const invalid = secret({ metadata: { namespace: "checked", name: "A" } });
+  const request = createRequest(invalid);
+  const name = ["metadata.name", "FieldValueInvalid"] as const;
+  expect(violationOf(request, refusal(name))).toBeNull();
+  expect(violationOf(request, invalid)).toMatch(
+    "with success, although kube-apiserver refuses it for [metadata.name Invalid]",
+  );
+  expect(violationOf(request, refusal(["name", "FieldValueInvalid"]))).toMatch("with a refusal for [name Invalid]");
+  expect(violationOf(request, refusal(["metadata.name", "FieldValueRequired"]))).toMatch("[metadata.name Required]");
+  expect(violationOf(request, refusal(name, ["type", "FieldValueInvalid"]))).toMatch("type Invalid");
+});
+
+test("a field that the model adds only over HTTP may be missing, unless the request states it", () => {
+  const node = (spec: Loose) => ({ ...example("Node", { spec }), metadata: { name: "sample" } });
+  const stated = { podCIDR: "192.0.2.0/24" };
+  const taints = [{ key: "node.kubernetes.io/not-ready", effect: "NoSchedule" }];
+  expect(violationOf(createRequest(node(stated)), node({ ...stated, taints }))).toBeNull();
+  expect(violationOf(createRequest(node(stated)), node({ taints }))).toMatch("/spec/podCIDR is nothing");
+});
+
+test("the recorded answer to a patch counts only for the recorded object", () => {
+  const request = patchRequest("secrets", "checked", "sample", { immutable: false });
+  const violationFor = (immutable: boolean) => {
+    const run = new ClusterHarness(dryRunsFollowTheRules).put(secret({ type: "Opaque", immutable }));
+    return violationOf(request, secret({ type: "Opaque", immutable: false }), run);
   };
-  expect(refusedAt("metadata.name")).toBeNull();
-  expect(refusedAt("name")).toMatch("with a refusal for the fields [name], although metadata.name must be");
-  expect(refusedAt("name", createRequest(secret({ metadata: { name: "B", namespace: "default" } })))).toBeNull();
+  expect(violationFor(true)).toMatch("although kube-apiserver refuses it for [immutable Forbidden]");
+  expect(violationFor(false)).toBeNull();
 });
 
-test("partial rules judge only their examples", () => {
-  const runtimeClass = (name: string) =>
-    createRequest({ apiVersion: "node.k8s.io/v1", kind: "RuntimeClass", metadata: { name }, handler: "a" } as Loose);
-  expect(violationOf(runtimeClass("sample"), REFUSED)).toMatch("although it is valid");
-  expect(violationOf(runtimeClass("other"), REFUSED)).toBeNull();
+test("a new object that is no example is judged only if the rules have all fields of its kind", () => {
+  const invalid = example("ConfigMap", { data: { "x/y": "" } });
+  expect(violationOf(createRequest(invalid), invalid)).toMatch("data has a key that is wrong: it must be a file name");
+  expect(violationOf(createRequest(example("ConfigMap", { data: { x: "y" } })), refusal())).toMatch(
+    "although it is valid",
+  );
+  expect(violationOf(createRequest(example("ConfigMap", { other: 1 })), refusal())).toBeNull();
+  expect(violationOf(createRequest(secret({ type: "other" })), refusal())).toBeNull();
 });
 
-test("a refusal may be about a field that the rules do not know", () => {
-  expect(violationOf(createRequest(secret({ other: 1 })), REFUSED)).toBeNull();
+test("the rules do not judge a patch that may rely on a default", () => {
+  const job = objectOf("Job", "a", { spec: { completionMode: "NonIndexed", template: { spec: { containers: [] } } } });
+  const violationFor = (completionMode: string | null) => {
+    const request = patchRequest("jobs", "default", "a", { spec: { completionMode } });
+    return violationOf(request, job, new ClusterHarness(dryRunsFollowTheRules).put(job));
+  };
+  expect(violationFor("Indexed")).toMatch("must not change spec.completionMode");
+  expect(violationFor(null)).toBeNull();
 });
 
 test("a patch is judged by some version that it may have met", () => {
@@ -61,10 +93,4 @@ test("a patch is judged by some version that it may have met", () => {
   const run = new ClusterHarness(dryRunsFollowTheRules).put(open);
   const id = run.call("kubectl", { ...request, dryRun: true });
   expect(run.put(frozen).done(id, result).violated).toBeNull();
-});
-
-test("an empty map may be left out of the answer", () => {
-  const labelled = (labels: Loose) => createRequest(secret({ metadata: { name: "a", namespace: "default", labels } }));
-  expect(violationOf(labelled({}), secret({ type: "Opaque" }))).toBeNull();
-  expect(violationOf(labelled({ a: "b" }), secret({ type: "Opaque" }))).toMatch("metadata.labels is nothing");
 });

@@ -1,4 +1,5 @@
-import type { ApiResponse, CreateRequest, PatchRequest } from "../../models/machinery/api.ts";
+import type { ApiRequest, ApiResponse, CreateRequest, PatchRequest } from "../../models/machinery/api.ts";
+import { resourceNamed } from "../../models/machinery/resources.ts";
 import { runsPlugins } from "../cluster/admission.ts";
 import { type ApiCall, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
@@ -6,65 +7,66 @@ import type { ClusterLedger } from "../cluster/ledger.ts";
 import { namespaceOf, same } from "../cluster/objects.ts";
 import { hasWebhooks } from "./admissions.ts";
 import { cachedDefinitionOf, versionsSince } from "./history.ts";
-import { namesErrorPath } from "./kinds/causes.ts";
-import { differenceOf } from "./kinds/evaluate.ts";
-import { firstStatusErrorOf } from "./kinds/first-status.ts";
+import { differenceOf, merged } from "./kinds/evaluate.ts";
+import { KINDS, resourceOfRules, type Verdict, verdictOfCreate, verdictOfPatch } from "./kinds/index.ts";
+import { type KindRules, object, type Value } from "./kinds/shape.ts";
+import { anything } from "./kinds/values.ts";
+import { differenceFrom, isRecordedObject } from "./recorded/comparison.ts";
 import {
-  KINDS,
-  manifestsOfRules,
-  patchesOf,
-  resourceOfRules,
-  type Verdict,
-  verdictOfCreate,
-  verdictOfPatch,
-} from "./kinds/index.ts";
-import type { KindRules, Value } from "./kinds/shape.ts";
+  answerTo,
+  defaultsOf,
+  EXAMPLE_NAMESPACE,
+  type RecordedKind,
+  recordedKindOf,
+  storedSubjectOf,
+} from "./recorded/table.ts";
+
+type DryRun = CreateRequest | PatchRequest;
 
 /** The admission plugins that change new pods. Separate properties check those changes. */
 const POD_PLUGINS = ["ServiceAccountToken", "RuntimeClass", "PodTopologyLabels"];
 const RULES = new Map(KINDS.map((rules) => [resourceOfRules(rules).name, rules]));
 
 /**
- * Checks the responses to dry runs against the validation and defaulting rules of their kind. A dry run follows the
- * path of a real write up to the store, and changes nothing, so a run can send hundreds. The property checks the
- * creates and merge patches of a scenario's kubectl. A refusal counts as wrong only if the rules cover all fields of
- * the request. The refusal of one of the rules' examples of a new object must also name the invalid field.
+ * Checks the responses to dry runs. A dry run follows the path of a real write up to the store, and changes nothing, so
+ * a run can send hundreds. The property checks the creates and merge patches of a scenario's kubectl: an example of the
+ * recorded table by the answer of kube-apiserver, and any other request by the hand-written rules of its kind, if there
+ * are any. By those rules, a refusal counts as wrong only if they cover all fields of the request.
  */
 export const dryRunsFollowTheRules: ClusterProperty = {
   id: "apiserver/dry-runs-follow-the-rules",
   kind: "always",
   summary:
-    "A dry run is refused as invalid if its object or change breaks a rule of its kind, and only then. Otherwise it shows the object with its defaults, and a new one with its first status.",
+    "A dry run of a recorded example gets the answer of kube-apiserver: the same object with its defaults, or a refusal for the same fields and reasons. A dry run of a change of a live object is refused as invalid exactly if it breaks a rule of its kind.",
   source: "kubernetes api-concepts, Dry-run, Field validation; pkg/apis/*/validation; pkg/apis/*/v1/defaults.go",
   monitor(context) {
     const calls = callLedgerOf(context);
     /**
-     * The API calls for a custom resource that were sent when their server already had the expected
-     * CustomResourceDefinition in its cache. Only for these can the response to a dry run be predicted.
+     * The dry runs of a kind in the table, with that kind. One of a custom resource counts only if its server had the
+     * recorded CustomResourceDefinition in its cache when it was sent.
      */
-    const defined = new WeakSet<ApiCall>();
+    const recorded = new WeakMap<ApiCall, RecordedKind>();
     calls.listen({
-      resources: [...RULES].filter(([, rules]) => rules.definition !== undefined).map(([resource]) => resource),
       called(call) {
-        const definition: Value = cachedDefinitionOf(context, call);
-        const { versions } = RULES.get(call.request.resource)!.definition.spec;
-        if (definition !== undefined && same(definition.spec.versions, versions)) defined.add(call);
+        const { request } = call;
+        if (!isDryRun(request) || (request.namespace !== "" && request.namespace !== EXAMPLE_NAMESPACE)) return;
+        const kind = recordedKindOf(request.resource);
+        if (kind === undefined) return;
+        const cached: Value = kind.definition && cachedDefinitionOf(context, call);
+        if (same(cached?.spec.versions, kind.definition?.spec.versions)) recorded.set(call, kind);
       },
-    });
-    calls.listen({
-      resources: [...RULES.keys()],
       answered(call, response) {
         const { request, server } = call;
-        if ((request.verb !== "create" && request.verb !== "patch") || !request.dryRun) return;
+        if (!isDryRun(request)) return;
         if (context.processes.find(({ id }) => id === call.from)?.config.kind !== "kubectl") return;
-        const rules = RULES.get(request.resource)!;
-        if (rules.definition !== undefined && !defined.has(call)) return;
+        const kind = recorded.get(call);
         // Webhooks and policies never see the objects that register them.
-        if (rules.needsCel ? !hasCel(context) : isChangedByOthers(context, request)) return;
-        const reasons = verdictsOf(calls.ledger, rules, call, request).map(
-          (due) => due && whyWrong(rules, due, request, response),
-        );
-        if (reasons.length > 0 && !reasons.includes(null) && (!rules.isPartial || isExample(rules, request)))
+        if (kind?.needsCel ? !hasCel(context) : isChangedByOthers(context, request)) return;
+        const reasons = storedObjectsOf(calls.ledger, call, request).map((stored) => {
+          const byTable = kind && whyUnlikeRecorded(kind, request, stored, response);
+          return byTable === undefined ? whyAgainstRules(request, stored, response) : byTable;
+        });
+        if (reasons.length > 0 && !reasons.includes(null))
           context.violate(
             `${server} answers a dry run of a ${request.verb} of ${request.resource} ${keyOfRequest(request)} ${reasons[0]}`,
           );
@@ -74,18 +76,26 @@ export const dryRunsFollowTheRules: ClusterProperty = {
   },
 };
 
+/** Whether a request is a dry run of a create, or of a merge patch of an object or its status. */
+function isDryRun(request: ApiRequest): request is DryRun {
+  if (request.verb === "create") return request.dryRun && request.subresource === "";
+  return (
+    request.verb === "patch" &&
+    request.dryRun &&
+    request.type === "merge" &&
+    ["", "status"].includes(request.subresource)
+  );
+}
+
 function hasCel({ processes }: ClusterContext): boolean {
   return processes.some(({ config }) => config.kind === "apiServer" && config.disableAdmissionPlugins !== undefined);
 }
 
 /**
- * Whether admission may change the object in ways that the rules do not model. Webhooks may change any object, limit
+ * Whether admission may change the object in other ways than when the answers were recorded. Webhooks may change any object, limit
  * ranges and some plugins may change a new pod, and a default IngressClass may change a new Ingress.
  */
-function isChangedByOthers(
-  context: ClusterContext,
-  { verb, resource, namespace }: CreateRequest | PatchRequest,
-): boolean {
+function isChangedByOthers(context: ClusterContext, { verb, resource, namespace }: DryRun): boolean {
   const { ledger } = callLedgerOf(context);
   if (hasWebhooks(ledger)) return true;
   if (verb !== "create") return false;
@@ -95,45 +105,48 @@ function isChangedByOthers(
 }
 
 /**
- * Returns the results, valid or invalid, that the validation rules predict for a dry run; the response must match one
- * of them. A patch has one for each version of the object since it was sent, because it may have been applied to any of
- * them.
+ * Returns the stored objects to which a dry run may have been applied; the response must be right for one of them. For
+ * a patch, these are the versions of the object since it was sent. For a create, the list has only null.
  */
-function verdictsOf(
-  ledger: ClusterLedger,
-  rules: KindRules,
-  { sentAt }: ApiCall,
-  request: CreateRequest | PatchRequest,
-): readonly (Verdict | null)[] {
-  if (request.verb === "create") return request.subresource === "" ? [verdictOfCreate(rules, request.object)] : [];
-  const { type, subresource, resource, patch } = request;
-  if (type !== "merge" || (subresource !== "" && subresource !== "status")) return [];
-  const key = resourceOfRules(rules).namespaced ? keyOfRequest(request) : request.name;
-  return (versionsSince(ledger, resource, key, sentAt) ?? []).flatMap(({ object }) =>
-    object === null ? [] : [verdictOfPatch(rules, object, patch, subresource === "status")],
-  );
+function storedObjectsOf(ledger: ClusterLedger, { sentAt }: ApiCall, request: DryRun): readonly Value[] {
+  if (request.verb === "create") return [null];
+  const key = resourceNamed(request.resource).namespaced ? keyOfRequest(request) : request.name;
+  return (versionsSince(ledger, request.resource, key, sentAt) ?? []).flatMap(({ object }) => object ?? []);
 }
 
-function isExample(rules: KindRules, request: CreateRequest | PatchRequest): boolean {
-  return request.verb === "create"
-    ? manifestsOfRules(rules, request.namespace).some((one) => same(one, request.object))
-    : patchesOf(rules).some(({ patch }) => same(patch, request.patch));
-}
-
-function whyWrong(
-  rules: KindRules,
-  due: Verdict,
-  request: CreateRequest | PatchRequest,
+/** Returns how a response differs from the recorded one, null if it does not, or undefined if none is recorded. */
+function whyUnlikeRecorded(
+  kind: RecordedKind,
+  request: DryRun,
+  stored: Value,
   response: ApiResponse,
-): string | null {
+): string | null | undefined {
+  if (request.verb === "create") {
+    const answer = answerTo(kind, "create", request.object);
+    return answer === undefined
+      ? undefined
+      : differenceFrom({ asked: request.object, defaults: defaultsOf(kind), answer }, response);
+  }
+  const answer = answerTo(kind, request.subresource === "" ? "patch" : "status", request.patch);
+  if (answer === undefined || !isRecordedObject(storedSubjectOf(kind), stored)) return undefined;
+  return differenceFrom({ asked: merged(stored, request.patch), answer }, response);
+}
+
+/** Returns how a response contradicts the hand-written rules, or null. */
+function whyAgainstRules(request: DryRun, stored: Value, response: ApiResponse): string | null {
+  const rules = RULES.get(request.resource);
+  if (rules === undefined) return null;
+  if (request.verb === "create")
+    return rules.isComplete ? whyWrong(rules, verdictOfCreate(rules, request.object), response) : null;
+  const due = verdictOfPatch(rules, stored, request.patch, request.subresource === "status");
+  return due && whyWrong(rules, due, response);
+}
+
+const ONLY_SPEC = object({ spec: anything });
+
+function whyWrong({ shape }: KindRules, due: Verdict, response: ApiResponse): string | null {
   if (response.kind === "status") {
-    const { code, message, details } = response.status;
-    // Upstream's paths have many exceptions, and only those of the examples are known.
-    if (code === 422 && request.verb === "create" && due.kind === "invalid" && due.path !== undefined) {
-      const fields = details?.causes?.map(({ field = "" }) => field) ?? [];
-      if (namesErrorPath(fields, due.path) || !isExample(rules, request)) return null;
-      return `with a refusal for the fields [${fields.join(", ")}], although ${due.error}`;
-    }
+    const { code, message } = response.status;
     const isRefused = code === 400 || code === 422;
     return isRefused && due.kind === "valid" && due.isCertain
       ? `with a refusal, although it is valid: ${message}`
@@ -143,7 +156,6 @@ function whyWrong(
   if (due.kind === "invalid") return `with success, although ${due.error}`;
   if (due.object === null) return null;
   const difference =
-    differenceOf(rules.shape, due.object, response.object) ??
-    (request.verb === "create" ? firstStatusErrorOf(response.object) : null);
+    differenceOf(shape, due.object, response.object) ?? differenceOf(ONLY_SPEC, due.object, response.object);
   return difference === null ? null : `with an object in which ${difference}`;
 }

@@ -1,10 +1,10 @@
 /**
- * Evaluates a value against a shape, the description of a field's type, defaults and validation rules, to predict how
+ * Evaluates a value against a shape, the description of a field's type and validation rules, to predict how
  * the API server must treat the value.
  */
 import { copyWith, isObject, memoized } from "../../../models/kernel/index.ts";
 import { same } from "../../cluster/objects.ts";
-import { type Rule, rule, type Shape, type Value } from "./shape.ts";
+import type { Shape, Value } from "./shape.ts";
 
 /** Applies a JSON merge patch (RFC 7386). */
 export function merged(target: Value, patch: Value): Value {
@@ -19,7 +19,7 @@ export function merged(target: Value, patch: Value): Value {
 function hasType({ type }: Shape, value: Value): boolean {
   if (type === "object" || type === "map") return isObject(value);
   if (type === "list") return Array.isArray(value);
-  return type === "any" || (type === "integer" ? Number.isInteger(value) : typeof value === type);
+  return type === "any" || typeof value === type;
 }
 
 /** Returns the fields of an object's shape, each with its name. */
@@ -63,52 +63,36 @@ export function mistypedIn(shape: Shape, value: Value, path = ""): string | null
   return null;
 }
 
-/**
- * Returns the value with its defaults filled in. A null field counts as omitted, and a null element counts as empty.
- */
-export function completed(shape: Shape, value: Value): Value {
-  const { type, fields, each, prepare } = shape;
+/** Returns a value as Go decodes it: a null field counts as omitted, and a null element counts as empty. */
+export function decoded(shape: Shape, value: Value): Value {
+  const { type, fields, each } = shape;
   if (each !== undefined) {
-    const complete = (element: Value) => completed(each, element ?? (each.type === "object" ? {} : ""));
-    if (type === "list") return value.map(complete);
-    return Object.fromEntries(Object.entries(value).map(([key, element]) => [key, complete(element)]));
+    const decode = (element: Value) => decoded(each, element ?? (each.type === "object" ? {} : ""));
+    if (type === "list") return value.map(decode);
+    return Object.fromEntries(Object.entries(value).map(([key, element]) => [key, decode(element)]));
   }
-  if (fields === undefined) return prepare?.(value) ?? value;
+  if (fields === undefined) return value;
   const result = copyWith(value, {});
-  for (const [name, field] of fieldsOf(shape)) {
-    const stated = result[name] ?? field.fallback?.(result);
-    if (stated !== undefined) result[name] = completed(field, stated);
-    else if (name in result) delete result[name];
-  }
-  return prepare?.(result) ?? result;
+  for (const [name, field] of fieldsOf(shape))
+    if (name in result)
+      result[name] = result[name] === null || result[name] === undefined ? undefined : decoded(field, result[name]);
+  return result;
 }
 
 /**
- * A validation error: the violated rule, and the path of the field that violates it. The path of the whole value is
- * empty.
+ * Describes the first validation error of a decoded value, or returns null. Fields are checked first, so an object's
+ * own rules may assume that its fields are valid.
  */
-export interface ShapeError {
-  readonly path: string;
-  readonly text: string;
-}
-
-/**
- * Returns the first validation error of a value whose defaults are filled in, or null. Fields are checked first, so an
- * object's own rules may assume that its fields are valid.
- */
-export function shapeErrorOf(shape: Shape, value: Value, path = ""): ShapeError | null {
+export function shapeErrorOf(shape: Shape, value: Value, path = ""): string | null {
   for (const [step, part, inner] of partsOf(shape, value, ({ isRequired }) => isRequired === true)) {
     const isAbsent = shape.type === "object" && (inner === undefined || inner === "");
     const at = pathOf(path, shape, step);
-    const found = isAbsent
-      ? part.isRequired
-        ? { path: at, text: "is required" }
-        : null
-      : shapeErrorOf(part, inner, at);
+    if (isAbsent && part.isRequired) return `${at} is required`;
+    const found = isAbsent ? null : shapeErrorOf(part, inner, at);
     if (found !== null) return found;
   }
   const broken = shape.rules.find(({ holds }) => !holds(value, null));
-  return broken === undefined ? null : { path, text: broken.text };
+  return broken === undefined ? null : `${path || "it"} ${broken.text}`;
 }
 
 /**
@@ -127,8 +111,8 @@ export function isCovered(shape: Shape, value: Value): boolean {
 }
 
 /**
- * Describes the first field in which the server's object (`given`) differs from the expected object with its defaults
- * (`due`), or returns null.
+ * Describes the first field in which the server's object (`given`) differs from the expected one (`due`), or
+ * returns null.
  */
 export function differenceOf(shape: Shape, due: Value, given: Value, path = ""): string | null {
   if (due === undefined && (shape.isExtended || given === undefined)) return null;
@@ -148,32 +132,4 @@ export function differenceOf(shape: Shape, due: Value, given: Value, path = ""):
 
 function textOf(value: Value): string {
   return JSON.stringify(value) ?? "nothing";
-}
-
-/**
- * Returns the valid and invalid values with which to test the validation of a field that `shape` describes: its valid
- * sample, and values that differ from the sample in one place.
- */
-export function examplesOf(shape: Shape): readonly Value[] {
-  const { type, sample, rules, fields, each, only } = shape;
-  const own = only ?? rules.flatMap(({ examples }) => examples);
-  const examples = [sample, ...(type === "object" ? own.map((patch) => merged(sample, patch)) : own)];
-  if (only !== undefined) return examples;
-  for (const [name, field] of Object.entries(fields ?? {})) {
-    const { [name]: present, ...others } = sample;
-    if (present !== undefined) examples.push(others);
-    for (const example of examplesOf(field)) if (!same(example, present)) examples.push({ ...others, [name]: example });
-  }
-  for (const example of each === undefined ? [] : examplesOf(each).slice(1))
-    examples.push(type === "list" ? [example] : { [Object.keys(sample)[0]!]: example });
-  return examples;
-}
-
-/**
- * Returns the validation rule that an object's status must satisfy the types and rules in `shape`. The rule's test
- * examples are patches for an object that has no status yet.
- */
-export function statusRule(shape: Shape): Rule {
-  const holds = ({ status = {} }: Value) => mistypedIn(shape, status) === null && shapeErrorOf(shape, status) === null;
-  return rule("must have a valid status", holds, ...examplesOf(shape).map((status) => ({ status })));
 }

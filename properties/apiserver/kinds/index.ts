@@ -1,37 +1,23 @@
-/** Computes the response that a dry run must get, and lists the dry runs that are worth sending. */
+/** Computes the response that a dry run must get by the hand-written rules, and lists their example patches. */
 
+import { RBAC_GROUP } from "../../../models/machinery/rbac.ts";
 import { resourceOfKind } from "../../../models/machinery/resources.ts";
 import { same } from "../../cluster/objects.ts";
-import { CONTROLLER_REVISION, DAEMON_SET, DEPLOYMENT, REPLICA_SET, STATEFUL_SET } from "./apps.ts";
-import { AUTOSCALER } from "./autoscaler.ts";
-import { CRON_JOB, JOB } from "./batch.ts";
-import { SIGNING_REQUEST } from "./certificates.ts";
-import { CONFIG_MAP, LEASE, NAMESPACE, NODE, SECRET } from "./core.ts";
-import { CSI_KINDS } from "./csi.ts";
-import { CUSTOM_RESOURCE } from "./custom.ts";
-import { DEFINITION } from "./definitions.ts";
-import { DEVICE_KINDS } from "./devices.ts";
-import { completed, examplesOf, isCovered, merged, mistypedIn, type ShapeError, shapeErrorOf } from "./evaluate.ts";
-import { FLOW_CONTROL_KINDS } from "./flow-control.ts";
-import { ENDPOINT_SLICE, INGRESS, SERVICE } from "./network.ts";
-import { NETWORK_POLICY } from "./network-policy.ts";
-import { POD } from "./pods.ts";
-import { BUDGET, LIMIT_RANGE, PRIORITY_CLASS, QUOTA } from "./policies.ts";
-import { RBAC_KINDS } from "./rbac.ts";
-import { REGISTRATION_KINDS } from "./registration.ts";
+import { DAEMON_SET, DEPLOYMENT, REPLICA_SET, STATEFUL_SET } from "./apps.ts";
+import { JOB } from "./batch.ts";
+import { BUDGET, CLAIM, CONFIG_MAP, NODE, POD } from "./core.ts";
+import { decoded, isCovered, merged, mistypedIn, shapeErrorOf } from "./evaluate.ts";
 import { type KindRules, rule, type Value } from "./shape.ts";
-import { SMALL_KINDS } from "./small-kinds.ts";
-import { CLAIM, STORAGE_CLASS, VOLUME } from "./storage.ts";
+import { onlyMetadata } from "./values.ts";
 
+/** The kinds whose live objects generated runs patch as dry runs. */
 export const KINDS: readonly KindRules[] = [
-  ...[POD, DEPLOYMENT, REPLICA_SET, DAEMON_SET, STATEFUL_SET, CONTROLLER_REVISION, JOB, CRON_JOB],
-  ...[SERVICE, ENDPOINT_SLICE, INGRESS, CLAIM, VOLUME, STORAGE_CLASS],
-  ...[QUOTA, LIMIT_RANGE, BUDGET, PRIORITY_CLASS, AUTOSCALER],
-  ...[CONFIG_MAP, SECRET, NAMESPACE, NODE, LEASE, DEFINITION, CUSTOM_RESOURCE],
-  ...[...RBAC_KINDS, ...CSI_KINDS, NETWORK_POLICY],
-  ...[SIGNING_REQUEST, ...SMALL_KINDS, ...FLOW_CONTROL_KINDS, ...DEVICE_KINDS, ...REGISTRATION_KINDS].map((rules) => ({
-    ...rules,
-    isPartial: true,
+  ...[POD, DEPLOYMENT, REPLICA_SET, DAEMON_SET, STATEFUL_SET, JOB, CLAIM, BUDGET, CONFIG_MAP, NODE],
+  ...["Secret", "Namespace"].map((kind) => ({ apiVersion: "v1", kind, shape: onlyMetadata })),
+  ...["Role", "ClusterRole", "RoleBinding"].map((kind) => ({
+    apiVersion: `${RBAC_GROUP}/v1`,
+    kind,
+    shape: onlyMetadata,
   })),
 ];
 
@@ -41,26 +27,21 @@ export function resourceOfRules({ apiVersion, kind }: KindRules): ReturnType<typ
 
 /** The result that the validation rules predict for a request. */
 export type Verdict =
-  /**
-   * The request must be refused as invalid. `path` is the invalid field, if a rule of the kind's shape found the error.
-   */
-  | { readonly kind: "invalid"; readonly error: string; readonly path?: string }
+  /** The request must be refused as invalid. */
+  | { readonly kind: "invalid"; readonly error: string }
   /**
    * The request violates no rule. `isCertain` says whether the rules cover all of its fields. `object` is the expected
-   * result, or null for a write of the status.
+   * result, or null if the rules do not predict it.
    */
   | { readonly kind: "valid"; readonly object: Value; readonly isCertain: boolean };
 
-function invalidAt({ path, text }: ShapeError): Verdict {
-  return { kind: "invalid", error: `${path || "it"} ${text}`, path };
-}
-
+/** Returns the verdict on a new object of a kind whose shape is complete. */
 export function verdictOfCreate({ shape }: KindRules, sent: Value): Verdict {
   const mistyped = mistypedIn(shape, sent);
   if (mistyped !== null) return { kind: "invalid", error: mistyped };
-  const object = completed(shape, sent);
+  const object = decoded(shape, sent);
   const error = shapeErrorOf(shape, object);
-  return error === null ? { kind: "valid", object, isCertain: isCovered(shape, sent) } : invalidAt(error);
+  return error === null ? { kind: "valid", object, isCertain: isCovered(shape, sent) } : { kind: "invalid", error };
 }
 
 const NO_NEW_FINALIZER = rule(
@@ -75,48 +56,27 @@ const NO_NEW_FINALIZER = rule(
  * they cannot predict the result.
  */
 export function verdictOfPatch(rules: KindRules, stored: Value, patch: Value, isOfStatus: boolean): Verdict | null {
-  const { shape, changes = [], statusChanges = [], prepareUpdate } = rules;
-  const old = completed(shape, stored);
-  const ofChange = [NO_NEW_FINALIZER, ...(isOfStatus ? statusChanges : changes)];
-  if (shapeErrorOf(shape, old) !== null || ofChange.some(({ holds }) => !holds(old, old))) return null;
+  const { shape, changes = [], statusChanges = [], isComplete = false, decidesFor = () => true } = rules;
   const { status, ...rest } = patch;
+  const isExample = patchesOf(rules).some(
+    (one) => same(one.patch, patch) && (one.subresource === "status") === isOfStatus,
+  );
   const mistyped = isOfStatus ? null : mistypedIn(shape, rest);
   if (mistyped !== null) return { kind: "invalid", error: mistyped };
-  const patched = isOfStatus ? merged(old, { status: status ?? {} }) : completed(shape, merged(stored, rest));
-  const object = isOfStatus ? patched : (prepareUpdate?.(patched, old) ?? patched);
-  const error = isOfStatus ? null : shapeErrorOf(shape, object);
-  if (error !== null) return invalidAt(error);
-  const broken = ofChange.find(({ holds }) => !holds(object, old));
-  if (broken !== undefined) return { kind: "invalid", error: broken.text };
-  // A status has no shape, so only the examples are known to be covered.
-  const isCertain = isOfStatus ? patchesOf(rules).some((one) => same(one.patch, patch)) : isCovered(shape, rest);
-  return { kind: "valid", object: isOfStatus ? null : object, isCertain };
+  // Another patch may remove a field that the server fills in again, and the rules know no defaults.
+  const isKnown = isExample || (!isOfStatus && isCovered(shape, rest));
+  const ofChange = [NO_NEW_FINALIZER, ...(isOfStatus ? statusChanges : isKnown || isComplete ? changes : [])];
+  if (shapeErrorOf(shape, stored) !== null || ofChange.some(({ holds }) => !holds(stored, stored))) return null;
+  const object = isOfStatus ? merged(stored, { status: status ?? {} }) : decoded(shape, merged(stored, rest));
+  const error = shapeErrorOf(shape, object) ?? ofChange.find(({ holds }) => !holds(object, stored))?.text;
+  if (error !== undefined) return { kind: "invalid", error };
+  const isCertain = isExample ? isOfStatus || decidesFor(stored) : isKnown && (isComplete || !hasWellKnownKey(patch));
+  return { kind: "valid", object: isCertain && !isOfStatus ? object : null, isCertain };
 }
 
-/**
- * Returns a manifest of the kind with the given body. It is placed in `namespace`, unless the kind is cluster-scoped.
- */
-function placed(rules: KindRules, namespace: string, body: Value): Value {
-  const { apiVersion, kind } = rules;
-  const isPlaced = resourceOfRules(rules).namespaced && kind !== DEFINITION.kind;
-  return { apiVersion, kind, ...body, metadata: { ...body.metadata, ...(isPlaced && { namespace }) } };
-}
-
-/**
- * Returns the manifests of all examples of new objects of a kind. Examples without a name are skipped, because
- * scenarios require one.
- */
-export function manifestsOfRules(rules: KindRules, namespace: string): readonly Value[] {
-  const named = examplesOf(rules.shape).filter(({ metadata }) => metadata?.name !== undefined);
-  return named.map((body) => placed(rules, namespace, body));
-}
-
-/**
- * Returns the valid object of a kind that a run creates in order to send its test patches against it, or null if the
- * kind's rules define none.
- */
-export function subjectOf(rules: KindRules, namespace: string): Value | null {
-  return rules.subject === undefined ? null : placed(rules, namespace, merged(rules.shape.sample, rules.subject));
+/** Whether a patch names a label or an annotation of Kubernetes itself. Many of those have rules of their own. */
+function hasWellKnownKey({ metadata }: Value): boolean {
+  return Object.keys({ ...metadata?.labels, ...metadata?.annotations }).some((key) => key.includes("kubernetes.io/"));
 }
 
 /** Returns all example updates from a kind's rules, as merge patches. */

@@ -1,48 +1,16 @@
 /**
- * Applies the OpenAPI schema of a custom resource to a value (apiextensions-apiserver: pruning, defaulting,
- * validation).
+ * Validates a value by the OpenAPI schema of a custom resource (apiextensions-apiserver). Formats and embedded
+ * resources are not checked.
  */
 
-import { isObject } from "../../../models/kernel/index.ts";
 import { same } from "../../cluster/objects.ts";
-import { shapeErrorOf } from "./evaluate.ts";
-import { FORMATS } from "./formats.ts";
 import type { Value } from "./shape.ts";
-import { isDnsLabel, isQualified, pathSegment, sizeOf } from "./values.ts";
+import { sizeOf } from "./values.ts";
 
 export const objectWith = (properties: object, more: object = {}) => ({ type: "object", properties, ...more });
 export const listOf = (items: object, more: object = {}) => ({ type: "array", items, ...more });
 
-/** Whether an embedded resource has a version, a kind and valid metadata. */
-export function isResource({ apiVersion, kind, metadata = {} }: Value): boolean {
-  const { name = "a", namespace = "a", labels = {} } = metadata;
-  return (
-    [apiVersion, kind].every((text) => typeof text === "string" && text !== "") &&
-    apiVersion.split("/").length <= 2 &&
-    /^[a-z]([-a-z\d]*[a-z\d])?$/i.test(kind) &&
-    shapeErrorOf(pathSegment, name) === null &&
-    isDnsLabel(namespace) &&
-    Object.keys(labels).every(isQualified)
-  );
-}
-
 const schemaOf = (schema: Value, name: string) => schema.properties?.[name] ?? schema.additionalProperties;
-
-/**
- * Returns the value with unknown fields pruned and defaults filled in. A null in a field that is not nullable counts as
- * omitted.
- */
-export function completedBy(schema: Value, stated: Value): Value {
-  const value = stated === undefined || (stated === null && !schema.nullable) ? schema.default : stated;
-  if (Array.isArray(value) && schema.items) return value.map((one) => completedBy(schema.items, one));
-  if (!isObject(value)) return value;
-  const fields = Object.keys({ ...schema.properties, ...value }).map((name) => {
-    const own = schemaOf(schema, name);
-    const unknown = schema["x-kubernetes-preserve-unknown-fields"] ? value[name] : undefined;
-    return [name, own === undefined ? unknown : completedBy(own, value[name])];
-  });
-  return Object.fromEntries(fields.filter(([, inner]) => inner !== undefined));
-}
 
 const isWithin = (size: number, least = -Infinity, most = Infinity) => size >= least && size <= most;
 
@@ -53,10 +21,8 @@ const CONSTRAINTS: Readonly<Record<string, (schema: Value, value: Value) => bool
     !(exclusiveMinimum && value === minimum) &&
     !(exclusiveMaximum && value === maximum) &&
     (multipleOf === undefined || value % multipleOf === 0),
-  string: ({ minLength, maxLength, pattern = "", format }, value) =>
-    isWithin(value.length, minLength, maxLength) &&
-    new RegExp(pattern).test(value) &&
-    (FORMATS[format]?.[0](value) ?? true),
+  string: ({ minLength, maxLength, pattern = "" }, value) =>
+    isWithin(value.length, minLength, maxLength) && new RegExp(pattern).test(value),
   array: (schema, value) => {
     const keys = schema["x-kubernetes-list-map-keys"];
     const identities = value.map((one: Value) => JSON.stringify(keys?.map((key: string) => one[key]) ?? one));
@@ -67,7 +33,6 @@ const CONSTRAINTS: Readonly<Record<string, (schema: Value, value: Value) => bool
     );
   },
   object: (schema, value) =>
-    (!schema["x-kubernetes-embedded-resource"] || isResource(value)) &&
     isWithin(sizeOf(value), schema.minProperties, schema.maxProperties) &&
     (schema.required ?? []).every((name: string) => name in value) &&
     Object.keys(value).every((name) => satisfies(schemaOf(schema, name) ?? {}, value[name])),

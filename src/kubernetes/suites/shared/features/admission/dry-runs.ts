@@ -1,12 +1,17 @@
 /** Dry runs of objects and changes at the edges of the API's rules. They store nothing, so they disturb no workload. */
 import {
   KINDS,
-  manifestsOfRules,
-  patchesOf,
+  patchesOf as patchesOfRules,
   resourceOfRules,
-  subjectOf,
 } from "../../../../../../properties/apiserver/kinds/index.ts";
-import type { KindRules } from "../../../../../../properties/apiserver/kinds/shape.ts";
+import {
+  EXAMPLE_NAMESPACE,
+  type ExamplePatch,
+  examplesOf,
+  patchesOf,
+  recordedKinds,
+  subjectOf,
+} from "../../../../../../properties/apiserver/recorded/table.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
@@ -15,7 +20,6 @@ import { namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
 import { joinParts } from "./policies.ts";
 
-const NAMESPACE = "checked";
 /**
  * The maximum number of example objects that one run creates as dry runs, picked at even intervals from all examples.
  * Each costs about 0.5 ms of CPU time.
@@ -27,6 +31,8 @@ const CREATES_MAX = 330;
  */
 const CREATES_WITH_CEL_MAX = 85;
 const PATCHES_MAX = 24;
+/** The kinds whose subjects no run stores, because controllers would act on them. */
+const NEVER_STORED = ["EndpointSlice", "HorizontalPodAutoscaler"];
 
 const examples = new Map<boolean, readonly ManifestSpec[]>();
 
@@ -36,24 +42,25 @@ const examples = new Map<boolean, readonly ManifestSpec[]>();
  * @param needsCel whether to try the kinds that need a server with CEL, or all other kinds
  */
 function creations(context: FeatureContext, needsCel: boolean): Arbitrary<ClusterPart> {
-  const kinds = KINDS.filter((rules) => Boolean(rules.needsCel) === needsCel);
-  const all = examples.get(needsCel) ?? kinds.flatMap((rules) => manifestsOfRules(rules, NAMESPACE));
+  const kinds = recordedKinds().filter((kind) => Boolean(kind.needsCel) === needsCel);
+  const all = examples.get(needsCel) ?? kinds.flatMap(examplesOf);
   examples.set(needsCel, all);
   const stride = Math.ceil(all.length / (needsCel ? CREATES_WITH_CEL_MAX : CREATES_MAX));
   return fc.tuple(fc.nat(stride - 1), episodeStart(context, 0), session).map(([first, atMs, by]) => {
     const objects = all.filter((_, i) => i % stride === first);
     return {
-      objects: needsCel ? [] : [namespaceManifest(NAMESPACE), ...kinds.flatMap(({ definition }) => definition ?? [])],
+      objects: needsCel
+        ? []
+        : [namespaceManifest(EXAMPLE_NAMESPACE), ...kinds.flatMap(({ definition }) => definition ?? [])],
       workload: [{ kind: "create", atMs, session: by, objects, manifests: [], dryRun: true }],
     };
   });
 }
 
 /** Returns the dry-run patch operations for one object, without time and session. */
-function patches(rules: KindRules, namespace: string, name: string) {
-  const { name: resource, namespaced } = resourceOfRules(rules);
-  const ref = objectRef(resource, namespaced ? namespace : "", name);
-  return patchesOf(rules).map((one) => ({ kind: "patch", ...ref, type: "merge", ...one, dryRun: true }) as const);
+function patches(all: readonly ExamplePatch[], resource: string, namespace: string, name: string) {
+  const ref = objectRef(resource, namespace, name);
+  return all.map((one) => ({ kind: "patch", ...ref, type: "merge", ...one, dryRun: true }) as const);
 }
 
 /**
@@ -61,14 +68,16 @@ function patches(rules: KindRules, namespace: string, name: string) {
  * them, and a node.
  */
 function patchesOfRun({ plans, cast }: FeatureContext) {
-  const of = (kind: string, namespace: string, name: string) =>
-    patches(KINDS.find((rules) => rules.kind === kind)!, namespace, name);
+  const of = (kind: string, namespace: string, name: string) => {
+    const rules = KINDS.find((one) => one.kind === kind);
+    return rules === undefined ? [] : patches(patchesOfRules(rules), resourceOfRules(rules).name, namespace, name);
+  };
   return [
     ...of("Node", "", cast.nodes[0]!),
     ...plans.flatMap(({ kind, namespace, name, budget }) => [
       ...of(kind, namespace, name),
       ...(kind === "Deployment" ? of("ReplicaSet", namespace, `${name}-*`) : []),
-      ...(kind === "Job" ? of("Pod", namespace, `${name}-*`).filter(({ subresource }) => subresource) : []),
+      ...(kind === "Job" ? of("Pod", namespace, `${name}-*`) : []),
       ...(budget === null ? [] : of("PodDisruptionBudget", namespace, name)),
     ]),
   ];
@@ -83,7 +92,7 @@ function changes(context: FeatureContext): Arbitrary<ClusterPart> {
   return fc
     .record({
       kinds: fc.shuffledSubarray(
-        KINDS.filter(({ subject }) => subject !== undefined),
+        recordedKinds().filter((kind) => subjectOf(kind) !== null && !NEVER_STORED.includes(kind.sample.kind)),
         { minLength: 2, maxLength: 2 },
       ),
       some: fc.shuffledSubarray(ofRun, {
@@ -94,8 +103,12 @@ function changes(context: FeatureContext): Arbitrary<ClusterPart> {
       by: session,
     })
     .map(({ kinds, some, atMs, by }) => {
-      const objects = kinds.map((rules) => subjectOf(rules, NAMESPACE));
-      const all = [...kinds.flatMap((rules, i) => patches(rules, NAMESPACE, objects[i].metadata.name)), ...some];
+      const objects = kinds.map(subjectOf);
+      const ofSubjects = kinds.flatMap((kind, i) => {
+        const { namespace = "", name } = objects[i].metadata;
+        return patches(patchesOf(kind), kind.resource, namespace, name);
+      });
+      const all = [...ofSubjects, ...some];
       return { objects, workload: all.map((one): ClusterOperation => ({ ...one, atMs, session: by })) };
     });
 }

@@ -6,6 +6,7 @@ import { JOB } from "../../../../../../properties/apiserver/kinds/batch.ts";
 import { merged } from "../../../../../../properties/apiserver/kinds/evaluate.ts";
 import { patchesOf } from "../../../../../../properties/apiserver/kinds/index.ts";
 import { JOB_STATES } from "../../../../../../properties/apiserver/kinds/job-status.ts";
+import { recordedKindOf } from "../../../../../../properties/apiserver/recorded/table.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import { episodeStart, session } from "../../episode.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
@@ -17,7 +18,7 @@ import { command, manifest } from "./rounds.ts";
  */
 export function jobStatuses(context: FeatureContext): Arbitrary<ClusterPart> {
   return fc.tuple(fc.constantFrom(...JOB_STATES), episodeStart(context, 1000), session).map(([state, atMs, by]) => {
-    const { status = {}, spec } = merged(JOB.shape.sample, state);
+    const { status = {}, spec } = merged(recordedKindOf("jobs")!.sample, state);
     const job = manifest("batch/v1", "Job", "default", "foreign", {
       spec: { ...spec, managedBy: "example.com/queue" },
     });

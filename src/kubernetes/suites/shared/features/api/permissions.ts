@@ -1,8 +1,8 @@
 /** Features in which users write with the permissions that roles give them. */
 
+import { base64 } from "../../../../../../models/machinery/base64.ts";
 import { type PolicyRule, RBAC_GROUP } from "../../../../../../models/machinery/rbac.ts";
 import { API_CLIENT_SIGNER } from "../../../../../../models/machinery/well-known.ts";
-import { CERTIFICATE_REQUESTS } from "../../../../../../properties/apiserver/kinds/certificates.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
@@ -260,6 +260,27 @@ function signingRequest(name: string, signerName: string, request: string, more:
   const spec = { signerName, request, usages: ["client auth"], ...more };
   return manifest(`${CERTIFICATES}/v1`, "CertificateSigningRequest", "", name, { spec });
 }
+
+/**
+ * Sample certificate requests for the user `ann` in the organizations `system:masters` and `tenants`. Their private
+ * keys were discarded.
+ */
+const CERTIFICATE_REQUESTS: readonly string[] = [
+  [
+    "MIGmMFoCAQAwJzEXMBUGA1UECgwOc3lzdGVtOm1hc3RlcnMxDDAKBgNVBAMMA2Fu",
+    "bjAqMAUGAytlcAMhAJ61u9RlGcpvynz4mKmHxm8+LdhBzxUiB7sINjcNphGPoAAw",
+    "BQYDK2VwA0EAMQ+vcFQeNkWOhELDvczkyc2SL7JkJhO3nvkvErUim73yIsqz1s5P",
+    "Kta0oaXsxnjhUmS+6mWA4fMGy25gIS/CBA==",
+  ],
+  [
+    "MIGfMFMCAQAwIDEQMA4GA1UECgwHdGVuYW50czEMMAoGA1UEAwwDYW5uMCowBQYD",
+    "K2VwAyEAxd0R0+s02TfNQYFDESf42XRPoK/4c50UHN18kavHVsKgADAFBgMrZXAD",
+    "QQA38niSH3AUH7f5yxBr2BEOxHEMJJOaoR1qDpmom6+ud23x/Z2tORDEW0B7fAJc",
+    "EM4JsruaZZ0B7FBmn320OVUP",
+  ],
+].map((lines) =>
+  base64(["-----BEGIN CERTIFICATE REQUEST-----", ...lines, "-----END CERTIFICATE REQUEST-----", ""].join("\n")),
+);
 
 /** A user asks for certificates, also in another's name, and approves and signs those of several signers. */
 export function certificates(context: FeatureContext): Arbitrary<ClusterPart> {
