@@ -305,7 +305,9 @@ function continueStart(turn: KubeletTurn, worker: PodWorker, call: CriCall, resu
 function postStartOver(turn: KubeletTurn, worker: PodWorker, containerId: string, failure: string | null): PodWorker {
   const container = turn.snapshot(worker.uid).containers.find(({ id }) => id === containerId);
   if (container === undefined) return worker;
-  if (failure === null) return withoutWait(worker, container.container);
+  // A container that has exited during its hook restarts only in the next sync, which begins with a report.
+  const isMidway = worker.isMidway && container.state === "running";
+  if (failure === null) return withoutWait(workerWith(worker, { isMidway }), container.container);
   turn.note(note.postStartFailed);
   const message = postStartMessage(worker, container, failure);
   // The sync has failed. The next one begins with a report, which shows the reason.
