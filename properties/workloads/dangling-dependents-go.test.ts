@@ -27,3 +27,14 @@ test("pending while a dependent is left, even if a new object has the owner's na
       .put(objectOf("ReplicaSet", "web", { metadata: { uid: "new" } })).pending,
   ).toBe(pending);
 });
+
+test("a dependent whose owner is of a custom kind is pending only once the kind is defined", () => {
+  const part = objectOf("Part", "absent", { apiVersion: "example.com/v1" });
+  const undefinedKind = harness()
+    .put(podOf("b", { owner: part }))
+    .after(20);
+  expect(undefinedKind.pending).toBeNull();
+  const metadata = { name: "parts.example.com", uid: "definition" };
+  const definition = { apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition", metadata };
+  expect(undefinedKind.put(definition).pending).toContain("its owner Part absent");
+});

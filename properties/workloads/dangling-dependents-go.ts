@@ -1,5 +1,6 @@
 import type { Micros } from "../../models/kernel/index.ts";
-import type { KubeObject } from "../../models/machinery/kinds/index.ts";
+import type { KubeObject, OwnerReference } from "../../models/machinery/kinds/index.ts";
+import { DEFINITIONS, resourceOfKind, STORED_RESOURCES } from "../../models/machinery/resources.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { isDeleting } from "../cluster/objects.ts";
@@ -29,7 +30,8 @@ export const danglingDependentsGo: ClusterProperty = {
               isDeleting(object) ||
               hasInvalidOwner(object) ||
               context.now() - atUs <= GRACE_US ||
-              hasOwner(ledger, object)
+              hasOwner(ledger, object) ||
+              owners.some((owner) => isOfUnknownKind(ledger, owner))
             )
               continue;
             return `${resource} ${key} still exists, but its owner ${owners[0]!.kind} ${owners[0]!.name} with UID ${owners[0]!.uid} does not`;
@@ -47,4 +49,14 @@ export const danglingDependentsGo: ClusterProperty = {
  */
 function hasOwner(ledger: ClusterLedger, { metadata }: KubeObject): boolean {
   return (metadata.ownerReferences ?? []).some(({ uid }) => ledger.byUid(uid) !== undefined);
+}
+
+/**
+ * Whether the cluster has never had an owner's kind. The garbage collector then waits for its definition, and does not
+ * treat the owner as absent (errors.go, restMappingError).
+ */
+function isOfUnknownKind(ledger: ClusterLedger, { apiVersion, kind }: OwnerReference): boolean {
+  if (STORED_RESOURCES.some((resource) => resource.kind === kind)) return false;
+  const { name } = resourceOfKind(apiVersion, kind);
+  return ledger.lastRevision(name) === 0 && !ledger.lastChanges(DEFINITIONS).has(name);
 }
