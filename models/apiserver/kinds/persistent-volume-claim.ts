@@ -139,7 +139,9 @@ function validateClaimUpdate(claim: PersistentVolumeClaim, old: PersistentVolume
   if (now !== before && !(now === undefined && claim.spec.storageClassName === before))
     errors.push(invalid(`metadata.annotations.${BETA_STORAGE_CLASS_ANNOTATION}`, now ?? "", IMMUTABLE));
   if (claim.spec === old.spec) return;
+  const [size = 0, oldSize = 0] = [claim, old].map(({ spec }) => spec.resources?.requests?.["storage"]);
   const isBound = old.status?.phase === "Bound";
+  const isSizeAllowed = isBound || compareQuantities(size, oldSize) === 0;
   const fixed = (spec: PersistentVolumeClaimSpec) => {
     const { volumeName, storageClassName, resources, ...rest } = spec;
     const { storage: _, ...requests } = resources?.requests ?? {};
@@ -148,11 +150,10 @@ function validateClaimUpdate(claim: PersistentVolumeClaim, old: PersistentVolume
       ...(isBound ? { volumeAttributesClassName: null } : {}),
       volumeName: old.spec.volumeName ? volumeName : null,
       storageClassName: old.spec.storageClassName === undefined ? null : storageClassName,
-      resources: isBound ? { ...resources, requests } : resources,
+      resources: isSizeAllowed ? { ...resources, requests } : resources,
     };
   };
   if (!deepEqual(fixed(claim.spec), fixed(old.spec))) errors.push(forbidden("spec", MUTABLE));
-  const [size = 0, oldSize = 0] = [claim, old].map(({ spec }) => spec.resources?.requests?.["storage"]);
   if (compareQuantities(size, oldSize) < 0 && compareQuantities(size, old.status?.capacity?.["storage"] ?? 0) <= 0)
     errors.push(forbidden("spec.resources.requests.storage", "field can not be less than status.capacity"));
   if (claim.spec.volumeMode !== old.spec.volumeMode)

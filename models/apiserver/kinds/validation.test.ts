@@ -694,6 +694,7 @@ describe("services, storage, nodes and classes", () => {
       FIXED,
     ]);
     expect(updateComplaints(spoiled(old, "spec.resources.requests.storage", "2Gi"), old)).toEqual([FIXED]);
+    expect(updateComplaints(spoiled(old, "spec.resources.requests.storage", "1024Mi"), old)).toEqual([]);
     expect(
       updateComplaints(spoiled(bound as KubeObject, "spec.resources.requests.storage", "2Gi"), bound as KubeObject),
     ).toEqual([]);
