@@ -167,6 +167,8 @@ export const BATCH_WORLDS: readonly WorldSpec[] = [
     edits: [
       edit("relabels a pod and deletes its Job in the foreground", ...RELABEL_POD.requests, remove(job, FOREGROUND)),
     ],
+    goal: (objects) =>
+      objects("jobs").some((one) => !isDeleting(one)) && objects("pods").length === 0 ? "a Job has no pod" : null,
     searches: [{ disturbances: 1, size: 8300, findings: ["unselected-pod-holds-its-job"] }],
   },
   {

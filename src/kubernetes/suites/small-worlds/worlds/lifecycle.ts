@@ -147,6 +147,21 @@ export const LIFECYCLE_WORLDS: readonly WorldSpec[] = [
   },
   {
     ...GARBAGE,
+    name: "garbage-collector-finalizers",
+    // `gc-spares-live-owners` needs a history here: it allows a deletion for an owner that has only just stopped waiting.
+    properties: ["workloads/dangling-dependents-go", "workloads/deleted-objects-go"],
+    setup: [create(configMap("owner", { finalizers: ["example.com/hold"] })), create(dependent)],
+    edits: [deletion(owner, FOREGROUND), deletion(owner, ORPHAN)],
+    editsMax: 2,
+    goal: (objects) =>
+      objects("configmaps").some(({ metadata }) => (metadata.finalizers ?? []).length > 1)
+        ? "an owner keeps a finalizer of the garbage collector"
+        : null,
+    faults: ["relist", "restart"],
+    searches: [{ disturbances: 3, size: 9000, findings: ["foreground-deletion-repeated"] }],
+  },
+  {
+    ...GARBAGE,
     name: "garbage-collector-scopes",
     setup: [
       create(owner),
