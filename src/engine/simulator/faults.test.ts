@@ -522,6 +522,15 @@ describe("clog of some messages", () => {
     expect(answers).toEqual(range(1, 20).map((n) => [n + 1, n]));
   });
 
+  test("with onlyFirstMs, holds back only the first messages, and later ones overtake them", () => {
+    const { news } = heard([clog({ onlyFirstMs: 2 })]);
+    expect(news.filter(([ms, n]) => ms > n + 1)).toEqual([
+      [16.5, 6],
+      [16.5, 7],
+    ]);
+    expect(news).toHaveLength(20);
+  });
+
   test("two that overlap hold back their own messages, each until its own end", () => {
     const { news, answers } = heard([clog({}), clog({ atMs: 7.5, messages: ["answer"] })]);
     expect(news.filter(([ms]) => ms > 6.5 && ms < 16.4)).toEqual([]);

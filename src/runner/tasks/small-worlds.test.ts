@@ -1,0 +1,110 @@
+import { describe, expect, it } from "vitest";
+import { exploreTransitions, type TransitionSystem } from "../../engine/explorer/transition-system.ts";
+import { runBatch } from "../../engine/harness/batch.ts";
+import { type CampaignPlan, scenarioOf } from "../../engine/harness/campaign.ts";
+import { withoutSideSearches } from "../../engine/harness/side-searches.ts";
+import { type SmallWorld, worldsAfter } from "../../engine/harness/small-worlds.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { raftSuite } from "../../raft/suites/raft/suite.ts";
+import { ViolationAttributor } from "./attribution.ts";
+import { exploreWorld } from "./small-worlds.ts";
+
+const plan: CampaignPlan = {
+  suite: "raft",
+  profile: raftSuite.profiles["quick"]!,
+  seed: 1,
+  runs: 10,
+  shard: { index: 0, of: 1 },
+};
+
+/** A world that counts up to `last`, and may not stay at `wrong`. Its counterexamples are imitated by a generated run. */
+function counter(last: number, wrong: number | null, size = 10): SmallWorld {
+  const system: TransitionSystem<number> = {
+    initial: 0,
+    disturbances: [],
+    actions: (count) => (count < last ? ["double", "add"] : []),
+    act: (count, action) => Math.min(last, action === "add" ? count + 1 : 2 * count + 1),
+    disturb: () => null,
+    identity: String,
+    violation: () => null,
+    pending: (count) => (count === wrong ? "wrong end" : null),
+  };
+  return {
+    name: "counter",
+    bounds: { last },
+    properties: [],
+    size,
+    search(explore) {
+      const { explored, paths } = exploreTransitions(system, 0, explore);
+      return {
+        explored,
+        counterexamples: paths.map((path) => ({ ...path, scenarios: () => [scenarioOf(raftSuite, plan, 0)] })),
+      };
+    },
+  };
+}
+
+function suiteWith(worlds: readonly SmallWorld[], own: Partial<AnySuite> = {}): AnySuite {
+  return { ...raftSuite, ...own, smallWorlds: { ...raftSuite.smallWorlds!, worlds, statesPerRun: 100 } };
+}
+
+function explored(world: SmallWorld, own: Partial<AnySuite> = {}, goesOn = () => true) {
+  const suite = suiteWith([world], own);
+  const attributor = new ViolationAttributor({ suite: async () => suite }, "raft", [], null);
+  return exploreWorld({ suite, plan, run: 3, world, attributor, goesOn, onProgress() {} });
+}
+
+describe("the search of a small world", () => {
+  it("is complete without a counterexample", async () => {
+    expect(await explored(counter(3, null))).toMatchObject({
+      worlds: [{ run: 3, end: "complete", states: 4 }],
+      violations: [],
+      unknown: [],
+    });
+  });
+
+  it("leaves the campaign undecided if no run confirms a counterexample", async () => {
+    const { worlds, violations, unknown } = await explored(counter(1, 1));
+    expect([worlds![0]!.end, violations]).toEqual(["violated", []]);
+    expect(unknown[0]!.reason).toMatch(
+      /^the small world counter \(last=1\) has a counterexample that no run .* wrong end, after these steps: add$/,
+    );
+  });
+
+  it("reports the violation of the run that confirms a counterexample", async () => {
+    const failing = {
+      id: "fails",
+      kind: "always",
+      source: "",
+      monitor: ({ violate }: { violate(text: string): void }) => ({ atEnd: () => violate("no") }),
+    } as const;
+    const { violations, unknown } = await explored(counter(1, 1), { properties: [failing] });
+    expect([violations, unknown]).toMatchObject([[{ run: 3, isOfWorld: true, violation: { property: "fails" } }], []]);
+  });
+
+  it("is not complete if it is far larger than usual, or if the time is up", async () => {
+    expect((await explored(counter(1e9, null))).worlds![0]!.end).toBe("size");
+    expect((await explored(counter(3, null), {}, () => false)).worlds![0]!.end).toBe("time");
+  });
+});
+
+describe("a campaign", () => {
+  it("explores each world once its runs have paid for the states so far", () => {
+    const suite = suiteWith([counter(1, null, 30), counter(2, null, 60), counter(3, null, 250)]);
+    const after = (run: number) => worldsAfter(suite, plan, run).map(({ bounds }) => bounds["last"]);
+    expect([0, 1, 2, 3, 4].map(after)).toEqual([[1, 2], [], [], [3], []]);
+  });
+
+  it.each([
+    ["only seatrial run makes such searches", withoutSideSearches(raftSuite), plan],
+    [
+      "the suite has a generator or processes of its own",
+      { ...raftSuite, system: (one) => raftSuite.system(one) } as AnySuite,
+      plan,
+    ],
+    ["the campaign prescribes parts of its scenarios", raftSuite, { ...plan, focus: {} }],
+  ])("says that it explores none because %s", (why, suite, own) => {
+    expect(Array.from({ length: 200 }, (_, run) => worldsAfter(suite, own, run)).flat()).toEqual([]);
+    expect(runBatch(suite, own, [0]).sums.remarks).toEqual({ [`no small worlds were explored, because ${why}`]: 1 });
+  });
+});
