@@ -48,6 +48,7 @@ Examples:
   seatrial verify my-protocol.ts --time 10m
   seatrial verify my-protocol.ts --bounds requests=3 --bounds requests=2,timers=2,crashes=1
                                                two searches, however long they take
+  seatrial verify raft control-plane           the small worlds of Raft and of each controller
 ${EXIT_STATUS}`,
 
   worker: `

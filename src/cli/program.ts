@@ -186,11 +186,14 @@ function addRun(root: Command): Command {
 function addVerify(root: Command): Command {
   const command = root
     .command("verify")
-    .summary("check all states of your state machine within bounds")
+    .summary("check all states of your state machine, of Raft or of the controllers within bounds")
     .description(
-      "Explores every order, delay, loss and duplicate of messages, and every timer and crash within bounds. Reports a shortest counterexample, or the bounds within which all properties hold. Without bounds, it widens them until its time is up.",
+      "Explores every order, delay, loss and duplicate of messages, and every timer and crash within bounds. Reports a shortest counterexample, or the bounds within which all properties hold. Without bounds, it widens them until its time is up. The small worlds of raft and control-plane have bounds of their own.",
     )
-    .argument("[suite...]", "files that call simulate with a machine, or the names of such simulations")
+    .argument(
+      "[suite...]",
+      "files that call simulate with a machine, the names of such simulations, raft or control-plane",
+    )
     .option(
       "--bounds <limits>",
       "one search, such as requests=2,timers=3,crashes=1,duplicates=0,messages=4 (repeatable). messages limits the messages in flight at once. If left out, requests, timers and crashes are 0, messages are unlimited, and so are duplicates if the states allow that",
