@@ -8,7 +8,8 @@ import { watchKubelets } from "./kubelet/watch.ts";
 const REGISTRATION_RETRY_US = 7_000_000;
 
 /**
- * Checks that a kubelet renews its lease and reports its node's status periodically. Time in which the kubelet waits for a response does not count, up to the timeout of the request.
+ * Checks that a kubelet renews its lease and reports its node's status periodically. Time in which the kubelet
+ * waits for a response does not count, up to the timeout of the request.
  */
 export const heartbeatsKeepComing: ClusterProperty = {
   id: "node/heartbeats-keep-coming",

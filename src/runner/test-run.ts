@@ -16,6 +16,7 @@ import { runSuites, type SuitePlan } from "./campaign/run-suites.ts";
 import { OutputFiles } from "./failure-files.ts";
 import { namedScenarios, savedFailures } from "./loader/corpus.ts";
 import type { LoadedScenario } from "./loader/scenarios.ts";
+import { UsageError } from "./loader/usage-error.ts";
 import { warn } from "./loader/writing.ts";
 import { Progress } from "./progress.ts";
 import { inThisThread } from "./tasks/tasks.ts";
@@ -59,6 +60,8 @@ export function verifyInTest(
     readonly seconds: number | undefined;
   },
 ): Promise<CampaignResult> {
+  if (suite.smallWorlds !== undefined)
+    throw new UsageError(`${suite.name}: a test cannot explore the built-in small worlds; use seatrial verify`);
   const planned = planVerification(planTest(suite, { ...test, runs: 1, seed: 1 }), test.bounds, SEARCH_BYTES_MAX);
   return runPlanned(
     { ...planned, secondsMax: test.seconds ?? (planned.plan.verification!.given.length === 0 ? 10 : 600) },

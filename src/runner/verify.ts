@@ -2,7 +2,9 @@
 import type { Bounds } from "../engine/explorer/types.ts";
 import { planSearches, searchCount } from "../engine/harness/search-plan.ts";
 import { sideSearchIn } from "../engine/harness/side-searches.ts";
+import type { SmallWorlds } from "../engine/harness/small-worlds.ts";
 import { walksOfSuite } from "../engine/harness/walk-budget.ts";
+import { pluralize } from "../engine/narration/numbers.ts";
 import type { SuitePlan } from "./campaign/run-suites.ts";
 import { UsageError } from "./loader/usage-error.ts";
 
@@ -18,15 +20,11 @@ export function planVerification(
   bounds: readonly Partial<Bounds>[] | undefined,
   bytesMax: number,
 ): SuitePlan {
-  const worlds = sideSearchIn(suite, plan, "smallWorlds")?.worlds;
-  if (worlds !== undefined) {
+  const smallWorlds = sideSearchIn(suite, plan, "smallWorlds");
+  if (smallWorlds !== undefined) {
     if (bounds !== undefined)
       throw new UsageError(`${suite.name}: --bounds does not apply; each small world has its own`);
-    const names = worlds.map(({ name }) => name);
-    const verification = { given: names.map(() => ({})), widened: [], bytesMax, worlds: names };
-    const properties = suite.properties.filter(({ id }) => worlds.some((world) => world.properties.includes(id)));
-    const searches = { ...plan, runs: names.length, verification };
-    return { suite: { ...suite, properties }, plan: searches, corpus: [], unreadable: [] };
+    return planWorlds({ suite, plan }, smallWorlds, bytesMax);
   }
   if (suite.exploration === undefined)
     throw new UsageError(
@@ -38,4 +36,22 @@ export function planVerification(
     );
   const verification = planSearches(suite.exploration, bounds ?? suite.bounds ?? [], bytesMax);
   return { suite, plan: { ...plan, runs: searchCount(verification), verification }, corpus: [], unreadable: [] };
+}
+
+function planWorlds(
+  { suite, plan }: Pick<SuitePlan, "suite" | "plan">,
+  { worlds, suiteProperties, limit }: SmallWorlds,
+  bytesMax: number,
+): SuitePlan {
+  const added = suite.properties.find((property) => !suiteProperties.includes(property));
+  if (added !== undefined)
+    throw new UsageError(`${suite.name}: the built-in small worlds cannot check ${added.id}; use seatrial run`);
+  const properties = suite.properties.filter(({ id }) => worlds.some((world) => world.properties.includes(id)));
+  const all = suite.properties.filter(({ kind }) => kind !== "sometimes").length;
+  const checked = `${properties.length} of its ${pluralize(all, "property", "properties")}`;
+  const scope = `the small worlds check ${checked}${limit === undefined ? "" : `, ${limit}`}; seatrial run checks all`;
+  const names = worlds.map(({ name }) => name);
+  const verification = { given: names.map(() => ({})), widened: [], bytesMax, worlds: names, scope };
+  const searches = { ...plan, runs: names.length, verification };
+  return { suite: { ...suite, properties }, plan: searches, corpus: [], unreadable: [] };
 }

@@ -57,6 +57,8 @@ export interface ExploreOptions<Op> {
   audit(script: Omit<Script, "kind">, workload: readonly Op[]): void;
   /** Called often, with the number of states so far. Returns false when the time is up. */
   goesOn(states: number): boolean;
+  /** Called as often. If it returns true, the search stops as too large. */
+  isEndless?(states: number): boolean;
 }
 
 export interface Explored {
@@ -210,8 +212,9 @@ class Attempt<Op> {
       doubt: (suspicion) => this.#doubt(suspicion),
       poll: (more = 0) => {
         if (meter.bytes > bytesMax) throw new SearchStop("memory");
-        if ((this.#safety?.store.size ?? 0) > this.#options.statesMax) throw new SearchStop("size");
-        if (!this.#options.goesOn((this.#safety?.store.size ?? 0) + more)) throw new SearchStop("time");
+        const states = this.#safety?.store.size ?? 0;
+        if (states > this.#options.statesMax || this.#options.isEndless?.(states)) throw new SearchStop("size");
+        if (!this.#options.goesOn(states + more)) throw new SearchStop("time");
       },
     };
     // A run evaluates conditions between the starts of the processes too.

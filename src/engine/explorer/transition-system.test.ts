@@ -51,6 +51,15 @@ describe("the search of a transition system", () => {
     ]);
   });
 
+  it("stops early, with a path, if a fair run reaches ever new states", () => {
+    const overshooting = reconciler({ act: (state) => ({ ...state, actual: state.actual + 2 }) });
+    const { explored, paths } = exploreTransitions(overshooting, 1, explorer);
+    expect(explored.search.end).toBe("size");
+    expect(explored.search.states).toBeLessThan(5000);
+    expect(paths).toMatchObject([{ explanation: expect.stringMatching(/ is not 1$/) }]);
+    expect(paths[0]!.steps.slice(0, 2)).toEqual(["edit", "sync"]);
+  });
+
   it("finds a cycle that never does its work, although the states differ outside their identity", () => {
     const { explored, paths } = exploreTransitions(
       reconciler({ act: (state) => ({ ...state, steps: state.steps + 1 }) }),

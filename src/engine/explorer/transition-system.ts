@@ -7,7 +7,9 @@ import type { Property } from "../checkers/property.ts";
 import type { Path } from "./counterexample.ts";
 import type { Explored, ExploreOptions } from "./explore.ts";
 
-/** The explorer, with the limits of one search. It is passed in, so that a suite does not load its code. */
+/**
+ * The explorer, with the limits of one search. It is passed in, so that a suite does not load its code.
+ */
 export type Explorer = <Op>(options: Omit<ExploreOptions<Op>, "bytesMax" | "statesMax" | "goesOn">) => Explored;
 
 export interface TransitionSystem<State> {
@@ -39,11 +41,21 @@ interface Node<State> {
   readonly actions: readonly string[];
 }
 
+/** The steps that have led to a node, the last one first. */
+interface Trail {
+  readonly step: string;
+  readonly before: Trail | undefined;
+}
+
 const PROCESS = "system";
+
+/** The number of states at which a search first asks whether they ever end. It asks again whenever they have doubled. */
+const FIRST_PROBE_STATES = 500;
 
 /**
  * Explores all states with at most some disturbances. Returns a shortest path to each state that violates a safety
- * property, and to each state or fair cycle in which the system stays although something is pending.
+ * property, and to each state or fair cycle in which the system stays although something is pending. If a fair run
+ * reaches ever new states, the search ends with the path to that run.
  */
 export function exploreTransitions<State>(
   system: TransitionSystem<State>,
@@ -53,7 +65,13 @@ export function exploreTransitions<State>(
   const violationOf = ({ state, actions }: Node<State>) =>
     system.violation(state) ?? (actions.length === 0 ? system.pending(state) : null);
   const pendingOf = ({ state, actions }: Node<State>) => (actions.length === 0 ? null : system.pending(state));
-  const machine = machineOf(system, violationOf);
+  const trails = new WeakMap<Node<State>, Trail>();
+  let latest: Node<State> | undefined;
+  const machine = machineOf(system, violationOf, (before, step, node) => {
+    trails.set(node, { step, before: trails.get(before) });
+    latest = node;
+  });
+  let probeAt = FIRST_PROBE_STATES;
   const paths = new Map<unknown, FailingPath>();
   const atStart = violationOf({ state: system.initial, actions: system.actions(system.initial) });
   if (atStart !== null) paths.set(null, { explanation: atStart, steps: [] });
@@ -83,11 +101,31 @@ export function exploreTransitions<State>(
       const end = (path.moves.at(-1) ?? path.boots[0]!).outcome.next;
       if (!paths.has(end)) paths.set(end, { explanation, steps: stepsOf(path) });
     },
+    isEndless(states) {
+      if (states < probeAt) return false;
+      probeAt = 2 * states;
+      if (!growsFrom(system, latest!.state)) return false;
+      const steps: string[] = [];
+      for (let trail = trails.get(latest!); trail !== undefined; trail = trail.before) steps.unshift(trail.step);
+      paths.set(latest, { explanation: repeatSteps(system, steps) ?? "the states do not end", steps });
+      return true;
+    },
     confirm: () => false,
     isReached: () => true,
     audit() {},
   });
   return { explored, paths: [...paths.values()].sort((a, b) => a.steps.length - b.steps.length) };
+}
+
+/** Whether the fair run from a state neither comes to rest nor repeats a state. */
+function growsFrom<State>(system: TransitionSystem<State>, start: State): boolean {
+  const seen = new Set<string>();
+  for (const [, state] of statesAfter(system, start)) {
+    const identity = system.identity(state);
+    if (seen.has(identity) || system.violation(state) !== null) return false;
+    seen.add(identity);
+  }
+  return seen.size === STEPS_MAX;
 }
 
 function stepsOf({ moves, loop = [] }: Path): readonly string[] {
@@ -100,6 +138,7 @@ function stepsOf({ moves, loop = [] }: Path): readonly string[] {
 function machineOf<State>(
   system: TransitionSystem<State>,
   violationOf: (node: Node<State>) => string | null,
+  onStep: (before: Node<State>, step: string, after: Node<State>) => void,
 ): Machine<MachineTypes> {
   const stepTo = (state: State, waiting: readonly string[]) => {
     const actions = system.violation(state) === null ? system.actions(state) : [];
@@ -114,14 +153,18 @@ function machineOf<State>(
     step(given, input) {
       const node = given as Node<State>;
       const { state, actions } = node;
-      if (input.kind === "timer")
-        return stepTo(
-          system.act(state, input.name),
-          actions.filter((name) => name !== input.name),
+      const take = (step: string, next: State | null) => {
+        if (next === null) return { state: node, effects: NO_EFFECTS };
+        const result = stepTo(
+          next,
+          actions.filter((name) => name !== step),
         );
-      const isPossible = input.kind === "request" && violationOf(node) === null;
-      const next = isPossible ? system.disturb(state, input.body as string) : null;
-      return next === null ? { state: node, effects: NO_EFFECTS } : stepTo(next, actions);
+        onStep(node, step, result.state);
+        return result;
+      };
+      if (input.kind === "timer") return take(input.name, system.act(state, input.name));
+      if (input.kind !== "request" || violationOf(node) !== null) return take("", null);
+      return take(input.body as string, system.disturb(state, input.body as string));
     },
     disk: { empty: null, write: () => null, pieces: () => [] },
   };
@@ -155,7 +198,7 @@ function propertiesOf<State>(
 }
 
 /** A system that takes more steps than this without a disturbance is assumed never to come to rest. */
-const STEPS_MAX = 1000;
+const STEPS_MAX = 400;
 
 /** The number of steps at the end of such a run in which nothing may be pending. */
 const LAST_STEPS = 100;
@@ -206,7 +249,8 @@ export function repeatSteps<State>(system: TransitionSystem<State>, steps: reado
     const pending = system.pending(state);
     if (pending !== null) return pending;
   }
-  return null;
+  const last = states.slice(-LAST_STEPS).map((state) => system.identity(state));
+  return isAtRest || new Set(last).size < last.length ? null : `the system is not at rest after ${STEPS_MAX} steps`;
 }
 
 /**

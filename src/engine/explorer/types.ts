@@ -58,6 +58,7 @@ export type Search = typeof SearchSchema.Type;
 export const WorldSearchSchema = Schema.Struct({
   subject: described(Schema.String, "The part of the system that the suite's small worlds verify."),
   world: Schema.String,
+  of: described(Schema.Int, "The number of the suite's small worlds."),
   bounds: Schema.Record(Schema.String, Schema.Union([Schema.Int, Schema.String])),
   run: described(Schema.Int, "The run of the campaign after which the search was made."),
   end: SearchSchema.fields.end,

@@ -83,6 +83,7 @@ export const SuiteResultSchema = Schema.Struct({
       isWidening: described(Schema.Boolean, "Whether seatrial chose the bounds, and widened them."),
       searches: Schema.Array(SearchSchema),
       worlds: optional(Count, "For a suite with small worlds: how many of them were to be explored."),
+      scope: optional(Schema.String, "For such a suite: which of its properties they check."),
       hasErrors: optional(Schema.Boolean, "Whether a search ended with an error. No property counts as verified then."),
       unfinished: optional(
         Schema.Array(BoundsSchema),

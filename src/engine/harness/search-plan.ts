@@ -11,6 +11,8 @@ export interface SearchPlan {
   readonly bytesMax: number;
   /** For a suite with small worlds: their names, one for each run. They have bounds of their own. */
   readonly worlds?: readonly string[];
+  /** For such a suite: a sentence that says which of its properties they check. */
+  readonly scope?: string;
 }
 
 type Widened = Exclude<keyof Bounds, "duplicates">;

@@ -27,6 +27,8 @@ export interface SmallWorld<S = Scenario> {
   readonly properties: readonly string[];
   /** The ids of further properties that a counterexample may violate in the whole system. */
   readonly related?: readonly string[];
+  /** The ids of the known findings that the world is known to show. Any other needs a run that confirms it. */
+  readonly findings?: readonly string[];
   /** About how many states the world has. It decides when a campaign explores it, and when the search gives up. */
   readonly size: number;
   /** Explores the world, and returns its counterexamples, the shortest first. */
@@ -39,8 +41,12 @@ export interface SmallWorld<S = Scenario> {
 }
 
 export interface SmallWorlds<S = Scenario> extends SideSearch {
-  /** The name of what the worlds verify together, such as "reconciliation". */
+  /** The part of the system that the worlds verify together, such as "reconciliation". */
   readonly subject: string;
+  /** The properties of the original suite. The worlds cannot check any that a copy of the suite adds. */
+  readonly suiteProperties: readonly object[];
+  /** If the worlds check their properties only in part: a phrase that says how far. */
+  readonly limit?: string;
   /** The worlds, in the order in which a campaign explores them. */
   readonly worlds: readonly SmallWorld<S>[];
   /** How many states a campaign may explore for each of its generated runs. */

@@ -92,6 +92,7 @@ function verificationOf(
     isWidening: plan.given.length === 0,
     searches: searches.map(({ search }) => search),
     ...(plan.worlds !== undefined && { worlds: plan.worlds.length }),
+    ...(plan.scope !== undefined && { scope: plan.scope }),
     ...(faults.length > 0 && { hasErrors: true }),
     ...(unfinished.length > 0 && { unfinished }),
   };

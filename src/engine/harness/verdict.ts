@@ -18,6 +18,7 @@ import {
   verificationCaveats,
   verificationProblems,
   worldCaveats,
+  worldProblems,
 } from "./verification.ts";
 
 /** A reason, other than a violation, why a campaign does not pass. */
@@ -100,6 +101,7 @@ function suiteProblems(suite: SuiteResult, { faults, shard }: Pick<CampaignResul
     for (const message of verificationProblems(suite.verification, suite.smallWorlds)) add("unverified", message);
     return problems;
   }
+  for (const message of worldProblems(suite)) add("unverified", message);
   const hidden = shard.of === 1 ? preexistingProblem(suite) : null;
   if (hidden !== null) add("untested", hidden);
   if (suite.runs + suite.corpus === 0) add("no-runs", "no run was made");

@@ -122,7 +122,7 @@ function unjudgedOf({ searches }: Verification): ReadonlyMap<string, string> {
 }
 
 /** Returns sentences that state what a verification covers, and what it assumes. */
-export function verificationCaveats({ searches, isWidening }: Verification): readonly string[] {
+export function verificationCaveats({ searches, isWidening, scope }: Verification): readonly string[] {
   const complete = searches.filter(({ end }) => end === "complete");
   const isCovered = (search: Search, i: number) =>
     complete.some((other, j) => j !== i && coversSearch(other, search) && (j < i || !coversSearch(search, other)));
@@ -143,35 +143,42 @@ export function verificationCaveats({ searches, isWidening }: Verification): rea
     ...(more > 0 ? [`the result file has ${pluralize(more, "more complete search", "more complete searches")}`] : []),
     ...stopped.slice(0, STOPPED_MAX).map(describeStop),
     ...new Set(complete.flatMap(({ remarks }) => remarks)),
+    ...(scope === undefined ? [] : [scope]),
   ];
 }
 
-/** Returns sentences that state what the searches of small worlds cover. In `verify`, stopped ones are problems instead. */
+/** Returns sentences that state what the searches of small worlds cover. */
 export function worldCaveats({ smallWorlds = [], verification }: SuiteResult): readonly string[] {
   const complete = smallWorlds.filter(({ end }) => end === "complete");
-  const scope = `${pluralize(complete.length, "small world")}, with ${describeRanges(complete)}`;
-  const states = pluralize(
-    sumBy(complete, (search) => search.states),
-    "state",
-  );
-  const findings = [...new Set(smallWorlds.flatMap(({ known }) => Object.keys(known)))].sort();
-  const apart = findings.length === 0 ? "" : `, apart from ${pluralize(findings.length, "known finding")},`;
-  return [
-    ...(complete.length > 0 ? [`${complete[0]!.subject} holds${apart} in all ${states} of ${scope}`] : []),
-    ...(verification === undefined ? describeStoppedWorlds(smallWorlds) : []),
-  ];
+  const late = verification === undefined ? describeStoppedWorlds(smallWorlds.filter(({ end }) => end === "time")) : [];
+  if (complete.length === 0) return late;
+  const { subject, of } = complete[0]!;
+  const states = sumBy(complete, (search) => search.states);
+  const findings = new Set(smallWorlds.flatMap(({ known }) => Object.keys(known))).size;
+  const apart = findings === 0 ? "" : `, apart from ${pluralize(findings, "known finding")},`;
+  const scope = `${pluralize(states, "state")} of ${complete.length} of its ${pluralize(of, "small world")}`;
+  return [`${subject} holds${apart} in all ${scope}; ${describeWidestBounds(complete)}`, ...late];
 }
 
-/** Names the range of each bound that all searches have, as in `terms=1..2`. */
-function describeRanges(searches: readonly WorldSearch[]): string {
-  const names = Object.keys(searches[0]?.bounds ?? {}).filter((name) => searches.every(({ bounds }) => name in bounds));
-  const ranges = names.map((name) => {
-    const values = searches
-      .map(({ bounds }) => bounds[name] as Bounds["timers"])
-      .sort((a, b) => limitOf(a) - limitOf(b));
-    return `${name}=${[...new Set([values[0], values.at(-1)])].join("..")}`;
+/** Names the small worlds that a campaign could not finish, other than for lack of time. A bug may be the cause. */
+export function worldProblems({ smallWorlds = [] }: SuiteResult): readonly string[] {
+  return describeStoppedWorlds(smallWorlds.filter(({ end }) => end !== "time"));
+}
+
+/** Names the highest value of each bound that all searches have, and counts the searches with a further one. */
+function describeWidestBounds(searches: readonly WorldSearch[]): string {
+  const all = [...new Set(searches.flatMap(({ bounds }) => Object.keys(bounds)))];
+  const having = (name: string) =>
+    searches.filter(({ bounds }) => typeof bounds[name] === "number" || bounds[name] === "unlimited");
+  const common = all.filter((name) => having(name).length === searches.length);
+  const widest = common.map((name) => {
+    const values = searches.map(({ bounds }) => bounds[name] as Bounds["timers"]);
+    return `${name}=${values.sort((a, b) => limitOf(a) - limitOf(b)).at(-1)}`;
   });
-  return ranges.join(", ");
+  const further = all
+    .filter((name) => !common.includes(name))
+    .map((name) => `, and ${searches.filter(({ bounds }) => name in bounds).length} with a choice of ${name}`);
+  return `each has its own bounds, at most ${widest.join(", ")}${further.join("")}`;
 }
 
 /** A search that ends as `violated` is left out, because the report shows its counterexample. */

@@ -265,9 +265,10 @@ function planLinkFault<T extends MachineTypes>(
       const { messages = null, onlyFirstMs } = fault;
       const only = onlyFirstMs !== undefined && { sentUs: [world.now, world.now + onlyFirstMs * 1000] as const };
       const inject = clog(world, { messages, ...only });
-      if (messages === null) return { links: networkLinks(world, from, to), targetText, inject };
+      const text = onlyFirstMs === undefined ? targetText : `${targetText}, for those sent in ${onlyFirstMs} ms`;
+      if (messages === null) return { links: networkLinks(world, from, to), targetText: text, inject };
       const links = from.flatMap((a) => to.filter((b) => a !== b).map((b) => world.link(a, b)));
-      return { links, targetText: ` of ${messages.join(", ")}${targetText}`, inject };
+      return { links, targetText: ` of ${messages.join(", ")}${text}`, inject };
     }
     case "refuse": {
       const links = networkLinks(world, from, to).filter(({ connection }) => connection);

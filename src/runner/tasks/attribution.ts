@@ -84,11 +84,19 @@ export class ViolationAttributor {
    * Whether known findings explain a violation that occurs only with `patch`. A harmless patch can change the timing of
    * a run, and so lead it into a known finding. A fix that edits the same text as the patch explains nothing.
    */
-  async isKnownWith(patch: Patch, scenario: Scenario, violation: Violation): Promise<boolean> {
+  isKnownWith(patch: Patch, scenario: Scenario, violation: Violation): Promise<boolean> {
+    return this.#isKnownTo(patch, this.#findings, (other) => other.attribute(scenario, violation));
+  }
+
+  /** Asks the attributor of a campaign in which `patch` is a part of the suite, and only these findings are known. */
+  async #isKnownTo(
+    patch: Patch,
+    findings: readonly PatchedFinding[],
+    attribute: (other: ViolationAttributor) => Promise<Attribution>,
+  ): Promise<boolean> {
     const suite = (name: string, fixes: readonly Patch[] = []) => this.#patched.suite(name, [...fixes, patch]);
-    const attributor = new ViolationAttributor({ suite }, this.#suite, this.#findings, null);
     try {
-      return (await attributor.attribute(scenario, violation)).kind === "known";
+      return (await attribute(new ViolationAttributor({ suite }, this.#suite, findings, null))).kind === "known";
     } catch (error) {
       if (error instanceof EditError) return false;
       throw error;
@@ -128,13 +136,22 @@ export class ViolationAttributor {
    * @param likely the findings whose fixes are tried first
    */
   async attributeInWorld(
-    { name, bounds, properties, related = [] }: SmallWorld,
-    { steps, explanation }: Counterexample,
+    world: SmallWorld,
+    counterexample: Counterexample,
     likely: readonly string[],
   ): Promise<Attribution> {
+    const { name, bounds, properties, related = [], findings: listed = [] } = world;
+    const { steps, explanation } = counterexample;
     const repeatIn = ({ smallWorlds }: AnySuite) =>
       smallWorlds!.worlds.find((one) => one.name === name && deepEqual(one.bounds, bounds))!.repeat!(steps);
-    if (this.#bug !== null) return { kind: repeatIn(await this.original()) === null ? "new" : "withoutBug" };
+    if (this.#bug !== null) {
+      if (repeatIn(await this.original()) !== null) return { kind: "withoutBug" };
+      // A campaign would not report a counterexample that the fix of one of the world's findings removes.
+      const usual = this.#bug.properties === null ? this.#findings.filter(({ id }) => listed.includes(id)) : [];
+      const attribute = (other: ViolationAttributor) => other.attributeInWorld(world, counterexample, likely);
+      const isHidden = usual.length > 0 && (await this.#isKnownTo(this.#bug.patch, usual, attribute));
+      return { kind: isHidden ? "withoutBug" : "new" };
+    }
     // A small world does not tell its properties apart, so any finding that may violate one of them is a candidate.
     const suspects = this.#findings
       .filter((finding) => finding.properties.some((id) => properties.includes(id) || related.includes(id)))

@@ -1,12 +1,15 @@
 import { describe, expect, it } from "vitest";
 import { exploreTransitions, type TransitionSystem } from "../../engine/explorer/transition-system.ts";
 import { runBatch } from "../../engine/harness/batch.ts";
-import { type CampaignPlan, scenarioOf } from "../../engine/harness/campaign.ts";
+import { BatchCollector, type CampaignPlan, emptyTotals, scenarioOf } from "../../engine/harness/campaign.ts";
 import { withoutSideSearches } from "../../engine/harness/side-searches.ts";
 import { type SmallWorld, worldsAfter } from "../../engine/harness/small-worlds.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import { suiteResultOf } from "../../engine/harness/suite-result.ts";
+import { worldProblems } from "../../engine/harness/verification.ts";
 import { raftSuite } from "../../raft/suites/raft/suite.ts";
-import { ViolationAttributor } from "./attribution.ts";
+import { planVerification } from "../verify.ts";
+import { type PatchedFinding, ViolationAttributor } from "./attribution.ts";
 import { exploreWorld } from "./small-worlds.ts";
 
 const plan: CampaignPlan = {
@@ -88,7 +91,53 @@ describe("the search of a small world", () => {
   });
 });
 
+describe("a counterexample that the fix of a known finding removes", () => {
+  function attributed(findings: readonly string[]) {
+    const world = { ...counter(1, 1), properties: ["some"], findings, repeat: () => "wrong end" };
+    const [suite, fixed] = [suiteWith([world]), suiteWith([{ ...world, repeat: () => null }])];
+    const finding = { id: "old", suites: ["raft"], properties: ["some"], patch: {} } as unknown as PatchedFinding;
+    const patched = {
+      suite: async (_: string, patches = [] as readonly unknown[]) => (patches.length > 0 ? fixed : suite),
+    };
+    const attributor = new ViolationAttributor(patched, "raft", [finding], null);
+    return exploreWorld({ suite, plan, run: 3, world, attributor, goesOn: () => true, onProgress() {} });
+  }
+
+  it("counts under that finding if the world lists it", async () => {
+    expect(await attributed(["old"])).toMatchObject({ worlds: [{ end: "complete", known: { old: 1 } }], unknown: [] });
+  });
+
+  it("otherwise needs a run that confirms the finding", async () => {
+    expect(await attributed([])).toMatchObject({ worlds: [{ end: "violated" }], unknown: [{ run: 3 }] });
+  });
+});
+
+describe("verify", () => {
+  const planned = (suite: AnySuite) => planVerification({ suite, plan, corpus: [], unreadable: [] }, undefined, 1);
+
+  it("says how many of the suite's properties the worlds check", () => {
+    expect(planned(raftSuite).plan.verification!.scope).toMatch(/^the small worlds check 5 of its \d\d properties;/);
+  });
+
+  it("refuses a property that a copy of the suite has added or replaced", () => {
+    const properties = [{ ...raftSuite.properties[0]! }];
+    expect(() => planned({ ...raftSuite, properties })).toThrow(`cannot check ${properties[0]!.id}`);
+  });
+});
+
 describe("a campaign", () => {
+  it("is undecided if a world has far more states than usual, but not if the time was up", async () => {
+    async function problemsAfter(goesOn: boolean) {
+      const tally = new BatchCollector();
+      tally.add(runBatch(raftSuite, plan, [0]));
+      tally.add(await explored(counter(1e9, null), {}, () => goesOn));
+      const result = suiteResultOf(raftSuite, plan, { tally, corpus: emptyTotals(), violations: [], wallSeconds: 1 });
+      return worldProblems(result);
+    }
+    expect(await problemsAfter(true)).toEqual([expect.stringContaining("stopped as too large")]);
+    expect(await problemsAfter(false)).toEqual([]);
+  });
+
   it("explores each world once its runs have paid for the states so far", () => {
     const suite = suiteWith([counter(1, null, 30), counter(2, null, 60), counter(3, null, 250)]);
     const after = (run: number) => worldsAfter(suite, plan, run).map(({ bounds }) => bounds["last"]);

@@ -1,4 +1,4 @@
-/** Explores a small world, and decides what its counterexamples are worth. */
+/** Explores a small world, and decides which of its counterexamples are violations. */
 import { type Explored, explore } from "../../engine/explorer/explore.ts";
 import type { WorldSearch } from "../../engine/explorer/types.ts";
 import {
@@ -64,7 +64,12 @@ export async function exploreWorld(task: WorldTask): Promise<BatchResult> {
     for (const id of explained.flatMap(({ findings }) => findings)) counts[id] = (counts[id] ?? 0) + 1;
     const { states, transitions } = explored.search;
     const end = batch.violations.length + batch.unknown.length > 0 ? "violated" : endOf(explored);
-    const names = { subject: suite.smallWorlds!.subject, world: world.name, bounds: world.bounds };
+    const names = {
+      subject: suite.smallWorlds!.subject,
+      world: world.name,
+      bounds: world.bounds,
+      of: suite.smallWorlds!.worlds.length,
+    };
     // In a campaign, the coverage of rules describes the runs and their faults.
     const sums = plan.verification === undefined ? batch.sums : { ...batch.sums, coverage: coverageOf(explored) };
     return { ...batch, sums, known, worlds: [{ ...names, run, end, states, transitions, known: counts }] };
@@ -83,16 +88,25 @@ function endOf({ search: { end, safetyOnly, unjudged } }: Explored): WorldSearch
 type Explained = Counterexample & Pick<KnownRun, "findings">;
 
 /** Separates the counterexamples that known findings explain. It stops once there are enough others to confirm. */
-async function sortOut({ world, attributor, onProgress }: WorldTask, all: readonly Counterexample[]) {
+async function sortOut(task: WorldTask, all: readonly Counterexample[]) {
+  const { world, attributor, onProgress } = task;
   const unexplained: Counterexample[] = [];
   const explained: Explained[] = [];
-  const likely = new Set<string>();
+  const accepted = new Set(world.findings);
+  // A broad fix may also remove the counterexample of a new bug, so a run must confirm any unusual finding.
+  const isAccepted = async (one: Counterexample, findings: readonly string[]) => {
+    const isSame = (found: FoundViolation | KnownRun) =>
+      "findings" in found && findings.every((id) => accepted.has(id) || found.findings.includes(id));
+    return findings.every((id) => accepted.has(id)) || (await confirm(task, [one], isSame)).some(isSame);
+  };
   for (const one of all) {
     // A fair cycle may not repeat, and any fix would then seem to explain it.
-    const origin = !world.repeat?.(one.steps) ? undefined : await attributor.attributeInWorld(world, one, [...likely]);
-    if (origin?.kind === "known") {
+    const origin = !world.repeat?.(one.steps)
+      ? undefined
+      : await attributor.attributeInWorld(world, one, [...accepted]);
+    if (origin?.kind === "known" && (await isAccepted(one, origin.findings))) {
       explained.push({ ...one, findings: origin.findings });
-      for (const id of origin.findings) likely.add(id);
+      for (const id of origin.findings) accepted.add(id);
     } else if (origin?.kind !== "withoutBug" && unexplained.push(one) === CONFIRMATIONS_MAX) break;
     onProgress();
   }
@@ -108,7 +122,12 @@ async function settle(task: WorldTask, unexplained: readonly Counterexample[]): 
   const violations = confirmed.filter((found) => !("findings" in found));
   if (violations.length > 0) return { ...joinBatches([]), violations };
   const [scenario] = first.scenarios();
-  const reason = `${describeWorld({ world: world.name, bounds: world.bounds })} has a counterexample that no run of the whole system confirms: ${first.explanation}, after these steps: ${first.steps.join("; ")}`;
+  const findings = new Set(confirmed.flatMap((found) => ("findings" in found ? found.findings : [])));
+  const outcome =
+    findings.size === 0
+      ? "that no run of the whole system confirms"
+      : `whose runs of the whole system end at the known finding ${[...findings].join(" or ")}`;
+  const reason = `${describeWorld({ world: world.name, bounds: world.bounds })} has a counterexample ${outcome}: ${first.explanation}, after these steps: ${first.steps.join("; ")}`;
   return { ...joinBatches([]), unknown: [{ run, reason, scenario: scenario! }] };
 }
 

@@ -258,13 +258,23 @@ async function runBatchTask(suite: AnySuite, task: BatchTask, attributor: Violat
     }
   }
   const result = joinBatches(parts);
+  if (plan.verification?.worlds !== undefined) return withHashesOfWorlds(result);
   return selfCheck ? outsidePromiseJobs(suite, () => withSelfCheck(suite, plan, result, onRun)) : result;
 }
 
 /** In `verify`, a run consists only of the search of the small world that follows it. */
 function emptyRuns(runs: readonly number[]): BatchResult {
-  const hashes = runs.map((run) => ({ run, hash: hashTexts([String(run)]) }));
+  const hashes = runs.map((run) => ({ run, hash: "" }));
   return { ...joinBatches([]), hashes, sums: { ...emptyTotals(), runs: runs.length } };
+}
+
+/** Gives each run of `verify` the hash of the size of its search. */
+function withHashesOfWorlds(result: BatchResult): BatchResult {
+  const hashes = result.hashes.map(({ run }) => {
+    const search = result.worlds?.find((one) => one.run === run);
+    return { run, hash: hashTexts([run, search?.states, search?.transitions].map(String)) };
+  });
+  return { ...result, hashes };
 }
 
 /** Repeats the runs of a batch, and adds an error for each that differs. */

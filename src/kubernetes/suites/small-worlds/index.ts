@@ -8,11 +8,13 @@ import type { WorldSearch, WorldSpec } from "./types.ts";
 import { LAG, World } from "./world.ts";
 import { WORLDS } from "./worlds/index.ts";
 
-/** A run of a whole cluster takes about as long as a search of four times as many states. */
+/** A run takes about as long as a search of 6,000 states. A campaign spends a quarter of that on small worlds. */
 const STATES_PER_RUN = 1500;
 
 /** Loading the fix of a known finding takes about as long as a search of this many states. */
 const FINDING_STATES = 1000;
+
+const LIMIT = "as far as the stored objects decide them";
 
 /** Returns a suite that also explores the controllers, the cheapest search first. */
 export function withSmallWorlds(suite: ClusterSuite): ClusterSuite {
@@ -21,7 +23,8 @@ export function withSmallWorlds(suite: ClusterSuite): ClusterSuite {
     .sort((a, b) => costOf(a.search) - costOf(b.search))
     .map(({ spec, search }) => smallWorldOf(suite, spec, search));
   const of = { arbitrary: suite.arbitrary, system: suite.system };
-  return { ...suite, smallWorlds: { of, subject: "reconciliation", worlds, statesPerRun: STATES_PER_RUN } };
+  const scope = { subject: "reconciliation", suiteProperties: suite.properties, limit: LIMIT };
+  return { ...suite, smallWorlds: { of, ...scope, worlds, statesPerRun: STATES_PER_RUN } };
 }
 
 function costOf({ size, findings = [] }: WorldSearch): number {
@@ -31,7 +34,7 @@ function costOf({ size, findings = [] }: WorldSearch): number {
 function smallWorldOf(
   suite: ClusterSuite,
   given: WorldSpec,
-  { disturbances, size, findings: _, ...own }: WorldSearch,
+  { disturbances, size, findings = [], ...own }: WorldSearch,
 ): SmallWorld<ClusterScenario> {
   const spec = { ...given, ...own };
   const { properties = [], related = [], editsMax = 1, lag = LAG, faults } = spec;
@@ -49,6 +52,7 @@ function smallWorldOf(
     },
     properties,
     related,
+    findings,
     size,
     search(explore) {
       const searched = create();

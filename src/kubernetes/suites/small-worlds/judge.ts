@@ -4,7 +4,7 @@
  */
 import { storeKey } from "../../../../models/apiserver/storage/keys.ts";
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
-import { append, emptyVector, type Micros } from "../../../../models/kernel/index.ts";
+import { append, emptyVector, type Micros, ModelBug } from "../../../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse } from "../../../../models/machinery/api.ts";
 import { keyOf, revisionOf } from "../../../../models/machinery/meta.ts";
 import type { KeyValue } from "../../../../models/store/types.ts";
@@ -97,7 +97,9 @@ class Audience {
           this.violation ??= `${id} is violated: ${explanation}`;
         },
         reach() {},
-        undecided() {},
+        undecided(reason) {
+          throw new ModelBug(`${id} cannot judge a small world: ${reason}`);
+        },
       }),
     );
   }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type Controller, DONE } from "../../../../models/controllers/controller.ts";
 import { CONTROLLERS } from "../../../../models/controllers/controllers.ts";
+import { patchRequest } from "../../../../models/machinery/client/requests.ts";
 import { explore } from "../../../engine/explorer/explore.ts";
 import { type Explorer, exploreTransitions, statesAfter } from "../../../engine/explorer/transition-system.ts";
 import { runScenario } from "../../../engine/harness/run.ts";
@@ -24,6 +25,26 @@ describe("the small worlds of controllers", () => {
     isSetUp = true;
     const disturbances = Math.max(...spec.searches.map((search) => search.disturbances));
     expect(exploreTransitions(world, disturbances, explorer).paths).not.toEqual([]);
+  });
+
+  it("notice a controller that writes for ever, although the objects are right", () => {
+    let isSetUp = false;
+    const restless = (one: Controller): Controller => ({
+      ...one,
+      sync(turn, key) {
+        const outcome = one.sync(turn, key);
+        if (isSetUp) turn.enqueue(key);
+        if (!isSetUp || outcome.kind !== "done") return outcome;
+        const request = patchRequest("nodes", "", "node-1", {});
+        return { kind: "call", request, task: "restless" };
+      },
+      answered: (turn, key, task, response) => (task === "restless" ? DONE : one.answered(turn, key, task, response)),
+    });
+    const spec = WORLDS.find(({ controllers }) => controllers[0] === "serviceaccount")!;
+    const known = CONTROLLERS.map((one) => (one.name === spec.controllers[0] ? restless(one) : one));
+    const world = new World(spec, properties, known);
+    isSetUp = true;
+    expect(exploreTransitions(world, 0, explorer).paths[0]?.explanation).toMatch(/^the controller keeps writing/);
   });
 
   it.each([

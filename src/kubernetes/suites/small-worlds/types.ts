@@ -20,9 +20,9 @@ export interface Edit {
 /**
  * The faults of a small world. `relist`: a watch loses its events, and its informer gets a new list. `loseAnswer`: the
  * API has handled a request, but the controller times out. `timeOut`: the controller times out, and the API handles the
- * request later. `fail`: the API never handles it. `restart`: the controller manager stops, and later starts again. `wait`: the clock moves on
- * to the next delayed key while other steps are possible. `clockBack`: the manager's calendar jumps back. `silence`: the
- * last node stops or resumes.
+ * request later. `fail`: the API never handles it. `restart`: the controller manager stops, and later starts again.
+ * `wait`: the clock moves on to the next delayed key while other steps are possible. `clockBack`: the manager's calendar
+ * jumps back. `silence`: the last node stops or resumes.
  */
 export type FaultName = "relist" | "loseAnswer" | "timeOut" | "fail" | "restart" | "wait" | "clockBack" | "silence";
 

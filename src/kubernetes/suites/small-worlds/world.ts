@@ -4,6 +4,7 @@ import { DISCOVERY } from "../../../../models/controllers/discovery/index.ts";
 import { mergedInformers } from "../../../../models/controllers/manager.ts";
 import { type Micros, ModelBug } from "../../../../models/kernel/index.ts";
 import type { ApiRequest } from "../../../../models/machinery/api.ts";
+import { isSuccess } from "../../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../../../properties/cluster/cluster-property.ts";
 import { statesAfter, type TransitionSystem } from "../../../engine/explorer/transition-system.ts";
 import { scenarioWith } from "../../cluster/scenario/scenario.ts";
@@ -38,7 +39,7 @@ const ACTION = {
   start: "the controller manager starts",
 };
 
-/** What a step does, as far as its imitation in a whole cluster needs to know. */
+/** The kind of a step, with the details that its imitation in a whole cluster needs. */
 export type Move =
   | { readonly kind: "own" | "delivery" | "tick" | "elect" | NodeStep["kind"] | Exclude<FaultName, "fail" | "timeOut"> }
   /** `request` meets the fault during the step `during`. */
@@ -146,12 +147,16 @@ export class World implements TransitionSystem<WorldState> {
       const now = this.#actionsOf(state).size === 0 ? until : state.now;
       const ofGoal = () =>
         this.spec.goal?.((resource) => objectsOf(store, resource), { wall: now + skewUs, silent }) ?? null;
-      this.#pending.set(state, this.#judge.pending(store, now, silent) ?? ofGoal() ?? this.#missedWork(state));
+      const pending = this.#judge.pending(store, now, silent) ?? ofGoal() ?? this.#missedWork(state);
+      this.#pending.set(state, pending ?? writingOf(state));
     }
     return this.#pending.get(state)!;
   }
 
-  /** A controller without any queued or delayed key has missed work if a new one, which sees the same objects at the same time, changes one of them. */
+  /**
+   * A controller without any queued or delayed key has missed work if a new one, which sees the same objects at the same
+   * time, changes one of them.
+   */
   #missedWork(state: WorldState): string | null {
     if (this.#actionsOf(state).size > 0 || Number.isFinite(nextDue(state)) || state.skewUs !== 0) return null;
     const restarted = this.#after({ ...state, until: state.now }, (turn) => turn.startManager());
@@ -345,6 +350,12 @@ export class World implements TransitionSystem<WorldState> {
         });
     }
   }
+}
+
+/** Names a successful write that waits for its answer. A cycle with such a state never stops writing. */
+function writingOf({ slots }: WorldState): string | null {
+  const write = slots[SUBJECT]?.calls.find(({ name, response }) => !/ (get|list) /.test(name) && isSuccess(response));
+  return write === undefined ? null : `the controller keeps writing: ${write.name}`;
 }
 
 function nextDue({ slots }: WorldState): Micros {

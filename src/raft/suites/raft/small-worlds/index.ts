@@ -133,6 +133,7 @@ export function raftWorlds(suite: AnySuite): SmallWorlds<RaftScenario> {
   return {
     of: { arbitrary: suite.arbitrary, system: suite.system },
     subject: "Raft",
+    suiteProperties: suite.properties,
     worlds: WORLD_SPECS.map((spec) => raftWorld(suite, spec)),
     statesPerRun: 85,
   };
