@@ -46,9 +46,11 @@ export async function bugsCommand(ids: readonly string[], options: search.BugSea
 function describeResult({
   row: { id, found, property, runs, seconds, recorded },
   run,
+  sideSearch,
 }: search.BugSearchResult): string {
+  const place = recorded ? "its recorded run" : sideSearch === undefined ? "run" : `${sideSearch} after run`;
   return found
-    ? `${id}: found by ${property} in ${recorded ? "its recorded run" : "run"} ${run}, after ${formatSeconds(seconds)}`
+    ? `${id}: found by ${property} in ${place} ${run}, after ${formatSeconds(seconds)}`
     : `${id}: NOT FOUND in ${pluralize(runs, "run")}, ${formatSeconds(seconds)}`;
 }
 

@@ -61,6 +61,8 @@ export interface BugSearchResult {
   readonly row: BugResult;
   /** The number of the run that found the bug. */
   readonly run: number | undefined;
+  /** The search that found the bug after that run, if the run itself did not. */
+  readonly sideSearch?: "a component run" | "a small world";
 }
 
 interface SearchContext extends Session {
@@ -211,7 +213,8 @@ async function searchBug(search: BugSearch, pool: WorkerPool, context: SearchCon
     ...(first === undefined ? NO_COUNTEREXAMPLE : await saveAndReplay(search, first, isRecorded, pool, context)),
     ...(isRecorded && { recorded: true }),
   };
-  return { row, run: first?.run };
+  const sideSearch = first?.isOfComponent ? "a component run" : first?.isOfWorld ? "a small world" : undefined;
+  return { row, run: first?.run, ...(sideSearch && { sideSearch }) };
 }
 
 const NO_COUNTEREXAMPLE = {
@@ -231,7 +234,7 @@ async function saveAndReplay(
   context: SearchContext,
 ) {
   const { suites: modules = [], shrink, reports } = context.options;
-  context.progress.begin(`${bug.id}: shrinking`);
+  context.progress.begin(`${bug.id}: ${shrink ? "shrinking" : "saving"}`);
   const task = { suite: plan.suite, bug: patched };
   const control = { ...context, suite, found: first, runSecondsMax: Math.max(60, context.options.seconds) };
   const finishing = { ...task, scenario: first.scenario, shrink, budget: SHRINK_BUDGET };

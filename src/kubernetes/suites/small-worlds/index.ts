@@ -8,8 +8,8 @@ import type { WorldSearch, WorldSpec } from "./types.ts";
 import { LAG, World } from "./world.ts";
 import { WORLDS } from "./worlds/index.ts";
 
-/** A run takes about as long as a search of 6,000 states. A campaign spends a quarter of that on small worlds. */
-const STATES_PER_RUN = 1500;
+/** A run takes about as long as a search of 6,000 states. A campaign spends an eighth of that on small worlds. */
+const STATES_PER_RUN = 700;
 
 /** Loading the fix of a known finding takes about as long as a search of this many states. */
 const FINDING_STATES = 1000;

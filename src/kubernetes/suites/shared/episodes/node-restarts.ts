@@ -60,6 +60,31 @@ export function nodeRestart({ cast }: ClusterEpisodeContext, index: number, atMs
     });
 }
 
+/** The calls with which a kubelet changes a pod's sandbox and containers, and how often each is interrupted. */
+const CALLS = { runPodSandbox: 1, createContainer: 2, startContainer: 4, stopContainer: 2, stopPodSandbox: 1 };
+
+/**
+ * Generates a kill of a node's kubelet or runtime at every second call of each kind from `atMs` on. The next call is
+ * mostly the repeated one, so the pods make progress, and each of their steps is interrupted once. A single kill would
+ * seldom fall between two particular calls.
+ */
+export function killsAtEachStep(
+  { cast }: ClusterEpisodeContext,
+  index: number,
+  atMs: number,
+): Arbitrary<readonly Fault[]> {
+  const kubelet = cast.kubelets[index]!;
+  return fc
+    .tuple(weighted([3, kubelet], [1, cast.runtimes[index]!]), weighted([2, "before"], [1, "after"]))
+    .map(([target, edge]) =>
+      Object.entries(CALLS).flatMap(([call, length]) =>
+        Array.from({ length }, (_, i) =>
+          outage("kill", { atMs, on: onSend(kubelet, `criCall ${call}`, 2 * i + 1, edge) }, target, 50),
+        ),
+      ),
+    );
+}
+
 /**
  * Generates restarts on up to three nodes while their pods change. The kubelets restart once more near the end, when
  * they have old containers, and pods that were rejected or evicted.

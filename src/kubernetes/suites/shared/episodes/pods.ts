@@ -15,7 +15,7 @@ import {
 } from "../episode.ts";
 import { keepsRestarting, type PodShape, podShape } from "../pods/shapes.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
-import { midWork, nodeRestart } from "./node-restarts.ts";
+import { killsAtEachStep, midWork, nodeRestart } from "./node-restarts.ts";
 
 /**
  * Generates an episode in which pods without a workload run on one node. The pods are changed and deleted, and some are
@@ -133,13 +133,15 @@ function onOneNode(
       everyMs: fc.constantFrom(10, 500, 1500, 2500),
       restartsAfterMs: fc.option(fc.nat(15_000), { freq: 3 }),
       readmitsAfterMs: fc.option(fc.nat(6000), { freq: 2 }),
+      isInterrupted: weighted([2, false], [1, true]),
     })
-    .chain(({ atMs, node, shapes, everyMs, restartsAfterMs, readmitsAfterMs }) => {
+    .chain(({ atMs, node, shapes, everyMs, restartsAfterMs, readmitsAfterMs, isInterrupted }) => {
       const index = context.cast.nodes.indexOf(node);
       const lives = shapes.map((shape, at) =>
         podLife(context, `${prefix}-${at + 1}`, index, shape, atMs + at * everyMs),
       );
-      const first = restartsAfterMs === null ? fc.constant([]) : nodeRestart(context, index, atMs + restartsAfterMs);
+      const restart = restartsAfterMs === null ? fc.constant([]) : nodeRestart(context, index, atMs + restartsAfterMs);
+      const first = isInterrupted ? killsAtEachStep(context, index, atMs) : restart;
       // A kubelet that restarts after the last pod has come admits all of them again.
       const lastMs = atMs + shapes.length * everyMs + (readmitsAfterMs ?? Infinity);
       const last =
