@@ -1,14 +1,15 @@
 /** The CPU time that this checkout and the last release need to find the same seeded bugs, both without hints. */
 import { spawnSync } from "node:child_process";
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { parse } from "yaml";
 import type { BugsResult } from "../src/engine/harness/result.ts";
 import { PROJECT_ROOT } from "../src/runner/loader/project.ts";
 import type { Figure } from "./benchmarks.ts";
-import { RELEASE, withRelease } from "./release.ts";
+import { withRelease } from "./release.ts";
 
-/** Of the 87 bugs up to N45 for which the release needed over 5 s with seed 5: every third by id, and the last. */
+const RELEASE = "0d0f7a5e";
+
+/** Of the 87 bugs up to N45 for which 366bd7d needed over 5 s with seed 5: every third by id, and the last. */
 const SAMPLE: readonly string[] = [
   "B15 B45 B51 B62 B80 B83 B94 E13 K03 K07 K13 K16 K20 K23 K29-admission",
   "K32 K38 K41 K44 K48 K51 K54 K57 K61-available K64 K68 K76 N05 N40 N45",
@@ -23,12 +24,11 @@ const SECONDS_MIN = 0.1;
 
 export function bugFinding(): Promise<readonly Omit<Figure, "ratio">[]> {
   return withRelease((scratch) => {
-    removeHints(scratch);
     const before: number[] = [];
     const now: number[] = [];
     for (const seed of SEEDS) {
-      before.push(...searchSeconds(scratch, scratch, ["--seed", seed]));
-      now.push(...searchSeconds(PROJECT_ROOT, scratch, ["--seed", seed, "--no-hints"]));
+      before.push(...searchSeconds(scratch, scratch, seed));
+      now.push(...searchSeconds(PROJECT_ROOT, scratch, seed));
     }
     const note = `${SAMPLE.length} bugs, seeds ${SEEDS.join(" ")}, a miss counts as ${SECONDS_MAX} s`;
     const speedup = geometricMean(before) / geometricMean(now);
@@ -37,27 +37,18 @@ export function bugFinding(): Promise<readonly Omit<Figure, "ratio">[]> {
       figureOf("bug-finding", now),
       { name: "bug-finding speedup", value: speedup, unit: "times", note },
     ];
-  });
-}
-
-/** The release has no `--no-hints`, so its files lose their hints. */
-function removeHints(directory: string): void {
-  for (const id of SAMPLE) {
-    const file = join(directory, "scenarios", "bugs", `${id}.yaml`);
-    const { focus: _focus, properties: _properties, profile: _profile, ...bug } = parse(readFileSync(file, "utf8"));
-    writeFileSync(file, JSON.stringify(bug));
-  }
+  }, RELEASE);
 }
 
 /** The CPU seconds of the search for each bug of the sample. */
-function searchSeconds(checkout: string, scratch: string, options: readonly string[]): readonly number[] {
+function searchSeconds(checkout: string, scratch: string, seed: string): readonly number[] {
   const json = join(scratch, "bugs.json");
   rmSync(json, { force: true });
   const program = ["--import", new URL("./cpu-clock.mjs", import.meta.url).href, "src/cli/seatrial.mjs"];
   const limits = ["--seconds", String(SECONDS_MAX), "--workers", "1", "--no-shrink"];
   const output = ["--json", json, "--reports", join(scratch, "reports")];
   // The exit status is 1 if a bug is missed. Its table, one line for each bug, shows the progress.
-  spawnSync(process.execPath, [...program, "bugs", ...SAMPLE, ...options, ...limits, ...output], {
+  spawnSync(process.execPath, [...program, "bugs", ...SAMPLE, "--seed", seed, "--no-hints", ...limits, ...output], {
     cwd: checkout,
     stdio: ["ignore", process.stderr, "inherit"],
   });
