@@ -6,7 +6,7 @@ import type { Suite } from "../../engine/harness/suite.ts";
  * Flags for the V8 of Node.js 20. A row has the default, the value for cluster suites, and that for protocols: Raft, the
  * store and users' machines.
  */
-const FLAGS = [
+const NODE_20_FLAGS = [
   ["--ticks-before-optimization=3", "--ticks-before-optimization=8", null],
   ["--bytecode-size-allowance-per-tick=150", "--bytecode-size-allowance-per-tick=1200", null],
   ["--max-inlined-bytecode-size=460", "--max-inlined-bytecode-size=60", "--max-inlined-bytecode-size=100"],
@@ -27,10 +27,19 @@ const FLAGS = [
   ["--allocation-site-pretenuring", null, "--no-allocation-site-pretenuring"],
 ] as const;
 
+/** The same for Node.js 22 to 26. */
+const LATER_FLAGS = [
+  ["--invocation-count-for-turbofan=3000", "--invocation-count-for-turbofan=30000", null],
+  ["--invocation-count-for-maglev=400", "--invocation-count-for-maglev=3000", null],
+] as const;
+
+const V8_MAJOR = Number.parseInt(process.versions.v8, 10);
+
+/** The flags of this V8. An unknown version gets none, because V8 prints an error for a flag that it lacks. */
+const FLAGS = V8_MAJOR === 11 ? NODE_20_FLAGS : V8_MAJOR <= 14 ? LATER_FLAGS : [];
+
 /** The columns of {@link FLAGS}. Null in a column stands for the default. */
 const COLUMN = { usual: 0, cluster: 1, protocol: 2 } as const;
-
-const IS_NODE_20 = process.versions.v8.startsWith("11.3.");
 
 let current: keyof typeof COLUMN = "usual";
 
@@ -51,14 +60,14 @@ export function tuneV8For(
  * Sets whether V8 spends less effort on optimizing each function. The cluster models have thousands of functions that
  * are only warm, and with V8's defaults, compiling them takes a quarter of the CPU time of a campaign's first minute.
  * Raft has a few hot functions, and loses a third of its speed if they are optimized late, so its suites only compile
- * them in smaller units. Has an effect only in Node.js 20.
+ * them in smaller units.
  */
 export function setOptimizationLimited(isLimited: boolean): void {
   setFlags(isLimited ? "cluster" : "usual");
 }
 
 function setFlags(column: keyof typeof COLUMN): void {
-  if (column === current || !IS_NODE_20) return;
+  if (column === current) return;
   current = column;
   for (const row of FLAGS) setFlagsFromString(row[COLUMN[column]] ?? row[COLUMN.usual]);
 }
@@ -73,14 +82,13 @@ function limitHeapGrowth(percent: number): void {
 }
 
 /** The flags that make V8 wait longer before it optimizes a function. Unlike the others, they leave no slower code. */
-const DELAYS = [FLAGS[0], FLAGS[1]];
+const DELAYS = FLAGS.slice(0, 2);
 
 /**
  * Says whether V8 waits longer before it optimizes. Corpus files and a few generated runs end before optimized code
- * would repay its compilation. Has an effect only in Node.js 20.
+ * would repay its compilation.
  */
 export function setOptimizationDelayed(delayed: boolean): void {
-  if (!IS_NODE_20) return;
   // The flags belong to the process, so another thread may have changed them since the last call.
-  for (const [usual, late] of DELAYS) setFlagsFromString(delayed || current === "cluster" ? late : usual);
+  for (const [usual, late] of DELAYS) setFlagsFromString(delayed || current === "cluster" ? late! : usual);
 }

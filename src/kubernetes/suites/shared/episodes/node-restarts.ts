@@ -75,7 +75,10 @@ export function killsAtEachStep(
 ): Arbitrary<readonly Fault[]> {
   const kubelet = cast.kubelets[index]!;
   return fc
-    .tuple(weighted([3, kubelet], [1, cast.runtimes[index]!]), weighted([2, "before"], [1, "after"]))
+    .tuple(
+      weighted([3, kubelet], [1, cast.runtimes[index]!]),
+      weighted<"before" | "after">([2, "before"], [1, "after"]),
+    )
     .map(([target, edge]) =>
       Object.entries(CALLS).flatMap(([call, length]) =>
         Array.from({ length }, (_, i) =>
