@@ -25,9 +25,14 @@ const begins = ({ before, after }: Change) =>
 const storageOf = (claim: PersistentVolumeClaim | null) => claim?.spec.resources?.requests?.["storage"];
 const isTainted = (node: Node | undefined) => node?.spec?.taints?.some(({ effect }) => effect === "NoExecute") ?? false;
 
-/** By how much an autoscaler has just scaled its target. */
-const changeOf = (after: HorizontalPodAutoscaler | null) =>
-  (after?.status?.desiredReplicas ?? 0) - (after?.status?.currentReplicas ?? 0);
+/**
+ * Returns by how much an autoscaler has just scaled its target. The two counts in its status also differ after a sync
+ * that had no valid metric or could not scale, so only a status that reports a successful change counts.
+ */
+function changeOf(after: HorizontalPodAutoscaler | null): number {
+  const { desiredReplicas = 0, currentReplicas = 0, conditions } = after?.status ?? {};
+  return conditionOf(conditions, "AbleToScale")?.reason === "SucceededRescale" ? desiredReplicas - currentReplicas : 0;
+}
 
 const SITUATIONS: readonly Situation[] = [
   {

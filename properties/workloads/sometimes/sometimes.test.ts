@@ -47,8 +47,10 @@ const job = (status: Loose) => objectOf("Job", "sum", { spec: {}, status });
 const lease = (holderIdentity: string) =>
   objectOf("Lease", "kcm", { metadata: { namespace: "kube-system" }, spec: { holderIdentity } });
 
-const autoscaler = (currentReplicas: number, desiredReplicas: number) =>
-  objectOf("HorizontalPodAutoscaler", "web", { status: { currentReplicas, desiredReplicas } }, "autoscaling/v2");
+const autoscaler = (currentReplicas: number, desiredReplicas: number, reason = "SucceededRescale") => {
+  const status = { currentReplicas, desiredReplicas, conditions: [{ type: "AbleToScale", status: "True", reason }] };
+  return objectOf("HorizontalPodAutoscaler", "web", { status }, "autoscaling/v2");
+};
 const attachment = attachmentOf("disk", "node-1", "csi.example.com");
 const refusedSet = (message: string) =>
   objectOf("ReplicaSet", "s", { status: { conditions: [{ type: "ReplicaFailure", status: "True", message }] } });
@@ -60,8 +62,8 @@ const WAYS: Readonly<Record<string, readonly [not: Way, reached: Way]>> = {
     (run) => run.put(node("True")).put(attachment).remove(attachment),
     (run) => run.put(node("Unknown")).put(attachment).remove(attachment),
   ],
-  "autoscaled-up": [(run) => run.put(autoscaler(3, 3)), (run) => run.put(autoscaler(3, 4))],
-  "autoscaled-down": [(run) => run.put(autoscaler(3, 3)), (run) => run.put(autoscaler(3, 2))],
+  "autoscaled-up": [(run) => run.put(autoscaler(3, 4, "FailedUpdateScale")), (run) => run.put(autoscaler(3, 4))],
+  "autoscaled-down": [(run) => run.put(autoscaler(3, 0, "SucceededGetScale")), (run) => run.put(autoscaler(3, 2))],
   "quota-refused-a-pod": [
     (run) => run.put(refusedSet("is forbidden: must specify cpu")),
     (run) => run.put(refusedSet("is forbidden: exceeded quota: team")),
