@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { usageOf as chargedFor } from "../../models/machinery/quota.ts";
-import { usageOf } from "./quota-usage.ts";
+import { isInScope, usageOf } from "./quota-usage.ts";
 import { type Loose, podOf } from "./testing.ts";
 
 const sized = (request: string, limit: string) => ({ requests: { cpu: request }, limits: { cpu: limit } });
@@ -24,4 +24,19 @@ test.each([
 ])("the model and the properties count a pod with %s as Kubernetes does", (_, one, request, limit) => {
   expect(chargedFor("pods", one, 0)).toMatchObject({ "requests.cpu": request, "limits.cpu": limit });
   expect([usageOf("requests.cpu", "pods", one), usageOf("limits.cpu", "pods", one)]).toEqual([request, limit]);
+});
+
+test.each([
+  ["In", { spec: { volumeAttributesClassName: "gold" } }, true],
+  ["In", { status: { currentVolumeAttributesClassName: "gold" } }, true],
+  ["In", {}, false],
+  ["NotIn", {}, true],
+  ["NotIn", { spec: { volumeAttributesClassName: "gold" } }, false],
+])("the scope VolumeAttributesClass %s [gold] has the claim %j: %s", (operator, part, expected) => {
+  const matchExpressions = [{ scopeName: "VolumeAttributesClass", operator, values: ["gold"] }];
+  const [quota, claim]: Loose[] = [
+    { spec: { scopeSelector: { matchExpressions } } },
+    { kind: "PersistentVolumeClaim", ...part },
+  ];
+  expect(isInScope(quota, claim)).toBe(expected);
 });

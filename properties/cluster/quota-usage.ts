@@ -8,6 +8,7 @@ import type {
   ResourceQuota,
   Service,
 } from "../../models/machinery/kinds/index.ts";
+import { valueAt } from "../../models/machinery/meta.ts";
 import { resourceNamed } from "../../models/machinery/resources.ts";
 import { isTerminal, podAffinityTermsOf, quantityOf, requestOf, selects } from "./objects.ts";
 import { asHeld } from "./resizes.ts";
@@ -81,12 +82,28 @@ function claimAmount(name: string, { spec }: PersistentVolumeClaim): number | nu
   return what === "persistentvolumeclaims" ? 1 : quantityOf(spec.resources?.requests?.["storage"]);
 }
 
-/** Whether an object is within all scopes of a quota. A quota with a scope is only about pods. */
+/** The fields in which a claim names the VolumeAttributesClass that it wants, has, or is changing to. */
+const CLASS_PATHS = [
+  ".spec.volumeAttributesClassName",
+  ".status.currentVolumeAttributesClassName",
+  ".status.modifyVolumeStatus.targetVolumeAttributesClassName",
+];
+
+/** Whether an object is within all scopes of a quota. A quota with a scope is only about pods or claims. */
 export function isInScope({ spec }: ResourceQuota, object: KubeObject): boolean {
   const scopes = [
     ...(spec?.scopes ?? []).map((scopeName) => ({ scopeName, operator: "Exists" as const, values: [] })),
     ...(spec?.scopeSelector?.matchExpressions ?? []),
   ];
+  if (object.kind === "PersistentVolumeClaim") {
+    const names = CLASS_PATHS.map((path) => valueAt(object, path)).filter(Boolean);
+    const labels = names.length === 0 ? [{}] : names.map((name) => ({ class: String(name) }));
+    return scopes.every(
+      ({ scopeName, operator, values = [] }) =>
+        scopeName === "VolumeAttributesClass" &&
+        labels.some((one) => selects({ matchExpressions: [{ key: "class", operator, values }] }, one)),
+    );
+  }
   if (object.kind !== "Pod") return scopes.length === 0;
   const pod = object as Pod;
   return scopes.every(({ scopeName, operator, values = [] }) => {
