@@ -2,6 +2,7 @@ import { type Micros, mapDifference, mapHas } from "../../models/kernel/index.ts
 import type { Informer } from "../../models/machinery/client/types.ts";
 import type { KubeObject, Pod, ResourceQuota } from "../../models/machinery/kinds/index.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
+import { withCheckWhenCaughtUp } from "../cluster/caught-up.ts";
 import type { ClusterProperty, ClusterState } from "../cluster/cluster-property.ts";
 import { apiOf, eachChangedInformer } from "../cluster/informers.ts";
 import { isTerminal, keyOf, same } from "../cluster/objects.ts";
@@ -32,7 +33,7 @@ export const quotaUsageIsCounted: ClusterProperty = {
         if (why !== null) context.violate(`${id} writes a status for quota ${keyOf(request.object)} that ${why}`);
       },
     });
-    return calls.with({
+    const monitor = calls.with({
       concerns: { changes: ["informers", "slots"], messages: [], notes: [] },
       onStep({ id }, before, after, { wall }) {
         if (after.kind !== "controllerManager") return;
@@ -50,6 +51,14 @@ export const quotaUsageIsCounted: ClusterProperty = {
           if (why !== null) context.violate(`${id} sees a change for quota ${key}, and leaves a status that ${why}`);
         }
       },
+    });
+    return withCheckWhenCaughtUp(context, monitor, ({ id }, state, { wall }) => {
+      const queue = quotaControllerOf(state)?.queue;
+      if (queue === undefined) return;
+      for (const quota of new Views(state.api.informers).all<ResourceQuota>("resourcequotas")) {
+        const why = mapHas(queue.failures, keyOf(quota)) ? null : whyWrong(quota, state, wall);
+        if (why !== null) context.violate(`${id} leaves quota ${keyOf(quota)} with a status that ${why}`);
+      }
     });
   },
 };

@@ -1,10 +1,10 @@
 /** Finds work that a controller leaves undone although its own caches and clock call for it. */
 import { type Micros, mapGet, mapHas } from "../../../models/kernel/index.ts";
 import type { ResourceName } from "../../../models/machinery/api.ts";
-import type { WorkQueue } from "../../../models/machinery/client/workqueue.ts";
+import { queueNextDue, type WorkQueue } from "../../../models/machinery/client/workqueue.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../../cluster/ledger.ts";
-import { type Exchange, failsWith, isAccepted, isBusy, type Leader, type Sync, syncsOf, type View } from "./syncs.ts";
+import { type Exchange, failsWith, isAccepted, isBusy, type Leader, type Sync, syncsOf, View } from "./syncs.ts";
 
 /**
  * How long a controller may stay idle while an action is expected of it, in addition to the time for which it batches
@@ -18,6 +18,9 @@ const GRACE_US: Micros = 2_000_000;
  * happen.
  */
 const GRACE_POLLS = 4;
+
+/** How far a component run looks ahead for an action that becomes due without a timer. */
+const LOOKAHEAD_US: Micros = 600_000_000;
 
 /** The state of a leading controller manager at one of the periodic checks for work that it has left undone. */
 export interface Poll {
@@ -71,6 +74,28 @@ export function watchExpectedActions(
     !mapHas(dirty, key) &&
     !mapHas(processing, key);
   syncsOf(context).listen(controller, {
+    // A component run is too short for the grace period. But only a timer can still wake its controller, so the timers
+    // tell whether the controller would act in time: now, and until shortly before the first of them.
+    caughtUp(leader, { state, wall }, now) {
+      const slot = state.slots.find(({ name }) => name === controller);
+      if (slot?.started !== true) return;
+      const { queue, config } = slot;
+      const graceUs = GRACE_US + ((config as { readonly batchUs?: Micros }).batchUs ?? 0);
+      const lastSync = (key: string) => leader.syncs.get(`${controller} ${key}`);
+      const quietUs = Math.min(LOOKAHEAD_US, (queueNextDue(queue) ?? Infinity) - now - graceUs);
+      for (const aheadUs of quietUs > 0 ? [0, quietUs] : [0]) {
+        const poll = { leader, view: new View(state, wall + aheadUs), timerWall: wall + aheadUs, lastSync };
+        for (const [key, omission] of expectedActionsAt(poll)) {
+          const sync = lastSync(key);
+          const isPlanned = isBusy(queue, key) || (mapGet(queue.dueOf, key) ?? Infinity) < now + aheadUs + graceUs;
+          // A sync that has only read leaves the caches as they were, so its retry will fail in the same way.
+          const onlyReads = sync?.exchanges.every(({ request }) => request.verb === "get" || request.verb === "list");
+          if (isPlanned && !(onlyReads && retriesInVain(queue, key, sync))) continue;
+          const when = aheadUs === 0 ? "" : `has no timer in the next ${Math.round(aheadUs / 1_000_000)} s, and then `;
+          context.violate(`${leader.id} ${when}${omission}`);
+        }
+      }
+    },
     ended(sync, _isRetried, { failures }) {
       if (sync.exchanges.every(isAnswered) && isFresh(sync.exchanges[0]!.view))
         undisturbed.set(sync, mapGet(failures, sync.key));
