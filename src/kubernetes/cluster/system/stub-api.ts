@@ -37,7 +37,7 @@ export function stubUid(kind: string, name: string): string {
 }
 
 /** Returns a manifest as a server would have stored it, except that it keeps its status and all its metadata. */
-function asStored(manifest: KubeObject): KubeObject {
+export function asStored(manifest: KubeObject): KubeObject {
   const { apiVersion, kind, metadata, status } = manifest as UnstructuredObject;
   const resource = resourceOfKind(apiVersion, kind);
   const strategy = strategyFor(resource, manifest);
@@ -51,7 +51,8 @@ function asStored(manifest: KubeObject): KubeObject {
   return status === undefined ? created : copyWith<UnstructuredObject>(created, { status });
 }
 
-function responseTo(request: ApiRequest, objects: readonly KubeObject[], callId: string): ApiResponse {
+/** Answers a request from some objects of its resource. A write changes nothing. */
+export function responseTo(request: ApiRequest, objects: readonly KubeObject[], callId: string): ApiResponse {
   if (request.verb === "list")
     return { kind: "list", items: objects, resourceVersion: VERSION, continue: "", remainingItemCount: -1 };
   if (request.verb === "create" && request.subresource === "") return written(created(request.object, callId));

@@ -16,6 +16,13 @@ export interface Component {
   readonly subject: Subject;
   /** The settings that a controller needs in order to decide within a few milliseconds. */
   readonly settings?: ControllerSettings[string];
+  /** Generates further settings of a controller, such as its feature gates. They become part of the scenario. */
+  readonly variedSettings?: Arbitrary<ControllerSettings[string]>;
+  /**
+   * Whether the controller's caches show its status updates and patches. A property can notice a missing action only
+   * when they show all its writes.
+   */
+  readonly seesOwnWrites?: true;
   /** Generates the objects that the component finds, with their statuses. */
   readonly objects: Arbitrary<readonly ManifestSpec[]>;
 }
@@ -28,6 +35,16 @@ interface Subject {
 
 export function ofKind(kind: string): Subject {
   return { name: `a ${kind}`, is: (object) => object.kind === kind };
+}
+
+/** Returns the ids of these properties of the workload controllers. */
+export function ofApps(...names: readonly string[]): readonly string[] {
+  return names.map((name) => `workloads/apps/${name}`);
+}
+
+/** Returns the ids of these properties of the batch controllers. */
+export function ofBatch(...names: readonly string[]): readonly string[] {
+  return names.map((name) => `workloads/batch/${name}`);
 }
 
 /** Returns the timestamp of some seconds before the start of a run. */

@@ -1,4 +1,7 @@
 import { describe, expect, test } from "vitest";
+import { type Controller, DONE } from "../../../../models/controllers/controller.ts";
+import { CONTROLLERS } from "../../../../models/controllers/controllers.ts";
+import { controllerManager } from "../../../../models/controllers/manager.ts";
 import { componentScenariosAfter } from "../../../engine/harness/component-runs.ts";
 import { runScenario } from "../../../engine/harness/run.ts";
 import { validate } from "../../../engine/harness/schema.ts";
@@ -21,10 +24,6 @@ describe.each([controlPlaneSuite, schedulerSuite] as AnySuite[])("$name", (suite
   });
 
   test("every component decides something before its run ends", () => {
-    const rules = new Set();
-    for (const scenario of scenarios)
-      for (const [row, [count]] of Object.entries(runScenario(suite, scenario).coverage))
-        if (count! > 0) rules.add(row);
     const expected: Record<string, string[]> = {
       scheduler: ["scheduler/assumed", "scheduler/nominated"],
       "control-plane": [
@@ -32,11 +31,22 @@ describe.each([controlPlaneSuite, schedulerSuite] as AnySuite[])("$name", (suite
         "deployment/proportional-scaling",
         "statefulset/claim-created",
         "daemonset/pod-created",
+        "job/backoff-limit-exceeded",
+        "job/ttl-deleted",
+        "cronjob/job-created",
+        "disruption/expected-by-scale",
         "autoscaler/scaled-down",
         "resource-quota/status-written",
       ],
     };
-    for (const part of expected[suite.name]!) expect([...rules].join(" ")).toContain(part);
+    let missing = expected[suite.name]!;
+    for (let run = 0; run < 10 && missing.length > 0; run++)
+      for (const scenario of componentScenariosAfter(suite, planOf(suite), run)) {
+        if (missing.length === 0) break;
+        const rules = Object.entries(runScenario(suite, scenario).coverage).filter(([, [count]]) => count! > 0);
+        missing = missing.filter((part) => !rules.some(([row]) => row.includes(part)));
+      }
+    expect(missing).toEqual([]);
   });
 
   test("the seed and the run number determine them", () => {
@@ -60,5 +70,48 @@ describe.each([controlPlaneSuite, schedulerSuite] as AnySuite[])("$name", (suite
   test("a fault or an operation is refused, because it would have no effect", () => {
     const faults = [{ kind: "crash", atMs: 0, target: "master-1", downMs: 1 } as const];
     expect(suite.contradiction({ ...scenarios[0]!, faults })).toMatchObject({ path: ["faults"] });
+  });
+});
+
+describe("a missing action", () => {
+  const suite = controlPlaneSuite as AnySuite;
+  const scenarios = [0, 1, 2, 3].flatMap((run) => componentScenariosAfter(suite, planOf(suite), run));
+
+  /** Returns the first violation in the runs of a controller whose syncs are replaced. */
+  function violationWith(name: string, syncOf: (controller: Controller) => Controller["sync"]) {
+    const controller = CONTROLLERS.find((one) => one.name === name)!;
+    const machine = controllerManager([{ ...controller, sync: syncOf(controller) }]);
+    const system: AnySuite["system"] = (scenario) => {
+      const { processes, ...rest } = suite.system(scenario);
+      const replaced = processes.map((one) => (one.config.kind === "controllerManager" ? { ...one, machine } : one));
+      return { ...rest, processes: replaced };
+    };
+    for (const scenario of scenarios.filter((one) => (one as { component?: string }).component === name)) {
+      const { verdict } = runScenario({ ...suite, system }, scenario);
+      if (verdict.kind === "violated") return verdict.violation;
+    }
+    return undefined;
+  }
+
+  test.each([
+    ["replicaset", "workloads/apps/idle-replicasets-are-done"],
+    ["deployment", "workloads/apps/idle-deployments-are-done"],
+    ["statefulset", "workloads/apps/idle-statefulsets-are-done"],
+    ["daemonset", "workloads/apps/idle-daemonsets-are-done"],
+    ["resourcequota", "apiserver/quota-usage-is-counted"],
+    ["job", "workloads/batch/jobs-act-in-time"],
+    ["cronjob", "workloads/batch/crons-act-in-time"],
+    ["ttl-after-finished", "workloads/batch/finished-jobs-expire"],
+    ["disruption", "workloads/batch/budget-status-is-true"],
+  ])("is noticed if the controller %s does nothing", (name, property) => {
+    expect(violationWith(name, () => () => DONE)).toMatchObject({ property });
+  });
+
+  test("is noticed before it is due if the controller sets no timer", () => {
+    const violation = violationWith("ttl-after-finished", ({ sync }) => (turn, key) => {
+      const outcome = sync(turn, key);
+      return outcome.kind === "after" ? DONE : outcome;
+    });
+    expect(violation?.explanation).toContain("has no timer in the next 600 s, and then keeps Job");
   });
 });

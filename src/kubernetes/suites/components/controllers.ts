@@ -1,128 +1,145 @@
-/** Small inputs for the decisions of controllers: the order of scale-down, and the arithmetic of rollouts, autoscalers and quotas. */
-import * as keys from "../../../../models/machinery/well-known.ts";
-import { weighted } from "../../../engine/generators/arbitrary.ts";
+/** Small inputs for the decisions of controllers: the order of scale-down, and the arithmetic of autoscalers and quotas. */
+import type { Pod } from "../../../../models/machinery/kinds/index.ts";
+import { isPodActive, isPodReady } from "../../../../models/machinery/pods.ts";
+import { merged, weighted } from "../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { namespaced, quotaScope, someAmounts } from "../shared/features/admission/policies.ts";
 import { autoscalerSpec } from "../shared/features/apps/autoscalers.ts";
-import { ago, type Component, controlledBy, listOf, ofKind, oneOf, withProbability } from "./component.ts";
-import { LABELS, replicaSet, somePods, TEMPLATE } from "./pods.ts";
+import { overlay } from "../shared/overlay.ts";
+import { ago, type Component, controlledBy, listOf, ofApps, ofKind, oneOf, withProbability } from "./component.ts";
+import { membership, ownerMetadata, replicaSet, somePods } from "./pods.ts";
 
-const ofApps = (...names: string[]) => names.map((name) => `workloads/apps/${name}`);
 const ownedBy = (set: string) => fc.constant({ metadata: controlledBy("ReplicaSet", set) });
 
-/** A ReplicaSet with too many or too few pods. Another set of its Deployment may have pods on the same nodes. */
+/** The status of a ReplicaSet whose last sync could not create a pod. */
+const FAILED_STATUS = {
+  replicas: 1,
+  observedGeneration: 1,
+  conditions: [{ type: "ReplicaFailure", status: "True", reason: "FailedCreate", lastTransitionTime: ago(20) }],
+};
+
+/**
+ * A ReplicaSet with too many, too few or just enough pods, among which are orphans and pods of others. Another set of
+ * its Deployment may have pods on the same nodes.
+ */
 export const REPLICASET: Component = {
   subject: ofKind("ReplicaSet"),
-  properties: ofApps("scale-down-order", "replicaset-changes-are-justified", "statuses-match-the-view"),
+  properties: ofApps(
+    "scale-down-order",
+    "replicaset-changes-are-justified",
+    "adoptions-are-justified",
+    "pods-match-their-template",
+    "statuses-match-the-view",
+    "idle-replicasets-are-done",
+  ),
+  variedSettings: fc.constantFrom({}, {}, { burstReplicas: 2 }),
+  seesOwnWrites: true,
   objects: fc
     .record({
-      replicas: fc.constantFrom(0, 1, 1, 1, 2, 2, 3, 5),
+      replicas: fc.constantFrom(0, 1, 1, 2, 2, 3, 6, null, null, null),
       minReadySeconds: fc.constantFrom(0, 15, 30),
-      pods: somePods("web", 7, ownedBy("web")),
-      others: fc.option(somePods("old", 2, ownedBy("old")), { freq: 2 }),
+      own: ownerMetadata,
+      status: withProbability(0.15, oneOf({ status: FAILED_STATUS })),
+      pods: somePods("web", 7, membership("ReplicaSet")),
+      others: fc.oneof(fc.constant(null), fc.constant(null), somePods("old", 2, ownedBy("old"))),
     })
-    .map(({ replicas, minReadySeconds, pods, others }) => {
+    .map(({ replicas, minReadySeconds, own, status, pods, others }) => {
       const metadata = others === null ? {} : controlledBy("Deployment", "web");
       const sibling = others === null ? [] : [replicaSet("old", others.length, { metadata }), ...others];
-      return [replicaSet("web", replicas, { metadata, spec: { minReadySeconds } }), ...pods, ...sibling];
+      const size = replicas ?? (pods as unknown as Pod[]).filter(isPodActive).length;
+      const part = { metadata: { ...metadata, ...own }, spec: { minReadySeconds }, ...status };
+      return [replicaSet("web", size, part), ...pods, ...sibling];
     }),
 };
 
-const bound = fc.constantFrom<(number | string)[]>(0, 1, 2, 3, "10%", "25%", "50%", "100%");
-
-/** Generates the size of a ReplicaSet, and by how many pods its counts of all and of available pods fall short of that. */
-const setCounts = fc.tuple(
-  fc.constantFrom(0, 1, 2, 3, 5, 8),
-  weighted([5, 0], [1, 1]),
-  weighted([3, 0], [1, 1], [1, 8]),
+/**
+ * Generates the usage of each ready pod in millicores of CPU and MiB of memory, in steps that are small enough to meet
+ * an autoscaler's tolerance. A pod requests 150m and 96Mi.
+ */
+const usage = fc.tuple(
+  fc.oneof(fc.integer({ min: 1, max: 180 }), fc.integer({ min: 60, max: 160 }), fc.integer({ min: 100, max: 600 })),
+  fc.integer({ min: 1, max: 200 }),
 );
 
-/** A Deployment in the middle of a rolling update, which may have been scaled since its last sync. */
-export const DEPLOYMENT: Component = {
-  subject: ofKind("Deployment"),
-  properties: ofApps("deployment-changes-are-justified", "statuses-match-the-view"),
-  objects: fc
-    .record({
-      sizes: fc.tuple(fc.integer({ min: 1, max: 12 }), fc.option(fc.nat(12), { freq: 2 })),
-      rollingUpdate: fc
-        .record({ maxSurge: bound, maxUnavailable: bound })
-        .filter(({ maxSurge, maxUnavailable }) => maxSurge !== 0 || maxUnavailable !== 0),
-      sets: listOf(setCounts, 1, 3),
-      hasNewSet: weighted([4, true], [1, false]),
-      paused: weighted([7, false], [1, true]),
-    })
-    .map(({ sizes: [before, now], rollingUpdate, sets, hasNewSet, paused }) => {
-      const { maxSurge } = rollingUpdate;
-      const surge = typeof maxSurge === "number" ? maxSurge : Math.ceil((Number.parseInt(maxSurge, 10) * before) / 100);
-      const templateOf = (revision: number) => ({ metadata: { annotations: { revision: String(revision) } } });
-      const spec = {
-        replicas: now ?? before,
-        paused,
-        selector: { matchLabels: LABELS },
-        strategy: { rollingUpdate },
-        template: {
-          ...TEMPLATE,
-          metadata: { labels: LABELS, ...templateOf(sets.length + (hasNewSet ? 0 : 1)).metadata },
-        },
-      };
-      const replicaSets = sets.map(([size, missing, unavailable], i) => {
-        const hash = { [keys.POD_TEMPLATE_HASH_LABEL]: `hash-${i + 1}` };
-        const annotations = {
-          [keys.REVISION_ANNOTATION]: String(i + 1),
-          [keys.DESIRED_REPLICAS_ANNOTATION]: String(before),
-          [keys.MAX_REPLICAS_ANNOTATION]: String(before + surge),
-        };
-        const replicas = Math.max(0, size - missing);
-        const available = Math.max(0, replicas - unavailable);
-        return replicaSet(`web-${i + 1}`, size, {
-          metadata: {
-            ...controlledBy("Deployment", "web"),
-            labels: hash,
-            annotations,
-            creationTimestamp: ago(100 - i),
-          },
-          spec: {
-            selector: { matchLabels: hash },
-            template: { metadata: { ...templateOf(i + 1).metadata, labels: hash } },
-          },
-          status: { observedGeneration: 1, replicas, readyReplicas: available, availableReplicas: available },
-        });
-      });
-      return [{ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "web" }, spec }, ...replicaSets];
-    }),
+/** Generates the part of a pod that changes its requests, or hides it from an autoscaler. */
+const measured = weighted<object>(
+  [50, {}],
+  [8, { status: { startTime: ago(5) } }],
+  [3, { spec: { containers: [{ name: "main", resources: { requests: { cpu: "300m", memory: "200Mi" } } }] } }],
+  [2, { spec: { resources: { requests: { cpu: "400m", memory: "256Mi" } } } }],
+  [2, { spec: { initContainers: [{ name: "setup", image: "app:v1" }] } }],
+  [1, { spec: { containers: [{ name: "main", resources: null }] } }],
+  [1, { status: { conditions: null } }],
+  [1, { metadata: { labels: { app: "other" } } }],
+  [1, { metadata: { namespace: "other" } }],
+);
+
+/** The status that an earlier sync of an autoscaler has left. */
+const EARLIER_STATUS = {
+  currentReplicas: 2,
+  desiredReplicas: 3,
+  lastScaleTime: ago(60),
+  currentMetrics: [{ type: "Resource", resource: { name: "cpu", current: { averageValue: "1" } } }],
+  conditions: [{ type: "ScalingLimited", status: "True", reason: "TooManyReplicas", lastTransitionTime: ago(60) }],
 };
 
-/** Generates a load that is spread over up to six pods, in steps that are small enough to meet an autoscaler's tolerance. */
-const load = fc.tuple(fc.integer({ min: 1, max: 300 }), fc.integer({ min: 1, max: 100 })).map(([cpu, memory]) => ({
-  annotations: { "load.seatrial/cpu": `${4 * cpu}m`, "load.seatrial/memory": `${8 * memory}Mi` },
-}));
-
-const withoutRequests = oneOf({ spec: { containers: [{ name: "main", resources: null }] } });
-
-/** An autoscaler whose pods may be starting, unready or gone, and whose target may have another number of replicas. */
+/**
+ * An autoscaler whose pods may be starting, unready, terminating or without metrics. Its target may be missing, or have
+ * more or fewer replicas than pods, as it has during a rollout.
+ */
 export const AUTOSCALER: Component = {
   subject: ofKind("HorizontalPodAutoscaler"),
   properties: ofApps("autoscalers-follow-their-metrics"),
   settings: { syncUs: 30_000, downscaleStabilizationUs: 0 },
   objects: fc
-    .tuple(
-      autoscalerSpec,
-      withProbability(0.9, load),
-      somePods("web", 6, withProbability(0.03, withoutRequests)),
-      weighted([4, 0], [1, 1], [1, -1]),
-    )
-    .map(([spec, metadata, pods, more]) => [
-      {
+    .record({
+      spec: autoscalerSpec,
+      limits: withProbability(0.6, oneOf({ maxReplicas: 12 }, { maxReplicas: 30 })),
+      isStabilized: weighted([3, false], [1, true]),
+      usage: fc.option(usage, { freq: 12 }),
+      pods: somePods("web", 8, measured),
+      more: weighted([5, 0], [2, -1], [2, -2], [2, -4], [1, 1], [1, 3]),
+      target: weighted([40, "web"], [1, "missing"]),
+      status: withProbability(0.2, oneOf({ status: EARLIER_STATUS })),
+      hasRival: weighted([30, false], [1, true]),
+    })
+    .map(({ spec, limits, isStabilized, usage, pods, more, target, status, hasRival }) => {
+      const ready = Math.max(1, (pods as unknown as Pod[]).filter(isPodReady).length);
+      const annotations = usage && {
+        "load.seatrial/cpu": `${ready * usage[0]}m`,
+        "load.seatrial/memory": `${ready * usage[1]}Mi`,
+      };
+      // In the first sync, any stabilization window prevents a change in its direction.
+      const atOnce = { stabilizationWindowSeconds: 0 };
+      const behavior = { scaleUp: atOnce, scaleDown: atOnce };
+      const own = isStabilized || !("behavior" in spec) ? spec : overlay(spec, { behavior });
+      const autoscaler = (name: string) => ({
         apiVersion: "autoscaling/v2",
         kind: "HorizontalPodAutoscaler",
-        metadata: { name: "web", ...metadata },
-        spec: { scaleTargetRef: { apiVersion: "apps/v1", kind: "ReplicaSet", name: "web" }, ...spec },
-      },
-      replicaSet("web", Math.max(0, pods.length + more)),
-      ...pods,
-    ]),
+        metadata: { name, ...(annotations && { annotations }) },
+        spec: { scaleTargetRef: { apiVersion: "apps/v1", kind: "ReplicaSet", name: target }, ...own, ...limits },
+        ...status,
+      });
+      const replicas = Math.max(pods.length === 0 ? 0 : 1, pods.length + more);
+      return [autoscaler("web"), ...(hasRival ? [autoscaler("rival")] : []), replicaSet("web", replicas), ...pods];
+    }),
 };
+
+/** Generates the affinity of a pod to pods that may be in other namespaces. */
+const foreignAffinity = fc
+  .tuple(
+    fc.constantFrom("podAffinity", "podAntiAffinity"),
+    oneOf({}, { namespaces: ["other"] }, { namespaceSelector: {} }),
+    fc.boolean(),
+  )
+  .map(([side, namespaces, isRequired]) => {
+    const term = { topologyKey: "zone", ...namespaces };
+    const terms = isRequired
+      ? { requiredDuringSchedulingIgnoredDuringExecution: [term] }
+      : { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, podAffinityTerm: term }] };
+    return { affinity: { [side]: terms } };
+  });
 
 /** Generates the fields of a pod that decide which quotas count it, and by how much. */
 const charged = fc
@@ -134,12 +151,17 @@ const charged = fc
       { containers: [{ name: "main", resources: { limits: { "example.com/gpu": "1", "ephemeral-storage": "1Gi" } } }] },
       { initContainers: [{ name: "setup", image: "app:v1", resources: { limits: { cpu: "1" } } }] },
       { resources: { requests: { cpu: "500m" }, limits: { cpu: "2" } } },
+      { containers: [{ name: "main", resources: { limits: { "hugepages-2Mi": "4Mi" } } }] },
     ),
     withProbability(0.2, oneOf({ overhead: { cpu: "10m", memory: "16Mi" } })),
     withProbability(0.3, oneOf({ activeDeadlineSeconds: 60 })),
     withProbability(0.4, oneOf({ priorityClassName: "high" }, { priorityClassName: "low" })),
+    withProbability(0.2, foreignAffinity),
   )
   .map((parts) => ({ spec: Object.assign({}, ...parts) }));
+
+/** Generates the metadata of a counted object. A few are in a namespace without a quota. */
+const placed = withProbability(0.08, oneOf({ metadata: { namespace: "other" } }));
 
 const hard = someAmounts({
   pods: [5],
@@ -150,13 +172,24 @@ const hard = someAmounts({
   "limits.memory": ["9Gi"],
   "requests.ephemeral-storage": ["9Gi"],
   "requests.example.com/gpu": [9],
+  "hugepages-2Mi": ["1Gi"],
+  resourcequotas: [5],
   services: [5],
   "services.nodeports": [5],
   "services.loadbalancers": [5],
   persistentvolumeclaims: [5],
   "requests.storage": ["9Gi"],
   "fast.storageclass.storage.k8s.io/requests.storage": ["9Gi"],
+  "fast.storageclass.storage.k8s.io/persistentvolumeclaims": [5],
 });
+
+/** Generates the status of a quota. It is missing, has an outdated usage, or has outdated limits. */
+const earlierStatus = fc.constantFrom<((hard: object) => object)[]>(
+  () => ({}),
+  (hard) => ({ status: { hard, used: Object.fromEntries(Object.keys(hard).map((name) => [name, "0"])) } }),
+  (hard) => ({ status: { hard, used: hard } }),
+  (hard) => ({ status: { hard: { ...hard, secrets: "1" }, used: { secrets: "0" } } }),
+);
 
 const PORTS = [
   { name: "a", port: 80, nodePort: 30_080 },
@@ -173,7 +206,10 @@ const counted = fc.oneof(
   fc
     .tuple(
       fc.constantFrom("500Mi", "2Gi"),
-      withProbability(0.6, oneOf({ storageClassName: "fast" }, { storageClassName: "slow" })),
+      merged(
+        withProbability(0.6, oneOf({ storageClassName: "fast" }, { storageClassName: "slow" })),
+        withProbability(0.5, oneOf({ volumeAttributesClassName: "gold" }, { volumeAttributesClassName: "silver" })),
+      ),
     )
     .map(([storage, named]) => {
       const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage } }, ...named };
@@ -181,15 +217,31 @@ const counted = fc.oneof(
     }),
 );
 
-/** Quotas without a status, in a namespace with pods, services and claims. */
+/** Generates the spec of a quota that counts only the pods or the claims in its scope. */
+const scoped = fc.oneof(
+  { weight: 5, arbitrary: quotaScope(["high"]).map((scope) => ({ hard: { pods: "5" }, ...scope })) },
+  {
+    weight: 1,
+    arbitrary: oneOf(
+      { operator: "Exists" },
+      ...["In", "NotIn"].map((operator) => ({ operator, values: ["gold"] })),
+    ).map((requirement) => ({
+      hard: { persistentvolumeclaims: "5" },
+      scopeSelector: { matchExpressions: [{ scopeName: "VolumeAttributesClass", ...requirement }] },
+    })),
+  },
+);
+
+/** Quotas with a missing or outdated status, in a namespace with pods, services and claims. */
 export const QUOTA: Component = {
   subject: ofKind("ResourceQuota"),
   properties: ["apiserver/quota-usage-is-counted"],
+  seesOwnWrites: true,
   objects: fc
-    .tuple(hard, quotaScope(["high"]), somePods("web", 4, charged), listOf(counted, 0, 3))
-    .map(([limits, scope, pods, others]): readonly ManifestSpec[] => [
-      namespaced("ResourceQuota", "default", "all", { spec: { hard: limits } }),
-      namespaced("ResourceQuota", "default", "scoped", { spec: { hard: { pods: "5" }, ...scope } }),
+    .tuple(hard, scoped, somePods("web", 4, merged(charged, placed)), listOf(counted, 0, 3), earlierStatus)
+    .map(([limits, scope, pods, others, statusFor]): readonly ManifestSpec[] => [
+      namespaced("ResourceQuota", "default", "all", { spec: { hard: limits }, ...statusFor(limits) }),
+      namespaced("ResourceQuota", "default", "scoped", { spec: scope, ...statusFor(scope.hard) }),
       ...pods,
       ...others.map(([kind, spec], i) => namespaced(kind, "default", `other-${i + 1}`, { spec })),
     ]),

@@ -11,6 +11,7 @@ import { refusalOf } from "../../cluster/manifests/index.ts";
 import { type ClusterScenario, scenarioWith } from "../../cluster/scenario/scenario.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { stubApi } from "../../cluster/system/stub-api.ts";
+import { stubApiWithEvents } from "../../cluster/system/stub-api-with-events.ts";
 import { clusterSystem } from "../../cluster/system/system.ts";
 import type { ClusterSuite } from "../shared/suite-base.ts";
 import type { Component } from "./component.ts";
@@ -25,7 +26,7 @@ function componentOf(scenario: ClusterScenario): string | undefined {
 /** Returns the field by which the scenarios of a suite name one of its components. */
 export function componentField(components: Components) {
   const description =
-    "Runs only this component. It finds `system.objects` with their statuses, and its writes change nothing. Only the properties of its decisions are checked.";
+    "Runs only this component. It finds `system.objects` with their statuses. Only the properties of its decisions are checked.";
   return { component: Schema.optionalKey(described(Schema.Literals(Object.keys(components)), description)) };
 }
 
@@ -46,9 +47,7 @@ export function withComponentRuns(suite: ClusterSuite, components: Components, c
     return name === undefined ? suite.system(scenario) : systemWithOnly(name, components[name]!, scenario);
   };
   const base = scenarioWith({ system: { nodes: 0 }, phases: { chaosMs: DURATION_MS } });
-  const scenarios = Object.entries(components).map(([component, { objects }]) =>
-    objects.map((drawn) => ({ ...base, component, system: { ...base.system, objects: drawn } })),
-  );
+  const scenarios = Object.entries(components).map(([name, component]) => scenariosOf(name, component, base));
   return {
     ...suite,
     system,
@@ -66,13 +65,24 @@ export function withComponentRuns(suite: ClusterSuite, components: Components, c
   };
 }
 
+/** Generates the scenarios of a component, by adding its objects and its varied settings to `base`. */
+function scenariosOf(name: string, { objects, variedSettings }: Component, base: ClusterScenario) {
+  const drawn = objects.map((objects) => ({ ...base, component: name, system: { ...base.system, objects } }));
+  if (variedSettings === undefined) return drawn;
+  return fc.tuple(drawn, variedSettings).map(([scenario, settings]) => {
+    const config = { ...base.system.config, controllers: { [name]: settings } };
+    return { ...scenario, system: { ...scenario.system, config } };
+  });
+}
+
 /** Returns the first master of a scenario's cluster, with only one component and a stub in place of its API server. */
 function systemWithOnly(name: string, component: Component, { system: spec }: ClusterScenario): System<ClusterTypes> {
   const whole = clusterSystem({ ...spec, masters: 1, nodes: 0 });
+  const stub = component.seesOwnWrites ? stubApiWithEvents : stubApi;
   const processes = whole.processes.flatMap((process): ProcessSpec<ClusterTypes>[] => {
     const { config } = process;
     if (config.kind === "apiServer")
-      return [{ ...process, machine: stubApi(spec.objects.map(asKubeObject)) as unknown as Machine<ClusterTypes> }];
+      return [{ ...process, machine: stub(spec.objects.map(asKubeObject)) as unknown as Machine<ClusterTypes> }];
     if (name === "scheduler") return config.kind === "scheduler" ? [process] : [];
     if (config.kind !== "controllerManager") return [];
     const settings = { [name]: { ...component.settings, ...config.settings[name] } };

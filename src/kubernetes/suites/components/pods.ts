@@ -1,10 +1,10 @@
 /** Pods in every stage of their life, as controllers find them. */
 import { DELETION_COST_ANNOTATION } from "../../../../models/machinery/well-known.ts";
-import { weighted } from "../../../engine/generators/arbitrary.ts";
+import { mostly, weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { overlay } from "../shared/overlay.ts";
-import { ago, listOf, oneOf, withProbability } from "./component.ts";
+import { ago, controlledBy, listOf, oneOf, withProbability } from "./component.ts";
 
 export const LABELS = { app: "web" };
 
@@ -23,6 +23,30 @@ export const TEMPLATE = {
     containers: [{ name: "main", image: "app:v1", resources: { requests: { cpu: "100m", memory: "64Mi" } } }],
   },
 };
+
+/** The metadata of an object that is being deleted, and that a finalizer holds. */
+export const BEING_DELETED = { deletionTimestamp: ago(5), finalizers: ["example.com/hold"] };
+
+/** Generates the metadata of an owner, which is being deleted in a few cases. */
+export const ownerMetadata = withProbability(0.06, oneOf(BEING_DELETED));
+
+/**
+ * Generates the part of an object that relates it to the owner `web`. Most objects belong to that owner. The others
+ * are orphans, have lost its labels, belong to another owner or to an earlier one of that name, or are in another
+ * namespace.
+ */
+export function membership(kind: string, apiVersion = "apps/v1"): Arbitrary<object> {
+  const own = controlledBy(kind, "web", apiVersion);
+  return weighted<object>(
+    [60, { metadata: own }],
+    [3, {}],
+    [2, { metadata: { ...own, labels: { app: "other" } } }],
+    [1, { metadata: { labels: { app: "other" } } }],
+    [1, { metadata: controlledBy(kind, "other", apiVersion) }],
+    [1, { metadata: { ownerReferences: [{ ...own.ownerReferences[0], uid: "earlier" }] } }],
+    [1, { metadata: { namespace: "other" } }],
+  );
+}
 
 /** Ages in seconds, on both sides of the limits at which controllers treat a pod differently. */
 const age = fc.constantFrom(5, 14, 16, 20, 29, 31, 200, 290, 310, 4000);
@@ -47,8 +71,13 @@ const stage = fc.record({
   ),
 });
 
-/** Generates the part of a pod that its life has given it: its node, its times and its status. */
-const life: Arbitrary<object> = stage.map(({ phase, node, isReady, ages, restarts, deletion, cost }) => {
+type Stage = typeof stage extends Arbitrary<infer S> ? S : never;
+
+/** The choices that make a pod available. */
+const AVAILABLE: Partial<Stage> = { phase: "Running", node: "node-1", isReady: true, ages: [4000, 310], deletion: {} };
+
+/** Returns the part of a pod that its life has given it: its node, its times and its status. */
+function lifeAt({ phase, node, isReady, ages, restarts, deletion, cost }: Stage): object {
   const [created, changed] = [ago(Math.max(...ages)), ago(Math.min(...ages))];
   const metadata = { creationTimestamp: created, ...cost, ...(node !== "" && deletion) };
   if (node === "") return { metadata, status: { phase: "Pending" } };
@@ -64,10 +93,11 @@ const life: Arbitrary<object> = stage.map(({ phase, node, isReady, ages, restart
     initContainerStatuses: statusOf("proxy", restarts[1]),
   };
   return { metadata, spec: { nodeName: node }, status };
-});
+}
 
 /**
- * Generates up to `countMax` pods of {@link TEMPLATE}, named after `prefix`.
+ * Generates `countMin` to `countMax` pods of {@link TEMPLATE}, named after `prefix`. In half of all lists, most pods are
+ * available, because many decisions are only made then.
  *
  * @param part generates further fields of each pod
  */
@@ -75,9 +105,12 @@ export function somePods(
   prefix: string,
   countMax: number,
   part: Arbitrary<object>,
+  countMin = 0,
 ): Arbitrary<readonly ManifestSpec[]> {
-  return listOf(fc.tuple(life, part), 0, countMax).map((pods) =>
-    pods.map((parts, i) => {
+  const pod = fc.tuple(stage, part, mostly(true));
+  return fc.tuple(listOf(pod, countMin, countMax), fc.boolean()).map(([pods, isCalm]) =>
+    pods.map(([stage, part, isAvailable], i) => {
+      const parts = [lifeAt(isCalm && isAvailable ? { ...stage, ...AVAILABLE } : stage), part];
       const named = {
         apiVersion: "v1",
         kind: "Pod",

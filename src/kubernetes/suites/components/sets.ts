@@ -1,103 +1,257 @@
 /** Small inputs for the controllers that give each pod an identity: an ordinal with its claims, or a node. */
-import { CLAIM_PROTECTION_FINALIZER } from "../../../../models/machinery/well-known.ts";
-import { weighted } from "../../../engine/generators/arbitrary.ts";
-import { fc } from "../../../engine/harness/fast-check.ts";
+import type { DaemonSet, Pod, StatefulSet } from "../../../../models/machinery/kinds/index.ts";
+import * as keys from "../../../../models/machinery/well-known.ts";
+import { merged, weighted } from "../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { asKubeObject } from "../../cluster/system/requests.ts";
+import { asStored } from "../../cluster/system/stub-api.ts";
 import { overlay } from "../shared/overlay.ts";
-import { ago, type Component, controlledBy, listOf, ofKind, oneOf, withProbability } from "./component.ts";
-import { LABELS, somePods, TEMPLATE } from "./pods.ts";
+import { ago, type Component, controlledBy, listOf, ofApps, ofKind, oneOf, withProbability } from "./component.ts";
+import { LABELS, membership, ownerMetadata, somePods, TEMPLATE } from "./pods.ts";
 
-const setOf = (kind: string, spec: object): ManifestSpec => ({
+const setOf = (kind: string, metadata: object, spec: object): ManifestSpec => ({
   apiVersion: "apps/v1",
   kind,
-  metadata: { name: "web" },
+  metadata: { name: "web", ...metadata },
   spec: { selector: { matchLabels: LABELS }, template: TEMPLATE, ...spec },
 });
 
-const minReadySeconds = fc.constantFrom(0, 0, 15, 30);
+/** The properties that both controllers share. */
+const COMMON = ofApps(
+  "adoptions-are-justified",
+  "pods-match-their-template",
+  "history-is-kept",
+  "statuses-match-the-view",
+);
+
+const setMetadata = merged(ownerMetadata, withProbability(0.2, oneOf({ annotations: { note: "a" } })));
+const minReadySeconds = fc.constantFrom(0, 15, 30, 300);
+const revisionHistoryLimit = weighted([5, 10], [1, 0], [1, 1]);
+
+/**
+ * Generates the templates of a set's revisions, oldest first, as letters. The set's own template is `a`. It may be the
+ * latest one, have no revision yet, have an earlier one as after a rollback, or have two. A capital letter stands for
+ * a revision without an owner.
+ */
+const history = weighted(
+  [2, "a"],
+  [8, "ba"],
+  [3, "cba"],
+  [1, "dcba"],
+  [1, ""],
+  [1, "b"],
+  [1, "ab"],
+  [1, "aba"],
+  [1, "bA"],
+);
+
+/** Returns the ControllerRevisions of a set for a {@link history}. The revision `n` has the name and the hash `web-rn`. */
+function revisionsOf(set: ManifestSpec, letters: string): readonly ManifestSpec[] {
+  const { kind, spec } = asStored(asKubeObject(set)) as StatefulSet;
+  return [...letters].map((letter, i) => {
+    const name = `web-r${i + 1}`;
+    const template = overlay(
+      spec.template,
+      letter.toLowerCase() === "a" ? {} : { metadata: { annotations: { revision: letter } } },
+    );
+    return {
+      apiVersion: "apps/v1",
+      kind: "ControllerRevision",
+      metadata: {
+        name,
+        labels: { ...LABELS, [keys.REVISION_HASH_LABEL]: name },
+        ...(letter !== "A" && controlledBy(kind, "web")),
+      },
+      data: { spec: { template: { ...template, $patch: "replace" } } },
+      revision: i + 1,
+    };
+  });
+}
+
+/** Generates by how many revisions a pod is behind the latest one. */
+const revisionsBehind = weighted([4, 0], [4, 1], [1, 2]);
+
+const revisionAt = (letters: string, behind: number) => `web-r${Math.max(1, letters.length - behind)}`;
+
+/** Generates one value for each pod that a set can have. */
+const forEachPod = <T>(value: Arbitrary<T>) => listOf(value, 5, 5);
+
 const retention = fc.constantFrom("Retain", "Delete");
 const CLAIM = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
 
-/** Generates the metadata of the claim of a pod, or null if the claim is missing. */
+/**
+ * Generates the metadata of the claim of a pod, or null if the claim is missing. `usual` stands for the owner that the
+ * set's retention policy gives a claim.
+ */
 const claimOf = (pod: string) =>
-  weighted<object | null>(
-    [5, {}],
-    [2, null],
+  weighted<object | "usual" | null>(
+    [18, "usual"],
+    [2, {}],
+    [3, null],
     [1, controlledBy("StatefulSet", "web")],
     [1, controlledBy("Pod", pod, "v1")],
-    [1, { deletionTimestamp: ago(5), finalizers: [CLAIM_PROTECTION_FINALIZER] }],
-  ).map((metadata): readonly ManifestSpec[] =>
-    metadata === null
-      ? []
-      : [
-          {
-            apiVersion: "v1",
-            kind: "PersistentVolumeClaim",
-            metadata: { name: `data-${pod}`, labels: LABELS, ...metadata },
-            spec: CLAIM,
-          },
-        ],
+    [1, { ownerReferences: [{ apiVersion: "v1", kind: "Pod", name: pod, uid: "earlier", controller: true }] }],
+    [1, controlledBy("ReplicaSet", "other")],
+    [1, { deletionTimestamp: ago(5), finalizers: [keys.CLAIM_PROTECTION_FINALIZER] }],
   );
 
-/** A StatefulSet whose pods are outdated, and whose pods and claims may be missing, surplus or terminating. */
+/** A StatefulSet at any stage of an update, whose pods and claims may be missing, surplus or terminating. */
 export const STATEFULSET: Component = {
   subject: ofKind("StatefulSet"),
-  properties: ["statefulset-changes-are-justified", "statuses-match-the-view"].map((id) => `workloads/apps/${id}`),
+  properties: [
+    ...COMMON,
+    ...ofApps("statefulset-changes-are-justified", "idle-statefulsets-are-done"),
+    "workloads/statefulset-ordered",
+    "workloads/statefulset-updates-in-turn",
+  ],
+  variedSettings: weighted([5, {}], [2, { allowsMaxUnavailable: true }], [2, { replacesBrokenPods: true }]),
+  seesOwnWrites: true,
   objects: fc
-    .tuple(
-      fc.record({
-        replicas: fc.nat(4),
+    .record({
+      spec: fc.record({
         // The names of the pods begin with the ordinal 1.
-        ordinals: fc.record({ start: weighted([4, 1], [1, 0], [1, 2]) }),
+        ordinals: fc.record({ start: weighted([8, 1], [1, 0], [1, 2]) }),
         minReadySeconds,
+        revisionHistoryLimit,
         podManagementPolicy: fc.constantFrom("OrderedReady", "Parallel"),
-        updateStrategy: oneOf({}, { type: "OnDelete" }, { type: "RollingUpdate", rollingUpdate: { partition: 2 } }),
+        updateStrategy: weighted<object>(
+          [3, {}],
+          [1, { type: "OnDelete" }],
+          ...[
+            { partition: 1 },
+            { partition: 2 },
+            { partition: 5 },
+            { maxUnavailable: 2 },
+            { maxUnavailable: "70%", partition: 1 },
+          ].map((rollingUpdate) => [1, { type: "RollingUpdate", rollingUpdate }] as const),
+        ),
         persistentVolumeClaimRetentionPolicy: fc.record({ whenDeleted: retention, whenScaled: retention }),
       }),
-      somePods("web", 4, fc.constant({ metadata: controlledBy("StatefulSet", "web") })),
-      fc.tuple(...[1, 2, 3, 4].map((ordinal) => claimOf(`web-${ordinal}`))),
-    )
-    .map(([spec, pods, claims]) => {
+      metadata: setMetadata,
+      more: weighted([9, 0], [2, 1], [1, 2], [1, -1], [2, -2]),
+      letters: history,
+      currentBehind: revisionsBehind,
+      pods: somePods("web", 4, membership("StatefulSet"), 1),
+      /** The number of pods that an update from the top has replaced, or null if pods have any revision. */
+      updated: fc.constantFrom(null, null, 0, 1, 1, 2),
+      states: forEachPod(fc.tuple(revisionsBehind, weighted([20, "usual"], [2, "missing"], [1, "unlabelled"]))),
+      claims: fc.tuple(...[1, 2, 3, 4].map((ordinal) => claimOf(`web-${ordinal}`))),
+    })
+    .map(({ spec, metadata, more, letters, currentBehind, pods, updated, states, claims }) => {
       const volumeClaimTemplates = [{ metadata: { name: "data" }, spec: CLAIM }];
-      return [setOf("StatefulSet", { ...spec, serviceName: "web", volumeClaimTemplates }), ...pods, ...claims.flat()];
+      const replicas = Math.max(0, pods.length + more);
+      const set = setOf("StatefulSet", metadata, { ...spec, replicas, serviceName: "web", volumeClaimTemplates });
+      const status = { replicas: pods.length, currentRevision: revisionAt(letters, currentBehind) };
+      const members = pods.flatMap((pod, i) => {
+        const [any, state] = states[i]!;
+        const behind = updated === null ? any : Number(i < pods.length - updated);
+        const identity = { [keys.POD_NAME_LABEL]: `web-${i + 1}`, [keys.POD_INDEX_LABEL]: String(i + 1) };
+        const labels = { [keys.REVISION_HASH_LABEL]: revisionAt(letters, behind), ...(state === "usual" && identity) };
+        return state === "missing" ? [] : [overlay(pod, { metadata: { labels } })];
+      });
+      const goesWithSet = spec.persistentVolumeClaimRetentionPolicy.whenDeleted === "Delete";
+      const usual = goesWithSet ? controlledBy("StatefulSet", "web") : {};
+      const existing = claims.slice(0, pods.length + 1).flatMap((own, i) => {
+        const metadata = { name: `data-web-${i + 1}`, labels: LABELS, ...(own === "usual" ? usual : own) };
+        return own === null ? [] : [{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec: CLAIM }];
+      });
+      return [letters === "" ? set : { ...set, status }, ...revisionsOf(set, letters), ...members, ...existing];
     }),
 };
 
+const taint = oneOf(
+  ...["NoSchedule", "NoExecute", "PreferNoSchedule"].map((effect) => ({ key: "t", effect })),
+  { key: keys.UNREACHABLE_TAINT, effect: "NoExecute" },
+  { key: keys.UNSCHEDULABLE_TAINT, effect: "NoSchedule" },
+  { key: keys.NETWORK_UNAVAILABLE_TAINT, effect: "NoSchedule" },
+);
+
 const node = fc.tuple(
-  withProbability(0.7, oneOf({ metadata: { labels: { role: "web" } } })),
+  withProbability(0.8, oneOf({ metadata: { labels: { role: "web" } } })),
   withProbability(
     0.3,
-    fc.constantFrom("NoSchedule", "NoExecute").map((effect) => ({ spec: { taints: [{ key: "t", effect }] } })),
+    taint.map((one) => ({ spec: { taints: [one] } })),
   ),
 );
 
-/** A DaemonSet whose pods are outdated, and whose nodes may have no pod, several, or one that must not run there. */
+const requiring = (term: object) => ({
+  affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [term] } } },
+});
+
+const placement = oneOf(
+  { nodeSelector: { role: "web" } },
+  requiring({ matchExpressions: [{ key: "role", operator: "Exists" }] }),
+  { tolerations: [{ key: "t", operator: "Exists" }] },
+  { tolerations: [{ key: "t", operator: "Exists", effect: "NoSchedule" }] },
+  { tolerations: [{ key: keys.UNREACHABLE_TAINT, operator: "Exists", effect: "NoExecute", tolerationSeconds: 5 }] },
+  { hostNetwork: true },
+  { nodeName: "node-1" },
+);
+
+/** Returns the fields that pin a daemon pod to a node, and that bind it there unless it waits for the scheduler. */
+function pinned(pod: ManifestSpec, nodeName: string): object {
+  const isBound = (pod as unknown as Pod).spec.nodeName !== undefined;
+  const affinity = requiring({ matchFields: [{ key: "metadata.name", operator: "In", values: [nodeName] }] });
+  return { ...affinity, ...(isBound && { nodeName }) };
+}
+
+/** A DaemonSet at any stage of an update, whose nodes may have no pod, several, or one that must not run there. */
 export const DAEMONSET: Component = {
   subject: ofKind("DaemonSet"),
-  properties: ["daemonset-changes-are-justified", "statuses-match-the-view"].map((id) => `workloads/apps/${id}`),
+  properties: [
+    ...COMMON,
+    ...ofApps("daemonset-changes-are-justified", "idle-daemonsets-are-done"),
+    "workloads/daemonset-update-within-bounds",
+  ],
+  seesOwnWrites: true,
   objects: fc
-    .tuple(
-      fc.record({
+    .record({
+      spec: fc.record({
         minReadySeconds,
+        revisionHistoryLimit,
         updateStrategy: oneOf(
           { type: "OnDelete" },
-          { rollingUpdate: { maxUnavailable: 1 } },
-          { rollingUpdate: { maxUnavailable: "50%" } },
-          { rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } },
+          ...[1, 2, "50%", "50%"].map((maxUnavailable) => ({ rollingUpdate: { maxUnavailable } })),
+          ...[1, 1, "50%"].map((maxSurge) => ({ rollingUpdate: { maxUnavailable: 0, maxSurge } })),
         ),
       }),
-      withProbability(
-        0.5,
-        oneOf({ nodeSelector: { role: "web" } }, { tolerations: [{ key: "t", operator: "Exists" }] }),
-      ),
-      listOf(node, 1, 3),
-      somePods("web", 3, fc.constant({ metadata: controlledBy("DaemonSet", "web") })),
-    )
-    .map(([spec, placement, nodes, pods]) => [
-      overlay(setOf("DaemonSet", spec), { spec: { template: { spec: placement } } }),
-      ...nodes.map((parts, i) =>
-        parts.reduce<ManifestSpec>(overlay, { apiVersion: "v1", kind: "Node", metadata: { name: `node-${i + 1}` } }),
-      ),
-      ...pods,
-    ]),
+      metadata: setMetadata,
+      placement: withProbability(0.5, placement),
+      nodes: forEachPod(node),
+      /** By how many the nodes outnumber the pods. */
+      more: weighted([5, 0], [4, -1], [1, -2], [2, 1]),
+      letters: history,
+      pods: somePods("web", 5, membership("DaemonSet"), 1),
+      /**
+       * Whether each node is eligible and has the pods that a rolling update leaves there, which includes a new one that
+       * is not ready during a surge. Only then does a sync take the next step of the update.
+       */
+      isSteady: fc.boolean(),
+      /** A pod is on the next node in turn, or on the one with this number, which may be gone. */
+      states: forEachPod(fc.tuple(revisionsBehind, weighted([18, 0], [1, 1], [1, 4]))),
+    })
+    .map(({ spec, metadata, placement, nodes, more, letters, pods, isSteady, states }) => {
+      const set = overlay(setOf("DaemonSet", metadata, spec), {
+        spec: { template: { spec: isSteady ? {} : placement } },
+      });
+      const surges = (set as unknown as DaemonSet).spec.updateStrategy?.rollingUpdate?.maxSurge !== undefined;
+      const count = Math.max(1, pods.length + (isSteady ? (surges ? Math.min(0, more) : 0) : more));
+      const present = nodes.slice(0, count).map((parts) => (isSteady ? [] : parts));
+      return [
+        set,
+        ...revisionsOf(set, letters),
+        ...present.map((parts, i) =>
+          parts.reduce<ManifestSpec>(overlay, { apiVersion: "v1", kind: "Node", metadata: { name: `node-${i + 1}` } }),
+        ),
+        ...pods.map((pod, i) => {
+          const [any, number] = states[i]!;
+          const [isSurge, hasSurge] = [isSteady && i >= count, isSteady && i + count < pods.length];
+          const labels = { [keys.REVISION_HASH_LABEL]: revisionAt(letters, isSurge ? 0 : hasSurge ? 1 : any) };
+          const node = `node-${isSteady || number === 0 ? (i % present.length) + 1 : number}`;
+          const starting = isSurge ? { status: { phase: "Pending", conditions: null } } : {};
+          return overlay(pod, { metadata: { labels }, spec: pinned(pod, node), ...starting });
+        }),
+      ];
+    }),
 };

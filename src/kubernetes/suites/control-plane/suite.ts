@@ -3,8 +3,11 @@ import { controlPlaneProperties } from "../../../../properties/control-plane.ts"
 import { standardProfiles } from "../../../engine/generators/profiles.ts";
 import { clusterFields } from "../../cluster/scenario/scenario.ts";
 import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
-import { AUTOSCALER, DEPLOYMENT, QUOTA, REPLICASET } from "../components/controllers.ts";
+import { CRON_JOB, DISRUPTION, TTL_AFTER_FINISHED } from "../components/batch.ts";
+import { AUTOSCALER, QUOTA, REPLICASET } from "../components/controllers.ts";
+import { DEPLOYMENT } from "../components/deployments.ts";
 import { componentField, withComponentRuns } from "../components/index.ts";
+import { JOB } from "../components/jobs.ts";
 import { DAEMONSET, STATEFULSET } from "../components/sets.ts";
 import { clusterScenario } from "../shared/scenario.ts";
 import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../shared/suite-base.ts";
@@ -16,6 +19,10 @@ const COMPONENTS = {
   deployment: DEPLOYMENT,
   statefulset: STATEFULSET,
   daemonset: DAEMONSET,
+  job: JOB,
+  cronjob: CRON_JOB,
+  "ttl-after-finished": TTL_AFTER_FINISHED,
+  disruption: DISRUPTION,
   "horizontal-pod-autoscaler": AUTOSCALER,
   resourcequota: QUOTA,
 };

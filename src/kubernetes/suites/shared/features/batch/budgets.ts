@@ -17,7 +17,7 @@ const amount = fc.constantFrom<(number | string)[]>(0, 1, 1, 2, 3, "0%", "25%", 
  * Generates the limit of a disruption budget. The other of `minAvailable` and `maxUnavailable` is null, so that a patch
  * with this value removes it.
  */
-const limit: Arbitrary<ManifestSpec> = fc.oneof(
+export const limit: Arbitrary<ManifestSpec> = fc.oneof(
   { weight: 6, arbitrary: amount.map((minAvailable) => ({ minAvailable, maxUnavailable: null })) },
   { weight: 6, arbitrary: amount.map((maxUnavailable) => ({ minAvailable: null, maxUnavailable })) },
   { weight: 1, arbitrary: fc.constant({ minAvailable: null, maxUnavailable: null }) },

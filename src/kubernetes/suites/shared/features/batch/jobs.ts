@@ -376,7 +376,8 @@ const successRule = fc.constantFrom<ManifestSpec[]>(
   { succeededIndexes: "1,2", succeededCount: 1 },
 );
 
-const indexedSpec: Arbitrary<ManifestSpec> = fc
+/** Generates the fields of an Indexed Job, which may have a success policy. */
+export const indexedSpec: Arbitrary<ManifestSpec> = fc
   .tuple(int(1, 5), int(1, 4), fc.option(upTo(2, successRule, 1), { freq: 2 }))
   .map(([completions, parallelism, rules]) => ({
     completionMode: "Indexed",
@@ -403,7 +404,8 @@ const failureCause = fc.constantFrom<ManifestSpec[]>(
   { onExitCodes: { operator: "NotIn", values: [1], containerName: "main" } },
 );
 
-function failurePolicy(...moreActions: string[]): Arbitrary<ManifestSpec> {
+/** Generates a pod failure policy. Its rules may also take these actions. */
+export function failurePolicy(...moreActions: string[]): Arbitrary<ManifestSpec> {
   const action = fc.constantFrom("Ignore", "Count", "FailJob", ...moreActions);
   const rule = fc.tuple(action, failureCause).map(([action, cause]) => ({ action, ...cause }));
   return upTo(3, rule, 1).map((rules) => ({

@@ -1,0 +1,185 @@
+/** Small inputs for the Deployment controller: the arithmetic of rollouts, their progress, and their history. */
+import * as keys from "../../../../models/machinery/well-known.ts";
+import { weighted } from "../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { overlay } from "../shared/overlay.ts";
+import { ago, type Component, controlledBy, listOf, ofApps, ofKind, oneOf, withProbability } from "./component.ts";
+import { BEING_DELETED, LABELS, membership, ownerMetadata, replicaSet, somePods, TEMPLATE } from "./pods.ts";
+
+const bound = fc.constantFrom<(number | string)[]>(0, 1, 2, 3, "10%", "25%", "50%", "100%");
+
+const rollingUpdate = fc
+  .record({ maxSurge: bound, maxUnavailable: bound })
+  .filter(({ maxSurge, maxUnavailable }) => maxSurge !== 0 || maxUnavailable !== 0);
+
+const FAILURE = { type: "ReplicaFailure", status: "True", reason: "FailedCreate", lastTransitionTime: ago(20) };
+
+/** Generates the size of a ReplicaSet, by how many pods its counts fall short of that, and its rare fields. */
+const set = fc.record({
+  size: fc.constantFrom(0, 0, 1, 2, 3, 5, 8),
+  missing: weighted([8, 0], [2, 1], [2, -1]),
+  unavailable: weighted([3, 0], [1, 1], [1, 8]),
+  relation: membership("Deployment"),
+  oddity: withProbability(
+    0.15,
+    oneOf(
+      { metadata: BEING_DELETED },
+      { metadata: { creationTimestamp: ago(500) } },
+      { metadata: { annotations: { [keys.REVISION_HISTORY_ANNOTATION]: "1" } } },
+      { metadata: { creationTimestamp: ago(100) } },
+      { metadata: { annotations: null } },
+      { spec: { minReadySeconds: 5 } },
+      { status: { observedGeneration: 0 } },
+      { status: { conditions: [FAILURE] } },
+    ),
+  ),
+});
+
+/** Generates the condition Progressing, which was last updated before or after the progress deadline of 60 s. */
+const progressing = fc
+  .tuple(
+    weighted<object>(
+      [4, { status: "True", reason: "ReplicaSetUpdated" }],
+      [1, { status: "True", reason: "NewReplicaSetCreated" }],
+      [2, { status: "True", reason: "NewReplicaSetAvailable" }],
+      [1, { status: "False", reason: "ProgressDeadlineExceeded" }],
+      [1, { status: "Unknown", reason: "DeploymentPaused" }],
+      [1, { status: "Unknown", reason: "DeploymentResumed" }],
+    ),
+    fc.constantFrom(5, 40, 58, 62, 200),
+  )
+  .map(([state, age]) => ({ type: "Progressing", ...state, lastUpdateTime: ago(age), lastTransitionTime: ago(200) }));
+
+const choices = fc.record({
+  /** The replicas at the last sync, and now if they have changed. */
+  sizes: fc.tuple(fc.integer({ min: 1, max: 12 }), fc.oneof(fc.constant(null), fc.constant(null), fc.nat(12))),
+  /**
+   * The bounds of a rolling update, or null for the strategy Recreate, and how far the rollout is: anywhere, with all
+   * replicas in use, with all sets scaled to zero, or with only the old ones scaled to zero.
+   */
+  rollout: fc.oneof(
+    {
+      weight: 3,
+      arbitrary: fc.tuple(rollingUpdate, weighted([3, "any"], [4, "full"], [1, "drained"], [2, "replaced"])),
+    },
+    { weight: 1, arbitrary: fc.tuple(fc.constant(null), weighted([1, "any"], [4, "drained"], [1, "replaced"])) },
+  ),
+  sets: listOf(set, 1, 4),
+  /** The template is that of the last set, of none, or of the one before the last, as after a rollback. */
+  offset: weighted([6, 0], [2, 1], [1, -1]),
+  spec: fc.record({
+    paused: weighted([7, false], [1, true]),
+    minReadySeconds: weighted([4, 0], [1, 10]),
+    progressDeadlineSeconds: weighted([9, 60], [1, 2 ** 31 - 1]),
+    revisionHistoryLimit: fc.constantFrom(0, 1, 2, 10),
+  }),
+  metadata: ownerMetadata,
+  annotations: withProbability(0.08, oneOf({ note: "a" }, { [keys.LAST_APPLIED_ANNOTATION]: "{}" })),
+  progressing: fc.option(progressing, { freq: 5 }),
+  /** By how many pods the counts in the Deployment's status lag behind those of its sets. */
+  lag: weighted([4, 0], [1, 1], [1, -1]),
+  oldPods: somePods(
+    "old",
+    2,
+    withProbability(0.5, oneOf({ status: { phase: "Failed" } }, { status: { phase: "Succeeded" } })),
+    1,
+  ),
+});
+
+type Choices = typeof choices extends Arbitrary<infer C> ? C : never;
+
+const templateOf = (revision: number) => ({ metadata: { annotations: { revision: String(revision) } } });
+
+/** Returns the replicas that a Deployment and its surge had at its last sync. */
+function mostOf({ sizes: [before], rollout: [rollingUpdate] }: Choices): number {
+  const { maxSurge = 0 } = rollingUpdate ?? {};
+  return before + (typeof maxSurge === "number" ? maxSurge : Math.ceil((Number.parseInt(maxSurge, 10) * before) / 100));
+}
+
+/** Returns the size and the counts of each set, oldest first. */
+function countsOf(drawn: Choices) {
+  const { sets, sizes } = drawn;
+  const [, stage] = drawn.rollout;
+  const room = Math.max(0, mostOf(drawn) - sets.slice(0, -1).reduce((sum, { size }) => sum + size, 0));
+  const last = { any: sets.at(-1)!.size, full: Math.min(sizes[0], room), drained: 0, replaced: sizes[0] }[stage]!;
+  return sets.map(({ size: own, missing, unavailable }, i) => {
+    const size = i === sets.length - 1 ? last : stage === "any" || stage === "full" ? own : 0;
+    const replicas = Math.max(0, size - missing);
+    // The controller notices surplus available pods only in its oldest set (deployment-counts-pods-on-their-way-out).
+    const mayExceed = i === 0 && size > 0 && sets.length + Math.min(0, drawn.offset) > 1;
+    return { size, replicas, available: Math.max(0, (mayExceed ? replicas : Math.min(size, replicas)) - unavailable) };
+  });
+}
+
+function objectsOf(drawn: Choices): readonly ManifestSpec[] {
+  const { sizes, sets, offset, progressing, lag } = drawn;
+  const [rollingUpdate] = drawn.rollout;
+  const counts = countsOf(drawn);
+  const replicaSets = counts.map(({ size, replicas, available }, i) => {
+    const labels = { [keys.POD_TEMPLATE_HASH_LABEL]: `hash-${i + 1}` };
+    const annotations = {
+      [keys.REVISION_ANNOTATION]: String(i + 1),
+      [keys.DESIRED_REPLICAS_ANNOTATION]: String(sizes[0]),
+      [keys.MAX_REPLICAS_ANNOTATION]: String(mostOf(drawn)),
+    };
+    const usual = replicaSet(`web-${i + 1}`, size, {
+      metadata: { labels, annotations, creationTimestamp: ago(100 - i) },
+      spec: {
+        minReadySeconds: drawn.spec.minReadySeconds,
+        selector: { matchLabels: labels },
+        template: { metadata: { ...templateOf(i + 1).metadata, labels } },
+      },
+      status: { observedGeneration: 1, replicas, readyReplicas: available, availableReplicas: available },
+    });
+    return overlay(overlay(usual, sets[i]!.relation), sets[i]!.oddity);
+  });
+  const [replicas, available] = (["replicas", "available"] as const).map((field) =>
+    Math.max(0, counts.reduce((sum, one) => sum + one[field], 0) - lag),
+  );
+  const status = progressing && {
+    observedGeneration: 1,
+    replicas,
+    updatedReplicas: Math.min(replicas!, counts.at(-1)!.replicas),
+    readyReplicas: available,
+    availableReplicas: available,
+    conditions: [progressing],
+  };
+  const annotations = { [keys.REVISION_ANNOTATION]: String(sets.length), ...drawn.annotations };
+  // With the strategy Recreate, the controller is stuck if it is scaled while several sets have replicas (kubernetes-125568).
+  const mayScale = rollingUpdate !== null || counts.filter(({ size }) => size > 0).length < 2;
+  const spec = {
+    ...drawn.spec,
+    replicas: (mayScale ? sizes[1] : null) ?? sizes[0],
+    selector: { matchLabels: LABELS },
+    strategy: rollingUpdate === null ? { type: "Recreate" } : { rollingUpdate },
+    template: overlay(TEMPLATE, templateOf(sets.length + offset)),
+  };
+  const metadata = { name: "web", annotations, ...drawn.metadata };
+  // Only the strategy Recreate looks at pods.
+  const member = { labels: { [keys.POD_TEMPLATE_HASH_LABEL]: "hash-1" }, ...controlledBy("ReplicaSet", "web-1") };
+  const pods = rollingUpdate === null ? drawn.oldPods.map((pod) => overlay(pod, { metadata: member })) : [];
+  return [
+    { apiVersion: "apps/v1", kind: "Deployment", metadata, spec, ...(status && { status }) },
+    ...replicaSets,
+    ...pods,
+  ];
+}
+
+/** A Deployment at any stage of a rollout or a rollback, which may have been scaled since its last sync. */
+export const DEPLOYMENT: Component = {
+  subject: ofKind("Deployment"),
+  properties: [
+    "workloads/rolling-update-within-bounds",
+    ...ofApps(
+      "deployment-changes-are-justified",
+      "deployment-progress-is-reported",
+      "adoptions-are-justified",
+      "history-is-kept",
+      "statuses-match-the-view",
+      "idle-deployments-are-done",
+    ),
+  ],
+  seesOwnWrites: true,
+  objects: choices.map(objectsOf),
+};

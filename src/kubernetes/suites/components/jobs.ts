@@ -1,0 +1,282 @@
+/** Small inputs for the Job controller: a Job with any of its limits and policies, at any stage of counting its pods. */
+import type { Job } from "../../../../models/machinery/kinds/index.ts";
+import * as keys from "../../../../models/machinery/well-known.ts";
+import { merged, weighted } from "../../../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { stubUid } from "../../cluster/system/stub-api.ts";
+import { failurePolicy, indexedSpec } from "../shared/features/batch/jobs.ts";
+import { overlay } from "../shared/overlay.ts";
+import { ago, type Component, listOf, ofBatch, ofKind, oneOf, withProbability } from "./component.ts";
+import { LABELS, membership, ownerMetadata } from "./pods.ts";
+
+/** Returns the spec of a Job's pod, which has an init container, a sidecar and a main container. */
+const podSpecWith = (restartPolicy: string) => ({
+  restartPolicy,
+  initContainers: [
+    { name: "setup", image: "app:v1" },
+    { name: "proxy", image: "app:v1", restartPolicy: "Always" },
+  ],
+  containers: [{ name: "main", image: "app:v1" }],
+});
+
+/** Returns a Job. `part` is merged into it. */
+export function jobOf(name: string, part: object): ManifestSpec {
+  const spec = { template: { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "app:v1" }] } } };
+  return overlay({ apiVersion: "batch/v1", kind: "Job", metadata: { name }, spec }, part);
+}
+
+/** Returns a condition of a Job that has been true for some seconds. */
+export function jobCondition(type: string, reason: string, age = 5) {
+  return { type, status: "True", reason, lastTransitionTime: ago(age) };
+}
+
+const plainSpec = fc.record({ parallelism: fc.constantFrom(0, 1, 1, 2, 2, 3, 5) });
+const countedSpec = merged(plainSpec, fc.record({ completions: fc.constantFrom(0, 1, 2, 3, 5, 8) }));
+
+const indexLimits = merged(
+  fc.record({ backoffLimitPerIndex: weighted([1, 0], [2, 1], [3, 2]) }),
+  withProbability(0.5, oneOf({ maxFailedIndexes: 0 }, { maxFailedIndexes: 1 })),
+  withProbability(0.5, failurePolicy("FailIndex")),
+);
+
+const completions = fc.oneof(plainSpec, countedSpec, countedSpec, indexedSpec, indexedSpec);
+
+/** Generates the fields of a Job's spec that depend on each other, with the restart policy that they allow. */
+const policies = fc.oneof(
+  { weight: 2, arbitrary: fc.tuple(completions, fc.constant("Never")) },
+  { weight: 3, arbitrary: fc.tuple(completions, fc.constant("OnFailure")) },
+  { weight: 2, arbitrary: fc.tuple(merged(completions, failurePolicy()), fc.constant("Never")) },
+  { weight: 3, arbitrary: fc.tuple(merged(indexedSpec, indexLimits), fc.constant("Never")) },
+);
+
+const options = merged(
+  withProbability(0.1, oneOf({ suspend: true })),
+  withProbability(0.4, oneOf({ podReplacementPolicy: "Failed" })),
+  withProbability(0.04, oneOf({ managedBy: "example.com/queue" }, { managedBy: keys.JOB_CONTROLLER_NAME })),
+);
+
+const restarts = weighted([3, 0], [2, 1], [1, 2]);
+
+const pod = fc.record({
+  stage: weighted(
+    [2, "unscheduled"],
+    [4, "initializing"],
+    [7, "running"],
+    [1, "unknown"],
+    [4, "succeeded"],
+    [4, "failed"],
+    [1, "failedInit"],
+    [1, "rejected"],
+  ),
+  isReady: weighted([3, true], [1, false]),
+  /** The seconds since the pod became ready or ended, on both sides of the first backoffs. */
+  age: fc.constantFrom(2, 8, 12, 18, 25, 45, 45, 90, 90),
+  restarts: fc.tuple(restarts, restarts, restarts),
+  exitCodes: fc.tuple(fc.constantFrom(1, 42, 137), weighted([4, 0], [1, 143])),
+  isDisrupted: weighted([5, false], [1, true]),
+  isDeleted: weighted([5, false], [1, true]),
+  /** How far the controller is with counting the pod, if it has ended. */
+  counting: weighted([5, "new"], [1, "listed"], [1, "released"], [3, "counted"]),
+  /** A pod has the index of its position, or this one. */
+  index: fc.oneof(fc.constant(null), fc.constant(null), fc.nat(4)),
+  failures: fc.tuple(weighted([3, 0], [2, 1], [1, 2]), weighted([4, 0], [1, 1])),
+  relation: membership("Job", "batch/v1"),
+  isLikeOthers: weighted([2, true], [1, false]),
+});
+
+type PodChoices = typeof pod extends Arbitrary<infer C> ? C : never;
+
+const PHASES: Readonly<Record<string, string>> = {
+  unscheduled: "Pending",
+  initializing: "Pending",
+  running: "Running",
+  unknown: "Unknown",
+  succeeded: "Succeeded",
+};
+
+const phaseOf = ({ stage }: PodChoices) => PHASES[stage] ?? "Failed";
+const hasEnded = (pod: PodChoices) => phaseOf(pod) === "Succeeded" || phaseOf(pod) === "Failed";
+
+function podStatusOf(pod: PodChoices, restartPolicy: string): object {
+  const { stage, age, restarts, exitCodes, isDisrupted } = pod;
+  const phase = phaseOf(pod);
+  if (stage === "unscheduled" || stage === "rejected") return { phase };
+  const ready = stage === "running" && pod.isReady;
+  const [waiting, running] = [{ waiting: { reason: "PodInitializing" } }, { running: { startedAt: ago(age) } }];
+  const ended = (exitCode: number, since: number = age) => ({ terminated: { exitCode, finishedAt: ago(since) } });
+  // The sidecar stops a moment after the main container.
+  const states = {
+    initializing: [running, waiting, waiting],
+    failedInit: [ended(exitCodes[0]), waiting, waiting],
+    succeeded: [ended(0, 95), ended(exitCodes[1]), ended(0, age + 3)],
+    failed: [ended(0, 95), ended(exitCodes[1]), ended(exitCodes[0], age + 3)],
+  }[stage as string] ?? [ended(0, 95), running, running];
+  const [setup, proxy, main] = ["setup", "proxy", "main"].map((name, i) => {
+    const mayRestart = states[i] !== waiting && (name === "proxy" || restartPolicy === "OnFailure");
+    return { name, image: "app:v1", imageID: "", ready, restartCount: mayRestart ? restarts[i] : 0, state: states[i] };
+  });
+  const conditions = [
+    ...["Ready", "ContainersReady"].map((type) => ({ type, status: ready ? "True" : "False" })),
+    ...(isDisrupted ? [{ type: "DisruptionTarget", status: "True" }] : []),
+  ].map((condition) => ({ ...condition, lastTransitionTime: ago(age) }));
+  return { phase, conditions, initContainerStatuses: [setup, proxy], containerStatuses: [main] };
+}
+
+const SUSPENDED = { ...jobCondition("Suspended", "JobSuspended"), message: "Job suspended" };
+const RESUMED = { ...SUSPENDED, status: "False", reason: "JobResumed", message: "Job resumed" };
+const FAILING = jobCondition("FailureTarget", "BackoffLimitExceeded");
+const SUCCEEDING = jobCondition("SuccessCriteriaMet", "CompletionsReached");
+
+const choices = fc.record({
+  policies,
+  options,
+  /** The deadline is missing, or on either side of the 100 s for which the Job has run. */
+  deadline: weighted<object>(
+    [20, { activeDeadlineSeconds: null }],
+    ...[99, 100, 105, 400].map((activeDeadlineSeconds) => [1, { activeDeadlineSeconds }] as const),
+  ),
+  metadata: ownerMetadata,
+  pods: listOf(pod, 0, 5),
+  /** The choices that most pods share, so that they differ in few respects, or many of them fail. */
+  shared: weighted<Partial<PodChoices>>(
+    [5, {}],
+    [3, { stage: "failed", counting: "new" }],
+    [1, { stage: "failed", isDeleted: true }],
+    [2, { stage: "failed", counting: "new", index: 0 }],
+    [1, { stage: "succeeded" }],
+    [2, { stage: "initializing" }],
+    [2, { stage: "running", isReady: true, age: 45, isDeleted: false }],
+  ),
+  /** By how much the backoff limit exceeds the failures or restarts so far. */
+  spareFailures: weighted([8, 9], [2, 1], [3, 0], [2, -1]),
+  /** By how much the parallelism exceeds the active pods. Null if the two are unrelated. */
+  sparePods: weighted([3, null], [3, 0], [3, 1], [2, 3], [2, -1]),
+  /** The completions that the Job needs in addition to the drawn ones. */
+  spareCompletions: fc.constantFrom(0, 3, 3),
+  /** The times and conditions of the status. Null if the Job has no status yet. */
+  progress: weighted<object | null>(
+    [40, { startTime: ago(100) }],
+    [2, null],
+    [3, { conditions: [SUSPENDED] }],
+    [2, { startTime: ago(100), conditions: [RESUMED] }],
+    [2, { startTime: ago(100), conditions: [FAILING] }],
+    [2, { startTime: ago(100), conditions: [SUCCEEDING] }],
+    [1, { startTime: ago(100), conditions: [FAILING, { ...FAILING, type: "Failed" }] }],
+  ),
+  /** The numbers of pods that were counted and are gone. */
+  gone: fc.record({ succeeded: weighted([4, 0], [1, 1], [1, 2]), failed: weighted([4, 0], [1, 1], [1, 2]) }),
+  /** The outcome that the status has recorded for each index. A few Jobs have nearly all their outcomes. */
+  outcomes: fc.oneof(
+    { weight: 6, arbitrary: listOf(weighted([12, "open"], [2, "completed"], [1, "failed"]), 9, 9) },
+    { weight: 1, arbitrary: listOf(weighted([1, "open"], [5, "completed"], [2, "failed"]), 9, 9) },
+  ),
+});
+
+type Choices = typeof choices extends Arbitrary<infer C> ? C : never;
+
+function podOf(pod: PodChoices, position: number, { spec }: Job): ManifestSpec {
+  const { restartPolicy = "" } = spec.template.spec;
+  const annotations = spec.completionMode === "Indexed" && {
+    [keys.JOB_INDEX_ANNOTATION]: String(pod.index ?? position),
+    ...(spec.backoffLimitPerIndex !== undefined && {
+      [keys.INDEX_FAILURES_ANNOTATION]: String(Math.min(pod.failures[0], spec.backoffLimitPerIndex)),
+      ...(pod.failures[1] > 0 && { [keys.INDEX_IGNORED_FAILURES_ANNOTATION]: "1" }),
+    }),
+  };
+  const isTracked = !hasEnded(pod) || pod.counting === "new" || pod.counting === "listed";
+  const metadata = {
+    name: `web-${position + 1}`,
+    labels: LABELS,
+    creationTimestamp: ago(100 - (position % 3)),
+    ...(annotations && { annotations }),
+    ...(isTracked && { finalizers: [keys.JOB_TRACKING_FINALIZER] }),
+    ...(pod.isDeleted && { deletionTimestamp: ago(pod.age - 30), deletionGracePeriodSeconds: 30 }),
+  };
+  const own = { ...podSpecWith(restartPolicy), ...(pod.stage !== "unscheduled" && { nodeName: "node-1" }) };
+  const status = podStatusOf(pod, restartPolicy);
+  return overlay({ apiVersion: "v1", kind: "Pod", metadata, spec: own, status }, pod.relation);
+}
+
+/** Returns the counts of a Job's status. Those of its active pods are left to the controller. */
+function countsOf({ pods, gone, outcomes }: Choices, { spec }: Job): object {
+  const uids = (phase: string, ...stages: string[]) =>
+    pods.flatMap((pod, i) =>
+      phaseOf(pod) === phase && stages.includes(pod.counting) ? [stubUid("Pod", `web-${i + 1}`)] : [],
+    );
+  const failed = uids("Failed", "listed", "released");
+  if (spec.completionMode !== "Indexed")
+    return { ...gone, uncountedTerminatedPods: { succeeded: uids("Succeeded", "listed", "released"), failed } };
+  // A Job that has shrunk may still name the first index beyond its completions.
+  const indexes = (outcome: string) =>
+    outcomes.slice(0, spec.completions! + 1).flatMap((one, index) => (one === outcome ? [index] : []));
+  return {
+    succeeded: indexes("completed").length,
+    failed: gone.failed,
+    completedIndexes: indexes("completed").join(),
+    ...(spec.backoffLimitPerIndex !== undefined && { failedIndexes: indexes("failed").join() }),
+    uncountedTerminatedPods: { failed },
+  };
+}
+
+/** Returns the limits of a Job, which lie close to the numbers of its pods, so that a single pod often decides. */
+function limitsOf({ policies, pods, gone, spareFailures, sparePods, spareCompletions }: Choices): object {
+  const { completions } = policies[0] as Partial<Job["spec"]>;
+  const restartsOf = ({ stage, restarts }: PodChoices) =>
+    stage === "running" ? restarts[0] + restarts[1] + restarts[2] : stage === "initializing" ? restarts[0] : 0;
+  const restarts = policies[1] === "OnFailure" ? pods.reduce((sum, pod) => sum + restartsOf(pod), 0) : 0;
+  const failures = gone.failed + pods.filter((pod) => phaseOf(pod) === "Failed" && pod.counting !== "counted").length;
+  const active = pods.filter((pod) => !hasEnded(pod) && !pod.isDeleted).length;
+  return {
+    backoffLimit: Math.max(0, Math.max(failures, restarts) + spareFailures),
+    ...(sparePods !== null && { parallelism: Math.max(0, active + sparePods) }),
+    ...(completions !== undefined && { completions: completions + spareCompletions }),
+  };
+}
+
+function objectsOf(given: Choices): readonly ManifestSpec[] {
+  const drawn = { ...given, pods: given.pods.map((pod) => (pod.isLikeOthers ? { ...pod, ...given.shared } : pod)) };
+  const { policies, options, deadline, metadata, pods, progress } = drawn;
+  const template = { metadata: { labels: LABELS }, spec: podSpecWith(policies[1]) };
+  const spec = {
+    manualSelector: true,
+    selector: { matchLabels: LABELS },
+    template,
+    ...policies[0],
+    ...options,
+    ...limitsOf(drawn),
+  };
+  const job = overlay(
+    { apiVersion: "batch/v1", kind: "Job", metadata: { name: "web", ...metadata }, spec },
+    { spec: deadline },
+  );
+  const typed = job as unknown as Job;
+  return [
+    progress === null ? job : { ...job, status: { ...progress, ...countsOf(drawn, typed) } },
+    ...pods.map((pod, i) => podOf(pod, i, typed)),
+  ];
+}
+
+/** A Job whose pods may be initializing, restarting, terminating or ended, and counted in part. */
+export const JOB: Component = {
+  subject: ofKind("Job"),
+  properties: ofBatch(
+    "job-creates-needed-pods",
+    "job-waits-for-backoff",
+    "job-deletes-surplus-pods",
+    "job-ends-for-its-reason",
+    "job-status-is-true",
+    "job-pods-stay-until-counted",
+    "jobs-act-in-time",
+    "failed-syncs-are-retried",
+  ),
+  settings: { batchUs: 0 },
+  variedSettings: weighted(
+    [6, {}],
+    [1, { burst: 2 }],
+    [1, { maxUncountedPods: 2 }],
+    [1, { podBackoffMaxUs: 15_000_000 }],
+  ),
+  seesOwnWrites: true,
+  objects: choices.map(objectsOf),
+};
