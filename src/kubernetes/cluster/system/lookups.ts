@@ -76,6 +76,7 @@ function lookedUp(text: string, caches: readonly Objects[]): string | null {
 }
 
 function cachesOf(processes: readonly View[]): readonly Cache[] {
-  for (const { status, state } of processes) if (status === "up" && state?.kind === "apiServer") return state.caches;
+  // An API server has caches, and so has its substitute in a component run.
+  for (const { status, state } of processes) if (status === "up" && state && "caches" in state) return state.caches;
   return [];
 }

@@ -28,6 +28,7 @@ const jobMetadata = withProbability(0.1, oneOf(BEING_DELETED));
 
 /** Jobs that have not finished, or whose time to live is just over or not yet. */
 export const TTL_AFTER_FINISHED: Component = {
+  weight: 1,
   subject: ofKind("Job"),
   properties: ofBatch("finished-jobs-expire"),
   seesOwnWrites: true,

@@ -14,6 +14,8 @@ export interface Component {
   readonly properties: readonly string[];
   /** The kind of object on which the component decides. A run without one would check nothing. */
   readonly subject: Subject;
+  /** How often a campaign runs the component, as a whole number. Default: 2. Rich decisions need more runs. */
+  readonly weight?: number;
   /** The settings that a controller needs in order to decide within a few milliseconds. */
   readonly settings?: ControllerSettings[string];
   /** Generates further settings of a controller, such as its feature gates. They become part of the scenario. */

@@ -7,11 +7,12 @@ import { runScenario } from "../../../engine/harness/run.ts";
 import { validate } from "../../../engine/harness/schema.ts";
 import type { AnySuite } from "../../../engine/harness/suite.ts";
 import { controlPlaneSuite } from "../control-plane/suite.ts";
+import { networkSuite } from "../network/suite.ts";
 import { schedulerSuite } from "../scheduler/suite.ts";
 
 const planOf = (suite: AnySuite, more = {}) => ({ seed: 1, profile: suite.profiles["quick"]!, ...more });
 
-describe.each([controlPlaneSuite, schedulerSuite] as AnySuite[])("$name", (suite) => {
+describe.each([controlPlaneSuite, networkSuite, schedulerSuite] as AnySuite[])("$name", (suite) => {
   const scenarios = componentScenariosAfter(suite, planOf(suite), 0).slice(0, 60);
 
   test("component runs have valid scenarios, which name properties of the suite", () => {
@@ -25,6 +26,7 @@ describe.each([controlPlaneSuite, schedulerSuite] as AnySuite[])("$name", (suite
 
   test("every component decides something before its run ends", () => {
     const expected: Record<string, string[]> = {
+      network: ["endpointslice/updated", "endpoints/created", "endpoints/mirrored", "proxy/packet/endpoint-chosen"],
       scheduler: ["scheduler/assumed", "scheduler/nominated"],
       "control-plane": [
         "replicaset/deleted",

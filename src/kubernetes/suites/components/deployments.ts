@@ -168,6 +168,7 @@ function objectsOf(drawn: Choices): readonly ManifestSpec[] {
 
 /** A Deployment at any stage of a rollout or a rollback, which may have been scaled since its last sync. */
 export const DEPLOYMENT: Component = {
+  weight: 3,
   subject: ofKind("Deployment"),
   properties: [
     "workloads/rolling-update-within-bounds",

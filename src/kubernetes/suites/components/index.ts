@@ -15,8 +15,9 @@ import { stubApiWithEvents } from "../../cluster/system/stub-api-with-events.ts"
 import { clusterSystem } from "../../cluster/system/system.ts";
 import type { ClusterSuite } from "../shared/suite-base.ts";
 import type { Component } from "./component.ts";
+import { type Reconciler, reconcilerScenarios, reconcilerSystem } from "./reconciler.ts";
 
-type Components = Readonly<Record<string, Component>>;
+type Components = Readonly<Record<string, Component | Reconciler>>;
 
 /** The component that a scenario runs alone, or undefined if it runs a whole cluster. */
 function componentOf(scenario: ClusterScenario): string | undefined {
@@ -33,6 +34,8 @@ export function componentField(components: Components) {
 /** The length of a generated run. It is long enough for a component's first decisions, and ends before any retry. */
 const DURATION_MS = 50;
 
+const USUAL_WEIGHT = 2;
+
 /** The number of component runs after each generated run in the profile `start`, which must end within seconds. */
 const START_COUNT = 10;
 
@@ -40,14 +43,25 @@ const START_COUNT = 10;
  * Returns a suite that can run each of these components alone.
  *
  * @param count how many such runs a campaign makes after each generated run
+ * @param withDefaults returns a scenario of the suite that has these parts
  */
-export function withComponentRuns(suite: ClusterSuite, components: Components, count: number): ClusterSuite {
+export function withComponentRuns(
+  suite: ClusterSuite,
+  components: Components,
+  count: number,
+  withDefaults = scenarioWith,
+): ClusterSuite {
   const system: ClusterSuite["system"] = (scenario) => {
     const name = componentOf(scenario);
-    return name === undefined ? suite.system(scenario) : systemWithOnly(name, components[name]!, scenario);
+    if (name === undefined) return suite.system(scenario);
+    const component = components[name]!;
+    return "inputs" in component ? reconcilerSystem(name, suite, scenario) : systemWithOnly(name, component, scenario);
   };
-  const base = scenarioWith({ system: { nodes: 0 }, phases: { chaosMs: DURATION_MS } });
-  const scenarios = Object.entries(components).map(([name, component]) => scenariosOf(name, component, base));
+  const base = withDefaults({ system: { nodes: 0 }, phases: { chaosMs: DURATION_MS } });
+  const scenarios = Object.entries(components).map(([name, one]) => ({
+    weight: one.weight ?? USUAL_WEIGHT,
+    arbitrary: "inputs" in one ? reconcilerScenarios(name, one, base) : scenariosOf(name, one, base),
+  }));
   return {
     ...suite,
     system,
@@ -93,20 +107,21 @@ function systemWithOnly(name: string, component: Component, { system: spec }: Cl
 
 /** Returns the first part of a scenario that a run of one component cannot have, or that leaves it no decision. */
 function componentError(
-  component: Component,
+  component: Component | Reconciler,
   { system, workload, faults, phases }: ClusterScenario,
 ): ScenarioError | null {
-  if (workload.length > 0)
-    return { path: ["workload"], message: "Not valid with `component`: such a run has no kubectl" };
+  const durationMs = "inputs" in component ? component.durationMs : DURATION_MS;
+  if (workload.length > 0 && !("inputs" in component))
+    return { path: ["workload"], message: "Not valid with this `component`: its run has no kubectl" };
   if (faults.length > 0) return { path: ["faults"], message: "Not valid with `component`: such a run has no faults" };
   for (const [i, object] of system.objects.entries()) {
     const message = refusalOf(asKubeObject(object));
     if (message !== null) return { path: ["system", "objects", i], message };
   }
-  if (phases.chaosMs < DURATION_MS)
+  if (phases.chaosMs < durationMs)
     return {
       path: ["phases", "chaosMs"],
-      message: `Expected at least ${DURATION_MS}, in which a component can decide`,
+      message: `Expected at least ${durationMs}, in which a component can decide`,
     };
   if (system.objects.map(asKubeObject).some(component.subject.is)) return null;
   return {

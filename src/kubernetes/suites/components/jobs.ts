@@ -259,6 +259,7 @@ function objectsOf(given: Choices): readonly ManifestSpec[] {
 
 /** A Job whose pods may be initializing, restarting, terminating or ended, and counted in part. */
 export const JOB: Component = {
+  weight: 6,
   subject: ofKind("Job"),
   properties: ofBatch(
     "job-creates-needed-pods",

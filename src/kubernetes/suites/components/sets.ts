@@ -98,6 +98,7 @@ const claimOf = (pod: string) =>
 
 /** A StatefulSet at any stage of an update, whose pods and claims may be missing, surplus or terminating. */
 export const STATEFULSET: Component = {
+  weight: 3,
   subject: ofKind("StatefulSet"),
   properties: [
     ...COMMON,
@@ -198,6 +199,7 @@ function pinned(pod: ManifestSpec, nodeName: string): object {
 
 /** A DaemonSet at any stage of an update, whose nodes may have no pod, several, or one that must not run there. */
 export const DAEMONSET: Component = {
+  weight: 3,
   subject: ofKind("DaemonSet"),
   properties: [
     ...COMMON,

@@ -6,9 +6,13 @@ import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
 import { CRON_JOB, DISRUPTION, TTL_AFTER_FINISHED } from "../components/batch.ts";
 import { AUTOSCALER, QUOTA, REPLICASET } from "../components/controllers.ts";
 import { DEPLOYMENT } from "../components/deployments.ts";
+import { ENDPOINT_SLICE } from "../components/endpoints.ts";
 import { componentField, withComponentRuns } from "../components/index.ts";
 import { JOB } from "../components/jobs.ts";
+import { NODE_LIFECYCLE, POD_GC, TAINT_EVICTION } from "../components/nodes.ts";
+import { GARBAGE_COLLECTOR } from "../components/owners.ts";
 import { DAEMONSET, STATEFULSET } from "../components/sets.ts";
+import { ATTACH_DETACH, VOLUME_BINDER } from "../components/volumes.ts";
 import { clusterScenario } from "../shared/scenario.ts";
 import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../shared/suite-base.ts";
 import { withSmallWorlds } from "../small-worlds/index.ts";
@@ -25,10 +29,17 @@ const COMPONENTS = {
   disruption: DISRUPTION,
   "horizontal-pod-autoscaler": AUTOSCALER,
   resourcequota: QUOTA,
+  endpointslice: ENDPOINT_SLICE,
+  "garbage-collector": GARBAGE_COLLECTOR,
+  "node-lifecycle": NODE_LIFECYCLE,
+  "taint-eviction": TAINT_EVICTION,
+  "pod-garbage-collector": POD_GC,
+  "persistentvolume-binder": VOLUME_BINDER,
+  "persistentvolume-attach-detach": ATTACH_DETACH,
 };
 
-/** The number of component runs after each run of a whole cluster. Together they take a tenth as long as it does. */
-const COMPONENT_RUNS = 100;
+/** The number of component runs after each run of a whole cluster. Together they take a quarter as long as it does. */
+const COMPONENT_RUNS = 200;
 
 export const ControlPlaneScenarioSchema = Schema.Struct({
   ...clusterFields,

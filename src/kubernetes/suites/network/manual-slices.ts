@@ -30,7 +30,7 @@ export function foreignSliceManifest(name: string, service: string, content: obj
 }
 
 /** Generates an endpoint's conditions: any combination that the controller can write, or no conditions at all. */
-const conditions = weighted<object>(
+export const conditions = weighted<object>(
   [3, { ready: true, serving: true, terminating: false }],
   [1, {}],
   [2, { ready: false, serving: false, terminating: false }],
@@ -39,7 +39,7 @@ const conditions = weighted<object>(
   [1, { ready: true, serving: false, terminating: false }],
 );
 
-const PORTS = [
+export const PORTS = [
   { name: "tcp", protocol: "TCP", port: 80 },
   { name: "udp", protocol: "UDP", port: 53 },
 ];
@@ -47,7 +47,7 @@ const PORTS = [
 /**
  * Generates the ports of a slice: mostly those of the Service, but sometimes with a different number, name or protocol.
  */
-const slicePorts = weighted<readonly object[]>(
+export const slicePorts = weighted<readonly object[]>(
   [5, PORTS],
   [1, [{ ...PORTS[0], port: 8080 }]],
   [1, [{ ...PORTS[0], protocol: "UDP" }, PORTS[1]!]],
@@ -67,7 +67,7 @@ const serviceSpec = weighted<object>(
  * Generates the node and the hints of an address. They are the same in all slices, because it is undefined which of two
  * ready endpoints with the same address takes precedence.
  */
-function placeOf(address: string, i: number, nodes: readonly string[]): Arbitrary<object> {
+export function placeOf(address: string, i: number, nodes: readonly string[]): Arbitrary<object> {
   const zones = fc.constantFrom("zone-1", "zone-2").map((name) => [{ name }]);
   return fc
     .tuple(fc.constantFrom(...nodes), zones, weighted([3, "both"], [3, "zone"], [1, "none"]))

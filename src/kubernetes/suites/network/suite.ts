@@ -1,3 +1,4 @@
+import * as Schema from "effect/Schema";
 import { API_SERVER_NOTES } from "../../../../models/apiserver/index.ts";
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import { ENDPOINT_SLICE_NOTES } from "../../../../models/controllers/endpointslice/index.ts";
@@ -12,19 +13,28 @@ import { type NetworkScenario, NetworkScenarioSchema, withoutNodeNetwork } from 
 import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
 import { networkSystem } from "../../cluster/system/network.ts";
 import { findScenarioError } from "../../cluster/system/validation.ts";
-import { CLUSTER_NOTES, CLUSTER_SUITE_BASE } from "../shared/suite-base.ts";
-import { networkScenario } from "./arbitrary.ts";
+import { ENDPOINT_SLICE, ENDPOINTS_CONTROLLER, MIRRORING } from "../components/endpoints.ts";
+import { componentField, withComponentRuns } from "../components/index.ts";
+import { CLUSTER_NOTES, CLUSTER_SUITE_BASE, type ClusterSuite } from "../shared/suite-base.ts";
+import { networkScenario, networkScenarioWith } from "./arbitrary.ts";
+import { KUBE_PROXY } from "./proxy-component.ts";
 import { simplerNetworks } from "./simplify.ts";
 
-/**
- * The suite that tests Services, with their proxies, DNS names and addresses, under client traffic while faults are
- * injected into the cluster.
- */
-export const networkSuite: SuiteOf<ClusterTypes, NetworkScenario> = {
+const COMPONENTS = {
+  endpointslice: ENDPOINT_SLICE,
+  endpoints: ENDPOINTS_CONTROLLER,
+  "endpointslice-mirroring": MIRRORING,
+  proxy: KUBE_PROXY,
+};
+
+/** The number of component runs after each run of a whole cluster. Together they take an eighth as long as it does. */
+const COMPONENT_RUNS = 50;
+
+const wholeClusters: SuiteOf<ClusterTypes, NetworkScenario> = {
   name: "network",
   basedOn: "network",
   summary: "Services, proxies, names and addresses of a Kubernetes cluster, under traffic from inside and outside",
-  schema: NetworkScenarioSchema,
+  schema: Schema.Struct({ ...NetworkScenarioSchema.fields, ...componentField(COMPONENTS) }),
   profiles: standardProfiles(
     { start: 2, smoke: 10, quick: 100, ci: 300, long: 5000 },
     {
@@ -53,3 +63,15 @@ export const networkSuite: SuiteOf<ClusterTypes, NetworkScenario> = {
   // The hints keep the fields that only a network has.
   shrinkHints: CLUSTER_SUITE_BASE.shrinkHints as unknown as ShrinkHints<NetworkScenario>,
 };
+
+/**
+ * The suite that tests Services, with their proxies, DNS names and addresses, under client traffic while faults are
+ * injected into the cluster.
+ */
+export const networkSuite: SuiteOf<ClusterTypes, NetworkScenario> = withComponentRuns(
+  // The casts are safe: a network's scenario only has more fields than a cluster's, and component runs keep them.
+  wholeClusters as unknown as ClusterSuite,
+  COMPONENTS,
+  COMPONENT_RUNS,
+  networkScenarioWith,
+) as unknown as typeof wholeClusters;

@@ -26,7 +26,7 @@ const ADDRESSES = [
   { ip: "2001:db8::1" },
 ];
 
-function subset(ports: Arbitrary<readonly object[]>): Arbitrary<object> {
+export function subset(ports: Arbitrary<readonly object[]>): Arbitrary<object> {
   return fc.tuple(fc.shuffledSubarray(ADDRESSES, { minLength: 1 }), fc.nat(2), ports).map(([all, unready, ports]) => ({
     ...(unready < all.length && { addresses: all.slice(unready) }),
     ...(unready > 0 && { notReadyAddresses: all.slice(0, unready) }),
@@ -35,7 +35,7 @@ function subset(ports: Arbitrary<readonly object[]>): Arbitrary<object> {
 }
 
 /** Generates the subsets of an Endpoints object. No two subsets have a port in common. */
-const subsets = fc.oneof(
+export const subsets = fc.oneof(
   fc.tuple(subset(fc.constantFrom([WEB], [WEB, DNS], [{ ...WEB, port: 8080, appProtocol: "http" }], []))),
   fc.tuple(subset(fc.constant([WEB])), subset(fc.constant([DNS]))),
 );
@@ -51,7 +51,7 @@ const endpointsWith = (subsets: readonly object[]): ManifestSpec => ({
  * Generates a change of the labels and annotations of an Endpoints object. They are copied to the mirrored slices,
  * except for two that stop the mirroring.
  */
-const metadataChange = fc.record({
+export const metadataChange = fc.record({
   labels: fc.record({
     tier: fc.constantFrom("a", "b", null),
     [SKIP_MIRROR_LABEL]: weighted([3, null], [1, "false"], [1, "true"]),

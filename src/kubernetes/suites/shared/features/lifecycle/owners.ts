@@ -39,7 +39,7 @@ const UNUSED_VOLUME = {
  * Generates an object for an ownership graph: mostly a ConfigMap, or a Secret for the root; occasionally an object in
  * another namespace, or a cluster-scoped one. A few have a finalizer that determines their propagation policy.
  */
-function anyMember(name: string, isRoot: boolean): Arbitrary<Member> {
+export function anyMember(name: string, isRoot: boolean): Arbitrary<Member> {
   const plain = weighted(
     [isRoot ? 6 : 18, member("ConfigMap", "default", name)],
     [isRoot ? 12 : 2, member("Secret", "default", name)],

@@ -7,14 +7,14 @@ import type { FeatureContext, FeatureTable } from "../feature.ts";
 import { type Action, barePod, deletePod, timeline } from "./actions.ts";
 
 const SESSION = 3;
-const KEYS = ["example.com/repair", "example.com/reserved"] as const;
+export const KEYS = ["example.com/repair", "example.com/reserved"] as const;
 const value = fc.constantFrom("a", "a", "b");
 
 /**
  * Generates a toleration for one key, for a key with one value, or for all NoExecute taints. If `seconds` gives null,
  * the toleration has no time limit.
  */
-function tolerationOf(key: string, seconds: Arbitrary<number | null>) {
+export function tolerationOf(key: string, seconds: Arbitrary<number | null>) {
   const match = fc.oneof(
     { weight: 4, arbitrary: fc.constant({ key, operator: "Exists" }) },
     { weight: 2, arbitrary: value.map((one) => ({ key, operator: "Equal", value: one })) },
@@ -28,7 +28,7 @@ function tolerationOf(key: string, seconds: Arbitrary<number | null>) {
 }
 
 /** A toleration that does not apply to NoExecute taints. */
-const otherEffect = fc.constantFrom(...KEYS).map((key) => ({ key, operator: "Exists", effect: "NoSchedule" }));
+export const otherEffect = fc.constantFrom(...KEYS).map((key) => ({ key, operator: "Exists", effect: "NoSchedule" }));
 
 function taint(atMs: number, node: string, key: string, taintValue: string | null): ClusterOperation {
   const fields = { key, value: taintValue ?? "", effect: "NoExecute", remove: taintValue === null } as const;
