@@ -16,6 +16,7 @@ export const REASONS = {
   quota: "a quota refuses a new object",
   "limit range": "a limit range refuses a new object",
   "priority class": "a priority class does not exist",
+  invalid: "a template has both a node and scheduling gates",
   name: "a pod that a StatefulSet does not select has the name of one of its own",
   backoff: "a controller backs off after admission refused it",
   clock: "the controllers' clock is behind a node's",

@@ -1,5 +1,7 @@
 import { mapGet, mapHas, type ProcessId } from "../../models/kernel/index.ts";
 import type { ApiResponse, CreateRequest, ResourceName, UpdateRequest } from "../../models/machinery/api.ts";
+import type { KubeObject, PodSpec } from "../../models/machinery/kinds/index.ts";
+import { valueAt } from "../../models/machinery/meta.ts";
 import { type Refuser, refuserOf, refuserOfUpdate, storedPolicies } from "../cluster/admission.ts";
 import { type ApiCall, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProcess } from "../cluster/cluster-property.ts";
@@ -82,6 +84,7 @@ export class Refusals {
     const waiting = this.#waiting(workload);
     if (waiting === null) return null;
     const { request, code, failures } = waiting;
+    if (code === 422 && isGatedOnANode(workload.object)) return "invalid";
     return this.#refuserOf(request) ?? (code === 403 && failures > AWAITED_FAILURES ? "backoff" : null);
   }
 
@@ -145,4 +148,10 @@ export class Refusals {
     const state = this.#processes.find((process) => process.id === id && process.status === "up")?.state;
     return state?.kind === "controllerManager" && state.phase === "leading" ? state : null;
   }
+}
+
+/** Whether a workload's template has a node and scheduling gates. That is valid in a template, but not in a pod. */
+function isGatedOnANode(workload: KubeObject): boolean {
+  const spec = valueAt(workload, ".spec.template.spec") as Partial<PodSpec> | undefined;
+  return Boolean(spec?.nodeName) && (spec?.schedulingGates ?? []).length > 0;
 }
