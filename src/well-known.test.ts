@@ -12,8 +12,9 @@ const KEY =
 const EXCEPTIONS: readonly { readonly reason: string; readonly file?: RegExp; readonly line?: RegExp }[] = [
   {
     reason: "types of Secrets, which only their validation names",
-    file: /^(models\/apiserver\/kinds\/configuration|properties\/apiserver\/kinds\/core)\.ts$/,
+    file: /^models\/apiserver\/kinds\/configuration\.ts$/,
   },
+  { reason: "recorded requests and answers of kube-apiserver", file: /^properties\/apiserver\/recorded\/tables\// },
   { reason: "names of volume plugins", file: /csi-migration\.ts$/, line: /plugin: "/ },
   { reason: "the domain of native resources", file: /resource-names\.ts$/, line: /"kubernetes\.io\/"/ },
   { reason: "a made-up resource in that domain", file: /kinds\/policies\.ts$/, line: /"a\.kubernetes\.io\/b"/ },

@@ -2,6 +2,7 @@
 
 import { RBAC_GROUP } from "../../../models/machinery/rbac.ts";
 import { resourceOfKind } from "../../../models/machinery/resources.ts";
+import { NATIVE_RESOURCE_DOMAIN } from "../../../models/machinery/well-known.ts";
 import { same } from "../../cluster/objects.ts";
 import { DAEMON_SET, DEPLOYMENT, REPLICA_SET, STATEFUL_SET } from "./apps.ts";
 import { JOB } from "./batch.ts";
@@ -76,7 +77,9 @@ export function verdictOfPatch(rules: KindRules, stored: Value, patch: Value, is
 
 /** Whether a patch names a label or an annotation of Kubernetes itself. Many of those have rules of their own. */
 function hasWellKnownKey({ metadata }: Value): boolean {
-  return Object.keys({ ...metadata?.labels, ...metadata?.annotations }).some((key) => key.includes("kubernetes.io/"));
+  return Object.keys({ ...metadata?.labels, ...metadata?.annotations }).some((key) =>
+    key.includes(NATIVE_RESOURCE_DOMAIN),
+  );
 }
 
 /** Returns all example updates from a kind's rules, as merge patches. */

@@ -3,6 +3,7 @@ import { findCondition } from "../../../../../models/machinery/conditions.ts";
 import type { KubeObject, Node, Pod } from "../../../../../models/machinery/kinds/index.ts";
 import { isDeleting, valueAt } from "../../../../../models/machinery/meta.ts";
 import { isPodReady } from "../../../../../models/machinery/pods.ts";
+import { ACCOUNT_NAME_ANNOTATION, TOKEN_SECRET_TYPE } from "../../../../../models/machinery/well-known.ts";
 import type { Objects, WorldSpec } from "../types.ts";
 import {
   COLLECTOR,
@@ -55,8 +56,8 @@ const token = manifest(
   "v1",
   "Secret",
   "token",
-  { type: "kubernetes.io/service-account-token" },
-  { annotations: { "kubernetes.io/service-account.name": "robot" } },
+  { type: TOKEN_SECRET_TYPE },
+  { annotations: { [ACCOUNT_NAME_ANNOTATION]: "robot" } },
 );
 
 const RBAC = "rbac.authorization.k8s.io/v1";
