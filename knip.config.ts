@@ -31,7 +31,7 @@ export default {
     "test/fixtures/{*,mutation/simulation}.ts",
     "test/fixtures/{contract,protocols}/*.mjs",
     "upstream/**/record.ts",
-    "upstream/{conformance/run,api/generated/compare}.ts",
+    "upstream/{conformance/run,api/generated/compare,findings/*}.ts",
   ],
   project: ["{src,models,properties,test,bench,upstream}/**/*.{ts,tsx,mjs}", "!**/testdata/**"],
   compilers: { json: compileCompatMap },

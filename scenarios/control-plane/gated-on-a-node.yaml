@@ -16,3 +16,4 @@ system:
             schedulingGates: [{ name: example.com/hold }]
             containers: [{ name: main, image: "app:v1" }]
 phases: { chaosMs: 5000 }
+expect: { verdict: holds, excused: true }

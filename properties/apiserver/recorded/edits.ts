@@ -6,7 +6,7 @@ import type { Value } from "../kinds/shape.ts";
 /** New values by their JSON pointers (RFC 6901). The value {@link ABSENT} removes a field. */
 export type Edit = Readonly<Record<string, Value>>;
 
-export const ABSENT = "<absent>";
+const ABSENT = "<absent>";
 
 export function pointerTo(parent: string, step: string): string {
   return `${parent}/${step.replaceAll("~", "~0").replaceAll("/", "~1")}`;

@@ -44,14 +44,15 @@ export async function bugsCommand(ids: readonly string[], options: search.BugSea
 }
 
 function describeResult({
-  row: { id, found, property, runs, seconds, recorded },
+  row: { id, found, property, runs, componentRuns, seconds, recorded },
   run,
   sideSearch,
 }: search.BugSearchResult): string {
   const place = recorded ? "its recorded run" : sideSearch === undefined ? "run" : `${sideSearch} after run`;
+  const more = componentRuns === undefined ? "" : ` and ${pluralize(componentRuns, "component run")}`;
   return found
     ? `${id}: found by ${property} in ${place} ${run}, after ${formatSeconds(seconds)}`
-    : `${id}: NOT FOUND in ${pluralize(runs, "run")}, ${formatSeconds(seconds)}`;
+    : `${id}: NOT FOUND in ${pluralize(runs, "run")}${more}, ${formatSeconds(seconds)}`;
 }
 
 /**
@@ -86,13 +87,17 @@ function render({ bugs: rows, seed, unbroken }: BugsResult): string {
   const isShrunk = rows.some(({ shrinkExecutions }) => shrinkExecutions !== null);
   const counts = isShrunk ? " Faults and operations are counted after shrinking." : "";
   const closing = `${found} of ${rows.length} bugs found, seed ${seed}.${counts}`;
-  const missing = rows.filter((row) => !row.found).map(({ id }) => id);
+  const crashing = rows.filter((row) => !row.found && row.errors !== undefined).map(({ id }) => id);
+  const missing = rows.filter((row) => !row.found && row.errors === undefined).map(({ id }) => id);
   return [
     formatTable([head, ...cells]),
     "",
     found === rows.length ? paint.good(closing) : paint.bad(closing),
     ...(missing.length > 0
       ? [`Not found: ${missing.join(", ")}. Try longer: npx seatrial bugs ${missing.join(" ")} --seconds 600`]
+      : []),
+    ...(crashing.length > 0
+      ? [`Runs ended with an error, which fails any campaign, but no property was violated: ${crashing.join(", ")}.`]
       : []),
     ...(unbroken.length > 0 ? [paint.bad(`Properties that found no bug: ${unbroken.join(", ")}.`)] : []),
     ...(rows[0]?.failureFile ? [`See what the first one does: npx seatrial replay ${rows[0].failureFile}`] : []),

@@ -201,13 +201,15 @@ async function searchBug(search: BugSearch, pool: WorkerPool, context: SearchCon
   if (first !== undefined && (!isRecorded || kept !== known)) kept?.set(bug.id, first.scenario);
   if (faults[0] !== undefined)
     progress.say(
-      `! ${bug.id}: ${pluralize(faults.length, "run")} ended with an internal error, first run ${faults[0].run}: ${faults[0].message}`,
+      `! ${bug.id}: ${pluralize(faults.length, "run")} ended with an internal error, first run ${faults[0].run}: ${faults[0].message.split("\n")[0]}`,
     );
   const row = {
     id: bug.id,
     title: bug.title,
     suite: bug.suite,
     runs: endedRunCount({ sums, faults }),
+    ...(sums.componentRuns !== undefined && { componentRuns: sums.componentRuns }),
+    ...(faults.length > 0 && { errors: faults.length }),
     seconds: secondsSince(started),
     found: first !== undefined,
     ...(first === undefined ? NO_COUNTEREXAMPLE : await saveAndReplay(search, first, isRecorded, pool, context)),
