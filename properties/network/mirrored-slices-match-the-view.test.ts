@@ -40,3 +40,9 @@ test("a missing slice is created, and a surplus one deleted", () => {
   expect(story(endpoints).after(5).violated).toMatch(/^has not completed the mirror of default\/web/);
   expect(story(slice()).after(5).violated).toMatch(/which mirrors nothing/);
 });
+
+test("addresses without ports need a slice of their own, unless a port has exactly those addresses", () => {
+  const beside = (ip: string) => ({ ...endpoints, subsets: [...endpoints.subsets, { addresses: [{ ip }] }] });
+  expect(story(beside("192.0.2.1"), slice()).after(5).violated).toBeNull();
+  expect(story(beside("192.0.2.2"), slice()).after(5).violated).toMatch(/lacks the address "192.0.2.2 ready"/);
+});

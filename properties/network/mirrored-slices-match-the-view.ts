@@ -1,5 +1,5 @@
 import type { ApiRequest } from "../../models/machinery/api.ts";
-import type { EndpointSlice, Endpoints, Service } from "../../models/machinery/kinds/index.ts";
+import type { EndpointSlice, EndpointSubset, Endpoints, Service } from "../../models/machinery/kinds/index.ts";
 import {
   LAST_APPLIED_ANNOTATION,
   LEADER_ANNOTATION,
@@ -57,12 +57,24 @@ function sourceOf(views: Views, key: string): Endpoints | undefined {
 }
 
 /**
- * Returns the address rows that the mirrored slices must have. An address that is listed both as ready and as not ready
- * counts as not ready (RepackSubsets).
+ * Returns the address rows that the mirrored slices must have. Addresses without ports get no rows of their own if some
+ * port has exactly the same addresses, because both then form one subset (RepackSubsets).
  */
 function wantedRows(source: Endpoints): readonly string[] {
-  const rows = new Set(rowsOfEndpoints(source));
-  return [...rows].filter((row) => !row.endsWith(" ready") || !rows.has(row.replace(/ready$/, "unready")));
+  const { subsets = [] } = source;
+  const rowsIn = (some: readonly EndpointSubset[]) => distinctRows({ ...source, subsets: some });
+  const portless = rowsIn(subsets.filter(({ ports = [] }) => ports.length === 0));
+  const addressesOf = (port: object) =>
+    rowsIn(subsets.filter(({ ports }) => ports?.some((one) => same(one, port))).map((one) => ({ ...one, ports: [] })));
+  const isMerged =
+    portless.length > 0 && subsets.some(({ ports }) => ports?.some((port) => same(addressesOf(port), portless)));
+  return distinctRows(source).filter((row) => !isMerged || !portless.includes(row));
+}
+
+/** Returns the sorted rows of Endpoints. An address that is listed both as ready and as not ready is not ready. */
+function distinctRows(endpoints: Endpoints): readonly string[] {
+  const rows = new Set(rowsOfEndpoints(endpoints));
+  return [...rows].filter((row) => !row.endsWith(" ready") || !rows.has(row.replace(/ready$/, "unready"))).sort();
 }
 
 function wrongRequest(views: Views, request: ApiRequest, cached: EndpointSlice | undefined): string | null {

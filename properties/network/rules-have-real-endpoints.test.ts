@@ -51,6 +51,25 @@ describe("rules and flows after a sync", () => {
     expect(synced(served, [], flow("10.0.0.1")).violated).toMatch(/which belongs to no service/);
   });
 
+  test("if services share an external address, a flow may lead to an endpoint of either", () => {
+    const shared = { externalIPs: ["198.51.100.1"] };
+    const rules = [
+      rule(["10.0.0.1"], shared),
+      rule([], { ...shared, service: "default/www", clusterIP: "10.96.0.10" }),
+    ];
+    const through = (address: string) => {
+      const run = harness().put(service("www"));
+      const kernel = {
+        rules: orderedMapFrom(rules.map((one) => [one.service, [one]])),
+        flows: orderedMapFrom([["flow", flow(address, "198.51.100.1")]]),
+      };
+      const syncedVersions = { services: run.revision, slices: run.revision };
+      return run.step("proxy-1", { syncs: 1, syncedVersions, config: { address: "192.168.0.1" }, kernel }).violated;
+    };
+    expect(through("10.0.0.1")).toBeNull();
+    expect(through("10.0.0.3")).toMatch(/which no longer serves/);
+  });
+
   test("a flow may stay if its rule was gone before the sync", () => {
     expect(synced(synced(harness(), []), [], flow("10.0.0.1")).violated).toBeNull();
   });

@@ -38,13 +38,8 @@ interface Known {
   readonly serving: ReadonlySet<string>;
 }
 
-function check(
-  context: ClusterContext,
-  slices: SliceLedger,
-  id: string,
-  before: ProxyState,
-  { kernel, config, syncedVersions }: ProxyState,
-) {
+function check(context: ClusterContext, slices: SliceLedger, id: string, before: ProxyState, after: ProxyState) {
+  const { kernel, syncedVersions } = after;
   const known = new Map<string, Known | undefined>();
   const knownOf = (service: string): Known | undefined => {
     if (!known.has(service)) known.set(service, knownAt(slices, service, syncedVersions.slices));
@@ -66,24 +61,17 @@ function check(
           );
       }
   });
-  const services = new Map<string, string>();
-  mapEach(kernel.rules, "", null, (rules, service) => {
-    for (const { protocol, clusterIP, externalIPs, loadBalancerIPs, port, nodePort } of rules) {
-      for (const address of [clusterIP, ...externalIPs, ...loadBalancerIPs])
-        services.set(`${protocol} ${address}:${port}`, service);
-      if (nodePort !== 0) services.set(`${protocol} ${config.address}:${nodePort}`, service);
-    }
-  });
   mapEach(kernel.flows, "", null, ({ tuple, target }) => {
     if (tuple.protocol !== "UDP" || target === null) return;
     const frontend = `${tuple.protocol} ${tuple.destination}:${tuple.destinationPort}`;
-    const service = services.get(frontend);
+    // If services share an external address, it is undefined which of them gets its packets.
+    const rules = rulesFor(after, tuple);
     const from = `${id} has a flow from ${tuple.source}:${tuple.sourcePort} to ${frontend}`;
-    if (service === undefined) {
+    if (rules.length === 0) {
       // An earlier proxy may have died between removing the rule and clearing its flows.
       if (rulesFor(before, tuple).length > 0)
         context.violate(`${from}, which belongs to no service, through ${target.ip}`, at);
-    } else if (knownOf(service)?.serving.has(target.ip) === false)
+    } else if (rules.every(({ service }) => knownOf(service)?.serving.has(target.ip) === false))
       context.violate(`${from} through ${target.ip}, which no longer serves`, at);
   });
 }
