@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { type Loose, withMeta } from "../../cluster/testing.ts";
 import { cronsActInTime } from "./crons-act-in-time.ts";
 import { activeRun, cronOf, runOf, SyncStory } from "./testing.ts";
 
@@ -38,4 +39,14 @@ test("after a jump of the clock, a run is due only when the timer of a run with 
     .jumps(900);
   expect(jumped.idles(20).violated).toBeNull();
   expect(jumped.idles(30).violated).toMatch(/without its run of 2026-01-01T00:16:00Z/);
+});
+
+test("a deleted Job may stay active if it had no owner, because its deletion wakes no CronJob", () => {
+  const afterDeleting = (job: Loose) => {
+    const run = story();
+    run.harness.put(job).remove(job);
+    return run.sees(cronOf({}, activeRun(1))).idles(6).violated;
+  };
+  expect(afterDeleting(runOf(1))).toMatch(/active Job work-1, which has ended/);
+  expect(afterDeleting(withMeta(runOf(1), { ownerReferences: [] }))).toBeNull();
 });

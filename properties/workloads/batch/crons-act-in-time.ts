@@ -2,7 +2,8 @@ import type { Micros } from "../../../models/kernel/index.ts";
 import type { CronJob, Job } from "../../../models/machinery/kinds/index.ts";
 import { timeOf } from "../../../models/machinery/time.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { isDeleting, keyOf } from "../../cluster/objects.ts";
+import { clusterLedgerOf } from "../../cluster/ledger.ts";
+import { controllerOf, isDeleting, keyOf, uidOf } from "../../cluster/objects.ts";
 import {
   beyondHistory,
   isTooLate,
@@ -27,10 +28,17 @@ export const cronsActInTime: ClusterProperty = {
   source:
     'kubernetes concepts, CronJob: "A CronJob creates a Job object approximately once per execution time of its schedule"; pkg/controller/cronjob/utils.go, nextScheduleTimeDuration',
   monitor(context) {
+    // The deletion of a Job without a controller wakes no CronJob, even one that lists it (cronjob_controllerv2.go, deleteJob).
+    const deletedOrphans = new Set<string>();
+    clusterLedgerOf(context).on<Job>("jobs", ({ before, after }) => {
+      if (after === null && before !== null && !controllerOf(before)) deletedOrphans.add(uidOf(before));
+    });
     watchExpectedActions(context, "cronjob", ["cronjobs", "jobs"], function* (poll) {
       for (const cron of poll.view.all<CronJob>("cronjobs")) {
         const jobs = jobsOf(cron, poll.view);
-        const omission = isDeleting(cron) ? null : (overdueCleanup(cron, jobs, poll) ?? overdueRun(cron, jobs, poll));
+        const omission = isDeleting(cron)
+          ? null
+          : (overdueCleanup(cron, jobs, poll, deletedOrphans) ?? overdueRun(cron, jobs, poll));
         if (omission !== null) yield [keyOf(cron), `leaves CronJob ${keyOf(cron)} ${omission}`];
       }
     });
@@ -38,12 +46,17 @@ export const cronsActInTime: ClusterProperty = {
   },
 };
 
-function overdueCleanup(cron: CronJob, jobs: readonly Job[], poll: Poll): string | null {
+function overdueCleanup(
+  cron: CronJob,
+  jobs: readonly Job[],
+  poll: Poll,
+  deletedOrphans: ReadonlySet<string>,
+): string | null {
   const [old] = beyondHistory(cron, jobs);
   if (old !== undefined) return `with Job ${old.metadata.name} beyond its history limit`;
-  const ended = cron.status?.active?.find(({ uid }) => {
+  const ended = cron.status?.active?.find(({ uid = "" }) => {
     const job = poll.view.all<Job>("jobs").find(({ metadata }) => metadata.uid === uid);
-    if (job === undefined) return !mayHaveMissedEvents(poll.lastSync(keyOf(cron)));
+    if (job === undefined) return !deletedOrphans.has(uid) && !mayHaveMissedEvents(poll.lastSync(keyOf(cron)));
     return jobs.includes(job) && finalConditionOf(job) !== undefined;
   });
   if (ended !== undefined) return `with the active Job ${ended.name}, which has ended`;
