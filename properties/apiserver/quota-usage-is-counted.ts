@@ -2,7 +2,6 @@ import { type Micros, mapDifference, mapHas } from "../../models/kernel/index.ts
 import type { Informer } from "../../models/machinery/client/types.ts";
 import type { KubeObject, Pod, ResourceQuota } from "../../models/machinery/kinds/index.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
-import { withCheckWhenCaughtUp } from "../cluster/caught-up.ts";
 import type { ClusterProperty, ClusterState } from "../cluster/cluster-property.ts";
 import { apiOf, eachChangedInformer } from "../cluster/informers.ts";
 import { isTerminal, keyOf, same } from "../cluster/objects.ts";
@@ -33,7 +32,7 @@ export const quotaUsageIsCounted: ClusterProperty = {
         if (why !== null) context.violate(`${id} writes a status for quota ${keyOf(request.object)} that ${why}`);
       },
     });
-    const monitor = calls.with({
+    return calls.with({
       concerns: { changes: ["informers", "slots"], messages: [], notes: [] },
       onStep({ id }, before, after, { wall }) {
         if (after.kind !== "controllerManager") return;
@@ -41,8 +40,13 @@ export const quotaUsageIsCounted: ClusterProperty = {
         if (calls.ledger.lastRevision("resourcequotas") === 0 || apiOf(before)!.informers === after.api.informers)
           return;
         const queue = quotaControllerOf(after)?.queue;
-        if (queue === undefined || quotaControllerOf(before) === undefined) return;
-        for (const quota of quotasToCount(apiOf(before)!.informers, after.api.informers)) {
+        if (queue === undefined) return;
+        // A controller that has just started counts every quota.
+        const quotas =
+          quotaControllerOf(before) === undefined
+            ? new Views(after.api.informers).all<ResourceQuota>("resourcequotas")
+            : quotasToCount(apiOf(before)!.informers, after.api.informers);
+        for (const quota of quotas) {
           const key = keyOf(quota);
           // The objects of a new definition cannot be counted before their first list.
           const awaitsList = mapHas(queue.failures, key) && after.api.informers.some(({ synced }) => !synced);
@@ -51,14 +55,6 @@ export const quotaUsageIsCounted: ClusterProperty = {
           if (why !== null) context.violate(`${id} sees a change for quota ${key}, and leaves a status that ${why}`);
         }
       },
-    });
-    return withCheckWhenCaughtUp(context, monitor, ({ id }, state, { wall }) => {
-      const queue = quotaControllerOf(state)?.queue;
-      if (queue === undefined) return;
-      for (const quota of new Views(state.api.informers).all<ResourceQuota>("resourcequotas")) {
-        const why = mapHas(queue.failures, keyOf(quota)) ? null : whyWrong(quota, state, wall);
-        if (why !== null) context.violate(`${id} leaves quota ${keyOf(quota)} with a status that ${why}`);
-      }
     });
   },
 };

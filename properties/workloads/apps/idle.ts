@@ -5,8 +5,7 @@ import type { ResourceName } from "../../../models/machinery/api.ts";
 import type { Expectations } from "../../../models/machinery/client/expectations.ts";
 import type { KubeObject, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { Monitor } from "../../../src/engine/checkers/property.ts";
-import { withCheckWhenCaughtUp } from "../../cluster/caught-up.ts";
-import type { ClusterContext, ClusterInput, ClusterProcess } from "../../cluster/cluster-property.ts";
+import type { ClusterContext } from "../../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../../cluster/ledger.ts";
 import { isDeleting, keyOf, selects, uidOf } from "../../cluster/objects.ts";
 import { AwaitedPods } from "./awaited-pods.ts";
@@ -59,25 +58,6 @@ export function checkIdle<C extends Exclude<ControllerName, "horizontal-pod-auto
   let checkedAt = Number.NEGATIVE_INFINITY;
   let checked: readonly unknown[] = [];
   let hasSteadyClocks = true;
-  const checkOwner = (
-    process: ClusterProcess,
-    state: ControllerManagerState,
-    input: ClusterInput,
-    owner: Subjects[C],
-  ) => {
-    const [key, slot] = [keyOf(owner), state.slots.find(({ name }) => name === controller)];
-    if (slot?.started !== true || isBusy(slot, key) || isDeleting(owner)) return;
-    if (expectsPods(slot, key) && awaited.mayBeMissed(state.election.identity, owner)) return;
-    const due = mapGet(slot.queue.dueOf, key);
-    const latest = ofLeader(state, syncs.latest(process, controller, key));
-    const wakeAt = due === undefined ? null : input.wall + due - input.now;
-    const view = new View(state.api.informers);
-    const why = workLeft({ owner, view, config: slot.config, wakeAt, hasSteadyClocks, latest });
-    if (why !== null)
-      context.violate(`${process.id} has no more work planned for ${owner.kind} ${key}, but ${why}`, {
-        uid: uidOf(owner),
-      });
-  };
   const monitor: Monitor<ClusterTypes> = {
     // The renewals of its lease are the clock, because a forgotten event changes no queue.
     concerns: { changes: [], received: ["apiAnswer"], messages: [], notes: [] },
@@ -85,6 +65,7 @@ export function checkIdle<C extends Exclude<ControllerName, "horizontal-pod-auto
       if (kind === "clockJump" || kind === "clockRate") hasSteadyClocks = false;
     },
     onStep(process, before, state, input) {
+      const { now, wall } = input;
       if (state.kind !== "controllerManager" || state.phase !== "leading") return;
       awaited.stepped(process, before, input);
       if (context.now() - checkedAt < EVERY_US) return;
@@ -98,15 +79,22 @@ export function checkIdle<C extends Exclude<ControllerName, "horizontal-pod-auto
       if (inputs.every((input, i) => input === checked[i])) return;
       checked = inputs;
       for (const owner of view.list<Subjects[C]>(resources[0]!)) {
+        const key = keyOf(owner);
         const namespace = ledger.get("namespaces", owner.metadata.namespace ?? "")?.object;
-        if (namespace !== undefined && !isDeleting(namespace)) checkOwner(process, state, input, owner);
+        if (isBusy(slot, key) || isDeleting(owner) || namespace === undefined || isDeleting(namespace)) continue;
+        if (expectsPods(slot, key) && awaited.mayBeMissed(state.election.identity, owner)) continue;
+        const due = mapGet(slot.queue.dueOf, key);
+        const latest = ofLeader(state, syncs.latest(process, controller, key));
+        const wakeAt = due === undefined ? null : wall + due - now;
+        const why = workLeft({ owner, view, config: slot.config, wakeAt, hasSteadyClocks, latest });
+        if (why !== null)
+          context.violate(`${process.id} has no more work planned for ${owner.kind} ${key}, but ${why}`, {
+            uid: uidOf(owner),
+          });
       }
     },
   };
-  return withCheckWhenCaughtUp(context, ledger.with(syncs.feed.with(monitor)), (process, state, input) => {
-    for (const owner of new View(state.api.informers).list<Subjects[C]>(resources[0]!))
-      checkOwner(process, state, input, owner);
-  });
+  return ledger.with(syncs.feed.with(monitor));
 }
 
 function ofLeader({ election }: ControllerManagerState, sync: Sync | undefined): Sync | undefined {

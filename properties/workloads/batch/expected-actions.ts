@@ -73,29 +73,24 @@ export function watchExpectedActions(
     undisturbed.get(sync) === mapGet(failures, key) &&
     !mapHas(dirty, key) &&
     !mapHas(processing, key);
+  // A component run ends before most timers are due. It has no faults, so its timers agree with its wall clock.
+  const isComponentRun = !context.processes.some(({ config }) => config.kind === "member");
+  /** Reports an action that will be overdue before the controller's next timer fires. */
+  const checkTimers = (poll: Poll, queue: WorkQueue, overdueAt: Micros) => {
+    const aheadUs = Math.min(LOOKAHEAD_US, (queueNextDue(queue) ?? Infinity) - overdueAt);
+    if (aheadUs <= 0) return;
+    const wall = poll.view.wall + aheadUs;
+    for (const [key, omission] of expectedActionsAt({
+      ...poll,
+      view: new View(poll.view.state, wall),
+      timerWall: wall,
+    }))
+      if (!isBusy(queue, key) || retriesInVain(queue, key, poll.lastSync(key)))
+        context.violate(
+          `${poll.leader.id} has no timer in the next ${Math.round(aheadUs / 1_000_000)} s, and then ${omission}`,
+        );
+  };
   syncsOf(context).listen(controller, {
-    // A component run is too short for the grace period. But only a timer can still wake its controller, so the timers
-    // tell whether the controller would act in time: now, and until shortly before the first of them.
-    caughtUp(leader, { state, wall }, now) {
-      const slot = state.slots.find(({ name }) => name === controller);
-      if (slot?.started !== true) return;
-      const { queue, config } = slot;
-      const graceUs = GRACE_US + ((config as { readonly batchUs?: Micros }).batchUs ?? 0);
-      const lastSync = (key: string) => leader.syncs.get(`${controller} ${key}`);
-      const quietUs = Math.min(LOOKAHEAD_US, (queueNextDue(queue) ?? Infinity) - now - graceUs);
-      for (const aheadUs of quietUs > 0 ? [0, quietUs] : [0]) {
-        const poll = { leader, view: new View(state, wall + aheadUs), timerWall: wall + aheadUs, lastSync };
-        for (const [key, omission] of expectedActionsAt(poll)) {
-          const sync = lastSync(key);
-          const isPlanned = isBusy(queue, key) || (mapGet(queue.dueOf, key) ?? Infinity) < now + aheadUs + graceUs;
-          // A sync that has only read leaves the caches as they were, so its retry will fail in the same way.
-          const onlyReads = sync?.exchanges.every(({ request }) => request.verb === "get" || request.verb === "list");
-          if (isPlanned && !(onlyReads && retriesInVain(queue, key, sync))) continue;
-          const when = aheadUs === 0 ? "" : `has no timer in the next ${Math.round(aheadUs / 1_000_000)} s, and then `;
-          context.violate(`${leader.id} ${when}${omission}`);
-        }
-      }
-    },
     ended(sync, _isRetried, { failures }) {
       if (sync.exchanges.every(isAnswered) && isFresh(sync.exchanges[0]!.view))
         undisturbed.set(sync, mapGet(failures, sync.key));
@@ -106,12 +101,8 @@ export function watchExpectedActions(
       const lastSync = (key: string) => leader.syncs.get(`${controller} ${key}`);
       const { batchUs = 0 } = slot.config as { readonly batchUs?: Micros };
       const waiting = new Map<string, Waiting>();
-      for (const [key, omission] of expectedActionsAt({
-        leader,
-        view,
-        timerWall: now + leader.leastOffsetUs,
-        lastSync,
-      })) {
+      const poll = { leader, view, timerWall: now + leader.leastOffsetUs, lastSync };
+      for (const [key, omission] of expectedActionsAt(poll)) {
         const sync = lastSync(key);
         if (isBusy(slot.queue, key) && !retriesInVain(slot.queue, key, sync)) continue;
         const old = waitingOf.get(leader)?.get(key);
@@ -124,6 +115,7 @@ export function watchExpectedActions(
           context.violate(`${leader.id} ${omission}`, { idleMs: Math.round((now - old.since) / 1000) });
       }
       waitingOf.set(leader, waiting);
+      if (isComponentRun && isFresh(view)) checkTimers(poll, slot.queue, now + GRACE_US + batchUs);
     },
   });
 }

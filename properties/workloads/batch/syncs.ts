@@ -10,7 +10,6 @@ import type { Informer, PendingCall } from "../../../models/machinery/client/typ
 import type { WorkQueue } from "../../../models/machinery/client/workqueue.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import type { Monitor } from "../../../src/engine/checkers/property.ts";
-import { withCheckWhenCaughtUp } from "../../cluster/caught-up.ts";
 import type { ClusterContext, ClusterInput } from "../../cluster/cluster-property.ts";
 import { cachedObject, informerOf } from "../../cluster/informers.ts";
 import { clusterLedgerOf } from "../../cluster/ledger.ts";
@@ -92,31 +91,22 @@ export interface SyncListener {
   ended?(sync: Sync, isRetried: boolean, queue: WorkQueue): void;
   /** Called about once a second for each leader. `now` is its monotonic clock. */
   polled?(leader: Leader, view: View, now: Micros): void;
-  /** Called in a component run whenever the leader has no request in flight, and its caches show all its writes. */
-  caughtUp?(leader: Leader, view: View, now: Micros): void;
 }
 
 class Syncs {
   readonly #context: ClusterContext;
   readonly #leaders = new Map<ProcessId, Leader>();
   readonly #listeners = new Map<string, SyncListener[]>();
-  readonly #feed: FedOnce;
+  readonly #feed = new FedOnce({
+    concerns: { changes: ["slots"], received: ["apiAnswer"], messages: [], notes: [] },
+    onStep: ({ id }, before, after, input) => {
+      if (after.kind === "controllerManager") this.#step(id, before as ControllerManagerState, after, input);
+    },
+    onCrash: ({ id }) => void this.#leaders.delete(id),
+  });
 
   constructor(context: ClusterContext) {
     this.#context = context;
-    const steps: Monitor<ClusterTypes> = {
-      concerns: { changes: ["slots"], received: ["apiAnswer"], messages: [], notes: [] },
-      onStep: ({ id }, before, after, input) => {
-        if (after.kind === "controllerManager") this.#step(id, before as ControllerManagerState, after, input);
-      },
-      onCrash: ({ id }) => void this.#leaders.delete(id),
-    };
-    this.#feed = new FedOnce(
-      withCheckWhenCaughtUp(context, steps, ({ id }, state, { now, wall }) => {
-        for (const listeners of this.#listeners.values())
-          for (const listener of listeners) listener.caughtUp?.(this.#leaderOf(id), new View(state, wall), now);
-      }),
-    );
   }
 
   /**

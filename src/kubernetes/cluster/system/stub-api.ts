@@ -1,4 +1,4 @@
-/** A stand-in for the API server in runs of a single component. It serves fixed objects, and stores nothing. */
+/** A stand-in for the API server in runs of the scheduler alone. It serves fixed objects, and stores nothing. */
 import type { ApiServerTypes } from "../../../../models/apiserver/index.ts";
 import { strategyFor } from "../../../../models/apiserver/kinds/index.ts";
 import { copyWith, type Machine, NO_EFFECTS } from "../../../../models/kernel/index.ts";

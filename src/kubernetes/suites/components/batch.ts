@@ -1,14 +1,17 @@
 /** Small inputs for the controllers of CronJobs, of the time to live of Jobs, and of disruption budgets. */
+import type { Job } from "../../../../models/machinery/kinds/index.ts";
 import { SCHEDULED_AT_ANNOTATION } from "../../../../models/machinery/well-known.ts";
 import { merged, weighted } from "../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
+import { objectRef } from "../shared/episode.ts";
 import { limit } from "../shared/features/batch/budgets.ts";
 import { overlay } from "../shared/overlay.ts";
+import { anyOf, type Change, changing, deleting, patching, reporting } from "./changes.ts";
 import { ago, type Component, controlledBy, listOf, ofBatch, ofKind, oneOf, withProbability } from "./component.ts";
 import { jobCondition, jobOf } from "./jobs.ts";
-import { BEING_DELETED, LABELS, ownerMetadata, replicaSet, somePods, TEMPLATE } from "./pods.ts";
+import { BEING_DELETED, LABELS, ownerMetadata, podChange, replicaSet, somePods, TEMPLATE } from "./pods.ts";
 
 /** Returns the status of a Job that has started, and has got to this stage some seconds ago. */
 function jobStatusOf(stage: string, startedAge: number, age: number): object {
@@ -26,21 +29,29 @@ function jobStatusOf(stage: string, startedAge: number, age: number): object {
 const jobStage = weighted([4, "running"], [1, "succeeding"], [1, "failing"], [5, "complete"], [4, "failed"]);
 const jobMetadata = withProbability(0.1, oneOf(BEING_DELETED));
 
+const ttlChange = anyOf(
+  ...[0, 300].map((ttlSecondsAfterFinished) =>
+    patching(objectRef("jobs", "default", "web-1"), { spec: { ttlSecondsAfterFinished } }),
+  ),
+);
+
+const expiringJobs = listOf(
+  fc.tuple(jobStage, fc.constantFrom(0, 20, 30, 40), fc.constantFrom(null, 0, 19, 30, 31, 300), jobMetadata),
+  1,
+  2,
+).map((jobs) =>
+  jobs.map(([stage, age, ttlSecondsAfterFinished, metadata], i) =>
+    jobOf(`web-${i + 1}`, { metadata, spec: { ttlSecondsAfterFinished }, status: jobStatusOf(stage, 100, age) }),
+  ),
+);
+
 /** Jobs that have not finished, or whose time to live is just over or not yet. */
 export const TTL_AFTER_FINISHED: Component = {
   weight: 1,
   subject: ofKind("Job"),
   properties: ofBatch("finished-jobs-expire"),
-  seesOwnWrites: true,
-  objects: listOf(
-    fc.tuple(jobStage, fc.constantFrom(0, 20, 30, 40), fc.constantFrom(null, 0, 19, 30, 31, 300), jobMetadata),
-    1,
-    2,
-  ).map((jobs) =>
-    jobs.map(([stage, age, ttlSecondsAfterFinished, metadata], i) =>
-      jobOf(`web-${i + 1}`, { metadata, spec: { ttlSecondsAfterFinished }, status: jobStatusOf(stage, 100, age) }),
-    ),
-  ),
+  durationMs: 8100,
+  inputs: changing(expiringJobs, [ttlChange]),
 };
 
 /** The start of a run, Thursday, 1 January 2026, at midnight, in minutes since the Unix epoch. */
@@ -92,6 +103,72 @@ const cronRun = fc.record({
   metadata: jobMetadata,
 });
 
+/** Lets the first running Job fail. */
+const jobFailing: Change = (objects) => {
+  const job = (objects as unknown as readonly Job[]).find(
+    ({ kind, status }) => kind === "Job" && status?.startTime && !status.conditions,
+  );
+  return job
+    ? reporting(objectRef("jobs", "default", job.metadata.name), { ...jobStatusOf("failed", 0, 0), ...job.status })
+    : null;
+};
+
+const cronChange = anyOf(
+  ...[{ suspend: false }, { schedule: "* * * * *" }, { successfulJobsHistoryLimit: 0 }].map((spec) =>
+    patching(objectRef("cronjobs", "default", "web"), { spec }),
+  ),
+  deleting(objectRef("jobs", "default", "web-*"), { propagation: "Background" }),
+);
+
+const cronObjects = fc
+  .record({
+    spec: cronSpec,
+    metadata: ownerMetadata,
+    /** The minutes since the last run, or since the creation if there was none. */
+    idleMinutes: fc.constantFrom(0, 1, 1, 2, 3, 4, 7, 30, 130),
+    /** By how many runs `lastScheduleTime` lags behind the Jobs, as it does if a status write has failed. */
+    lag: weighted([5, 0], [1, 1]),
+    runs: listOf(cronRun, 0, 5),
+    lastSuccess: withProbability(0.4, oneOf({ lastSuccessfulTime: ago(30) }, { lastSuccessfulTime: ago(9000) })),
+  })
+  .map(({ spec, metadata, idleMinutes, lag, runs, lastSuccess }) => {
+    const nameOf = (run: number) => `web-${START_MINUTE - idleMinutes - run}`;
+    const ageOf = (run: number) => 60 * (idleMinutes + run);
+    const jobs = runs.flatMap(({ stage, delay, fate, metadata }, run) => {
+      const started = Math.max(0, ageOf(run) - (delay ?? 0));
+      const own = {
+        ...metadata,
+        annotations: { [SCHEDULED_AT_ANNOTATION]: ago(ageOf(run)) },
+        ...(fate === "own" && controlledBy("CronJob", "web", "batch/v1")),
+        ...(fate === "replaced" && { uid: `successor-${run}` }),
+      };
+      const status =
+        delay === null && stage === "running" ? {} : jobStatusOf(stage, started, Math.max(0, started - 20));
+      return fate === "gone" ? [] : [jobOf(nameOf(run), { metadata: own, status })];
+    });
+    const active = runs.flatMap(({ stage, isListed }, run) => {
+      const name = nameOf(run);
+      const reference = {
+        apiVersion: "batch/v1",
+        kind: "Job",
+        namespace: "default",
+        name,
+        uid: stubUid("Job", name),
+      };
+      const isActive = isListed ?? (stage !== "complete" && stage !== "failed");
+      return isActive && run >= lag ? [reference] : [];
+    });
+    const jobTemplate = { metadata: { labels: LABELS, annotations: { note: "a" } }, spec: jobOf("", {})["spec"] };
+    const cronJob = {
+      apiVersion: "batch/v1",
+      kind: "CronJob",
+      metadata: { name: "web", creationTimestamp: ago(ageOf(runs.length) + 10), ...metadata },
+      spec: { ...spec, jobTemplate },
+      status: runs.length > lag ? { active, lastScheduleTime: ago(ageOf(lag)), ...lastSuccess } : {},
+    };
+    return [cronJob, ...jobs];
+  });
+
 /** A CronJob that may have missed runs, and whose Jobs may have finished, be gone, or be missing from its status. */
 export const CRON_JOB: Component = {
   subject: ofKind("CronJob"),
@@ -102,55 +179,8 @@ export const CRON_JOB: Component = {
     "crons-act-in-time",
     "failed-syncs-are-retried",
   ),
-  seesOwnWrites: true,
-  objects: fc
-    .record({
-      spec: cronSpec,
-      metadata: ownerMetadata,
-      /** The minutes since the last run, or since the creation if there was none. */
-      idleMinutes: fc.constantFrom(0, 1, 1, 2, 3, 4, 7, 30, 130),
-      /** By how many runs `lastScheduleTime` lags behind the Jobs, as it does if a status write has failed. */
-      lag: weighted([5, 0], [1, 1]),
-      runs: listOf(cronRun, 0, 5),
-      lastSuccess: withProbability(0.4, oneOf({ lastSuccessfulTime: ago(30) }, { lastSuccessfulTime: ago(9000) })),
-    })
-    .map(({ spec, metadata, idleMinutes, lag, runs, lastSuccess }) => {
-      const nameOf = (run: number) => `web-${START_MINUTE - idleMinutes - run}`;
-      const ageOf = (run: number) => 60 * (idleMinutes + run);
-      const jobs = runs.flatMap(({ stage, delay, fate, metadata }, run) => {
-        const started = Math.max(0, ageOf(run) - (delay ?? 0));
-        const own = {
-          ...metadata,
-          annotations: { [SCHEDULED_AT_ANNOTATION]: ago(ageOf(run)) },
-          ...(fate === "own" && controlledBy("CronJob", "web", "batch/v1")),
-          ...(fate === "replaced" && { uid: `successor-${run}` }),
-        };
-        const status =
-          delay === null && stage === "running" ? {} : jobStatusOf(stage, started, Math.max(0, started - 20));
-        return fate === "gone" ? [] : [jobOf(nameOf(run), { metadata: own, status })];
-      });
-      const active = runs.flatMap(({ stage, isListed }, run) => {
-        const name = nameOf(run);
-        const reference = {
-          apiVersion: "batch/v1",
-          kind: "Job",
-          namespace: "default",
-          name,
-          uid: stubUid("Job", name),
-        };
-        const isActive = isListed ?? (stage !== "complete" && stage !== "failed");
-        return isActive && run >= lag ? [reference] : [];
-      });
-      const jobTemplate = { metadata: { labels: LABELS, annotations: { note: "a" } }, spec: jobOf("", {})["spec"] };
-      const cronJob = {
-        apiVersion: "batch/v1",
-        kind: "CronJob",
-        metadata: { name: "web", creationTimestamp: ago(ageOf(runs.length) + 10), ...metadata },
-        spec: { ...spec, jobTemplate },
-        status: runs.length > lag ? { active, lastScheduleTime: ago(ageOf(lag)), ...lastSuccess } : {},
-      };
-      return [cronJob, ...jobs];
-    }),
+  durationMs: 8100,
+  inputs: changing(cronObjects, [fc.constant(jobFailing), cronChange]),
 };
 
 /** Generates the owner of a pod under a budget: a workload that {@link workloadsOf} returns, another one, or none. */
@@ -195,33 +225,43 @@ function workloadsOf([deployment, set, stateful]: readonly number[]): readonly M
   ];
 }
 
+const budgetChange = anyOf(
+  ...[
+    { minAvailable: 1, maxUnavailable: null },
+    { minAvailable: null, maxUnavailable: "50%" },
+    { selector: { matchLabels: { app: "other" } } },
+  ].map((spec) => patching(objectRef("poddisruptionbudgets", "default", "web"), { spec })),
+);
+
+const budgetObjects = fc
+  .record({
+    limit,
+    selector: weighted<object | null>([12, { matchLabels: LABELS }], [2, {}], [1, null]),
+    pods: somePods("web", 6, merged(fc.record({ metadata: budgetedOwner }), withProbability(0.15, disruptionTarget))),
+    sizes: listOf(fc.nat(5), 3, 3),
+    /** The position of a workload that is gone. */
+    gone: weighted([16, -1], [1, 0], [1, 1], [1, 4]),
+    /** The pods whose eviction was granted, each with the seconds since then. An entry expires after 120 s. */
+    evictions: fc.option(listOf(fc.tuple(fc.integer({ min: 1, max: 5 }), fc.constantFrom(10, 115, 121)), 0, 2)),
+  })
+  .map(({ limit, selector, pods, sizes, gone, evictions }) => {
+    const status = evictions && {
+      observedGeneration: 1,
+      expectedPods: 3,
+      desiredHealthy: 1,
+      currentHealthy: 2,
+      disruptionsAllowed: 1,
+      disruptedPods: Object.fromEntries(evictions.map(([pod, age]) => [`web-${pod}`, ago(age)])),
+    };
+    const budget = { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata: { name: "web" } };
+    const workloads = workloadsOf(sizes).filter((_, i) => i !== gone);
+    return [overlay(budget, { spec: { ...limit, selector }, status }), ...workloads, ...pods];
+  });
+
 /** A disruption budget over the pods of several workloads, with evictions that it has granted a while ago. */
 export const DISRUPTION: Component = {
   subject: ofKind("PodDisruptionBudget"),
   properties: ofBatch("budget-status-is-true", "disruption-targets-expire", "failed-syncs-are-retried"),
-  seesOwnWrites: true,
-  objects: fc
-    .record({
-      limit,
-      selector: weighted<object | null>([12, { matchLabels: LABELS }], [2, {}], [1, null]),
-      pods: somePods("web", 6, merged(fc.record({ metadata: budgetedOwner }), withProbability(0.15, disruptionTarget))),
-      sizes: listOf(fc.nat(5), 3, 3),
-      /** The position of a workload that is gone. */
-      gone: weighted([16, -1], [1, 0], [1, 1], [1, 4]),
-      /** The pods whose eviction was granted, each with the seconds since then. An entry expires after 120 s. */
-      evictions: fc.option(listOf(fc.tuple(fc.integer({ min: 1, max: 5 }), fc.constantFrom(10, 115, 121)), 0, 2)),
-    })
-    .map(({ limit, selector, pods, sizes, gone, evictions }) => {
-      const status = evictions && {
-        observedGeneration: 1,
-        expectedPods: 3,
-        desiredHealthy: 1,
-        currentHealthy: 2,
-        disruptionsAllowed: 1,
-        disruptedPods: Object.fromEntries(evictions.map(([pod, age]) => [`web-${pod}`, ago(age)])),
-      };
-      const budget = { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata: { name: "web" } };
-      const workloads = workloadsOf(sizes).filter((_, i) => i !== gone);
-      return [overlay(budget, { spec: { ...limit, selector }, status }), ...workloads, ...pods];
-    }),
+  durationMs: 8100,
+  inputs: changing(budgetObjects, [podChange, budgetChange]),
 };

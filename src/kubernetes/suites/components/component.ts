@@ -2,31 +2,41 @@ import type { ControllerSettings } from "../../../../models/controllers/types.ts
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { timeOf } from "../../../../models/machinery/time.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import type { NetworkSystem } from "../../cluster/scenario/network.ts";
+import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
 
-/** The scheduler or a controller, as runs of that component alone test it. */
+/** The scheduler, a controller or kube-proxy, as runs of that component alone test it. */
 export interface Component {
   /**
-   * The ids of the properties that judge the component's decisions by its own caches and requests. No other property
-   * applies, because the run has no store.
+   * The ids of the properties that judge the component's decisions. No other property applies, because the rest of the
+   * cluster is missing.
    */
   readonly properties: readonly string[];
   /** The kind of object on which the component decides. A run without one would check nothing. */
   readonly subject: Subject;
   /** How often a campaign runs the component, as a whole number. Default: 2. Rich decisions need more runs. */
   readonly weight?: number;
-  /** The settings that a controller needs in order to decide within a few milliseconds. */
-  readonly settings?: ControllerSettings[string];
-  /** Generates further settings of a controller, such as its feature gates. They become part of the scenario. */
-  readonly variedSettings?: Arbitrary<ControllerSettings[string]>;
   /**
-   * Whether the controller's caches show its status updates and patches. A property can notice a missing action only
-   * when they show all its writes.
+   * The least length of a run. Properties look for a missing action whenever the controller manager renews its lease,
+   * which it does every 2 s, and some wait for up to four renewals.
    */
-  readonly seesOwnWrites?: true;
-  /** Generates the objects that the component finds, with their statuses. */
-  readonly objects: Arbitrary<readonly ManifestSpec[]>;
+  readonly durationMs: number;
+  /** The settings that a controller needs in order to decide within that time. A scenario may override them. */
+  readonly settings?: ControllerSettings[string];
+  readonly inputs: Arbitrary<Inputs>;
+}
+
+/** The generated parts of a component's scenario. */
+export interface Inputs {
+  /** The objects that the component finds, with their statuses. */
+  readonly objects: readonly ManifestSpec[];
+  readonly workload?: readonly ClusterOperation[];
+  /** Further settings of a controller, such as its feature gates. */
+  readonly settings?: object;
+  /** The requests of the proxy's clients. */
+  readonly traffic?: NetworkSystem["traffic"];
 }
 
 interface Subject {

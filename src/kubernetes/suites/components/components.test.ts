@@ -6,9 +6,12 @@ import { componentScenariosAfter } from "../../../engine/harness/component-runs.
 import { runScenario } from "../../../engine/harness/run.ts";
 import { validate } from "../../../engine/harness/schema.ts";
 import type { AnySuite } from "../../../engine/harness/suite.ts";
+import { type ClusterScenario, scenarioWith } from "../../cluster/scenario/scenario.ts";
 import { controlPlaneSuite } from "../control-plane/suite.ts";
 import { networkSuite } from "../network/suite.ts";
 import { schedulerSuite } from "../scheduler/suite.ts";
+import { deleting } from "./changes.ts";
+import { SLICE, zonedNode } from "./endpoints.ts";
 
 const planOf = (suite: AnySuite, more = {}) => ({ seed: 1, profile: suite.profiles["quick"]!, ...more });
 
@@ -69,7 +72,7 @@ describe.each([controlPlaneSuite, networkSuite, schedulerSuite] as AnySuite[])("
     expect(pathWith({ system: { ...(system as object), objects: [] } })).toEqual(["system", "objects"]);
   });
 
-  test("a fault or an operation is refused, because it would have no effect", () => {
+  test("a fault is refused, because it would have no effect", () => {
     const faults = [{ kind: "crash", atMs: 0, target: "master-1", downMs: 1 } as const];
     expect(suite.contradiction({ ...scenarios[0]!, faults })).toMatchObject({ path: ["faults"] });
   });
@@ -79,10 +82,10 @@ describe("a missing action", () => {
   const suite = controlPlaneSuite as AnySuite;
   const scenarios = [0, 1, 2, 3].flatMap((run) => componentScenariosAfter(suite, planOf(suite), run));
 
-  /** Returns the first violation in the runs of a controller whose syncs are replaced. */
-  function violationWith(name: string, syncOf: (controller: Controller) => Controller["sync"]) {
+  /** Returns the first violation in the runs of a controller of which some functions are replaced. */
+  function violationWith(name: string, partOf: (controller: Controller) => Partial<Controller>) {
     const controller = CONTROLLERS.find((one) => one.name === name)!;
-    const machine = controllerManager([{ ...controller, sync: syncOf(controller) }]);
+    const machine = controllerManager([{ ...controller, ...partOf(controller) }]);
     const system: AnySuite["system"] = (scenario) => {
       const { processes, ...rest } = suite.system(scenario);
       const replaced = processes.map((one) => (one.config.kind === "controllerManager" ? { ...one, machine } : one));
@@ -90,7 +93,9 @@ describe("a missing action", () => {
     };
     for (const scenario of scenarios.filter((one) => (one as { component?: string }).component === name)) {
       const { verdict } = runScenario({ ...suite, system }, scenario);
-      if (verdict.kind === "violated") return verdict.violation;
+      if (verdict.kind !== "violated") continue;
+      expect(runScenario(suite, scenario).verdict).toEqual({ kind: "holds" });
+      return verdict.violation;
     }
     return undefined;
   }
@@ -106,14 +111,50 @@ describe("a missing action", () => {
     ["ttl-after-finished", "workloads/batch/finished-jobs-expire"],
     ["disruption", "workloads/batch/budget-status-is-true"],
   ])("is noticed if the controller %s does nothing", (name, property) => {
-    expect(violationWith(name, () => () => DONE)).toMatchObject({ property });
+    expect(violationWith(name, () => ({ sync: () => DONE }))).toMatchObject({ property });
   });
 
+  test.each([
+    "endpointslice",
+    "garbage-collector",
+    "node-lifecycle",
+    "taint-eviction",
+    "pod-garbage-collector",
+    "persistentvolume-binder",
+    "persistentvolume-attach-detach",
+  ])("is noticed if the controller %s does nothing", (name) => {
+    expect(violationWith(name, () => ({ sync: () => DONE }))?.explanation).toMatch(/ has not | plans no write /);
+  });
+
+  test.each(["replicaset", "statefulset", "daemonset", "job", "disruption"])(
+    "is noticed if the controller %s ignores the later changes of pods",
+    (name) => {
+      const violation = violationWith(name, ({ observe }) => ({
+        observe(turn, change) {
+          if (change.resource !== "pods" || turn.now < 300_000) observe(turn, change);
+        },
+      }));
+      expect(violation).toBeDefined();
+    },
+  );
+
   test("is noticed before it is due if the controller sets no timer", () => {
-    const violation = violationWith("ttl-after-finished", ({ sync }) => (turn, key) => {
-      const outcome = sync(turn, key);
-      return outcome.kind === "after" ? DONE : outcome;
-    });
+    const violation = violationWith("ttl-after-finished", ({ sync }) => ({
+      sync(turn, key) {
+        const outcome = sync(turn, key);
+        return outcome.kind === "after" ? DONE : outcome;
+      },
+    }));
     expect(violation?.explanation).toContain("has no timer in the next 600 s, and then keeps Job");
   });
+});
+
+test("an operation can select an object that the controller has created, and the controller sees the change", () => {
+  const spec = { selector: { app: "web" }, ports: [{ port: 80 }] };
+  const objects = [zonedNode(1, null), { apiVersion: "v1", kind: "Service", metadata: { name: "web" }, spec }];
+  const parts = { system: { objects }, workload: deleting(SLICE)(300), phases: { chaosMs: 3000 } };
+  const scenario = { ...scenarioWith(parts), component: "endpointslice" } as ClusterScenario;
+  expect(controlPlaneSuite.contradiction(scenario)).toBeNull();
+  const rows = Object.entries(runScenario(controlPlaneSuite, scenario).coverage);
+  expect(rows.find(([row]) => row.endsWith("endpointslice/created"))?.[1][0]).toBe(2);
 });

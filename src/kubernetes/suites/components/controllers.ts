@@ -4,11 +4,14 @@ import { isPodActive, isPodReady } from "../../../../models/machinery/pods.ts";
 import { merged, weighted } from "../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { objectRef } from "../shared/episode.ts";
 import { namespaced, quotaScope, someAmounts } from "../shared/features/admission/policies.ts";
 import { autoscalerSpec } from "../shared/features/apps/autoscalers.ts";
+import { barePod } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
+import { anyOf, applying, changing, deleting, patching } from "./changes.ts";
 import { ago, type Component, controlledBy, listOf, ofApps, ofKind, oneOf, withProbability } from "./component.ts";
-import { membership, ownerMetadata, replicaSet, somePods } from "./pods.ts";
+import { LABELS, membership, ownerMetadata, podChange, replicaSet, somePods, workloadChange } from "./pods.ts";
 
 const ownedBy = (set: string) => fc.constant({ metadata: controlledBy("ReplicaSet", set) });
 
@@ -18,6 +21,25 @@ const FAILED_STATUS = {
   observedGeneration: 1,
   conditions: [{ type: "ReplicaFailure", status: "True", reason: "FailedCreate", lastTransitionTime: ago(20) }],
 };
+
+const ORPHAN = barePod({ name: "orphan", labels: LABELS }, {});
+
+const replicaSetObjects = fc
+  .record({
+    replicas: fc.constantFrom(0, 1, 1, 2, 2, 3, 6, null, null, null),
+    minReadySeconds: fc.constantFrom(0, 15, 30),
+    own: ownerMetadata,
+    status: withProbability(0.15, oneOf({ status: FAILED_STATUS })),
+    pods: somePods("web", 7, membership("ReplicaSet")),
+    others: fc.oneof(fc.constant(null), fc.constant(null), somePods("old", 2, ownedBy("old"))),
+  })
+  .map(({ replicas, minReadySeconds, own, status, pods, others }) => {
+    const metadata = others === null ? {} : controlledBy("Deployment", "web");
+    const sibling = others === null ? [] : [replicaSet("old", others.length, { metadata }), ...others];
+    const size = replicas ?? (pods as unknown as Pod[]).filter(isPodActive).length;
+    const part = { metadata: { ...metadata, ...own }, spec: { minReadySeconds }, ...status };
+    return [replicaSet("web", size, part), ...pods, ...sibling];
+  });
 
 /**
  * A ReplicaSet with too many, too few or just enough pods, among which are orphans and pods of others. Another set of
@@ -33,24 +55,12 @@ export const REPLICASET: Component = {
     "statuses-match-the-view",
     "idle-replicasets-are-done",
   ),
-  variedSettings: fc.constantFrom({}, {}, { burstReplicas: 2 }),
-  seesOwnWrites: true,
-  objects: fc
-    .record({
-      replicas: fc.constantFrom(0, 1, 1, 2, 2, 3, 6, null, null, null),
-      minReadySeconds: fc.constantFrom(0, 15, 30),
-      own: ownerMetadata,
-      status: withProbability(0.15, oneOf({ status: FAILED_STATUS })),
-      pods: somePods("web", 7, membership("ReplicaSet")),
-      others: fc.oneof(fc.constant(null), fc.constant(null), somePods("old", 2, ownedBy("old"))),
-    })
-    .map(({ replicas, minReadySeconds, own, status, pods, others }) => {
-      const metadata = others === null ? {} : controlledBy("Deployment", "web");
-      const sibling = others === null ? [] : [replicaSet("old", others.length, { metadata }), ...others];
-      const size = replicas ?? (pods as unknown as Pod[]).filter(isPodActive).length;
-      const part = { metadata: { ...metadata, ...own }, spec: { minReadySeconds }, ...status };
-      return [replicaSet("web", size, part), ...pods, ...sibling];
-    }),
+  durationMs: 2100,
+  inputs: changing(
+    replicaSetObjects,
+    [podChange, fc.oneof(workloadChange("replicasets"), anyOf(applying(ORPHAN)))],
+    fc.constantFrom({}, {}, { burstReplicas: 2 }),
+  ),
 };
 
 /**
@@ -92,7 +102,8 @@ export const AUTOSCALER: Component = {
   subject: ofKind("HorizontalPodAutoscaler"),
   properties: ofApps("autoscalers-follow-their-metrics"),
   settings: { syncUs: 30_000, downscaleStabilizationUs: 0 },
-  objects: fc
+  durationMs: 50,
+  inputs: fc
     .record({
       spec: autoscalerSpec,
       limits: withProbability(0.6, oneOf({ maxReplicas: 12 }, { maxReplicas: 30 })),
@@ -123,7 +134,8 @@ export const AUTOSCALER: Component = {
       });
       const replicas = Math.max(pods.length === 0 ? 0 : 1, pods.length + more);
       return [autoscaler("web"), ...(hasRival ? [autoscaler("rival")] : []), replicaSet("web", replicas), ...pods];
-    }),
+    })
+    .map((objects) => ({ objects })),
 };
 
 /** Generates the affinity of a pod to pods that may be in other namespaces. */
@@ -232,17 +244,27 @@ const scoped = fc.oneof(
   },
 );
 
+const ALL = objectRef("resourcequotas", "default", "all");
+
+const quotaChange = anyOf(
+  ...[{ pods: "7" }, { cpu: null }, { "count/replicasets.apps": "2" }].map((hard) => patching(ALL, { spec: { hard } })),
+  deleting(objectRef("services", "default", "other-*")),
+  deleting(objectRef("resourcequotas", "default", "scoped")),
+);
+
+const quotaObjects = fc
+  .tuple(hard, scoped, somePods("web", 4, merged(charged, placed)), listOf(counted, 0, 3), earlierStatus)
+  .map(([limits, scope, pods, others, statusFor]): readonly ManifestSpec[] => [
+    namespaced("ResourceQuota", "default", "all", { spec: { hard: limits }, ...statusFor(limits) }),
+    namespaced("ResourceQuota", "default", "scoped", { spec: scope, ...statusFor(scope.hard) }),
+    ...pods,
+    ...others.map(([kind, spec], i) => namespaced(kind, "default", `other-${i + 1}`, { spec })),
+  ]);
+
 /** Quotas with a missing or outdated status, in a namespace with pods, services and claims. */
 export const QUOTA: Component = {
   subject: ofKind("ResourceQuota"),
   properties: ["apiserver/quota-usage-is-counted"],
-  seesOwnWrites: true,
-  objects: fc
-    .tuple(hard, scoped, somePods("web", 4, merged(charged, placed)), listOf(counted, 0, 3), earlierStatus)
-    .map(([limits, scope, pods, others, statusFor]): readonly ManifestSpec[] => [
-      namespaced("ResourceQuota", "default", "all", { spec: { hard: limits }, ...statusFor(limits) }),
-      namespaced("ResourceQuota", "default", "scoped", { spec: scope, ...statusFor(scope.hard) }),
-      ...pods,
-      ...others.map(([kind, spec], i) => namespaced(kind, "default", `other-${i + 1}`, { spec })),
-    ]),
+  durationMs: 1500,
+  inputs: changing(quotaObjects, [podChange, quotaChange]),
 };

@@ -1,11 +1,24 @@
 /** Small inputs for the Deployment controller: the arithmetic of rollouts, their progress, and their history. */
+import { deepEqual } from "../../../../models/machinery/equality.ts";
+import type { Deployment, ReplicaSet } from "../../../../models/machinery/kinds/index.ts";
 import * as keys from "../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { objectRef } from "../shared/episode.ts";
 import { overlay } from "../shared/overlay.ts";
+import { anyOf, type Change, changing, deleting, patching, reporting } from "./changes.ts";
 import { ago, type Component, controlledBy, listOf, ofApps, ofKind, oneOf, withProbability } from "./component.ts";
-import { BEING_DELETED, LABELS, membership, ownerMetadata, replicaSet, somePods, TEMPLATE } from "./pods.ts";
+import {
+  BEING_DELETED,
+  LABELS,
+  membership,
+  ownerMetadata,
+  replicaSet,
+  somePods,
+  TEMPLATE,
+  workloadChange,
+} from "./pods.ts";
 
 const bound = fc.constantFrom<(number | string)[]>(0, 1, 2, 3, "10%", "25%", "50%", "100%");
 
@@ -103,12 +116,15 @@ function countsOf(drawn: Choices) {
   const [, stage] = drawn.rollout;
   const room = Math.max(0, mostOf(drawn) - sets.slice(0, -1).reduce((sum, { size }) => sum + size, 0));
   const last = { any: sets.at(-1)!.size, full: Math.min(sizes[0], room), drained: 0, replaced: sizes[0] }[stage]!;
+  /** The share of its size that a set keeps if the Deployment has been scaled down during a rollout. */
+  const share = sets.length > 1 ? Math.min(1, (sizes[1] ?? sizes[0]) / sizes[0]) : 1;
   return sets.map(({ size: own, missing, unavailable }, i) => {
     const size = i === sets.length - 1 ? last : stage === "any" || stage === "full" ? own : 0;
     const replicas = Math.max(0, size - missing);
     // The controller notices surplus available pods only in its oldest set (deployment-counts-pods-on-their-way-out).
     const mayExceed = i === 0 && size > 0 && sets.length + Math.min(0, drawn.offset) > 1;
-    return { size, replicas, available: Math.max(0, (mayExceed ? replicas : Math.min(size, replicas)) - unavailable) };
+    const most = mayExceed ? replicas : Math.min(Math.floor(size * share), replicas);
+    return { size, replicas, available: Math.max(0, most - unavailable) };
   });
 }
 
@@ -166,6 +182,43 @@ function objectsOf(drawn: Choices): readonly ManifestSpec[] {
   ];
 }
 
+const WEB = objectRef("deployments", "default", "web");
+
+const setsIn = (objects: readonly ManifestSpec[]) =>
+  objects.filter(({ kind }) => kind === "ReplicaSet") as unknown as readonly ReplicaSet[];
+
+/**
+ * Returns a change of the template, if no rolling update has old pods to replace. No controller updates the statuses of
+ * their sets, so a second rollout would meet the known finding deployment-counts-pods-on-their-way-out.
+ */
+function rollingOut(revision: number): Change {
+  return (objects) => {
+    const { strategy, template } = (objects[0] as unknown as Deployment).spec;
+    const isOld = ({ spec }: ReplicaSet) =>
+      !deepEqual(spec.template.metadata?.annotations, template.metadata?.annotations);
+    const isRolling =
+      strategy?.type !== "Recreate" && setsIn(objects).some((set) => isOld(set) && set.status?.availableReplicas);
+    return isRolling ? null : patching(WEB, { spec: { template: templateOf(revision) } });
+  };
+}
+
+/** Makes all pods of the latest set available, except for those that it is deleting. */
+const becomingAvailable: Change = (objects) => {
+  const { metadata, spec, status } = setsIn(objects).at(-1)!;
+  const count = Math.min(spec.replicas ?? 1, status?.replicas ?? 0);
+  const set = objectRef("replicasets", metadata.namespace ?? "default", metadata.name);
+  return reporting(set, { readyReplicas: count, availableReplicas: count });
+};
+
+const deploymentChange = fc.oneof(
+  fc.constantFrom(rollingOut(1), rollingOut(9), becomingAvailable),
+  workloadChange("deployments"),
+  anyOf(
+    ...[true, false].map((paused) => patching(WEB, { spec: { paused } })),
+    ...["web-1", "web-2"].map((name) => deleting(objectRef("replicasets", "default", name))),
+  ),
+);
+
 /** A Deployment at any stage of a rollout or a rollback, which may have been scaled since its last sync. */
 export const DEPLOYMENT: Component = {
   weight: 3,
@@ -181,6 +234,6 @@ export const DEPLOYMENT: Component = {
       "idle-deployments-are-done",
     ),
   ],
-  seesOwnWrites: true,
-  objects: choices.map(objectsOf),
+  durationMs: 2100,
+  inputs: changing(choices.map(objectsOf), [deploymentChange]),
 };

@@ -6,12 +6,12 @@ import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
 import { objectRef } from "../shared/episode.ts";
-import { type Action, HOLD } from "../shared/features/lifecycle/actions.ts";
+import type { Action } from "../shared/features/lifecycle/actions.ts";
 import { metadataChange, subset, subsets } from "../shared/features/services-endpoints.ts";
 import { overlay } from "../shared/overlay.ts";
-import { ago, controlledBy, listOf, ofKind, oneOf, withProbability } from "./component.ts";
-import { LABELS, somePods } from "./pods.ts";
-import { applying, changes, deleting, patching, type Reconciler, reporting } from "./reconciler.ts";
+import { applying, changes, deleting, patching, reporting } from "./changes.ts";
+import { ago, type Component, controlledBy, listOf, ofKind, oneOf, withProbability } from "./component.ts";
+import { BEING_DELETED, LABELS, somePods } from "./pods.ts";
 
 export const SERVICE = objectRef("services", "default", "web");
 export const SLICE = objectRef("endpointslices", "default", "web-*");
@@ -19,9 +19,6 @@ const ENDPOINTS = objectRef("endpoints", "default", "web");
 
 const WEB = { name: "web", port: 80, protocol: "TCP" };
 const DNS = { name: "dns", port: 53, protocol: "UDP" };
-
-/** The metadata of an object that is being deleted, and that a finalizer holds. */
-export const HELD = { deletionTimestamp: ago(5), deletionGracePeriodSeconds: 0, finalizers: [HOLD] };
 
 /** Returns the Node with this number. It has an address, a block of pod addresses and perhaps a zone. */
 export function zonedNode(number: number, zone: string | null): ManifestSpec {
@@ -77,7 +74,7 @@ const service: Arbitrary<ManifestSpec> = fc
     ),
     publishes: withProbability(0.25, oneOf({ publishNotReadyAddresses: true })),
     hints: withProbability(0.4, fc.record({ trafficDistribution: distribution }, { noNullPrototype: true })),
-    metadata: weighted<object>([10, {}], [5, { labels: { tier: "a" } }], [1, HELD]),
+    metadata: weighted<object>([10, {}], [5, { labels: { tier: "a" } }], [1, BEING_DELETED]),
   })
   .map(({ ports, type, publishes, hints, metadata }) => ({
     apiVersion: "v1",
@@ -153,7 +150,7 @@ function sliceMetadata(owner: string, manager: string): Arbitrary<object> {
     [2, { ...own, labels: { ...labels, [keys.SLICE_MANAGED_BY_LABEL]: "somebody" } }],
     [2, { labels, ownerReferences: [{ ...reference, uid: "earlier-web" }] }],
     [1, { labels }],
-    [1, { ...own, ...HELD }],
+    [1, { ...own, ...BEING_DELETED }],
   );
 }
 
@@ -212,7 +209,7 @@ const otherChange = fc.constantFrom(
 );
 
 /** A Service with pods, and with slices that may be stale, duplicated, foreign, too large or being deleted. */
-export const ENDPOINT_SLICE: Reconciler = {
+export const ENDPOINT_SLICE: Component = {
   subject: ofKind("Service"),
   properties: ["network/slice-writes-match-the-view", "network/idle-slices-are-done"],
   durationMs: 3000,
@@ -250,7 +247,7 @@ const endpointsMetadata = weighted<object>(
 );
 
 /** A Service with pods, and perhaps with stale Endpoints. The limit on addresses may be low. */
-export const ENDPOINTS_CONTROLLER: Reconciler = {
+export const ENDPOINTS_CONTROLLER: Component = {
   subject: ofKind("Service"),
   properties: ["network/endpoints-match-the-view"],
   durationMs: 4100,
@@ -272,10 +269,10 @@ export const ENDPOINTS_CONTROLLER: Reconciler = {
     }),
 };
 
-/** Generates subsets. The last one may repeat a port, so that an address can be both ready and not ready. */
+/** Generates subsets. The last one may have no ports, or repeat one, so that an address can be both ready and not ready. */
 const overlapping = fc
-  .tuple(subsets, fc.option(subset(fc.constant([WEB])), { freq: 2 }))
-  .map(([drawn, last]) => (last !== null && drawn.length > 1 ? [...drawn, last] : drawn));
+  .tuple(subsets, fc.option(subset(fc.constantFrom([WEB], [])), { freq: 2 }))
+  .map(([drawn, last]) => (last === null ? drawn : [...drawn, last]));
 
 const mirroredContent = fc
   .tuple(
@@ -290,7 +287,7 @@ const mirroredContent = fc
   .map(([ports, content]) => ({ ports, ...content }));
 
 /** Endpoints of both address families that a person has written, and slices that mirror an earlier version. */
-export const MIRRORING: Reconciler = {
+export const MIRRORING: Component = {
   subject: ofKind("Endpoints"),
   properties: ["network/mirrored-slices-match-the-view"],
   durationMs: 4100,
@@ -301,7 +298,7 @@ export const MIRRORING: Reconciler = {
         metadataChange.map((change) => overlay({}, change)),
         weighted<object>(
           [6, {}],
-          [1, HELD],
+          [1, BEING_DELETED],
           [1, { annotations: { [keys.TRIGGER_TIME_ANNOTATION]: ago(9), [keys.LAST_APPLIED_ANNOTATION]: "{}" } }],
         ),
       ),

@@ -1,23 +1,17 @@
 /** Adds runs of single components to a suite with a cluster. */
 import * as Schema from "effect/Schema";
-import type { ClusterTypes } from "../../../../models/cluster/types.ts";
-import type { Machine } from "../../../../models/kernel/index.ts";
 import { fc } from "../../../engine/harness/fast-check.ts";
 import { described } from "../../../engine/harness/schema.ts";
 import type { Profile } from "../../../engine/harness/suite.ts";
-import type { ProcessSpec, System } from "../../../engine/simulator/system.ts";
 import type { ScenarioError } from "../../../raft/etcd/name-checks.ts";
 import { refusalOf } from "../../cluster/manifests/index.ts";
 import { type ClusterScenario, scenarioWith } from "../../cluster/scenario/scenario.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
-import { stubApi } from "../../cluster/system/stub-api.ts";
-import { stubApiWithEvents } from "../../cluster/system/stub-api-with-events.ts";
-import { clusterSystem } from "../../cluster/system/system.ts";
 import type { ClusterSuite } from "../shared/suite-base.ts";
 import type { Component } from "./component.ts";
-import { type Reconciler, reconcilerScenarios, reconcilerSystem } from "./reconciler.ts";
+import { componentSystem, SCHEDULER_NAME } from "./system.ts";
 
-type Components = Readonly<Record<string, Component | Reconciler>>;
+type Components = Readonly<Record<string, Component>>;
 
 /** The component that a scenario runs alone, or undefined if it runs a whole cluster. */
 function componentOf(scenario: ClusterScenario): string | undefined {
@@ -30,9 +24,6 @@ export function componentField(components: Components) {
     "Runs only this component. It finds `system.objects` with their statuses. Only the properties of its decisions are checked.";
   return { component: Schema.optionalKey(described(Schema.Literals(Object.keys(components)), description)) };
 }
-
-/** The length of a generated run. It is long enough for a component's first decisions, and ends before any retry. */
-const DURATION_MS = 50;
 
 const USUAL_WEIGHT = 2;
 
@@ -53,14 +44,12 @@ export function withComponentRuns(
 ): ClusterSuite {
   const system: ClusterSuite["system"] = (scenario) => {
     const name = componentOf(scenario);
-    if (name === undefined) return suite.system(scenario);
-    const component = components[name]!;
-    return "inputs" in component ? reconcilerSystem(name, suite, scenario) : systemWithOnly(name, component, scenario);
+    return name === undefined ? suite.system(scenario) : componentSystem(name, components[name]!, suite, scenario);
   };
-  const base = withDefaults({ system: { nodes: 0 }, phases: { chaosMs: DURATION_MS } });
+  const base = withDefaults({ system: { nodes: 0 } });
   const scenarios = Object.entries(components).map(([name, one]) => ({
     weight: one.weight ?? USUAL_WEIGHT,
-    arbitrary: "inputs" in one ? reconcilerScenarios(name, one, base) : scenariosOf(name, one, base),
+    arbitrary: componentScenarios(name, one, base),
   }));
   return {
     ...suite,
@@ -79,39 +68,20 @@ export function withComponentRuns(
   };
 }
 
-/** Generates the scenarios of a component, by adding its objects and its varied settings to `base`. */
-function scenariosOf(name: string, { objects, variedSettings }: Component, base: ClusterScenario) {
-  const drawn = objects.map((objects) => ({ ...base, component: name, system: { ...base.system, objects } }));
-  if (variedSettings === undefined) return drawn;
-  return fc.tuple(drawn, variedSettings).map(([scenario, settings]) => {
-    const config = { ...base.system.config, controllers: { [name]: settings } };
-    return { ...scenario, system: { ...scenario.system, config } };
+/** Generates the scenarios of a component. Their other fields are those of `base`. */
+export function componentScenarios(component: string, { durationMs, inputs }: Component, base: ClusterScenario) {
+  const phases = { ...base.phases, chaosMs: durationMs };
+  return inputs.map(({ objects, workload = [], settings, traffic }) => {
+    const config = settings && { ...base.system.config, controllers: { [component]: settings } };
+    const system = { ...base.system, objects, ...(config && { config }), ...(traffic && { nodes: 2, traffic }) };
+    return { ...base, component, phases, system, workload } as ClusterScenario;
   });
-}
-
-/** Returns the first master of a scenario's cluster, with only one component and a stub in place of its API server. */
-function systemWithOnly(name: string, component: Component, { system: spec }: ClusterScenario): System<ClusterTypes> {
-  const whole = clusterSystem({ ...spec, masters: 1, nodes: 0 });
-  const stub = component.seesOwnWrites ? stubApiWithEvents : stubApi;
-  const processes = whole.processes.flatMap((process): ProcessSpec<ClusterTypes>[] => {
-    const { config } = process;
-    if (config.kind === "apiServer")
-      return [{ ...process, machine: stub(spec.objects.map(asKubeObject)) as unknown as Machine<ClusterTypes> }];
-    if (name === "scheduler") return config.kind === "scheduler" ? [process] : [];
-    if (config.kind !== "controllerManager") return [];
-    const settings = { [name]: { ...component.settings, ...config.settings[name] } };
-    return [{ ...process, config: { ...config, controllers: [name], settings } }];
-  });
-  return { ...whole, processes };
 }
 
 /** Returns the first part of a scenario that a run of one component cannot have, or that leaves it no decision. */
-function componentError(
-  component: Component | Reconciler,
-  { system, workload, faults, phases }: ClusterScenario,
-): ScenarioError | null {
-  const durationMs = "inputs" in component ? component.durationMs : DURATION_MS;
-  if (workload.length > 0 && !("inputs" in component))
+function componentError({ durationMs, subject }: Component, scenario: ClusterScenario): ScenarioError | null {
+  const { system, workload, faults, phases } = scenario;
+  if (workload.length > 0 && componentOf(scenario) === SCHEDULER_NAME)
     return { path: ["workload"], message: "Not valid with this `component`: its run has no kubectl" };
   if (faults.length > 0) return { path: ["faults"], message: "Not valid with `component`: such a run has no faults" };
   for (const [i, object] of system.objects.entries()) {
@@ -121,11 +91,11 @@ function componentError(
   if (phases.chaosMs < durationMs)
     return {
       path: ["phases", "chaosMs"],
-      message: `Expected at least ${durationMs}, in which a component can decide`,
+      message: `Expected at least ${durationMs}, in which the component can decide and a missing action is noticed`,
     };
-  if (system.objects.map(asKubeObject).some(component.subject.is)) return null;
+  if (system.objects.map(asKubeObject).some(subject.is)) return null;
   return {
     path: ["system", "objects"],
-    message: `The component has nothing to decide without ${component.subject.name}`,
+    message: `The component has nothing to decide without ${subject.name}`,
   };
 }

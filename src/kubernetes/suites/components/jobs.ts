@@ -5,10 +5,12 @@ import { merged, weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
+import { objectRef } from "../shared/episode.ts";
 import { failurePolicy, indexedSpec } from "../shared/features/batch/jobs.ts";
 import { overlay } from "../shared/overlay.ts";
+import { anyOf, changing, deleting, patching } from "./changes.ts";
 import { ago, type Component, listOf, ofBatch, ofKind, oneOf, withProbability } from "./component.ts";
-import { LABELS, membership, ownerMetadata } from "./pods.ts";
+import { LABELS, membership, ownerMetadata, podChange } from "./pods.ts";
 
 /** Returns the spec of a Job's pod, which has an init container, a sidecar and a main container. */
 const podSpecWith = (restartPolicy: string) => ({
@@ -207,9 +209,10 @@ function countsOf({ pods, gone, outcomes }: Choices, { spec }: Job): object {
   const failed = uids("Failed", "listed", "released");
   if (spec.completionMode !== "Indexed")
     return { ...gone, uncountedTerminatedPods: { succeeded: uids("Succeeded", "listed", "released"), failed } };
-  // A Job that has shrunk may still name the first index beyond its completions.
+  // A Job that has shrunk may still name the first index beyond its completions. Only an elastic Job can shrink.
+  const count = spec.completions! + Number(spec.completions === spec.parallelism);
   const indexes = (outcome: string) =>
-    outcomes.slice(0, spec.completions! + 1).flatMap((one, index) => (one === outcome ? [index] : []));
+    outcomes.slice(0, count).flatMap((one, index) => (one === outcome ? [index] : []));
   return {
     succeeded: indexes("completed").length,
     failed: gone.failed,
@@ -257,6 +260,19 @@ function objectsOf(given: Choices): readonly ManifestSpec[] {
   ];
 }
 
+const WEB = objectRef("jobs", "default", "web");
+
+const jobChange = anyOf(
+  ...[
+    { suspend: true },
+    { suspend: false },
+    { parallelism: 1 },
+    { parallelism: 4 },
+    { activeDeadlineSeconds: 103 },
+  ].map((spec) => patching(WEB, { spec })),
+  deleting(WEB, { propagation: "Background" }),
+);
+
 /** A Job whose pods may be initializing, restarting, terminating or ended, and counted in part. */
 export const JOB: Component = {
   weight: 6,
@@ -272,12 +288,10 @@ export const JOB: Component = {
     "failed-syncs-are-retried",
   ),
   settings: { batchUs: 0 },
-  variedSettings: weighted(
-    [6, {}],
-    [1, { burst: 2 }],
-    [1, { maxUncountedPods: 2 }],
-    [1, { podBackoffMaxUs: 15_000_000 }],
+  durationMs: 8100,
+  inputs: changing(
+    choices.map(objectsOf),
+    [podChange, jobChange],
+    weighted([6, {}], [1, { burst: 2 }], [1, { maxUncountedPods: 2 }], [1, { podBackoffMaxUs: 15_000_000 }]),
   ),
-  seesOwnWrites: true,
-  objects: choices.map(objectsOf),
 };

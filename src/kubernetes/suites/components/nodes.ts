@@ -6,9 +6,9 @@ import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { objectRef } from "../shared/episode.ts";
 import { type Action, barePod, HOLD } from "../shared/features/lifecycle/actions.ts";
 import { KEYS, otherEffect, tolerationOf } from "../shared/features/lifecycle/taints.ts";
-import { ago, listOf, ofKind, oneOf, withProbability } from "./component.ts";
+import { applying, changes, deleting, patching, reporting } from "./changes.ts";
+import { ago, type Component, listOf, ofKind, oneOf, withProbability } from "./component.ts";
 import { somePods } from "./pods.ts";
-import { applying, changes, deleting, patching, type Reconciler, reporting } from "./reconciler.ts";
 
 const ofLifecycle = (...names: string[]) => names.map((name) => `workloads/lifecycle/${name}`);
 
@@ -44,7 +44,7 @@ export const nodeChange = fc.oneof(
 );
 
 /** Pods of nodes that are gone or out of service, terminating pods without a node, and too many finished pods. */
-export const POD_GC: Reconciler = {
+export const POD_GC: Component = {
   weight: 1,
   subject: ofKind("Pod"),
   properties: [...ofLifecycle("pod-gc-takes-what-is-due"), "workloads/statuses-are-valid"],
@@ -99,7 +99,7 @@ const taintChange = fc.oneof(
 );
 
 /** Pods with tolerations of any length, on nodes whose taints change. */
-export const TAINT_EVICTION: Reconciler = {
+export const TAINT_EVICTION: Component = {
   subject: ofKind("Pod"),
   properties: [...ofLifecycle("tolerations-last-their-time"), "workloads/evictions-by-taint-are-due"],
   durationMs: 8100,
@@ -186,7 +186,7 @@ const healthChange = fc.oneof(
 );
 
 /** Nodes whose taints may not match their conditions. With a short grace period, some fall silent during the run. */
-export const NODE_LIFECYCLE: Reconciler = {
+export const NODE_LIFECYCLE: Component = {
   subject: ofKind("Node"),
   properties: [
     "workloads/no-eviction-in-full-disruption",

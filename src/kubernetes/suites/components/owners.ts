@@ -6,8 +6,8 @@ import { asKubeObject } from "../../cluster/system/requests.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
 import { type Action, HOLD, propagation } from "../shared/features/lifecycle/actions.ts";
 import { anyMember, type Member } from "../shared/features/lifecycle/owners.ts";
-import { ago, listOf } from "./component.ts";
-import { changeTime, deleting, inOrder, patching, type Reconciler } from "./reconciler.ts";
+import { changeTime, deleting, inOrder, patching } from "./changes.ts";
+import { ago, type Component, listOf } from "./component.ts";
 
 const INDEXES = [0, 1, 2, 3];
 
@@ -70,7 +70,7 @@ const change: Arbitrary<(members: readonly Member[]) => Action> = fc.oneof(
 );
 
 /** Four objects of any scope that own each other. Some are gone or being deleted, and some references are wrong. */
-export const GARBAGE_COLLECTOR: Reconciler = {
+export const GARBAGE_COLLECTOR: Component = {
   subject: {
     name: "an object with an owner or a finalizer",
     is: ({ metadata }) => metadata.ownerReferences !== undefined || metadata.finalizers !== undefined,

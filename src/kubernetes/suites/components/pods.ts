@@ -1,9 +1,14 @@
 /** Pods in every stage of their life, as controllers find them. */
+import type { Pod } from "../../../../models/machinery/kinds/index.ts";
+import { isPodReady, isPodTerminal } from "../../../../models/machinery/pods.ts";
 import { DELETION_COST_ANNOTATION } from "../../../../models/machinery/well-known.ts";
 import { mostly, weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { objectRef } from "../shared/episode.ts";
+import { type Action, HOLD, type ObjectRef } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
+import { anyOf, type Change, deleting, patching, reporting } from "./changes.ts";
 import { ago, controlledBy, listOf, oneOf, withProbability } from "./component.ts";
 
 export const LABELS = { app: "web" };
@@ -25,7 +30,7 @@ export const TEMPLATE = {
 };
 
 /** The metadata of an object that is being deleted, and that a finalizer holds. */
-export const BEING_DELETED = { deletionTimestamp: ago(5), finalizers: ["example.com/hold"] };
+export const BEING_DELETED = { deletionTimestamp: ago(5), deletionGracePeriodSeconds: 0, finalizers: [HOLD] };
 
 /** Generates the metadata of an owner, which is being deleted in a few cases. */
 export const ownerMetadata = withProbability(0.06, oneOf(BEING_DELETED));
@@ -126,4 +131,56 @@ export function somePods(
 export function replicaSet(name: string, replicas: number, part: object = {}): ManifestSpec {
   const spec = { replicas, selector: { matchLabels: LABELS }, template: TEMPLATE };
   return overlay({ apiVersion: "apps/v1", kind: "ReplicaSet", metadata: { name, labels: LABELS }, spec }, part);
+}
+
+/** Reports a pod's phase and readiness as a kubelet does. The containers of a pod that ends have exited. */
+function becoming(phase: string, ready: boolean): (ref: ObjectRef, pod: Pod) => Action {
+  return (ref, { status }) =>
+    (atMs) => {
+      const now = ago(-Math.floor(atMs / 1000));
+      const ended = { terminated: { exitCode: phase === "Failed" ? 1 : 0, finishedAt: now } };
+      const state = phase === "Running" ? { running: { startedAt: now } } : ended;
+      const containerStatuses = status?.containerStatuses?.map((one) => ({ ...one, ready, state }));
+      const conditions = [
+        ...(status?.conditions ?? []).filter(({ type }) => !type.endsWith("Ready")),
+        ...["Ready", "ContainersReady"].map((type) => ({
+          type,
+          status: ready ? "True" : "False",
+          lastTransitionTime: now,
+        })),
+      ];
+      return reporting(ref, { phase, conditions, ...(containerStatuses && { containerStatuses }) })(atMs);
+    };
+}
+
+/** Generates a change of a pod that is on a node and has not ended. */
+export const podChange: Arbitrary<Change> = fc
+  .tuple(
+    fc.nat(6),
+    fc.constantFrom<((ref: ObjectRef, pod: Pod) => Action)[]>(
+      (ref, pod) => becoming("Running", !isPodReady(pod))(ref, pod),
+      (ref, pod) => becoming("Running", !isPodReady(pod))(ref, pod),
+      becoming("Failed", false),
+      becoming("Succeeded", false),
+      (ref) => deleting(ref),
+      (ref) => deleting(ref, { gracePeriodSeconds: 0 }),
+      (ref) => patching(ref, { metadata: { labels: { app: "other" } } }),
+    ),
+  )
+  .map(([at, change]) => (objects) => {
+    const pods = objects.filter(({ kind }) => kind === "Pod") as unknown as readonly Pod[];
+    const live = pods.filter((pod) => pod.spec.nodeName !== undefined && !isPodTerminal(pod));
+    const pod = live[at % live.length];
+    return pod ? change(objectRef("pods", pod.metadata.namespace ?? "default", pod.metadata.name), pod) : null;
+  });
+
+/** Generates a change of the replicas or of `minReadySeconds` of the workload `web`, or its deletion. */
+export function workloadChange(resource: string): Arbitrary<Change> {
+  const web = objectRef(resource, "default", "web");
+  return anyOf(
+    ...[0, 1, 2, 4].map((replicas) => patching(web, { spec: { replicas } })),
+    patching(web, { spec: { minReadySeconds: 20 } }),
+    deleting(web),
+    deleting(web, { propagation: "Foreground" }),
+  );
 }

@@ -329,12 +329,14 @@ export const SCHEDULER: Component = {
     "filters-are-exact",
     "queue-is-in-order",
   ].map((name) => `scheduler/${name}`),
-  objects: fc
+  durationMs: 50,
+  inputs: fc
     .tuple(fc.uniqueArray(anyAspect, { minLength: 2, maxLength: 5 }), fc.constantFrom(1, 2, 2, 3, 3, 4))
     .chain(([names, nodes]) =>
       clusterWith(
         names.map((name) => ASPECTS[name]!),
         nodes,
       ),
-    ),
+    )
+    .map((objects) => ({ objects })),
 };

@@ -6,9 +6,11 @@ import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { asStored } from "../../cluster/system/stub-api.ts";
+import { objectRef } from "../shared/episode.ts";
 import { overlay } from "../shared/overlay.ts";
+import { anyOf, applying, changing, deleting, patching } from "./changes.ts";
 import { ago, type Component, controlledBy, listOf, ofApps, ofKind, oneOf, withProbability } from "./component.ts";
-import { LABELS, membership, ownerMetadata, somePods, TEMPLATE } from "./pods.ts";
+import { LABELS, membership, ownerMetadata, podChange, somePods, TEMPLATE, workloadChange } from "./pods.ts";
 
 const setOf = (kind: string, metadata: object, spec: object): ManifestSpec => ({
   apiVersion: "apps/v1",
@@ -69,6 +71,12 @@ function revisionsOf(set: ManifestSpec, letters: string): readonly ManifestSpec[
   });
 }
 
+/** Generates a change of a set's template to an earlier one of its {@link history}, or to a new one. */
+function templateChange(resource: string) {
+  const to = (revision: string) => ({ spec: { template: { metadata: { annotations: { revision } } } } });
+  return anyOf(...["b", "e"].map((letter) => patching(objectRef(resource, "default", "web"), to(letter))));
+}
+
 /** Generates by how many revisions a pod is behind the latest one. */
 const revisionsBehind = weighted([4, 0], [4, 1], [1, 2]);
 
@@ -96,6 +104,58 @@ const claimOf = (pod: string) =>
     [1, { deletionTimestamp: ago(5), finalizers: [keys.CLAIM_PROTECTION_FINALIZER] }],
   );
 
+const statefulSetObjects = fc
+  .record({
+    spec: fc.record({
+      // The names of the pods begin with the ordinal 1.
+      ordinals: fc.record({ start: weighted([8, 1], [1, 0], [1, 2]) }),
+      minReadySeconds,
+      revisionHistoryLimit,
+      podManagementPolicy: fc.constantFrom("OrderedReady", "Parallel"),
+      updateStrategy: weighted<object>(
+        [3, {}],
+        [1, { type: "OnDelete" }],
+        ...[
+          { partition: 1 },
+          { partition: 2 },
+          { partition: 5 },
+          { maxUnavailable: 2 },
+          { maxUnavailable: "70%", partition: 1 },
+        ].map((rollingUpdate) => [1, { type: "RollingUpdate", rollingUpdate }] as const),
+      ),
+      persistentVolumeClaimRetentionPolicy: fc.record({ whenDeleted: retention, whenScaled: retention }),
+    }),
+    metadata: setMetadata,
+    more: weighted([9, 0], [2, 1], [1, 2], [1, -1], [2, -2]),
+    letters: history,
+    currentBehind: revisionsBehind,
+    pods: somePods("web", 4, membership("StatefulSet"), 1),
+    /** The number of pods that an update from the top has replaced, or null if pods have any revision. */
+    updated: fc.constantFrom(null, null, 0, 1, 1, 2),
+    states: forEachPod(fc.tuple(revisionsBehind, weighted([20, "usual"], [2, "missing"], [1, "unlabelled"]))),
+    claims: fc.tuple(...[1, 2, 3, 4].map((ordinal) => claimOf(`web-${ordinal}`))),
+  })
+  .map(({ spec, metadata, more, letters, currentBehind, pods, updated, states, claims }) => {
+    const volumeClaimTemplates = [{ metadata: { name: "data" }, spec: CLAIM }];
+    const replicas = Math.max(0, pods.length + more);
+    const set = setOf("StatefulSet", metadata, { ...spec, replicas, serviceName: "web", volumeClaimTemplates });
+    const status = { replicas: pods.length, currentRevision: revisionAt(letters, currentBehind) };
+    const members = pods.flatMap((pod, i) => {
+      const [any, state] = states[i]!;
+      const behind = updated === null ? any : Number(i < pods.length - updated);
+      const identity = { [keys.POD_NAME_LABEL]: `web-${i + 1}`, [keys.POD_INDEX_LABEL]: String(i + 1) };
+      const labels = { [keys.REVISION_HASH_LABEL]: revisionAt(letters, behind), ...(state === "usual" && identity) };
+      return state === "missing" ? [] : [overlay(pod, { metadata: { labels } })];
+    });
+    const goesWithSet = spec.persistentVolumeClaimRetentionPolicy.whenDeleted === "Delete";
+    const usual = goesWithSet ? controlledBy("StatefulSet", "web") : {};
+    const existing = claims.slice(0, pods.length + 1).flatMap((own, i) => {
+      const metadata = { name: `data-web-${i + 1}`, labels: LABELS, ...(own === "usual" ? usual : own) };
+      return own === null ? [] : [{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec: CLAIM }];
+    });
+    return [letters === "" ? set : { ...set, status }, ...revisionsOf(set, letters), ...members, ...existing];
+  });
+
 /** A StatefulSet at any stage of an update, whose pods and claims may be missing, surplus or terminating. */
 export const STATEFULSET: Component = {
   weight: 3,
@@ -106,59 +166,12 @@ export const STATEFULSET: Component = {
     "workloads/statefulset-ordered",
     "workloads/statefulset-updates-in-turn",
   ],
-  variedSettings: weighted([5, {}], [2, { allowsMaxUnavailable: true }], [2, { replacesBrokenPods: true }]),
-  seesOwnWrites: true,
-  objects: fc
-    .record({
-      spec: fc.record({
-        // The names of the pods begin with the ordinal 1.
-        ordinals: fc.record({ start: weighted([8, 1], [1, 0], [1, 2]) }),
-        minReadySeconds,
-        revisionHistoryLimit,
-        podManagementPolicy: fc.constantFrom("OrderedReady", "Parallel"),
-        updateStrategy: weighted<object>(
-          [3, {}],
-          [1, { type: "OnDelete" }],
-          ...[
-            { partition: 1 },
-            { partition: 2 },
-            { partition: 5 },
-            { maxUnavailable: 2 },
-            { maxUnavailable: "70%", partition: 1 },
-          ].map((rollingUpdate) => [1, { type: "RollingUpdate", rollingUpdate }] as const),
-        ),
-        persistentVolumeClaimRetentionPolicy: fc.record({ whenDeleted: retention, whenScaled: retention }),
-      }),
-      metadata: setMetadata,
-      more: weighted([9, 0], [2, 1], [1, 2], [1, -1], [2, -2]),
-      letters: history,
-      currentBehind: revisionsBehind,
-      pods: somePods("web", 4, membership("StatefulSet"), 1),
-      /** The number of pods that an update from the top has replaced, or null if pods have any revision. */
-      updated: fc.constantFrom(null, null, 0, 1, 1, 2),
-      states: forEachPod(fc.tuple(revisionsBehind, weighted([20, "usual"], [2, "missing"], [1, "unlabelled"]))),
-      claims: fc.tuple(...[1, 2, 3, 4].map((ordinal) => claimOf(`web-${ordinal}`))),
-    })
-    .map(({ spec, metadata, more, letters, currentBehind, pods, updated, states, claims }) => {
-      const volumeClaimTemplates = [{ metadata: { name: "data" }, spec: CLAIM }];
-      const replicas = Math.max(0, pods.length + more);
-      const set = setOf("StatefulSet", metadata, { ...spec, replicas, serviceName: "web", volumeClaimTemplates });
-      const status = { replicas: pods.length, currentRevision: revisionAt(letters, currentBehind) };
-      const members = pods.flatMap((pod, i) => {
-        const [any, state] = states[i]!;
-        const behind = updated === null ? any : Number(i < pods.length - updated);
-        const identity = { [keys.POD_NAME_LABEL]: `web-${i + 1}`, [keys.POD_INDEX_LABEL]: String(i + 1) };
-        const labels = { [keys.REVISION_HASH_LABEL]: revisionAt(letters, behind), ...(state === "usual" && identity) };
-        return state === "missing" ? [] : [overlay(pod, { metadata: { labels } })];
-      });
-      const goesWithSet = spec.persistentVolumeClaimRetentionPolicy.whenDeleted === "Delete";
-      const usual = goesWithSet ? controlledBy("StatefulSet", "web") : {};
-      const existing = claims.slice(0, pods.length + 1).flatMap((own, i) => {
-        const metadata = { name: `data-web-${i + 1}`, labels: LABELS, ...(own === "usual" ? usual : own) };
-        return own === null ? [] : [{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec: CLAIM }];
-      });
-      return [letters === "" ? set : { ...set, status }, ...revisionsOf(set, letters), ...members, ...existing];
-    }),
+  durationMs: 2100,
+  inputs: changing(
+    statefulSetObjects,
+    [podChange, fc.oneof(workloadChange("statefulsets"), templateChange("statefulsets"))],
+    weighted([5, {}], [2, { allowsMaxUnavailable: true }], [2, { replacesBrokenPods: true }]),
+  ),
 };
 
 const taint = oneOf(
@@ -197,6 +210,65 @@ function pinned(pod: ManifestSpec, nodeName: string): object {
   return { ...affinity, ...(isBound && { nodeName }) };
 }
 
+const FIRST_NODE = objectRef("nodes", "", "node-1");
+
+const nodeChange = anyOf(
+  ...[null, [{ key: "t", effect: "NoExecute" }]].map((taints) => patching(FIRST_NODE, { spec: { taints } })),
+  ...[null, "web"].map((role) => patching(FIRST_NODE, { metadata: { labels: { role } } })),
+  deleting(FIRST_NODE),
+  applying({ apiVersion: "v1", kind: "Node", metadata: { name: "node-6" } }),
+);
+
+const daemonSetObjects = fc
+  .record({
+    spec: fc.record({
+      minReadySeconds,
+      revisionHistoryLimit,
+      updateStrategy: oneOf(
+        { type: "OnDelete" },
+        ...[1, 2, "50%", "50%"].map((maxUnavailable) => ({ rollingUpdate: { maxUnavailable } })),
+        ...[1, 1, "50%"].map((maxSurge) => ({ rollingUpdate: { maxUnavailable: 0, maxSurge } })),
+      ),
+    }),
+    metadata: setMetadata,
+    placement: withProbability(0.5, placement),
+    nodes: forEachPod(node),
+    /** By how many the nodes outnumber the pods. */
+    more: weighted([5, 0], [4, -1], [1, -2], [2, 1]),
+    letters: history,
+    pods: somePods("web", 5, membership("DaemonSet"), 1),
+    /**
+     * Whether each node is eligible and has the pods that a rolling update leaves there, which includes a new one that
+     * is not ready during a surge. Only then does a sync take the next step of the update.
+     */
+    isSteady: fc.boolean(),
+    /** A pod is on the next node in turn, or on the one with this number, which may be gone. */
+    states: forEachPod(fc.tuple(revisionsBehind, weighted([18, 0], [1, 1], [1, 4]))),
+  })
+  .map(({ spec, metadata, placement, nodes, more, letters, pods, isSteady, states }) => {
+    const set = overlay(setOf("DaemonSet", metadata, spec), {
+      spec: { template: { spec: isSteady ? {} : placement } },
+    });
+    const surges = (set as unknown as DaemonSet).spec.updateStrategy?.rollingUpdate?.maxSurge !== undefined;
+    const count = Math.max(1, pods.length + (isSteady ? (surges ? Math.min(0, more) : 0) : more));
+    const present = nodes.slice(0, count).map((parts) => (isSteady ? [] : parts));
+    return [
+      set,
+      ...revisionsOf(set, letters),
+      ...present.map((parts, i) =>
+        parts.reduce<ManifestSpec>(overlay, { apiVersion: "v1", kind: "Node", metadata: { name: `node-${i + 1}` } }),
+      ),
+      ...pods.map((pod, i) => {
+        const [any, number] = states[i]!;
+        const [isSurge, hasSurge] = [isSteady && i >= count, isSteady && i + count < pods.length];
+        const labels = { [keys.REVISION_HASH_LABEL]: revisionAt(letters, isSurge ? 0 : hasSurge ? 1 : any) };
+        const node = `node-${isSteady || number === 0 ? (i % present.length) + 1 : number}`;
+        const starting = isSurge ? { status: { phase: "Pending", conditions: null } } : {};
+        return overlay(pod, { metadata: { labels }, spec: pinned(pod, node), ...starting });
+      }),
+    ];
+  });
+
 /** A DaemonSet at any stage of an update, whose nodes may have no pod, several, or one that must not run there. */
 export const DAEMONSET: Component = {
   weight: 3,
@@ -206,54 +278,6 @@ export const DAEMONSET: Component = {
     ...ofApps("daemonset-changes-are-justified", "idle-daemonsets-are-done"),
     "workloads/daemonset-update-within-bounds",
   ],
-  seesOwnWrites: true,
-  objects: fc
-    .record({
-      spec: fc.record({
-        minReadySeconds,
-        revisionHistoryLimit,
-        updateStrategy: oneOf(
-          { type: "OnDelete" },
-          ...[1, 2, "50%", "50%"].map((maxUnavailable) => ({ rollingUpdate: { maxUnavailable } })),
-          ...[1, 1, "50%"].map((maxSurge) => ({ rollingUpdate: { maxUnavailable: 0, maxSurge } })),
-        ),
-      }),
-      metadata: setMetadata,
-      placement: withProbability(0.5, placement),
-      nodes: forEachPod(node),
-      /** By how many the nodes outnumber the pods. */
-      more: weighted([5, 0], [4, -1], [1, -2], [2, 1]),
-      letters: history,
-      pods: somePods("web", 5, membership("DaemonSet"), 1),
-      /**
-       * Whether each node is eligible and has the pods that a rolling update leaves there, which includes a new one that
-       * is not ready during a surge. Only then does a sync take the next step of the update.
-       */
-      isSteady: fc.boolean(),
-      /** A pod is on the next node in turn, or on the one with this number, which may be gone. */
-      states: forEachPod(fc.tuple(revisionsBehind, weighted([18, 0], [1, 1], [1, 4]))),
-    })
-    .map(({ spec, metadata, placement, nodes, more, letters, pods, isSteady, states }) => {
-      const set = overlay(setOf("DaemonSet", metadata, spec), {
-        spec: { template: { spec: isSteady ? {} : placement } },
-      });
-      const surges = (set as unknown as DaemonSet).spec.updateStrategy?.rollingUpdate?.maxSurge !== undefined;
-      const count = Math.max(1, pods.length + (isSteady ? (surges ? Math.min(0, more) : 0) : more));
-      const present = nodes.slice(0, count).map((parts) => (isSteady ? [] : parts));
-      return [
-        set,
-        ...revisionsOf(set, letters),
-        ...present.map((parts, i) =>
-          parts.reduce<ManifestSpec>(overlay, { apiVersion: "v1", kind: "Node", metadata: { name: `node-${i + 1}` } }),
-        ),
-        ...pods.map((pod, i) => {
-          const [any, number] = states[i]!;
-          const [isSurge, hasSurge] = [isSteady && i >= count, isSteady && i + count < pods.length];
-          const labels = { [keys.REVISION_HASH_LABEL]: revisionAt(letters, isSurge ? 0 : hasSurge ? 1 : any) };
-          const node = `node-${isSteady || number === 0 ? (i % present.length) + 1 : number}`;
-          const starting = isSurge ? { status: { phase: "Pending", conditions: null } } : {};
-          return overlay(pod, { metadata: { labels }, spec: pinned(pod, node), ...starting });
-        }),
-      ];
-    }),
+  durationMs: 2100,
+  inputs: changing(daemonSetObjects, [podChange, fc.oneof(nodeChange, nodeChange, templateChange("daemonsets"))]),
 };

@@ -1,4 +1,4 @@
-/** The API of a component run in which writes take effect: the store and the API server in a single process. */
+/** The API of a component run: the store and the API server in a single process. */
 import { storeKey } from "../../../../models/apiserver/storage/keys.ts";
 import type { Cache } from "../../../../models/apiserver/types.ts";
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
@@ -147,7 +147,7 @@ class ApiTurn {
     this.#log = [...this.#log, { resource, before, object, isDeleted }];
   }
 
-  /** Returns the store with the latest revision as the version of a resource, because it counts versions by resource. */
+  /** Returns the store for a write of a resource. A `Store` counts versions by resource, but etcd has one revision for all. */
   #storeFor(resource: ResourceName): Store {
     const table = { ...tableOf(this.#store, resource), version: this.#application.revision };
     return { ...this.#store, tables: { ...this.#store.tables, [resource]: table } };

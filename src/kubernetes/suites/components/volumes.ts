@@ -7,10 +7,10 @@ import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
 import { objectRef } from "../shared/episode.ts";
 import { overlay } from "../shared/overlay.ts";
-import { ago, controlledBy, listOf, ofKind, oneOf, withProbability } from "./component.ts";
+import { changes, deleting, patching, reporting } from "./changes.ts";
+import { ago, type Component, controlledBy, listOf, ofKind, oneOf, withProbability } from "./component.ts";
 import { anyNode, nodeChange, nodeOf, nodeState } from "./nodes.ts";
 import { somePods } from "./pods.ts";
-import { changes, deleting, patching, type Reconciler, reporting } from "./reconciler.ts";
 
 const DRIVER = "disk.example.com";
 const DELETED = { deletionTimestamp: ago(5), deletionGracePeriodSeconds: 0 };
@@ -139,7 +139,7 @@ const storageClass: Arbitrary<ManifestSpec> = fc
   }));
 
 /** Claims and volumes in every stage of their binding, with a storage class and perhaps a pod. */
-export const VOLUME_BINDER: Reconciler = {
+export const VOLUME_BINDER: Component = {
   subject: ofKind("PersistentVolumeClaim"),
   properties: [
     "workloads/lifecycle/claims-get-the-best-volume",
@@ -193,7 +193,7 @@ const attachment = weighted<object | null>(
 );
 
 /** A volume with pods on two nodes. The nodes may have it attached or mounted, and may be unhealthy or gone. */
-export const ATTACH_DETACH: Reconciler = {
+export const ATTACH_DETACH: Component = {
   weight: 1,
   subject: ofKind("PersistentVolume"),
   properties: ["workloads/lifecycle/attachments-follow-pods"],

@@ -4,9 +4,9 @@ import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { TrafficPlanSpec } from "../../cluster/scenario/network.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
-import { listOf, ofKind, oneOf, withProbability } from "../components/component.ts";
+import { changes, deleting, patching, reporting } from "../components/changes.ts";
+import { type Component, listOf, ofKind, oneOf, withProbability } from "../components/component.ts";
 import { SERVICE, SLICE, zone, zonedNode } from "../components/endpoints.ts";
-import { changes, deleting, patching, type Reconciler, reporting } from "../components/reconciler.ts";
 import { objectRef } from "../shared/episode.ts";
 import type { Action } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
@@ -123,10 +123,11 @@ const otherChange: Arbitrary<Action> = fc.oneof(
 );
 
 /** The proxy of `node-1`. Requests come before and after the changes have been synced. */
-export const KUBE_PROXY: Reconciler = {
+export const KUBE_PROXY: Component = {
   subject: ofKind("Service"),
   properties: [
     "rules-match-the-view",
+    "rules-have-real-endpoints",
     "proxies-sync-in-time",
     "packets-follow-the-rules",
     "flows-last-while-they-serve",
