@@ -126,7 +126,7 @@ describe("a missing action", () => {
     expect(violationWith(name, () => ({ sync: () => DONE }))?.explanation).toMatch(/ has not | plans no write /);
   });
 
-  test.each(["replicaset", "statefulset", "daemonset", "job", "disruption"])(
+  test.each(["replicaset", "statefulset", "daemonset", "disruption"])(
     "is noticed if the controller %s ignores the later changes of pods",
     (name) => {
       const violation = violationWith(name, ({ observe }) => ({

@@ -69,7 +69,7 @@ export function withComponentRuns(
 }
 
 /** Generates the scenarios of a component. Their other fields are those of `base`. */
-export function componentScenarios(component: string, { durationMs, inputs }: Component, base: ClusterScenario) {
+function componentScenarios(component: string, { durationMs, inputs }: Component, base: ClusterScenario) {
   const phases = { ...base.phases, chaosMs: durationMs };
   return inputs.map(({ objects, workload = [], settings, traffic }) => {
     const config = settings && { ...base.system.config, controllers: { [component]: settings } };

@@ -9,7 +9,8 @@ import type { ClusterSuite } from "../shared/suite-base.ts";
 import type { Component } from "./component.ts";
 import { storingApi } from "./storing-api.ts";
 
-export const [SCHEDULER_NAME, PROXY_NAME] = ["scheduler", "proxy"];
+export const SCHEDULER_NAME = "scheduler";
+const PROXY_NAME = "proxy";
 
 /**
  * Returns the system of a component run. A manager with one controller, or the proxy of the first node with its

@@ -38,7 +38,7 @@ const COMPONENTS = {
   "persistentvolume-attach-detach": ATTACH_DETACH,
 };
 
-/** The number of component runs after each run of a whole cluster. Together they take a quarter as long as it does. */
+/** The number of component runs after each run of a whole cluster. Together they take two thirds of its time. */
 const COMPONENT_RUNS = 200;
 
 export const ControlPlaneScenarioSchema = Schema.Struct({
