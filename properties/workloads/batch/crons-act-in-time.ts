@@ -28,7 +28,7 @@ export const cronsActInTime: ClusterProperty = {
   source:
     'kubernetes concepts, CronJob: "A CronJob creates a Job object approximately once per execution time of its schedule"; pkg/controller/cronjob/utils.go, nextScheduleTimeDuration',
   monitor(context) {
-    // The deletion of a Job without a controller wakes no CronJob, even one that lists it (cronjob_controllerv2.go, deleteJob).
+    // The deletion of a Job without a controller wakes no CronJob, even one that lists it as active.
     const deletedOrphans = new Set<string>();
     clusterLedgerOf(context).on<Job>("jobs", ({ before, after }) => {
       if (after === null && before !== null && !controllerOf(before)) deletedOrphans.add(uidOf(before));

@@ -269,7 +269,7 @@ export const ENDPOINTS_CONTROLLER: Component = {
     }),
 };
 
-/** Generates subsets. The last one may have no ports, or repeat one, so that an address can be both ready and not ready. */
+/** Generates subsets. The last may have no ports, or repeat one, so that an address is both ready and not ready. */
 const overlapping = fc
   .tuple(subsets, fc.option(subset(fc.constantFrom([WEB], [])), { freq: 2 }))
   .map(([drawn, last]) => (last === null ? drawn : [...drawn, last]));

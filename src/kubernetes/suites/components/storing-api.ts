@@ -147,7 +147,7 @@ class ApiTurn {
     this.#log = [...this.#log, { resource, before, object, isDeleted }];
   }
 
-  /** Returns the store for a write of a resource. A `Store` counts versions by resource, but etcd has one revision for all. */
+  /** Returns the store for a write. A `Store` counts versions by resource, but etcd has one revision for all. */
   #storeFor(resource: ResourceName): Store {
     const table = { ...tableOf(this.#store, resource), version: this.#application.revision };
     return { ...this.#store, tables: { ...this.#store.tables, [resource]: table } };
