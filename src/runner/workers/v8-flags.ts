@@ -36,7 +36,11 @@ const LATER_FLAGS = [
 const V8_MAJOR = Number.parseInt(process.versions.v8, 10);
 
 /** The flags of this V8. An unknown version gets none, because V8 prints an error for a flag that it lacks. */
-const FLAGS = V8_MAJOR === 11 ? NODE_20_FLAGS : V8_MAJOR <= 14 ? LATER_FLAGS : [];
+const FLAGS = process.versions.v8.startsWith("11.3.")
+  ? NODE_20_FLAGS
+  : V8_MAJOR >= 12 && V8_MAJOR <= 14
+    ? LATER_FLAGS
+    : [];
 
 /** The columns of {@link FLAGS}. Null in a column stands for the default. */
 const COLUMN = { usual: 0, cluster: 1, protocol: 2 } as const;

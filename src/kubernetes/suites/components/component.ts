@@ -1,9 +1,13 @@
+import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { ControllerSettings } from "../../../../models/controllers/types.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { timeOf } from "../../../../models/machinery/time.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import type { Fault } from "../../../engine/simulator/faults.ts";
+import type { System } from "../../../engine/simulator/system.ts";
 import type { NetworkSystem } from "../../cluster/scenario/network.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
+import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
 
@@ -26,6 +30,17 @@ export interface Component {
   /** The settings that a controller needs in order to decide within that time. A scenario may override them. */
   readonly settings?: ControllerSettings[string];
   readonly inputs: Arbitrary<Inputs>;
+  /**
+   * For a component other than a controller: returns its system, given a function that returns the whole cluster of a
+   * scenario.
+   */
+  system?(
+    this: void,
+    scenario: ClusterScenario,
+    whole: (scenario: ClusterScenario) => System<ClusterTypes>,
+  ): System<ClusterTypes>;
+  /** Whether its scenarios may have faults. */
+  readonly takesFaults?: true;
 }
 
 /** The generated parts of a component's scenario. */
@@ -33,6 +48,9 @@ export interface Inputs {
   /** The objects that the component finds, with their statuses. */
   readonly objects: readonly ManifestSpec[];
   readonly workload?: readonly ClusterOperation[];
+  readonly faults?: readonly Fault[];
+  /** Further fields of the scenario's `system`. */
+  readonly system?: object;
   /** Further settings of a controller, such as its feature gates. */
   readonly settings?: object;
   /** The requests of the proxy's clients. */

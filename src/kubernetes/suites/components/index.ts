@@ -71,19 +71,29 @@ export function withComponentRuns(
 /** Generates the scenarios of a component. Their other fields are those of `base`. */
 function componentScenarios(component: string, { durationMs, inputs }: Component, base: ClusterScenario) {
   const phases = { ...base.phases, chaosMs: durationMs };
-  return inputs.map(({ objects, workload = [], settings, traffic }) => {
+  return inputs.map(({ objects, workload = [], faults = [], settings, traffic, system: own }) => {
     const config = settings && { ...base.system.config, controllers: { [component]: settings } };
-    const system = { ...base.system, objects, ...(config && { config }), ...(traffic && { nodes: 2, traffic }) };
-    return { ...base, component, phases, system, workload } as ClusterScenario;
+    const system = {
+      ...base.system,
+      ...own,
+      objects,
+      ...(config && { config }),
+      ...(traffic && { nodes: 2, traffic }),
+    };
+    return { ...base, component, phases, system, workload, faults } as ClusterScenario;
   });
 }
 
 /** Returns the first part of a scenario that a run of one component cannot have, or that leaves it no decision. */
-function componentError({ durationMs, subject }: Component, scenario: ClusterScenario): ScenarioError | null {
+function componentError(
+  { durationMs, subject, takesFaults }: Component,
+  scenario: ClusterScenario,
+): ScenarioError | null {
   const { system, workload, faults, phases } = scenario;
   if (workload.length > 0 && componentOf(scenario) === SCHEDULER_NAME)
     return { path: ["workload"], message: "Not valid with this `component`: its run has no kubectl" };
-  if (faults.length > 0) return { path: ["faults"], message: "Not valid with `component`: such a run has no faults" };
+  if (faults.length > 0 && !takesFaults)
+    return { path: ["faults"], message: "Not valid with this `component`: its run has no faults" };
   for (const [i, object] of system.objects.entries()) {
     const message = refusalOf(asKubeObject(object));
     if (message !== null) return { path: ["system", "objects", i], message };

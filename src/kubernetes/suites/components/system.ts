@@ -23,6 +23,7 @@ export function componentSystem(
   suite: ClusterSuite,
   scenario: ClusterScenario,
 ): System<ClusterTypes> {
+  if (component.system !== undefined) return component.system(scenario, suite.system);
   const objects = scenario.system.objects.map(asKubeObject);
   const size = { masters: 1, nodes: name === PROXY_NAME ? Math.max(1, scenario.system.nodes) : 0 };
   const whole = suite.system({ ...scenario, system: { ...scenario.system, ...size, objects: [] } });

@@ -38,8 +38,8 @@ const COMPONENTS = {
   "persistentvolume-attach-detach": ATTACH_DETACH,
 };
 
-/** The number of component runs after each run of a whole cluster. Together they take two thirds of its time. */
-const COMPONENT_RUNS = 200;
+/** The number of component runs after each run of a whole cluster. Together they take about half as long as it does. */
+const COMPONENT_RUNS = 120;
 
 export const ControlPlaneScenarioSchema = Schema.Struct({
   ...clusterFields,
