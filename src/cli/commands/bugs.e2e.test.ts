@@ -237,3 +237,11 @@ test("refuses a bug that names a property of another suite", async () => {
     "scenarios/bugs/P01.yaml:11:5: properties[1]: expected a property of suite counter, not counter/within-limits\n",
   );
 });
+
+test("says if a bug only makes runs end with an error, and does not count it as found", async () => {
+  const { status, stdout, table } = await wholeCatalogue("C07");
+  expect(status).toBe(1);
+  expect(table.bugs).toMatchObject([{ found: false, errors: expect.any(Number) }]);
+  expect(stdout).toContain("but no property was violated: C07.");
+  expect(stdout).not.toContain("Try longer");
+});
