@@ -1,10 +1,8 @@
 import type { ApiRequest } from "../../models/machinery/api.ts";
-import type { EndpointSlice, EndpointSubset, Endpoints, Service } from "../../models/machinery/kinds/index.ts";
+import type { EndpointSlice, Endpoints, Service } from "../../models/machinery/kinds/index.ts";
 import {
   LAST_APPLIED_ANNOTATION,
-  LEADER_ANNOTATION,
   SERVICE_NAME_LABEL,
-  SKIP_MIRROR_LABEL,
   SLICE_MANAGED_BY_LABEL,
   TRIGGER_TIME_ANNOTATION,
 } from "../../models/machinery/well-known.ts";
@@ -14,11 +12,11 @@ import { controllerOf, isDeleting, keyOf, same, uidOf } from "../cluster/objects
 import { type ExpectedAction, expectInTime } from "../workloads/lifecycle/expected-actions.ts";
 import { eachSession, type LeaderSession } from "../workloads/lifecycle/leader-sessions.ts";
 import { type Views, versionOf } from "../workloads/lifecycle/views.ts";
-import { rowsOfEndpoints, rowsOfSlice, wrongRow } from "./address-rows.ts";
+import { rowsOfSlice, wrongRow } from "./address-rows.ts";
+import { isMirrored, MIRRORING_MANAGER, optsOut, wantedRows } from "./mirrored-rows.ts";
 import { serviceOfSlice } from "./slices.ts";
 
 const CONTROLLER = "endpointslice-mirroring";
-const MANAGER = "endpointslicemirroring-controller.k8s.io";
 
 /**
  * Checks that the EndpointSlice mirroring controller writes the slices that follow from the services and Endpoints in
@@ -41,40 +39,14 @@ export const mirroredSlicesMatchTheView: ClusterProperty = {
   }),
 };
 
-function isMirrored({ metadata }: EndpointSlice): boolean {
-  return metadata.labels?.[SLICE_MANAGED_BY_LABEL] === MANAGER;
-}
-
 /**
  * Returns the Endpoints of a service if the mirroring controller must copy them into EndpointSlices, and otherwise
  * undefined.
  */
 function sourceOf(views: Views, key: string): Endpoints | undefined {
   const [service, endpoints] = [views.get<Service>("services", key), views.get<Endpoints>("endpoints", key)];
-  const { labels, annotations } = endpoints?.metadata ?? {};
-  const optsOut = labels?.[SKIP_MIRROR_LABEL] === "true" || annotations?.[LEADER_ANNOTATION] !== undefined;
-  return service === undefined || service.spec.selector !== undefined || optsOut ? undefined : endpoints;
-}
-
-/**
- * Returns the address rows that the mirrored slices must have. Addresses without ports get no rows of their own if some
- * port has exactly the same addresses, because both then form one subset (RepackSubsets).
- */
-function wantedRows(source: Endpoints): readonly string[] {
-  const { subsets = [] } = source;
-  const rowsIn = (some: readonly EndpointSubset[]) => distinctRows({ ...source, subsets: some });
-  const portless = rowsIn(subsets.filter(({ ports = [] }) => ports.length === 0));
-  const addressesOf = (port: object) =>
-    rowsIn(subsets.filter(({ ports }) => ports?.some((one) => same(one, port))).map((one) => ({ ...one, ports: [] })));
-  const isMerged =
-    portless.length > 0 && subsets.some(({ ports }) => ports?.some((port) => same(addressesOf(port), portless)));
-  return distinctRows(source).filter((row) => !isMerged || !portless.includes(row));
-}
-
-/** Returns the sorted rows of Endpoints. An address that is listed both as ready and as not ready is not ready. */
-function distinctRows(endpoints: Endpoints): readonly string[] {
-  const rows = new Set(rowsOfEndpoints(endpoints));
-  return [...rows].filter((row) => !row.endsWith(" ready") || !rows.has(row.replace(/ready$/, "unready"))).sort();
+  if (service === undefined || service.spec.selector !== undefined) return undefined;
+  return endpoints === undefined || optsOut(endpoints) ? undefined : endpoints;
 }
 
 function wrongRequest(views: Views, request: ApiRequest, cached: EndpointSlice | undefined): string | null {
@@ -95,7 +67,9 @@ function wrongSlice(slice: EndpointSlice, source: Endpoints): string | null {
   const { name, labels, annotations } = source.metadata;
   const { [TRIGGER_TIME_ANNOTATION]: _time, [LAST_APPLIED_ANNOTATION]: _applied, ...copied } = annotations ?? {};
   if (controllerOf(slice)?.uid !== uidOf(source)) return "has another owner";
-  if (!same(slice.metadata.labels, { ...labels, [SERVICE_NAME_LABEL]: name, [SLICE_MANAGED_BY_LABEL]: MANAGER }))
+  if (
+    !same(slice.metadata.labels, { ...labels, [SERVICE_NAME_LABEL]: name, [SLICE_MANAGED_BY_LABEL]: MIRRORING_MANAGER })
+  )
     return "has other labels";
   if (!same(slice.metadata.annotations ?? {}, copied)) return "has other annotations";
   const [rows, wanted] = [rowsOfSlice(slice), wantedRows(source)];

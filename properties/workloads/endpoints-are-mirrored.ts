@@ -1,16 +1,11 @@
 import type { EndpointSlice, Endpoints, Service } from "../../models/machinery/kinds/index.ts";
-import {
-  LEADER_ANNOTATION,
-  SERVICE_NAME_LABEL,
-  SKIP_MIRROR_LABEL,
-  SLICE_MANAGED_BY_LABEL,
-} from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
-import { isDeleting, joinKey, same } from "../cluster/objects.ts";
+import { isDeleting, same } from "../cluster/objects.ts";
+import { rowsOfSlice } from "../network/address-rows.ts";
+import { isMirrored, optsOut, wantedRows } from "../network/mirrored-rows.ts";
+import { serviceOfSlice } from "../network/slices.ts";
 import { runsController } from "./leaders.ts";
-
-const MANAGER = "endpointslicemirroring-controller.k8s.io";
 
 /**
  * Checks that the EndpointSlices of a service without a selector eventually mirror its Endpoints. Slices that other
@@ -48,35 +43,15 @@ function isBeingDeleted(ledger: ClusterLedger, service: string): boolean {
   return stored !== undefined && isDeleting(stored.object);
 }
 
-function textOf(address: string, port: number | undefined, isReady: boolean): string {
-  return `${address}:${port}${isReady ? "" : " (not ready)"}`;
-}
-
 function writtenFor(ledger: ClusterLedger, service: string): readonly string[] {
-  const { metadata, subsets = [] } = ledger.get<Endpoints>("endpoints", service)?.object ?? {};
-  const isLock = metadata?.annotations?.[LEADER_ANNOTATION] !== undefined;
-  if (isLock || metadata?.labels?.[SKIP_MIRROR_LABEL] === "true") return [];
-  return subsets
-    .flatMap(({ addresses = [], notReadyAddresses = [], ports = [] }) =>
-      [...addresses, ...notReadyAddresses].flatMap((one) =>
-        ports.map(({ port }) => textOf(one.ip, port, addresses.includes(one))),
-      ),
-    )
-    .sort();
+  const endpoints = ledger.get<Endpoints>("endpoints", service)?.object;
+  return endpoints === undefined || optsOut(endpoints) ? [] : wantedRows(endpoints);
 }
 
 function mirroredFor(ledger: ClusterLedger, service: string): readonly string[] {
-  const isOfService = (slice: EndpointSlice) =>
-    !isDeleting(slice) &&
-    slice.metadata.labels?.[SLICE_MANAGED_BY_LABEL] === MANAGER &&
-    joinKey(slice.metadata.namespace, slice.metadata.labels?.[SERVICE_NAME_LABEL] ?? "") === service;
   return [...ledger.all<EndpointSlice>("endpointslices").values()]
     .map(({ object }) => object)
-    .filter(isOfService)
-    .flatMap(({ endpoints = [], ports = [] }) =>
-      endpoints.flatMap(({ addresses, conditions }) =>
-        ports.map(({ port }) => textOf(addresses[0]!, port, conditions?.ready ?? true)),
-      ),
-    )
+    .filter((slice) => !isDeleting(slice) && isMirrored(slice) && serviceOfSlice(slice) === service)
+    .flatMap(rowsOfSlice)
     .sort();
 }

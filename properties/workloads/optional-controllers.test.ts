@@ -29,6 +29,8 @@ const NOT_READY = { notReadyAddresses: ADDRESSES, ports: [{ port: 80 }] };
 const endpoints = (...subsets: readonly Loose[]) => objectOf("Endpoints", "web", { subsets });
 
 describe("endpoints-are-mirrored", () => {
+  const READY = { addresses: [{ ip: IP }], ports: [{ port: 80 }] };
+  const NOT_READY = { notReadyAddresses: READY.addresses, ports: READY.ports };
   const service = (spec: Loose = {}) => objectOf("Service", "web", { spec });
   const slice = (port: number, ready = true, name = "web", manager = "endpointslicemirroring-controller.k8s.io") =>
     objectOf("EndpointSlice", "s", {
@@ -43,17 +45,23 @@ describe("endpoints-are-mirrored", () => {
     expect(pending(service(), endpoints(READY), slice(80))).toBeNull();
     expect(pending(service(), endpoints(NOT_READY), slice(80, false))).toBeNull();
     expect(pending(service(), endpoints(READY), slice(81))).toBe(
-      "the Endpoints default/web have [10.0.0.1:80], but their slices [10.0.0.1:81]",
+      "the Endpoints default/web have [10.0.0.1 80/TCP ready], but their slices [10.0.0.1 81/TCP ready]",
     );
-    expect(pending(service(), endpoints(NOT_READY), slice(80))).toMatch(/have \[10.0.0.1:80 \(not ready\)\]/);
+    expect(pending(service(), endpoints(NOT_READY), slice(80))).toMatch(/have \[10.0.0.1 80\/TCP unready\]/);
     expect(pending(service(), endpoints(READY), slice(80, true, "other"))).toMatch(/their slices \[\]$/);
     expect(pending(service(), slice(80))).toMatch(/have \[\], but/);
+  });
+
+  test("an address that several subsets repeat is mirrored once, and is not ready if one of them says so", () => {
+    expect(pending(service(), endpoints(READY, READY), slice(80))).toBeNull();
+    expect(pending(service(), endpoints(READY, NOT_READY), slice(80, false))).toBeNull();
+    expect(pending(service(), endpoints(READY, NOT_READY), slice(80))).not.toBeNull();
   });
 
   test("Endpoints that are being deleted may lack a slice, but have no wrong one", () => {
     const going = withMeta(endpoints(READY), { deletionTimestamp: "2026-01-01T00:00:00Z" });
     expect(pending(service(), going)).toBeNull();
-    expect(pending(service(), going, slice(81))).toMatch(/their slices \[10.0.0.1:81\]/);
+    expect(pending(service(), going, slice(81))).toMatch(/their slices \[10.0.0.1 81\/TCP ready\]/);
   });
 
   test("a slice that a user manages does not count", () => {
