@@ -21,7 +21,7 @@ const SECOND_US: Micros = 1_000_000;
 export const COMPLETE = "NewReplicaSetAvailable";
 export const TIMED_OUT = "ProgressDeadlineExceeded";
 export const PAUSED = "DeploymentPaused";
-const CREATE_ERROR = "ReplicaSetCreateError";
+export const CREATE_ERROR = "ReplicaSetCreateError";
 
 /** The status of the Progressing condition for each reason whose status is not True. */
 const STATUSES: Readonly<Record<string, string>> = {

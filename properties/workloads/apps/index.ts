@@ -6,6 +6,7 @@ import { daemonSetChangesAreJustified } from "./daemonset-changes-are-justified.
 import { deploymentChangesAreJustified } from "./deployment-changes-are-justified.ts";
 import { deploymentProgressIsReported } from "./deployment-progress-is-reported.ts";
 import { failedDaemonsBackOff } from "./failed-daemons-back-off.ts";
+import { failedSyncsWriteTheirStatus } from "./failed-syncs-write-their-status.ts";
 import { historyIsKept } from "./history-is-kept.ts";
 import { idleDaemonSetsAreDone } from "./idle-daemonsets-are-done.ts";
 import { idleDatabasesAreDone } from "./idle-databases-are-done.ts";
@@ -34,6 +35,7 @@ export const appsProperties: readonly ClusterProperty[] = [
   failedDaemonsBackOff,
   historyIsKept,
   statusesMatchTheView,
+  failedSyncsWriteTheirStatus,
   autoscalersFollowTheirMetrics,
   idleReplicaSetsAreDone,
   idleDeploymentsAreDone,

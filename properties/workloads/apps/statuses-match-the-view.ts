@@ -19,16 +19,18 @@ export const statusesMatchTheView: ClusterProperty = {
   source: "kubernetes API, apps/v1: ReplicaSetStatus, DeploymentStatus, StatefulSetStatus, DaemonSetStatus",
   monitor: (context) =>
     checkRequests(context, {
-      replicaset: (...all) => written(ofReplicaSet(...all)),
+      replicaset: (...all) => written(STATUS_CHECKS.replicaset(...all)),
       deployment: (sync, request) => written(ofDeployment(sync, request)),
-      statefulset: unlessClaimingRevisions((...all) => written(ofStatefulSet(...all))),
-      daemonset: unlessClaimingRevisions(
-        byPlacements(
-          (request) => updatedBy(request, "daemonsets") !== null,
-          (...all) => written(ofDaemonSet(...all)),
-        ),
-      ),
+      statefulset: (...all) => written(STATUS_CHECKS.statefulset(...all)),
+      daemonset: (...all) => written(STATUS_CHECKS.daemonset(...all)),
     }),
+};
+
+/** For each controller of pods, describes what is wrong with a status that a request writes. */
+export const STATUS_CHECKS = {
+  replicaset: ofReplicaSet,
+  statefulset: unlessClaimingRevisions(ofStatefulSet),
+  daemonset: unlessClaimingRevisions(byPlacements((request) => updatedBy(request, "daemonsets") !== null, ofDaemonSet)),
 };
 
 function written(wrong: string | null): string | null {

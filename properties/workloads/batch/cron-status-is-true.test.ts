@@ -26,3 +26,13 @@ test("a Job of its own that has the name of the run must be listed, and a foreig
   expect(taken(runOf(1)).violated).toMatch(/does not write its run work-1 into the status/);
   expect(taken({ ...runOf(1), metadata: { ...runOf(1).metadata, ownerReferences: [] } }).violated).toBeNull();
 });
+
+test("a sync that fails to create a Job must still record a finished one", () => {
+  const left = (job: object) =>
+    story()
+      .sees(cronOf({}, activeRun(1)), job)
+      .creates(runOf(2))
+      .refused(403, "Forbidden", "retries").violated;
+  expect(left(runOf(1))).toBeNull();
+  expect(left(runOf(1, "Complete"))).toMatch(/leaves the finished Job work-1 in the status/);
+});

@@ -2,6 +2,7 @@ import type { CronJob, Job } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, keyOf, microsOf } from "../../cluster/objects.ts";
 import { cronJobOf, isOver, jobsOf, lastSuccessOf, scheduledTimeOf } from "./cron-facts.ts";
+import { finalConditionOf } from "./job-facts.ts";
 import { answerOf, failsWith, isAccepted, type Sync, statusWritten, syncsOf } from "./syncs.ts";
 
 export const cronStatusIsTrue: ClusterProperty = {
@@ -22,6 +23,9 @@ export const cronStatusIsTrue: ClusterProperty = {
         const job = unlistedJob(sync);
         if (job !== null)
           context.violate(`CronJob ${sync.key}: ${sync.leader.id} does not write its run ${job} into the status`);
+        const outdated = outdatedAfterFailure(sync);
+        if (outdated !== null)
+          context.violate(`CronJob ${sync.key}: ${sync.leader.id} fails to create a Job, and then ${outdated}`);
       },
     });
     return syncs.monitor();
@@ -78,4 +82,20 @@ function unlistedJob(sync: Sync): string | null {
   const job = answerOf<Job>(later.at(-1) ?? creation) ?? cached;
   if (job === null || controllerOf(job)?.uid !== cron.metadata.uid) return null;
   return cron.status?.active?.some(({ uid }) => uid === job.metadata.uid) ? null : job.metadata.name;
+}
+
+/**
+ * Describes the outdated status that a sync has left after a failed creation, or returns null. Such a sync must still
+ * record the Jobs that have finished (cronjob_controllerv2.go, sync).
+ */
+function outdatedAfterFailure(sync: Sync): string | null {
+  const { exchanges } = sync;
+  const hasFailed = exchanges.some((one) => one.request.verb === "create" && !isAccepted(one));
+  const cron = hasFailed && exchanges.every((one) => statusWritten(one) === null) ? cronJobOf(sync) : null;
+  if (cron === null) return null;
+  const jobs = jobsOf(cron, exchanges[0]!.view);
+  const { active = [], lastSuccessfulTime = "" } = cron.status ?? {};
+  const finished = jobs.find((job) => finalConditionOf(job) && active.some(({ uid }) => uid === job.metadata.uid));
+  if (finished !== undefined) return `leaves the finished Job ${finished.metadata.name} in the status`;
+  return lastSuccessOf(cron, jobs) === lastSuccessfulTime ? null : "does not write its last success";
 }

@@ -29,3 +29,10 @@ test("a pod that was gone when its finalizer was to be removed counts once, alth
   expect(after().writes(counted, counted.status).violated).toBeNull();
   expect(after().writes(counted, { ...counted.status, failed: 2 }).violated).toMatch(/2 failures, but knows of 1/);
 });
+
+test("a sync that fails to create a pod must still count the others", () => {
+  const left = (status: object) =>
+    story().sees(jobOf({}, status), jobPodOf("a")).creates(jobPodOf("b")).refused(403, "Forbidden", "retries").violated;
+  expect(left({ active: 1, ready: 1 })).toBeNull();
+  expect(left({})).toMatch(/fails to create a pod, and then leaves a status with 0 active pods, but knows of 1/);
+});

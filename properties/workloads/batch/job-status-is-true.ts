@@ -3,8 +3,8 @@ import type { Job, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, isReady, isTrue, microsOf } from "../../cluster/objects.ts";
 import { announcedEnding, hasSucceeded, indexesIn, isManagedElsewhere, totalOf } from "./job-facts.ts";
-import { type JobSync, jobSyncsOf, podCreated, podDeleted, podUntracked } from "./job-syncs.ts";
-import { isAccepted, isNotFound, statusWritten } from "./syncs.ts";
+import { changesOwner, type JobSync, jobSyncsOf, podCreated, podDeleted, podUntracked } from "./job-syncs.ts";
+import { isAccepted, isNotFound, statusWritten, syncsOf } from "./syncs.ts";
 
 export const jobStatusIsTrue: ClusterProperty = {
   id: "workloads/batch/job-status-is-true",
@@ -12,16 +12,42 @@ export const jobStatusIsTrue: ClusterProperty = {
   summary: "The counts, indexes, start time and suspension in a Job's status are those that its controller sees.",
   source:
     'kubernetes API, JobStatus: active, ready, terminating, succeeded, failed, completedIndexes, failedIndexes; startTime "is reset every time a Job is resumed from suspension"',
-  monitor: (context) =>
-    jobSyncsOf(context).checkExchanges(context, (jobSync, exchange) => {
+  monitor(context) {
+    const jobSyncs = jobSyncsOf(context);
+    syncsOf(context).listen("job", {
+      ended(sync) {
+        const jobSync = jobSyncs.latest(sync.leader.id, sync.key);
+        const outdated = jobSync?.sync === sync ? outdatedAfterFailure(jobSync) : null;
+        if (outdated !== null)
+          context.violate(
+            `Job ${sync.key}: ${sync.leader.id} fails to create a pod, and then leaves a status with ${outdated}`,
+          );
+      },
+    });
+    return jobSyncs.checkExchanges(context, (jobSync, exchange) => {
       const job = statusWritten<Job>(exchange);
       if (job === null) return null;
       if (isManagedElsewhere(job)) return `writes a status although ${job.spec.managedBy} manages the Job`;
-      const violation =
-        violationOfPods(jobSync, job) ?? violationOfTotals(jobSync, job) ?? violationOfStart(jobSync, job);
+      const violation = violationOf(jobSync, job);
       return violation && `writes ${violation}`;
-    }),
+    });
+  },
 };
+
+function violationOf(jobSync: JobSync, job: Job): string | null {
+  return violationOfPods(jobSync, job) ?? violationOfTotals(jobSync, job) ?? violationOfStart(jobSync, job);
+}
+
+/**
+ * Describes the outdated status that a sync has left after a failed creation, or returns null. Such a sync must still
+ * count the Job's pods (job_controller.go, syncJob: manageJobErr).
+ */
+function outdatedAfterFailure(jobSync: JobSync): string | null {
+  const { exchanges } = jobSync.sync;
+  if (!exchanges.some((one) => podCreated(one) !== undefined && !isAccepted(one))) return null;
+  const isExcused = exchanges.some((one) => statusWritten(one) !== null || changesOwner(one));
+  return isExcused ? null : violationOf(jobSync, jobSync.facts.job);
+}
 
 function violationOfPods(jobSync: JobSync, { status = {} }: Job): string | null {
   const { sync, facts } = jobSync;

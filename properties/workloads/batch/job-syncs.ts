@@ -137,7 +137,7 @@ function patchesMetadata({ request }: Exchange, field: string): boolean {
   return field in ((request.patch as { readonly metadata?: object }).metadata ?? {});
 }
 
-function changesOwner(exchange: Exchange): boolean {
+export function changesOwner(exchange: Exchange): boolean {
   return patchesMetadata(exchange, "ownerReferences");
 }
 
