@@ -20,7 +20,9 @@ test("a rejected pod names the first plugin that refuses each node, and no other
     return after({ ...next, lastDecision: { ...next.lastDecision, unschedulablePlugins } });
   };
   expect(naming("NodeResourcesFit", "NodeUnschedulable")).toBeNull();
-  expect(naming("NodeResourcesFit")).toBe("default/a does not wait for NodeUnschedulable, which refuses n3");
+  expect(naming("NodeResourcesFit")).toBe(
+    "default/a waits for NodeResourcesFit, but not for NodeUnschedulable, which is the first to refuse n3",
+  );
   expect(naming("NodePorts", "NodeResourcesFit", "NodeUnschedulable")).toBe(
     "default/a waits for NodePorts, which is not the first to refuse any node",
   );

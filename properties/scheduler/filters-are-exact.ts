@@ -45,7 +45,7 @@ function wrongPlugins({ known, pod, decision: { unschedulablePlugins: named } }:
   for (const node of known.cluster.nodes) {
     const plugins = firstToRefuse(known, pod, node);
     if (plugins.length > 0 && !plugins.some((plugin) => named.includes(plugin)))
-      return `does not wait for ${plugins.join(" or ")}, which refuses ${node.metadata.name}`;
+      return `waits for ${named.join(" and ") || "no plugin"}, but not for ${plugins.join(" or ")}, which is the first to refuse ${node.metadata.name}`;
     for (const plugin of plugins) refusing.add(plugin);
   }
   const idle = named.find((plugin) => !refusing.has(plugin));

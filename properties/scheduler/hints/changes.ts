@@ -69,11 +69,14 @@ export function changesBetween(old: SchedulerState, state: SchedulerState): read
 }
 
 function changesOfBoundPod(before: Pod, after: Pod): readonly Change[] {
-  const isScaledDown = ["cpu", "memory"].some((name) => requested(after, name) < requested(before, name));
   return [
     ...(same(before.metadata.labels, after.metadata.labels) ? [] : [{ kind: "placedPod", before, after } as const]),
-    ...(isScaledDown ? [{ kind: "scaledDownPod", before, after } as const] : []),
+    ...(isScaledDown(before, after) ? [{ kind: "scaledDownPod", before, after } as const] : []),
   ];
+}
+
+function isScaledDown(before: Pod, after: Pod): boolean {
+  return ["cpu", "memory"].some((name) => requested(after, name) < requested(before, name));
 }
 
 function changesOfWaitingPod(old: SchedulerState, before: Pod, after: Pod | null): readonly Change[] {
@@ -85,7 +88,9 @@ function changesOfWaitingPod(old: SchedulerState, before: Pod, after: Pod | null
   if (after === null) return nominated ? released(mapGet(old.queue.nominator.byPod, uidOf(before))?.node) : [];
   if (!waitsForNode(after)) return [];
   const isSame =
-    same(before.metadata.labels, after.metadata.labels) && same(before.spec.tolerations, after.spec.tolerations);
+    same(before.metadata.labels, after.metadata.labels) &&
+    same(before.spec.tolerations, after.spec.tolerations) &&
+    !isScaledDown(before, after);
   return [
     ...(nominated === after.status?.nominatedNodeName ? [] : released(nominated)),
     ...(isSame ? [] : [{ kind: "waitingPod", before, after } as const]),
