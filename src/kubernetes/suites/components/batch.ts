@@ -12,6 +12,7 @@ import { anyOf, type Change, changing, deleting, patching, reporting } from "./c
 import { ago, type Component, controlledBy, listOf, ofBatch, ofKind, oneOf, withProbability } from "./component.ts";
 import { jobCondition, jobOf } from "./jobs.ts";
 import { BEING_DELETED, LABELS, ownerMetadata, podChange, replicaSet, somePods, TEMPLATE } from "./pods.ts";
+import { withRefusals } from "./refusals.ts";
 
 /** Returns the status of a Job that has started, and has got to this stage some seconds ago. */
 function jobStatusOf(stage: string, startedAge: number, age: number): object {
@@ -180,7 +181,7 @@ export const CRON_JOB: Component = {
     "failed-syncs-are-retried",
   ),
   durationMs: 8100,
-  inputs: changing(cronObjects, [fc.constant(jobFailing), cronChange]),
+  inputs: withRefusals(changing(cronObjects, [fc.constant(jobFailing), cronChange]), "jobs.batch"),
 };
 
 /** Generates the owner of a pod under a budget: a workload that {@link workloadsOf} returns, another one, or none. */

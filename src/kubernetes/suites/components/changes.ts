@@ -6,8 +6,11 @@ import { kubectl } from "../shared/episode.ts";
 import type { Action, ObjectRef } from "../shared/features/lifecycle/actions.ts";
 import { type Inputs, listOf } from "./component.ts";
 
+/** The time of the latest change that the least length of a run allows for. */
+export const LAST_CHANGE_MS = 1400;
+
 /** Generates the time of a change. Some changes come while the component still reacts to the last one. */
-export const changeTime = fc.constantFrom(300, 301, 303, 700, 1400);
+export const changeTime = fc.constantFrom(300, 301, 303, 700, LAST_CHANGE_MS);
 
 export function inOrder(actions: readonly (readonly [atMs: number, Action])[]): readonly ClusterOperation[] {
   return actions.toSorted(([one], [other]) => one - other).flatMap(([atMs, act]) => act(atMs));

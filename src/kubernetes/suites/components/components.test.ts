@@ -72,6 +72,14 @@ describe.each([controlPlaneSuite, networkSuite, schedulerSuite] as AnySuite[])("
     expect(pathWith({ system: { ...(system as object), objects: [] } })).toEqual(["system", "objects"]);
   });
 
+  test("an operation that comes too late to be judged is refused", () => {
+    const scenario = scenarios.find((one) => /job|endpoint|queue/.test((one as { component?: string }).component!))!;
+    const late = { ...scenario, workload: deleting(SLICE)(1900) };
+    expect(suite.contradiction(late)).toMatchObject({ path: ["phases", "chaosMs"] });
+    const phases = { ...scenario.phases, chaosMs: scenario.phases.chaosMs + 1900 };
+    expect(suite.contradiction({ ...late, phases })).toBeNull();
+  });
+
   test("a fault is refused, because it would have no effect", () => {
     const faults = [{ kind: "crash", atMs: 0, target: "master-1", downMs: 1 } as const];
     expect(suite.contradiction({ ...scenarios[0]!, faults })).toMatchObject({ path: ["faults"] });

@@ -12,6 +12,7 @@ import { overlay } from "../shared/overlay.ts";
 import { anyOf, applying, changing, deleting, patching } from "./changes.ts";
 import { ago, type Component, controlledBy, listOf, ofApps, ofKind, oneOf, withProbability } from "./component.ts";
 import { LABELS, membership, ownerMetadata, podChange, replicaSet, somePods, workloadChange } from "./pods.ts";
+import { withRefusals } from "./refusals.ts";
 
 const ownedBy = (set: string) => fc.constant({ metadata: controlledBy("ReplicaSet", set) });
 
@@ -53,13 +54,17 @@ export const REPLICASET: Component = {
     "adoptions-are-justified",
     "pods-match-their-template",
     "statuses-match-the-view",
+    "failed-syncs-write-their-status",
     "idle-replicasets-are-done",
   ),
   durationMs: 2100,
-  inputs: changing(
-    replicaSetObjects,
-    [podChange, fc.oneof(workloadChange("replicasets"), anyOf(applying(ORPHAN)))],
-    fc.constantFrom({}, {}, { burstReplicas: 2 }),
+  inputs: withRefusals(
+    changing(
+      replicaSetObjects,
+      [podChange, fc.oneof(workloadChange("replicasets"), anyOf(applying(ORPHAN)))],
+      fc.constantFrom({}, {}, { burstReplicas: 2 }),
+    ),
+    "pods",
   ),
 };
 

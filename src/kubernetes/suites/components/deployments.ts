@@ -19,6 +19,7 @@ import {
   TEMPLATE,
   workloadChange,
 } from "./pods.ts";
+import { withRefusals } from "./refusals.ts";
 
 const bound = fc.constantFrom<(number | string)[]>(0, 1, 2, 3, "10%", "25%", "50%", "100%");
 
@@ -202,9 +203,14 @@ function rollingOut(revision: number): Change {
   };
 }
 
-/** Makes all pods of the latest set available, except for those that it is deleting. */
+/**
+ * Makes all pods of the latest set available, except for those that it is deleting. The controller may have shrunk that
+ * set if the Deployment has been scaled down, so nothing changes then (deployment-counts-pods-on-their-way-out).
+ */
 const becomingAvailable: Change = (objects) => {
   const { metadata, spec, status } = setsIn(objects).at(-1)!;
+  const before = Number(metadata.annotations?.[keys.DESIRED_REPLICAS_ANNOTATION] ?? 0);
+  if ((objects[0] as unknown as Deployment).spec.replicas! < before) return null;
   const count = Math.min(spec.replicas ?? 1, status?.replicas ?? 0);
   const set = objectRef("replicasets", metadata.namespace ?? "default", metadata.name);
   return reporting(set, { readyReplicas: count, availableReplicas: count });
@@ -231,9 +237,10 @@ export const DEPLOYMENT: Component = {
       "adoptions-are-justified",
       "history-is-kept",
       "statuses-match-the-view",
+      "failed-syncs-write-their-status",
       "idle-deployments-are-done",
     ),
   ],
   durationMs: 2100,
-  inputs: changing(choices.map(objectsOf), [deploymentChange]),
+  inputs: withRefusals(changing(choices.map(objectsOf), [deploymentChange]), "replicasets.apps"),
 };

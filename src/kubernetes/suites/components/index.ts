@@ -5,11 +5,13 @@ import { described } from "../../../engine/harness/schema.ts";
 import type { Profile } from "../../../engine/harness/suite.ts";
 import type { ScenarioError } from "../../../raft/etcd/name-checks.ts";
 import { refusalOf } from "../../cluster/manifests/index.ts";
+import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import { type ClusterScenario, scenarioWith } from "../../cluster/scenario/scenario.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import type { ClusterSuite } from "../shared/suite-base.ts";
+import { LAST_CHANGE_MS } from "./changes.ts";
 import type { Component } from "./component.ts";
-import { componentSystem, SCHEDULER_NAME } from "./system.ts";
+import { componentSystem, SCHEDULER_NAME, SCHEDULING_QUEUE_NAME } from "./system.ts";
 
 type Components = Readonly<Record<string, Component>>;
 
@@ -86,12 +88,15 @@ function componentScenarios(component: string, { durationMs, inputs }: Component
 
 /** Returns the first part of a scenario that a run of one component cannot have, or that leaves it no decision. */
 function componentError(
-  { durationMs, subject, takesFaults }: Component,
+  { durationMs, subject, system: ownSystem, takesFaults }: Component,
   scenario: ClusterScenario,
 ): ScenarioError | null {
   const { system, workload, faults, phases } = scenario;
   if (workload.length > 0 && componentOf(scenario) === SCHEDULER_NAME)
-    return { path: ["workload"], message: "Not valid with this `component`: its run has no kubectl" };
+    return {
+      path: ["workload"],
+      message: `Not valid with this \`component\`: its run has no kubectl, but that of ${SCHEDULING_QUEUE_NAME} has`,
+    };
   if (faults.length > 0 && !takesFaults)
     return { path: ["faults"], message: "Not valid with this `component`: its run has no faults" };
   for (const [i, object] of system.objects.entries()) {
@@ -103,9 +108,21 @@ function componentError(
       path: ["phases", "chaosMs"],
       message: `Expected at least ${durationMs}, in which the component can decide and a missing action is noticed`,
     };
+  const lastMs = Math.max(0, ...workload.filter((one) => !renewsLease(one)).map(({ atMs }) => atMs));
+  // A component with its own system has its own timing.
+  if (ownSystem === undefined && lastMs > LAST_CHANGE_MS && phases.chaosMs < lastMs + durationMs)
+    return {
+      path: ["phases", "chaosMs"],
+      message: `Expected at least ${lastMs + durationMs}, so that a missing reaction to the operation at ${lastMs} ms is noticed`,
+    };
   if (system.objects.map(asKubeObject).some(subject.is)) return null;
   return {
     path: ["system", "objects"],
     message: `The component has nothing to decide without ${subject.name}`,
   };
+}
+
+/** Whether an operation stands in for the heartbeat of a node, which must go on until the end of a run. */
+function renewsLease(operation: ClusterOperation): boolean {
+  return operation.kind === "patch" && operation.resource === "leases";
 }

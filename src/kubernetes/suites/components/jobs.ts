@@ -11,6 +11,7 @@ import { overlay } from "../shared/overlay.ts";
 import { anyOf, changing, deleting, patching } from "./changes.ts";
 import { ago, type Component, listOf, ofBatch, ofKind, oneOf, withProbability } from "./component.ts";
 import { LABELS, membership, ownerMetadata, podChange } from "./pods.ts";
+import { withRefusals } from "./refusals.ts";
 
 /** Returns the spec of a Job's pod, which has an init container, a sidecar and a main container. */
 const podSpecWith = (restartPolicy: string) => ({
@@ -237,6 +238,32 @@ function limitsOf({ policies, pods, gone, spareFailures, sparePods, spareComplet
   };
 }
 
+/** Generates the policies of a Job with a rule that matches most failures. Few of the usual rules match a given pod. */
+const matchingPolicies = fc
+  .oneof(
+    fc.tuple(completions, fc.constantFrom("Ignore", "Ignore", "Count")),
+    fc.tuple(merged(indexedSpec, indexLimits), fc.constantFrom("Ignore", "Count", "FailIndex")),
+  )
+  .map(([spec, action]): Choices["policies"] => {
+    const rules = [{ action, onExitCodes: { operator: "NotIn", values: [137] } }];
+    return [{ ...spec, podFailurePolicy: { rules } }, "Never"];
+  });
+
+/**
+ * Generates the choices of a running Job that has just lost pods, and has room to replace them. Its backoff decides only
+ * if no limit and no condition does, which independent choices seldom achieve.
+ */
+const replacing = fc.record({
+  policies: fc.oneof(policies, matchingPolicies, matchingPolicies),
+  pods: listOf(pod, 1, 3),
+  shared: fc.constantFrom(2, 8, 12, 18).map((age): Choices["shared"] => ({ stage: "failed", counting: "new", age })),
+  deadline: fc.constant({ activeDeadlineSeconds: null }),
+  progress: fc.constant({ startTime: ago(100) }),
+  spareFailures: fc.constant(9),
+  sparePods: fc.constantFrom(1, 3),
+  spareCompletions: fc.constant(3),
+});
+
 function objectsOf(given: Choices): readonly ManifestSpec[] {
   const drawn = { ...given, pods: given.pods.map((pod) => (pod.isLikeOthers ? { ...pod, ...given.shared } : pod)) };
   const { policies, options, deadline, metadata, pods, progress } = drawn;
@@ -289,9 +316,12 @@ export const JOB: Component = {
   ),
   settings: { batchUs: 0 },
   durationMs: 8100,
-  inputs: changing(
-    choices.map(objectsOf),
-    [podChange, jobChange],
-    weighted([6, {}], [1, { burst: 2 }], [1, { maxUncountedPods: 2 }], [1, { podBackoffMaxUs: 15_000_000 }]),
+  inputs: withRefusals(
+    changing(
+      (merged(choices, withProbability(0.25, replacing)) as Arbitrary<Choices>).map(objectsOf),
+      [podChange, jobChange],
+      weighted([6, {}], [1, { burst: 2 }], [1, { maxUncountedPods: 2 }], [1, { podBackoffMaxUs: 15_000_000 }]),
+    ),
+    "pods",
   ),
 };

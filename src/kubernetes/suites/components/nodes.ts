@@ -30,7 +30,7 @@ function conditionOf(type: string, status: string, heartbeat = ago(10)) {
   return { type, status, lastHeartbeatTime: heartbeat, lastTransitionTime: ago(60) };
 }
 
-export const OUT_OF_SERVICE = { key: keys.OUT_OF_SERVICE_TAINT, effect: "NoExecute" };
+const OUT_OF_SERVICE = { key: keys.OUT_OF_SERVICE_TAINT, effect: "NoExecute" };
 
 /** Generates a node's Ready condition, and whether it is declared out of service. */
 export const nodeState = fc

@@ -4,6 +4,8 @@ import { fc } from "../../../engine/harness/fast-check.ts";
 import { listOf, oneOf, withProbability } from "./component.ts";
 import type { Aspect } from "./scheduler.ts";
 
+export const CSI_DRIVER = "csi.example.com";
+
 const size = fc.constantFrom("1Gi", "2Gi", "3Gi");
 
 /** Generates the part of a volume that ties it to a zone: a node affinity, a label, or nothing. */
@@ -22,7 +24,7 @@ function volumeOf(name: string, { labels, ...affinity }: { labels?: object }, sp
     apiVersion: "v1",
     kind: "PersistentVolume",
     metadata: { name, ...(labels && { labels }) },
-    spec: { ...affinity, ...spec, csi: { driver: "csi.example.com", volumeHandle: name } },
+    spec: { ...affinity, ...spec, csi: { driver: CSI_DRIVER, volumeHandle: name } },
     status: { phase },
   };
 }
@@ -33,10 +35,10 @@ function claimOf(metadata: object, storage: string, spec: object, phase: string)
 }
 
 /** Generates the part of a pod that mounts one of two claims. */
-function mounting(prefix: string) {
+export function mounting(prefix: string, share = 0.5) {
   const claimName = fc.constantFrom(`${prefix}-0`, `${prefix}-1`);
   const volume = fc.record({ name: fc.constant(prefix), persistentVolumeClaim: fc.record({ claimName }) });
-  return withProbability(0.5, fc.record({ spec: fc.record({ volumes: listOf(volume, 1, 1) }) }));
+  return withProbability(share, fc.record({ spec: fc.record({ volumes: listOf(volume, 1, 1) }) }));
 }
 
 const boundClaims = listOf(fc.tuple(place, fc.constantFrom("ReadWriteOnce", "ReadWriteOncePod")), 2, 2).map((all) =>
@@ -53,7 +55,7 @@ const boundClaims = listOf(fc.tuple(place, fc.constantFrom("ReadWriteOnce", "Rea
 
 const delayedClaims = fc
   .tuple(
-    fc.constantFrom(keys.NO_PROVISIONER, keys.NO_PROVISIONER, "csi.example.com"),
+    fc.constantFrom(keys.NO_PROVISIONER, keys.NO_PROVISIONER, CSI_DRIVER),
     listOf(size, 2, 2),
     listOf(fc.tuple(place, size), 0, 3),
   )

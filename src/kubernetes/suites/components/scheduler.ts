@@ -2,7 +2,7 @@
  * Small clusters for the scheduler's filters, scores and choice of victims. A run uses only a few aspects of scheduling,
  * but most of its pods and nodes have those, so that rare combinations of them occur often.
  */
-import type { KubeObject, Pod } from "../../../../models/machinery/kinds/index.ts";
+import type { KubeObject, PersistentVolumeClaim, Pod } from "../../../../models/machinery/kinds/index.ts";
 import * as keys from "../../../../models/machinery/well-known.ts";
 import { merged } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
@@ -15,12 +15,14 @@ import { VOLUME_ASPECTS } from "./scheduler-volumes.ts";
 /** An aspect of scheduling, as the parts that it adds to each pod and node, and its other objects. */
 export interface Aspect {
   readonly pod?: Arbitrary<object>;
+  readonly runningPod?: Arbitrary<object>;
+  readonly waitingPod?: Arbitrary<object>;
   readonly node?: Arbitrary<object>;
   readonly objects?: Arbitrary<readonly object[]>;
 }
 
-const inSpec = (fields: Arbitrary<object>) => fields.map((spec) => ({ spec }));
-const inContainer = (fields: Arbitrary<object>) =>
+export const inSpec = (fields: Arbitrary<object>) => fields.map((spec) => ({ spec }));
+export const inContainer = (fields: Arbitrary<object>) =>
   inSpec(fields.map((main) => ({ containers: [{ name: "main", ...main }] })));
 const optional = (fields: Record<string, Arbitrary<unknown>>) => fc.record(fields, { requiredKeys: [] });
 const few = <T>(item: Arbitrary<T>) => fc.oneof(listOf(item, 1, 1), listOf(item, 1, 2));
@@ -28,7 +30,7 @@ const few = <T>(item: Arbitrary<T>) => fc.oneof(listOf(item, 1, 1), listOf(item,
 const maybe = (name: string, value: Arbitrary<unknown>) => withProbability(0.5, fc.record({ [name]: value }));
 
 const app = fc.constantFrom("a", "a", "b");
-const topologyKey = fc.constantFrom(keys.HOSTNAME_LABEL, keys.ZONE_LABEL);
+export const topologyKey = fc.constantFrom(keys.HOSTNAME_LABEL, keys.ZONE_LABEL);
 const weight = fc.constantFrom(1, 30, 100);
 
 const selector = fc.oneof(
@@ -112,7 +114,7 @@ const budget = fc.tuple(selector, fc.nat(1)).map(([chosen, disruptionsAllowed]) 
 
 const image = (name: string, megabytes: number) => ({ names: [name], sizeBytes: megabytes * 1_000_000 });
 
-const ASPECTS: Readonly<Record<string, Aspect>> = {
+export const ASPECTS: Readonly<Record<string, Aspect>> = {
   resources: {
     pod: inContainer(fc.record({ resources: fc.record({ requests }) })),
     node: fc.record({
@@ -233,14 +235,18 @@ const NAMESPACES = [
   { apiVersion: "v1", kind: "Namespace", metadata: { name: "other", labels: { team: "b" } } },
 ];
 
-const NODE = { apiVersion: "v1", kind: "Node", status: { allocatable: { cpu: "8", memory: "16Gi", pods: "20" } } };
+export const NODE = {
+  apiVersion: "v1",
+  kind: "Node",
+  status: { allocatable: { cpu: "8", memory: "16Gi", pods: "20" } },
+};
 const POD = { apiVersion: "v1", kind: "Pod", spec: { containers: [{ name: "main", image: "app:v1" }] } };
 
 const zone = fc.constantFrom("zone-1", "zone-1", "zone-2", "zone-2", "zone-3", null);
 const labels = merged(fc.record({ app }), withProbability(0.4, fc.record({ tier: fc.constantFrom("x", "y") })));
 const nodeName = (nodes: number) => fc.integer({ min: 1, max: nodes }).map((number) => `node-${number}`);
 
-/** Generates the parts of a pod that runs on a node. Few pods are being deleted, because known findings concern those. */
+/** Generates the parts of a pod that runs on a node. A few such pods are being deleted. */
 function running(nodes: number): Arbitrary<object> {
   return fc.record({
     metadata: withProbability(0.04, oneOf({ deletionTimestamp: ago(-30), deletionGracePeriodSeconds: 30 })),
@@ -281,7 +287,49 @@ function crowded(nodes: readonly ManifestSpec[], pods: readonly ManifestSpec[], 
   });
 }
 
-function clusterWith(aspects: readonly Aspect[], nodeCount: number): Arbitrary<readonly ManifestSpec[]> {
+/** Leaves a ReadWriteOncePod claim only one running user, which avoids preemption-counts-one-user-of-a-claim. */
+function withSingleUsers(objects: readonly ManifestSpec[]): readonly ManifestSpec[] {
+  const exclusive = (objects as unknown as readonly PersistentVolumeClaim[])
+    .filter(({ kind, spec }) => kind === "PersistentVolumeClaim" && spec.accessModes?.includes("ReadWriteOncePod"))
+    .map(({ metadata }) => metadata.name);
+  const used = new Set<string>();
+  return objects.map((object) => {
+    const { kind, spec } = asKubeObject(object) as Pod;
+    if (kind !== "Pod" || spec.nodeName === undefined) return object;
+    const claims = (spec.volumes ?? []).flatMap((one) => one.persistentVolumeClaim?.claimName ?? []);
+    const claim = claims.find((name) => exclusive.includes(name));
+    if (claim === undefined) return object;
+    if (used.has(claim)) return joined([object, { spec: { volumes: null } }]);
+    used.add(claim);
+    return object;
+  });
+}
+
+/**
+ * Keeps the pods that a spread constraint does not count from being preempted or nominated, which avoids
+ * preemption-counts-terminating-pods. These are the terminating pods, or all pods if a selector is empty.
+ */
+function sparingUncounted(objects: readonly ManifestSpec[]): readonly ManifestSpec[] {
+  const hard = (objects as unknown as readonly Pod[])
+    .flatMap(({ kind, spec }) => (kind === "Pod" && !spec.nodeName ? (spec.topologySpreadConstraints ?? []) : []))
+    .filter(({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule");
+  const countsNone = hard.some(({ labelSelector = {} }) => Object.keys(labelSelector).length === 0);
+  return objects.map((object) => {
+    const { kind, metadata, spec } = asKubeObject(object) as Pod;
+    const isUncounted = kind === "Pod" && (countsNone || (hard.length > 0 && metadata.deletionTimestamp !== undefined));
+    return isUncounted ? joined([object, spec.nodeName ? { spec: { priority: 10 } } : { status: null }]) : object;
+  });
+}
+
+/** Generates a cluster with these aspects. One cluster in `crowdedOneIn` has hardly any room for further pods. */
+export function clusterWith(
+  aspects: readonly Aspect[],
+  nodeCount: number,
+  { crowdedOneIn = 2, waitingMax = 5 } = {},
+): Arbitrary<readonly ManifestSpec[]> {
+  const spare = listOf(fc.constantFrom(0, 0, 0, 1), nodeCount, nodeCount);
+  const runningParts = aspects.flatMap(({ runningPod }) => runningPod ?? []);
+  const waitingParts = aspects.flatMap(({ waitingPod }) => waitingPod ?? []);
   const podParts = [labels.map((own) => ({ metadata: { labels: own } })), ...aspects.flatMap(({ pod }) => pod ?? [])];
   const named = (prefix: string) => (pods: object[][]) =>
     pods.map((parts, i) => joined([POD, { metadata: { name: `${prefix}-${i + 1}` } }, ...parts]));
@@ -294,10 +342,10 @@ function clusterWith(aspects: readonly Aspect[], nodeCount: number): Arbitrary<r
   );
   return fc
     .tuple(
-      fc.option(listOf(fc.constantFrom(0, 0, 0, 1), nodeCount, nodeCount), { freq: 2 }),
+      fc.oneof({ weight: crowdedOneIn - 1, arbitrary: fc.constant(null) }, { weight: 1, arbitrary: spare }),
       nodes,
-      listOf(fc.tuple(running(nodeCount), ...podParts), 1, 2 * nodeCount).map(named("running")),
-      listOf(fc.tuple(waiting(nodeCount), ...podParts), 2, 5).map(named("waiting")),
+      listOf(fc.tuple(running(nodeCount), ...podParts, ...runningParts), 1, 2 * nodeCount).map(named("running")),
+      listOf(fc.tuple(waiting(nodeCount), ...podParts, ...waitingParts), 2, waitingMax).map(named("waiting")),
       ...aspects.flatMap(({ objects }) => objects ?? []),
     )
     .map(([spare, drawnNodes, bound, ...others]) => [
@@ -305,7 +353,8 @@ function clusterWith(aspects: readonly Aspect[], nodeCount: number): Arbitrary<r
       ...(spare === null ? drawnNodes : crowded(drawnNodes, bound, spare)),
       ...bound,
       ...(others.flat() as ManifestSpec[]),
-    ]);
+    ])
+    .map((objects) => sparingUncounted(withSingleUsers(objects)));
 }
 
 function isWaiting(object: KubeObject): boolean {
@@ -315,6 +364,7 @@ function isWaiting(object: KubeObject): boolean {
 }
 
 export const SCHEDULER: Component = {
+  weight: 3,
   subject: { name: "a Pod that waits for the default scheduler", is: isWaiting },
   properties: [
     "skew-within-bounds",

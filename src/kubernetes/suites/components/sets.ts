@@ -11,6 +11,7 @@ import { overlay } from "../shared/overlay.ts";
 import { anyOf, applying, changing, deleting, patching } from "./changes.ts";
 import { ago, type Component, controlledBy, listOf, ofApps, ofKind, oneOf, withProbability } from "./component.ts";
 import { LABELS, membership, ownerMetadata, podChange, somePods, TEMPLATE, workloadChange } from "./pods.ts";
+import { withRefusals } from "./refusals.ts";
 
 const setOf = (kind: string, metadata: object, spec: object): ManifestSpec => ({
   apiVersion: "apps/v1",
@@ -25,7 +26,10 @@ const COMMON = ofApps(
   "pods-match-their-template",
   "history-is-kept",
   "statuses-match-the-view",
+  "failed-syncs-write-their-status",
 );
+
+const REVISIONS = "controllerrevisions.apps";
 
 const setMetadata = merged(ownerMetadata, withProbability(0.2, oneOf({ annotations: { note: "a" } })));
 const minReadySeconds = fc.constantFrom(0, 15, 30, 300);
@@ -167,10 +171,16 @@ export const STATEFULSET: Component = {
     "workloads/statefulset-updates-in-turn",
   ],
   durationMs: 2100,
-  inputs: changing(
-    statefulSetObjects,
-    [podChange, fc.oneof(workloadChange("statefulsets"), templateChange("statefulsets"))],
-    weighted([5, {}], [2, { allowsMaxUnavailable: true }], [2, { replacesBrokenPods: true }]),
+  inputs: withRefusals(
+    changing(
+      statefulSetObjects,
+      [podChange, fc.oneof(workloadChange("statefulsets"), templateChange("statefulsets"))],
+      weighted([5, {}], [2, { allowsMaxUnavailable: true }], [2, { replacesBrokenPods: true }]),
+    ),
+    "pods",
+    "pods",
+    "persistentvolumeclaims",
+    REVISIONS,
   ),
 };
 
@@ -279,5 +289,11 @@ export const DAEMONSET: Component = {
     "workloads/daemonset-update-within-bounds",
   ],
   durationMs: 2100,
-  inputs: changing(daemonSetObjects, [podChange, fc.oneof(nodeChange, nodeChange, templateChange("daemonsets"))]),
+  inputs: withRefusals(
+    changing(daemonSetObjects, [podChange, fc.oneof(nodeChange, nodeChange, templateChange("daemonsets"))]),
+    "pods",
+    "pods",
+    "pods",
+    REVISIONS,
+  ),
 };

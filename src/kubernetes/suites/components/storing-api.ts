@@ -1,4 +1,5 @@
 /** The API of a component run: the store and the API server in a single process. */
+import { strategyFor } from "../../../../models/apiserver/kinds/index.ts";
 import { storeKey } from "../../../../models/apiserver/storage/keys.ts";
 import type { Cache } from "../../../../models/apiserver/types.ts";
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
@@ -14,7 +15,12 @@ import type {
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { keyOf } from "../../../../models/machinery/meta.ts";
 import { resourceOfKind } from "../../../../models/machinery/resources.ts";
-import { matchesLabels, parseLabelSelector } from "../../../../models/machinery/selectors.ts";
+import {
+  matchesFields,
+  matchesLabels,
+  parseFieldSelector,
+  parseLabelSelector,
+} from "../../../../models/machinery/selectors.ts";
 import { applyCommand } from "../../../../models/store/apply.ts";
 import type { Command, MemberTypes, StoreState } from "../../../../models/store/types.ts";
 import { STORED_OBJECTS } from "../../../../properties/cluster/stored-objects.ts";
@@ -186,9 +192,13 @@ function eventOf(request: ApiWatchRequest, { before, object, isDeleted }: Logged
 }
 
 function isSelected(
-  { namespace, labelSelector }: ApiWatchRequest | Extract<ApiRequest, { verb: "list" }>,
-  { metadata }: KubeObject,
+  { namespace, labelSelector, fieldSelector }: ApiWatchRequest | Extract<ApiRequest, { verb: "list" }>,
+  object: KubeObject,
 ): boolean {
+  const { apiVersion, kind, metadata } = object;
+  const fields = fieldSelector === "" ? null : parseFieldSelector(fieldSelector);
+  if (fields !== null && !matchesFields(fields, strategyFor(resourceOfKind(apiVersion, kind), object).fields(object)))
+    return false;
   if (namespace !== "" && metadata.namespace !== namespace) return false;
   const selector = labelSelector === "" ? null : parseLabelSelector(labelSelector);
   return selector === null || matchesLabels(selector, metadata.labels);

@@ -10,12 +10,13 @@ import type { Component } from "./component.ts";
 import { storingApi } from "./storing-api.ts";
 
 export const SCHEDULER_NAME = "scheduler";
+export const SCHEDULING_QUEUE_NAME = "scheduling-queue";
 const PROXY_NAME = "proxy";
 
 /**
- * Returns the system of a component run. A manager with one controller, or the proxy of the first node with its
- * clients, gets the storing API and kubectl. The scheduler gets a stub, which is faster, because its own cache already
- * shows its decisions.
+ * Returns the system of a component run. A manager with one controller, the scheduler, or the proxy of the first node
+ * with its clients, gets the storing API and kubectl. For its first decisions alone, the scheduler gets a stub, which is
+ * faster, because its own cache already shows them.
  */
 export function componentSystem(
   name: string,
@@ -38,9 +39,12 @@ export function componentSystem(
     switch (config.kind) {
       case "apiServer":
         return [{ ...process, machine: storingApi(objects, member) }];
+      case "scheduler":
+        return name === SCHEDULING_QUEUE_NAME ? [process] : [];
       case "controllerManager": {
+        if (name === PROXY_NAME || name === SCHEDULING_QUEUE_NAME) return [];
         const settings = { [name]: { ...component.settings, ...config.settings[name] } };
-        return name === PROXY_NAME ? [] : [{ ...process, config: { ...config, controllers: [name], settings } }];
+        return [{ ...process, config: { ...config, controllers: [name], settings } }];
       }
       case "runtime":
         return [{ ...process, machine: answering(process.machine) }];

@@ -9,6 +9,8 @@ import { settingsWith } from "../../cluster/scenario/settings.ts";
 import { planUserObjects, type UserObjects } from "../../cluster/scenario/user-manifests.ts";
 import { componentField } from "../components/index.ts";
 import { SCHEDULER } from "../components/scheduler.ts";
+import { SCHEDULING_QUEUE } from "../components/scheduling-queue.ts";
+import { SCHEDULING_QUEUE_NAME } from "../components/system.ts";
 import { type ChaosPlan, withFaultsAndOperations, withFeaturesAndChaos } from "../shared/chaos.ts";
 import type { ClusterEpisodeContext } from "../shared/episode.ts";
 import { schedulerSettings } from "../shared/features/scheduling.ts";
@@ -23,7 +25,7 @@ import { type NodePlan, nodePlans } from "./nodes.ts";
 import { OBSTACLES_MS, obstructedPods } from "./obstacles/index.ts";
 import { baseObjects, KINDS, plainPlans } from "./workloads.ts";
 
-export const COMPONENTS = { scheduler: SCHEDULER };
+export const COMPONENTS = { scheduler: SCHEDULER, [SCHEDULING_QUEUE_NAME]: SCHEDULING_QUEUE };
 
 /** The schema of a scenario of the suite `scheduler`, which has the same fields as one of `control-plane`. */
 export const SchedulerScenarioSchema = Schema.Struct({

@@ -1,0 +1,72 @@
+/**
+ * Aspects that keep most waiting pods off every node, each by one filter. The usual aspects vary more, but seldom leave
+ * a pod waiting for exactly one change.
+ */
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { csiNode } from "../shared/features/scheduling/volumes.ts";
+import { listOf, oneOf, withProbability } from "./component.ts";
+import { type Aspect, inContainer, inSpec, topologyKey } from "./scheduler.ts";
+import { CSI_DRIVER, mounting } from "./scheduler-volumes.ts";
+
+const mostly = (part: Arbitrary<object>) => withProbability(0.85, part);
+
+/** Selects every pod whose labels have not changed. */
+const ALL_PODS = { matchExpressions: [{ key: "app", operator: "In", values: ["a", "b"] }] };
+
+/** The labels that no pod has at the start of a run. */
+export const NEW_LABELS = { app: "c" };
+
+const TAINTED = { spec: { taints: [{ key: "t", value: "2", effect: "NoSchedule" }] } };
+
+function requiring(side: string, labelSelector: object): Arbitrary<object> {
+  const terms = topologyKey.map((key) => [{ topologyKey: key, labelSelector }]);
+  return inSpec(
+    terms.map((list) => ({ affinity: { [side]: { requiredDuringSchedulingIgnoredDuringExecution: list } } })),
+  );
+}
+
+function spreading(part: Arbitrary<object>): Arbitrary<object> {
+  const usual = { maxSkew: 1, whenUnsatisfiable: "DoNotSchedule", labelSelector: ALL_PODS };
+  return inSpec(
+    fc
+      .tuple(topologyKey, part)
+      .map(([key, own]) => ({ topologySpreadConstraints: [{ ...usual, topologyKey: key, ...own }] })),
+  );
+}
+
+/** Lets a node have room for a waiting pod or for its running ones, but not for both. */
+function lacking(resource: string, running: string, waiting: string, allocatable: string): Aspect {
+  const requesting = (amount: string) => inContainer(oneOf({ resources: { requests: { [resource]: amount } } }));
+  return {
+    pod: requesting(running),
+    waitingPod: requesting(waiting),
+    node: oneOf({ status: { allocatable: { [resource]: allocatable } } }),
+  };
+}
+
+const gated = (...names: string[]) => ({ spec: { schedulingGates: names.map((name) => ({ name })) }, status: null });
+
+export const OBSTACLES = {
+  cordons: { node: mostly(oneOf({ spec: { unschedulable: true } })) },
+  gates: { waitingPod: mostly(oneOf(gated("a"), gated("a", "b"))) },
+  taints: { node: mostly(oneOf(TAINTED)) },
+  nodeSelector: { waitingPod: mostly(inSpec(oneOf({ nodeSelector: { size: "2" } }))) },
+  ports: { pod: mostly(inContainer(oneOf({ ports: [{ containerPort: 80, hostPort: 80 }] }))) },
+  cpu: lacking("cpu", "300m", "750m", "1"),
+  memory: lacking("memory", "300Mi", "750Mi", "1Gi"),
+  affinity: { waitingPod: mostly(requiring("podAffinity", { matchLabels: NEW_LABELS })) },
+  ownAntiAffinity: { waitingPod: mostly(requiring("podAntiAffinity", ALL_PODS)) },
+  othersAntiAffinity: { runningPod: mostly(requiring("podAntiAffinity", ALL_PODS)) },
+  missingDomains: { waitingPod: mostly(spreading(oneOf({ minDomains: 3 }))) },
+  unusableDomains: {
+    waitingPod: mostly(spreading(oneOf({}, { nodeTaintsPolicy: "Honor", minDomains: 2 }))),
+    node: withProbability(0.4, oneOf(TAINTED)),
+  },
+  boundClaims: { waitingPod: mounting("bound", 1) },
+  delayedClaims: { waitingPod: mounting("delayed", 1) },
+  volumeLimits: {
+    objects: listOf(fc.nat(1), 3, 3).map((counts) =>
+      counts.map((count, i) => csiNode(`node-${i + 1}`, count, [CSI_DRIVER])),
+    ),
+  },
+} satisfies Record<string, Aspect>;
