@@ -46,15 +46,18 @@ export function deleteNext(turn: ServerTurn, flight: FlightDraft): Next | null {
     return answer({ kind: "list", items, resourceVersion: "", continue: "", remainingItemCount: -1 });
   }
   flight.left = left;
-  const preconditions = { ...options.preconditions, uid: next.uid };
+  const preconditions = { uid: next.uid, ...options.preconditions };
   return beginWrite(turn, flight, resource, next.key, { kind: "delete", options: { ...options, preconditions } });
 }
 
 /**
  * Handles the failed deletion of one object in a collection. If the object is already gone or was replaced, the
- * deletion continues with the next one; any other error ends the request (registry/store.go).
+ * deletion continues with the next one. Any other error ends the request, and so does a precondition of the client that
+ * fails (registry/store.go).
  */
 export function oneNotDeleted(turn: ServerTurn, flight: FlightDraft, response: ApiResponse): Next | null {
   const reason = response.kind === "status" ? response.status.reason : "";
-  return reason === "NotFound" || reason === "Conflict" ? deleteNext(turn, flight) : answer(response);
+  const { uid, resourceVersion } = (flight.request as DeleteCollectionRequest).options.preconditions ?? {};
+  const isReplaced = reason === "Conflict" && uid === undefined && resourceVersion === undefined;
+  return reason === "NotFound" || isReplaced ? deleteNext(turn, flight) : answer(response);
 }

@@ -33,8 +33,8 @@ export function startEviction(turn: ServerTurn, flight: FlightDraft, request: Cr
   if (isSent(request)) {
     const error = evictionError(request);
     if (error !== null) return refusal(error);
-    if (isDryEviction(request)) flight.request = { ...request, dryRun: true };
   }
+  if (isDryEviction(request)) flight.request = { ...request, dryRun: true };
   const refused = admissionRefusal(turn, flight, request.object, null);
   if (refused !== null) return refusal(refused);
   const said = reviewedAtOnce(turn, flight, request.object, null);
