@@ -9,9 +9,11 @@ const SUCCESS: Loose = { status: "Success", code: 201 };
 
 test("a second binding is refused", () => {
   const second = (status: Loose) => {
-    const run = new ClusterHarness(bindingsAreChecked).put(podOf("a")).put(podA);
-    for (const one of [SUCCESS, status])
-      run.answer(run.call("scheduler-1", bindRequest(podA, "node-1")), statusResponse(one));
+    const run = new ClusterHarness(bindingsAreChecked).put(podOf("a"));
+    const bind = () => run.call("scheduler-1", bindRequest(podA, "node-1"));
+    const [first, next] = [bind(), bind()];
+    run.put(podA).answer(first, statusResponse(SUCCESS));
+    run.answer(next, statusResponse(status));
     return run.violated;
   };
   expect(second(conflict("pods", "a"))).toBeNull();

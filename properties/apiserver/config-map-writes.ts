@@ -1,7 +1,7 @@
 /** The writes of ConfigMaps by a scenario's kubectl. A ConfigMap has no defaults, so each result is known exactly. */
 import type { ApiRequest, ApiResponse, ResourceName } from "../../models/machinery/api.ts";
 import type { KubeObject } from "../../models/machinery/kinds/index.ts";
-import { type ApiCall, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
+import { callLedgerOf, keyOfRequest, racingCalls } from "../cluster/calls.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
 import { hasWebhooks } from "./admissions.ts";
 import { cachedDefinitionOf, versionsSince } from "./history.ts";
@@ -26,14 +26,12 @@ export function checkConfigMapWrites(
   const calls = callLedgerOf(context);
   /** The custom resources that a server may have written without knowing their schema. */
   const untyped = new Set<ResourceName>();
-  /** The calls during which another call may have written the same object. */
-  const racing = new WeakSet<ApiCall>();
+  const racing = racingCalls(calls, ["configmaps", ...custom]);
   calls.listen({
     resources: ["configmaps", ...custom],
     called(call) {
       if (custom.includes(call.request.resource) && cachedDefinitionOf(context, call) === undefined)
         untyped.add(call.request.resource);
-      for (const other of calls.unsettled()) if (other !== call && mayMeet(call, other)) racing.add(call).add(other);
     },
     answered(call, response) {
       const { from, server, request, sentAt } = call;
@@ -52,9 +50,4 @@ export function checkConfigMapWrites(
     },
   });
   return calls.with();
-}
-
-function mayMeet({ request: one }: ApiCall, { request: two }: ApiCall): boolean {
-  if (one.resource !== two.resource) return false;
-  return one.verb === "deletecollection" || two.verb === "deletecollection" || keyOfRequest(one) === keyOfRequest(two);
 }

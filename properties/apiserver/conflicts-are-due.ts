@@ -1,9 +1,15 @@
 import type { ApiRequest, ApiResponse } from "../../models/machinery/api.ts";
-import type { ObjectMeta } from "../../models/machinery/kinds/index.ts";
-import type { RoleBinding } from "../../models/machinery/rbac.ts";
+import type { Eviction, ObjectMeta } from "../../models/machinery/kinds/index.ts";
+import {
+  CLUSTER_ROLE_BINDINGS,
+  CLUSTER_ROLES,
+  ROLE_BINDINGS,
+  ROLES,
+  type RoleBinding,
+} from "../../models/machinery/rbac.ts";
 import { resourceNamed } from "../../models/machinery/resources.ts";
 import { delegatedUserOf } from "../../models/machinery/users.ts";
-import { type ApiCall, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
+import { type ApiCall, callLedgerOf, keyOfRequest, racingCalls } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
 import { hasWebhooks } from "./admissions.ts";
@@ -22,9 +28,12 @@ export const conflictsAreDue: ClusterProperty = {
     "kubernetes apiserver storage/etcd3/store.go, GuaranteedUpdate: origStateIsCurrent, Preconditions.Check; api-conventions, Concurrency Control and Consistency",
   monitor(context) {
     const calls = callLedgerOf(context);
+    const racing = racingCalls(calls, ["pods"]);
     calls.listen({
       answered(call, response) {
-        const why = whyUndue(calls.ledger, call, response);
+        const why =
+          whyUndue(calls.ledger, call, response) ??
+          (racing.has(call) ? null : whyUndueEviction(calls.ledger, call, response));
         if (why === null) return;
         const { server, from, request } = call;
         context.violate(
@@ -56,6 +65,18 @@ function whyUndue(ledger: ClusterLedger, { request, sentAt }: ApiCall, response:
 }
 
 /**
+ * Returns why the Conflict of an eviction that raced with no other write is wrong, or null. The eviction's own change of
+ * the pod must not break its preconditions (eviction.go, addConditionAndDeletePod).
+ */
+function whyUndueEviction(ledger: ClusterLedger, { request, sentAt }: ApiCall, response: ApiResponse): string | null {
+  if (request.verb !== "create" || request.subresource !== "eviction" || response.kind !== "status") return null;
+  if (response.status.reason !== "Conflict" || response.status.details?.kind === "poddisruptionbudgets") return null;
+  const first = ledger.changeUpTo("pods", keyOfRequest(request), sentAt);
+  if (!first || !explanationOf(request, "Success")!({ object: first.after, revision: first.revision })) return null;
+  return "with Conflict, although its preconditions held and nobody else wrote the pod";
+}
+
+/**
  * Whether a create was refused because its namespace does not exist. A server whose cache lacks the namespace confirms
  * that in the store (admission/plugin/namespace/lifecycle).
  */
@@ -72,6 +93,20 @@ const IS_UNCONDITIONAL: Readonly<Record<string, boolean>> = {
   poddisruptionbudgets: false,
   pods: true,
 };
+
+/** The resources whose missing objects an update creates (AllowCreateOnUpdate of their strategies). */
+const CREATED_BY_UPDATE: readonly string[] = [
+  "services",
+  "endpoints",
+  "limitranges",
+  "events",
+  "leases",
+  "runtimeclasses.node.k8s.io",
+  ROLES,
+  ROLE_BINDINGS,
+  CLUSTER_ROLES,
+  CLUSTER_ROLE_BINDINGS,
+];
 
 function whyWrongWithoutVersion(request: ApiRequest, response: ApiResponse, reason: string): string | null {
   if (request.verb !== "update" && request.verb !== "patch") return null;
@@ -101,21 +136,31 @@ function isAboutItsRole(request: ApiRequest, response: ApiResponse, { object }: 
  * the response does not depend on the object's version.
  */
 function explanationOf(request: ApiRequest, reason: string): ((version: Version) => boolean) | null {
-  if (request.verb === "create") {
-    const isNamed = request.subresource === "" && request.object.metadata.name !== "";
+  if (request.verb === "create" && request.subresource === "") {
+    const isNamed = request.object.metadata.name !== "";
     return isNamed && reason === "AlreadyExists" ? ({ object }) => object !== null : null;
   }
+  // An eviction or a binding has further reasons to fail.
+  if (request.verb === "create" && reason !== "Success") return null;
   const named = preconditionsOf(request);
   if (named === null) return null;
   // In an object, version 0 is the same as none (registry/store.go, Update).
-  const isUnconditional = !named.resourceVersion || (named.resourceVersion === "0" && request.verb !== "delete");
+  const isUnconditional =
+    !named.resourceVersion || (named.resourceVersion === "0" && request.verb !== "delete" && request.verb !== "create");
   const holds = ({ object, revision }: Version) =>
     object !== null &&
     (!named.uid || named.uid === object.metadata.uid) &&
     (isUnconditional || Number(named.resourceVersion) === revision);
   if (reason === "NotFound") return ({ object }) => object === null;
   if (reason === "Conflict") return (version) => !holds(version);
-  return reason === "Success" ? holds : null;
+  if (reason !== "Success") return null;
+  // An update that creates its object ignores its version (registry/store.go, Update).
+  const mayCreate =
+    request.verb === "update" &&
+    request.subresource === "" &&
+    !named.uid &&
+    CREATED_BY_UPDATE.includes(request.resource);
+  return (version) => holds(version) || (mayCreate && version.object === null);
 }
 
 /**
@@ -124,7 +169,9 @@ function explanationOf(request: ApiRequest, reason: string): ((version: Version)
  */
 function preconditionsOf(request: ApiRequest): Pick<ObjectMeta, "uid" | "resourceVersion"> | null {
   if (request.verb === "delete") return request.options.preconditions ?? {};
-  if (request.verb === "update") return request.object.metadata;
+  if (request.verb === "create" && request.subresource === "eviction")
+    return (request.object as Eviction).deleteOptions?.preconditions ?? {};
+  if (request.verb === "update" || request.verb === "create") return request.object.metadata;
   if (request.verb !== "patch" || request.type === "apply" || request.type === "json") return null;
   return (request.patch as { readonly metadata?: ObjectMeta } | null)?.metadata ?? {};
 }

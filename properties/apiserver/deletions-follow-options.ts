@@ -2,10 +2,11 @@ import type { RequestId } from "../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse } from "../../models/machinery/api.ts";
 import type { DeleteOptions, Eviction, KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
 import { DEFINITIONS } from "../../models/machinery/resources.ts";
-import { type ApiCall, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
+import { type ApiCall, callLedgerOf, isDryRun, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Change, type ClusterLedger, objectsAt } from "../cluster/ledger.ts";
-import { isDeleting, isTerminal, keyOf, same, uidOf } from "../cluster/objects.ts";
+import { isDeleting, isTerminal, keyOf, microsOf, same, uidOf } from "../cluster/objects.ts";
+import { isAbout } from "./effects.ts";
 import { remember } from "./history.ts";
 import { filterOf, whyWrongRefusal } from "./selections.ts";
 
@@ -26,11 +27,19 @@ export const deletionsFollowOptions: ClusterProperty = {
     const calls = callLedgerOf(context);
     /** The pending requests that may still delete an object, by request ID. */
     const open = new Map<RequestId, ApiRequest>();
+    /** The objects that a write has left with neither a grace period nor a finalizer, by UID. */
+    const released = new Map<string, Change>();
     calls.listen({
       called({ id, request }) {
         if (optionsOf(request) !== null) remember(open, id, request);
       },
       answered(call, response) {
+        // An overloaded store may refuse the removal, which the client must then repeat.
+        for (const [uid, change] of released)
+          if (response.kind === "status" && response.status.code === 429 && isAbout(call.request, change))
+            released.delete(uid);
+          else if (![...calls.unsettled()].some(({ request }) => isAbout(request, change)))
+            context.violate(`${change.resource} ${change.key} stays, although it is deleted and nothing holds it`);
         if (!open.has(call.id)) return;
         if (response.kind !== "status" || response.status.code < 500) open.delete(call.id);
         const why = whyIgnored(call, response) ?? whyWrongCollection(calls.ledger, call, response);
@@ -39,12 +48,38 @@ export const deletionsFollowOptions: ClusterProperty = {
     });
     calls.ledger.on("*", (change) => {
       const isCustom = calls.ledger.lastChanges(DEFINITIONS).has(change.resource);
-      const why = isCustom ? null : whyUnasked(change, open);
+      if (isCustom) return;
+      if (isReleased(change)) released.set(uidOf(change.after!), change);
+      else if (change.before !== null) released.delete(uidOf(change.before));
+      const why = whyUnasked(calls.ledger, change, open) ?? whyWrongDeadline(change);
       if (why !== null) context.violate(`${change.resource} ${change.key} ${why}`, { revision: change.revision });
     });
     return calls.with();
   },
 };
+
+/**
+ * Whether a change leaves an object that the same request must remove. A namespace and a CustomResourceDefinition have
+ * their own steps of deletion.
+ */
+function isReleased({ resource, before, after }: Change): boolean {
+  if (before === null || after === null || resource === "namespaces" || resource === DEFINITIONS) return false;
+  const { deletionGracePeriodSeconds = 0, finalizers = [] } = after.metadata;
+  return isDeleting(after) && deletionGracePeriodSeconds === 0 && finalizers.length === 0;
+}
+
+/**
+ * Returns why the end of a shortened grace period is wrong, or null. The new period counts from the first deletion. One
+ * of at most 1 s may end later, because it replaces a period that is already over.
+ */
+function whyWrongDeadline({ before, after }: Change): string | null {
+  if (before === null || after === null || !isDeleting(before) || !isDeleting(after)) return null;
+  const { deletionTimestamp, deletionGracePeriodSeconds: seconds = 0 } = after.metadata;
+  const startOf = ({ metadata }: KubeObject) =>
+    microsOf(metadata.deletionTimestamp!) - (metadata.deletionGracePeriodSeconds ?? 0) * 1_000_000;
+  if (seconds <= 1 || startOf(before) === startOf(after)) return null;
+  return `has a grace period of ${seconds} s until ${deletionTimestamp}, which does not count from its first deletion`;
+}
 
 /** Returns the delete options of a delete, deletecollection or eviction, or null for any other request. */
 function optionsOf(request: ApiRequest): DeleteOptions | null {
@@ -74,11 +109,14 @@ function whyWrongCollection(ledger: ClusterLedger, { request, sentAt }: ApiCall,
   if (request.verb !== "deletecollection") return null;
   const wrongRefusal = whyWrongRefusal(request, response.kind === "status" ? response.status : null, true);
   if (wrongRefusal !== null) return `are answered ${wrongRefusal}`;
+  const { resource } = request;
+  // A custom resource is not found once its definition is gone.
+  if (response.kind === "status" && response.status.reason === "NotFound" && !resource.includes("."))
+    return "are answered with NotFound, although an object that is already gone is no error";
   const filter = filterOf(request);
   if (filter === null || response.kind !== "list") return null;
-  const { resource, options } = request;
   const left = response.items.map((item) => ledger.byUid(uidOf(item))).find((one) => one && !isDeleting(one.object));
-  if (left !== undefined && options.preconditions === undefined) return `are deleted, but ${left.key} is not`;
+  if (left !== undefined) return `are deleted, but ${left.key} is not`;
   const listed = response.items.map(keyOf).sort();
   const later = ledger.changesBetween(resource, sentAt, ledger.revision).map(({ revision }) => revision);
   const isSelectedAt = (revision: number) => {
@@ -88,7 +126,8 @@ function whyWrongCollection(ledger: ClusterLedger, { request, sentAt }: ApiCall,
   return [sentAt, ...later].some(isSelectedAt) ? null : `are deleted as [${listed}], which are not the selected ones`;
 }
 
-function whyUnasked({ resource, key, before, after }: Change, open: ReadonlyMap<RequestId, ApiRequest>): string | null {
+function whyUnasked(ledger: ClusterLedger, change: Change, open: ReadonlyMap<RequestId, ApiRequest>): string | null {
+  const { resource, key, before, after } = change;
   if (before === null || resource === "events") return null;
   const [had, has] = [before, after].map((object) => object?.metadata.deletionGracePeriodSeconds ?? 0) as [
     number,
@@ -97,7 +136,10 @@ function whyUnasked({ resource, key, before, after }: Change, open: ReadonlyMap<
   if (after === null && isDeleting(before)) return had > 0 ? `is removed during its grace period of ${had} s` : null;
   if (after !== null && (isDeleting(before) ? had === has : !isDeleting(after))) return null;
   const asked = [...open.values()]
-    .filter((request) => request.resource === resource && concerns(request, key, before))
+    .filter(
+      (request) =>
+        request.resource === resource && concerns(request, key, before) && hasVersion(ledger, request, change),
+    )
     .map((request) => optionsOf(request)!);
   if (asked.length === 0) return "is deleted, but nobody asked for that";
   if (after === null) {
@@ -121,12 +163,26 @@ function whyUnasked({ resource, key, before, after }: Change, open: ReadonlyMap<
 }
 
 function concerns(request: ApiRequest, key: string, object: KubeObject): boolean {
+  const { uid = object.metadata.uid } = optionsOf(request)!.preconditions ?? {};
+  if (uid !== object.metadata.uid) return false;
   // The labels of an object may change between the list of its collection and its deletion.
   if (request.verb === "deletecollection") return filterOf({ ...request, labelSelector: "" })?.(object) ?? true;
-  if ("dryRun" in request && request.dryRun) return false;
-  const { uid = object.metadata.uid } = optionsOf(request)!.preconditions ?? {};
+  if (isDryRun(request)) return false;
   const named = object.metadata.namespace === undefined ? { ...request, namespace: "" } : request;
-  return keyOfRequest(named) === key && uid === object.metadata.uid;
+  return keyOfRequest(named) === key;
+}
+
+/**
+ * Whether a deleted object had the version that a request requires. The request may itself have written it once before:
+ * an eviction marks its pod, and a deletion in the background drops the finalizer of another propagation policy.
+ */
+function hasVersion(ledger: ClusterLedger, request: ApiRequest, { resource, key, beforeRevision }: Change): boolean {
+  const { resourceVersion = beforeRevision } = optionsOf(request)!.preconditions ?? {};
+  if (Number(resourceVersion) === beforeRevision) return true;
+  const last = ledger.changeOf(resource, key, beforeRevision);
+  if (last === undefined) return true;
+  const mayBeOwn = request.verb === "create" || (last.before !== null && finalizerOf(last.before) !== undefined);
+  return mayBeOwn && Number(resourceVersion) === last.beforeRevision;
 }
 
 /** Returns a grace period in seconds, with a negative value replaced by 1. */

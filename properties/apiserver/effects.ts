@@ -4,7 +4,7 @@ import type { Binding, KubeObject, Pod } from "../../models/machinery/kinds/inde
 import { resourceNamed } from "../../models/machinery/resources.ts";
 import { REGION_LABEL, ZONE_LABEL } from "../../models/machinery/well-known.ts";
 import type { Revision } from "../../models/store/types.ts";
-import { keyOfRequest } from "../cluster/calls.ts";
+import { isDryRun, keyOfRequest } from "../cluster/calls.ts";
 import type { Change } from "../cluster/ledger.ts";
 import { type Fields, quantityOf, same, sameExcept } from "../cluster/objects.ts";
 
@@ -39,14 +39,13 @@ export function isAbout(request: ApiRequest, { resource, key }: Change): boolean
  * change.
  */
 export function isEffectOf(request: ApiRequest, update: Update): boolean {
+  if (isDryRun(request)) return false;
   switch (request.verb) {
     case "update":
-      return !request.dryRun && isNamedBy(request.object, update) && isReplaced(request, update);
+      return isNamedBy(request.object, update) && isReplaced(request, update);
     case "patch":
-      if (request.type === "json" || request.type === "apply") return !request.dryRun;
-      return (
-        !request.dryRun && isNamedBy((request.patch ?? {}) as Partial<KubeObject>, update) && isPatched(request, update)
-      );
+      if (request.type === "json" || request.type === "apply") return true;
+      return isNamedBy((request.patch ?? {}) as Partial<KubeObject>, update) && isPatched(request, update);
     case "create":
       if (request.subresource === "binding") return isBound(request.object as Binding, update);
       return request.subresource === "eviction" && keeps(update, ["spec"], ["finalizers"]);
@@ -80,6 +79,7 @@ function isBound(binding: Binding, update: Update): boolean {
       withoutTopology({ ...before.metadata.labels, ...binding.metadata.labels }),
       withoutTopology(after.metadata.labels),
     ) &&
+    sameOrEmpty({ ...before.metadata.annotations, ...binding.metadata.annotations }, after.metadata.annotations) &&
     after.spec.nodeName === binding.target.name &&
     sameExcept(fieldsOf(before.spec), fieldsOf(after.spec), "nodeName")
   );
@@ -91,7 +91,7 @@ function withoutTopology({ [ZONE_LABEL]: _zone, [REGION_LABEL]: _region, ...othe
 }
 
 function isReplaced({ resource, subresource, object }: UpdateRequest, update: Update): boolean {
-  const [asked, after] = [fieldsOf(object), fieldsOf(update.after)];
+  const [asked, after] = [statedIn(object, subresource), fieldsOf(update.after)];
   if (subresource === "finalize") return keeps(update, ["status"]);
   if (subresource === "scale") return isScaled(asked, update);
   if (!partsOf(resource, subresource).every((part) => fits(after[part], asked[part], after[part], "replace")))
@@ -99,6 +99,20 @@ function isReplaced({ resource, subresource, object }: UpdateRequest, update: Up
   // A Job without labels gets those of its pods, and a namespace has its name as a label.
   const names = METADATA.filter((name) => name !== "labels" || (resource !== "jobs" && resource !== "namespaces"));
   return subresource !== "" || names.every((name) => sameOrEmpty(object.metadata[name], update.after.metadata[name]));
+}
+
+/** Returns the fields of a request's body. A resize states only the resources in its spec (dropNonResizeUpdates). */
+function statedIn(body: unknown, subresource: string): Fields {
+  if (subresource !== "resize") return fieldsOf(body);
+  const { containers, initContainers, resources } = fieldsOf(fieldsOf(body)["spec"]);
+  const resized = (list: unknown) =>
+    Array.isArray(list)
+      ? list.map(fieldsOf).map(({ name, resources, resizePolicy }) => ({ name, resources, resizePolicy }))
+      : list;
+  return {
+    ...fieldsOf(body),
+    spec: { containers: resized(containers), initContainers: resized(initContainers), resources },
+  };
 }
 
 function isScaled(scale: Fields, update: Update): boolean {
@@ -111,7 +125,7 @@ function isScaled(scale: Fields, update: Update): boolean {
 }
 
 function isPatched({ resource, subresource, type, patch }: PatchRequest, update: Update): boolean {
-  const [before, asked, after] = [fieldsOf(update.before), fieldsOf(patch), fieldsOf(update.after)];
+  const [before, asked, after] = [fieldsOf(update.before), statedIn(patch, subresource), fieldsOf(update.after)];
   if (subresource === "scale") return isScaled(asked, update);
   const mode = type === "merge" ? "merge" : "strategic";
   const changed = partsOf(resource, subresource);

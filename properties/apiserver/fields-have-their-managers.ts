@@ -19,6 +19,7 @@ type Owners = Readonly<Record<string, readonly string[]>>;
  */
 const BOARDS = "boards.applies.seatrial.io";
 
+const IMMUTABLE = "f:immutable";
 const HOLDER = /^(\.data|\.spec|\.metadata\.\w+)$/;
 const MERGED_FIELD = /^(data|metadata\.(labels|annotations|finalizers|ownerReferences))/;
 
@@ -125,11 +126,12 @@ function whyWrongOwners(due: Owners, object: KubeObject): string | null {
  */
 function leavesOf(object: KubeObject | null): Leaves {
   const { labels = {}, annotations = {}, finalizers = [], ownerReferences = [] } = object?.metadata ?? {};
-  const { data = {}, spec: { limits = {}, whole = {}, tags = [], slots = [] } = {} }: Value = object ?? {};
+  const { data = {}, immutable, spec: { limits = {}, whole = {}, tags = [], slots = [] } = {} }: Value = object ?? {};
   return Object.fromEntries([
     ...Object.entries({ data, labels, annotations, limits, whole }).flatMap(([name, map]) =>
       Object.entries(map).map(([key, value]) => [`f:${name} f:${key}`, value]),
     ),
+    ...(immutable === undefined ? [] : [[IMMUTABLE, immutable]]),
     ...tags.map((one: string) => [`f:tags v:"${one}"`, true]),
     ...slots.map((one: Value) => [`f:slots k:{"name":"${one.name}"}`, one]),
     ...finalizers.map((one) => [`f:finalizers v:"${one}"`, true]),
@@ -148,9 +150,11 @@ function ownersOf(object: KubeObject | null): Owners {
   return Object.fromEntries(
     entries.map(({ operation, manager, fieldsV1 }) => [
       `${operation} ${manager}`,
-      Object.entries({ "f:data": fieldsV1["f:data"], ...fieldsV1["f:metadata"], ...fieldsV1["f:spec"] }).flatMap(
-        ([name, parts]) => Object.keys(parts ?? {}).flatMap((part) => (part === "." ? [] : [`${name} ${part}`])),
-      ),
+      Object.entries({ "f:data": fieldsV1["f:data"], ...fieldsV1["f:metadata"], ...fieldsV1["f:spec"] })
+        .flatMap(([name, parts]) =>
+          Object.keys(parts ?? {}).flatMap((part) => (part === "." ? [] : [`${name} ${part}`])),
+        )
+        .concat(IMMUTABLE in fieldsV1 ? [IMMUTABLE] : []),
     ]),
   );
 }

@@ -19,6 +19,8 @@ export const noLostUpdate: ClusterProperty = {
         const key = keyOfRequest(request);
         const change = calls.ledger.changeOf(request.resource, key, Number(written));
         if (change === undefined || change.beforeRevision === Number(named)) return;
+        // A write that creates its object replaces nothing, and its version is ignored (registry/store.go, Update).
+        if (change.before === null) return;
         context.violate(
           `${request.verb} of ${request.resource} ${key} by ${from} named version ${named}, but replaced version ${change.beforeRevision}`,
           { named, replaced: change.beforeRevision, written: Number(written) },

@@ -1,10 +1,10 @@
-import type { RequestId } from "../../models/kernel/index.ts";
-import type { Pod, ResourceQuota, UnstructuredObject } from "../../models/machinery/kinds/index.ts";
+import type { Micros, RequestId } from "../../models/kernel/index.ts";
+import type { KubeObject, Pod, ResourceQuota, UnstructuredObject } from "../../models/machinery/kinds/index.ts";
 import type { Revision } from "../../models/store/types.ts";
 import { growsBeyond } from "../cluster/admission.ts";
 import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { isDeleting, namespaceOf, same } from "../cluster/objects.ts";
+import { isDeleting, microsOf, namespaceOf, same } from "../cluster/objects.ts";
 import { cachedRevisionOf, remember, versionsSince } from "./history.ts";
 
 /**
@@ -32,12 +32,13 @@ export const quotasLimitUpdates: ClusterProperty = {
         if (response.kind !== "status" || response.status.code < 500) open.delete(id);
       },
     });
-    ledger.on<UnstructuredObject>("*", ({ resource, key, before, after, revision }) => {
+    ledger.on<UnstructuredObject>("*", ({ resource, key, before, after, revision, atUs }) => {
       if (before === null || after === null || ledger.all("resourcequotas").size === 0) return;
       if (same(before.spec, after.spec)) return;
       // A terminating pod may have stopped counting, and then a deadline charges it to no further quota.
       const [was, now] = [before, after].map((pod) => (pod as unknown as Pod).spec?.activeDeadlineSeconds);
       if (resource === "pods" && isDeleting(after) && was !== now) return;
+      if (resource === "pods" && isOverdue(after, atUs)) return;
       const updates = [...open.values()].filter(({ object }) => object === `${resource} ${key}`);
       const from = Math.min(revision, ...updates.map(({ knownFrom }) => knownFrom));
       for (const name of ledger.all("resourcequotas").keys()) {
@@ -50,3 +51,11 @@ export const quotasLimitUpdates: ClusterProperty = {
     return calls.with();
   },
 };
+
+/** Whether a deleted pod has outstayed its grace period, after which it uses nothing (pods.go, QuotaV1Pod). */
+function isOverdue({ metadata }: KubeObject, nowUs: Micros): boolean {
+  const { deletionTimestamp, deletionGracePeriodSeconds = 0 } = metadata;
+  return (
+    deletionTimestamp !== undefined && microsOf(deletionTimestamp) + deletionGracePeriodSeconds * 1_000_000 < nowUs
+  );
+}

@@ -66,11 +66,11 @@ function fixedPartOf({ subresource }: UpdateRequest | PatchRequest): "spec" | "s
 
 /**
  * Whether an update has itself written the resourceVersion in its response: it named a version, and the response has a
- * different one.
+ * different one. Version 0 is the same as none.
  */
 function hasWritten({ object }: UpdateRequest, written: string): boolean {
   const named = object.metadata.resourceVersion ?? "";
-  return named !== "" && named !== written;
+  return Number(named) !== 0 && named !== written;
 }
 
 /**

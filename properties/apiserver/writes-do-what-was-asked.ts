@@ -1,7 +1,8 @@
-import { callLedgerOf } from "../cluster/calls.ts";
+import type { ApiRequest } from "../../models/machinery/api.ts";
+import { type CallLedger, callLedgerOf, isDryRun } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import type { Change } from "../cluster/ledger.ts";
-import { type Fields, same } from "../cluster/objects.ts";
+import { type Fields, namespaceOf, same } from "../cluster/objects.ts";
 import { hasWebhooks } from "./admissions.ts";
 import { isAbout, isEffectOf } from "./effects.ts";
 
@@ -20,10 +21,13 @@ export const writesDoWhatWasAsked: ClusterProperty = {
     const calls = callLedgerOf(context);
     calls.ledger.on("*", (change) => {
       const { resource, key, before, after, beforeRevision, revision } = change;
+      if (before === null && areDryRuns(calls, (request) => mayCreate(request) && isAbout(request, change)))
+        context.violate(`${resource} ${key} is created by a dry run`, { revision });
       if (before === null || after === null || resource === "leases" || resource.includes(".")) return;
       const update = { before, after, beforeRevision };
       for (const { request } of calls.unsettled()) if (isAbout(request, change) && isEffectOf(request, update)) return;
-      if (isCharge(change) || hasWebhooks(calls.ledger)) return;
+      if (hasWebhooks(calls.ledger)) return;
+      if (isCharge(change) && !areDryRuns(calls, (request) => mayCharge(request, change))) return;
       context.violate(`${resource} ${key} changes from version ${beforeRevision} in a way that no request asks for`, {
         revision,
       });
@@ -31,6 +35,24 @@ export const writesDoWhatWasAsked: ClusterProperty = {
     return calls.with();
   },
 };
+
+/** Whether some pending requests may have caused a change, and all of those are dry runs. */
+function areDryRuns(calls: CallLedger, mayCause: (request: ApiRequest) => boolean): boolean {
+  const causes = [...calls.unsettled()].filter(({ request }) => mayCause(request));
+  return causes.length > 0 && causes.every(({ request }) => isDryRun(request));
+}
+
+function mayCreate(request: ApiRequest): boolean {
+  if (request.verb === "patch") return request.type === "apply";
+  return (request.verb === "create" || request.verb === "update") && request.subresource === "";
+}
+
+function mayCharge(request: ApiRequest, { resource, key }: Change): boolean {
+  if (request.namespace !== namespaceOf(key)) return false;
+  return resource === "resourcequotas"
+    ? mayCreate(request)
+    : request.verb === "create" && request.subresource === "eviction";
+}
 
 /**
  * Whether a change is a status write that the API server makes on its own: to a ResourceQuota for a create, or to a

@@ -94,9 +94,13 @@ export function growsBeyond(
   });
 }
 
-/** Returns the object with the default requests, limits and classes that admission gives it when it is created. */
+/**
+ * Returns the object with the default requests, limits and classes that admission gives it when it is created. A new pod
+ * is pending, whatever status its client has sent.
+ */
 export function withDefaults(policies: Policies, object: KubeObject): KubeObject {
-  if (object.kind === "Pod") return podWithDefaults(policies, object as Pod);
+  if (object.kind === "Pod")
+    return { ...podWithDefaults(policies, object as Pod), status: { phase: "Pending" } } as Pod;
   const claim = object as PersistentVolumeClaim;
   if (object.kind !== "PersistentVolumeClaim") return object;
   if ((claim.spec.storageClassName ?? claim.metadata.annotations?.[BETA_STORAGE_CLASS_ANNOTATION]) !== undefined)

@@ -122,6 +122,31 @@ export function keyOfRequest(request: ApiRequest): string {
   return joinKey(request.namespace, name);
 }
 
+/** Returns a growing set of the calls about these resources during which another call may have written their object. */
+export function racingCalls(calls: CallLedger, resources: readonly ResourceName[]): WeakSet<ApiCall> {
+  const racing = new WeakSet<ApiCall>();
+  calls.listen({
+    resources,
+    called(call) {
+      for (const other of calls.unsettled()) if (other !== call && mayMeet(call, other)) racing.add(call).add(other);
+    },
+  });
+  return racing;
+}
+
+function mayMeet({ request: one }: ApiCall, { request: two }: ApiCall): boolean {
+  if (one.resource !== two.resource) return false;
+  return one.verb === "deletecollection" || two.verb === "deletecollection" || keyOfRequest(one) === keyOfRequest(two);
+}
+
+/** Whether a request must store nothing. An eviction may also say so in its body (eviction.go, propagateDryRun). */
+export function isDryRun(request: ApiRequest): boolean {
+  if ("dryRun" in request && request.dryRun) return true;
+  if (request.verb !== "create" || request.subresource !== "eviction") return false;
+  const { deleteOptions } = request.object as { readonly deleteOptions?: { readonly dryRun?: readonly string[] } };
+  return (deleteOptions?.dryRun?.length ?? 0) > 0;
+}
+
 /** The object of a successful answer, or null. */
 export function objectAnswered(response: ApiResponse): KubeObject | null {
   return response.kind === "object" ? response.object : null;

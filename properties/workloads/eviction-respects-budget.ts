@@ -1,7 +1,7 @@
 import type { DisruptionConfig } from "../../models/controllers/disruption/types.ts";
 import type { Pod, PodDisruptionBudget } from "../../models/machinery/kinds/index.ts";
 import type { Revision } from "../../models/store/types.ts";
-import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
+import { callLedgerOf, isDryRun, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
 import type { Change, ClusterLedger } from "../cluster/ledger.ts";
 import {
@@ -44,7 +44,7 @@ export const evictionRespectsBudget: ClusterProperty = {
     calls.listen({
       resources: ["pods"],
       answered({ from, request, sentAt }, response) {
-        if (request.verb !== "create" || request.subresource !== "eviction" || request.dryRun) return;
+        if (request.verb !== "create" || request.subresource !== "eviction" || isDryRun(request)) return;
         if (response.kind === "status" && response.status.status !== "Success") return;
         const stored = calls.ledger.get<Pod>("pods", keyOfRequest(request));
         if (stored === undefined || isDeleting(stored.object) || isTerminal(stored.object)) return;

@@ -69,10 +69,16 @@ export function verdictOfPatch(rules: KindRules, stored: Value, patch: Value, is
   const ofChange = [NO_NEW_FINALIZER, ...(isOfStatus ? statusChanges : isKnown || isComplete ? changes : [])];
   if (shapeErrorOf(shape, stored) !== null || ofChange.some(({ holds }) => !holds(stored, stored))) return null;
   const object = isOfStatus ? merged(stored, { status: status ?? {} }) : decoded(shape, merged(stored, rest));
+  if (moves(stored, patch)) return { kind: "invalid", error: "an object cannot change its name or its namespace" };
   const error = shapeErrorOf(shape, object) ?? ofChange.find(({ holds }) => !holds(object, stored))?.text;
   if (error !== undefined) return { kind: "invalid", error };
   const isCertain = isExample ? isOfStatus || decidesFor(stored) : isKnown && (isComplete || !hasWellKnownKey(patch));
   return { kind: "valid", object: isCertain && !isOfStatus ? object : null, isCertain };
+}
+
+/** Whether a patch states another name or namespace than an object has (endpoints/handlers/rest.go, checkName). */
+function moves({ metadata: old }: Value, { metadata }: Value): boolean {
+  return ["name", "namespace"].some((field) => old?.[field] && metadata?.[field] && metadata[field] !== old[field]);
 }
 
 /** Whether a patch names a label or an annotation of Kubernetes itself. Many of those have rules of their own. */

@@ -13,7 +13,7 @@ function requestEviction(...objects: readonly object[]) {
   const harness = new ClusterHarness(evictionsAskTheBudget);
   for (const object of objects) harness.put(object);
   const request = { verb: "create", resource: "pods", subresource: "eviction", namespace: "default", name: "a" };
-  return { harness, id: harness.call("kubectl", request) };
+  return { harness, id: harness.call("kubectl", { ...request, object: {} }) };
 }
 
 function evicted(harness: ClusterHarness, ready: boolean): string | null {

@@ -2,10 +2,21 @@ import type { RequestId } from "../../../models/kernel/index.ts";
 import type { Status } from "../../../models/machinery/api.ts";
 import type { Pod, PodDisruptionBudget } from "../../../models/machinery/kinds/index.ts";
 import type { Revision } from "../../../models/store/types.ts";
-import { type ApiCall, callLedgerOf, keyOfRequest } from "../../cluster/calls.ts";
+import { type ApiCall, callLedgerOf, isDryRun, keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { type Change, type ClusterLedger, subMap } from "../../cluster/ledger.ts";
-import { isActive, isDeleting, isReady, isTrue, keyOf, namespaceOf, phaseOf, selects } from "../../cluster/objects.ts";
+import {
+  isActive,
+  isDeleting,
+  isReady,
+  isTerminal,
+  isTrue,
+  keyOf,
+  namespaceOf,
+  phaseOf,
+  selects,
+  uidOf,
+} from "../../cluster/objects.ts";
 
 const BUDGETS = "poddisruptionbudgets";
 
@@ -26,17 +37,10 @@ export const evictionsAskTheBudget: ClusterProperty = {
     const { ledger } = calls;
     /** By pod: the evictions that may still take effect, with the revisions at which they were sent. */
     const attempts = new Map<string, Map<RequestId, Revision>>();
-    /** The pods that a client has asked to delete directly, without an eviction. */
-    const deleted = new Set<string>();
-    /** The namespaces in which a client has sent a deletecollection request for pods. */
-    const emptied = new Set<string>();
     calls.listen({
       resources: ["pods"],
       called(call) {
-        const { request } = call;
-        if (isEviction(call)) subMap(attempts, keyOfRequest(request)).set(call.id, call.sentAt);
-        else if (request.verb === "delete") deleted.add(keyOfRequest(request));
-        else if (request.verb === "deletecollection") emptied.add(request.namespace);
+        if (isEviction(call)) subMap(attempts, keyOfRequest(call.request)).set(call.id, call.sentAt);
       },
       answered(call, response) {
         if (!isEviction(call) || response.kind !== "status") return;
@@ -50,7 +54,7 @@ export const evictionsAskTheBudget: ClusterProperty = {
       const sent = attempts.get(key);
       if (!sent?.size || before === null || isDeleting(before) || (after !== null && !isDeleting(after))) return;
       attempts.delete(key);
-      if (deleted.has(key) || emptied.has(namespaceOf(key))) return;
+      if ([...calls.unsettled()].some((call) => deletesDirectly(call, key))) return;
       const violation = violationOfEviction(ledger, before, Math.min(...sent.values()));
       if (violation !== null) context.violate(`pod ${key} is evicted ${violation}`);
     });
@@ -59,13 +63,23 @@ export const evictionsAskTheBudget: ClusterProperty = {
 };
 
 function isEviction({ request }: ApiCall): boolean {
-  return request.verb === "create" && request.subresource === "eviction" && !request.dryRun;
+  return request.verb === "create" && request.subresource === "eviction" && !isDryRun(request);
+}
+
+/** Whether a call may delete a pod without an eviction. */
+function deletesDirectly({ request }: ApiCall, key: string): boolean {
+  if (request.resource !== "pods") return false;
+  if (request.verb === "deletecollection") return ["", namespaceOf(key)].includes(request.namespace);
+  return request.verb === "delete" && keyOfRequest(request) === key;
 }
 
 function violationOfEviction(ledger: ClusterLedger, pod: Pod, since: Revision): string | null {
   const versions = ledger.changesBetween("pods", since, ledger.revision).filter(({ key }) => key === keyOf(pod));
   const isMarked = (one: Pod | null) => isTrue(one?.status?.conditions, "DisruptionTarget");
   if (!versions.some(({ before }) => isMarked(before as Pod | null))) return "without the condition DisruptionTarget";
+  // The server does not check again whether a pod has ended (shouldEnforceResourceVersion).
+  if (versions.some(({ before }) => before !== null && isTerminal(before as Pod) && uidOf(before) === uidOf(pod)))
+    return null;
   // The budgets may have been chosen by earlier labels.
   const labels = JSON.stringify(pod.metadata.labels);
   if (versions.some(({ before }) => JSON.stringify(before?.metadata.labels) !== labels)) return null;
