@@ -157,7 +157,9 @@ export const OperationSchema = Schema.Union([
       ...named,
       verb: Schema.Literals(["get", "list", "watch", "create", "update", "patch", "delete", "deletecollection"]),
       name: Schema.optionalKey(named.name),
-      subresource: Schema.optionalKey(Schema.Literals(["status", "scale", "eviction"])),
+      subresource: Schema.optionalKey(
+        Schema.Literals(["status", "scale", "eviction", "binding", "resize", "finalize"]),
+      ),
       labelSelector: Schema.optionalKey(Schema.String),
       fieldSelector: Schema.optionalKey(Schema.String),
       resourceVersion: Schema.optionalKey(

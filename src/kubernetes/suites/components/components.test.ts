@@ -82,7 +82,8 @@ describe.each([controlPlaneSuite, networkSuite, schedulerSuite] as AnySuite[])("
 
   test("a fault is refused, because it would have no effect", () => {
     const faults = [{ kind: "crash", atMs: 0, target: "master-1", downMs: 1 } as const];
-    expect(suite.contradiction({ ...scenarios[0]!, faults })).toMatchObject({ path: ["faults"] });
+    const scenario = scenarios.find((one) => (one as { component?: string }).component !== "apiserver")!;
+    expect(suite.contradiction({ ...scenario, faults })).toMatchObject({ path: ["faults"] });
   });
 });
 

@@ -3,6 +3,7 @@ import { controlPlaneProperties } from "../../../../properties/control-plane.ts"
 import { standardProfiles } from "../../../engine/generators/profiles.ts";
 import { clusterFields } from "../../cluster/scenario/scenario.ts";
 import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
+import { APISERVER } from "../components/apiserver.ts";
 import { CRON_JOB, DISRUPTION, TTL_AFTER_FINISHED } from "../components/batch.ts";
 import { AUTOSCALER, QUOTA, REPLICASET } from "../components/controllers.ts";
 import { DEPLOYMENT } from "../components/deployments.ts";
@@ -19,6 +20,7 @@ import { withSmallWorlds } from "../small-worlds/index.ts";
 import { generatedCluster } from "./arbitrary.ts";
 
 const COMPONENTS = {
+  apiserver: APISERVER,
   replicaset: REPLICASET,
   deployment: DEPLOYMENT,
   statefulset: STATEFULSET,

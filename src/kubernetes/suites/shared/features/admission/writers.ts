@@ -21,7 +21,7 @@ const containers = [{ name: "main", image: IMAGES.v1 }];
 const controller = (uid: string) => ({ apiVersion: "v1", kind: "ConfigMap", name: uid, uid, controller: true });
 
 /** Patches that apply to every kind. The server must ignore or reject those in the second half of the list. */
-const PATCHES: readonly ManifestSpec[] = [
+export const PATCHES: readonly ManifestSpec[] = [
   { metadata: { labels: { tier: "a" } } },
   { metadata: { labels: { tier: null, team: "b" } } },
   { metadata: { annotations: { note: "a" } } },
@@ -45,7 +45,7 @@ interface Subject {
   readonly patches: readonly ManifestSpec[];
 }
 
-const SUBJECTS: Readonly<Record<string, Subject>> = {
+export const SUBJECTS: Readonly<Record<string, Subject>> = {
   configmaps: {
     apiVersion: "v1",
     kind: "ConfigMap",

@@ -21,12 +21,12 @@ import { type Command, faultsOf, manifest, some } from "./rounds.ts";
 /**
  * Two namespaces, of which one name is a prefix of the other, so that their keys in the store share that prefix too.
  */
-const NAMESPACES = ["verbs", "verbs-2"] as const;
-const NAMES = ["a", "ab", "b"];
+export const NAMESPACES = ["verbs", "verbs-2"] as const;
+export const NAMES = ["a", "ab", "b"];
 const ROUNDS = 3;
 const REQUESTS = 45;
 
-interface Target {
+export interface Target {
   readonly resource: string;
   readonly namespace: string;
   readonly name: string;
@@ -36,13 +36,14 @@ const name = fc.constantFrom(...NAMES);
 const namespace = weighted<string>([3, NAMESPACES[0]], [1, NAMESPACES[1]]);
 const targetOf = (resource: string): Arbitrary<Target> =>
   fc.record({ resource: fc.constant(resource), namespace, name });
-const lookup = (field: string, target: Target) => `${field}Of/${target.resource}/${target.namespace}/${target.name}`;
+export const lookup = (field: string, target: Target) =>
+  `${field}Of/${target.resource}/${target.namespace}/${target.name}`;
 
 function request(verb: string, ...parts: readonly Arbitrary<object>[]): Arbitrary<Command> {
   return fc.tuple(...parts).map((drawn) => Object.assign({ kind: "raw", verb }, ...drawn));
 }
 
-function anyOf<T>(...choices: readonly (readonly [weight: number, arbitrary: Arbitrary<T>])[]): Arbitrary<T> {
+export function anyOf<T>(...choices: readonly (readonly [weight: number, arbitrary: Arbitrary<T>])[]): Arbitrary<T> {
   return fc.oneof(...choices.map(([weight, arbitrary]) => ({ weight, arbitrary })));
 }
 
@@ -87,13 +88,13 @@ function fieldTerm(resource: string): Arbitrary<string> {
   );
 }
 
-function selection(resource: string, namespaces: Arbitrary<string>): Arbitrary<object> {
+export function selection(resource: string, namespaces: Arbitrary<string>): Arbitrary<object> {
   return fc
     .tuple(namespaces, someOf({ labelSelector: selectorOf(labelTerm), fieldSelector: selectorOf(fieldTerm(resource)) }))
     .map(([drawn, selectors]) => ({ resource, namespace: drawn, ...selectors }));
 }
 
-function reads(resource: string): Arbitrary<Command> {
+export function reads(resource: string): Arbitrary<Command> {
   const selected = selection(resource, fc.oneof(namespace, fc.constant("")));
   const version = anyOf(
     [
@@ -172,7 +173,7 @@ function configMap({ namespace, name }: Omit<Target, "resource">, drawn: object)
   return manifest("v1", "ConfigMap", namespace, name, drawn);
 }
 
-const configMapWrites = targetOf("configmaps").chain((target) => {
+export const configMapWrites = targetOf("configmaps").chain((target) => {
   const object = content.map((drawn) => configMap(target, drawn));
   const patch = (type: string, body: Arbitrary<unknown>, more: Arbitrary<object> = fc.constant({})) =>
     request("patch", fc.constant({ ...target, type }), fc.record({ patch: body }), writing, more);
@@ -247,7 +248,7 @@ const anyRequest = anyOf(
 );
 
 /** Generates settings for small watch caches, which soon have to grow, shrink and drop events. */
-const watchCache = fc.record({
+export const watchCache = fc.record({
   ringEventsMin: fc.constantFrom(2, 3, 8),
   ringEventsMax: fc.constantFrom(8, 12, 16, 400),
   historyMs: fc.constantFrom(1000, 5000, 10_000),
