@@ -484,6 +484,19 @@ describe("init containers and sidecars", () => {
     expect(node.isReady("web")).toBe(true);
   });
 
+  test("sidecars stop at once if the last container was killed for a missing image, and exited with 0", () => {
+    const crashesOnce = behaviour("app", { exitsAfterUs: 1_000_000, exitCode: 1, exitsTimes: 1 });
+    const node = new TestNode({ behaviours: [crashesOnce, MISSING] });
+    const initContainers = [container("side", "side", { restartPolicy: "Always" })];
+    const pod = started(node, "web", { restartPolicy: "OnFailure", initContainers }).pod("web")!;
+    expect(node.running("web")).toMatchObject([{ container: "side" }, { container: "app", attempt: 1 }]);
+    node.api.put({ ...pod, spec: { ...pod.spec, containers: [container("app", "missing")] } } as Pod);
+    node.flushApi();
+    // Otherwise the watch event of the new status would begin the next sync.
+    node.api.isDown = true;
+    expect(node.run(3).running("web")).toEqual([]);
+  });
+
   test("an init container that fails is restarted, or fails the pod under restart policy Never", () => {
     const node = new TestNode({ behaviours: [CRASHES] });
     node.addPod("again", { initContainers: [container("i", "crashes")] });

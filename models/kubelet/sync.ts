@@ -49,6 +49,10 @@ function syncActive(turn: KubeletTurn, given: PodWorker): void {
   const dueNow = earlier(after.dueNow, deadlineOf(turn, after));
   const kept = turn.keep(workerWith(after, { isMidway, dueNow, replaced: isMidway ? after.replaced : [] }));
   if (!isMidway && (worker.isMidway || after.waiting !== worker.waiting)) endOrReport(turn, kept);
+  // If a container was killed and could not start again, only sidecars may be left. In the real kubelet, the event of
+  // its exit begins the sync that stops them.
+  if (!isMidway && after.replaced.length > 0 && podActions(kept, turn.snapshot(kept.uid)).killsPod)
+    turn.dirty.add(kept.uid);
 }
 
 /**
