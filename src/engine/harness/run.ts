@@ -108,6 +108,8 @@ const EVENTS_MAX = 2_000_000;
  * converge. From poll number `from` on, the run skips up to `skipped` polls after every `every` polls.
  */
 const SPARSE = { from: 300, every: 10, skipped: 50 };
+/** The number of consecutive polls in which a single component must have converged. More would multiply its cost. */
+const COMPONENT_STAY_POLLS = 3;
 const SKIPPED_EVENTS = "a script has events that were impossible and were skipped, so it may not test what it once did";
 const NO_HEAL = "a script ends without a heal, so liveness was not checked in it";
 const TOO_MANY_MESSAGES = `the script was not played to its end: more than ${IN_FLIGHT_MAX} messages were in flight`;
@@ -165,6 +167,7 @@ class Run<T extends MachineTypes> {
   readonly #untriggered = new Set<number>();
   readonly #eventsMax: number;
   readonly #sliceEvents: number;
+  readonly #isOfComponent: boolean;
   readonly #endsBeforeHeal: boolean;
   readonly #agenda: Agenda<WorldEvent<T>>;
   readonly #player: ScriptPlayer<T> | null;
@@ -182,14 +185,14 @@ class Run<T extends MachineTypes> {
     this.#scenario = scenario;
     this.#eventsMax = options.eventsMax ?? EVENTS_MAX;
     this.#sliceEvents = sliceEvents;
+    const applicable = applicableProperties(suite, scenario);
+    this.#isOfComponent = suite.propertiesOf?.(scenario) !== undefined;
     this.#endsBeforeHeal =
-      suite.propertiesOf?.(scenario) !== undefined ||
+      (this.#isOfComponent && !applicable.some(({ kind }) => kind === "eventually")) ||
       (scenario.schedule.kind === "script" && scenario.schedule.endsRun === true);
     this.#variation = options.variation ?? null;
     const system = suite.system(scenario);
-    const watched = applicableProperties(suite, scenario).filter(
-      ({ id }) => options.properties?.includes(id) ?? true,
-    ) as Property<T>[];
+    const watched = applicable.filter(({ id }) => options.properties?.includes(id) ?? true) as Property<T>[];
     const { schedule, workload } = scenario;
     const isPlayed = schedule.kind === "script" && options.director === undefined;
     this.#player = isPlayed ? new ScriptPlayer(schedule.events, workload) : null;
@@ -345,7 +348,8 @@ class Run<T extends MachineTypes> {
    */
   *#converge(sinceHealMs: number): Generator<Micros, string | null> {
     const world = this.#world;
-    const { pollMs, stayPolls } = this.#suite.settle ?? DEFAULT_SETTLE;
+    const { pollMs, stayPolls: usualPolls } = this.#suite.settle ?? DEFAULT_SETTLE;
+    const stayPolls = this.#isOfComponent ? COMPONENT_STAY_POLLS : usualPolls;
     const polls = Math.max(stayPolls, Math.ceil(this.#scenario.phases.settleMs / pollMs));
     /**
      * `held` counts the consecutive polls in which no property was pending. `quiet` counts those in which no client was

@@ -237,7 +237,7 @@ export interface Suite<
   readonly smallWorlds?: SmallWorlds<S>;
   /**
    * For a scenario that runs only a part of the system, returns the ids of the properties that apply. Such a run ends
-   * with its fault phase. Returns undefined for all other scenarios.
+   * with its fault phase, unless one of them is a liveness property. Returns undefined for all other scenarios.
    */
   propertiesOf?(scenario: S): readonly string[] | undefined;
   /** If set, `verify` can explore the suite exhaustively. */
