@@ -5,13 +5,14 @@ import { timeOf } from "../../../../models/machinery/time.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import type { System } from "../../../engine/simulator/system.ts";
+import type { ScenarioError } from "../../../raft/etcd/name-checks.ts";
 import type { NetworkSystem } from "../../cluster/scenario/network.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
 
-/** The scheduler, a controller or kube-proxy, as runs of that component alone test it. */
+/** The scheduler, a controller, the kubelet or kube-proxy, as runs of that component alone test it. */
 export interface Component {
   /**
    * The ids of the properties that judge the component's decisions. No other property applies, because the rest of the
@@ -41,6 +42,8 @@ export interface Component {
   ): System<ClusterTypes>;
   /** Whether its scenarios may have faults. */
   readonly takesFaults?: true;
+  /** Returns the first part of a scenario that its own system cannot have, or null. */
+  scenarioError?(this: void, scenario: ClusterScenario): ScenarioError | null;
 }
 
 /** The generated parts of a component's scenario. */

@@ -60,7 +60,8 @@ export function withComponentRuns(
     propertiesOf: (scenario) => components[componentOf(scenario) ?? ""]?.properties,
     contradiction(scenario) {
       const component = components[componentOf(scenario) ?? ""];
-      return suite.contradiction(scenario) ?? (component === undefined ? null : componentError(component, scenario));
+      const error = suite.contradiction(scenario) ?? component?.scenarioError?.(scenario);
+      return error ?? (component === undefined ? null : componentError(component, scenario));
     },
     componentRuns: {
       of: { arbitrary: suite.arbitrary, system },

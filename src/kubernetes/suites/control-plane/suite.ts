@@ -10,6 +10,7 @@ import { DEPLOYMENT } from "../components/deployments.ts";
 import { ENDPOINT_SLICE } from "../components/endpoints.ts";
 import { componentField, withComponentRuns } from "../components/index.ts";
 import { JOB } from "../components/jobs.ts";
+import { KUBELET_COMPONENT } from "../components/kubelet/index.ts";
 import { NODE_LIFECYCLE, POD_GC, TAINT_EVICTION } from "../components/nodes.ts";
 import { GARBAGE_COLLECTOR } from "../components/owners.ts";
 import { DAEMONSET, STATEFULSET } from "../components/sets.ts";
@@ -38,6 +39,7 @@ const COMPONENTS = {
   "pod-garbage-collector": POD_GC,
   "persistentvolume-binder": VOLUME_BINDER,
   "persistentvolume-attach-detach": ATTACH_DETACH,
+  kubelet: KUBELET_COMPONENT,
 };
 
 /** The number of component runs after each run of a whole cluster. Together they take about half as long as it does. */

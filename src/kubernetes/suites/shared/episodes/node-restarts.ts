@@ -69,7 +69,7 @@ const CALLS = { runPodSandbox: 1, createContainer: 2, startContainer: 4, stopCon
  * seldom fall between two particular calls.
  */
 export function killsAtEachStep(
-  { cast }: ClusterEpisodeContext,
+  { cast }: Pick<ClusterEpisodeContext, "cast">,
   index: number,
   atMs: number,
 ): Arbitrary<readonly Fault[]> {

@@ -174,14 +174,14 @@ export function boundPod(
 }
 
 /** A pod status with a wrong condition, which the kubelet must correct whatever state the pod is in. */
-const OTHER_CONDITION = { conditions: [{ type: "ContainersReady", status: "Unknown" }] };
+export const OTHER_CONDITION = { conditions: [{ type: "ContainersReady", status: "Unknown" }] };
 
 /**
  * Generates a pod status with one wrong field, with one choice for each way in which a kubelet compares fields. Other
  * fields would mislead the kubelet after a restart, or mislead controllers: the kubelet takes the start time and
  * restart counts from the API, and endpoints use the pod's address.
  */
-const otherField = fc.constantFrom<ManifestSpec[]>(
+export const otherField = fc.constantFrom<ManifestSpec[]>(
   { message: "Set by a person." },
   { reason: "SetByAPerson" },
   { hostIP: "192.0.2.1" },
@@ -257,14 +257,14 @@ function podLife(
     });
 }
 
-const PRIORITY_CLASS: ManifestSpec = {
+export const PRIORITY_CLASS: ManifestSpec = {
   apiVersion: "scheduling.k8s.io/v1",
   kind: "PriorityClass",
   metadata: { name: PRIORITY },
   value: 1000,
 };
 
-function podOf(name: string, nodeName: string, { metadata, spec }: PodShape): ManifestSpec {
+export function podOf(name: string, nodeName: string, { metadata, spec }: PodShape): ManifestSpec {
   return {
     apiVersion: "v1",
     kind: "Pod",

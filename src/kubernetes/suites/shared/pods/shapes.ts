@@ -21,13 +21,15 @@ function rarely(cases: number, fields: Arbitrary<ManifestSpec>): Arbitrary<Manif
   return fc.oneof({ weight: cases - 1, arbitrary: fc.constant({}) }, { weight: 1, arbitrary: fields });
 }
 
-function together(...parts: Arbitrary<ManifestSpec>[]): Arbitrary<ManifestSpec> {
+/** Generates an object with the fields of all these parts. */
+export function together(...parts: Arbitrary<object>[]): Arbitrary<ManifestSpec> {
   return fc.tuple(...parts).map((drawn) => Object.assign({}, ...drawn));
 }
 
 const policy = fc.constantFrom("Always", "OnFailure", "Never");
 
-const rules = fc.record({
+/** Generates the rules that restart a container, or all containers, after certain exit codes. */
+export const rules = fc.record({
   restartPolicyRules: fc.array(
     fc.record({
       action: fc.constantFrom("Restart", "Restart", "RestartAllContainers"),
@@ -91,7 +93,7 @@ export function keepsRestarting({ metadata, spec }: PodShape): boolean {
  * Generates node constraints that a kubelet checks before it admits a pod. Either every node matches them, or none
  * does.
  */
-const admission = fc.oneof(
+export const admission = fc.oneof(
   fc.constant({ nodeSelector: { "example.com/absent": "true" } }),
   fc.constantFrom("Exists", "DoesNotExist").map((operator) => {
     const nodeSelectorTerms = [{ matchExpressions: [{ key: HOSTNAME_LABEL, operator }] }];

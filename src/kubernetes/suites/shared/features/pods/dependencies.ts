@@ -8,7 +8,7 @@ import type { FeatureTable } from "../feature.ts";
 import { type Action, barePod, deletePod, sequence } from "../lifecycle/actions.ts";
 
 const SESSION = 3;
-const KEY = "needed";
+export const KEY = "needed";
 
 type Kind = "Secret" | "ConfigMap";
 
@@ -16,7 +16,7 @@ type Kind = "Secret" | "ConfigMap";
  * Returns one workload patch for each way in which a pod can refer to the named Secret or ConfigMap, such as mounting
  * it as a volume.
  */
-function references(kind: Kind, name: string, optional: boolean): readonly WorkloadPatch[] {
+export function references(kind: Kind, name: string, optional: boolean): readonly WorkloadPatch[] {
   const field = kind === "Secret" ? "secret" : "configMap";
   const items = [{ key: KEY, path: "file" }];
   const mounted = (source: object): WorkloadPatch => ({
