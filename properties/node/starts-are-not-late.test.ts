@@ -27,6 +27,18 @@ test("a container that is killed for a new image starts again, even under the po
   expect(ends("web:2")).toMatch(/does not start container main of pod default\/web again/);
 });
 
+test("a container that is killed for a new image need not start again without the Secret of its variables", () => {
+  const main = spec("main", { image: "web:2", envFrom: [{ secretRef: { name: "login" } }] });
+  const ends = (awaitsSecrets: boolean) =>
+    new KubeletHarness(startsAreNotLate, { restartPolicy: "Never", containers: [main] }, { awaitsSecrets })
+      .runs(real("main"))
+      .ask("stopContainer", { containerId: "main" })
+      .answer({ kind: "done" })
+      .ask("stopPodSandbox", { containerId: "Pod-web-0" }).violated;
+  expect(ends(true)).toBeNull();
+  expect(ends(false)).not.toBeNull();
+});
+
 test("a backoff that begins above its limit may be that long again", () => {
   const run = new KubeletHarness(startsAreNotLate, {}, { imageBackoffMaxUs: 2_000_000 });
   for (let i = 0; i < 2; i++) run.after(10).ask("pullImage", { image: "web:1" }).answer({ kind: "error" });

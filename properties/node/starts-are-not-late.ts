@@ -1,4 +1,4 @@
-import type { Micros } from "../../models/kernel/index.ts";
+import { type Micros, mapGet } from "../../models/kernel/index.ts";
 import type { PodWorker } from "../../models/kubelet/types.ts";
 import type { Container, Uid } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
@@ -49,6 +49,8 @@ function listen(kubelet: KubeletView): KubeletListener {
   return {
     ended(request, { kind }) {
       if (request.kind === "probe" || !("podUid" in request)) return;
+      if (request.kind === "stopContainer" && lacksVariables(kubelet, request.podUid, request.containerId))
+        replaced.delete(request.podUid);
       if (kind !== "error" && kind !== "timeout" && kind !== "broken") return;
       const { times = 0, untilNow = 0 } = failed.get(request.podUid) ?? {};
       const isPull = request.kind === "pullImage";
@@ -90,6 +92,13 @@ function listen(kubelet: KubeletView): KubeletListener {
  */
 function longestBackoffUs(failures: number, firstUs: Micros, maxUs: Micros): Micros {
   return backoffUs(failures, firstUs, Math.max(firstUs, maxUs));
+}
+
+/** Whether a container cannot be created again, because a Secret or ConfigMap of its variables is missing. */
+function lacksVariables(kubelet: KubeletView, uid: Uid, containerId: string): boolean {
+  const worker = mapGet(kubelet.state.workers, uid);
+  const spec = worker && kubelet.containerOf(worker, containerId)?.spec;
+  return spec !== undefined && unmet(kubelet, worker!, () => needsOfVariables(spec)) !== undefined;
 }
 
 function mayHaveSandbox(kubelet: KubeletView, worker: PodWorker): boolean {
