@@ -4,13 +4,13 @@ import {
   HEADLESS_LABEL,
   OVER_CAPACITY_ANNOTATION,
 } from "../../models/machinery/well-known.ts";
+import { rowsOf, rowsOfEndpoints, wrongRow } from "../cluster/address-rows.ts";
 import { keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { isDeleting, isReady, keyOf, same } from "../cluster/objects.ts";
 import { expectInTime } from "../workloads/lifecycle/expected-actions.ts";
 import { eachSession } from "../workloads/lifecycle/leader-sessions.ts";
 import type { Views } from "../workloads/lifecycle/views.ts";
-import { rowsOf, rowsOfEndpoints, wrongRow } from "./address-rows.ts";
 import { hasSlices, podsBehind, portsFor } from "./wanted-endpoints.ts";
 
 const CONTROLLER = "endpoints";

@@ -6,14 +6,14 @@ import {
   SLICE_MANAGED_BY_LABEL,
   TRIGGER_TIME_ANNOTATION,
 } from "../../models/machinery/well-known.ts";
+import { rowsOfSlice, wrongRow } from "../cluster/address-rows.ts";
 import { keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { isMirrored, MIRRORING_MANAGER, optsOut, wantedRows } from "../cluster/mirrored-rows.ts";
 import { controllerOf, isDeleting, keyOf, same, uidOf } from "../cluster/objects.ts";
 import { type ExpectedAction, expectInTime } from "../workloads/lifecycle/expected-actions.ts";
 import { eachSession, type LeaderSession } from "../workloads/lifecycle/leader-sessions.ts";
 import { type Views, versionOf } from "../workloads/lifecycle/views.ts";
-import { rowsOfSlice, wrongRow } from "./address-rows.ts";
-import { isMirrored, MIRRORING_MANAGER, optsOut, wantedRows } from "./mirrored-rows.ts";
 import { serviceOfSlice } from "./slices.ts";
 
 const CONTROLLER = "endpointslice-mirroring";

@@ -1,6 +1,6 @@
 /** Endpoints and EndpointSlices may group their addresses in any way, so they are compared as rows of address and port. */
 import type { EndpointAddress, EndpointSlice, Endpoints } from "../../models/machinery/kinds/index.ts";
-import type { Fields } from "../cluster/objects.ts";
+import type { Fields } from "./objects.ts";
 
 /**
  * Flattens one endpoint address into texts (rows) that can be compared regardless of grouping: one for each port, or a

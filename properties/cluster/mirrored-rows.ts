@@ -1,8 +1,8 @@
 /** The addresses that the EndpointSlice mirroring controller must copy from an Endpoints object. */
 import type { EndpointSlice, EndpointSubset, Endpoints } from "../../models/machinery/kinds/index.ts";
 import { LEADER_ANNOTATION, SKIP_MIRROR_LABEL, SLICE_MANAGED_BY_LABEL } from "../../models/machinery/well-known.ts";
-import { same } from "../cluster/objects.ts";
 import { rowsOfEndpoints } from "./address-rows.ts";
+import { same } from "./objects.ts";
 
 export const MIRRORING_MANAGER = "endpointslicemirroring-controller.k8s.io";
 
