@@ -46,6 +46,15 @@ export interface ControllerSlot {
   readonly tasks: OrderedMap<unknown>;
 }
 
+/** The tag of a controller's API call. */
+export type CallTag = {
+  /** The index of the controller's slot, and the key being synced. */
+  readonly slot: number;
+  readonly key: string;
+  /** False for the first request of a sync. */
+  readonly continuesSync: boolean;
+};
+
 /**
  * The phase of a controller manager. In `standby`, it waits for leadership and runs no informers. In `leading`, its
  * informers and controllers run. In `exited`, it has lost leadership and is waiting to restart.

@@ -17,12 +17,10 @@ import {
 import type { Outcome } from "./controller.ts";
 import { note } from "./notes.ts";
 import type { ManagerTurn, SlotTurn } from "./turn.ts";
+import type { CallTag } from "./types.ts";
 
 /** The name of the timer that fires when a delayed key of any work queue is due. */
 export const QUEUE_TIMER = "queues";
-
-/** The tag of an API call, which identifies the controller that made it and the key being synced. */
-type CallTag = { readonly slot: number; readonly key: string };
 
 export function observe(turn: ManagerTurn, event: InformerEvent): void {
   const { watching, observingAll } = turn.roster;
@@ -97,8 +95,8 @@ function proceed(turn: ManagerTurn, at: number, key: string, outcome: Outcome<un
   const open = turn.open(at);
   const { slot } = open;
   if (outcome.kind === "call") {
+    const tag: CallTag = { slot: at, key, continuesSync: mapHas(slot.tasks, key) };
     slot.tasks = mapSet(slot.tasks, key, outcome.task);
-    const tag: CallTag = { slot: at, key };
     turn.api.call(outcome.request, tag);
     return;
   }

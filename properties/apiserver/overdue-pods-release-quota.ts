@@ -2,10 +2,10 @@ import type { ResourceQuotaConfig } from "../../models/controllers/resource-quot
 import type { Micros } from "../../models/kernel/index.ts";
 import type { Pod, ResourceQuota } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { isDeleting, keyOf } from "../cluster/objects.ts";
+import { isDeleting, keyOf, versionOf } from "../cluster/objects.ts";
+import type { LeaderSession } from "../controllers/leader-session.ts";
+import { eachSession } from "../controllers/leaders.ts";
 import { type ExpectedAction, expectInTime } from "../workloads/lifecycle/expected-actions.ts";
-import { eachSession, type LeaderSession } from "../workloads/lifecycle/leader-sessions.ts";
-import { versionOf } from "../workloads/lifecycle/views.ts";
 import { cachedObjectsOf, isOverdue, whyOtherUsage } from "./quota-status.ts";
 
 const CONTROLLER = "resourcequota";
@@ -28,13 +28,13 @@ export const overduePodsReleaseQuota: ClusterProperty = {
 };
 
 function* recountsDue(session: LeaderSession): Iterable<ExpectedAction> {
-  const { views, wallUs } = session;
-  const overdue = views.all<Pod>("pods").filter((pod) => isOverdue(pod, wallUs));
+  const { view, wallUs } = session;
+  const overdue = view.all<Pod>("pods").filter((pod) => isOverdue(pod, wallUs));
   if (overdue.length === 0) return;
-  const { resyncUs } = session.slot(CONTROLLER)!.config as ResourceQuotaConfig;
-  for (const quota of views.all<ResourceQuota>("resourcequotas")) {
+  const { resyncUs } = session.controller(CONTROLLER)!.config as ResourceQuotaConfig;
+  for (const quota of view.all<ResourceQuota>("resourcequotas")) {
     if (isDeleting(quota) || !overdue.some(({ metadata }) => metadata.namespace === quota.metadata.namespace)) continue;
-    const why = whyOtherUsage(quota, cachedObjectsOf(views.informers), wallUs);
+    const why = whyOtherUsage(quota, cachedObjectsOf(view.informers), wallUs);
     if (why === null) continue;
     const what = `corrected quota ${keyOf(quota)}, whose status ${why}`;
     yield { what, version: versionOf(quota), withinUs: resyncUs + SLACK_US };

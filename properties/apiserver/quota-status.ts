@@ -1,5 +1,5 @@
 /** Compares the status of a ResourceQuota with the limits and the usage that it should report. */
-import type { ControllerSlot } from "../../models/controllers/types.ts";
+
 import { type Micros, mapEntries } from "../../models/kernel/index.ts";
 import type { ResourceName } from "../../models/machinery/api.ts";
 import type { Informer } from "../../models/machinery/client/types.ts";
@@ -7,11 +7,13 @@ import type { KubeObject, ResourceQuota } from "../../models/machinery/kinds/ind
 import type { ClusterState } from "../cluster/cluster-property.ts";
 import { microsOf } from "../cluster/objects.ts";
 import { isInScope, milliOf, usageOf } from "../cluster/quota-usage.ts";
+import { controllerIn } from "../controllers/manager-steps.ts";
+import type { ControllerStatus } from "../controllers/status.ts";
 
 /** Returns the running quota controller of a controller manager that is the leader, or undefined. */
-export function quotaControllerOf(state: ClusterState | null): ControllerSlot | undefined {
-  if (state?.kind !== "controllerManager" || state.phase !== "leading") return undefined;
-  return state.slots.find(({ name, started }) => name === "resourcequota" && started);
+export function quotaControllerOf(state: ClusterState | null): ControllerStatus | undefined {
+  const controller = controllerIn(state, "resourcequota");
+  return controller?.hasStarted ? controller : undefined;
 }
 
 /** Returns all objects in these informers, each with its resource. */

@@ -1,4 +1,4 @@
-import { type Micros, mapDifference, mapHas } from "../../models/kernel/index.ts";
+import { type Micros, mapDifference } from "../../models/kernel/index.ts";
 import type { Informer } from "../../models/machinery/client/types.ts";
 import type { KubeObject, Pod, ResourceQuota } from "../../models/machinery/kinds/index.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
@@ -6,7 +6,7 @@ import type { ClusterProperty, ClusterState } from "../cluster/cluster-property.
 import { apiOf, eachChangedInformer } from "../cluster/informers.ts";
 import { isTerminal, keyOf, same } from "../cluster/objects.ts";
 import { usageOf } from "../cluster/quota-usage.ts";
-import { Views } from "../workloads/lifecycle/views.ts";
+import { View } from "../cluster/view.ts";
 import { cachedObjectsOf, quotaControllerOf, whyOtherLimits, whyOtherUsage } from "./quota-status.ts";
 
 /**
@@ -39,18 +39,18 @@ export const quotaUsageIsCounted: ClusterProperty = {
         walls.set(id, wall);
         if (calls.ledger.lastRevision("resourcequotas") === 0 || apiOf(before)!.informers === after.api.informers)
           return;
-        const queue = quotaControllerOf(after)?.queue;
-        if (queue === undefined) return;
+        const controller = quotaControllerOf(after);
+        if (controller === undefined) return;
         // A controller that has just started counts every quota.
         const quotas =
           quotaControllerOf(before) === undefined
-            ? new Views(after.api.informers).all<ResourceQuota>("resourcequotas")
+            ? new View(after.api.informers).all<ResourceQuota>("resourcequotas")
             : quotasToCount(apiOf(before)!.informers, after.api.informers);
         for (const quota of quotas) {
           const key = keyOf(quota);
           // The objects of a new definition cannot be counted before their first list.
-          const awaitsList = mapHas(queue.failures, key) && after.api.informers.some(({ synced }) => !synced);
-          const isDue = mapHas(queue.dirty, key) || mapHas(queue.processing, key) || awaitsList;
+          const awaitsList = controller.failuresOf(key) > 0 && after.api.informers.some(({ synced }) => !synced);
+          const isDue = controller.worksOn(key) || awaitsList;
           const why = isDue ? null : whyWrong(quota, after);
           if (why !== null) context.violate(`${id} sees a change for quota ${key}, and leaves a status that ${why}`);
         }
@@ -68,7 +68,7 @@ function whyWrong(quota: ResourceQuota, state: ClusterState, wall?: Micros): str
  * are new or have new limits, and those that count an object which was deleted or has terminated.
  */
 function quotasToCount(before: readonly Informer[], after: readonly Informer[]): readonly ResourceQuota[] {
-  const quotas = () => new Views(after).all<ResourceQuota>("resourcequotas");
+  const quotas = () => new View(after).all<ResourceQuota>("resourcequotas");
   const found: ResourceQuota[] = [];
   eachChangedInformer(before, after, ({ objects, spec: { resource } }, earlier) => {
     if (earlier === undefined || resource === "events") return;

@@ -1,4 +1,4 @@
-import { mapEach, mapGet, memoized } from "../../models/kernel/index.ts";
+import { mapGet, memoized } from "../../models/kernel/index.ts";
 import type { ResourceName } from "../../models/machinery/api.ts";
 import type { ApiState, Informer, InformerSpec } from "../../models/machinery/client/types.ts";
 import type { KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
@@ -22,17 +22,6 @@ export function startOf({ incarnation, state }: ClusterProcess): string {
 export function cachedObject(state: ClusterState | null, resource: ResourceName, key: string): KubeObject | null {
   const informer = informerOf(apiOf(state)?.informers ?? [], resource);
   return informer === undefined ? null : (mapGet(informer.objects, key) ?? null);
-}
-
-/** The keys that an informer of a component has. */
-export function cachedKeys(state: ClusterState, resource: ResourceName): readonly string[] {
-  const informer = informerOf(apiOf(state)?.informers ?? [], resource);
-  const keys: string[] = [];
-  if (informer !== undefined)
-    mapEach(informer.objects, "", null, (_object, key) => {
-      keys.push(key);
-    });
-  return keys;
 }
 
 /** Returns the filter that an informer's selectors apply, or null if properties cannot interpret those selectors. */

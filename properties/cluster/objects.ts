@@ -214,3 +214,12 @@ export function requestOf({ spec }: Pod, resource: string): number {
     } else initial = Math.max(initial, sidecars + requested(container));
   return Math.max(total + sidecars, initial) + quantityOf(spec.overhead?.[resource]);
 }
+
+/** The revision of the store at which this version of an object was written. */
+export function versionOf({ metadata }: KubeObject): number {
+  return Number(metadata.resourceVersion ?? 0);
+}
+
+export function hasFinalizer({ metadata }: KubeObject, finalizer: string): boolean {
+  return metadata.finalizers?.includes(finalizer) === true;
+}

@@ -139,7 +139,12 @@ describe("a pod that a quota refuses", () => {
       const request = { verb: "create", resource: "pods", subresource: "", namespace: "default", object: waiting({}) };
       const id = cluster.call(MANAGER, request);
       const calls = mapSet(emptyOrderedMap<object>(), id, { tag: { slot: 0, key: "default/web" } });
-      const informers = [{ spec: { resource: "nodes" }, objects: mapSet(emptyOrderedMap<object>(), cached, {}) }];
+      const informers = [
+        {
+          spec: { resource: "nodes" },
+          objects: mapSet(emptyOrderedMap<object>(), cached, { metadata: { name: cached } }),
+        },
+      ];
       cluster.step(MANAGER, { phase: "leading", api: { calls, informers }, slots: slots(2, "daemonset") });
       cluster.answer(id, statusResponse(forbidden("pods", "b", "")));
       return cluster.step(MANAGER, { slots: slots(3, "daemonset") }).pending;

@@ -1,12 +1,13 @@
-import { mapGet, mapHas, type ProcessId } from "../../models/kernel/index.ts";
+import type { ProcessId } from "../../models/kernel/index.ts";
 import type { ApiResponse, CreateRequest, ResourceName, UpdateRequest } from "../../models/machinery/api.ts";
 import type { KubeObject, PodSpec } from "../../models/machinery/kinds/index.ts";
 import { valueAt } from "../../models/machinery/meta.ts";
 import { type Refuser, refuserOf, refuserOfUpdate, storedPolicies } from "../cluster/admission.ts";
 import { type ApiCall, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
-import type { ClusterContext, ClusterProcess } from "../cluster/cluster-property.ts";
-import { cachedKeys } from "../cluster/informers.ts";
+import type { ClusterContext, ClusterProcess, ClusterState } from "../cluster/cluster-property.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
+import { keyOf } from "../cluster/objects.ts";
+import { controllerIn, openCallOf } from "../controllers/manager-steps.ts";
 import type { Reason } from "./reasons.ts";
 
 /** The resources that controllers create for a workload. */
@@ -123,10 +124,10 @@ export class Refusals {
     const controller = CONTROLLERS[object.kind];
     const refusal = this.#refusals.size === 0 ? undefined : this.#refusals.get(`${controller} ${key}`);
     if (refusal === undefined) return null;
-    const queue = this.#leader(refusal.manager)?.slots.find(({ name }) => name === controller)?.queue;
-    if (queue === undefined) return null;
-    const failures = mapGet(queue.failures, key) ?? 0;
-    const isQueued = mapHas(queue.dueOf, key) || mapHas(queue.dirty, key) || mapHas(queue.processing, key);
+    const status = controllerIn(this.#stateOf(refusal.manager), controller!);
+    if (status === undefined) return null;
+    const failures = status.failuresOf(key);
+    const isQueued = status.dueAt(key) !== null || status.worksOn(key);
     return isQueued && failures > 0 && failures >= refusal.failuresBefore ? { ...refusal, failures } : null;
   }
 
@@ -134,19 +135,17 @@ export class Refusals {
     if ((request.verb !== "create" && request.verb !== "update") || request.subresource !== "") return;
     const code = response.kind === "status" ? response.status.code : 200;
     if (request.verb === "update" && (request.resource !== "persistentvolumeclaims" || code !== 403)) return;
-    const manager = code === 403 || code === 422 ? this.#leader(from) : null;
-    if (manager === null) return;
-    const tag = mapGet(manager.api.calls, id)?.tag as { readonly slot?: number; readonly key: string } | undefined;
-    const slot = manager.slots[tag?.slot ?? -1];
-    if (tag === undefined || slot === undefined) return;
-    const failuresBefore = mapGet(slot.queue.failures, tag.key) ?? 0;
-    const nodes = slot.name === "daemonset" ? cachedKeys(manager, "nodes") : [];
-    this.#refusals.set(`${slot.name} ${tag.key}`, { manager: from, request, code, failuresBefore, nodes });
+    const state = code === 403 || code === 422 ? this.#stateOf(from) : null;
+    const call = openCallOf(state, id);
+    if (call === undefined) return;
+    const { controller, key, view } = call;
+    const failuresBefore = controllerIn(state, controller)!.failuresOf(key);
+    const nodes = controller === "daemonset" ? view.all("nodes").map(keyOf) : [];
+    this.#refusals.set(`${controller} ${key}`, { manager: from, request, code, failuresBefore, nodes });
   }
 
-  #leader(id: ProcessId) {
-    const state = this.#processes.find((process) => process.id === id && process.status === "up")?.state;
-    return state?.kind === "controllerManager" && state.phase === "leading" ? state : null;
+  #stateOf(id: ProcessId): ClusterState | null {
+    return this.#processes.find((process) => process.id === id && process.status === "up")?.state ?? null;
   }
 }
 

@@ -8,9 +8,9 @@ import { rowsOf, rowsOfEndpoints, wrongRow } from "../cluster/address-rows.ts";
 import { keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { isDeleting, isReady, keyOf, same } from "../cluster/objects.ts";
+import type { View } from "../cluster/view.ts";
+import { eachSession } from "../controllers/leaders.ts";
 import { expectInTime } from "../workloads/lifecycle/expected-actions.ts";
-import { eachSession } from "../workloads/lifecycle/leader-sessions.ts";
-import type { Views } from "../workloads/lifecycle/views.ts";
 import { hasSlices, podsBehind, portsFor } from "./wanted-endpoints.ts";
 
 const CONTROLLER = "endpoints";
@@ -27,34 +27,34 @@ export const endpointsMatchTheView: ClusterProperty = {
   source:
     "kubernetes concepts, Service: Endpoints, Over-capacity endpoints; pkg/controller/endpoint/endpoints_controller.go, syncService, truncateEndpoints",
   monitor: eachSession((session) => {
-    if (session.slot(CONTROLLER) === undefined) return;
+    if (session.controller(CONTROLLER) === undefined) return;
     const addressesMax = session.setting(CONTROLLER, "addressesMax", 1000);
-    session.checkRequests(CONTROLLER, (request, { views }) => {
+    session.checkRequests(CONTROLLER, (request, { view }) => {
       const isWrite = request.verb === "create" || request.verb === "update";
       const key = isWrite ? keyOf(request.object) : keyOfRequest(request);
-      const service = views.get<Service>("services", key);
+      const service = view.get<Service>("services", key);
       if (!isWrite)
         return service === undefined ? null : `${request.verb}s the Endpoints of service ${key}, which exists`;
       if (service === undefined || !hasSlices(service)) return `writes the Endpoints ${key}, which are not its own`;
-      const [written, cached] = [request.object as Endpoints, views.get<Endpoints>("endpoints", key)];
-      const wrong = wrongEndpoints(written, wantedFor(views, service), addressesMax);
+      const [written, cached] = [request.object as Endpoints, view.get<Endpoints>("endpoints", key)];
+      const wrong = wrongEndpoints(written, wantedFor(view, service), addressesMax);
       if (wrong !== null) return `writes an Endpoints object ${key} that ${wrong}`;
       return cached && same(contentOf(cached), contentOf(written)) ? `writes the unchanged Endpoints ${key}` : null;
     });
     /** For each service, the content that its Endpoints should have had when the controller last saw them change. */
     const settled = new Map<string, Wanted>();
     session.onSeen("endpoints", (key, _before, after) => {
-      const service = session.views.get<Service>("services", key);
+      const service = session.view.get<Service>("services", key);
       if (after === undefined || service === undefined) settled.delete(key);
-      else settled.set(key, wantedFor(session.views, service));
+      else settled.set(key, wantedFor(session.view, service));
     });
     expectInTime(session, CONTROLLER, ["services", "pods", "endpoints"], function* () {
-      const { views, ledger } = session;
-      for (const service of views.all<Service>("services").filter(hasSlices)) {
-        const [key, wanted] = [keyOf(service), wantedFor(views, service)];
+      const { view, ledger } = session;
+      for (const service of view.all<Service>("services").filter(hasSlices)) {
+        const [key, wanted] = [keyOf(service), wantedFor(view, service)];
         const namespace = ledger.get("namespaces", service.metadata.namespace ?? "")?.object;
         if (same(settled.get(key), wanted) || (namespace && isDeleting(namespace))) continue;
-        const present = views.get<Endpoints>("endpoints", key);
+        const present = view.get<Endpoints>("endpoints", key);
         const wrong = present === undefined ? "is missing" : wrongEndpoints(present, wanted, addressesMax);
         if (wrong === null) continue;
         const withinUs = session.setting(CONTROLLER, "updatesBatchUs", 0);
@@ -82,11 +82,11 @@ function contentOf(endpoints: Endpoints): unknown {
   return [labels, annotations?.[OVER_CAPACITY_ANNOTATION] ?? "", rowsOfEndpoints(endpoints).toSorted()];
 }
 
-function wantedFor(views: Views, service: Service): Wanted {
+function wantedFor(view: View, service: Service): Wanted {
   const { publishNotReadyAddresses = false, clusterIP, ports: declared = [] } = service.spec;
   const { [HEADLESS_LABEL]: _, ...own } = service.metadata.labels ?? {};
   const headless = clusterIP === "None" ? { [HEADLESS_LABEL]: "" } : {};
-  const pods = podsBehind(views, service).flatMap((pod) => {
+  const pods = podsBehind(view, service).flatMap((pod) => {
     const ports = portsFor(service, pod);
     if (isDeleting(pod) && !publishNotReadyAddresses) return [];
     if (ports.length === 0 && (declared.length > 0 || clusterIP !== "None")) return [];

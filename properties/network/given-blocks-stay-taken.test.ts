@@ -13,6 +13,7 @@ test("the block of a node that the controller sees is marked, and counted once",
     const blocks = { cluster: "10.244.0.0/16", prefix: 24, used: { words: [word], count } };
     const api = { ...cachesOf([node("node-1", "10.244.1.0/24")]), calls: emptyOrderedMap() };
     return new ClusterHarness(givenBlocksStayTaken, undefined, { [MANAGER]: { api } }).step(MANAGER, {
+      phase: "leading",
       config: { election: { retryPeriodUs: 1 } },
       election: { identity: MANAGER, leading: true },
       slots: [{ name: "node-ipam", state: { blocks } }],

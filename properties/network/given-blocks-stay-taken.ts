@@ -2,7 +2,8 @@ import type { Node } from "../../models/machinery/kinds/index.ts";
 import type { CidrSet } from "../../models/machinery/net/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { uidOf } from "../cluster/objects.ts";
-import { eachSession, type LeaderSession } from "../workloads/lifecycle/leader-sessions.ts";
+import type { LeaderSession } from "../controllers/leader-session.ts";
+import { eachSession } from "../controllers/leaders.ts";
 import { numberOf } from "./ranges.ts";
 import { blocksOf, isWithin } from "./targets.ts";
 
@@ -35,8 +36,8 @@ export const givenBlocksStayTaken: ClusterProperty = {
     });
     let checked: readonly unknown[] = [];
     session.onStep(() => {
-      const set = (session.slot(IPAM)?.state as { readonly blocks: CidrSet | null } | undefined)?.blocks;
-      const nodes = session.views.objects("nodes");
+      const set = (session.controller(IPAM)?.report.state as { readonly blocks: CidrSet | null } | undefined)?.blocks;
+      const nodes = session.view.objects("nodes");
       if (!set || (set === checked[0] && nodes === checked[1])) return;
       checked = [set, nodes];
       const why = wrongSet(session, set, sent);
@@ -54,14 +55,14 @@ function wrongBlock(session: LeaderSession, block: string): string | null {
 }
 
 function wrongSet(
-  { views, ledger }: LeaderSession,
+  { view, ledger }: LeaderSession,
   set: CidrSet,
   sent: ReadonlyMap<string, Set<string>>,
 ): string | null {
   const bits = set.used.words.map((word) => [...word.toString(2).padStart(32, "0")].reverse().join("")).join("");
   const count = bits.replaceAll("0", "").length;
   if (count !== set.used.count) return `counts ${set.used.count} blocks as taken, but has marked ${count}`;
-  for (const seen of views.all<Node>("nodes")) {
+  for (const seen of view.all<Node>("nodes")) {
     const { name } = seen.metadata;
     const stored = ledger.byUid(uidOf(seen))?.object as Node | undefined;
     const given = stored === undefined ? [] : blocksOf(stored).filter((block) => sent.get(name)?.has(block));

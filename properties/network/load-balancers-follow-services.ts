@@ -2,8 +2,7 @@ import type { Service } from "../../models/machinery/kinds/index.ts";
 import { LOAD_BALANCER_FINALIZER } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
-import { isDeleting } from "../cluster/objects.ts";
-import { hasFinalizer } from "../workloads/lifecycle/views.ts";
+import { hasFinalizer, isDeleting } from "../cluster/objects.ts";
 import { ingressOf } from "./targets.ts";
 
 /**

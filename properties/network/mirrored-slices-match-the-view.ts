@@ -10,10 +10,11 @@ import { rowsOfSlice, wrongRow } from "../cluster/address-rows.ts";
 import { keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { isMirrored, MIRRORING_MANAGER, optsOut, wantedRows } from "../cluster/mirrored-rows.ts";
-import { controllerOf, isDeleting, keyOf, same, uidOf } from "../cluster/objects.ts";
+import { controllerOf, isDeleting, keyOf, same, uidOf, versionOf } from "../cluster/objects.ts";
+import type { View } from "../cluster/view.ts";
+import type { LeaderSession } from "../controllers/leader-session.ts";
+import { eachSession } from "../controllers/leaders.ts";
 import { type ExpectedAction, expectInTime } from "../workloads/lifecycle/expected-actions.ts";
-import { eachSession, type LeaderSession } from "../workloads/lifecycle/leader-sessions.ts";
-import { type Views, versionOf } from "../workloads/lifecycle/views.ts";
 import { serviceOfSlice } from "./slices.ts";
 
 const CONTROLLER = "endpointslice-mirroring";
@@ -30,9 +31,9 @@ export const mirroredSlicesMatchTheView: ClusterProperty = {
   source:
     "kubernetes concepts, EndpointSlices: EndpointSlice mirroring; pkg/controller/endpointslicemirroring: syncEndpoints, reconcile, newEndpointSlice",
   monitor: eachSession((session) => {
-    session.checkRequests(CONTROLLER, (request, { views }) => {
-      const cached = views.get<EndpointSlice>("endpointslices", keyOfRequest(request));
-      const why = wrongRequest(views, request, cached);
+    session.checkRequests(CONTROLLER, (request, { view }) => {
+      const cached = view.get<EndpointSlice>("endpointslices", keyOfRequest(request));
+      const why = wrongRequest(view, request, cached);
       return why === null ? null : `${request.verb}s a mirrored slice, but ${why}`;
     });
     expectInTime(session, CONTROLLER, ["services", "endpoints", "endpointslices"], () => expectedActionsOf(session));
@@ -43,18 +44,18 @@ export const mirroredSlicesMatchTheView: ClusterProperty = {
  * Returns the Endpoints of a service if the mirroring controller must copy them into EndpointSlices, and otherwise
  * undefined.
  */
-function sourceOf(views: Views, key: string): Endpoints | undefined {
-  const [service, endpoints] = [views.get<Service>("services", key), views.get<Endpoints>("endpoints", key)];
+function sourceOf(view: View, key: string): Endpoints | undefined {
+  const [service, endpoints] = [view.get<Service>("services", key), view.get<Endpoints>("endpoints", key)];
   if (service === undefined || service.spec.selector !== undefined) return undefined;
   return endpoints === undefined || optsOut(endpoints) ? undefined : endpoints;
 }
 
-function wrongRequest(views: Views, request: ApiRequest, cached: EndpointSlice | undefined): string | null {
+function wrongRequest(view: View, request: ApiRequest, cached: EndpointSlice | undefined): string | null {
   if (cached !== undefined && !isMirrored(cached)) return "somebody else manages it";
   if (request.verb !== "create" && request.verb !== "update") return null;
   const slice = request.object as EndpointSlice;
   const key = serviceOfSlice(slice);
-  const source = sourceOf(views, key);
+  const source = sourceOf(view, key);
   if (source === undefined) return `the Endpoints ${key} are not to be mirrored`;
   if (request.verb === "create" && isDeleting(source)) return `the Endpoints ${key} are being deleted`;
   const contentOf = (one: EndpointSlice) => [one.endpoints, one.metadata.labels, one.metadata.annotations ?? {}];
@@ -81,17 +82,17 @@ function wrongSlice(slice: EndpointSlice, source: Endpoints): string | null {
 }
 
 function* expectedActionsOf(session: LeaderSession): Iterable<ExpectedAction> {
-  const { views, ledger } = session;
-  const slices = views.all<EndpointSlice>("endpointslices").filter((one) => isMirrored(one) && !isDeleting(one));
+  const { view, ledger } = session;
+  const slices = view.all<EndpointSlice>("endpointslices").filter((one) => isMirrored(one) && !isDeleting(one));
   for (const slice of slices) {
-    const source = sourceOf(views, serviceOfSlice(slice));
+    const source = sourceOf(view, serviceOfSlice(slice));
     const wrong = source === undefined ? "mirrors nothing" : wrongSlice(slice, source);
     if (wrong !== null) yield { what: `corrected slice ${keyOf(slice)}, which ${wrong}`, version: versionOf(slice) };
   }
-  for (const endpoints of views.all<Endpoints>("endpoints")) {
+  for (const endpoints of view.all<Endpoints>("endpoints")) {
     const key = keyOf(endpoints);
     const namespace = ledger.get("namespaces", endpoints.metadata.namespace ?? "")?.object;
-    if (sourceOf(views, key) === undefined || isDeleting(endpoints) || (namespace && isDeleting(namespace))) continue;
+    if (sourceOf(view, key) === undefined || isDeleting(endpoints) || (namespace && isDeleting(namespace))) continue;
     const wanted = wantedRows(endpoints);
     if (wanted.length > session.setting(CONTROLLER, "maxEndpointsPerSlice", 1000)) continue;
     const wrong = wrongRow(slices.filter((one) => serviceOfSlice(one) === key).flatMap(rowsOfSlice), wanted);

@@ -2,7 +2,7 @@ import type { EndpointSlice, Namespace, Service } from "../../models/machinery/k
 import type { DnsResult, DnsState, DnsType } from "../../models/network/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { keyOf } from "../cluster/objects.ts";
-import { Views } from "../workloads/lifecycle/views.ts";
+import { View } from "../cluster/view.ts";
 import { serviceOfSlice } from "./slices.ts";
 import { auditSteps } from "./steps.ts";
 
@@ -49,11 +49,11 @@ function allowedAnswers({ api, config: { domain } }: DnsState, zone: Zone, name:
 }
 
 function zoneOf({ api, config: { domain } }: DnsState): Zone {
-  const views = new Views(api.informers);
+  const view = new View(api.informers);
   const zone: Zone = new Map();
-  for (const { metadata } of views.all<Namespace>("namespaces")) zone.set(`${metadata.name}.svc.${domain}`, new Set());
-  const services = views.all<Service>("services");
-  const slices = views.all<EndpointSlice>("endpointslices");
+  for (const { metadata } of view.all<Namespace>("namespaces")) zone.set(`${metadata.name}.svc.${domain}`, new Set());
+  const services = view.all<Service>("services");
+  const slices = view.all<EndpointSlice>("endpointslices");
   const ofServices = new Set(services.map(({ spec }) => reversed(spec.clusterIP ?? "")));
   for (const service of services) {
     const parent = `${service.metadata.namespace}.svc.${domain}`;

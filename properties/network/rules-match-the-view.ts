@@ -4,7 +4,7 @@ import { ZONE_LABEL } from "../../models/machinery/well-known.ts";
 import type { PortRule, ProxyState } from "../../models/proxy/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Fields, keyOf, same } from "../cluster/objects.ts";
-import { Views } from "../workloads/lifecycle/views.ts";
+import { View } from "../cluster/view.ts";
 import { endpointOf } from "./kernel.ts";
 import { serviceOfSlice } from "./slices.ts";
 import { blocksOf } from "./targets.ts";
@@ -36,20 +36,20 @@ export const rulesMatchTheView: ClusterProperty = {
         const inputs = [kernel.rules, kernel.routes, ...api.informers.map(({ objects }) => objects)];
         if (checked.get(id)?.every((input, i) => input === inputs[i])) return;
         checked.set(id, inputs);
-        const views = new Views(api.informers);
-        const why = wrongRules(after, views) ?? wrongRoutes(after, views);
+        const view = new View(api.informers);
+        const why = wrongRules(after, view) ?? wrongRoutes(after, view);
         if (why !== null) context.violate(`${id} plans no sync, but ${why}`);
       },
     };
   },
 };
 
-function wrongRules({ kernel, config: { node } }: ProxyState, views: Views): string | null {
-  const services = views.all<Service>("services").filter(isProxied);
+function wrongRules({ kernel, config: { node } }: ProxyState, view: View): string | null {
+  const services = view.all<Service>("services").filter(isProxied);
   const surplus = mapEntries(kernel.rules).find(([key]) => !services.some((service) => keyOf(service) === key));
   if (surplus !== undefined) return `has rules for ${surplus[0]}, which it should not serve`;
-  const slices = views.all<EndpointSlice>("endpointslices");
-  const zone = views.get<Node>("nodes", node)?.metadata.labels?.[ZONE_LABEL] ?? "";
+  const slices = view.all<EndpointSlice>("endpointslices");
+  const zone = view.get<Node>("nodes", node)?.metadata.labels?.[ZONE_LABEL] ?? "";
   for (const service of services) {
     const key = keyOf(service);
     const [rules, ports] = [mapGet(kernel.rules, key) ?? [], service.spec.ports ?? []];
@@ -85,8 +85,8 @@ function wrongField(
   return `${field} ${JSON.stringify(actual[field])} instead of ${JSON.stringify(wanted[field])}`;
 }
 
-function wrongRoutes({ kernel: { routes } }: ProxyState, views: Views): string | null {
-  const wanted = views.all<Node>("nodes").flatMap((node) => {
+function wrongRoutes({ kernel: { routes } }: ProxyState, view: View): string | null {
+  const wanted = view.all<Node>("nodes").flatMap((node) => {
     const own = (node.status?.addresses ?? []).filter(({ type }) => type === "InternalIP");
     const blocks = [...blocksOf(node), ...own.map(({ address }) => `${address}/32`)];
     return blocks.map((block) => ({ block, node: node.metadata.name }));

@@ -3,9 +3,9 @@ import type { EndpointSlice, Service } from "../../models/machinery/kinds/index.
 import { keyOfRequest, objectAnswered } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, keyOf, same, uidOf } from "../cluster/objects.ts";
-import { eachSession } from "../workloads/lifecycle/leader-sessions.ts";
-import type { Sync } from "../workloads/lifecycle/sync.ts";
-import type { Views } from "../workloads/lifecycle/views.ts";
+import type { View } from "../cluster/view.ts";
+import { eachSession } from "../controllers/leaders.ts";
+import type { Sync } from "../controllers/sync.ts";
 import { serviceOfSlice } from "./slices.ts";
 import { hasSlices, isManaged, SLICE_CONTROLLER, wrongSlice } from "./wanted-endpoints.ts";
 
@@ -28,24 +28,24 @@ export const sliceWritesMatchTheView: ClusterProperty = {
       if (after === undefined) lastSyncs.delete(serviceOfSlice(before!));
     });
     session.checkRequests(SLICE_CONTROLLER, (request, sync) => {
-      const { views } = sync;
-      const cached = views.get<EndpointSlice>("endpointslices", keyOfRequest(request));
+      const { view } = sync;
+      const cached = view.get<EndpointSlice>("endpointslices", keyOfRequest(request));
       const written = "object" in request ? (request.object as EndpointSlice) : undefined;
       const key = serviceOfSlice(cached ?? written ?? null);
       const last = lastSyncs.get(key);
       if (sync.isFirstRequest) lastSyncs.set(key, sync);
       const why =
-        (sync.isFirstRequest && last !== undefined ? outdated(views, last) : null) ??
-        wrongRequest(views, request, views.get<Service>("services", key), cached, sizeMax);
+        (sync.isFirstRequest && last !== undefined ? outdated(view, last) : null) ??
+        wrongRequest(view, request, view.get<Service>("services", key), cached, sizeMax);
       return why === null ? null : `${request.verb}s a slice of service ${key}, but ${why}`;
     });
   }),
 };
 
-function outdated(views: Views, { exchanges }: Sync): string | null {
+function outdated(view: View, { exchanges }: Sync): string | null {
   for (const { request, response } of exchanges) {
     const told = request.verb === "update" && response !== null ? objectAnswered(response) : null;
-    const cached = told && views.get("endpointslices", keyOf(told));
+    const cached = told && view.get("endpointslices", keyOf(told));
     if (told && cached && uidOf(cached) === uidOf(told) && cached.metadata.generation! < told.metadata.generation!)
       return `its cache does not show its own update of ${told.metadata.name} yet`;
   }
@@ -53,7 +53,7 @@ function outdated(views: Views, { exchanges }: Sync): string | null {
 }
 
 function wrongRequest(
-  views: Views,
+  view: View,
   request: ApiRequest,
   service: Service | undefined,
   cached: EndpointSlice | undefined,
@@ -69,6 +69,6 @@ function wrongRequest(
   if (size > Math.max(sizeMax, cached?.endpoints?.length ?? 0)) return `the slice has ${size} of ${sizeMax} endpoints`;
   const contentOf = ({ endpoints, ports, metadata }: EndpointSlice) => [endpoints, ports, metadata.labels];
   if (size > 0 && cached !== undefined && same(contentOf(cached), contentOf(slice))) return "nothing changes";
-  const wrong = wrongSlice(views, service, slice, true);
+  const wrong = wrongSlice(view, service, slice, true);
   return wrong === null ? null : `the slice ${wrong}`;
 }

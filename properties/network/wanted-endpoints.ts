@@ -11,7 +11,7 @@ import {
   ZONE_LABEL,
 } from "../../models/machinery/well-known.ts";
 import { type Fields, isDeleting, isReady, isTerminal, keyOf, same, selects } from "../cluster/objects.ts";
-import type { Views } from "../workloads/lifecycle/views.ts";
+import type { View } from "../cluster/view.ts";
 import { serviceOfSlice } from "./slices.ts";
 
 export const SLICE_CONTROLLER = "endpointslice";
@@ -26,15 +26,15 @@ export function isManaged({ metadata }: EndpointSlice): boolean {
   return metadata.labels?.[SLICE_MANAGED_BY_LABEL] === MANAGER;
 }
 
-export function managedSlices(views: Views, service: Service): readonly EndpointSlice[] {
+export function managedSlices(view: View, service: Service): readonly EndpointSlice[] {
   const key = keyOf(service);
-  return views.all<EndpointSlice>("endpointslices").filter((one) => isManaged(one) && serviceOfSlice(one) === key);
+  return view.all<EndpointSlice>("endpointslices").filter((one) => isManaged(one) && serviceOfSlice(one) === key);
 }
 
 /** The pods that a service selects, that have an address, and that have not ended. */
-export function podsBehind(views: Views, { metadata, spec }: Service): readonly Pod[] {
+export function podsBehind(view: View, { metadata, spec }: Service): readonly Pod[] {
   const selector = { matchLabels: spec.selector ?? {} };
-  return addressedPods(views.objects("pods")).filter(
+  return addressedPods(view.objects("pods")).filter(
     (pod) => pod.metadata.namespace === metadata.namespace && selects(selector, pod.metadata.labels),
   );
 }
@@ -46,16 +46,16 @@ const addressedPods = memoized((pods: OrderedMap<KubeObject>) =>
     .filter((pod) => pod.status?.podIP && !isTerminal(pod)),
 );
 
-export function lacksNode(views: Views, { spec: { nodeName } }: Pod): boolean {
-  return nodeName !== undefined && views.get("nodes", nodeName) === undefined;
+export function lacksNode(view: View, { spec: { nodeName } }: Pod): boolean {
+  return nodeName !== undefined && view.get("nodes", nodeName) === undefined;
 }
 
 /**
  * Describes what is wrong with a slice of a service, as in "has the labels …", or returns null if it is correct.
  *
- * @param isFresh whether the slice was computed from these views. A change of a node alone does not trigger a sync.
+ * @param isFresh whether the slice was computed from this view. A change of a node alone does not trigger a sync.
  */
-export function wrongSlice(views: Views, service: Service, slice: EndpointSlice, isFresh: boolean): string | null {
+export function wrongSlice(view: View, service: Service, slice: EndpointSlice, isFresh: boolean): string | null {
   const labels = {
     ...service.metadata.labels,
     ...(service.spec.clusterIP === "None" && { [HEADLESS_LABEL]: "" }),
@@ -63,14 +63,14 @@ export function wrongSlice(views: Views, service: Service, slice: EndpointSlice,
     [SLICE_MANAGED_BY_LABEL]: MANAGER,
   };
   if (!same(slice.metadata.labels, labels)) return difference("the labels", slice.metadata.labels, labels);
-  const pods = podsBehind(views, service);
+  const pods = podsBehind(view, service);
   for (const endpoint of slice.endpoints ?? []) {
     const pod = pods.find(({ metadata }) => metadata.uid === endpoint.targetRef?.uid);
     if (pod === undefined) return `has ${endpoint.addresses.join()}, which is not one of the service's pods`;
     const { name } = pod.metadata;
-    if (isFresh && lacksNode(views, pod) && !service.spec.publishNotReadyAddresses)
+    if (isFresh && lacksNode(view, pod) && !service.spec.publishNotReadyAddresses)
       return `has pod ${name}, whose node is missing`;
-    const node = views.get<Node>("nodes", pod.spec.nodeName ?? "");
+    const node = view.get<Node>("nodes", pod.spec.nodeName ?? "");
     const wanted = endpointFor(service, pod, isFresh ? node?.metadata.labels?.[ZONE_LABEL] : endpoint.zone);
     const actual: Fields = { ...endpoint, ports: slice.ports ?? [] };
     const field = Object.keys(wanted).find((one) => !same(inOrder(actual[one]), inOrder(wanted[one])));

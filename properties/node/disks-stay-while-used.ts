@@ -6,8 +6,8 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { isTrue, joinKey } from "../cluster/objects.ts";
 import { runningLedgerOf } from "../cluster/running.ts";
-import { eachSession } from "../workloads/lifecycle/leader-sessions.ts";
-import type { Sync } from "../workloads/lifecycle/sync.ts";
+import { eachSession } from "../controllers/leaders.ts";
+import type { Sync } from "../controllers/sync.ts";
 
 /**
  * How stale the attach-detach controller's view of a node may be. For this long after a node was last unhealthy, the
@@ -61,7 +61,7 @@ export const disksStayWhileUsed: ClusterProperty = {
             sync,
             runningOn(request.name).map(({ podUid }) => podUid),
           );
-        const uid = request.verb === "delete" ? session.views.get(ATTACHMENTS, request.name)?.metadata.uid : undefined;
+        const uid = request.verb === "delete" ? session.view.get(ATTACHMENTS, request.name)?.metadata.uid : undefined;
         if (uid !== undefined && ran.has(sync) && !ranBefore.has(uid)) ranBefore.set(uid, ran.get(sync)!);
         return null;
       });

@@ -5,10 +5,12 @@ import type { KubeObject, OwnerReference, Pod, Uid } from "../../models/machiner
 import type { Monitor } from "../../src/engine/checkers/property.ts";
 import { callLedgerOf, objectAnswered } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProcess } from "../cluster/cluster-property.ts";
-import { apiOf, cachedObject, startOf } from "../cluster/informers.ts";
+import { startOf } from "../cluster/informers.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
-import { controllerOf, isActive, joinKey, keyOf } from "../cluster/objects.ts";
+import { controllerOf, isActive, keyOf } from "../cluster/objects.ts";
 import { FedOnce, sharedByRun } from "../cluster/shared.ts";
+import type { View } from "../cluster/view.ts";
+import { openCallOf } from "../controllers/manager-steps.ts";
 
 /**
  * The time for which a controller certainly keeps its expectations. It drops them after 5 min (controller_utils.go,
@@ -88,22 +90,22 @@ export class Creations {
   took(before: ClusterProcess["state"], message: { readonly kind: string; readonly id?: string }): void {
     const id = message.id;
     if (message.kind !== "apiAnswer" || id === undefined) return;
-    const api = apiOf(before);
-    const call = api === null ? undefined : mapGet(api.calls, id);
+    const call = openCallOf(before, id);
     if (call?.request.verb !== "create" || call.request.resource !== "pods") return;
     const made = this.#byOwner.get(controllerOf(call.request.object)?.uid ?? "")?.find((one) => one.id === id);
     if (made !== undefined) made.isTold = true;
   }
 
   #called(id: RequestId, process: ClusterProcess, owner: OwnerReference, pod: Pod, namespace: string): void {
-    if (apiOf(process.state) === null) return;
+    const view = openCallOf(process.state, id)?.view;
+    if (view === undefined) return;
     const resource = `${owner.kind.toLowerCase()}s`;
     const creation: Creation = {
       process,
       owner,
-      ownerSeen: cachedObject(process.state, resource, joinKey(namespace, owner.name)),
+      ownerSeen: view.named(resource, namespace, owner.name) ?? null,
       pod,
-      ...this.#known(process, owner.uid),
+      ...this.#known(process, view, owner.uid),
     };
     const made = this.#byOwner.get(owner.uid) ?? [];
     made.push({
@@ -119,9 +121,8 @@ export class Creations {
     for (const listener of this.#listeners) listener(creation);
   }
 
-  #known(process: ClusterProcess, uid: Uid): Pick<Creation, "known" | "seen"> {
-    const api = apiOf(process.state)!;
-    const informer = api.informers.find(({ spec }) => spec.resource === "pods");
+  #known(process: ClusterProcess, view: View, uid: Uid): Pick<Creation, "known" | "seen"> {
+    const informer = view.informer("pods");
     const known = informer === undefined ? [] : cachedPods(informer, uid).filter(isActive);
     const seen = known.length;
     const ledger = clusterLedgerOf(this.#context);
@@ -133,7 +134,7 @@ export class Creations {
         continue;
       }
       if (made.start !== startOf(process)) continue;
-      if (now - made.atUs > EXPECTATIONS_US || (!made.isTold && !mapHas(api.calls, made.id))) continue;
+      if (now - made.atUs > EXPECTATIONS_US || (!made.isTold && !openCallOf(process.state, made.id))) continue;
       if (made.key !== "") {
         const stored = ledger.get<Pod>("pods", made.key)?.object;
         if (informer !== undefined && mapHas(informer.objects, made.key)) continue;

@@ -3,8 +3,8 @@ import { SCHEDULED_AT_ANNOTATION } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { controllerOf, keyOf } from "../cluster/objects.ts";
+import { leadersOf } from "../controllers/leaders.ts";
 import { MINUTE_US, scheduledTimeOf } from "./batch/cron-facts.ts";
-import { syncsOf } from "./batch/syncs.ts";
 
 /** The simulated start time of every run, in minutes since the Unix epoch. */
 const FIRST_UNIX_MINUTE = 29_453_760;
@@ -32,8 +32,8 @@ export const cronRunsOnce: ClusterProperty = {
         return;
       }
     });
-    const syncs = syncsOf(context);
-    syncs.listen("cronjob", {
+    const leaders = leadersOf(context);
+    leaders.listen("cronjob", {
       requested({ leader, key }, { request }) {
         if (request.verb !== "create") return;
         const { name } = request.object.metadata;
@@ -44,6 +44,6 @@ export const cronRunsOnce: ClusterProperty = {
           );
       },
     });
-    return syncs.monitor();
+    return leaders.with();
   },
 };

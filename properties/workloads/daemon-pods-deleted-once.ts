@@ -1,10 +1,8 @@
-import { type Micros, mapHas, type RequestId } from "../../models/kernel/index.ts";
-import type { Pod } from "../../models/machinery/kinds/index.ts";
+import type { Micros, RequestId } from "../../models/kernel/index.ts";
 import { callLedgerOf, keyOfRequest, objectAnswered } from "../cluster/calls.ts";
-import type { ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
-import { apiOf, cachedObject } from "../cluster/informers.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { openCallOf } from "../controllers/manager-steps.ts";
 import { EXPECTATIONS_US } from "./creations.ts";
-import { controllerCalling } from "./leaders.ts";
 
 /**
  * Checks that a DaemonSet's controller deletes each pod only once. A controller that deletes a pod again waits for a
@@ -29,10 +27,11 @@ export const daemonPodsDeletedOnce: ClusterProperty = {
       resources: ["pods"],
       called({ id, request }, process) {
         if (request.verb !== "delete" || request.resource !== "pods") return;
-        const leader = leaderOf(process, id);
-        const pod = leader === null ? null : (cachedObject(process.state, "pods", keyOfRequest(request)) as Pod | null);
-        if (pod === null) return;
-        const of = `${leader}/${pod.metadata.uid}`;
+        const { state } = process;
+        const call = openCallOf(state, id);
+        const pod = call?.controller === "daemonset" ? call.view.get("pods", keyOfRequest(request)) : undefined;
+        if (pod === undefined || state?.kind !== "controllerManager") return;
+        const of = `${state.election.identity}/${pod.metadata.uid}`;
         asked.set(id, of);
         const told = toldAt.get(of);
         if (told === undefined || context.now() - told > EXPECTATIONS_US) return;
@@ -50,16 +49,8 @@ export const daemonPodsDeletedOnce: ClusterProperty = {
         const of = asked.get(id);
         if (of === undefined) return;
         asked.delete(id);
-        const api = apiOf(before);
-        if (api !== null && mapHas(api.calls, id) && objectAnswered(response) !== null) toldAt.set(of, context.now());
+        if (openCallOf(before, id) !== undefined && objectAnswered(response) !== null) toldAt.set(of, context.now());
       },
     });
   },
 };
-
-/** The identity under which a manager leads, if its DaemonSet controller makes this call; else null. */
-function leaderOf(process: ClusterProcess, id: RequestId): string | null {
-  const { state } = process;
-  if (state?.kind !== "controllerManager" || controllerCalling(process, id) !== "daemonset") return null;
-  return state.election.identity;
-}

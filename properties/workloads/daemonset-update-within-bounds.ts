@@ -3,10 +3,11 @@ import type { DaemonSet, Pod } from "../../models/machinery/kinds/index.ts";
 import { isSuccess } from "../../models/machinery/status.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { isActive } from "../cluster/objects.ts";
+import type { Moment, Sync } from "../controllers/sync.ts";
 import { count, isAvailable } from "./apps/counts.ts";
 import { byPlacements, changesPods, isSurplus, type Placements, updateBoundsOf } from "./apps/daemonsets.ts";
 import { hasRevision, unlessClaimingRevisions, updateRevisionIn } from "./apps/revisions.ts";
-import { checkRequests, createdBy, deletedBy, type Moment, type Sync } from "./apps/syncs.ts";
+import { checkRequests, createdBy, deletedBy } from "./apps/workload-syncs.ts";
 import { nodeOf } from "./one-daemon-pod-on-a-node.ts";
 
 /**

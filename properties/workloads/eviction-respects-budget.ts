@@ -14,7 +14,7 @@ import {
   namespaceOf,
   selects,
 } from "../cluster/objects.ts";
-import { syncsOf } from "./batch/syncs.ts";
+import { leadersOf } from "../controllers/leaders.ts";
 
 /**
  * Checks that each eviction uses up one disruption that a budget allows, so that evictions never leave fewer healthy
@@ -55,7 +55,7 @@ export const evictionRespectsBudget: ClusterProperty = {
         });
       },
     });
-    return syncsOf(context).monitor(calls.with());
+    return leadersOf(context).with(calls.with());
   },
 };
 
@@ -66,15 +66,15 @@ export const evictionRespectsBudget: ClusterProperty = {
  */
 function followForgettable(context: ClusterContext): (revision: Revision, name: string) => boolean {
   const forgettable = new Set<string>();
-  syncsOf(context).listen("disruption", {
-    requested({ key }, { view }) {
+  leadersOf(context).listen("disruption", {
+    requested({ key, config }, { view, wall }) {
       const budget = view.get<PodDisruptionBudget>("poddisruptionbudgets", key);
-      if (budget === null) return;
-      const { deletionTimeoutUs } = view.slot("disruption")!.config as DisruptionConfig;
+      if (budget === undefined) return;
+      const { deletionTimeoutUs } = config as DisruptionConfig;
       for (const [name, at] of Object.entries(budget.status?.disruptedPods ?? {})) {
         const pod = view.get<Pod>("pods", joinKey(budget.metadata.namespace, name));
-        const isUnseen = pod === null || isDeleting(pod) || !selects(budget.spec.selector, pod.metadata.labels);
-        if (isUnseen || microsOf(at) + deletionTimeoutUs <= view.wall)
+        const isUnseen = pod === undefined || isDeleting(pod) || !selects(budget.spec.selector, pod.metadata.labels);
+        if (isUnseen || microsOf(at) + deletionTimeoutUs <= wall)
           forgettable.add(`${budget.metadata.resourceVersion} ${name}`);
       }
     },

@@ -1,9 +1,8 @@
 import type { Pod } from "../../models/machinery/kinds/index.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { apiOf } from "../cluster/informers.ts";
 import { controllerOf, isDeleting } from "../cluster/objects.ts";
-import { cachedPods } from "./creations.ts";
+import { openCallOf } from "../controllers/manager-steps.ts";
 import { nodeOf } from "./one-daemon-pod-on-a-node.ts";
 
 /**
@@ -26,16 +25,16 @@ export const failedDaemonsWait: ClusterProperty = {
     const calls = callLedgerOf(context);
     calls.listen({
       resources: ["pods"],
-      called({ request }, process) {
+      called({ id, request }, process) {
         if (request.verb !== "create" || request.resource !== "pods" || request.subresource !== "") return;
         const owner = controllerOf(request.object);
         if (owner?.kind !== "DaemonSet") return;
-        const informer = apiOf(process.state)?.informers.find(({ spec }) => spec.resource === "pods");
-        if (informer === undefined) return;
+        const view = openCallOf(process.state, id)?.view;
+        if (view === undefined) return;
         const node = nodeOf(request.object as Pod);
-        const failed = cachedPods(informer, owner.uid).filter(
-          (pod) => nodeOf(pod) === node && pod.status?.phase === "Failed" && !isDeleting(pod),
-        );
+        const failed = view
+          .controlledBy<Pod>("pods", owner.uid)
+          .filter((pod) => nodeOf(pod) === node && pod.status?.phase === "Failed" && !isDeleting(pod));
         if (failed.length > FAILED_MAX)
           context.violate(
             `${process.id} creates another pod for DaemonSet ${owner.name} on ${node}, where ${failed.length} failed pods are left`,

@@ -93,7 +93,7 @@ test("violated by a superfluous pod, or a new one after the end", () => {
 /** The violation after the controller has requested a pod. */
 function creates(story: SyncStory): string | null {
   const request = { verb: "create", resource: "pods", namespace: "default", subresource: "", object: jobPodOf("") };
-  story.sends(request).harness.call("controller-manager-1", request);
+  story.sends(request).harness.call("controller-manager-1", request, "api-1", story.callId);
   return story.violated;
 }
 
@@ -121,8 +121,8 @@ test("a success too many may come from a creation without a clear answer, or fro
       .reduce((next, name) => next.put(jobPodOf(name, { exitCode: 0 })), run)
       .put(jobOf({}, { succeeded: 3 })).violated;
   const story = () => new SyncStory(jobCountsOnce, "job").sees(jobOf());
-  expect(surplus(story().creates(jobPodOf("a")).refused(504, "Timeout").harness)).toBeNull();
-  expect(surplus(story().creates(jobPodOf("a")).refused(403, "Forbidden").harness)).toMatch(/wants only 2/);
+  expect(surplus(story().creates(jobPodOf("a")).refused(504, "Timeout", "retries").harness)).toBeNull();
+  expect(surplus(story().creates(jobPodOf("a")).refused(403, "Forbidden", "retries").harness)).toMatch(/wants only 2/);
   expect(surplus(story().harness.put(jobPodOf("a", { deleting: true })))).toBeNull();
 });
 

@@ -18,9 +18,11 @@ import {
   uidOf,
 } from "../cluster/objects.ts";
 import { RecentNumbers } from "../cluster/recent.ts";
+import type { LeaderSession } from "../controllers/leader-session.ts";
+import { leadersOf } from "../controllers/leaders.ts";
+import { answerOf, type Exchange } from "../controllers/sync.ts";
 import { indexesIn, isManagedElsewhere } from "./batch/job-facts.ts";
 import { type JobSync, jobSyncsOf, podCreated } from "./batch/job-syncs.ts";
-import { answerOf, type Exchange, type Leader, syncsOf } from "./batch/syncs.ts";
 import { creationsOf, watchingCreations } from "./creations.ts";
 import { LateCreations } from "./late-creations.ts";
 
@@ -75,9 +77,9 @@ export const jobCountsOnce: ClusterProperty = {
      * For each leader and Job key, the revision at which the leader began to work on the Job. It learns of pods that
      * others create after that only from its informer.
      */
-    const begunAt = new Map<Leader, Map<string, Revision>>();
+    const begunAt = new Map<LeaderSession, Map<string, Revision>>();
     const jobSyncs = jobSyncsOf(context);
-    syncsOf(context).listen("job", {
+    leadersOf(context).listen("job", {
       requested({ leader, key }) {
         const begun = subMap(begunAt, leader);
         if (!begun.has(key)) begun.set(key, calls.ledger.revision);
@@ -162,7 +164,7 @@ export const jobCountsOnce: ClusterProperty = {
           { uid: owner.uid },
         );
     });
-    return syncsOf(context).monitor(watchingCreations(context));
+    return leadersOf(context).with(watchingCreations(context));
   },
 };
 
@@ -177,7 +179,7 @@ function isInDoubt({ response }: Exchange): boolean {
  */
 function isCounted(jobSync: JobSync | undefined, pod: Pod): boolean {
   if (jobSync === undefined) return true;
-  const answers = jobSync.sync.exchanges.flatMap((exchange) => answerOf(exchange) ?? []);
+  const answers = jobSync.sync.sent.flatMap((exchange) => answerOf(exchange) ?? []);
   // The answer to a release has no owner.
   const own = answers.filter((one) => controllerOf(one)?.uid === uidOf(jobSync.facts.job));
   return [...jobSync.facts.pods, ...own].some((one) => uidOf(one) === uidOf(pod));

@@ -1,9 +1,9 @@
-import { mapHas, type RequestId } from "../../models/kernel/index.ts";
+import type { RequestId } from "../../models/kernel/index.ts";
 import type { Uid } from "../../models/machinery/kinds/index.ts";
 import type { CallLedger } from "../cluster/calls.ts";
 import type { ClusterProcess } from "../cluster/cluster-property.ts";
-import { apiOf } from "../cluster/informers.ts";
 import { controllerOf } from "../cluster/objects.ts";
+import { openCallOf } from "../controllers/manager-steps.ts";
 import { leadOf } from "./leaders.ts";
 
 /**
@@ -53,8 +53,7 @@ export class LateCreations {
   }
 
   #isLate(id: RequestId, process: ClusterProcess): boolean {
-    const api = apiOf(process.state);
-    if (api === null || !mapHas(api.calls, id)) return true;
+    if (openCallOf(process.state, id) === undefined) return true;
     const lead = leadOf(this.#calls.ledger, process);
     return lead !== null && lead.holder !== lead.identity;
   }

@@ -1,10 +1,10 @@
-import { mapGet, type RequestId } from "../../models/kernel/index.ts";
+import type { RequestId } from "../../models/kernel/index.ts";
 import type { ElectionState } from "../../models/machinery/client/election.ts";
-import type { PendingCall } from "../../models/machinery/client/types.ts";
 import type { Lease } from "../../models/machinery/kinds/index.ts";
 import type { ClusterContext, ClusterProcess } from "../cluster/cluster-property.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
 import { joinKey } from "../cluster/objects.ts";
+import { openCallOf } from "../controllers/manager-steps.ts";
 
 /**
  * The lease that a process competes for, the process's own identity, and the lease's holder, which is empty if nobody
@@ -35,10 +35,7 @@ export function leadOf(ledger: ClusterLedger, { config, state }: ClusterProcess)
  * controller made the call.
  */
 export function controllerCalling({ state }: ClusterProcess, id: RequestId): string | null {
-  if (state?.kind !== "controllerManager") return null;
-  const call: PendingCall | undefined = mapGet(state.api.calls, id);
-  const slot = (call?.tag as { readonly slot?: number } | null | undefined)?.slot;
-  return slot === undefined ? null : (state.slots[slot]?.name ?? null);
+  return openCallOf(state, id)?.controller ?? null;
 }
 
 /** Whether the managers run a controller that is disabled by default. */

@@ -2,7 +2,8 @@ import type { Micros } from "../../models/kernel/index.ts";
 import type { Node, Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { keyOf } from "../cluster/objects.ts";
-import { eachSession, type LeaderSession } from "./lifecycle/leader-sessions.ts";
+import type { LeaderSession } from "../controllers/leader-session.ts";
+import { eachSession } from "../controllers/leaders.ts";
 import { isCounted, NODE_LIFECYCLE, nodeHealthOf, zoneOf } from "./lifecycle/node-health.ts";
 import { evicts, taintChangeOf, taintsOf } from "./lifecycle/taint-changes.ts";
 
@@ -41,7 +42,7 @@ function watchTaints(session: LeaderSession): void {
     if (change === null || !change.added.some(evicts) || taintsOf(change.node).some(evicts)) return null;
     const { name } = change.node.metadata;
     const zone = zoneOf(change.node);
-    const counted = session.views.all<Node>("nodes").filter(isCounted);
+    const counted = session.view.all<Node>("nodes").filter(isCounted);
     if (!counted.some((other) => zoneOf(other) === zone)) return null;
     const before = last.get(zone);
     last.set(zone, { name, atUs: session.nowUs });

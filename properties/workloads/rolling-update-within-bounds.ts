@@ -1,10 +1,11 @@
 import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { Deployment } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import type { Sync } from "../controllers/sync.ts";
 import { sum } from "./apps/counts.ts";
 import { availableOf, boundsOf, isRecreate, isScaling, newSetOf, resizeBy } from "./apps/deployments.ts";
 import { sizeOf } from "./apps/replicasets.ts";
-import { checkRequests, membersIn, type Sync } from "./apps/syncs.ts";
+import { checkRequests, membersIn } from "./apps/workload-syncs.ts";
 
 /**
  * Checks that a rollout respects `maxSurge` and `maxUnavailable`, according to the view with which a sync began. Pods

@@ -2,9 +2,10 @@ import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { StatefulSet } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { isTerminal } from "../cluster/objects.ts";
+import type { Moment, Sync } from "../controllers/sync.ts";
 import { unlessClaimingRevisions } from "./apps/revisions.ts";
 import { firstUnavailable, isOrdered, ordinalOf, ordinalsOf, podsIn } from "./apps/statefulsets.ts";
-import { checkRequests, createdBy, deletedBy, type Moment, type Sync } from "./apps/syncs.ts";
+import { checkRequests, createdBy, deletedBy } from "./apps/workload-syncs.ts";
 
 /**
  * Checks that a StatefulSet creates its pods in ascending order and removes them in descending order, according to the

@@ -3,6 +3,7 @@ import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { StatefulSet } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { isDeleting, isTerminal, scaled } from "../cluster/objects.ts";
+import type { Moment, Sync } from "../controllers/sync.ts";
 import { count } from "./apps/counts.ts";
 import { hasRevision, unlessClaimingRevisions, updateRevisionIn } from "./apps/revisions.ts";
 import {
@@ -14,7 +15,7 @@ import {
   podsIn,
   whyUnavailable,
 } from "./apps/statefulsets.ts";
-import { checkRequests, deletedBy, type Moment, type Sync } from "./apps/syncs.ts";
+import { checkRequests, deletedBy } from "./apps/workload-syncs.ts";
 
 /**
  * Checks that a StatefulSet's update replaces a pod only when those above it are updated and available, according to

@@ -1,8 +1,8 @@
 import { emptyOrderedMap, mapDelete, mapGet, mapSet } from "../../models/kernel/index.ts";
+import { EMPTY_QUEUE } from "../../models/machinery/client/workqueue.ts";
 import { controllerOf, joinKey } from "../cluster/objects.ts";
 import type { ClusterHarness, Loose } from "../cluster/testing.ts";
-
-const MANAGER = "controller-manager-1";
+import { MANAGER } from "../controllers/testing.ts";
 
 /**
  * A test helper that scripts a controller manager in a test harness: what its informers show, what it requests, and
@@ -17,7 +17,8 @@ export class ManagerStory {
   constructor(harness: ClusterHarness) {
     this.harness = harness;
     this.#api = { bootedAt: harness.now, calls: emptyOrderedMap(), informers: [] };
-    this.#step({});
+    const { slots = [{ name: "controller", queue: EMPTY_QUEUE }] } = harness.process(MANAGER).state as Loose;
+    harness.step(MANAGER, { api: this.#api, slots });
   }
 
   /** @deprecated Use `harness`. */

@@ -2,8 +2,9 @@ import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { StatefulSet } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { isDeleting } from "../cluster/objects.ts";
+import type { Sync } from "../controllers/sync.ts";
 import { revisionsIn } from "./apps/revisions.ts";
-import { checkRequests, type Sync, updatedBy } from "./apps/syncs.ts";
+import { checkRequests, updatedBy } from "./apps/workload-syncs.ts";
 
 /**
  * Checks that a StatefulSet reports an update as done only when all of its pods are available; ready pods are not

@@ -2,8 +2,9 @@ import type { ApiRequest, ApiResponse } from "../../../models/machinery/api.ts";
 import { isInvalid, isNotFound, isSuccess, objectOf } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, selects, uidOf } from "../../cluster/objects.ts";
-import { checkRequests, type Moment, type Sync } from "./syncs.ts";
-import type { Owner } from "./view.ts";
+import type { Owner } from "../../cluster/view.ts";
+import type { Moment, Sync } from "../../controllers/sync.ts";
+import { checkRequests } from "./workload-syncs.ts";
 
 export const adoptionsAreJustified: ClusterProperty = {
   id: "workloads/apps/adoptions-are-justified",
@@ -51,7 +52,7 @@ function checkRequest(sync: Sync<Owner>, request: ApiRequest, { view }: Moment):
   if (reference === undefined) return null;
   const isRelease = reference.$patch === "delete";
   const does = `${isRelease ? "releases" : "adopts"} ${request.name}`;
-  const object = view.get(request.resource, request.namespace, request.name);
+  const object = view.named(request.resource, request.namespace, request.name);
   if (object === undefined || uidOf(object) !== uid) return `${does} without naming the UID that it has seen`;
   if (isDeleting(owner)) return `${does}, but the owner is being deleted`;
   const isSelected = selects(owner.spec.selector, object.metadata.labels);

@@ -11,11 +11,12 @@ import type {
 import { isSuccess, objectOf } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { keyOf, selects, uidOf } from "../../cluster/objects.ts";
+import { leadersOf } from "../../controllers/leaders.ts";
 import { isAmbiguous, type Step, wrongCondition, wrongStatus } from "./autoscaler-status.ts";
 import { sum } from "./counts.ts";
 import { measurementsOf, type Reading, recommendationOf } from "./recommendation.ts";
 import { sizeOf } from "./replicasets.ts";
-import { reportSync, syncsOf, updatedBy } from "./syncs.ts";
+import { followSyncs, reportSync, updatedBy } from "./workload-syncs.ts";
 
 const AUTOSCALERS = "horizontalpodautoscalers";
 const SECOND_US: Micros = 1_000_000;
@@ -59,15 +60,14 @@ export const autoscalersFollowTheirMetrics: ClusterProperty = {
     "Each sync of an autoscaler sets exactly the replicas that its metrics, tolerance, stabilization windows, policies and limits give, and its status says so.",
   source: "kubernetes pkg/controller/podautoscaler/horizontal.go, reconcileAutoscaler",
   monitor(context) {
-    const syncs = syncsOf(context);
     const pasts = new Map<string, Past>();
     /** The selector of the pods that each autoscaler measured last, by leader and autoscaler. */
     const selections = new Map<string, { readonly uid: string; readonly selector: LabelSelector }>();
-    syncs.listen("horizontal-pod-autoscaler", (sync, request) => {
+    followSyncs(context, "horizontal-pod-autoscaler", (sync, request) => {
       const { request: last, response = null } = sync.exchanges.at(-1) ?? {};
       const { view, now, wall } = sync.moments.at(-1)!;
       const { namespace, name } = sync.owner.metadata;
-      const autoscaler = view.get<HorizontalPodAutoscaler>(AUTOSCALERS, namespace, name);
+      const autoscaler = view.named<HorizontalPodAutoscaler>(AUTOSCALERS, namespace, name);
       if (autoscaler === undefined || (last?.verb !== "get" && last?.verb !== "patch")) return;
       // A sync that ends here leaves the status as it is.
       const status = (request === null ? autoscaler : updatedBy<HorizontalPodAutoscaler>(request, AUTOSCALERS))?.status;
@@ -76,7 +76,7 @@ export const autoscalersFollowTheirMetrics: ClusterProperty = {
       };
       if (!isSuccess(response))
         return report(wrongCondition(status, { AbleToScale: `Failed${last.verb === "get" ? "Get" : "Update"}Scale` }));
-      const key = `${sync.leader} ${keyOf(autoscaler)}`;
+      const key = `${sync.leader.identity} ${keyOf(autoscaler)}`;
       const past = pasts.get(key);
       const target = objectOf<ReplicaSet>(response)!;
       const measures = last.verb === "get" && isWithinLimits(autoscaler, sizeOf(target));
@@ -89,15 +89,13 @@ export const autoscalersFollowTheirMetrics: ClusterProperty = {
         return report(wrongStatus(status, past.step, wall));
       }
       const current = sizeOf(target);
-      const pods = view
-        .list<Pod>("pods", namespace)
-        .filter((pod) => selects(target.spec.selector, pod.metadata.labels));
+      const pods = view.all<Pod>("pods", namespace).filter((pod) => selects(target.spec.selector, pod.metadata.labels));
       const recommendations = [{ replicas: current, atUs: now }];
       const known: Past = past ?? { uid: uidOf(autoscaler), recommendations, changes: [], step: NO_STEP };
       pasts.set(key, known);
       // An autoscaler that shares pods with another stops (validateAndParseSelector).
-      const rivals = view.list(AUTOSCALERS, namespace).flatMap((other) => {
-        const selection = other === autoscaler ? undefined : selections.get(`${sync.leader} ${keyOf(other)}`);
+      const rivals = view.all(AUTOSCALERS, namespace).flatMap((other) => {
+        const selection = other === autoscaler ? undefined : selections.get(`${sync.leader.identity} ${keyOf(other)}`);
         const shares = measures && selection && pods.some((pod) => selects(selection.selector, pod.metadata.labels));
         return shares ? [{ isCertain: selection.uid === uidOf(other) }] : [];
       });
@@ -108,7 +106,7 @@ export const autoscalersFollowTheirMetrics: ClusterProperty = {
       if (why !== null) reportSync(context, sync, why);
       else if (request?.verb !== "patch") report(wrongStatus(status, known.step, wall));
     });
-    return syncs.feed.with();
+    return leadersOf(context).with();
   },
 };
 

@@ -3,8 +3,10 @@ import type { Deployment, ReplicaSet } from "../../../models/machinery/kinds/ind
 import { isAlreadyExists } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, uidOf } from "../../cluster/objects.ts";
+import { leadersOf } from "../../controllers/leaders.ts";
+import type { Sync } from "../../controllers/sync.ts";
 import { newSetOf } from "./deployments.ts";
-import { createdBy, reportSync, type Sync, syncsOf, updatedBy } from "./syncs.ts";
+import { createdBy, followSyncs, reportSync, updatedBy } from "./workload-syncs.ts";
 
 export const collisionsAreCounted: ClusterProperty = {
   id: "workloads/apps/collisions-are-counted",
@@ -13,12 +15,11 @@ export const collisionsAreCounted: ClusterProperty = {
     "A Deployment raises its collisionCount by one exactly when it finds that another ReplicaSet has the name of its new one.",
   source: "kubernetes pkg/controller/deployment/sync.go, getNewReplicaSet; API, DeploymentStatus.collisionCount",
   monitor(context) {
-    const syncs = syncsOf(context);
-    syncs.listen("deployment", (sync, request) => {
+    followSyncs(context, "deployment", (sync, request) => {
       const why = wrongCollisionCount(sync, request);
       if (why !== null) reportSync(context, sync, why);
     });
-    return syncs.feed.with();
+    return leadersOf(context).with();
   },
 };
 
@@ -39,7 +40,7 @@ function takenName({ owner, exchanges, moments }: Sync<Deployment>): string | nu
   const last = exchanges.at(-1);
   const wanted = last !== undefined && isAlreadyExists(last.response) ? createdBy(last.request, "replicasets") : null;
   const found =
-    wanted && moments.at(-1)!.view.get<ReplicaSet>("replicasets", owner.metadata.namespace, wanted.metadata.name);
+    wanted && moments.at(-1)!.view.named<ReplicaSet>("replicasets", owner.metadata.namespace, wanted.metadata.name);
   if (!found) return null;
   const isOwn = controllerOf(found)?.uid === uidOf(owner) && newSetOf(owner, [found]) !== undefined;
   return isOwn ? null : found.metadata.name;

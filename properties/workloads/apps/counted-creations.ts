@@ -4,9 +4,11 @@ import { objectOf } from "../../../models/machinery/status.ts";
 import type { Monitor } from "../../../src/engine/checkers/property.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
 import { controllerOf, keyOf, selects, uidOf } from "../../cluster/objects.ts";
+import type { Owner } from "../../cluster/view.ts";
+import { leadersOf } from "../../controllers/leaders.ts";
+import type { Sync } from "../../controllers/sync.ts";
 import { type Creation, creationsOf, watchingCreations } from "../creations.ts";
-import { type Subjects, type Sync, syncsOf } from "./syncs.ts";
-import type { Owner } from "./view.ts";
+import type { Subjects } from "./workload-syncs.ts";
 
 /**
  * Returns a monitor that calls the listener for each pod that the ReplicaSet or DaemonSet controller asks to create,
@@ -20,18 +22,17 @@ export function watchCountedCreations<C extends "replicaset" | "daemonset">(
   controller: C,
   listener: (creation: Creation, set: Subjects[C]) => void,
 ): Monitor<ClusterTypes> {
-  const syncs = syncsOf(context);
-  syncs.listen(controller, () => {});
+  const leaders = leadersOf(context);
   creationsOf(context).listen((creation) => {
     const { process, owner, ownerSeen, known, seen } = creation;
     // A sync goes on after its set is deleted, and a successor with that name says nothing about it.
     if (owner.kind.toLowerCase() !== controller || ownerSeen === null || uidOf(ownerSeen) !== owner.uid) return;
-    const sync = syncs.latest(process, controller, keyOf(ownerSeen));
+    const sync = leaders.latestSync(process, controller, keyOf(ownerSeen));
     const set = (sync?.owner ?? ownerSeen) as Subjects[C];
     const cached = known.slice(0, seen).filter((pod) => isCounted(set, sync, pod));
     listener({ ...creation, known: [...cached, ...known.slice(seen)], seen: cached.length }, set);
   });
-  return syncs.feed.with(watchingCreations(context));
+  return leaders.with(watchingCreations(context));
 }
 
 /**

@@ -4,12 +4,13 @@ import type { DaemonSet, Pod } from "../../../models/machinery/kinds/index.ts";
 import { isSuccess } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isActive, isDeleting, isTerminal } from "../../cluster/objects.ts";
+import type { Sync } from "../../controllers/sync.ts";
 import { nodeOf } from "../one-daemon-pod-on-a-node.ts";
 import { count } from "./counts.ts";
 import { byPlacements, changesPods, isSurplus, type Placements, updateBoundsOf } from "./daemonsets.ts";
 import { afterFailedBatch } from "./replicaset-changes-are-justified.ts";
 import { hasRevision, unlessClaimingRevisions, updateRevisionIn } from "./revisions.ts";
-import { checkRequests, createdBy, deletedBy, type Sync } from "./syncs.ts";
+import { checkRequests, createdBy, deletedBy } from "./workload-syncs.ts";
 
 export const daemonSetChangesAreJustified: ClusterProperty = {
   id: "workloads/apps/daemonset-changes-are-justified",

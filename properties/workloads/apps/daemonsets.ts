@@ -4,11 +4,12 @@ import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { ControllerRevision, DaemonSet, Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { selectsNode, toleratesAsDaemon } from "../../cluster/desired.ts";
 import { isActive, isDeleting, isReady, isTerminal, scaled, uidOf } from "../../cluster/objects.ts";
+import type { View } from "../../cluster/view.ts";
+import type { Moment, Sync } from "../../controllers/sync.ts";
 import { nodeOf } from "../one-daemon-pod-on-a-node.ts";
 import { type Counts, count, isAvailable } from "./counts.ts";
 import { hasRevision } from "./revisions.ts";
-import { type Moment, membersIn, type RequestCheck, type Sync } from "./syncs.ts";
-import type { View } from "./view.ts";
+import { membersIn, type RequestCheck } from "./workload-syncs.ts";
 
 /**
  * Whether a node should run a pod of a DaemonSet. `wanted`: it gets one. `kept`: it gets no new pod, but an existing
@@ -40,7 +41,7 @@ export type Placements = ReadonlyMap<string, Placement>;
 
 export function placementsOf(set: DaemonSet, pods: readonly Pod[], view: View): Placements {
   const placements = new Map<string, Placement>();
-  for (const node of view.list<Node>("nodes"))
+  for (const node of view.all<Node>("nodes"))
     placements.set(node.metadata.name, { eligibility: eligibilityOf(set, node), pods: [] });
   const rank = ({ metadata, spec }: Pod) => `${spec.nodeName ? 0 : 1} ${metadata.creationTimestamp} ${metadata.name}`;
   for (const pod of pods.toSorted((one, two) => (rank(one) < rank(two) ? -1 : 1))) {

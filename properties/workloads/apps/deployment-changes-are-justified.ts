@@ -7,6 +7,7 @@ import {
 } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, uidOf } from "../../cluster/objects.ts";
+import type { Moment, Sync } from "../../controllers/sync.ts";
 import {
   availableOf,
   boundsOf,
@@ -21,7 +22,7 @@ import {
   scaledSizes,
 } from "./deployments.ts";
 import { sizeOf } from "./replicasets.ts";
-import { checkRequests, type Moment, membersIn, type Sync } from "./syncs.ts";
+import { checkRequests, membersIn } from "./workload-syncs.ts";
 
 export const deploymentChangesAreJustified: ClusterProperty = {
   id: "workloads/apps/deployment-changes-are-justified",

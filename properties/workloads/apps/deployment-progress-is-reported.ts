@@ -4,8 +4,9 @@ import type { Condition, Deployment, DeploymentStatus } from "../../../models/ma
 import { isAlreadyExists, isSuccess } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, isDeleting, microsOf, same } from "../../cluster/objects.ts";
+import type { Moment, Sync } from "../../controllers/sync.ts";
 import { isComplete, isScaling, setsIn } from "./deployments.ts";
-import { checkRequests, createdBy, type Moment, type Sync, updatedBy } from "./syncs.ts";
+import { checkRequests, createdBy, updatedBy } from "./workload-syncs.ts";
 
 export const deploymentProgressIsReported: ClusterProperty = {
   id: "workloads/apps/deployment-progress-is-reported",

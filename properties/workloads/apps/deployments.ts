@@ -9,10 +9,11 @@ import {
 } from "../../../models/machinery/well-known.ts";
 import { templateOf } from "../../cluster/desired.ts";
 import { isTerminal, same, scaled, uidOf } from "../../cluster/objects.ts";
+import type { View } from "../../cluster/view.ts";
+import type { Sync } from "../../controllers/sync.ts";
 import { type Counts, sum } from "./counts.ts";
 import { sizeOf } from "./replicasets.ts";
-import { createdBy, membersIn, type Sync, updatedBy } from "./syncs.ts";
-import type { View } from "./view.ts";
+import { createdBy, membersIn, updatedBy } from "./workload-syncs.ts";
 
 export function isRecreate({ spec }: Deployment): boolean {
   return spec.strategy?.type === "Recreate";
@@ -164,7 +165,7 @@ export function setsIn(sync: Sync<Deployment>): ReplicaSet[] {
     const { namespace, name } = createdBy(request, "replicasets")?.metadata ?? {};
     if (name === undefined) continue;
     const found = isAlreadyExists(response)
-      ? sync.moments[i + 1]!.view.get<ReplicaSet>("replicasets", namespace, name)
+      ? sync.moments[i + 1]!.view.named<ReplicaSet>("replicasets", namespace, name)
       : objectOf<ReplicaSet>(response);
     if (found) return [...sets.filter(({ metadata }) => metadata.name !== name), found];
   }

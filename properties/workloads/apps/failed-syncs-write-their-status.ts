@@ -3,6 +3,8 @@ import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from "../../../mo
 import { isAlreadyExists, isNamespaceTerminating, isSuccess } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf } from "../../cluster/objects.ts";
+import { leadersOf } from "../../controllers/leaders.ts";
+import { type Exchange, resourceOf, type Sync } from "../../controllers/sync.ts";
 import { wrongCount } from "./counts.ts";
 import { CREATE_ERROR, hasDeadline } from "./deployment-progress-is-reported.ts";
 import { claimsRevisions } from "./revisions.ts";
@@ -10,14 +12,11 @@ import { STATUS_CHECKS } from "./statuses-match-the-view.ts";
 import {
   type ControllerName,
   createdBy,
-  type Exchange,
+  followSyncs,
   type RequestCheck,
   reportSync,
-  resourceOf,
   type Subjects,
-  type Sync,
-  syncsOf,
-} from "./syncs.ts";
+} from "./workload-syncs.ts";
 
 /**
  * Checks the status of a workload whose syncs fail, for example at a quota. Its controller keeps retrying and is never
@@ -31,9 +30,8 @@ export const failedSyncsWriteTheirStatus: ClusterProperty = {
   source:
     "kubernetes pkg/controller: syncReplicaSet; statefulset, performUpdate; syncDaemonSet; deployment, getNewReplicaSet; kubernetes#113787",
   monitor(context) {
-    const syncs = syncsOf(context);
     const watch = <C extends ControllerName>(controller: C, outdated: (sync: Sync<Subjects[C]>) => string | null) =>
-      syncs.listen(controller, (sync, request) => {
+      followSyncs(context, controller, (sync, request) => {
         if (request !== null) return;
         const at = sync.exchanges.findIndex(isFailedChange);
         const writesStatus = (one: Exchange) => one.request.resource === resourceOf(controller);
@@ -47,7 +45,7 @@ export const failedSyncsWriteTheirStatus: ClusterProperty = {
     watch("statefulset", (sync) => outdatedBy(STATUS_CHECKS.statefulset, sync));
     watch("daemonset", (sync) => outdatedBy(STATUS_CHECKS.daemonset, sync));
     watch("deployment", unreportedCreation);
-    return syncs.feed.with();
+    return leadersOf(context).with();
   },
 };
 

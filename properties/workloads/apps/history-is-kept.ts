@@ -10,6 +10,7 @@ import { isNotFound, isSuccess } from "../../../models/machinery/status.ts";
 import { REVISION_HISTORY_ANNOTATION } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, same, selects, uidOf } from "../../cluster/objects.ts";
+import type { Moment, Sync } from "../../controllers/sync.ts";
 import { count } from "./counts.ts";
 import { isUnused, newSetOf, revisionOf, setsIn } from "./deployments.ts";
 import {
@@ -27,13 +28,11 @@ import {
   checkRequests,
   createdBy,
   deletedBy,
-  type Moment,
+  followSyncs,
   membersIn,
   reportSync,
-  type Sync,
-  syncsOf,
   updatedBy,
-} from "./syncs.ts";
+} from "./workload-syncs.ts";
 
 export const historyIsKept: ClusterProperty = {
   id: "workloads/apps/history-is-kept",
@@ -43,15 +42,14 @@ export const historyIsKept: ClusterProperty = {
   source:
     "kubernetes pkg/controller: deployment/sync.go, cleanupDeployment; statefulset/stateful_set_control.go, truncateHistory; daemon/update.go, constructHistory and cleanupHistory",
   monitor(context) {
-    const syncs = syncsOf(context);
     const report = (sync: Sync, left: string | undefined) => {
       if (left !== undefined) reportSync(context, sync, `stops trimming its history before ${left}`);
     };
-    syncs.listen("deployment", (sync, request) => {
+    followSyncs(context, "deployment", (sync, request) => {
       if (stopsDeleting(sync, request, "replicasets")) report(sync, setLeft(sync));
     });
     for (const controller of ["statefulset", "daemonset"] as const)
-      syncs.listen(controller, (sync, request) => {
+      followSyncs(context, controller, (sync, request) => {
         if (stopsDeleting(sync, request, REVISIONS)) report(sync, revisionLeft(sync));
       });
     return checkRequests(context, {

@@ -2,11 +2,11 @@ import type { ControllerRevision, DaemonSet, Pod } from "../../../models/machine
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../../cluster/ledger.ts";
 import { isActive, isDeleting, isReady, isTerminal, phaseOf, same, uidOf } from "../../cluster/objects.ts";
+import type { View } from "../../cluster/view.ts";
 import { count, END_OF_TIME, wrongCount } from "./counts.ts";
 import { daemonSetCounts, isSurplus, type Placements, placementsOf, updateBoundsOf } from "./daemonsets.ts";
 import { checkIdle, type Idle, lateAvailability, unclaimed } from "./idle.ts";
 import { hasRevision, historyLeft, REVISIONS, updateRevisionOf } from "./revisions.ts";
-import type { View } from "./view.ts";
 
 export const idleDaemonSetsAreDone: ClusterProperty = {
   id: "workloads/apps/idle-daemonsets-are-done",
@@ -29,7 +29,7 @@ export const idleDaemonSetsAreDone: ClusterProperty = {
  * nodes are known only while no node has been deleted.
  */
 function hasSeenTheNodes({ view, latest }: Idle<DaemonSet>, hasNodeGone: boolean): boolean {
-  const nodesIn = (one: View) => one.list("nodes").map(uidOf);
+  const nodesIn = (one: View) => one.all("nodes").map(uidOf);
   return latest?.moments.every((moment) => same(nodesIn(moment.view), nodesIn(view))) ?? !hasNodeGone;
 }
 

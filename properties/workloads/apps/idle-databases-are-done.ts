@@ -28,12 +28,12 @@ function workLeft({ owner: database, view, wakeAt }: Idle<Database>): string | n
   const wanted = Array.from({ length: spec.replicas }, (_, ordinal): Instance => {
     const name = `${metadata.name}-${ordinal}`;
     const { namespace } = metadata;
-    return { name, pod: view.get("pods", namespace, name), claim: view.get(CLAIMS, namespace, `data-${name}`) };
+    return { name, pod: view.named("pods", namespace, name), claim: view.named(CLAIMS, namespace, `data-${name}`) };
   });
   // The pod of an earlier database with this name has to go first.
   if (wanted.some(({ pod }) => pod !== undefined && controllerOf(pod)?.uid !== uidOf(database))) return null;
   const claims = view
-    .list<Claim>(CLAIMS, metadata.namespace)
+    .all<Claim>(CLAIMS, metadata.namespace)
     .filter((claim) => claim.metadata.labels?.["example.com/database"] === metadata.name);
   const surplus = [...view.controlledBy<Pod>("pods", uidOf(database)), ...claims].filter(
     (object) => !wanted.some(({ pod, claim }) => object === pod || object === claim),

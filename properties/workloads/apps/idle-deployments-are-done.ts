@@ -4,6 +4,7 @@ import { isSuccess } from "../../../models/machinery/status.ts";
 import { LAST_APPLIED_ANNOTATION } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, isDeleting, isTrue, selects, uidOf } from "../../cluster/objects.ts";
+import type { View } from "../../cluster/view.ts";
 import { sum, wrongCount } from "./counts.ts";
 import { COMPLETE, deadlineOf, hasDeadline, PAUSED, TIMED_OUT } from "./deployment-progress-is-reported.ts";
 import {
@@ -22,7 +23,6 @@ import {
 import { checkIdle, type Idle, unclaimed } from "./idle.ts";
 import { sizeOf } from "./replicasets.ts";
 import { wrongAvailability } from "./statuses-match-the-view.ts";
-import type { View } from "./view.ts";
 
 /**
  * How late the timer for a progress deadline may be. The controller adds a second to the deadline, and the clocks of

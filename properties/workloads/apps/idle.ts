@@ -1,17 +1,18 @@
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
-import type { ControllerManagerState, ControllerSlot } from "../../../models/controllers/types.ts";
-import { type Micros, mapGet, mapHas } from "../../../models/kernel/index.ts";
+import { type Micros, mapGet } from "../../../models/kernel/index.ts";
 import type { ResourceName } from "../../../models/machinery/api.ts";
 import type { Expectations } from "../../../models/machinery/client/expectations.ts";
 import type { KubeObject, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { Monitor } from "../../../src/engine/checkers/property.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
-import { clusterLedgerOf } from "../../cluster/ledger.ts";
 import { isDeleting, keyOf, selects, uidOf } from "../../cluster/objects.ts";
+import type { Owner, View } from "../../cluster/view.ts";
+import { leadersOf } from "../../controllers/leaders.ts";
+import type { ControllerStatus } from "../../controllers/status.ts";
+import { resourceOf, type Sync } from "../../controllers/sync.ts";
 import { AwaitedPods } from "./awaited-pods.ts";
 import { availableAt } from "./counts.ts";
-import { type ControllerName, resourceOf, type Subjects, type Sync, syncsOf } from "./syncs.ts";
-import { type Owner, View } from "./view.ts";
+import type { ControllerName, Subjects } from "./workload-syncs.ts";
 
 /**
  * An object that its controller is not working on and will not retry, although the controller's caches show all writes.
@@ -51,68 +52,52 @@ export function checkIdle<C extends Exclude<ControllerName, "horizontal-pod-auto
   reads: readonly ResourceName[],
   workLeft: (idle: Idle<Subjects[C]>) => string | null,
 ): Monitor<ClusterTypes> {
-  const [ledger, syncs] = [clusterLedgerOf(context), syncsOf(context)];
+  const leaders = leadersOf(context);
   const resources = [resourceOf(controller), ...reads];
-  const awaited = new AwaitedPods();
-  syncs.listen(controller, (sync, request) => awaited.requested(sync, request));
-  let checkedAt = Number.NEGATIVE_INFINITY;
-  let checked: readonly unknown[] = [];
   let hasSteadyClocks = true;
-  const monitor: Monitor<ClusterTypes> = {
-    // The renewals of its lease are the clock, because a forgotten event changes no queue.
-    concerns: { changes: [], received: ["apiAnswer"], messages: [], notes: [] },
-    onFault(kind) {
-      if (kind === "clockJump" || kind === "clockRate") hasSteadyClocks = false;
-    },
-    onStep(process, before, state, input) {
-      const { now, wall } = input;
-      if (state.kind !== "controllerManager" || state.phase !== "leading") return;
-      awaited.stepped(process, before, input);
-      if (context.now() - checkedAt < EVERY_US) return;
-      if (ledger.all(resources[0]!).size === 0) return;
-      const slot = state.slots.find(({ name }) => name === controller);
-      if (slot?.started !== true) return;
-      const view = new View(state.api.informers);
-      if (resources.some((one) => Number(view.informer(one)?.resourceVersion ?? 0) < ledger.lastRevision(one))) return;
+  leaders.watch(context, (leader) => {
+    if (leader.controller(controller) === undefined) return;
+    const { ledger } = leader;
+    const awaited = new AwaitedPods(leader, controller);
+    let checkedAt = Number.NEGATIVE_INFINITY;
+    let checked: readonly unknown[] = [];
+    leader.afterStep(() => {
+      if (context.now() - checkedAt < EVERY_US || ledger.all(resources[0]!).size === 0) return;
+      const { view, nowUs, wallUs } = leader;
+      const status = leader.controller(controller)!;
+      if (!status.hasStarted || !resources.every((one) => view.isCurrent(one, ledger))) return;
       checkedAt = context.now();
-      const inputs = [slot, ...resources.map((one) => view.informer(one)?.objects)];
+      const inputs = [status, ...resources.map((one) => view.objects(one))];
       if (inputs.every((input, i) => input === checked[i])) return;
       checked = inputs;
-      for (const owner of view.list<Subjects[C]>(resources[0]!)) {
+      for (const owner of view.all<Subjects[C]>(resources[0]!)) {
         const key = keyOf(owner);
         const namespace = ledger.get("namespaces", owner.metadata.namespace ?? "")?.object;
-        if (isBusy(slot, key) || isDeleting(owner) || namespace === undefined || isDeleting(namespace)) continue;
-        if (expectsPods(slot, key) && awaited.mayBeMissed(state.election.identity, owner)) continue;
-        const due = mapGet(slot.queue.dueOf, key);
-        const latest = ofLeader(state, syncs.latest(process, controller, key));
-        const wakeAt = due === undefined ? null : wall + due - now;
-        const why = workLeft({ owner, view, config: slot.config, wakeAt, hasSteadyClocks, latest });
+        if (status.isBusy(key) || isDeleting(owner) || namespace === undefined || isDeleting(namespace)) continue;
+        if (expectsPods(status, key) && awaited.mayBeMissed(owner)) continue;
+        const due = status.dueAt(key);
+        const latest = leader.latestSync(controller, key);
+        const wakeAt = due === null ? null : wallUs + due - nowUs;
+        const why = workLeft({ owner, view, config: status.config, wakeAt, hasSteadyClocks, latest });
         if (why !== null)
-          context.violate(`${process.id} has no more work planned for ${owner.kind} ${key}, but ${why}`, {
+          context.violate(`${leader.id} has no more work planned for ${owner.kind} ${key}, but ${why}`, {
             uid: uidOf(owner),
           });
       }
+    });
+  });
+  return leaders.with({
+    onFault(kind) {
+      if (kind === "clockJump" || kind === "clockRate") hasSteadyClocks = false;
     },
-  };
-  return ledger.with(syncs.feed.with(monitor));
-}
-
-function ofLeader({ election }: ControllerManagerState, sync: Sync | undefined): Sync | undefined {
-  return sync?.leader === election.identity ? sync : undefined;
-}
-
-/**
- * Whether a controller has a key queued, in progress or in backoff.
- */
-function isBusy({ queue }: ControllerSlot, key: string): boolean {
-  return mapHas(queue.dirty, key) || mapHas(queue.processing, key) || mapHas(queue.failures, key);
+  });
 }
 
 /**
  * Whether a controller has unmet expectations for a key. They excuse it only if the messages show that an expected
  * event may never come. The controller then waits until the expectations expire.
  */
-function expectsPods({ state }: ControllerSlot, key: string): boolean {
+function expectsPods({ report: { state } }: ControllerStatus, key: string): boolean {
   const expectations = (state as { readonly expectations?: Expectations } | null)?.expectations;
   const expected = expectations && mapGet(expectations, key);
   return expected !== undefined && (expected.creations > 0 || expected.deletions > 0);

@@ -12,9 +12,10 @@ import { POD_INDEX_LABEL, POD_NAME_LABEL } from "../../../models/machinery/well-
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { toleratedTaints, tolerates } from "../../cluster/desired.ts";
 import { controllerOf, same, selects, uidOf } from "../../cluster/objects.ts";
+import type { Sync } from "../../controllers/sync.ts";
 import { hasRevision, revisionsIn, templateIn, unlessClaimingRevisions, updateRevisionIn } from "./revisions.ts";
 import { isRolledOut, ordinalOf } from "./statefulsets.ts";
-import { checkRequests, createdBy, type Sync } from "./syncs.ts";
+import { checkRequests, createdBy } from "./workload-syncs.ts";
 
 export const podsMatchTheirTemplate: ClusterProperty = {
   id: "workloads/apps/pods-match-their-template",

@@ -4,8 +4,9 @@ import type { Pod, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
 import { isNamespaceTerminating, isSuccess } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isActive, isDeleting } from "../../cluster/objects.ts";
+import type { Sync } from "../../controllers/sync.ts";
 import { sizeOf } from "./replicasets.ts";
-import { checkRequests, createdBy, deletedBy, membersIn, type Sync } from "./syncs.ts";
+import { checkRequests, createdBy, deletedBy, membersIn } from "./workload-syncs.ts";
 
 export const replicaSetChangesAreJustified: ClusterProperty = {
   id: "workloads/apps/replicaset-changes-are-justified",

@@ -9,8 +9,9 @@ import type {
 import { objectOf } from "../../../models/machinery/status.ts";
 import { REVISION_HASH_LABEL } from "../../../models/machinery/well-known.ts";
 import { isDeleting, same } from "../../cluster/objects.ts";
+import type { Sync } from "../../controllers/sync.ts";
 import type { Idle } from "./idle.ts";
-import type { RequestCheck, Sync } from "./syncs.ts";
+import type { RequestCheck } from "./workload-syncs.ts";
 
 export type Versioned = StatefulSet | DaemonSet;
 

@@ -4,9 +4,10 @@ import type { Pod, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
 import { DELETION_COST_ANNOTATION } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, controllerOf, isActive, isReady, microsOf, phaseOf, uidOf } from "../../cluster/objects.ts";
+import type { Moment, Sync } from "../../controllers/sync.ts";
 import { count } from "./counts.ts";
 import { sizeOf } from "./replicasets.ts";
-import { checkRequests, deletedBy, type Moment, membersIn, type Sync } from "./syncs.ts";
+import { checkRequests, deletedBy, membersIn } from "./workload-syncs.ts";
 
 export const scaleDownOrder: ClusterProperty = {
   id: "workloads/apps/scale-down-order",

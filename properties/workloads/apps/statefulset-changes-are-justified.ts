@@ -3,10 +3,11 @@ import type { KubeObject, PersistentVolumeClaim, StatefulSet } from "../../../mo
 import { isSuccess } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, isTerminal, phaseOf, same, selects, uidOf } from "../../cluster/objects.ts";
+import type { View } from "../../cluster/view.ts";
+import type { Moment, Sync } from "../../controllers/sync.ts";
 import { hasRevision, unlessClaimingRevisions, updateRevisionIn } from "./revisions.ts";
 import { isOrdered, isRolledOut, ordinalOf, ordinalsOf, podsIn, whyUnavailable } from "./statefulsets.ts";
-import { checkRequests, createdBy, deletedBy, type Moment, type Sync, updatedBy } from "./syncs.ts";
-import type { View } from "./view.ts";
+import { checkRequests, createdBy, deletedBy, updatedBy } from "./workload-syncs.ts";
 
 export const statefulSetChangesAreJustified: ClusterProperty = {
   id: "workloads/apps/statefulset-changes-are-justified",
@@ -45,7 +46,7 @@ function ofCreation(sync: Sync<StatefulSet>, name: string, { view }: Moment): st
     const isCreated = sync.exchanges.some(
       ({ request, response }) => createdBy(request, CLAIMS)?.metadata.name === claim && isSuccess(response),
     );
-    const seen = view.get(CLAIMS, set.metadata.namespace, claim);
+    const seen = view.named(CLAIMS, set.metadata.namespace, claim);
     if (seen === undefined && !isCreated) return `creates pod ${name} before its claim ${claim}`;
     if (goes(set, name, seen)) return `creates pod ${name}, but its claim ${claim} goes`;
   }
@@ -103,7 +104,7 @@ function leftForLater(sync: Sync<StatefulSet>, view: View): string | null {
     const pod = pods.get(ordinal);
     if (pod !== undefined) return !isDeleting(pod) && (isTerminal(pod) || !wanted.includes(ordinal));
     const name = nameOf(ordinal);
-    return !claimNames(set, name).some((claim) => goes(set, name, view.get(CLAIMS, set.metadata.namespace, claim)));
+    return !claimNames(set, name).some((claim) => goes(set, name, view.named(CLAIMS, set.metadata.namespace, claim)));
   };
   const left = [...wanted, ...pods.keys()].find((ordinal) => !changed.includes(nameOf(ordinal)) && isDue(ordinal));
   return left === undefined ? null : `leaves pod ${nameOf(left)} to a later sync, but its policy is Parallel`;
@@ -124,7 +125,7 @@ function neglectedClaim(sync: Sync<StatefulSet>, pod: string, view: View): strin
   const { owner: set } = sync;
   return claimNames(set, pod).find((claim) => {
     const isWritten = sync.exchanges.some(({ request }) => updatedBy(request, CLAIMS)?.metadata.name === claim);
-    const seen = isWritten ? undefined : view.get<PersistentVolumeClaim>(CLAIMS, set.metadata.namespace, claim);
+    const seen = isWritten ? undefined : view.named<PersistentVolumeClaim>(CLAIMS, set.metadata.namespace, claim);
     return seen !== undefined && hasWrongOwner(sync, seen, ordinalOf(set, pod));
   });
 }
@@ -133,7 +134,7 @@ function neglectedClaim(sync: Sync<StatefulSet>, pod: string, view: View): strin
 function missingClaim({ owner: set, moments, exchanges }: Sync<StatefulSet>, pod: string): string | undefined {
   return claimNames(set, pod).find(
     (claim) =>
-      moments.every(({ view }) => view.get(CLAIMS, set.metadata.namespace, claim) === undefined) &&
+      moments.every(({ view }) => view.named(CLAIMS, set.metadata.namespace, claim) === undefined) &&
       !exchanges.some(({ request }) => createdBy(request, CLAIMS)?.metadata.name === claim),
   );
 }

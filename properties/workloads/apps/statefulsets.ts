@@ -2,9 +2,10 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { Pod, StatefulSet } from "../../../models/machinery/kinds/index.ts";
 import { isDeleting, isReady, phaseOf } from "../../cluster/objects.ts";
+import type { Sync } from "../../controllers/sync.ts";
 import { type Counts, count, isAvailable } from "./counts.ts";
 import { sizeOf } from "./replicasets.ts";
-import { membersIn, type Sync } from "./syncs.ts";
+import { membersIn } from "./workload-syncs.ts";
 
 /** Returns the ordinal in a pod's name, or -1 if the pod is not named after the StatefulSet. */
 export function ordinalOf({ metadata }: StatefulSet, name: string): number {

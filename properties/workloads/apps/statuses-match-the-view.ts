@@ -3,13 +3,14 @@ import type { DaemonSet, Deployment, Pod, ReplicaSet, StatefulSet } from "../../
 import { isNamespaceTerminating, isNotFound, isSuccess } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, isDeleting, isTrue, same } from "../../cluster/objects.ts";
+import type { Moment, Sync } from "../../controllers/sync.ts";
 import { count, wrongCount } from "./counts.ts";
 import { byPlacements, daemonSetCounts, type Placements } from "./daemonsets.ts";
 import { boundsOf, byAge, deploymentCounts, isResized, newSetOf, setsIn } from "./deployments.ts";
 import { replicaSetCounts, sizeOf } from "./replicasets.ts";
 import { hasRevision, revisionsIn, unlessClaimingRevisions, updateRevisionIn } from "./revisions.ts";
 import { podsIn, statefulSetCounts } from "./statefulsets.ts";
-import { checkRequests, type Moment, membersIn, type Sync, updatedBy } from "./syncs.ts";
+import { checkRequests, membersIn, updatedBy } from "./workload-syncs.ts";
 
 export const statusesMatchTheView: ClusterProperty = {
   id: "workloads/apps/statuses-match-the-view",

@@ -3,7 +3,9 @@ import type { DaemonSet, KubeObject } from "../../../models/machinery/kinds/inde
 import { objectOf } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { uidOf } from "../../cluster/objects.ts";
-import { createdBy, reportSync, resourceOf, type Sync, syncsOf, updatedBy } from "./syncs.ts";
+import { leadersOf } from "../../controllers/leaders.ts";
+import { resourceOf, type Sync } from "../../controllers/sync.ts";
+import { createdBy, followSyncs, reportSync, updatedBy } from "./workload-syncs.ts";
 
 const CONTROLLERS = ["replicaset", "statefulset", "daemonset"] as const;
 
@@ -19,19 +21,18 @@ export const syncsSeeOwnWrites: ClusterProperty = {
   source:
     "kubernetes pkg/controller/util/consistency, EnsureReady; feature gates StaleControllerConsistencyReplicaSet, StatefulSet and DaemonSet",
   monitor(context) {
-    const syncs = syncsOf(context);
     for (const controller of CONTROLLERS) {
       /** The latest sync of each workload, by leader and UID. */
       const latest = new Map<string, Sync>();
-      syncs.listen(controller, (sync) => {
-        const key = `${sync.leader} ${uidOf(sync.owner)}`;
+      followSyncs(context, controller, (sync) => {
+        const key = `${sync.leader.identity} ${uidOf(sync.owner)}`;
         const before = latest.get(key);
         latest.set(key, sync);
         const why = before === undefined || before === sync ? null : unseenWrite(before, sync, resourceOf(controller));
         if (why !== null) reportSync(context, sync, why);
       });
     }
-    return syncs.feed.with();
+    return leadersOf(context).with();
   },
 };
 

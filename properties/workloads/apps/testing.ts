@@ -1,8 +1,5 @@
-import { emptyOrderedMap, orderedMapFrom } from "../../../models/kernel/index.ts";
-import { cacheOf, emptyCache } from "../../../models/machinery/client/cache.ts";
 import { expectCreations, NO_EXPECTATIONS } from "../../../models/machinery/client/expectations.ts";
 import { EMPTY_QUEUE, queueAdd, queueAddAfter } from "../../../models/machinery/client/workqueue.ts";
-import { resourceOfKind } from "../../../models/machinery/resources.ts";
 import {
   POD_INDEX_LABEL,
   POD_NAME_LABEL,
@@ -11,9 +8,9 @@ import {
 } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { keyOf } from "../../cluster/objects.ts";
-import { ClusterHarness, type Loose, objectOf, ownedBy, podOf } from "../../cluster/testing.ts";
+import { type Loose, objectOf, ownedBy, podOf } from "../../cluster/testing.ts";
+import { ControllerStory, resourceOf } from "../../controllers/testing.ts";
 
-const MANAGER = "controller-manager-1";
 const RESOURCES = ["pods", "nodes", "replicasets", "controllerrevisions", "persistentvolumeclaims"];
 const CONTROLLERS: Readonly<Record<string, string>> = {
   HorizontalPodAutoscaler: "horizontal-pod-autoscaler",
@@ -23,46 +20,34 @@ const LABELS = { app: "web" };
 
 export const REFUSED = { kind: "status", status: { status: "Failure", reason: "Forbidden", code: 403 } };
 
-const resourceOf = ({ apiVersion, kind }: Loose) => resourceOfKind(apiVersion, kind).name;
-
 /**
  * A test helper that scripts the syncs of one object's controller. The controller's caches contain that object and the
  * other given objects.
  */
-export class SyncStory {
-  readonly #harness: ClusterHarness;
-  readonly #key: string;
-  readonly #objects = new Map<string, Loose>();
-  #slot: Loose;
-  #call: Loose = null;
-  #answer: Loose = null;
-
+export class SyncStory extends ControllerStory {
   constructor(property: ClusterProperty, owner: Loose, others: readonly Loose[] = [], config: Loose = {}) {
-    const name = CONTROLLERS[owner.kind] ?? owner.kind.toLowerCase();
-    this.#key = keyOf(owner);
-    this.#slot = { name, config: { burstReplicas: 500, ...config }, state: null, started: true, queue: EMPTY_QUEUE };
-    const api = { calls: emptyOrderedMap(), informers: [] };
-    const state = { phase: "leading", election: { identity: "one" }, slots: [this.#slot], api };
-    this.#harness = new ClusterHarness(property, undefined, { [MANAGER]: state }).put(objectOf("Namespace", "default"));
+    const controller = CONTROLLERS[owner.kind] ?? owner.kind.toLowerCase();
+    super(property, { controller, key: keyOf(owner), config: { burstReplicas: 500, ...config }, watched: RESOURCES });
+    this.harness.put(objectOf("Namespace", "default"));
     this.sees(owner, ...others);
   }
 
   sees(...objects: Loose[]): this {
     for (const object of objects) {
-      this.#objects.set(`${object.kind} ${keyOf(object)}`, object);
-      this.#harness.put(object);
+      this.harness.put(object);
+      this.show(object);
     }
     return this;
   }
 
   loses(object: Loose): this {
-    this.#objects.delete(`${object.kind} ${keyOf(object)}`);
-    this.#harness.remove(object);
+    this.harness.remove(object);
+    this.show(object, true);
     return this;
   }
 
   after(seconds: number): this {
-    this.#harness.after(seconds);
+    this.harness.after(seconds);
     return this;
   }
 
@@ -71,9 +56,8 @@ export class SyncStory {
    * request defaults to its object.
    */
   #sends(verb: string, object: Loose, more: Loose, response: Loose = { kind: "object", object }): this {
-    const request = { verb, resource: resourceOf(object), namespace: "default", name: object.metadata.name, ...more };
-    this.#step({ id: `${this.#call?.id}+`, request, tag: { slot: 0, key: this.#key } });
-    this.#answer = response;
+    this.send({ verb, resource: resourceOf(object), namespace: "default", name: object.metadata.name, ...more });
+    this.response = response;
     return this;
   }
 
@@ -100,27 +84,24 @@ export class SyncStory {
   /** The sync ends, and the controller is idle, maybe with a timer. */
   ends(timerSeconds?: number): this {
     if (timerSeconds !== undefined)
-      this.#slot = {
-        ...this.#slot,
-        queue: queueAddAfter(EMPTY_QUEUE, this.#key, this.#harness.now, timerSeconds * 1e6),
-      };
-    return this.#step(null);
+      this.queue = queueAddAfter(EMPTY_QUEUE, this.key, this.harness.now, timerSeconds * 1e6);
+    return this.end();
   }
 
   /** Adds the object to the controller's work queue. */
   enqueues(): this {
-    this.#slot = { ...this.#slot, queue: queueAdd(EMPTY_QUEUE, this.#key) };
+    this.queue = queueAdd(EMPTY_QUEUE, this.key);
     return this;
   }
 
   dequeues(): this {
-    this.#slot = { ...this.#slot, queue: EMPTY_QUEUE };
+    this.queue = EMPTY_QUEUE;
     return this;
   }
 
   /** The controller expects the event of one more pod. */
   expectsPod(): this {
-    this.#slot = { ...this.#slot, state: { expectations: expectCreations(NO_EXPECTATIONS, this.#key, 1, 0) } };
+    this.state = { expectations: expectCreations(NO_EXPECTATIONS, this.key, 1, 0) };
     return this;
   }
 
@@ -130,28 +111,8 @@ export class SyncStory {
    */
   get violated(): string | null {
     return (
-      this.#harness.violated?.replace(/^.*controller-manager-1 (has no more work planned for \S+ \S+ but )?/, "") ??
-      null
+      this.harness.violated?.replace(/^.*controller-manager-1 (has no more work planned for \S+ \S+ but )?/, "") ?? null
     );
-  }
-
-  #step(call: Loose): this {
-    const all = [...this.#objects.values()];
-    const informers = [...new Set([...RESOURCES, ...all.map(resourceOf)])].map((resource) => ({
-      spec: { resource },
-      resourceVersion: String(this.#harness.revision),
-      ...cacheOf(
-        emptyCache([]),
-        ["byController"],
-        all.filter((one) => resourceOf(one) === resource),
-      ),
-    }));
-    const api = { informers, calls: orderedMapFrom(call === null ? [] : [[call.id, call]]) };
-    const message = { kind: "apiAnswer", id: this.#call?.id, response: this.#answer };
-    const { now } = this.#harness;
-    this.#call = call;
-    this.#harness.step(MANAGER, { api, slots: [this.#slot] }, { kind: "receive", now, wall: now, message } as Loose);
-    return this;
   }
 }
 

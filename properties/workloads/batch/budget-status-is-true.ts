@@ -1,5 +1,4 @@
 import type { DisruptionConfig } from "../../../models/controllers/disruption/types.ts";
-import type { Micros } from "../../../models/kernel/index.ts";
 import type { KubeObject, Pod, PodDisruptionBudget, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import {
@@ -15,10 +14,15 @@ import {
   scaled,
   selects,
 } from "../../cluster/objects.ts";
-import { watchExpectedActions } from "./expected-actions.ts";
-import { statusWritten, syncsOf, type View } from "./syncs.ts";
+import type { View } from "../../cluster/view.ts";
+import { leadersOf } from "../../controllers/leaders.ts";
+import { statusWritten } from "../../controllers/sync.ts";
+import { type Poll, watchExpectedActions } from "./expected-actions.ts";
 
 type Scalable = Pick<ReplicaSet, "metadata" | "spec">;
+
+/** The caches, the time and the settings from which the controller computes a status. */
+type Known = Pick<Poll, "view" | "wall" | "config">;
 
 /**
  * Checks that a PodDisruptionBudget's status has the numbers that its controller sees, and follows changes within
@@ -31,31 +35,37 @@ export const budgetStatusIsTrue: ClusterProperty = {
   source:
     'kubernetes API, PodDisruptionBudgetStatus; tasks, Specifying a Disruption Budget: "Kubernetes rounds up to the nearest integer"; pkg/controller/disruption/disruption.go, trySync, failSafe',
   monitor(context) {
-    const syncs = syncsOf(context);
-    syncs.listen("disruption", {
-      requested({ leader, key }, exchange) {
-        const { view } = exchange;
+    const leaders = leadersOf(context);
+    leaders.listen("disruption", {
+      requested({ leader, key, config }, exchange) {
+        const { view, wall } = exchange;
         const written = statusWritten<PodDisruptionBudget>(exchange);
         const cached = view.get<PodDisruptionBudget>("poddisruptionbudgets", key);
-        const violation = written === null || cached === null ? null : violationOfWrite(written, cached, view);
+        const violation =
+          written === null || cached === undefined ? null : violationOfWrite(written, cached, { view, wall, config });
         if (violation !== null) context.violate(`${leader.id} writes budget ${key} ${violation}`);
       },
     });
-    watchExpectedActions(context, "disruption", ["poddisruptionbudgets", "pods"], function* ({ view, timerWall }) {
-      for (const budget of view.all<PodDisruptionBudget>("poddisruptionbudgets")) {
-        const violation = violationOfPods(budget, budget, view, timerWall);
-        if (violation !== null) yield [keyOf(budget), `leaves budget ${keyOf(budget)} ${violation}`];
-      }
-    });
-    return syncs.monitor();
+    watchExpectedActions(
+      context,
+      "disruption",
+      ["poddisruptionbudgets", "pods"],
+      function* ({ view, config, timerWall }) {
+        for (const budget of view.all<PodDisruptionBudget>("poddisruptionbudgets")) {
+          const violation = violationOfPods(budget, budget, { view, config, wall: timerWall });
+          if (violation !== null) yield [keyOf(budget), `leaves budget ${keyOf(budget)} ${violation}`];
+        }
+      },
+    );
+    return leaders.with();
   },
 };
 
-function violationOfWrite(written: PodDisruptionBudget, cached: PodDisruptionBudget, view: View): string | null {
+function violationOfWrite(written: PodDisruptionBudget, cached: PodDisruptionBudget, known: Known): string | null {
   const { expectedPods, desiredHealthy, currentHealthy = 0, disruptionsAllowed = 0, conditions } = written.status ?? {};
   if (isTrue(conditions, "DisruptionAllowed") !== disruptionsAllowed > 0)
     return `with a condition that contradicts its ${disruptionsAllowed} allowed disruptions`;
-  const expected = expectedOf(cached, view);
+  const expected = expectedOf(cached, known.view);
   if (expected === null) return disruptionsAllowed === 0 ? null : "with allowed disruptions, but cannot count its pods";
   if (conditionOf(conditions, "DisruptionAllowed")?.reason === "SyncFailed") return "as failed, but can count its pods";
   const { minAvailable = 0, maxUnavailable } = cached.spec;
@@ -67,7 +77,7 @@ function violationOfWrite(written: PodDisruptionBudget, cached: PodDisruptionBud
     return `with ${desiredHealthy} of ${expectedPods} pods desired, but its spec implies ${desired} of ${expected}`;
   const allowed = expected === 0 ? 0 : Math.max(0, currentHealthy - desired);
   if (disruptionsAllowed !== allowed) return `with ${disruptionsAllowed} allowed disruptions in place of ${allowed}`;
-  return violationOfPods(written, cached, view, view.wall);
+  return violationOfPods(written, cached, known);
 }
 
 /**
@@ -77,12 +87,11 @@ function violationOfWrite(written: PodDisruptionBudget, cached: PodDisruptionBud
 function violationOfPods(
   { status }: PodDisruptionBudget,
   cached: PodDisruptionBudget,
-  view: View,
-  wall: Micros,
+  { view, wall, config }: Known,
 ): string | null {
   const { observedGeneration, currentHealthy, disruptedPods = {} } = status ?? {};
   if (observedGeneration !== cached.metadata.generation) return `with a status for generation ${observedGeneration}`;
-  const { deletionTimeoutUs } = view.slot("disruption")!.config as DisruptionConfig;
+  const { deletionTimeoutUs } = config as DisruptionConfig;
   const pods = podsOf(cached, view).filter((pod) => !isDeleting(pod));
   const awaited = Object.entries(cached.status?.disruptedPods ?? {})
     .filter(([name, at]) => microsOf(at) + deletionTimeoutUs > wall && pods.some((pod) => pod.metadata.name === name))

@@ -1,7 +1,8 @@
 import type { CronJob, Job } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { leadersOf } from "../../controllers/leaders.ts";
+import type { Sync } from "../../controllers/sync.ts";
 import { beyondHistory, cronJobOf, jobsOf, latestRun } from "./cron-facts.ts";
-import { type Sync, syncsOf } from "./syncs.ts";
 
 export const cronDeletesOldJobs: ClusterProperty = {
   id: "workloads/batch/cron-deletes-old-jobs",
@@ -10,26 +11,23 @@ export const cronDeletesOldJobs: ClusterProperty = {
   source:
     'kubernetes API, CronJobSpec: successfulJobsHistoryLimit, failedJobsHistoryLimit; Replace: "cancels currently running job and replaces it with a new one"',
   monitor(context) {
-    const syncs = syncsOf(context);
-    syncs.listen("cronjob", {
+    const leaders = leadersOf(context);
+    leaders.listen("cronjob", {
       requested(sync, { request }) {
         const cron = cronJobOf(sync);
         if (request.verb !== "delete" || cron === null) return;
         const deletes = `CronJob ${sync.key}: ${sync.leader.id} deletes Job ${request.name}`;
         const isOld = ({ metadata }: Job) => metadata.name === request.name;
         if (request.options.propagationPolicy === "Orphan") context.violate(`${deletes} without its pods`);
-        else if (
-          !beyondHistory(cron, jobsOf(cron, sync.exchanges[0]!.view)).some(isOld) &&
-          !replaces(sync, cron, request.name)
-        )
+        else if (!beyondHistory(cron, jobsOf(cron, sync.view)).some(isOld) && !replaces(sync, cron, request.name))
           context.violate(`${deletes}, which is neither beyond a history limit nor to be replaced`);
       },
     });
-    return syncs.monitor();
+    return leaders.with();
   },
 };
 
-function replaces({ exchanges }: Sync, cron: CronJob, name: string): boolean {
+function replaces({ sent }: Sync, cron: CronJob, name: string): boolean {
   if (cron.spec.concurrencyPolicy !== "Replace" || !cron.status?.active?.some((job) => job.name === name)) return false;
-  return exchanges.some(({ view }) => latestRun(cron, view.wall) !== null);
+  return sent.some(({ wall }) => latestRun(cron, wall) !== null);
 }

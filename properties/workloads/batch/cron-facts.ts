@@ -8,16 +8,17 @@ import type { CronJob, Job } from "../../../models/machinery/kinds/index.ts";
 import { calendarOf } from "../../../models/machinery/time.ts";
 import { SCHEDULED_AT_ANNOTATION } from "../../../models/machinery/well-known.ts";
 import { controllerOf, isDeleting, microsOf, uidOf } from "../../cluster/objects.ts";
+import type { View } from "../../cluster/view.ts";
+import { answerOf, failsWith, isAccepted, type Sync } from "../../controllers/sync.ts";
 import { finalConditionOf } from "./job-facts.ts";
-import { answerOf, isAccepted, isNotFound, type Sync, type View } from "./syncs.ts";
 
 export const MINUTE_US: Micros = 60_000_000;
 
 export type ActiveJob = NonNullable<NonNullable<CronJob["status"]>["active"]>[number];
 
 /** The CronJob as a sync has read it. */
-export function cronJobOf({ key, exchanges }: Sync): CronJob | null {
-  return exchanges[0]!.view.get<CronJob>("cronjobs", key);
+export function cronJobOf({ key, view }: Sync): CronJob | null {
+  return view.get<CronJob>("cronjobs", key) ?? null;
 }
 
 export function jobsOf(cron: CronJob, view: View): readonly Job[] {
@@ -89,13 +90,13 @@ export function lastSuccessOf(cron: CronJob, jobs: readonly Job[]): string {
  * Whether a CronJob's sync has learned, from its cache or an API response, that a Job in the status's `active` list has
  * finished or is gone.
  */
-export function isOver({ exchanges }: Sync, { name, uid }: ActiveJob): boolean {
+export function isOver({ sent }: Sync, { name, uid }: ActiveJob): boolean {
   const hasFinished = (job: Job) => job.metadata.uid === uid && finalConditionOf(job) !== undefined;
-  return exchanges.some((exchange) => {
+  return sent.some((exchange) => {
     const { request, view } = exchange;
     if (view.all<Job>("jobs").some(hasFinished)) return true;
     if ((request.verb !== "get" && request.verb !== "delete") || request.name !== name) return false;
-    if (isNotFound(exchange) || (request.verb === "delete" && isAccepted(exchange))) return true;
+    if (failsWith(exchange, "NotFound") || (request.verb === "delete" && isAccepted(exchange))) return true;
     const live = answerOf<Job>(exchange);
     return live !== null && (live.metadata.uid !== uid || hasFinished(live));
   });

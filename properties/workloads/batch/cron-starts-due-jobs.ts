@@ -3,8 +3,9 @@ import type { CronJob, Job } from "../../../models/machinery/kinds/index.ts";
 import { timeOf } from "../../../models/machinery/time.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, same, selects } from "../../cluster/objects.ts";
+import { leadersOf } from "../../controllers/leaders.ts";
+import type { Sync } from "../../controllers/sync.ts";
 import { cronJobOf, intervalOf, isOver, isTooLate, latestRun, scheduledTimeOf } from "./cron-facts.ts";
-import { type Sync, syncsOf } from "./syncs.ts";
 
 /**
  * Checks that a CronJob starts a Job only for its latest due time, and as its deadline and concurrency policy allow.
@@ -18,8 +19,8 @@ export const cronStartsDueJobs: ClusterProperty = {
   source:
     "kubernetes API, CronJobSpec: schedule, startingDeadlineSeconds, concurrencyPolicy, suspend, jobTemplate; pkg/controller/cronjob/cronjob_controllerv2.go, syncCronJob",
   monitor(context) {
-    const syncs = syncsOf(context);
-    syncs.listen("cronjob", {
+    const leaders = leadersOf(context);
+    leaders.listen("cronjob", {
       requested(sync, { request }) {
         const cron = cronJobOf(sync);
         if (request.verb !== "create" || cron === null) return;
@@ -27,7 +28,7 @@ export const cronStartsDueJobs: ClusterProperty = {
         if (violation !== null) context.violate(`CronJob ${sync.key}: ${sync.leader.id} starts a Job ${violation}`);
       },
     });
-    return syncs.monitor();
+    return leaders.with();
   },
 };
 
@@ -35,7 +36,7 @@ function violationOf(sync: Sync, cron: CronJob, job: Job): string | null {
   const { suspend, concurrencyPolicy = "Allow", jobTemplate } = cron.spec;
   if (suspend === true) return "although it is suspended";
   const at = scheduledTimeOf(job);
-  if (!sync.exchanges.some(({ view }) => isDue(cron, at, view.wall)))
+  if (!sync.sent.some(({ wall }) => isDue(cron, at, wall)))
     return `for ${timeOf(at)}, which is not the run that is due`;
   const running = cron.status?.active?.find((entry) => !isOver(sync, entry));
   if (concurrencyPolicy !== "Allow" && running !== undefined)

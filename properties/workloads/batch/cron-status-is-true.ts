@@ -1,9 +1,10 @@
 import type { CronJob, Job } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, keyOf, microsOf } from "../../cluster/objects.ts";
+import { leadersOf } from "../../controllers/leaders.ts";
+import { answerOf, failsWith, isAccepted, type Sync, statusWritten } from "../../controllers/sync.ts";
 import { cronJobOf, isOver, jobsOf, lastSuccessOf, scheduledTimeOf } from "./cron-facts.ts";
 import { finalConditionOf } from "./job-facts.ts";
-import { answerOf, failsWith, isAccepted, type Sync, statusWritten, syncsOf } from "./syncs.ts";
 
 export const cronStatusIsTrue: ClusterProperty = {
   id: "workloads/batch/cron-status-is-true",
@@ -12,8 +13,8 @@ export const cronStatusIsTrue: ClusterProperty = {
     "A CronJob's status lists the Jobs that it started until they end, and the times of its last run and success.",
   source: "kubernetes API, CronJobStatus: active, lastScheduleTime, lastSuccessfulTime",
   monitor(context) {
-    const syncs = syncsOf(context);
-    syncs.listen("cronjob", {
+    const leaders = leadersOf(context);
+    leaders.listen("cronjob", {
       requested(sync, exchange) {
         const [cron, written] = [cronJobOf(sync), statusWritten<CronJob>(exchange)];
         const violation = cron === null || written === null ? null : violationOf(sync, cron, written);
@@ -28,7 +29,7 @@ export const cronStatusIsTrue: ClusterProperty = {
           context.violate(`CronJob ${sync.key}: ${sync.leader.id} fails to create a Job, and then ${outdated}`);
       },
     });
-    return syncs.monitor();
+    return leaders.with();
   },
 };
 
@@ -38,7 +39,7 @@ function violationOf(sync: Sync, cron: CronJob, { status = {} }: CronJob): strin
   const dropped = before.find((entry) => !active.some(({ uid }) => uid === entry.uid) && !isOver(sync, entry));
   if (dropped !== undefined) return `forgets Job ${dropped.name}, which may still run`;
   if (new Set(active.map(({ uid }) => uid)).size < active.length) return "lists an active Job twice";
-  const success = lastSuccessOf(cron, jobsOf(cron, sync.exchanges[0]!.view));
+  const success = lastSuccessOf(cron, jobsOf(cron, sync.view));
   if (lastSuccessfulTime !== success) return `writes the last success "${lastSuccessfulTime}", but sees "${success}"`;
   const run = runOf(sync, cron);
   const added = active.find(({ uid }) => uid !== run?.uid && !before.some((entry) => entry.uid === uid));
@@ -53,11 +54,11 @@ function violationOf(sync: Sync, cron: CronJob, { status = {} }: CronJob): strin
  * Returns the UID and scheduled time of the Job that a CronJob's sync has created, or has found to belong to this
  * CronJob when the name was already taken. Otherwise returns null.
  */
-function runOf({ exchanges }: Sync, cron: CronJob) {
-  const creation = exchanges.findIndex(({ request }) => request.verb === "create");
-  const request = exchanges[creation]?.request;
+function runOf({ sent }: Sync, cron: CronJob) {
+  const creation = sent.findIndex(({ request }) => request.verb === "create");
+  const request = sent[creation]?.request;
   if (request?.verb !== "create") return null;
-  const job = exchanges
+  const job = sent
     .slice(creation)
     .map(answerOf<Job>)
     .find((one) => one !== null);
@@ -71,16 +72,16 @@ function runOf({ exchanges }: Sync, cron: CronJob) {
  */
 function unlistedJob(sync: Sync): string | null {
   const cron = cronJobOf(sync);
-  const at = sync.exchanges.findIndex(({ request }) => request.verb === "create");
+  const at = sync.sent.findIndex(({ request }) => request.verb === "create");
   if (cron === null || at < 0) return null;
-  const [creation, later] = [sync.exchanges[at]!, sync.exchanges.slice(at + 1)];
+  const [creation, later] = [sync.sent[at]!, sync.sent.slice(at + 1)];
   if (creation.request.verb !== "create" || later.some((one) => statusWritten(one) !== null || !isAccepted(one)))
     return null;
   const cached = failsWith(creation, "AlreadyExists")
     ? creation.view.get<Job>("jobs", keyOf(creation.request.object))
     : null;
   const job = answerOf<Job>(later.at(-1) ?? creation) ?? cached;
-  if (job === null || controllerOf(job)?.uid !== cron.metadata.uid) return null;
+  if (!job || controllerOf(job)?.uid !== cron.metadata.uid) return null;
   return cron.status?.active?.some(({ uid }) => uid === job.metadata.uid) ? null : job.metadata.name;
 }
 
@@ -89,11 +90,11 @@ function unlistedJob(sync: Sync): string | null {
  * record the Jobs that have finished (cronjob_controllerv2.go, sync).
  */
 function outdatedAfterFailure(sync: Sync): string | null {
-  const { exchanges } = sync;
-  const hasFailed = exchanges.some((one) => one.request.verb === "create" && !isAccepted(one));
-  const cron = hasFailed && exchanges.every((one) => statusWritten(one) === null) ? cronJobOf(sync) : null;
+  const { sent } = sync;
+  const hasFailed = sent.some((one) => one.request.verb === "create" && !isAccepted(one));
+  const cron = hasFailed && sent.every((one) => statusWritten(one) === null) ? cronJobOf(sync) : null;
   if (cron === null) return null;
-  const jobs = jobsOf(cron, exchanges[0]!.view);
+  const jobs = jobsOf(cron, sync.view);
   const { active = [], lastSuccessfulTime = "" } = cron.status ?? {};
   const finished = jobs.find((job) => finalConditionOf(job) && active.some(({ uid }) => uid === job.metadata.uid));
   if (finished !== undefined) return `leaves the finished Job ${finished.metadata.name} in the status`;

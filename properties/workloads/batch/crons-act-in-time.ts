@@ -4,6 +4,7 @@ import { timeOf } from "../../../models/machinery/time.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../../cluster/ledger.ts";
 import { controllerOf, isDeleting, keyOf, uidOf } from "../../cluster/objects.ts";
+import { leadersOf } from "../../controllers/leaders.ts";
 import {
   beyondHistory,
   isTooLate,
@@ -15,7 +16,6 @@ import {
 } from "./cron-facts.ts";
 import { mayHaveMissedEvents, type Poll, wasRefused, watchExpectedActions } from "./expected-actions.ts";
 import { finalConditionOf } from "./job-facts.ts";
-import { syncsOf } from "./syncs.ts";
 
 /**
  * Checks that, within seconds, a CronJob starts the run that is due, records finished Jobs, and trims its history. Jobs
@@ -42,7 +42,7 @@ export const cronsActInTime: ClusterProperty = {
         if (omission !== null) yield [keyOf(cron), `leaves CronJob ${keyOf(cron)} ${omission}`];
       }
     });
-    return syncsOf(context).monitor();
+    return leadersOf(context).with();
   },
 };
 
@@ -67,8 +67,8 @@ function overdueCleanup(
  * Describes a run that a CronJob should already have started, or returns null. After a jump of the clock, a run is
  * overdue only if one would also be due without the jump, because timers do not notice the jump.
  */
-function overdueRun(cron: CronJob, jobs: readonly Job[], { view, timerWall, lastSync }: Poll): string | null {
-  const at = dueRun(cron, jobs, view.wall);
+function overdueRun(cron: CronJob, jobs: readonly Job[], { wall, timerWall, lastSync }: Poll): string | null {
+  const at = dueRun(cron, jobs, wall);
   if (at === null || dueRun(cron, jobs, timerWall) === null) return null;
   const active = cron.status?.active ?? [];
   if (cron.spec.concurrencyPolicy === "Forbid" && active.length > 0) return null;

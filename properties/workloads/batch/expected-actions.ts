@@ -1,10 +1,16 @@
 /** Finds work that a controller leaves undone although its own caches and clock call for it. */
-import { type Micros, mapGet, mapHas } from "../../../models/kernel/index.ts";
+
+import type { Micros } from "../../../models/kernel/index.ts";
 import type { ResourceName } from "../../../models/machinery/api.ts";
-import { queueNextDue, type WorkQueue } from "../../../models/machinery/client/workqueue.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
-import { clusterLedgerOf } from "../../cluster/ledger.ts";
-import { type Exchange, failsWith, isAccepted, isBusy, type Leader, type Sync, syncsOf, View } from "./syncs.ts";
+import type { View } from "../../cluster/view.ts";
+import type { LeaderSession } from "../../controllers/leader-session.ts";
+import { leadersOf } from "../../controllers/leaders.ts";
+import type { ControllerStatus } from "../../controllers/status.ts";
+import { type Exchange, failsWith, isAccepted, type Sync } from "../../controllers/sync.ts";
+
+/** The interval at which a leader is checked for undone work, by its own clock. */
+const POLL_US: Micros = 1_000_000;
 
 /**
  * How long a controller may stay idle while an action is expected of it, in addition to the time for which it batches
@@ -24,8 +30,12 @@ const LOOKAHEAD_US: Micros = 600_000_000;
 
 /** The state of a leading controller manager at one of the periodic checks for work that it has left undone. */
 export interface Poll {
-  readonly leader: Leader;
+  readonly leader: LeaderSession;
   readonly view: View;
+  /** The settings of the controller. */
+  readonly config: unknown;
+  /** The leader's wall-clock time. */
+  readonly wall: Micros;
   /** The wall-clock time that the leader's timers have certainly reached: its clock without any forward jumps. */
   readonly timerWall: Micros;
   /** The latest sync of a key that made a request. */
@@ -57,66 +67,65 @@ export function watchExpectedActions(
   resources: readonly ResourceName[],
   expectedActionsAt: (poll: Poll) => Iterable<ExpectedAction>,
 ): void {
-  const ledger = clusterLedgerOf(context);
-  const waitingOf = new Map<Leader, ReadonlyMap<string, Waiting>>();
-  const isFresh = (view: View) =>
-    resources.every((resource) => Number(view.informer(resource)?.resourceVersion) >= ledger.lastRevision(resource));
-  /**
-   * The syncs that had no reason to fail: their caches were up to date, and each request succeeded or only found its
-   * object gone or already created. Each maps to its key's failure count afterwards. A retry of such a sync would fail
-   * in the same way, and so excuses no delay.
-   */
-  const undisturbed = new WeakMap<Sync, number | undefined>();
-  const retriesInVain = ({ dirty, processing, failures }: WorkQueue, key: string, sync: Sync | undefined) =>
-    sync !== undefined &&
-    undisturbed.has(sync) &&
-    undisturbed.get(sync) === mapGet(failures, key) &&
-    !mapHas(dirty, key) &&
-    !mapHas(processing, key);
   // A component run ends before most timers are due. It has no faults, so its timers agree with its wall clock.
   const isComponentRun = !context.processes.some(({ config }) => config.kind === "member");
-  /** Reports an action that will be overdue before the controller's next timer fires. */
-  const checkTimers = (poll: Poll, queue: WorkQueue, overdueAt: Micros) => {
-    const aheadUs = Math.min(LOOKAHEAD_US, (queueNextDue(queue) ?? Infinity) - overdueAt);
-    if (aheadUs <= 0) return;
-    const wall = poll.view.wall + aheadUs;
-    for (const [key, omission] of expectedActionsAt({
-      ...poll,
-      view: new View(poll.view.state, wall),
-      timerWall: wall,
-    }))
-      if (!isBusy(queue, key) || retriesInVain(queue, key, poll.lastSync(key)))
-        context.violate(
-          `${poll.leader.id} has no timer in the next ${Math.round(aheadUs / 1_000_000)} s, and then ${omission}`,
-        );
-  };
-  syncsOf(context).listen(controller, {
-    ended(sync, _isRetried, { failures }) {
-      if (sync.exchanges.every(isAnswered) && isFresh(sync.exchanges[0]!.view))
-        undisturbed.set(sync, mapGet(failures, sync.key));
-    },
-    polled(leader, view, now) {
-      const slot = view.slot(controller);
-      if (slot?.started !== true) return;
-      const lastSync = (key: string) => leader.syncs.get(`${controller} ${key}`);
-      const { batchUs = 0 } = slot.config as { readonly batchUs?: Micros };
-      const waiting = new Map<string, Waiting>();
-      const poll = { leader, view, timerWall: now + leader.leastOffsetUs, lastSync };
+  leadersOf(context).watch(context, (leader) => {
+    if (leader.controller(controller) === undefined) return;
+    const violate = leader.reporter();
+    const isFresh = (view: View) => resources.every((resource) => view.isCurrent(resource, leader.ledger));
+    const lastSync = (key: string) => leader.latestSync(controller, key);
+    /**
+     * The syncs that had no reason to fail: their caches were up to date, and each request succeeded or only found its
+     * object gone or already created. Each maps to its key's failure count afterwards. A retry of such a sync would fail
+     * in the same way, and so excuses no delay.
+     */
+    const undisturbed = new WeakMap<Sync, number>();
+    leader.listen(controller, {
+      ended(sync) {
+        if (sync.exchanges.every(isAnswered) && isFresh(sync.view))
+          undisturbed.set(sync, leader.controller(controller)!.failuresOf(sync.key));
+      },
+    });
+    const isExcused = (status: ControllerStatus, key: string) => {
+      const sync = lastSync(key);
+      const retriesInVain = sync !== undefined && undisturbed.get(sync) === status.failuresOf(key);
+      return status.worksOn(key) || (status.isBusy(key) && !retriesInVain);
+    };
+    /** Reports an action that will be overdue before the controller's next timer fires. */
+    const checkTimers = (poll: Poll, status: ControllerStatus, overdueAt: Micros) => {
+      const aheadUs = Math.min(LOOKAHEAD_US, (status.nextDueAt ?? Infinity) - overdueAt);
+      if (aheadUs <= 0) return;
+      const wall = poll.wall + aheadUs;
+      for (const [key, omission] of expectedActionsAt({ ...poll, wall, timerWall: wall }))
+        if (!isExcused(status, key))
+          violate(`has no timer in the next ${Math.round(aheadUs / 1_000_000)} s, and then ${omission}`);
+    };
+    let polledAt = Number.NEGATIVE_INFINITY;
+    let waiting = new Map<string, Waiting>();
+    leader.afterStep(() => {
+      const { view, nowUs: now } = leader;
+      if (now - polledAt < POLL_US) return;
+      polledAt = now;
+      const status = leader.controller(controller)!;
+      if (!status.hasStarted) return;
+      const { config } = status;
+      const { batchUs = 0 } = config as { readonly batchUs?: Micros };
+      const poll = { leader, view, config, wall: leader.wallUs, timerWall: leader.timerWallUs, lastSync };
+      const before = waiting;
+      waiting = new Map();
       for (const [key, omission] of expectedActionsAt(poll)) {
-        const sync = lastSync(key);
-        if (isBusy(slot.queue, key) && !retriesInVain(slot.queue, key, sync)) continue;
-        const old = waitingOf.get(leader)?.get(key);
+        if (isExcused(status, key)) continue;
+        const [old, sync] = [before.get(key), lastSync(key)];
         if (old?.omission !== omission || old.sync !== sync) {
           if (isFresh(view)) waiting.set(key, { omission, sync, since: now, polls: 1 });
           continue;
         }
         waiting.set(key, { ...old, polls: old.polls + 1 });
         if (old.polls + 1 >= GRACE_POLLS && now - old.since > GRACE_US + batchUs)
-          context.violate(`${leader.id} ${omission}`, { idleMs: Math.round((now - old.since) / 1000) });
+          violate(omission, { idleMs: Math.round((now - old.since) / 1000) });
       }
-      waitingOf.set(leader, waiting);
-      if (isComponentRun && isFresh(view)) checkTimers(poll, slot.queue, now + GRACE_US + batchUs);
-    },
+      if (isComponentRun && isFresh(view)) checkTimers(poll, status, now + GRACE_US + batchUs);
+    });
   });
 }
 
@@ -138,7 +147,7 @@ export function mayHaveMissedEvents(sync: Sync | undefined): boolean {
  * controllers do not retry.
  */
 export function wasRefused(sync: Sync | undefined): boolean {
-  return (sync?.exchanges ?? []).some(
+  return (sync?.sent ?? []).some(
     (one) =>
       one.request.verb === "create" && (failsWith(one, "AlreadyExists") || failsWith(one, "NamespaceTerminating")),
   );

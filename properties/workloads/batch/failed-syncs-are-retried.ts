@@ -1,5 +1,6 @@
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { type Exchange, failsWith, isAccepted, statusWritten, syncsOf } from "./syncs.ts";
+import { leadersOf } from "../../controllers/leaders.ts";
+import { type Exchange, failsWith, isAccepted, statusWritten } from "../../controllers/sync.ts";
 
 const CONTROLLERS = ["job", "cronjob", "ttl-after-finished", "disruption"];
 
@@ -14,22 +15,22 @@ export const failedSyncsAreRetried: ClusterProperty = {
   source:
     "kubernetes pkg/controller/{job,cronjob,ttlafterfinished,disruption}, processNextWorkItem: AddRateLimited after an error",
   monitor(context) {
-    const syncs = syncsOf(context);
+    const leaders = leadersOf(context);
     for (const controller of CONTROLLERS)
-      syncs.listen(controller, {
-        ended({ leader, key, exchanges }, isRetried) {
+      leaders.listen(controller, {
+        ended({ leader, key, sent }, isRetried) {
           if (isRetried) return;
-          const failed = exchanges.find((one, at) => {
+          const failed = sent.find((one, at) => {
             // The real controller only logs that it could not trim a history (cronjob_controllerv2.go, deleteJob).
             if (controller === "cronjob" && one.request.verb === "delete") return false;
-            return mayPass(one) && !isMadeGood(one, exchanges.slice(at + 1));
+            return mayPass(one) && !isMadeGood(one, sent.slice(at + 1));
           });
           if (failed === undefined) return;
           const { verb, resource } = failed.request;
           context.violate(`${leader.id} does not retry ${controller} ${key} after it failed to ${verb} ${resource}`);
         },
       });
-    return syncs.monitor();
+    return leaders.with();
   },
 };
 

@@ -2,9 +2,10 @@ import type { Micros } from "../../../models/kernel/index.ts";
 import type { Job } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, keyOf, microsOf } from "../../cluster/objects.ts";
+import { leadersOf } from "../../controllers/leaders.ts";
+import { answerOf } from "../../controllers/sync.ts";
 import { watchExpectedActions } from "./expected-actions.ts";
 import { finalConditionOf } from "./job-facts.ts";
-import { answerOf, syncsOf } from "./syncs.ts";
 
 const CONTROLLER = "ttl-after-finished";
 
@@ -19,14 +20,14 @@ export const finishedJobsExpire: ClusterProperty = {
   source:
     'kubernetes API, JobSpec.ttlSecondsAfterFinished: "ttlSecondsAfterFinished after the Job finishes, it is eligible to be automatically deleted"; pkg/controller/ttlafterfinished, processJob',
   monitor(context) {
-    const syncs = syncsOf(context);
-    syncs.listen(CONTROLLER, {
-      requested({ leader, key, exchanges }, { request, view }) {
+    const leaders = leadersOf(context);
+    leaders.listen(CONTROLLER, {
+      requested({ leader, key, sent }, { request, wall }) {
         if (request.verb !== "delete") return;
         const say = (violation: string) => context.violate(`${leader.id} deletes Job ${key} ${violation}`);
-        const live = exchanges.map(answerOf<Job>).findLast((job) => job !== null);
+        const live = sent.map(answerOf<Job>).findLast((job) => job !== null);
         if (!live) say("without reading its current time to live");
-        else if (expiryOf(live) > view.wall) say("before its time to live is over");
+        else if (expiryOf(live) > wall) say("before its time to live is over");
         else if (request.options.preconditions?.uid !== live.metadata.uid) say("without naming its UID");
         else if (request.options.propagationPolicy !== "Foreground") say("before its pods");
       },
@@ -37,7 +38,7 @@ export const finishedJobsExpire: ClusterProperty = {
         .filter((job) => expiryOf(job) <= timerWall)
         .map((job) => [keyOf(job), `keeps Job ${keyOf(job)} although its time to live is over`]),
     );
-    return syncs.monitor();
+    return leaders.with();
   },
 };
 

@@ -5,7 +5,6 @@ import type { Pod } from "../../../models/machinery/kinds/index.ts";
 import { INDEX_FAILURES_ANNOTATION, INDEX_IGNORED_FAILURES_ANNOTATION } from "../../../models/machinery/well-known.ts";
 import { conditionOf, microsOf } from "../../cluster/objects.ts";
 import { type JobFacts, numberIn } from "./job-facts.ts";
-import type { View } from "./syncs.ts";
 
 /** The number of pod failures that one leader has seen since the last success, and the time of the last one. */
 export interface Streak {
@@ -27,8 +26,8 @@ export function streakAfter(streak: Streak, { newSuccesses, newFailures }: JobFa
  * Returns the possible times at which the backoff for a Job's next pod ends. An index with several failed pods has one
  * time for each of them.
  */
-export function backoffEnds(facts: JobFacts, streak: Streak, index: number | null, view: View): readonly Micros[] {
-  const { podBackoffUs, podBackoffMaxUs } = view.slot("job")!.config as JobConfig;
+export function backoffEnds(facts: JobFacts, streak: Streak, index: number | null, config: unknown): readonly Micros[] {
+  const { podBackoffUs, podBackoffMaxUs } = config as JobConfig;
   const streaks = facts.limitsEachIndex ? facts.predecessorsOf(index).map(streakOfIndex) : [streak];
   if (streaks.length === 0) return [-Infinity];
   return streaks.map(({ failures, lastAt }) => lastAt + Math.min(podBackoffMaxUs, podBackoffUs * 2 ** (failures - 1)));

@@ -7,9 +7,9 @@ import {
 } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, same, selects } from "../../cluster/objects.ts";
+import { failsWith, isAccepted } from "../../controllers/sync.ts";
 import { finalConditionOf, isManagedElsewhere, isTracked, type JobFacts, numberIn } from "./job-facts.ts";
 import { type JobSync, jobSyncsOf, podCreated } from "./job-syncs.ts";
-import { failsWith, isAccepted } from "./syncs.ts";
 
 export const jobCreatesNeededPods: ClusterProperty = {
   id: "workloads/batch/job-creates-needed-pods",
@@ -34,7 +34,7 @@ function whyUnneeded({ sync, facts, ending }: JobSync): string | null {
   if (job.spec.suspend === true) return "although the Job is suspended";
   const end = finalConditionOf(job) ?? ending;
   if (end !== null) return `although the Job ends with ${end.reason}`;
-  const count = sync.exchanges.filter(podCreated).length;
+  const count = sync.sent.filter(podCreated).length;
   if (count <= missing) return null;
   return `too many: ${count} beside ${active.length} active and ${terminating.length} terminating ones, but the Job wants ${wanted}`;
 }
@@ -43,9 +43,9 @@ function whyUnneeded({ sync, facts, ending }: JobSync): string | null {
  * Returns why a sync creates a pod too early, or null. A sync creates pods in batches of 1, 2, 4, …, up to its limit,
  * and stops after a batch with a failure.
  */
-function whyTooFast({ sync, view }: JobSync): string | null {
-  const earlier = sync.exchanges.filter(podCreated).slice(0, -1);
-  const { burst } = view.slot("job")!.config as JobConfig;
+function whyTooFast({ sync }: JobSync): string | null {
+  const earlier = sync.sent.filter(podCreated).slice(0, -1);
+  const { burst } = sync.config as JobConfig;
   if (earlier.length >= burst) return `beyond the ${burst} that one sync may create`;
   const finishedBatches = earlier.slice(0, 2 ** Math.floor(Math.log2(earlier.length + 1)) - 1);
   const hasFailed = finishedBatches.some((one) => !isAccepted(one) && !failsWith(one, "NamespaceTerminating"));
@@ -61,7 +61,7 @@ function violationOfPod({ sync, facts }: JobSync, pod: Pod): string | null {
   const index = facts.indexOf(pod);
   if (index === null || !nextIndexes.includes(index))
     return `for index ${index}, but the next free indexes are [${nextIndexes.join(", ")}]`;
-  const created = sync.exchanges.flatMap((one) => podCreated(one) ?? []);
+  const created = sync.sent.flatMap((one) => podCreated(one) ?? []);
   if (created.filter((one) => facts.indexOf(one) === index).length > 1) return `for index ${index} twice`;
   if (
     pod.spec.hostname !== `${job.metadata.name}-${index}` ||

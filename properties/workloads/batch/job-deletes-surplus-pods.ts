@@ -1,10 +1,10 @@
 import type { Pod } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, isReady, microsOf, phaseOf } from "../../cluster/objects.ts";
+import { type Exchange, isAccepted } from "../../controllers/sync.ts";
 import { readySince, restartsOf, sidecarRestartsOf } from "../apps/scale-down-order.ts";
 import { isManagedElsewhere, isTracked } from "./job-facts.ts";
 import { type JobSync, jobSyncsOf, podDeleted, podUntracked } from "./job-syncs.ts";
-import { type Exchange, isAccepted } from "./syncs.ts";
 
 export const jobDeletesSurplusPods: ClusterProperty = {
   id: "workloads/batch/job-deletes-surplus-pods",
@@ -25,14 +25,14 @@ function violationOfDeletion(jobSync: JobSync, exchange: Exchange): string | nul
   if (isManagedElsewhere(facts.job)) return `${deletes} although ${facts.job.spec.managedBy} manages the Job`;
   if (ending !== null) return null;
   if (isDeleting(facts.job)) return `${deletes} although the Job is being deleted`;
-  if (isTracked(pod) && !sync.exchanges.some((one) => podUntracked(facts, one) === pod && isAccepted(one)))
+  if (isTracked(pod) && !sync.sent.some((one) => podUntracked(facts, one) === pod && isAccepted(one)))
     return `${deletes} with its finalizer, so that it will count as failed`;
   const violation = facts.job.spec.suspend === true ? null : whyNeeded(jobSync, pod);
   return violation && `${deletes} ${violation}`;
 }
 
 function whyNeeded({ sync, facts }: JobSync, pod: Pod): string | null {
-  const chosen = sync.exchanges.map((one) => podDeleted(facts, one) ?? podUntracked(facts, one));
+  const chosen = sync.sent.map((one) => podDeleted(facts, one) ?? podUntracked(facts, one));
   const left = facts.active.filter((one) => !chosen.includes(one));
   const index = facts.indexOf(pod);
   const hasTwin = left.some((one) => facts.indexOf(one) === index && !isBehind(one, pod));

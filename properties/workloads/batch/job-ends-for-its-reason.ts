@@ -2,9 +2,11 @@ import type { Job, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../../cluster/ledger.ts";
 import { isActive, uidOf } from "../../cluster/objects.ts";
+import type { LeaderSession } from "../../controllers/leader-session.ts";
+import { leadersOf } from "../../controllers/leaders.ts";
+import { answerOf, statusWritten } from "../../controllers/sync.ts";
 import { announcedEnding, type Ending, finalConditionOf } from "./job-facts.ts";
 import { type JobSync, jobSyncsOf, podCreated } from "./job-syncs.ts";
-import { answerOf, type Leader, statusWritten, syncsOf } from "./syncs.ts";
 
 const COMPLETIONS_REACHED: Ending = { type: "SuccessCriteriaMet", reason: "CompletionsReached" };
 
@@ -17,8 +19,8 @@ export const jobEndsForItsReason: ClusterProperty = {
   monitor(context) {
     const ledger = clusterLedgerOf(context);
     /** For each pod UID, the leader that received the response to the pod's creation. */
-    const creators = new Map<string, Leader>();
-    syncsOf(context).listen("job", {
+    const creators = new Map<string, LeaderSession>();
+    leadersOf(context).listen("job", {
       answered({ leader }, exchange) {
         const pod = podCreated(exchange) && answerOf<Pod>(exchange);
         if (pod) creators.set(uidOf(pod), leader);
@@ -32,7 +34,7 @@ export const jobEndsForItsReason: ClusterProperty = {
       const { sync, view, facts } = jobSync;
       const unseen = ledger
         .podsOf(uidOf(job))
-        .filter(({ key, object }) => creators.get(uidOf(object)) === sync.leader && view.get("pods", key) === null);
+        .filter(({ key, object }) => creators.get(uidOf(object)) === sync.leader && !view.get("pods", key));
       const [left] = [...facts.active, ...facts.terminating, ...unseen.map(({ object }) => object).filter(isActive)];
       return left === undefined ? null : `finishes the Job before pod ${left.metadata.name} has ended`;
     });

@@ -3,9 +3,10 @@ import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../../cluster/ledger.ts";
 import { controllerOf, isDeleting, keyOf } from "../../cluster/objects.ts";
+import { leadersOf } from "../../controllers/leaders.ts";
+import { answerOf, statusWritten } from "../../controllers/sync.ts";
 import { announcedEnding, finalConditionOf, hasSucceeded, indexesIn, isListed } from "./job-facts.ts";
 import { type JobSync, jobSyncsOf, podUntracked, removesFinalizer } from "./job-syncs.ts";
-import { answerOf, statusWritten, syncsOf } from "./syncs.ts";
 
 export const jobPodsStayUntilCounted: ClusterProperty = {
   id: "workloads/batch/job-pods-stay-until-counted",
@@ -16,10 +17,10 @@ export const jobPodsStayUntilCounted: ClusterProperty = {
   monitor(context) {
     const ledger = clusterLedgerOf(context);
     // Outside the sync of its Job, a pod may lose the finalizer only if the Job is gone or finished. Both are final.
-    syncsOf(context).listen("job", {
+    leadersOf(context).listen("job", {
       requested({ leader, key }, exchange) {
         const pod = removesFinalizer(exchange) ? exchange.view.get<Pod>("pods", keyOfRequest(exchange.request)) : null;
-        if (pod === null || !key.endsWith(`:${keyOf(pod)}`)) return;
+        if (!pod || !key.endsWith(`:${keyOf(pod)}`)) return;
         const job = ledger.byUid(controllerOf(pod)?.uid ?? "")?.object as Job | undefined;
         if (job?.kind === "Job" && finalConditionOf(job) === undefined)
           context.violate(`Job ${keyOf(job)}: ${leader.id} takes pod ${pod.metadata.name} for an orphan`);
@@ -34,7 +35,7 @@ export const jobPodsStayUntilCounted: ClusterProperty = {
 };
 
 function whyTracked({ sync, facts, ending }: JobSync, pod: Pod): string | null {
-  const written = sync.exchanges.flatMap((one) => (statusWritten(one) === null ? [] : (answerOf<Job>(one) ?? [])));
+  const written = sync.sent.flatMap((one) => (statusWritten(one) === null ? [] : (answerOf<Job>(one) ?? [])));
   const job = written.at(-1) ?? facts.job;
   const isOver = isDeleting(job) || announcedEnding(job) !== null;
   if (!hasSucceeded(pod) && !facts.hasFailed(pod)) {

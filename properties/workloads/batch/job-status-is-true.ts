@@ -2,9 +2,10 @@ import type { JobConfig } from "../../../models/controllers/job/types.ts";
 import type { Job, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, isReady, isTrue, microsOf } from "../../cluster/objects.ts";
+import { leadersOf } from "../../controllers/leaders.ts";
+import { failsWith, isAccepted, statusWritten } from "../../controllers/sync.ts";
 import { announcedEnding, hasSucceeded, indexesIn, isManagedElsewhere, totalOf } from "./job-facts.ts";
 import { changesOwner, type JobSync, jobSyncsOf, podCreated, podDeleted, podUntracked } from "./job-syncs.ts";
-import { isAccepted, isNotFound, statusWritten, syncsOf } from "./syncs.ts";
 
 export const jobStatusIsTrue: ClusterProperty = {
   id: "workloads/batch/job-status-is-true",
@@ -14,7 +15,7 @@ export const jobStatusIsTrue: ClusterProperty = {
     'kubernetes API, JobStatus: active, ready, terminating, succeeded, failed, completedIndexes, failedIndexes; startTime "is reset every time a Job is resumed from suspension"',
   monitor(context) {
     const jobSyncs = jobSyncsOf(context);
-    syncsOf(context).listen("job", {
+    leadersOf(context).listen("job", {
       ended(sync) {
         const jobSync = jobSyncs.latest(sync.leader.id, sync.key);
         const outdated = jobSync?.sync === sync ? outdatedAfterFailure(jobSync) : null;
@@ -43,9 +44,9 @@ function violationOf(jobSync: JobSync, job: Job): string | null {
  * count the Job's pods (job_controller.go, syncJob: manageJobErr).
  */
 function outdatedAfterFailure(jobSync: JobSync): string | null {
-  const { exchanges } = jobSync.sync;
-  if (!exchanges.some((one) => podCreated(one) !== undefined && !isAccepted(one))) return null;
-  const isExcused = exchanges.some((one) => statusWritten(one) !== null || changesOwner(one));
+  const { sent } = jobSync.sync;
+  if (!sent.some((one) => podCreated(one) !== undefined && !isAccepted(one))) return null;
+  const isExcused = sent.some((one) => statusWritten(one) !== null || changesOwner(one));
   return isExcused ? null : violationOf(jobSync, jobSync.facts.job);
 }
 
@@ -53,7 +54,7 @@ function violationOfPods(jobSync: JobSync, { status = {} }: Job): string | null 
   const { sync, facts } = jobSync;
   const left = facts.active.filter((pod) => !wasRemoved(jobSync, pod));
   const right = {
-    active: left.length + sync.exchanges.filter((one) => podCreated(one) !== undefined && isAccepted(one)).length,
+    active: left.length + sync.sent.filter((one) => podCreated(one) !== undefined && isAccepted(one)).length,
     ready: left.filter(isReady).length,
     terminating: facts.terminating.length + facts.active.length - left.length,
   };
@@ -66,12 +67,12 @@ function violationOfPods(jobSync: JobSync, { status = {} }: Job): string | null 
  * delete it.
  */
 function wasRemoved({ sync, facts, ending }: JobSync, pod: Pod): boolean {
-  const first = sync.exchanges.find((one) => podUntracked(facts, one) === pod);
-  if (ending === null && !isDeleting(facts.job) && first !== undefined && isNotFound(first)) return true;
-  return sync.exchanges.some((one) => podDeleted(facts, one) === pod && (isAccepted(one) || isNotFound(one)));
+  const first = sync.sent.find((one) => podUntracked(facts, one) === pod);
+  if (ending === null && !isDeleting(facts.job) && first !== undefined && failsWith(first, "NotFound")) return true;
+  return sync.sent.some((one) => podDeleted(facts, one) === pod && (isAccepted(one) || failsWith(one, "NotFound")));
 }
 
-function violationOfTotals({ facts, view }: JobSync, job: Job): string | null {
+function violationOfTotals({ sync, facts }: JobSync, job: Job): string | null {
   for (const field of facts.isIndexed ? (["completedIndexes", "failedIndexes"] as const) : []) {
     const [told, right] = [indexesIn(job.status?.[field]).join(), [...facts[field]].join()];
     if (told !== right) return `${field} [${told}], but knows of [${right}]`;
@@ -82,7 +83,7 @@ function violationOfTotals({ facts, view }: JobSync, job: Job): string | null {
   const stopped = type === "FailureTarget" ? counted.filter((pod) => !facts.hasFailed(pod)).length : 0;
   const waiting = counted.filter((pod) => facts.predecessorsOf(facts.indexOf(pod)).includes(pod)).length;
   // A status write lists at most `maxUncountedPods` pods, so with more pods the totals may be incomplete.
-  const { maxUncountedPods } = view.slot("job")!.config as JobConfig;
+  const { maxUncountedPods } = sync.config as JobConfig;
   const mayBeCut = facts.pods.length >= maxUncountedPods;
   const [succeeded, failed] = [totalOf(job, "succeeded"), totalOf(job, "failed")];
   if (succeeded > facts.succeeded || (succeeded < facts.succeeded && !mayBeCut))
@@ -104,7 +105,7 @@ function violationOfStart({ sync, facts }: JobSync, { spec, status = {} }: Job):
   if (suspend || (old.startTime !== undefined && is === was))
     return startTime === old.startTime ? null : `the start time ${startTime} in place of ${old.startTime}`;
   // The clock may have jumped during the sync.
-  const walls = sync.exchanges.map(({ view }) => view.wall);
+  const walls = sync.sent.map(({ wall }) => wall);
   const at = startTime === undefined ? Number.NaN : microsOf(startTime);
   const isNow = at > Math.min(...walls) - 1_000_000 && at <= Math.max(...walls);
   return isNow ? null : `the start time ${startTime} for a Job that starts now`;

@@ -1,29 +1,23 @@
 /** The syncs of the Job controller, each with the facts on which it must decide. */
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
-import type { ProcessId } from "../../../models/kernel/index.ts";
+import type { Micros, ProcessId } from "../../../models/kernel/index.ts";
 import type { Job, Pod, Uid } from "../../../models/machinery/kinds/index.ts";
 import type { Monitor } from "../../../src/engine/checkers/property.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
 import { isActive, isDeleting, selects, uidOf } from "../../cluster/objects.ts";
 import { sharedByRun } from "../../cluster/shared.ts";
-import { cachedPods } from "../creations.ts";
+import type { View } from "../../cluster/view.ts";
+import type { LeaderSession } from "../../controllers/leader-session.ts";
+import { leadersOf } from "../../controllers/leaders.ts";
+import { type Exchange, failsWith, isAccepted, type Sync, statusWritten } from "../../controllers/sync.ts";
 import { NO_STREAK, type Streak, streakAfter } from "./job-backoff.ts";
 import { type Ending, JobFacts } from "./job-facts.ts";
-import {
-  type Exchange,
-  isAccepted,
-  isNotFound,
-  type Leader,
-  type Sync,
-  statusWritten,
-  syncsOf,
-  type View,
-} from "./syncs.ts";
 
 /** A sync of a Job, as of the moment at which it read its caches. */
 export interface JobSync {
   readonly sync: Sync;
   readonly view: View;
+  readonly wall: Micros;
   readonly facts: JobFacts;
   readonly ending: Ending | null;
   /**
@@ -45,13 +39,13 @@ type RequestCheck = (jobSync: JobSync, exchange: Exchange) => string | null;
 class JobSyncs {
   readonly #context: ClusterContext;
   readonly #checks: ((jobSync: JobSync, exchange: Exchange) => void)[] = [];
-  readonly #memories = new Map<Leader, Map<Uid, Memory>>();
+  readonly #memories = new Map<LeaderSession, Map<Uid, Memory>>();
   /** The latest sync of each Job, by manager and key. */
   readonly #latest = new Map<string, JobSync>();
 
   constructor(context: ClusterContext) {
     this.#context = context;
-    syncsOf(context).listen("job", {
+    leadersOf(context).listen("job", {
       requested: (sync, exchange) => this.#requested(sync, exchange),
       answered: (sync, exchange) => this.#answered(sync, exchange),
     });
@@ -67,7 +61,7 @@ class JobSyncs {
       const violation = checkRequest(jobSync, exchange);
       if (violation !== null) context.violate(`Job ${key}: ${leader.id} ${violation}`);
     });
-    return syncsOf(this.#context).monitor();
+    return leadersOf(this.#context).with();
   }
 
   /** The last sync of a Job in which a manager has made a request. */
@@ -79,29 +73,29 @@ class JobSyncs {
    * Returns what a leading controller manager can derive about a Job from its caches: the state of the Job and its
    * pods, and the consecutive pod failures that determine the backoff.
    */
-  factsOf(leader: Leader, view: View, job: Job): Pick<JobSync, "facts" | "streak"> {
+  factsOf(leader: LeaderSession, view: View, job: Job): Pick<JobSync, "facts" | "streak"> {
     const { released, streak } = this.#memoryOf(leader, job);
-    const informer = view.informer("pods");
-    const controlled = informer === undefined ? [] : cachedPods(informer, uidOf(job));
-    const pods = controlled.filter(({ metadata }) => selects(job.spec.selector, metadata.labels));
+    const pods = view
+      .controlledBy<Pod>("pods", uidOf(job))
+      .filter(({ metadata }) => selects(job.spec.selector, metadata.labels));
     const facts = new JobFacts(job, pods, released);
     return { facts, streak: streak && streakAfter(streak, facts) };
   }
 
   #requested(sync: Sync, exchange: Exchange): void {
-    const { leader, key, exchanges } = sync;
+    const { leader, key, sent } = sync;
     const name = `${leader.id} ${key}`;
     // After it has listed the pods, the controller reads its caches again.
-    if (exchanges.length === 1 || exchanges.at(-2)?.request.verb === "list") {
-      const { view } = exchange;
+    if (sent.length === 1 || sent.at(-2)?.request.verb === "list") {
+      const { view, wall } = exchange;
       const job = view.get<Job>("jobs", key);
-      if (job === null) return;
+      if (job === undefined) return;
       const { facts, streak } = this.factsOf(leader, view, job);
-      this.#latest.set(name, { sync, view, facts, streak, ending: facts.endingAt(view.wall) });
+      this.#latest.set(name, { sync, view, wall, facts, streak, ending: facts.endingAt(wall) });
     }
     const jobSync = this.#latest.get(name);
     if (jobSync?.sync !== sync) return;
-    if (exchanges.some(changesOwner)) this.#memoryOf(leader, jobSync.facts.job).streak = null;
+    if (sent.some(changesOwner)) this.#memoryOf(leader, jobSync.facts.job).streak = null;
     else for (const checkRequest of this.#checks) checkRequest(jobSync, exchange);
   }
 
@@ -114,15 +108,15 @@ class JobSyncs {
     if (pod !== undefined) {
       // A pod that turns out to be gone is counted all the same, unless it was a surplus one.
       const isCounted = !isActive(pod) || ending !== null || isDeleting(facts.job);
-      if (isAccepted(exchange) || (isCounted && isNotFound(exchange))) memory.released.add(uidOf(pod));
+      if (isAccepted(exchange) || (isCounted && failsWith(exchange, "NotFound"))) memory.released.add(uidOf(pod));
     }
     if (statusWritten(exchange) === null || !isAccepted(exchange) || memory.streak === null) return;
     // The controller remembers failures with the write that precedes the removal of their finalizers.
-    const untracked = sync.exchanges.flatMap((one) => podUntracked(facts, one) ?? []);
+    const untracked = sync.sent.flatMap((one) => podUntracked(facts, one) ?? []);
     if (untracked.every(isActive)) memory.streak = streak;
   }
 
-  #memoryOf(leader: Leader, job: Job): Memory {
+  #memoryOf(leader: LeaderSession, job: Job): Memory {
     const memories = this.#memories.get(leader) ?? new Map<Uid, Memory>();
     const memory = memories.get(uidOf(job)) ?? { released: new Set(), streak: NO_STREAK };
     this.#memories.set(leader, memories.set(uidOf(job), memory));

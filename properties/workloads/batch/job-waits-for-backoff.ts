@@ -13,10 +13,10 @@ export const jobWaitsForBackoff: ClusterProperty = {
   source:
     'kubernetes concepts, Jobs: failed pods "are recreated by the Job controller with an exponential back-off delay"; pkg/controller/job/backoff_utils.go',
   monitor: (context) =>
-    jobSyncsOf(context).checkExchanges(context, ({ facts, streak, view }, exchange) => {
+    jobSyncsOf(context).checkExchanges(context, ({ sync, facts, streak, wall }, exchange) => {
       const pod = podCreated(exchange);
       if (pod === undefined) return null;
-      const leftUs = Math.min(...backoffEnds(facts, streak ?? NO_STREAK, facts.indexOf(pod), view)) - view.wall;
+      const leftUs = Math.min(...backoffEnds(facts, streak ?? NO_STREAK, facts.indexOf(pod), sync.config)) - wall;
       return leftUs > 0 ? `replaces a failed pod ${Math.ceil(leftUs / 1000)} ms before its backoff ends` : null;
     }),
 };

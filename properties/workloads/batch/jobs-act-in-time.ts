@@ -2,11 +2,12 @@ import type { JobConfig } from "../../../models/controllers/job/types.ts";
 import type { Job, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, isReady, isTrue, joinKey, keyOf } from "../../cluster/objects.ts";
+import { leadersOf } from "../../controllers/leaders.ts";
+import type { Sync } from "../../controllers/sync.ts";
 import { mayHaveMissedEvents, type Poll, wasRefused, watchExpectedActions } from "./expected-actions.ts";
 import { backoffEnds, type Streak } from "./job-backoff.ts";
 import { announcedEnding, finalConditionOf, isManagedElsewhere, isTracked, type JobFacts } from "./job-facts.ts";
 import { jobSyncsOf, podCreated } from "./job-syncs.ts";
-import { type Sync, syncsOf } from "./syncs.ts";
 
 /**
  * Checks that, within seconds, a Job ends at its deadline or limit, adjusts its pods to its spec, and updates its
@@ -24,7 +25,7 @@ export const jobsActInTime: ClusterProperty = {
     const jobSyncs = jobSyncsOf(context);
     /** By manager and key: the last sync that created a pod. */
     const creations = new Map<string, Sync>();
-    syncsOf(context).listen("job", {
+    leadersOf(context).listen("job", {
       requested(sync, exchange) {
         if (podCreated(exchange) !== undefined) creations.set(`${sync.leader.id} ${sync.key}`, sync);
       },
@@ -43,7 +44,7 @@ export const jobsActInTime: ClusterProperty = {
         if (isTracked(pod) && isAbandoned(pod, poll))
           yield [`orphan:${keyOf(pod)}`, `leaves its finalizer on pod ${keyOf(pod)}, which no Job will count`];
     });
-    return syncsOf(context).monitor();
+    return leadersOf(context).with();
   },
 };
 
@@ -55,7 +56,7 @@ function isAbandoned(pod: Pod, { view }: Poll): boolean {
   const owner = controllerOf(pod);
   if (owner === undefined) return true;
   const job = view.get<Job>("jobs", joinKey(pod.metadata.namespace, owner.name));
-  if (job === null || job.metadata.uid !== owner.uid) return owner.kind === "Job" && isDeleting(pod);
+  if (job === undefined || job.metadata.uid !== owner.uid) return owner.kind === "Job" && isDeleting(pod);
   return finalConditionOf(job) !== undefined && !isManagedElsewhere(job);
 }
 
@@ -84,7 +85,7 @@ function overdueUnlessWaiting(facts: JobFacts, streak: Streak | null, poll: Poll
     return terminating.length === 0 ? "unfinished although all its pods have ended" : null;
   }
   // After a jump of its clock, the controller may already be past the deadline.
-  if (facts.endingAt(poll.view.wall) !== null) return null;
+  if (facts.endingAt(poll.wall) !== null) return null;
   const suspend = job.spec.suspend === true;
   if (isTrue(job.status?.conditions, "Suspended") !== suspend) return `without the condition Suspended=${suspend}`;
   if (active.length > (suspend ? 0 : wanted))
@@ -93,9 +94,9 @@ function overdueUnlessWaiting(facts: JobFacts, streak: Streak | null, poll: Poll
   if (facts.isIndexed && (indexes.has(null) || indexes.size < active.length))
     return "with a pod for no index of its own";
   if (suspend || facts.missing <= 0 || streak === null || wasRefused(poll.lastSync(keyOf(job)))) return null;
-  const isDue = (index: number | null) => Math.max(...backoffEnds(facts, streak, index, poll.view)) <= poll.timerWall;
+  const isDue = (index: number | null) => Math.max(...backoffEnds(facts, streak, index, poll.config)) <= poll.timerWall;
   // A sync picks only so many indexes, and then drops those that have to wait (manageJob).
-  const { burst } = poll.view.slot("job")!.config as JobConfig;
+  const { burst } = poll.config as JobConfig;
   return (facts.isIndexed ? facts.nextIndexes.slice(0, burst) : [null]).some(isDue)
     ? `with ${active.length} active pods, but it wants ${wanted} and no backoff is left`
     : null;

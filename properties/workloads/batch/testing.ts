@@ -1,6 +1,5 @@
 import { emptyOrderedMap, mapSet } from "../../../models/kernel/index.ts";
 import { EMPTY_QUEUE } from "../../../models/machinery/client/workqueue.ts";
-import { resourceOfKind } from "../../../models/machinery/resources.ts";
 import { timeOf } from "../../../models/machinery/time.ts";
 import {
   JOB_INDEX_ANNOTATION,
@@ -8,8 +7,8 @@ import {
   SCHEDULED_AT_ANNOTATION,
 } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { controllerOf, keyOf } from "../../cluster/objects.ts";
-import { ClusterHarness, type Loose, objectOf, ownedBy, podOf } from "../../cluster/testing.ts";
+import { type Loose, objectOf, ownedBy, podOf } from "../../cluster/testing.ts";
+import { ControllerStory, resourceOf } from "../../controllers/testing.ts";
 
 const SETTINGS = {
   batchUs: 1_000_000,
@@ -21,43 +20,28 @@ const SETTINGS = {
   staleTargetUs: 120_000_000,
 };
 
-/** A leading manager with one controller, whose caches, requests and answers a test dictates. */
-export class SyncStory {
-  readonly harness: ClusterHarness;
-  readonly #key: string;
-  readonly #objects = new Map<string, Loose>();
-  #api: Loose = { calls: emptyOrderedMap(), informers: [] };
-  #slot: Loose;
-  #ids = 0;
-  #jumpUs = 0;
+const WATCHED = ["jobs", "pods", "cronjobs", "poddisruptionbudgets", "replicasets"];
 
+/** The syncs of a controller of Jobs, CronJobs or disruption budgets. */
+export class SyncStory extends ControllerStory {
   /** @param key the key of all its syncs */
   constructor(property: ClusterProperty, controller: string, key = "default/work") {
-    this.harness = new ClusterHarness(property);
-    this.#key = key;
-    this.#slot = { name: controller, config: SETTINGS, started: true, queue: EMPTY_QUEUE, tasks: {} };
-    this.harness.process("controller-manager-1").state = { kind: "controllerManager", ...this.#state() } as never;
+    super(property, { controller, key, config: SETTINGS, watched: WATCHED });
   }
 
   /** Writes these objects to the store, and lets the manager's informers show them. */
   sees(...objects: readonly Loose[]): this {
     for (const object of objects) {
       this.harness.put(object);
-      this.#objects.set(`${object.kind} ${keyOf(object)}`, object);
+      this.show(object);
     }
-    const resources = ["jobs", "pods", "cronjobs", "poddisruptionbudgets", "replicasets"];
-    this.#api = { ...this.#api, informers: resources.map((resource) => this.#informer(resource)) };
-    return this.#step();
+    return this.step();
   }
 
   /** Lets the controller send the next request of its sync, or begin a sync with this request. */
   sends(request: Loose): this {
-    const id = `call-${++this.#ids}`;
-    const call = { id, request: { namespace: "default", ...request }, tag: { slot: 0, key: this.#key } };
-    this.#api = { ...this.#api, calls: mapSet(emptyOrderedMap(), id, call) };
-    const queue = { ...EMPTY_QUEUE, processing: mapSet(emptyOrderedMap(), this.#key, true) };
-    this.#slot = { ...this.#slot, tasks: {}, queue };
-    return this.#step();
+    this.queue = EMPTY_QUEUE;
+    return this.send({ namespace: "default", ...request });
   }
 
   creates(object: Loose): this {
@@ -80,77 +64,38 @@ export class SyncStory {
 
   /** Answers the controller's last request with this object. The sync continues. */
   told(object: Loose): this {
-    return this.#answered({ kind: "object", object });
+    this.response = { kind: "object", object };
+    return this;
   }
 
   /**
    * Fails the controller's last request with this code and reason. The sync continues, unless `then` says how it ends.
    */
   refused(code: number, reason: string, then?: "retries" | "forgets"): this {
-    if (then !== undefined) this.#slot = { ...this.#slot, queue: this.#queue(then === "retries") };
-    return this.#answered({ kind: "status", status: { status: "Failure", code, reason } });
-  }
-
-  #answered(response: Loose): this {
-    this.#api = { ...this.#api, calls: emptyOrderedMap() };
-    this.#slot = { ...this.#slot, tasks: {} };
-    return this.#step({ kind: "receive", message: { kind: "apiAnswer", id: `call-${this.#ids}`, response } });
-  }
-
-  #queue(hasFailed: boolean): Loose {
-    return { ...EMPTY_QUEUE, failures: hasFailed ? mapSet(emptyOrderedMap(), this.#key, 1) : emptyOrderedMap() };
+    this.response = { kind: "status", status: { status: "Failure", code, reason } };
+    return then === undefined ? this : this.ends({ failed: then === "retries" });
   }
 
   /** Ends the controller's sync. With `failed`, the key waits for a retry. */
   ends({ failed = false } = {}): this {
-    this.#slot = { ...this.#slot, queue: this.#queue(failed) };
-    return this.#step();
+    this.queue = { ...EMPTY_QUEUE, failures: failed ? mapSet(emptyOrderedMap(), this.key, 1) : emptyOrderedMap() };
+    return this.end();
   }
 
   /** Advances time by this many seconds, and lets the controller manager take a step in each second. */
   idles(seconds: number): this {
-    for (let i = 0; i < seconds; i++) {
-      this.harness.after(1);
-      this.#step();
-    }
-    return this;
+    return this.pass(seconds);
   }
 
   /** Lets the manager's wall clock jump forward. */
   jumps(seconds: number): this {
-    this.#jumpUs += seconds * 1_000_000;
+    this.wallOffsetUs += seconds * 1_000_000;
     return this;
   }
 
   get violated(): string | null {
     return this.harness.violated;
   }
-
-  #informer(resource: string): Loose {
-    let objects = emptyOrderedMap<Loose>();
-    const keys = new Map<string, Loose>();
-    for (const object of [...this.#objects.values()].filter((one) => resourceOf(one) === resource)) {
-      const uid = controllerOf(object)?.uid ?? "";
-      objects = mapSet(objects, keyOf(object), object);
-      keys.set(uid, mapSet(keys.get(uid) ?? emptyOrderedMap(), keyOf(object), true));
-    }
-    const byController = [...keys].reduce((index, [uid, own]) => mapSet(index, uid, own), emptyOrderedMap<Loose>());
-    return { spec: { resource }, resourceVersion: String(this.harness.revision), objects, indexes: { byController } };
-  }
-
-  #state(): Loose {
-    return { phase: "leading", api: this.#api, slots: [this.#slot] };
-  }
-
-  #step(input: Loose = { kind: "timer" }): this {
-    const { now } = this.harness;
-    this.harness.step("controller-manager-1", this.#state(), { ...input, now, wall: now + this.#jumpUs });
-    return this;
-  }
-}
-
-function resourceOf({ apiVersion, kind }: Loose): string {
-  return resourceOfKind(apiVersion, kind).name;
 }
 
 /** Returns the API timestamp for this second of a run. */

@@ -1,8 +1,9 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { Node, Pod } from "../../../models/machinery/kinds/index.ts";
+import { isSuccess } from "../../../models/machinery/status.ts";
 import { keyOfRequest } from "../../cluster/calls.ts";
-import type { LeaderSession } from "./leader-sessions.ts";
-import { isSuccess, type Sync } from "./sync.ts";
+import type { LeaderSession } from "../../controllers/leader-session.ts";
+import type { Sync } from "../../controllers/sync.ts";
 
 /** A tolerance for the controller's timers, because after a pause the timers that are due fire in any order. */
 const SLACK_US: Micros = 2_000_000;
@@ -32,10 +33,10 @@ export class Absences {
     session.onSeen<Pod>("pods", (_key, _before, after) => this.#miss(after?.spec.nodeName ?? ""));
     session.onSeen<Node>("nodes", (name) => {
       const shownAt = this.#shownAt.get(name) ?? this.#idleUs;
-      if (session.views.get("nodes", name) === undefined) this.#shownAt.delete(name);
+      if (session.view.get("nodes", name) === undefined) this.#shownAt.delete(name);
       else this.#shownAt.set(name, shownAt);
       // The first list of pods may come before that of nodes.
-      if (session.slot(controller)?.started !== true || this.#idleUs - shownAt > forgetsAfterUs + SLACK_US)
+      if (session.controller(controller)?.hasStarted !== true || this.#idleUs - shownAt > forgetsAfterUs + SLACK_US)
         this.#missingSince.delete(name);
       this.#miss(name);
     });
@@ -47,7 +48,7 @@ export class Absences {
   }
 
   #miss(name: string): void {
-    if (name !== "" && !this.#missingSince.has(name) && this.#session.views.get("nodes", name) === undefined)
+    if (name !== "" && !this.#missingSince.has(name) && this.#session.view.get("nodes", name) === undefined)
       this.#missingSince.set(name, this.#session.nowUs);
   }
 

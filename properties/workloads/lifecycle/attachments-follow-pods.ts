@@ -8,16 +8,18 @@ import type {
   Uid,
   PersistentVolume as Volume,
 } from "../../../models/machinery/kinds/index.ts";
+import { isNotFound } from "../../../models/machinery/status.ts";
 import { OUT_OF_SERVICE_TAINT } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, isTerminal, uidOf } from "../../cluster/objects.ts";
+import type { View } from "../../cluster/view.ts";
+import type { LeaderSession } from "../../controllers/leader-session.ts";
+import { eachSession } from "../../controllers/leaders.ts";
+import type { Sync } from "../../controllers/sync.ts";
 import { type ExpectedAction, expectInTime } from "./expected-actions.ts";
-import { eachSession, type LeaderSession } from "./leader-sessions.ts";
 import { readinessOf } from "./node-health.ts";
 import { CLAIMS, claimKeyOf, claimUidOf, scheduledUsers, VOLUMES } from "./storage.ts";
-import { isMissing, type Sync } from "./sync.ts";
 import { taintsOf } from "./taint-changes.ts";
-import type { Views } from "./views.ts";
 
 const CONTROLLER = "persistentvolume-attach-detach";
 const RESOURCES = [ATTACHMENTS, CLAIMS, VOLUMES, "pods", "nodes"];
@@ -30,7 +32,7 @@ export const attachmentsFollowPods: ClusterProperty = {
   source:
     "kubernetes concepts, Node Shutdowns, Forced storage detach on timeout; pkg/controller/volume/attachdetach/reconciler/reconciler.go, reconcile",
   monitor: eachSession((session) => {
-    if (session.slot(CONTROLLER) === undefined) return;
+    if (session.controller(CONTROLLER) === undefined) return;
     /** For each attachment, the earliest time since which no pod may have needed it. */
     const unneededSince = new Map<Uid, Micros>();
     const deletedNodes = new Map<string, readonly Node[]>();
@@ -43,12 +45,12 @@ export const attachmentsFollowPods: ClusterProperty = {
       const last = session.ledger.lastChanges("nodes").get(name)?.before as Node | null | undefined;
       const versions = after === undefined ? [before!, ...(last ? [last] : [])] : [];
       deletedNodes.set(name, versions);
-      const isSure = last && before && uidOf(last) === uidOf(before) && session.slot(CONTROLLER)!.started;
-      for (const attachment of session.views.all<VolumeAttachment>(ATTACHMENTS)) {
+      const isSure = last && before && uidOf(last) === uidOf(before) && session.controller(CONTROLLER)!.hasStarted;
+      for (const attachment of session.view.all<VolumeAttachment>(ATTACHMENTS)) {
         const { nodeName, source } = attachment.spec;
         if (nodeName !== name) continue;
         const isUnmounted =
-          isSure && !versions.some((node) => hasMounted(session.views, node, source.persistentVolumeName));
+          isSure && !versions.some((node) => hasMounted(session.view, node, source.persistentVolumeName));
         if (isUnmounted) abandoned.add(uidOf(attachment));
         else abandoned.delete(uidOf(attachment));
       }
@@ -61,9 +63,9 @@ export const attachmentsFollowPods: ClusterProperty = {
     session.onStep(() => {
       if (changes === lookedAt) return;
       lookedAt = changes;
-      for (const attachment of session.views.all<VolumeAttachment>(ATTACHMENTS)) {
+      for (const attachment of session.view.all<VolumeAttachment>(ATTACHMENTS)) {
         const uid = uidOf(attachment);
-        if (!isNeeded(session.views, attachment)) unneededSince.set(uid, unneededSince.get(uid) ?? session.nowUs);
+        if (!isNeeded(session.view, attachment)) unneededSince.set(uid, unneededSince.get(uid) ?? session.nowUs);
         else if (attachment.status?.attached === true && session.isIdle(CONTROLLER)) unneededSince.delete(uid);
       }
     });
@@ -81,22 +83,22 @@ export const attachmentsFollowPods: ClusterProperty = {
 const unmountUsOf = (session: LeaderSession) => session.setting(CONTROLLER, "unmountUs", 360_000_000);
 
 /** The nodes with pods that use a volume. A pod that is being deleted counts until its containers have ended. */
-function nodesUsing(views: Views, volume: Volume | undefined): readonly string[] {
-  const claim = volume && views.get<Claim>(CLAIMS, claimKeyOf(volume));
+function nodesUsing(view: View, volume: Volume | undefined): readonly string[] {
+  const claim = volume && view.get<Claim>(CLAIMS, claimKeyOf(volume));
   if (claim === undefined || uidOf(claim) !== claimUidOf(volume!) || claim.spec.volumeName !== volume!.metadata.name)
     return [];
   const runs = ({ status }: Pod) =>
     status?.containerStatuses?.some(({ state }) => state?.running !== undefined) === true;
-  const users = scheduledUsers(views.all<Pod>("pods"), claim);
+  const users = scheduledUsers(view.all<Pod>("pods"), claim);
   return users.filter((pod) => !isTerminal(pod) && (!isDeleting(pod) || runs(pod))).map(({ spec }) => spec.nodeName!);
 }
 
-function isNeeded(views: Views, { spec }: VolumeAttachment): boolean {
-  return nodesUsing(views, views.get<Volume>(VOLUMES, spec.source.persistentVolumeName)).includes(spec.nodeName);
+function isNeeded(view: View, { spec }: VolumeAttachment): boolean {
+  return nodesUsing(view, view.get<Volume>(VOLUMES, spec.source.persistentVolumeName)).includes(spec.nodeName);
 }
 
-function attachmentsOf(views: Views, volume: string): readonly VolumeAttachment[] {
-  return views.all<VolumeAttachment>(ATTACHMENTS).filter(({ spec }) => spec.source.persistentVolumeName === volume);
+function attachmentsOf(view: View, volume: string): readonly VolumeAttachment[] {
+  return view.all<VolumeAttachment>(ATTACHMENTS).filter(({ spec }) => spec.source.persistentVolumeName === volume);
 }
 
 /** Whether a driver has attached a volume that only one node may have. */
@@ -105,8 +107,8 @@ function isExclusive({ spec }: Volume, attachments: readonly VolumeAttachment[])
   return isAttached && !spec.accessModes?.some((mode) => mode.endsWith("Many"));
 }
 
-function hasMounted(views: Views, node: Node, name: string): boolean {
-  const volume = views.get<Volume>(VOLUMES, name);
+function hasMounted(view: View, node: Node, name: string): boolean {
+  const volume = view.get<Volume>(VOLUMES, name);
   return volume !== undefined && node.status?.volumesInUse?.includes(claimKeyOf(volume)) === true;
 }
 
@@ -120,9 +122,9 @@ function isOutOfService(node: Node): boolean {
  * unmount timeout.
  */
 function detachWaitOf(session: LeaderSession, { spec }: VolumeAttachment): Micros {
-  const node = session.views.get<Node>("nodes", spec.nodeName);
+  const node = session.view.get<Node>("nodes", spec.nodeName);
   if (node === undefined) return unmountUsOf(session);
-  if (!hasMounted(session.views, node, spec.source.persistentVolumeName) || isOutOfService(node)) return 0;
+  if (!hasMounted(session.view, node, spec.source.persistentVolumeName) || isOutOfService(node)) return 0;
   return readinessOf(node) === "True" ? Number.POSITIVE_INFINITY : unmountUsOf(session);
 }
 
@@ -132,25 +134,25 @@ function whyWrong(
   unneededSince: ReadonlyMap<Uid, Micros>,
   deletedNodes: ReadonlyMap<string, readonly Node[]>,
 ): string | null {
-  const { views } = session;
+  const { view } = session;
   if (request.verb === "create") {
     const attachment = request.object as VolumeAttachment;
     const { nodeName, source } = attachment.spec;
     const attaches = `attaches volume ${source.persistentVolumeName} to ${nodeName}`;
-    if (!isNeeded(views, attachment)) return `${attaches}, where no pod uses it`;
-    const other = attachmentsOf(views, source.persistentVolumeName).find(({ spec }) => spec.nodeName !== nodeName);
+    if (!isNeeded(view, attachment)) return `${attaches}, where no pod uses it`;
+    const other = attachmentsOf(view, source.persistentVolumeName).find(({ spec }) => spec.nodeName !== nodeName);
     const isTaken =
-      other !== undefined && isExclusive(views.get<Volume>(VOLUMES, source.persistentVolumeName)!, [other]);
+      other !== undefined && isExclusive(view.get<Volume>(VOLUMES, source.persistentVolumeName)!, [other]);
     return isTaken ? `${attaches}, although ${other.spec.nodeName} has it` : null;
   }
-  const attachment = request.verb === "delete" ? views.get<VolumeAttachment>(ATTACHMENTS, request.name) : undefined;
+  const attachment = request.verb === "delete" ? view.get<VolumeAttachment>(ATTACHMENTS, request.name) : undefined;
   if (attachment === undefined) return null;
   const detaches = `detaches volume ${attachment.spec.source.persistentVolumeName} from ${attachment.spec.nodeName}`;
-  if (isNeeded(views, attachment)) return `${detaches}, where a pod uses it`;
+  if (isNeeded(view, attachment)) return `${detaches}, where a pod uses it`;
   // The last status of a deleted node counts.
   const { nodeName, source } = attachment.spec;
-  const last = views.get<Node>("nodes", nodeName) === undefined ? deletedNodes.get(nodeName) : undefined;
-  if (last?.some((node) => !hasMounted(views, node, source.persistentVolumeName))) return null;
+  const last = view.get<Node>("nodes", nodeName) === undefined ? deletedNodes.get(nodeName) : undefined;
+  if (last?.some((node) => !hasMounted(view, node, source.persistentVolumeName))) return null;
   const waitedUs = session.nowUs - (unneededSince.get(uidOf(attachment)) ?? session.nowUs);
   if (waitedUs >= detachWaitOf(session, attachment)) return null;
   return `${detaches}, which may still have it mounted, ${Math.round(waitedUs / 1_000)} ms after its last use`;
@@ -163,7 +165,7 @@ function whyWrong(
 function wrongAttacher(session: LeaderSession, request: ApiRequest): string | null {
   if (request.verb !== "create") return null;
   const { attacher, source } = (request.object as VolumeAttachment).spec;
-  const { spec } = session.views.get<Volume>(VOLUMES, source.persistentVolumeName) ?? {};
+  const { spec } = session.view.get<Volume>(VOLUMES, source.persistentVolumeName) ?? {};
   const driver = (spec as { readonly csi?: { readonly driver?: string } } | undefined)?.csi?.driver;
   if (driver === undefined) return null;
   const isAttachless = session.setting<readonly string[]>(CONTROLLER, "attachlessDrivers", []).includes(driver);
@@ -175,14 +177,14 @@ function wrongAttacher(session: LeaderSession, request: ApiRequest): string | nu
  * Describes a detachment that the controller has not verified, or returns null. If its cache says that the volume is
  * unmounted, it must confirm that by reading the Node from the API (verifyVolumeIsSafeToDetach).
  */
-function whyUnverified({ views }: LeaderSession, request: ApiRequest, sync: Sync): string | null {
-  const attachment = request.verb === "delete" ? views.get<VolumeAttachment>(ATTACHMENTS, request.name) : undefined;
+function whyUnverified({ view }: LeaderSession, request: ApiRequest, sync: Sync): string | null {
+  const attachment = request.verb === "delete" ? view.get<VolumeAttachment>(ATTACHMENTS, request.name) : undefined;
   if (attachment === undefined) return null;
   const { nodeName, source } = attachment.spec;
   const name = source.persistentVolumeName;
-  const [cached, live] = [views.get<Node>("nodes", nodeName), sync.told<Node>("nodes", nodeName)];
-  if (cached === undefined || isOutOfService(cached) || hasMounted(views, cached, name)) return null;
-  const isConfirmed = live ? !hasMounted(views, live, name) : isMissing(sync.answerTo("get", "nodes", nodeName));
+  const [cached, live] = [view.get<Node>("nodes", nodeName), sync.told<Node>("nodes", nodeName)];
+  if (cached === undefined || isOutOfService(cached) || hasMounted(view, cached, name)) return null;
+  const isConfirmed = live ? !hasMounted(view, live, name) : isNotFound(sync.answerTo("get", "nodes", nodeName));
   return isConfirmed ? null : `detaches volume ${name} from ${nodeName} before the API says that it is unmounted`;
 }
 
@@ -197,26 +199,26 @@ function* expectedActionsOf(
   version: number,
   abandoned: ReadonlySet<Uid>,
 ): Iterable<ExpectedAction> {
-  const { views } = session;
-  for (const attachment of views.all<VolumeAttachment>(ATTACHMENTS)) {
+  const { view } = session;
+  for (const attachment of view.all<VolumeAttachment>(ATTACHMENTS)) {
     const { attacher, nodeName, source } = attachment.spec;
     const name = source.persistentVolumeName;
     const driverUs = (setting: string) =>
       attacher === NO_ATTACHER ? 0 : session.setting(CONTROLLER, setting, 5_000_000);
     const what = `detached volume ${name} from ${nodeName}`;
     if (isDeleting(attachment)) yield { what, version, withinUs: driverUs("detachUs") };
-    else if (!isNeeded(views, attachment)) {
+    else if (!isNeeded(view, attachment)) {
       const withinUs = abandoned.has(uidOf(attachment)) ? 0 : detachWaitOf(session, attachment);
       yield withinUs === 0 ? { what } : { what, version, withinUs };
-    } else if (attachment.status?.attached !== true && attachmentsOf(views, name).length === 1)
+    } else if (attachment.status?.attached !== true && attachmentsOf(view, name).length === 1)
       yield { what: `finished attaching volume ${name} to ${nodeName}`, version, withinUs: driverUs("attachUs") };
   }
-  for (const volume of views.all<Volume>(VOLUMES)) {
-    const attached = attachmentsOf(views, volume.metadata.name).map(({ spec }) => spec.nodeName);
-    const node = nodesUsing(views, volume).find((one) => !attached.includes(one));
+  for (const volume of view.all<Volume>(VOLUMES)) {
+    const attached = attachmentsOf(view, volume.metadata.name).map(({ spec }) => spec.nodeName);
+    const node = nodesUsing(view, volume).find((one) => !attached.includes(one));
     if (
       node !== undefined &&
-      (attached.length === 0 || !isExclusive(volume, attachmentsOf(views, volume.metadata.name)))
+      (attached.length === 0 || !isExclusive(volume, attachmentsOf(view, volume.metadata.name)))
     )
       yield { what: `attached volume ${volume.metadata.name} to ${node}` };
   }

@@ -3,10 +3,10 @@ import { ATTRIBUTES_CLASSES, ATTRIBUTES_PROTECTION_FINALIZER } from "../../../mo
 import { runsPlugins } from "../../cluster/admission.ts";
 import type { ClusterContext, ClusterProperty } from "../../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../../cluster/ledger.ts";
-import { isDeleting, keyOf } from "../../cluster/objects.ts";
+import { hasFinalizer, isDeleting, keyOf, versionOf } from "../../cluster/objects.ts";
+import type { LeaderSession } from "../../controllers/leader-session.ts";
+import { eachSession } from "../../controllers/leaders.ts";
 import { expectInTime } from "./expected-actions.ts";
-import { eachSession, type LeaderSession } from "./leader-sessions.ts";
-import { hasFinalizer, versionOf } from "./views.ts";
 
 const CONTROLLER = "volumeattributesclass-protection";
 const USERS = ["persistentvolumes", "persistentvolumeclaims"];
@@ -48,7 +48,7 @@ function protectsNewClasses(context: ClusterContext): boolean {
 
 function watch(session: LeaderSession): void {
   const userOf = (name: string) =>
-    USERS.flatMap((resource) => session.views.all<User>(resource)).find(({ spec, status }) =>
+    USERS.flatMap((resource) => session.view.all<User>(resource)).find(({ spec, status }) =>
       [
         spec?.volumeAttributesClassName,
         status?.currentVolumeAttributesClassName,
@@ -63,7 +63,7 @@ function watch(session: LeaderSession): void {
     return user === undefined ? null : `${releases}, although ${user.kind} ${keyOf(user)} names it`;
   });
   expectInTime(session, CONTROLLER, [ATTRIBUTES_CLASSES, ...USERS], function* () {
-    for (const one of session.views.all(ATTRIBUTES_CLASSES)) {
+    for (const one of session.view.all(ATTRIBUTES_CLASSES)) {
       const [{ name }, version] = [one.metadata, versionOf(one)];
       if (!isDeleting(one) && !isProtected(one)) yield { what: `protected VolumeAttributesClass ${name}`, version };
       if (isDeleting(one) && isProtected(one) && userOf(name) === undefined)

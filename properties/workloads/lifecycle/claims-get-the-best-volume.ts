@@ -4,9 +4,11 @@ import type {
   PersistentVolume as Volume,
 } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { isDeleting, keyOf, same, uidOf } from "../../cluster/objects.ts";
+import { isDeleting, keyOf, same, uidOf, versionOf } from "../../cluster/objects.ts";
+import type { View } from "../../cluster/view.ts";
+import { eachSession } from "../../controllers/leaders.ts";
+import type { Sync } from "../../controllers/sync.ts";
 import { expectInTime } from "./expected-actions.ts";
-import { eachSession } from "./leader-sessions.ts";
 import {
   BINDER,
   CLAIMS,
@@ -22,8 +24,6 @@ import {
   wasBound,
   whyUnsuitable,
 } from "./storage.ts";
-import type { Sync } from "./sync.ts";
-import { type Views, versionOf } from "./views.ts";
 
 /**
  * Checks that a claim is bound at once to the best volume that suits it. Among the suitable volumes, those with the
@@ -38,29 +38,29 @@ export const claimsGetTheBestVolume: ClusterProperty = {
     "kubernetes concepts, Persistent Volumes, Binding, Provisioning; pkg/controller/volume/persistentvolume: index.go, findByClaim; pv_controller.go, syncUnboundClaim, syncBoundClaim, bind",
   monitor: eachSession((session) => {
     session.checkRequests(BINDER, (request, sync) => {
-      if (request.verb === "create") return whyNotProvisioned(sync.views, request.object as Volume);
+      if (request.verb === "create") return whyNotProvisioned(sync.view, request.object as Volume);
       if (request.verb !== "update") return null;
       if (request.object.metadata.resourceVersion === undefined)
         return `writes ${request.resource} ${keyOf(request.object)} without naming the version that it read`;
       return request.resource === VOLUMES ? whyNotChosen(request, sync) : whyUntrue(request, sync);
     });
     expectInTime(session, BINDER, [CLAIMS, VOLUMES, "storageclasses", "pods"], function* () {
-      for (const claim of session.views.all<Claim>(CLAIMS)) {
-        const what = isDeleting(claim) ? null : bindingDue(session.views, claim);
+      for (const claim of session.view.all<Claim>(CLAIMS)) {
+        const what = isDeleting(claim) ? null : bindingDue(session.view, claim);
         if (what !== null) yield { what, version: versionOf(claim) };
       }
     });
   }),
 };
 
-function bindingDue(views: Views, claim: Claim): string | null {
+function bindingDue(view: View, claim: Claim): string | null {
   const key = keyOf(claim);
   if (!wasBound(claim)) {
-    const [volume] = suitableVolumes(views, claim);
+    const [volume] = suitableVolumes(view, claim);
     if (volume !== undefined) return `bound claim ${key}, which volume ${volume.metadata.name} suits`;
-    return provisionerOf(views, claim) === null ? null : `provisioned a volume for claim ${key}`;
+    return provisionerOf(view, claim) === null ? null : `provisioned a volume for claim ${key}`;
   }
-  const volume = views.get<Volume>(VOLUMES, claim.spec.volumeName ?? "");
+  const volume = view.get<Volume>(VOLUMES, claim.spec.volumeName ?? "");
   if (hasLost(claim, volume)) return claim.status?.phase === "Lost" ? null : `marked claim ${key} as lost`;
   const isComplete = claimUidOf(volume!) === uidOf(claim) && claim.status?.phase === "Bound";
   return isComplete ? null : `completed the binding of claim ${key}`;
@@ -70,14 +70,14 @@ function hasLost(claim: Claim, volume: Volume | undefined): boolean {
   return volume === undefined || (volume.spec.claimRef !== undefined && claimUidOf(volume) !== uidOf(claim));
 }
 
-function whyNotProvisioned(views: Views, volume: Volume): string | null {
-  const claim = views.get<Claim>(CLAIMS, claimKeyOf(volume));
+function whyNotProvisioned(view: View, volume: Volume): string | null {
+  const claim = view.get<Claim>(CLAIMS, claimKeyOf(volume));
   const provisions = `provisions a volume for claim ${claimKeyOf(volume)}`;
   if (claim === undefined || claimUidOf(volume) !== uidOf(claim) || wasBound(claim))
     return `${provisions}, which does not wait for one`;
-  const storageClass = provisionerOf(views, claim);
+  const storageClass = provisionerOf(view, claim);
   if (storageClass === null) return `${provisions}, although its class does not allow that now`;
-  const [suitable] = suitableVolumes(views, claim);
+  const [suitable] = suitableVolumes(view, claim);
   if (suitable !== undefined) return `${provisions}, although volume ${suitable.metadata.name} suits it`;
   if (classNameOf(volume) !== classNameOf(claim)) return `${provisions} that has another class`;
   if (volume.spec.persistentVolumeReclaimPolicy !== (storageClass.reclaimPolicy ?? "Delete"))
@@ -88,17 +88,17 @@ function whyNotProvisioned(views: Views, volume: Volume): string | null {
 
 /** Describes what is wrong with a write that reserves a volume for a claim, or returns null. */
 function whyNotChosen({ object, name }: UpdateRequest, sync: Sync): string | null {
-  const { views } = sync;
+  const { view } = sync;
   const [volume, written] = [sync.known<Volume>(VOLUMES, name), object as Volume];
   if (volume === undefined || ["", claimUidOf(volume)].includes(claimUidOf(written))) return null;
-  const claim = views.get<Claim>(CLAIMS, claimKeyOf(written));
+  const claim = view.get<Claim>(CLAIMS, claimKeyOf(written));
   const gives = `gives claim ${claimKeyOf(written)} the volume ${name}`;
   if (claim === undefined || uidOf(claim) !== claimUidOf(written)) return `${gives}, but has not seen that claim`;
   // A bound claim gets its volume back if somebody has removed the reference.
   if (wasBound(claim)) return claim.spec.volumeName === name && !hasLost(claim, volume) ? null : `${gives} of another`;
-  const unsuitable = whyUnsuitable(views, volume, claim);
+  const unsuitable = whyUnsuitable(view, volume, claim);
   if (unsuitable !== null) return `${gives}, which ${unsuitable}`;
-  const better = suitableVolumes(views, claim).find((other) => isBetter(other, volume, claim));
+  const better = suitableVolumes(view, claim).find((other) => isBetter(other, volume, claim));
   return better === undefined ? null : `${gives}, although ${better.metadata.name} suits it better`;
 }
 

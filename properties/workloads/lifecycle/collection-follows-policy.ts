@@ -1,9 +1,13 @@
 import type { ApiRequest, DeleteRequest } from "../../../models/machinery/api.ts";
 import type { KubeObject, ObjectMeta, OwnerReference, Uid } from "../../../models/machinery/kinds/index.ts";
+import { isNotFound } from "../../../models/machinery/status.ts";
 import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { same, uidOf } from "../../cluster/objects.ts";
-import { eachSession, type LeaderSession } from "./leader-sessions.ts";
+import { hasFinalizer, same, uidOf, versionOf } from "../../cluster/objects.ts";
+import type { View } from "../../cluster/view.ts";
+import type { LeaderSession } from "../../controllers/leader-session.ts";
+import { eachSession } from "../../controllers/leaders.ts";
+import type { Sync } from "../../controllers/sync.ts";
 import {
   awaits,
   blocks,
@@ -15,8 +19,6 @@ import {
   ownersOf,
   placeOfOwner,
 } from "./owners.ts";
-import { isMissing, type Sync } from "./sync.ts";
-import { hasFinalizer, type Views, versionOf } from "./views.ts";
 
 /**
  * The state of an owner for the garbage collector. `solid`: it exists. `waiting`: it is being deleted in the
@@ -56,7 +58,7 @@ function stateOf({ ledger }: LeaderSession, sync: Sync, item: KubeObject, refere
   const response = sync.answerTo("get", place.resource, place.key);
   if (response?.kind === "object" && uidOf(response.object) === reference.uid)
     return awaits(response.object, FOREGROUND) ? "waiting" : "solid";
-  if (response?.kind === "object" || isMissing(response)) return "absent";
+  if (response?.kind === "object" || isNotFound(response)) return "absent";
   return ledger.get(place.resource, place.key)?.object.metadata.uid === reference.uid ? "unconfirmed" : "absent";
 }
 
@@ -85,7 +87,7 @@ function whyNotGarbage(session: LeaderSession, request: DeleteRequest, sync: Syn
   const states = owners.map((reference) => stateOf(session, sync, item, reference));
   const live = owners.find((_, at) => states[at] === "solid" || states[at] === "unconfirmed");
   if (live !== undefined) return `collects ${nameOf(item)} without knowing that its owner ${live.name} is gone`;
-  const mayCloseCycle = unchangedDependents(session, sync.views, uidOf(item)).some((one) => awaits(one, FOREGROUND));
+  const mayCloseCycle = unchangedDependents(session, sync.view, uidOf(item)).some((one) => awaits(one, FOREGROUND));
   const blocking = ownersOf(sync.told(resource, key)!).find(({ blockOwnerDeletion }) => blockOwnerDeletion === true);
   if (states.includes("waiting") && mayCloseCycle && blocking !== undefined)
     return `collects ${nameOf(item)}, which may be in a cycle, while it still blocks its owner ${blocking.name}`;
@@ -101,15 +103,15 @@ function whyNotGarbage(session: LeaderSession, request: DeleteRequest, sync: Syn
 function policiesFor(session: LeaderSession, item: KubeObject, isAwaited: boolean, sync: Sync): readonly string[] {
   const own = hasFinalizer(item, ORPHAN) ? "Orphan" : hasFinalizer(item, FOREGROUND) ? "Foreground" : "Background";
   if (!isAwaited) return [own];
-  return unchangedDependents(session, sync.views, uidOf(item)).length > 0 ? ["Foreground"] : ["Foreground", own];
+  return unchangedDependents(session, sync.view, uidOf(item)).length > 0 ? ["Foreground"] : ["Foreground", own];
 }
 
 /**
  * Returns the dependents of an owner that the given informer contents show, and that have not changed in the store
  * since.
  */
-function unchangedDependents({ ledger }: LeaderSession, views: Views, owner: Uid): readonly KubeObject[] {
-  return dependentsIn(views, owner).filter((one) => ledger.byUid(uidOf(one))?.revision === versionOf(one));
+function unchangedDependents({ ledger }: LeaderSession, view: View, owner: Uid): readonly KubeObject[] {
+  return dependentsIn(view, owner).filter((one) => ledger.byUid(uidOf(one))?.revision === versionOf(one));
 }
 
 function whyStillOwner(session: LeaderSession, request: ApiRequest, owner: Uid, sync: Sync): string | null {
@@ -139,9 +141,8 @@ function whyStillHeld(
   const removed = (owner.metadata.finalizers ?? []).filter((one) => patch.finalizers?.includes(one) !== true);
   const foreign = removed.find((one) => one !== ORPHAN && one !== FOREGROUND);
   if (foreign !== undefined) return `removes the finalizer ${foreign} of ${nameOf(owner)}`;
-  const dependents = unchangedDependents(session, sync.views, uidOf(owner));
-  const isInCycle = (one: KubeObject) =>
-    [sync.views, session.views].some((views) => waitsFor(views, one, uidOf(owner)));
+  const dependents = unchangedDependents(session, sync.view, uidOf(owner));
+  const isInCycle = (one: KubeObject) => [sync.view, session.view].some((view) => waitsFor(view, one, uidOf(owner)));
   const left = dependents.find((one) => removed.includes(ORPHAN) || (blocks(one, uidOf(owner)) && !isInCycle(one)));
   if (left === undefined || removed.length === 0) return null;
   return `removes the finalizer ${removed[0]} of ${nameOf(owner)}, which still has the dependent ${nameOf(left)}`;
@@ -151,10 +152,10 @@ function whyStillHeld(
  * Whether the foreground deletion of an object waits, directly or indirectly, for that of another. If they wait for
  * each other in a cycle, one of them has to be deleted first.
  */
-function waitsFor(views: Views, object: KubeObject, other: Uid, visited = new Set<Uid>()): boolean {
+function waitsFor(view: View, object: KubeObject, other: Uid, visited = new Set<Uid>()): boolean {
   const uid = uidOf(object);
   if (uid === other) return true;
   if (visited.has(uid) || !awaits(object, FOREGROUND)) return false;
   visited.add(uid);
-  return dependentsIn(views, uid).some((one) => blocks(one, uid) && waitsFor(views, one, other, visited));
+  return dependentsIn(view, uid).some((one) => blocks(one, uid) && waitsFor(view, one, other, visited));
 }

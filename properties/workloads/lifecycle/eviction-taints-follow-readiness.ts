@@ -2,11 +2,12 @@ import type { Micros } from "../../../models/kernel/index.ts";
 import type { Node } from "../../../models/machinery/kinds/index.ts";
 import { NOT_READY_TAINT, UNREACHABLE_TAINT } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { versionOf } from "../../cluster/objects.ts";
+import type { LeaderSession } from "../../controllers/leader-session.ts";
+import { eachSession } from "../../controllers/leaders.ts";
 import { type ExpectedAction, expectInTime } from "./expected-actions.ts";
-import { eachSession, type LeaderSession } from "./leader-sessions.ts";
 import { isCounted, NODE_LIFECYCLE, type NodeHealth, nodeHealthOf, readinessOf, zoneOf } from "./node-health.ts";
 import { evicts, nameOfTaint, taintChangeOf, taintsOf } from "./taint-changes.ts";
-import { versionOf } from "./views.ts";
 
 /**
  * Checks that a node gets the NoExecute taint for its Ready condition as soon as the state of its zone allows, and no
@@ -57,7 +58,7 @@ export const evictionTaintsFollowReadiness: ClusterProperty = {
       if (health.mayBe(name, "False", "Unknown")) departed.set(zoneOf(before), (departed.get(zoneOf(before)) ?? 0) + 1);
     });
     expectInTime(session, NODE_LIFECYCLE, ["nodes"], function* () {
-      const nodes = session.views.all<Node>("nodes");
+      const nodes = session.view.all<Node>("nodes");
       const withTaint = nodes.filter((node) => taintsOf(node).some(evicts));
       const isAnyReady = !health.mayBeFullDisruption();
       const areAllLost = !isAnyReady && nodes.filter(isCounted).every((node) => readinessOf(node) !== "True");
@@ -137,7 +138,7 @@ function partialDisruptionLimit(
   return (node) => {
     const { name } = node.metadata;
     const zone = zoneOf(node);
-    const peers = session.views.all<Node>("nodes").filter((one) => isCounted(one) && zoneOf(one) === zone);
+    const peers = session.view.all<Node>("nodes").filter((one) => isCounted(one) && zoneOf(one) === zone);
     const lost = peers.filter(({ metadata }) => health.isLost(metadata.name)).length;
     const hasReady = peers.some(({ metadata }) => !health.mayBe(metadata.name, "False", "Unknown", "none"));
     if (!health.knowsZones(name) || !hasReady || !isPartial(session, lost, peers.length)) return null;

@@ -1,6 +1,6 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { ResourceName } from "../../../models/machinery/api.ts";
-import type { LeaderSession } from "./leader-sessions.ts";
+import type { LeaderSession } from "../../controllers/leader-session.ts";
 
 /** An action that is expected of a controller, given what its informers show. */
 export interface ExpectedAction {
@@ -42,22 +42,22 @@ export function expectInTime(
   resources: readonly ResourceName[] | (() => readonly ResourceName[]),
   expectedActions: () => Iterable<ExpectedAction>,
 ): void {
-  if (session.slot(controller) === undefined) return;
+  if (session.controller(controller) === undefined) return;
   const violate = session.reporter();
   let lookedAt: Micros = Number.NEGATIVE_INFINITY;
   let known = new Map<string, Open>();
   let fresh: Open[] = [];
   const beginWaiting = () => {
-    if (fresh.length === 0 || session.slot(controller)!.tasks.size > 0) return;
+    if (fresh.length === 0 || session.controller(controller)!.hasSyncs) return;
     for (const action of fresh) action.sinceUs = session.awakeUs;
     fresh = [];
   };
   session.onStep(() => {
-    const { awakeUs, views, ledger } = session;
+    const { awakeUs, view, ledger } = session;
     beginWaiting();
     if (awakeUs - lookedAt < EVERY_US) return;
     lookedAt = awakeUs;
-    if (session.slot(controller)?.started !== true) return;
+    if (session.controller(controller)?.hasStarted !== true) return;
     const before = known;
     known = new Map();
     for (const { what, version = "", withinUs = 0 } of expectedActions()) {
@@ -69,7 +69,7 @@ export function expectInTime(
       beginWaiting();
       const waitedUs = awakeUs - Math.max(action.sinceUs, session.failedAt(controller));
       const read = typeof resources === "function" ? resources() : resources;
-      const isFree = session.isIdle(controller) && read.every((resource) => views.isCurrent(resource, ledger));
+      const isFree = session.isIdle(controller) && read.every((resource) => view.isCurrent(resource, ledger));
       action.lateLooks = isFree && waitedUs >= withinUs ? action.lateLooks + 1 : 0;
       if (action.lateLooks < LATE_LOOKS) continue;
       const overdueMs = Math.round(waitedUs / 1_000);

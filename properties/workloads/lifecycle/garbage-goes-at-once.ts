@@ -1,8 +1,10 @@
 import type { KubeObject, Uid } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { isDeleting, keyOf, uidOf } from "../../cluster/objects.ts";
+import { isDeleting, keyOf, uidOf, versionOf } from "../../cluster/objects.ts";
+import type { View } from "../../cluster/view.ts";
+import type { LeaderSession } from "../../controllers/leader-session.ts";
+import { eachSession } from "../../controllers/leaders.ts";
 import { type ExpectedAction, expectInTime } from "./expected-actions.ts";
-import { eachSession, type LeaderSession } from "./leader-sessions.ts";
 import {
   awaits,
   blocks,
@@ -16,7 +18,6 @@ import {
   ownersOf,
   placeOfOwner,
 } from "./owners.ts";
-import { type Views, versionOf } from "./views.ts";
 
 /**
  * Checks that the garbage collector is never idle while it has work to do. A dependent that appears after its owner's
@@ -35,16 +36,16 @@ export const garbageGoesAtOnce: ClusterProperty = {
      * deletion had begun. The garbage collector must delete the dependents in there at once; later ones may stay until
      * the owner is gone.
      */
-    const waiting = new Map<Uid, Views>();
+    const waiting = new Map<Uid, View>();
     session.onSeen("*", (_key, before, after) => {
       const isWaiting = after !== undefined && awaits(after, FOREGROUND);
-      if (isWaiting && !waiting.has(uidOf(after))) waiting.set(uidOf(after), session.earlierViews);
+      if (isWaiting && !waiting.has(uidOf(after))) waiting.set(uidOf(after), session.earlierView);
       else if (!isWaiting && before !== undefined) waiting.delete(uidOf(before));
     });
-    const collected = () => collectedIn(session.views);
+    const collected = () => collectedIn(session.view);
     expectInTime(session, GARBAGE_COLLECTOR, collected, function* () {
       for (const resource of collected())
-        for (const object of session.views.all(resource)) {
+        for (const object of session.view.all(resource)) {
           const what = isDeleting(object)
             ? deletionDue(session, object)
             : collectionDue(session, resource, object, waiting);
@@ -54,18 +55,18 @@ export const garbageGoesAtOnce: ClusterProperty = {
   }),
 };
 
-function deletionDue({ views }: LeaderSession, object: KubeObject): string | null {
+function deletionDue({ view }: LeaderSession, object: KubeObject): string | null {
   if (awaits(object, ORPHAN)) return `orphaned the dependents of ${nameOf(object)}`;
   const uid = uidOf(object);
-  if (!awaits(object, FOREGROUND) || dependentsIn(views, uid).some((one) => blocks(one, uid))) return null;
+  if (!awaits(object, FOREGROUND) || dependentsIn(view, uid).some((one) => blocks(one, uid))) return null;
   return `ended the foreground deletion of ${nameOf(object)}, which no dependent blocks`;
 }
 
 function collectionDue(
-  { ledger, views }: LeaderSession,
+  { ledger, view }: LeaderSession,
   resource: string,
   object: KubeObject,
-  waiting: ReadonlyMap<Uid, Views>,
+  waiting: ReadonlyMap<Uid, View>,
 ): string | null {
   const owners = ownersOf(object);
   const lost = owners.find(
@@ -73,6 +74,6 @@ function collectionDue(
   );
   if (lost === undefined || hasInvalidOwner(object)) return null;
   // The collector has no informers for other kinds of owners.
-  if (!collectedIn(views).includes(placeOfOwner(object, lost)!.resource)) return null;
+  if (!collectedIn(view).includes(placeOfOwner(object, lost)!.resource)) return null;
   return `collected ${nameOf(object)}, or removed its reference to ${lost.kind} ${lost.name}`;
 }

@@ -2,11 +2,13 @@ import type { Micros } from "../../../models/kernel/index.ts";
 import type { ApiRequest, ResourceName } from "../../../models/machinery/api.ts";
 import type { KubeObject, Namespace, Pod } from "../../../models/machinery/kinds/index.ts";
 import { RESOURCES } from "../../../models/machinery/resources.ts";
+import { isSuccess } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, isDeleting, isTrue, keyOf, same, uidOf } from "../../cluster/objects.ts";
+import type { LeaderSession } from "../../controllers/leader-session.ts";
+import { eachSession } from "../../controllers/leaders.ts";
+import type { Sync } from "../../controllers/sync.ts";
 import { type ExpectedAction, expectInTime } from "./expected-actions.ts";
-import { eachSession, type LeaderSession } from "./leader-sessions.ts";
-import { isSuccess, type Sync } from "./sync.ts";
 
 const CONTROLLER = "namespace";
 const FINALIZER = "kubernetes";
@@ -53,7 +55,7 @@ export const namespacesEmptyInOrder: ClusterProperty = {
     });
     expectInTime(session, CONTROLLER, ["namespaces"], function* (): Iterable<ExpectedAction> {
       const withinUs = Math.max(graceUs, (longestSeconds / 2 + 1) * 1_000_000);
-      for (const namespace of session.views.all<Namespace>("namespaces")) {
+      for (const namespace of session.view.all<Namespace>("namespaces")) {
         const isHeld = isDeleting(namespace) && namespace.spec?.finalizers?.includes(FINALIZER) === true;
         const action = isHeld ? nextStep(session, namespace, resources) : null;
         if (action !== null) yield { what: action.what, version: `${uidOf(namespace)} ${action.version}`, withinUs };

@@ -1,8 +1,8 @@
 import type { ConfigMap, Namespace } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, same } from "../../cluster/objects.ts";
+import { eachSession } from "../../controllers/leaders.ts";
 import { expectInTime } from "./expected-actions.ts";
-import { eachSession } from "./leader-sessions.ts";
 
 const PUBLISHER = "root-ca-certificate-publisher";
 
@@ -22,14 +22,14 @@ export const namespacesHaveTheirContents: ClusterProperty = {
     for (const { controller, resource, name } of KEPT) {
       const data = controller === PUBLISHER ? { "ca.crt": session.setting(PUBLISHER, "authority", "") } : undefined;
       session.checkRequests(controller, (request) => {
-        const namespace = session.views.get<Namespace>("namespaces", request.namespace);
+        const namespace = session.view.get<Namespace>("namespaces", request.namespace);
         if (namespace !== undefined && !isDeleting(namespace)) return null;
         return `writes ${resource} ${name} in namespace ${request.namespace}, which is not active`;
       });
       expectInTime(session, controller, ["namespaces", resource], function* () {
-        for (const namespace of session.views.all<Namespace>("namespaces")) {
+        for (const namespace of session.view.all<Namespace>("namespaces")) {
           const key = `${namespace.metadata.name}/${name}`;
-          const present = session.views.get<ConfigMap>(resource, key);
+          const present = session.view.get<ConfigMap>(resource, key);
           if (isDeleting(namespace) || (present !== undefined && same(present.data, data))) continue;
           yield { what: `${present === undefined ? "created" : "restored"} ${resource} ${key}` };
         }

@@ -3,7 +3,7 @@ import type { Micros } from "../../../models/kernel/index.ts";
 import type { Lease, Node } from "../../../models/machinery/kinds/index.ts";
 import { EXCLUDE_DISRUPTION_LABEL, REGION_LABEL, ZONE_LABEL } from "../../../models/machinery/well-known.ts";
 import { conditionOf } from "../../cluster/objects.ts";
-import type { LeaderSession } from "./leader-sessions.ts";
+import type { LeaderSession } from "../../controllers/leader-session.ts";
 
 export const NODE_LIFECYCLE = "node-lifecycle";
 
@@ -88,9 +88,9 @@ export class NodeHealth {
     });
     let isHindered = true;
     session.onStep(() => {
-      const slot = session.slot(NODE_LIFECYCLE);
+      const status = session.controller(NODE_LIFECYCLE);
       if (isHindered) this.#backlogAt = session.awakeUs;
-      isHindered = slot?.started !== true || slot.queue.line.size > 0;
+      isHindered = status?.hasStarted !== true || status.hasBacklog;
     });
   }
 
@@ -142,13 +142,13 @@ export class NodeHealth {
 
   /** Whether the controller's last check has certainly found none of its current nodes ready. */
   isFullDisruption(): boolean {
-    const counted = this.#session.views.all<Node>("nodes").filter(isCounted);
+    const counted = this.#session.view.all<Node>("nodes").filter(isCounted);
     return counted.length > 0 && counted.every(({ metadata }) => this.isLost(metadata.name));
   }
 
   /** Whether the controller may believe that no zone has a ready node. */
   mayBeFullDisruption(): boolean {
-    const counted = this.#session.views.all<Node>("nodes").filter(isCounted);
+    const counted = this.#session.view.all<Node>("nodes").filter(isCounted);
     return counted.length > 0 && counted.every(({ metadata }) => this.mayBe(metadata.name, "False", "Unknown", "none"));
   }
 
@@ -178,7 +178,7 @@ export class NodeHealth {
     if (after === undefined) return;
     const health = this.#nodes.get(name);
     if (health === undefined) {
-      const renewTime = this.#session.views.get<Lease>("leases", `kube-node-lease/${name}`)?.spec?.renewTime ?? "";
+      const renewTime = this.#session.view.get<Lease>("leases", `kube-node-lease/${name}`)?.spec?.renewTime ?? "";
       this.#nodes.set(name, { node: after, signAt: nowUs, signs: 0, renewTime, until: {}, hasMoved: false });
       return;
     }

@@ -3,11 +3,20 @@ import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { PersistentVolumeClaim as Claim, Pod } from "../../../models/machinery/kinds/index.ts";
 import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { controllerOf, isDeleting, isReady, isTerminal, joinKey, keyOf, quantityOf } from "../../cluster/objects.ts";
-import { eachSession } from "./leader-sessions.ts";
+import {
+  controllerOf,
+  hasFinalizer,
+  isDeleting,
+  isReady,
+  isTerminal,
+  joinKey,
+  keyOf,
+  quantityOf,
+} from "../../cluster/objects.ts";
+import type { View } from "../../cluster/view.ts";
+import { eachSession } from "../../controllers/leaders.ts";
+import type { Sync } from "../../controllers/sync.ts";
 import { CLAIMS } from "./storage.ts";
-import type { Sync } from "./sync.ts";
-import { hasFinalizer, type Views } from "./views.ts";
 
 const FINALIZER = "example.com/claims";
 
@@ -33,16 +42,16 @@ export const operatorStepsAreJustified: ClusterProperty = {
   }),
 };
 
-function instanceOf(views: Views, database: Database, ordinal: number): Instance {
+function instanceOf(view: View, database: Database, ordinal: number): Instance {
   const { namespace, uid } = database.metadata;
   const name = `${database.metadata.name}-${ordinal}`;
-  const pod = views.get<Pod>("pods", joinKey(namespace, name));
-  const claim = views.get<Claim>(CLAIMS, joinKey(namespace, `data-${name}`));
+  const pod = view.get<Pod>("pods", joinKey(namespace, name));
+  const claim = view.get<Claim>(CLAIMS, joinKey(namespace, `data-${name}`));
   return { name, pod: pod && controllerOf(pod)?.uid === uid ? pod : undefined, claim };
 }
 
-function wantedInstances(views: Views, database: Database): readonly Instance[] {
-  return Array.from({ length: database.spec.replicas }, (_, ordinal) => instanceOf(views, database, ordinal));
+function wantedInstances(view: View, database: Database): readonly Instance[] {
+  return Array.from({ length: database.spec.replicas }, (_, ordinal) => instanceOf(view, database, ordinal));
 }
 
 function sizeOf({ spec }: Claim): number {
@@ -53,7 +62,7 @@ function whyUntrue(request: ApiRequest, sync: Sync): string | null {
   if (request.verb !== "update") return null;
   const database = request.object as Database;
   if (request.subresource === "status") {
-    const ready = wantedInstances(sync.views, database).filter(({ pod }) => pod !== undefined && isReady(pod)).length;
+    const ready = wantedInstances(sync.view, database).filter(({ pod }) => pod !== undefined && isReady(pod)).length;
     const { readyReplicas } = database.status ?? {};
     return readyReplicas === ready
       ? null
@@ -64,14 +73,14 @@ function whyUntrue(request: ApiRequest, sync: Sync): string | null {
 }
 
 function whyUnjustified(request: ApiRequest, sync: Sync): string | null {
-  const { views } = sync;
+  const { view } = sync;
   const key = keyOfRequest(request);
   const [, name = "", ordinal = ""] = /\/(?:data-)?(.*)-(\d+)$/.exec(key) ?? [];
-  const database = views.get<Database>(DATABASES, joinKey(request.namespace, name));
+  const database = view.get<Database>(DATABASES, joinKey(request.namespace, name));
   const does = `${request.verb}s ${request.resource === "pods" ? "pod" : "claim"} ${key}`;
   if (database === undefined || !hasFinalizer(database, FINALIZER))
     return `${does}, but no finalizer holds its database`;
-  const { pod, claim, name: instance } = instanceOf(views, database, Number(ordinal));
+  const { pod, claim, name: instance } = instanceOf(view, database, Number(ordinal));
   const isWanted = !isDeleting(database) && Number(ordinal) < database.spec.replicas;
   if (request.verb === "create") {
     if (!isWanted) return `${does}, which its database does not want`;
@@ -92,7 +101,7 @@ function whyUnjustified(request: ApiRequest, sync: Sync): string | null {
     pod.spec.containers[0]?.image !== database.spec.image ||
     quantityOf(pod.metadata.annotations?.["example.com/storage"]) !== sizeOf(claim);
   if (!isSmall && (request.verb === "update" || !isOld)) return `${does}, which is as its database wants it`;
-  const down = wantedInstances(views, database).find(
+  const down = wantedInstances(view, database).find(
     (other) => other.name !== instance && !(other.pod && isReady(other.pod)),
   );
   return down === undefined ? null : `${does} while instance ${down.name} is not ready`;

@@ -2,8 +2,8 @@
 import type { ResourceName } from "../../../models/machinery/api.ts";
 import type { KubeObject, OwnerReference, Uid } from "../../../models/machinery/kinds/index.ts";
 import { RESOURCES, resourceOfKind } from "../../../models/machinery/resources.ts";
-import { isDeleting, joinKey, keyOf } from "../../cluster/objects.ts";
-import { hasFinalizer, type Views } from "./views.ts";
+import { hasFinalizer, isDeleting, joinKey, keyOf } from "../../cluster/objects.ts";
+import type { View } from "../../cluster/view.ts";
 
 export const GARBAGE_COLLECTOR = "garbage-collector";
 export const FOREGROUND = "foregroundDeletion";
@@ -18,7 +18,7 @@ const COLLECTED: readonly ResourceName[] = RESOURCES.map(({ name }) => name).fil
  * Returns the resources whose objects the garbage collector handles. With discovery, it gets the events of all
  * informers. An informer of pod templates shows that discovery is on, because only discovery watches them.
  */
-export function collectedIn({ informers }: Views): readonly ResourceName[] {
+export function collectedIn({ informers }: View): readonly ResourceName[] {
   const all = informers.map(({ spec }) => spec.resource);
   return all.includes("podtemplates") ? all.filter((name) => name !== "leases") : COLLECTED;
 }
@@ -32,9 +32,9 @@ export function awaits(object: KubeObject, finalizer: string): boolean {
   return isDeleting(object) && hasFinalizer(object, finalizer);
 }
 
-export function dependentsIn(views: Views, owner: Uid): readonly KubeObject[] {
-  return collectedIn(views).flatMap((resource) =>
-    views.all(resource).filter((one) => referenceTo(one, owner) !== undefined),
+export function dependentsIn(view: View, owner: Uid): readonly KubeObject[] {
+  return collectedIn(view).flatMap((resource) =>
+    view.all(resource).filter((one) => referenceTo(one, owner) !== undefined),
   );
 }
 

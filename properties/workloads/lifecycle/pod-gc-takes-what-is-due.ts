@@ -1,16 +1,18 @@
 import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { Node, Pod } from "../../../models/machinery/kinds/index.ts";
+import { isNotFound } from "../../../models/machinery/status.ts";
 import { OUT_OF_SERVICE_TAINT } from "../../../models/machinery/well-known.ts";
 import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { conditionOf, isDeleting, isTerminal, keyOf, uidOf } from "../../cluster/objects.ts";
+import { conditionOf, isDeleting, isTerminal, keyOf, uidOf, versionOf } from "../../cluster/objects.ts";
+import type { View } from "../../cluster/view.ts";
+import type { LeaderSession } from "../../controllers/leader-session.ts";
+import { eachSession } from "../../controllers/leaders.ts";
+import type { Sync } from "../../controllers/sync.ts";
 import { Absences } from "./absences.ts";
 import { type ExpectedAction, expectInTime } from "./expected-actions.ts";
-import { eachSession, type LeaderSession } from "./leader-sessions.ts";
 import { readinessOf } from "./node-health.ts";
-import { isMissing, type Sync } from "./sync.ts";
 import { taintsOf } from "./taint-changes.ts";
-import { type Views, versionOf } from "./views.ts";
 
 const CONTROLLER = "pod-garbage-collector";
 
@@ -33,18 +35,18 @@ export const podGcTakesWhatIsDue: ClusterProperty = {
     /**
      * The informers' contents when each sync chose its pods, which is after it had read the missing nodes from the API.
      */
-    const chosenIn = new WeakMap<Sync, Views>();
+    const chosenIn = new WeakMap<Sync, View>();
     session.checkRequests(CONTROLLER, (request, sync) => {
       if (request.resource !== "pods") return null;
-      const views = chosenIn.get(sync) ?? session.views;
-      chosenIn.set(sync, views);
+      const view = chosenIn.get(sync) ?? session.view;
+      chosenIn.set(sync, view);
       const key = keyOfRequest(request);
-      const pod = views.get<Pod>("pods", key);
+      const pod = view.get<Pod>("pods", key);
       if (pod === undefined) return `collects pod ${key}, which it has not seen`;
       const { nodeName = "" } = pod.spec;
-      const isOrphan = isMissing(sync.answerTo("get", "nodes", nodeName));
+      const isOrphan = isNotFound(sync.answerTo("get", "nodes", nodeName));
       const missedUs = absences.missedUs(nodeName);
-      if (!isStranded(views, pod) && !isSurplus(views, pod, threshold)) {
+      if (!isStranded(view, pod) && !isSurplus(view, pod, threshold)) {
         if (!isOrphan) return `collects pod ${key}, which is neither orphaned, nor stranded, nor above the threshold`;
         if (missedUs < quarantineUs)
           return `collects pod ${key} ${Math.round(missedUs / 1_000)} ms after its node went`;
@@ -52,15 +54,15 @@ export const podGcTakesWhatIsDue: ClusterProperty = {
       return whyImproper(session, request, sync, isOrphan);
     });
     expectInTime(session, CONTROLLER, ["nodes", "pods"], function* (): Iterable<ExpectedAction> {
-      const { views } = session;
-      const pods = views.all<Pod>("pods").filter((pod) => !isRemoved(pod));
+      const { view } = session;
+      const pods = view.all<Pod>("pods").filter((pod) => !isRemoved(pod));
       for (const pod of pods) {
         const { nodeName = "" } = pod.spec;
-        const node = views.get<Node>("nodes", nodeName);
+        const node = view.get<Node>("nodes", nodeName);
         // The API may have shown the collector a node that its informer never shows. The quarantine then begins again.
         const absence = `${nodeChanges} ${session.ledger.lastChanges("nodes").get(nodeName)?.revision}`;
         const version = `${uidOf(pod)} ${node === undefined ? absence : versionOf(node)}`;
-        if (isStranded(views, pod))
+        if (isStranded(view, pod))
           yield { what: `removed the terminating pod ${keyOf(pod)}`, version, withinUs: periodUs };
         else if (nodeName !== "" && node === undefined)
           yield {
@@ -86,10 +88,10 @@ function isRemoved(pod: Pod): boolean {
  * Whether a pod is being deleted and no kubelet will finish that: it has no node, or its node is not ready and out of
  * service.
  */
-function isStranded(views: Views, pod: Pod): boolean {
+function isStranded(view: View, pod: Pod): boolean {
   const { nodeName = "" } = pod.spec;
   if (!isDeleting(pod) || nodeName === "") return isDeleting(pod);
-  const node = views.get<Node>("nodes", nodeName);
+  const node = view.get<Node>("nodes", nodeName);
   if (node === undefined || readinessOf(node) === "True") return false;
   return taintsOf(node).some(({ key }) => key === OUT_OF_SERVICE_TAINT);
 }
@@ -98,12 +100,10 @@ function isStranded(views: Views, pod: Pod): boolean {
  * Whether a terminated pod may be collected, because at least `threshold` other terminated pods may stay in its place.
  * Evicted pods are collected first, then older ones.
  */
-function isSurplus(views: Views, pod: Pod, threshold: number): boolean {
+function isSurplus(view: View, pod: Pod, threshold: number): boolean {
   if (threshold === 0 || !isTerminal(pod)) return false;
   const rank = ({ status, metadata }: Pod) => `${status?.reason === "Evicted" ? 0 : 1} ${metadata.creationTimestamp}`;
-  const later = views
-    .all<Pod>("pods")
-    .filter((other) => other !== pod && isTerminal(other) && rank(other) >= rank(pod));
+  const later = view.all<Pod>("pods").filter((other) => other !== pod && isTerminal(other) && rank(other) >= rank(pod));
   return later.length >= threshold;
 }
 
@@ -112,9 +112,9 @@ function isSurplus(views: Views, pod: Pod, threshold: number): boolean {
  * must mark a pod as failed before deleting it, so that controllers that count pods see its end. Only the loss of the
  * pod's node counts as a disruption.
  */
-function whyImproper({ views }: LeaderSession, request: ApiRequest, sync: Sync, isOrphan: boolean): string | null {
+function whyImproper({ view }: LeaderSession, request: ApiRequest, sync: Sync, isOrphan: boolean): string | null {
   const key = keyOfRequest(request);
-  const cached = views.get<Pod>("pods", key);
+  const cached = view.get<Pod>("pods", key);
   if (request.verb === "patch") {
     const { status } = request.patch as Partial<Pod>;
     if (cached !== undefined && isTerminal(cached)) return `marks pod ${key} as failed, which has already finished`;

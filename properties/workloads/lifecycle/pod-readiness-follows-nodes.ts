@@ -1,11 +1,13 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { Node, Pod } from "../../../models/machinery/kinds/index.ts";
+import { isSuccess } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isReady, keyOf, uidOf } from "../../cluster/objects.ts";
+import type { LeaderSession } from "../../controllers/leader-session.ts";
+import { eachSession } from "../../controllers/leaders.ts";
+import type { Sync } from "../../controllers/sync.ts";
 import { expectInTime } from "./expected-actions.ts";
-import { eachSession, type LeaderSession } from "./leader-sessions.ts";
 import { NODE_LIFECYCLE, type NodeHealth, nodeHealthOf, type Readiness, readinessOf } from "./node-health.ts";
-import { isSuccess, type Sync } from "./sync.ts";
 
 /**
  * Checks that pods are marked as not ready when their node fails or stops sending heartbeats, and never on a healthy
@@ -100,7 +102,7 @@ interface Unmarked {
 function followUnmarkedPods(session: LeaderSession, health: NodeHealth): ReadonlyMap<string, Unmarked> {
   const unmarked = new Map<string, Unmarked>();
   const fail = (nodeName: string, cause: Sync | null) => {
-    for (const pod of session.views.all<Pod>("pods"))
+    for (const pod of session.view.all<Pod>("pods"))
       if (pod.spec.nodeName === nodeName && isReady(pod)) unmarked.set(keyOf(pod), { nodeName, cause });
   };
   const readySince = new Map<string, Micros>();
@@ -113,16 +115,16 @@ function followUnmarkedPods(session: LeaderSession, health: NodeHealth): Readonl
     // The controller does not notice a node that is ready only between two of its looks.
     const wasNoticed = was === "True" && session.awakeUs - readySince.get(name)! > 2 * health.periodUs;
     // The controller is rarely idle here: it begins to taint the node in the same step.
-    if (is === "False" && wasNoticed && session.slot(NODE_LIFECYCLE)?.queue.failures.size === 0) fail(name, null);
+    if (is === "False" && wasNoticed && session.controller(NODE_LIFECYCLE)?.hasFailures === false) fail(name, null);
   });
   session.onSeen<Pod>("pods", (key, before, after) => {
     if (!before || !after || uidOf(before) !== uidOf(after) || !isReady(after)) unmarked.delete(key);
   });
   let hasStarted = false;
   session.onStep(() => {
-    if (hasStarted || session.slot(NODE_LIFECYCLE)?.started !== true) return;
+    if (hasStarted || session.controller(NODE_LIFECYCLE)?.hasStarted !== true) return;
     hasStarted = true;
-    for (const node of session.views.all<Node>("nodes"))
+    for (const node of session.view.all<Node>("nodes"))
       if (readinessOf(node) === "False" || readinessOf(node) === "Unknown") fail(node.metadata.name, null);
   });
   session.checkRequests(NODE_LIFECYCLE, (request, sync) => {

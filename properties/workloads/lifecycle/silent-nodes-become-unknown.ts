@@ -1,8 +1,8 @@
 import type { Condition, Node } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, same } from "../../cluster/objects.ts";
+import { eachSession } from "../../controllers/leaders.ts";
 import { expectInTime } from "./expected-actions.ts";
-import { eachSession } from "./leader-sessions.ts";
 import { NODE_LIFECYCLE, nodeHealthOf, readinessOf } from "./node-health.ts";
 
 const OF_KUBELET: readonly string[] = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"];
@@ -22,7 +22,7 @@ export const silentNodesBecomeUnknown: ClusterProperty = {
     const health = nodeHealthOf(session);
     session.checkRequests(NODE_LIFECYCLE, (request) => {
       if (request.verb !== "update" || request.resource !== "nodes") return null;
-      const cached = session.views.get<Node>("nodes", request.name);
+      const cached = session.view.get<Node>("nodes", request.name);
       const silenceUs = health.silenceOf(request.name);
       if (cached !== undefined && silenceUs < health.graceOf(cached))
         return `marks node ${request.name} as unknown ${Math.round(silenceUs / 1_000)} ms after a sign of life`;
@@ -38,7 +38,7 @@ export const silentNodesBecomeUnknown: ClusterProperty = {
         : `marks node ${request.name} as unknown, and changes more of its condition ${changed.type}`;
     });
     expectInTime(session, NODE_LIFECYCLE, ["nodes"], function* () {
-      for (const node of session.views.all<Node>("nodes")) {
+      for (const node of session.view.all<Node>("nodes")) {
         if (readinessOf(node) === "Unknown") continue;
         const { name } = node.metadata;
         yield {

@@ -12,7 +12,7 @@ import {
   SELECTED_NODE_ANNOTATION,
 } from "../../../models/machinery/well-known.ts";
 import { controllerOf, isDeleting, isTerminal, joinKey, keyOf, quantityOf, selects } from "../../cluster/objects.ts";
-import type { Views } from "./views.ts";
+import type { View } from "../../cluster/view.ts";
 
 export const BINDER = "persistentvolume-binder";
 export const CLAIMS = "persistentvolumeclaims";
@@ -57,7 +57,7 @@ export function mismatchOf(volume: Volume, claim: Claim): string | null {
 }
 
 /** Returns why an unbound claim cannot get this volume now, or null if it can. */
-export function whyUnsuitable(views: Views, volume: Volume, claim: Claim): string | null {
+export function whyUnsuitable(view: View, volume: Volume, claim: Claim): string | null {
   const { volumeName = "", selector } = claim.spec;
   if (volumeName !== "" && volumeName !== volume.metadata.name) return "is not the one that the claim names";
   // If both name each other, nothing else is checked.
@@ -66,28 +66,28 @@ export function whyUnsuitable(views: Views, volume: Volume, claim: Claim): strin
   if (mismatch !== null || volumeName !== "" || isReservedFor(volume, claim)) return mismatch;
   if (volume.status?.phase !== "Available") return "is not available";
   if (selector !== undefined && !selects(selector, volume.metadata.labels)) return "does not match its selector";
-  return waitsForConsumer(views, claim) ? "must wait for the first consumer" : null;
+  return waitsForConsumer(view, claim) ? "must wait for the first consumer" : null;
 }
 
-export function suitableVolumes(views: Views, claim: Claim): readonly Volume[] {
-  return views.all<Volume>(VOLUMES).filter((volume) => whyUnsuitable(views, volume, claim) === null);
+export function suitableVolumes(view: View, claim: Claim): readonly Volume[] {
+  return view.all<Volume>(VOLUMES).filter((volume) => whyUnsuitable(view, volume, claim) === null);
 }
 
 /**
  * Returns the storage class that provisions a volume for this claim if no existing one suits it, or null if the claim
  * has to wait.
  */
-export function provisionerOf(views: Views, claim: Claim): StorageClass | null {
-  const found = views.get<StorageClass>("storageclasses", classNameOf(claim));
+export function provisionerOf(view: View, claim: Claim): StorageClass | null {
+  const found = view.get<StorageClass>("storageclasses", classNameOf(claim));
   if (found === undefined || found.provisioner === NO_PROVISIONER) return null;
-  return (claim.spec.volumeName ?? "") !== "" || waitsForConsumer(views, claim) ? null : found;
+  return (claim.spec.volumeName ?? "") !== "" || waitsForConsumer(view, claim) ? null : found;
 }
 
-function waitsForConsumer(views: Views, claim: Claim): boolean {
-  const { volumeBindingMode } = views.get<StorageClass>("storageclasses", classNameOf(claim)) ?? {};
+function waitsForConsumer(view: View, claim: Claim): boolean {
+  const { volumeBindingMode } = view.get<StorageClass>("storageclasses", classNameOf(claim)) ?? {};
   if (volumeBindingMode !== "WaitForFirstConsumer") return false;
   if (claim.metadata.annotations?.[SELECTED_NODE_ANNOTATION] !== undefined) return false;
-  return scheduledUsers(views.all<Pod>("pods"), claim).every(isTerminal);
+  return scheduledUsers(view.all<Pod>("pods"), claim).every(isTerminal);
 }
 
 /** The pods with a node that name a claim. An ephemeral volume names the claim that is called after its pod. */

@@ -1,7 +1,7 @@
 import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { Node, Taint } from "../../../models/machinery/kinds/index.ts";
+import type { Sync } from "../../controllers/sync.ts";
 import { LIFECYCLE_TAINTS } from "../recovered-nodes-are-untainted.ts";
-import type { Sync } from "./sync.ts";
 
 /** The changes that a request makes to a node's taints, relative to the version of the node on which it is based. */
 interface TaintChange {

@@ -9,12 +9,11 @@ import {
   UNSCHEDULABLE_TAINT,
 } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { isTrue } from "../../cluster/objects.ts";
+import { isTrue, versionOf } from "../../cluster/objects.ts";
+import { eachSession } from "../../controllers/leaders.ts";
 import { expectInTime } from "./expected-actions.ts";
-import { eachSession } from "./leader-sessions.ts";
 import { NODE_LIFECYCLE, readinessOf } from "./node-health.ts";
 import { evicts, includesTaint, nameOfTaint, taintChangeOf, taintsOf } from "./taint-changes.ts";
-import { versionOf } from "./views.ts";
 
 const hasCondition = (type: string) => (node: Node) => isTrue(node.status?.conditions, type);
 
@@ -48,7 +47,7 @@ export const taintsFollowConditions: ClusterProperty = {
       if (foreign !== undefined)
         return `changes the taint ${nameOfTaint(foreign)} of node ${name}, which is not its own`;
       // After a conflict, the same change is made to the live node.
-      const cached = sync.views.get<Node>("nodes", name) ?? change.node;
+      const cached = sync.view.get<Node>("nodes", name) ?? change.node;
       const isDue = ({ key }: Taint) => IS_DUE.get(key)!(cached);
       const added = change.added.find((taint) => taint.effect === "NoSchedule" && !isDue(taint));
       if (added !== undefined) return `gives node ${name} the taint ${nameOfTaint(added)} without a cause`;
@@ -56,7 +55,7 @@ export const taintsFollowConditions: ClusterProperty = {
       return removed === undefined ? null : `removes the taint ${nameOfTaint(removed)} of ${name}, whose cause remains`;
     });
     expectInTime(session, NODE_LIFECYCLE, ["nodes"], function* () {
-      for (const node of session.views.all<Node>("nodes"))
+      for (const node of session.view.all<Node>("nodes"))
         for (const [key, isDue] of IS_DUE) {
           if (isDue(node) === includesTaint(taintsOf(node), { key, effect: "NoSchedule" })) continue;
           const what = `${isDue(node) ? "set" : "removed"} the taint ${key}:NoSchedule of node ${node.metadata.name}`;

@@ -3,12 +3,12 @@ import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { Node, Pod, Uid } from "../../../models/machinery/kinds/index.ts";
 import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { isDeleting, keyOf, same, uidOf } from "../../cluster/objects.ts";
+import { isDeleting, keyOf, same, uidOf, versionOf } from "../../cluster/objects.ts";
 import { evictingTaints, FOR_EVER, isMarkedByTaint, toleratedUs } from "../../cluster/tolerations.ts";
+import type { LeaderSession } from "../../controllers/leader-session.ts";
+import { eachSession } from "../../controllers/leaders.ts";
+import type { Sync } from "../../controllers/sync.ts";
 import { expectInTime } from "./expected-actions.ts";
-import { eachSession, type LeaderSession } from "./leader-sessions.ts";
-import type { Sync } from "./sync.ts";
-import { versionOf } from "./views.ts";
 
 const CONTROLLER = "taint-eviction";
 
@@ -47,7 +47,7 @@ export const tolerationsLastTheirTime: ClusterProperty = {
       const versions = [...skipped<Node>(session, "nodes", name, before, after), after].map(evictingTaints);
       if (versions.every((taints) => same(taints, evictingTaints(before)))) return;
       count(name);
-      for (const pod of session.views.all<Pod>("pods"))
+      for (const pod of session.view.all<Pod>("pods"))
         if (pod.spec.nodeName === name)
           expose(
             pod,
@@ -62,7 +62,7 @@ export const tolerationsLastTheirTime: ClusterProperty = {
     session.onSeen<Pod>("pods", (key, before, after) => {
       if (after === undefined) successors.delete(key);
       else if (before && uidOf(before) !== uidOf(after) && exposures.has(uidOf(before))) successors.add(key);
-      const taints = evictingTaints(session.views.get<Node>("nodes", after?.spec.nodeName ?? ""));
+      const taints = evictingTaints(session.view.get<Node>("nodes", after?.spec.nodeName ?? ""));
       if (after === undefined || taints.length === 0) return;
       const versions = [...skipped<Pod>(session, "pods", key, before, after), after];
       if (versions.some(({ spec }) => !same(spec.tolerations, before?.spec.tolerations))) count(key);
@@ -78,9 +78,9 @@ export const tolerationsLastTheirTime: ClusterProperty = {
     });
     expectInTime(session, CONTROLLER, ["nodes", "pods"], function* () {
       if (exposures.size === 0) return;
-      for (const pod of session.views.all<Pod>("pods")) {
+      for (const pod of session.view.all<Pod>("pods")) {
         const { nodeName = "" } = pod.spec;
-        const withinUs = toleratedUs(pod, evictingTaints(session.views.get<Node>("nodes", nodeName)));
+        const withinUs = toleratedUs(pod, evictingTaints(session.view.get<Node>("nodes", nodeName)));
         if (withinUs === FOR_EVER || isDeleting(pod)) continue;
         const what = `evicted pod ${keyOf(pod)}, which tolerates the taints of ${nodeName} for ${withinUs / 1_000} ms`;
         yield { what, version: `${uidOf(pod)} ${changes.get(nodeName)} ${changes.get(keyOf(pod))}`, withinUs };
@@ -113,7 +113,7 @@ function skipped<O extends Node | Pod>(
  */
 function whyEarly(session: LeaderSession, request: ApiRequest, exposures: ReadonlyMap<Uid, Exposure>): string | null {
   const key = keyOfRequest(request);
-  const pod = session.views.get<Pod>("pods", key);
+  const pod = session.view.get<Pod>("pods", key);
   if (pod === undefined) return null;
   const exposure = exposures.get(uidOf(pod));
   if (exposure === undefined) return `begins to evict pod ${key}, which tolerates all taints of its node`;
@@ -124,7 +124,7 @@ function whyEarly(session: LeaderSession, request: ApiRequest, exposures: Readon
 
 function whyImproper(request: ApiRequest, sync: Sync): string | null {
   const key = keyOfRequest(request);
-  const [meant, live] = [sync.views.get<Pod>("pods", key), sync.told<Pod>("pods", key)];
+  const [meant, live] = [sync.view.get<Pod>("pods", key), sync.told<Pod>("pods", key)];
   if (meant === undefined || live === undefined) return null;
   if (uidOf(meant) !== uidOf(live)) return `evicts pod ${key} in the place of an earlier pod of that name`;
   if (request.verb !== "delete") return null;

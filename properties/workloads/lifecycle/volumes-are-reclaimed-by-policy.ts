@@ -5,6 +5,7 @@ import type {
   Pod,
   PersistentVolume as Volume,
 } from "../../../models/machinery/kinds/index.ts";
+import { isNotFound } from "../../../models/machinery/status.ts";
 import {
   BOUND_BY_CONTROLLER_ANNOTATION,
   CLAIM_PROTECTION_FINALIZER,
@@ -12,13 +13,13 @@ import {
   VOLUME_PROTECTION_FINALIZER,
 } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { isDeleting, keyOf, uidOf } from "../../cluster/objects.ts";
+import { isDeleting, keyOf, uidOf, versionOf } from "../../cluster/objects.ts";
+import type { View } from "../../cluster/view.ts";
+import { eachSession } from "../../controllers/leaders.ts";
+import type { Sync } from "../../controllers/sync.ts";
 import { expectInTime } from "./expected-actions.ts";
-import { eachSession } from "./leader-sessions.ts";
 import { awaits, nameOf } from "./owners.ts";
 import { BINDER, CLAIMS, claimKeyOf, claimUidOf, protectors, VOLUMES } from "./storage.ts";
-import { isMissing, type Sync } from "./sync.ts";
-import { type Views, versionOf } from "./views.ts";
 
 export const volumesAreReclaimedByPolicy: ClusterProperty = {
   id: "workloads/lifecycle/volumes-are-reclaimed-by-policy",
@@ -37,13 +38,13 @@ export const volumesAreReclaimedByPolicy: ClusterProperty = {
       return early ?? (request.resource === VOLUMES ? whyUntrue(before as Volume, request, sync) : null);
     });
     expectInTime(session, BINDER, [CLAIMS, VOLUMES, "pods"], function* () {
-      const { views } = session;
-      for (const volume of views.all<Volume>(VOLUMES)) {
-        const what = volumeDue(views, volume);
+      const { view } = session;
+      for (const volume of view.all<Volume>(VOLUMES)) {
+        const what = volumeDue(view, volume);
         if (what !== null) yield { what, version: versionOf(volume) };
       }
-      for (const claim of views.all<Claim>(CLAIMS))
-        if (awaits(claim, CLAIM_PROTECTION_FINALIZER) && protectors(views.all<Pod>("pods"), claim).length === 0)
+      for (const claim of view.all<Claim>(CLAIMS))
+        if (awaits(claim, CLAIM_PROTECTION_FINALIZER) && protectors(view.all<Pod>("pods"), claim).length === 0)
           yield { what: `let the unused claim ${keyOf(claim)} go`, version: versionOf(claim) };
     });
   }),
@@ -70,11 +71,11 @@ function isToBeDeleted({ spec }: Volume): boolean {
 
 const PHASES = { free: "Available", abandoned: "Released", bound: "Bound" } as const;
 
-function volumeDue(views: Views, volume: Volume): string | null {
+function volumeDue(view: View, volume: Volume): string | null {
   const { name } = volume.metadata;
   const { phase } = volume.status ?? {};
   if (awaits(volume, VOLUME_PROTECTION_FINALIZER) && phase !== "Bound") return `let the unbound volume ${name} go`;
-  const role = roleOf(volume, views.get<Claim>(CLAIMS, claimKeyOf(volume)));
+  const role = roleOf(volume, view.get<Claim>(CLAIMS, claimKeyOf(volume)));
   if (role === "binding") return null;
   if (role === "surplus") return `freed volume ${name}, whose claim has another volume`;
   if (phase !== PHASES[role] && phase !== "Failed") return `marked volume ${name} as ${PHASES[role]}`;
@@ -88,12 +89,12 @@ function volumeDue(views: Views, volume: Volume): string | null {
  * version of its claim that the controller's sync knows.
  */
 function knownRoleOf(volume: Volume, sync: Sync): ReturnType<typeof roleOf> {
-  const isGone = isMissing(sync.answerTo("get", CLAIMS, claimKeyOf(volume)));
+  const isGone = isNotFound(sync.answerTo("get", CLAIMS, claimKeyOf(volume)));
   return roleOf(volume, isGone ? undefined : sync.known<Claim>(CLAIMS, claimKeyOf(volume)));
 }
 
 function whyKept(name: string, sync: Sync): string | null {
-  const [cached, live] = [sync.views.get<Volume>(VOLUMES, name), sync.told<Volume>(VOLUMES, name)];
+  const [cached, live] = [sync.view.get<Volume>(VOLUMES, name), sync.told<Volume>(VOLUMES, name)];
   if (cached === undefined || !isToBeDeleted(cached)) return `deletes volume ${name} against its reclaim policy`;
   const isReleased = live?.status?.phase === "Released" || live?.status?.phase === "Failed";
   return isReleased && knownRoleOf(cached, sync) === "abandoned"
@@ -117,7 +118,7 @@ function whyUntrue(before: Volume, { object, subresource, name }: UpdateRequest,
   // A cache may lack a new claim.
   const key = claimKeyOf(before);
   const isConfirmed =
-    sync.answerTo("get", CLAIMS, key) !== null || sync.views.get(CLAIMS, key)?.metadata.uid === claimUidOf(before);
+    sync.answerTo("get", CLAIMS, key) !== null || sync.view.get(CLAIMS, key)?.metadata.uid === claimUidOf(before);
   return phase !== "Released" || isConfirmed ? null : `releases volume ${name} without asking the API for its claim`;
 }
 

@@ -1,9 +1,8 @@
 import { CLUSTER_ROLES, type PolicyRule, type Role } from "../../../models/machinery/rbac.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { same, selects } from "../../cluster/objects.ts";
+import { same, selects, versionOf } from "../../cluster/objects.ts";
+import { eachSession } from "../../controllers/leaders.ts";
 import { expectInTime } from "../lifecycle/expected-actions.ts";
-import { eachSession } from "../lifecycle/leader-sessions.ts";
-import { versionOf } from "../lifecycle/views.ts";
 
 const CONTROLLER = "clusterrole-aggregation";
 
@@ -17,14 +16,14 @@ export const rolesAreAggregated: ClusterProperty = {
       const isSelected = (other: Role) =>
         other.metadata.name !== metadata.name &&
         aggregationRule?.clusterRoleSelectors?.some((selector) => selects(selector, other.metadata.labels));
-      const due = session.views
+      const due = session.view
         .all<Role>(CLUSTER_ROLES)
         .flatMap((other) => (isSelected(other) ? (other.rules ?? []) : []));
       return includes(due, given) && includes(given, due);
     };
     session.checkRequests(CONTROLLER, (request) => {
       if (request.verb !== "patch") return null;
-      const role = session.views.get<Role>(CLUSTER_ROLES, request.name);
+      const role = session.view.get<Role>(CLUSTER_ROLES, request.name);
       if (role?.aggregationRule === undefined) return `writes ClusterRole ${request.name}, which aggregates nothing`;
       const { rules } = request.patch as Pick<Role, "rules">;
       return isDue(role, rules ?? [])
@@ -32,7 +31,7 @@ export const rolesAreAggregated: ClusterProperty = {
         : `gives ClusterRole ${request.name} other rules than those that it selects`;
     });
     expectInTime(session, CONTROLLER, [CLUSTER_ROLES], function* () {
-      for (const role of session.views.all<Role>(CLUSTER_ROLES))
+      for (const role of session.view.all<Role>(CLUSTER_ROLES))
         if (role.aggregationRule !== undefined && !isDue(role, role.rules ?? []))
           yield { what: `aggregated the rules of ClusterRole ${role.metadata.name}`, version: versionOf(role) };
     });

@@ -1,4 +1,5 @@
 import type { KubeObject, StringMap } from "../../../models/machinery/kinds/index.ts";
+import { isNotFound } from "../../../models/machinery/status.ts";
 import {
   ACCOUNT_NAME_ANNOTATION,
   ACCOUNT_UID_ANNOTATION,
@@ -6,11 +7,9 @@ import {
 } from "../../../models/machinery/well-known.ts";
 import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { isDeleting, joinKey, keyOf } from "../../cluster/objects.ts";
+import { isDeleting, joinKey, keyOf, versionOf } from "../../cluster/objects.ts";
+import { eachSession } from "../../controllers/leaders.ts";
 import { expectInTime } from "../lifecycle/expected-actions.ts";
-import { eachSession } from "../lifecycle/leader-sessions.ts";
-import { isMissing } from "../lifecycle/sync.ts";
-import { versionOf } from "../lifecycle/views.ts";
 
 const CONTROLLER = "serviceaccount-token";
 const ACCOUNTS = "serviceaccounts";
@@ -32,17 +31,17 @@ export const tokensFollowAccounts: ClusterProperty = {
   source: "kubernetes reference, Managing Service Accounts: Token controller",
   monitor: eachSession((session) => {
     session.checkRequests(CONTROLLER, (request, sync) => {
-      const secret = request.verb === "delete" ? sync.views.get<Secret>("secrets", keyOfRequest(request)) : undefined;
+      const secret = request.verb === "delete" ? sync.view.get<Secret>("secrets", keyOfRequest(request)) : undefined;
       if (secret === undefined) return null;
       const key = accountKeyOf(secret);
       const told = sync.told(ACCOUNTS, key);
-      const isGone = told === undefined ? isMissing(sync.answerTo("get", ACCOUNTS, key)) : !belongsTo(secret, told);
+      const isGone = told === undefined ? isNotFound(sync.answerTo("get", ACCOUNTS, key)) : !belongsTo(secret, told);
       return isGone ? null : `deletes Secret ${keyOf(secret)} without being told that its account is gone`;
     });
     expectInTime(session, CONTROLLER, ["secrets", ACCOUNTS], function* () {
-      for (const secret of session.views.all<Secret>("secrets")) {
+      for (const secret of session.view.all<Secret>("secrets")) {
         if (secret.type !== TOKEN_SECRET_TYPE || isDeleting(secret)) continue;
-        const account = session.views.get(ACCOUNTS, accountKeyOf(secret));
+        const account = session.view.get(ACCOUNTS, accountKeyOf(secret));
         const action = { version: versionOf(secret), withinUs: RECHECK_US };
         if (account === undefined || !belongsTo(secret, account))
           yield { ...action, what: `deleted Secret ${keyOf(secret)}, whose account is gone` };
