@@ -27,3 +27,14 @@ test("only the objects of a definition may go without a request", () => {
   const role = { apiVersion: "rbac.authorization.k8s.io/v1", kind: "Role", metadata: podA.metadata };
   expect(new ClusterHarness(deletionsFollowOptions).put(role).remove(role).violated).toMatch(/nobody asked for that/);
 });
+
+test("a collection's object may have left the selection since it was listed, unless its name is selected", () => {
+  const afterDeletion = (fieldSelector: string) => {
+    const run = new ClusterHarness(deletionsFollowOptions).put(podA);
+    const request = { resource: "pods", namespace: "default", labelSelector: "", fieldSelector };
+    run.call("kubectl", { verb: "deletecollection", ...request, options: { gracePeriodSeconds: 0 } });
+    return run.remove(podA).violated;
+  };
+  expect(afterDeletion("status.phase=Failed")).toBeNull();
+  expect(afterDeletion("status.phase=Failed,metadata.name=b")).toMatch(/nobody asked/);
+});

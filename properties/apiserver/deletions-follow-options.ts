@@ -165,8 +165,11 @@ function whyUnasked(ledger: ClusterLedger, change: Change, open: ReadonlyMap<Req
 function concerns(request: ApiRequest, key: string, object: KubeObject): boolean {
   const { uid = object.metadata.uid } = optionsOf(request)!.preconditions ?? {};
   if (uid !== object.metadata.uid) return false;
-  // The labels of an object may change between the list of its collection and its deletion.
-  if (request.verb === "deletecollection") return filterOf({ ...request, labelSelector: "" })?.(object) ?? true;
+  if (request.verb === "deletecollection") {
+    // Labels and all fields but the name and namespace may change between the list of a collection and the deletion.
+    const fixed = request.fieldSelector.split(",").filter((term) => term.startsWith("metadata."));
+    return filterOf({ ...request, labelSelector: "", fieldSelector: fixed.join() })?.(object) ?? true;
+  }
   if (isDryRun(request)) return false;
   const named = object.metadata.namespace === undefined ? { ...request, namespace: "" } : request;
   return keyOfRequest(named) === key;
