@@ -136,6 +136,13 @@ export class ControlPlane {
     return new Promise((resolve, reject) => request(options, resolve).on("error", reject).end(body));
   }
 
+  /** Sends an object, or a strategic merge patch, and waits for the answer. */
+  async send(method: string, path: string, body?: object): Promise<void> {
+    const type = method === "PATCH" ? "application/strategic-merge-patch+json" : "application/json";
+    const headers = { "content-type": type };
+    await text(await this.ask({ method, path, headers, body: body ? JSON.stringify(body) : "" }));
+  }
+
   async get<T>(path: string): Promise<T> {
     return JSON.parse(await text(await this.ask({ path })));
   }

@@ -37,13 +37,6 @@ const proxy = createServer(async (request, response) => {
   answer.on("end", () => response.end()).on("error", () => response.destroy());
 });
 
-async function send(method: string, path: string, body?: object): Promise<void> {
-  const type = method === "PATCH" ? "application/strategic-merge-patch+json" : "application/json";
-  await text(
-    await controlPlane.ask({ method, path, headers: { "content-type": type }, body: body ? JSON.stringify(body) : "" }),
-  );
-}
-
 async function finalizersOf(name: string): Promise<string> {
   const { metadata } = await controlPlane.get<KubeObject>(`${CONFIG_MAPS}/${name}`);
   return metadata.uid === undefined ? "gone" : `finalizers ${metadata.finalizers}`;
@@ -51,25 +44,25 @@ async function finalizersOf(name: string): Promise<string> {
 
 async function deleteTwice(name: string, isBroken: boolean): Promise<void> {
   const path = `${CONFIG_MAPS}/${name}`;
-  await send("POST", CONFIG_MAPS, { metadata: { name, finalizers: ["example.com/hold"] } });
+  await controlPlane.send("POST", CONFIG_MAPS, { metadata: { name, finalizers: ["example.com/hold"] } });
   const { uid } = (await controlPlane.get<KubeObject>(path)).metadata;
   // A dependent keeps the finalizer in place until the events can be cut off.
   const ownerReferences = [{ apiVersion: "v1", kind: "ConfigMap", name, uid, blockOwnerDeletion: true }];
   const secrets = "/api/v1/namespaces/default/secrets";
-  await send("POST", secrets, { metadata: { name, ownerReferences, finalizers: ["example.com/hold"] } });
+  await controlPlane.send("POST", secrets, { metadata: { name, ownerReferences, finalizers: ["example.com/hold"] } });
   await sleep(2000);
-  await send("DELETE", `${path}?propagationPolicy=Foreground`);
+  await controlPlane.send("DELETE", `${path}?propagationPolicy=Foreground`);
   await sleep(2000);
   console.log(`${name}: while its dependent exists: ${await finalizersOf(name)}`);
   losesEvents = isBroken;
-  await send("PATCH", `${secrets}/${name}`, { metadata: { finalizers: null } });
+  await controlPlane.send("PATCH", `${secrets}/${name}`, { metadata: { finalizers: null } });
   await sleep(2000);
   console.log(`${name}: once its dependent is gone: ${await finalizersOf(name)}`);
-  await send("DELETE", `${path}?propagationPolicy=Foreground`);
+  await controlPlane.send("DELETE", `${path}?propagationPolicy=Foreground`);
   [losesEvents, isExpired] = await sleep(1000, [false, isBroken]);
   for (const watch of isBroken ? watches : []) watch.end();
   await sleep(5000);
-  await send("PATCH", path, { metadata: { "$deleteFromPrimitiveList/finalizers": ["example.com/hold"] } });
+  await controlPlane.send("PATCH", path, { metadata: { "$deleteFromPrimitiveList/finalizers": ["example.com/hold"] } });
   await sleep(isBroken ? 60_000 : 2000);
   console.log(`${name}: after a second deletion, and without its own finalizer: ${await finalizersOf(name)}`);
 }
