@@ -75,9 +75,9 @@ export class LeaderSession {
   /** The smallest offset by which the wall clock has been ahead of the monotonic clock. */
   #leastOffsetUs: Micros = Number.POSITIVE_INFINITY;
   readonly #listsOf = new Map<ResourceName, number>();
-  /** By controller and key: the syncs in progress, and the latest that have made a request. */
+  /** The syncs in progress, by controller and key. */
   readonly #running = new Map<string, Sync>();
-  readonly #latest = new Map<string, Sync>();
+  readonly #latest = new Map<string, Map<string, Sync>>();
   readonly #open = new Map<string, readonly [Sync, Exchange]>();
   readonly #failedAt = new Map<string, Micros>();
   readonly #seen = new Map<ResourceName, Seen<KubeObject>[]>();
@@ -148,9 +148,13 @@ export class LeaderSession {
     return this.#listsOf.get(resource) ?? 0;
   }
 
-  /** The latest sync of a key that has made a request. */
-  latestSync<O extends KubeObject = KubeObject>(controller: string, key: string): Sync<O> | undefined {
-    return this.#latest.get(`${controller} ${key}`) as Sync<O> | undefined;
+  /**
+   * Returns a map that has, for each key of a controller, the latest sync that has made a request. The session keeps
+   * these only from the first call on.
+   */
+  latestSyncs<O extends KubeObject = KubeObject>(controller: string): ReadonlyMap<string, Sync<O>> {
+    if (!this.#latest.has(controller)) this.#latest.set(controller, new Map());
+    return this.#latest.get(controller) as Map<string, Sync<O>>;
   }
 
   /**
@@ -247,12 +251,11 @@ export class LeaderSession {
         this.#running.set(`${event.controller} ${event.key}`, new Sync(this, event));
         return;
       case "requested": {
-        const name = `${event.controller} ${event.key}`;
-        const sync = this.#running.get(name)!;
+        const sync = this.#running.get(`${event.controller} ${event.key}`)!;
         const { view, nowUs: now, wallUs: wall } = this;
         const exchange: Exchange = { request: event.request, response: null, view, now, wall };
         sync.sent.push(exchange);
-        this.#latest.set(name, sync);
+        this.#latest.get(sync.controller)?.set(sync.key, sync);
         this.#open.set(event.id, [sync, exchange]);
         for (const listener of this.#listenersOf(sync)) listener.requested?.(sync, exchange);
         return;

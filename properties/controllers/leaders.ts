@@ -8,7 +8,6 @@ import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { FedOnce, sharedByRun } from "../cluster/shared.ts";
 import { LeaderSession, type SyncListener, type Watcher } from "./leader-session.ts";
 import { stepOfModels } from "./manager-steps.ts";
-import type { Sync } from "./sync.ts";
 
 class Leaders {
   readonly #context: ClusterContext;
@@ -48,11 +47,6 @@ class Leaders {
   /** Registers a listener for the syncs of a controller, under every leader. */
   listen<O extends KubeObject>(controller: string, listener: SyncListener<O>): void {
     this.watch(this.#context, (session) => session.listen(controller, listener));
-  }
-
-  /** The latest sync of a key that has made a request, in the latest session of this manager. */
-  latestSync<O extends KubeObject>(process: ClusterProcess, controller: string, key: string): Sync<O> | undefined {
-    return this.#sessions.get(process)?.latestSync<O>(controller, key);
   }
 
   /** Returns the monitor of a property that listens. It passes each event to the sessions, and then to `own`. */

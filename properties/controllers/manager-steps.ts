@@ -89,7 +89,8 @@ export function openCallOf(state: ClusterState | null, id: RequestId): OpenCall 
   if (state?.kind !== "controllerManager") return undefined;
   const call = mapGet(state.api.calls, id);
   const tag = call && tagOf(call);
-  return tag && { ...nameOf(tag, state), request: call.request, view: new View(state.api.informers) };
+  if (tag === undefined || tag.slot >= state.slots.length) return undefined;
+  return { ...nameOf(tag, state), request: call!.request, view: new View(state.api.informers) };
 }
 
 /** Returns a controller of a manager that leads, or undefined if the manager does not lead or does not run it. */

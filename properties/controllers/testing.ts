@@ -24,7 +24,8 @@ interface Script {
 }
 
 /**
- * A leading manager with one controller, whose caches, requests and responses a test dictates. Subclasses add the requests of their controllers.
+ * A leading manager with one controller, whose caches, requests and responses a test dictates.
+ * Subclasses add the requests of their controllers.
  */
 export class ControllerStory {
   readonly harness: ClusterHarness;

@@ -5,6 +5,7 @@ import { blockAt, cidrOf, cidrsOverlap, parseCidrSloppy } from "../../models/mac
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
 import { isMember } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
+import { controllerIn } from "../controllers/manager-steps.ts";
 import { heldBy } from "./held-is-taken.ts";
 import { markedIn } from "./ranges.ts";
 import { blocksOf } from "./targets.ts";
@@ -64,11 +65,11 @@ interface IpamState {
 /** The node-ipam controllers that are running, with their settings. */
 function allocatorsOf(context: ClusterContext) {
   return context.processes.flatMap(({ id, status, state }) => {
-    if (status !== "up" || state?.kind !== "controllerManager" || state.phase !== "leading") return [];
-    const slot = state.slots.find(({ name, started }) => name === "node-ipam" && started);
-    if (slot === undefined) return [];
+    if (status !== "up" || state?.kind !== "controllerManager") return [];
+    const controller = controllerIn(state, "node-ipam");
+    if (controller?.hasStarted !== true) return [];
     const config = (state.config.settings["node-ipam"] ?? {}) as Partial<NodeIpamConfig>;
-    return [{ id, config, ...(slot.state as IpamState) }];
+    return [{ id, config, ...(controller.report.state as IpamState) }];
   });
 }
 

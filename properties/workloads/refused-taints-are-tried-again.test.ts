@@ -13,10 +13,13 @@ const answer = (id: string, reason: string): Loose => {
 };
 
 /** The manager asks for a taint and is told this. */
-function refused(run: ClusterHarness, reason = "Conflict", tag = "health"): ClusterHarness {
+function refused(run: ClusterHarness, reason = "Conflict", key = "health"): ClusterHarness {
   const id = run.call(MANAGER, patch);
+  const tag = { slot: 0, key, continuesSync: "slots" in run.process(MANAGER).state };
   const calls = mapSet(emptyOrderedMap<Loose>(), id, { tag });
-  return run.step(MANAGER, { api: { bootedAt: 1, calls } }).step(MANAGER, {}, answer(id, reason));
+  return run
+    .step(MANAGER, { api: { bootedAt: 1, calls }, slots: [{ name: "node-lifecycle" }] })
+    .step(MANAGER, {}, answer(id, reason));
 }
 
 const harness = () => new ClusterHarness(refusedTaintsAreTriedAgain);

@@ -1,8 +1,9 @@
-import { type Micros, mapGet, type RequestId } from "../../models/kernel/index.ts";
+import type { Micros, RequestId } from "../../models/kernel/index.ts";
 import type { Node } from "../../models/machinery/kinds/index.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
-import { apiOf, startOf } from "../cluster/informers.ts";
+import { startOf } from "../cluster/informers.ts";
+import { openCallOf } from "../controllers/manager-steps.ts";
 
 /**
  * The time within which the controller must retry after a conflict. The longest wait of UpdateTaintBackoff is 0.2 s.
@@ -63,13 +64,12 @@ export const refusedTaintsAreTriedAgain: ClusterProperty = {
         const node = asked.get(id);
         if (node === undefined) return;
         asked.delete(id);
-        const api = apiOf(before);
-        const call = api && mapGet(api.calls, id);
+        const call = openCallOf(before, id);
         if (!call) return;
         const start = startOf(process);
         const key = `${process.id} ${start} ${node}`;
         // Several syncs may change the taints of one node at a time, and each has its own tries.
-        const sync = `${key} ${JSON.stringify(call.tag)}`;
+        const sync = `${key} ${call.controller} ${call.key}`;
         const isConflict = response.kind === "status" && response.status.reason === "Conflict";
         const count = isConflict ? (conflicts.get(sync) ?? 0) + 1 : 0;
         conflicts.set(sync, count);

@@ -17,8 +17,7 @@ export class ManagerStory {
   constructor(harness: ClusterHarness) {
     this.harness = harness;
     this.#api = { bootedAt: harness.now, calls: emptyOrderedMap(), informers: [] };
-    const { slots = [{ name: "controller", queue: EMPTY_QUEUE }] } = harness.process(MANAGER).state as Loose;
-    harness.step(MANAGER, { api: this.#api, slots });
+    this.#step({});
   }
 
   /** @deprecated Use `harness`. */
@@ -51,6 +50,9 @@ export class ManagerStory {
    */
   sends(request: Loose, slot = 0): this {
     const id = `${MANAGER}-${++this.#ids}`;
+    const { slots = [] } = this.harness.process(MANAGER).state as Loose;
+    const unnamed = Array(Math.max(0, slot + 1 - slots.length)).fill({ name: "controller", queue: EMPTY_QUEUE });
+    if (unnamed.length > 0) this.harness.step(MANAGER, { slots: [...slots, ...unnamed] });
     this.#step({ calls: mapSet(this.#api.calls, id, { id, request, tag: { slot, key: "" } }) });
     this.harness.call(MANAGER, request, "api-1", id);
     this.#asked = [id, request.object];

@@ -23,11 +23,14 @@ export function watchCountedCreations<C extends "replicaset" | "daemonset">(
   listener: (creation: Creation, set: Subjects[C]) => void,
 ): Monitor<ClusterTypes> {
   const leaders = leadersOf(context);
+  /** The latest syncs of each manager that leads or has led. */
+  const syncs = new Map<string, ReadonlyMap<string, Sync>>();
+  leaders.watch(context, (leader) => void syncs.set(leader.id, leader.latestSyncs(controller)));
   creationsOf(context).listen((creation) => {
     const { process, owner, ownerSeen, known, seen } = creation;
     // A sync goes on after its set is deleted, and a successor with that name says nothing about it.
     if (owner.kind.toLowerCase() !== controller || ownerSeen === null || uidOf(ownerSeen) !== owner.uid) return;
-    const sync = leaders.latestSync(process, controller, keyOf(ownerSeen));
+    const sync = syncs.get(process.id)?.get(keyOf(ownerSeen));
     const set = (sync?.owner ?? ownerSeen) as Subjects[C];
     const cached = known.slice(0, seen).filter((pod) => isCounted(set, sync, pod));
     listener({ ...creation, known: [...cached, ...known.slice(seen)], seen: cached.length }, set);

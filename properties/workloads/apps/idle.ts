@@ -59,6 +59,7 @@ export function checkIdle<C extends Exclude<ControllerName, "horizontal-pod-auto
     if (leader.controller(controller) === undefined) return;
     const { ledger } = leader;
     const awaited = new AwaitedPods(leader, controller);
+    const syncs = leader.latestSyncs(controller);
     let checkedAt = Number.NEGATIVE_INFINITY;
     let checked: readonly unknown[] = [];
     leader.afterStep(() => {
@@ -76,7 +77,7 @@ export function checkIdle<C extends Exclude<ControllerName, "horizontal-pod-auto
         if (status.isBusy(key) || isDeleting(owner) || namespace === undefined || isDeleting(namespace)) continue;
         if (expectsPods(status, key) && awaited.mayBeMissed(owner)) continue;
         const due = status.dueAt(key);
-        const latest = leader.latestSync(controller, key);
+        const latest = syncs.get(key);
         const wakeAt = due === null ? null : wallUs + due - nowUs;
         const why = workLeft({ owner, view, config: status.config, wakeAt, hasSteadyClocks, latest });
         if (why !== null)

@@ -73,7 +73,8 @@ export function watchExpectedActions(
     if (leader.controller(controller) === undefined) return;
     const violate = leader.reporter();
     const isFresh = (view: View) => resources.every((resource) => view.isCurrent(resource, leader.ledger));
-    const lastSync = (key: string) => leader.latestSync(controller, key);
+    const syncs = leader.latestSyncs(controller);
+    const lastSync = (key: string) => syncs.get(key);
     /**
      * The syncs that had no reason to fail: their caches were up to date, and each request succeeded or only found its
      * object gone or already created. Each maps to its key's failure count afterwards. A retry of such a sync would fail
