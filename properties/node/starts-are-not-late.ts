@@ -49,8 +49,10 @@ function listen(kubelet: KubeletView): KubeletListener {
   return {
     ended(request, { kind }) {
       if (request.kind === "probe" || !("podUid" in request)) return;
-      if (request.kind === "stopContainer" && lacksVariables(kubelet, request.podUid, request.containerId))
-        replaced.delete(request.podUid);
+      if (request.kind === "stopContainer" && lacksVariables(kubelet, request.podUid, request.containerId)) {
+        const stopped = kubelet.real(request.podUid, request.containerId)?.container;
+        if (replaced.get(request.podUid) === stopped) replaced.delete(request.podUid);
+      }
       if (kind !== "error" && kind !== "timeout" && kind !== "broken") return;
       const { times = 0, untilNow = 0 } = failed.get(request.podUid) ?? {};
       const isPull = request.kind === "pullImage";
