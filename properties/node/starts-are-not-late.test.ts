@@ -27,6 +27,16 @@ test("a container that is killed for a new image starts again, even under the po
   expect(ends("web:2")).toMatch(/does not start container main of pod default\/web again/);
 });
 
+test("a container that is killed for a failed probe stays down under the policy Never, even with a new image", () => {
+  const main = spec("main", { image: "web:2", livenessProbe: { failureThreshold: 1 } });
+  const run = new KubeletHarness(startsAreNotLate, { restartPolicy: "Never", containers: [main] })
+    .runs(real("main"))
+    .probed("main", "liveness", false)
+    .ask("stopContainer", { containerId: "main" })
+    .answer({ kind: "done" });
+  expect(run.ask("stopPodSandbox", { containerId: "Pod-web-0" }).violated).toBeNull();
+});
+
 test("a container that is killed for a new image need not start again without the Secret of its variables", () => {
   const main = spec("main", { image: "web:2", envFrom: [{ secretRef: { name: "login" } }] });
   const ends = (awaitsSecrets: boolean) =>

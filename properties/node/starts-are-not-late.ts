@@ -121,6 +121,8 @@ function startsAgainAtOnce(kubelet: KubeletView, worker: PodWorker, containerId:
   if (container === undefined || real?.attempt !== 0 || kubelet.state.runtime.restartUnit === "pod") return false;
   if (!spec.containers.includes(container) || container.imagePullPolicy === "Never") return false;
   const why = kubelet.whyKill(container, real);
-  const isProbed = why === "liveness" || why === "startup";
-  return why === "image" || (isProbed && (container.restartPolicy ?? spec.restartPolicy) !== "Never");
+  if (why === null || why === "postStart") return false;
+  // The image may change while the preStop hook of a kill for a failed probe runs.
+  const isProbed = kubelet.whyKill({ ...container, image: real.image }, real) !== null;
+  return !isProbed || (container.restartPolicy ?? spec.restartPolicy) !== "Never";
 }
