@@ -48,7 +48,8 @@ function describeResult({
   run,
   sideSearch,
 }: search.BugSearchResult): string {
-  const place = recorded ? "its recorded run" : sideSearch === undefined ? "run" : `${sideSearch} after run`;
+  const side = sideSearch === undefined ? "" : `${sideSearch} ${sideSearch === "a small world" ? "after" : "before"} `;
+  const place = recorded ? "its recorded run" : `${side}run`;
   const more = componentRuns === undefined ? "" : ` and ${pluralize(componentRuns, "component run")}`;
   return found
     ? `${id}: found by ${property} in ${place} ${run}, after ${formatSeconds(seconds)}`

@@ -1,4 +1,4 @@
-/** Executes the runs of a campaign, each with the walks and the component runs that follow it. */
+/** Executes the runs of a campaign, each with its walks and component runs. */
 import { AUDITED_RUNS, confirmViolation, runAudited } from "./audit.ts";
 import {
   addCoverage,
@@ -32,6 +32,8 @@ export interface RunBatchOptions {
   readonly afterWalk?: () => boolean;
   /** Whether to stop after a run that violates a property. */
   readonly stopAtViolation?: boolean;
+  /** Set if the caller makes the component runs itself, with {@link runComponents}. */
+  readonly omitsComponents?: boolean;
   /** Makes an exhaustive search. A plan of `verify` needs it. It is passed in, so that other plans do not load its code. */
   readonly search?: (plan: SearchPlan, run: number, base: Scenario) => SearchOutcome;
 }
@@ -63,8 +65,9 @@ export function runBatch(
       if (verdict.kind === "violated") violations.push({ run, scenario, violation: verdict.violation, hash, events });
       if (verdict.kind === "unknown") unknown.push({ run, reason: verdict.reason });
       if (search === undefined) addNotes(sums, { remarks: remarksOnSideSearches(suite, plan) });
-      const batch = { sums, violations, unknown, faults };
-      const components = search === undefined ? addComponentRuns(batch, suite, plan, run) : undefined;
+      const scenarios =
+        search !== undefined || options.omitsComponents ? [] : componentScenariosAfter(suite, plan, run);
+      const components = componentsHash(addComponentRuns({ sums, violations, unknown, faults }, suite, scenarios, run));
       hashes.push({ run, hash, ...(components !== undefined && { components }) });
     } catch (error) {
       faults.push({ run, message: describeError(error), errorName: errorNameOf(error) });
@@ -83,12 +86,32 @@ interface OpenBatch {
 }
 
 /**
- * Makes the component runs that follow a run, and adds their results to those of its batch. A violation does not end
- * them, because a known finding may explain it. Returns the hash of their trace hashes, if there were any.
+ * Makes component runs of a generated run, up to the first violation or error. Returns their results and their trace
+ * hashes; a run with an error has none.
  */
-function addComponentRuns(batch: OpenBatch, suite: AnySuite, plan: CampaignPlan, run: number): string | undefined {
+export function runComponents(
+  suite: AnySuite,
+  scenarios: readonly Scenario[],
+  run: number,
+): { readonly batch: BatchResult; readonly hashes: readonly string[] } {
+  const batch: OpenBatch = { sums: emptyTotals(), violations: [], unknown: [], faults: [] };
+  const hashes = addComponentRuns(batch, suite, scenarios, run, true);
+  return { batch: { ...batch, hashes: [], known: [] }, hashes };
+}
+
+/**
+ * Makes component runs, adds their results to those of a batch, and returns their trace hashes. By default a violation
+ * does not end them, because a known finding may explain it.
+ */
+function addComponentRuns(
+  batch: OpenBatch,
+  suite: AnySuite,
+  scenarios: readonly Scenario[],
+  run: number,
+  stopAtViolation = false,
+): readonly string[] {
   const hashes: string[] = [];
-  for (const scenario of componentScenariosAfter(suite, plan, run)) {
+  for (const scenario of scenarios) {
     let result: RunResult;
     try {
       result = runScenario(suite, scenario);
@@ -105,8 +128,9 @@ function addComponentRuns(batch: OpenBatch, suite: AnySuite, plan: CampaignPlan,
       batch.violations.push({ run, scenario, violation: verdict.violation, hash, events, isOfComponent: true });
     if (verdict.kind === "unknown")
       batch.unknown.push({ run, scenario, reason: `in a component run: ${verdict.reason}` });
+    if (verdict.kind === "violated" && stopAtViolation) break;
   }
-  return componentsHash(hashes);
+  return hashes;
 }
 
 /** The outcome of one run of a campaign. If it has a violation, `scenario` and `result` are those of the counterexample. */

@@ -1,4 +1,4 @@
-/** Runs of a single component on a small generated input. A campaign makes a group of them after each of its runs. */
+/** Runs of a single component on a small generated input. A campaign makes a group of them for each of its runs. */
 import { hashTexts } from "../simulator/hash.ts";
 import { fc, runSeedOf } from "./fast-check.ts";
 import { applicableProperties } from "./run.ts";
@@ -7,7 +7,7 @@ import { type SidePlan, sideSearchIn } from "./side-searches.ts";
 import type { AnySuite } from "./suite.ts";
 
 /**
- * Returns the scenarios of the component runs that follow a generated run. Those for which the suite has no
+ * Returns the scenarios of the component runs of a generated run. Those for which the suite has no
  * property are left out.
  */
 export function componentScenariosAfter(suite: AnySuite, plan: SidePlan, run: number): readonly Scenario[] {

@@ -1,3 +1,4 @@
+import fc from "fast-check";
 import { expect, test } from "vitest";
 import { scenarioOf } from "../../engine/harness/campaign.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
@@ -59,4 +60,19 @@ test("a violation that a known finding hides is named", async () => {
   expect(await afterFixes(hidden, finding("fix"))).toMatchObject({ property: "other", explanation: "also wrong" });
   expect(await afterFixes(hidden, finding("unrelated"))).toBeNull();
   expect(await afterFixes(suite, finding("fix"))).toBeNull();
+});
+
+test("a campaign that stops at a violation makes component runs first, and goes on after a known finding", async () => {
+  const plan = { suite: "raft", profile: raftSuite.profiles.smoke!, seed: 1, runs: 1, shard: { index: 0, of: 1 } };
+  const componentRuns = { arbitrary: fc.constant(scenarioOf(raftSuite, plan, 1)), count: () => 3, of: raftSuite };
+  const load: typeof suite = async (name, patches) => ({ ...(await suite(name, patches)), componentRuns });
+  const batchWith = (stopAtViolation: boolean, ...findings: readonly PatchedFinding[]) => {
+    const task = { suite: "raft", bug: BUG, plan, runs: [0], selfCheck: false, progress: new SharedArrayBuffer(4) };
+    const attributor = new ViolationAttributor({ suite: load }, "raft", findings, BUG);
+    return performTask("batch", attributor, { ...task, stopAtViolation });
+  };
+  const stopped = { sums: { runs: 0, componentRuns: 1 }, violations: [{ run: 0, isOfComponent: true }] };
+  expect(await batchWith(true)).toMatchObject(stopped);
+  expect(await batchWith(true, finding("fix"))).toMatchObject({ sums: { runs: 1, componentRuns: 3 }, violations: [] });
+  expect((await batchWith(false)).sums).toMatchObject({ runs: 1, componentRuns: 3 });
 });

@@ -1,6 +1,6 @@
 import { performance } from "node:perf_hooks";
 import { confirmViolation, runAudited } from "../../engine/harness/audit.ts";
-import { type RunBatchOptions, runBatch } from "../../engine/harness/batch.ts";
+import { type RunBatchOptions, runBatch, runComponents } from "../../engine/harness/batch.ts";
 import {
   addNotes,
   type BatchResult,
@@ -238,12 +238,16 @@ async function runBatchTask(suite: AnySuite, task: BatchTask, attributor: Violat
   // A known finding does not stop a campaign.
   const isStopped = () => stopAtViolation && parts.some(({ violations }) => violations.length > 0);
   for (let made = 0; made < runs.length && !isStopped(); ) {
-    const exploring = runs.findIndex((run, i) => i >= made && worldsAfter(suite, plan, run).length > 0);
-    const next = runs.slice(made, exploring < 0 ? undefined : exploring + 1);
+    // A campaign that stops at a violation makes the cheap runs first. The self-check repeats only whole batches.
+    const isCheapFirst = stopAtViolation && !selfCheck && plan.verification === undefined;
+    const components = isCheapFirst ? await makeComponentRuns(suite, plan, runs[made]!, attributor, onRun) : null;
+    if (components !== null) parts.push(components);
+    if (isStopped()) break;
+    const last = components ? made : runs.findIndex((run, i) => i >= made && worldsAfter(suite, plan, run).length > 0);
+    const next = runs.slice(made, last < 0 ? undefined : last + 1);
+    const options = { onRun, stopAtViolation, search, afterWalk, omitsComponents: components !== null };
     const part = await outsidePromiseJobs(suite, () =>
-      plan.verification?.worlds === undefined
-        ? runBatch(suite, plan, next, { onRun, stopAtViolation, search, afterWalk })
-        : emptyRuns(next),
+      plan.verification?.worlds === undefined ? runBatch(suite, plan, next, options) : emptyRuns(next),
     );
     made += new Set([...part.hashes, ...part.faults].map(({ run }) => run)).size;
     parts.push(withRemarkOnWalks(await attribute(part, attributor, onRun), suite, plan));
@@ -260,6 +264,30 @@ async function runBatchTask(suite: AnySuite, task: BatchTask, attributor: Violat
   const result = joinBatches(parts);
   if (plan.verification?.worlds !== undefined) return withHashesOfWorlds(result);
   return selfCheck ? outsidePromiseJobs(suite, () => withSelfCheck(suite, plan, result, onRun)) : result;
+}
+
+/**
+ * Makes the component runs of a generated run, up to the first violation that no known finding explains. Returns null
+ * if the run has none.
+ */
+async function makeComponentRuns(
+  suite: AnySuite,
+  plan: CampaignPlan,
+  run: number,
+  attributor: ViolationAttributor,
+  onRun: (run: number) => void,
+): Promise<BatchResult | null> {
+  let left = componentScenariosAfter(suite, plan, run);
+  if (left.length === 0) return null;
+  const parts: BatchResult[] = [];
+  onRun(run);
+  while (left.length > 0) {
+    const { batch, hashes } = await outsidePromiseJobs(suite, () => runComponents(suite, left, run));
+    const part = await attribute(batch, attributor, onRun);
+    parts.push(part);
+    left = part.violations.length + part.faults.length > 0 ? [] : left.slice(hashes.length);
+  }
+  return joinBatches(parts);
 }
 
 /** In `verify`, a run consists only of the search of the small world that follows it. */
