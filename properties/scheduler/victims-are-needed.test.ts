@@ -32,6 +32,12 @@ test("violated by a victim of the same priority, by one too many, and by the wro
   );
 });
 
+test("violated by a victim if the pod fits without one", () => {
+  expect(after([tiny, high], { nominated: "n1", victims: [tiny] })).toBe(
+    "tiny on n1 are preempted for default/a, but it fits there without a victim",
+  );
+});
+
 test("pods that a budget protects are the last victims", () => {
   const one = on("n1", "one", "1", 1, { app: "kept" });
   const two = on("n1", "two", "1", 1, { app: "free" });

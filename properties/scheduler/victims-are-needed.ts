@@ -37,12 +37,18 @@ function whatIsWrong(decided: Decided): string | null {
       .map(({ metadata }) => metadata.name)
       .sort()
       .join(", ");
+  if (own.victims.length === 0 && victims.length > 0)
+    return `${named(victims)} on ${nominated} are preempted for ${name}, but it fits there without a victim`;
   if (named(own.victims) !== named(victims))
     return `${named(victims)} on ${nominated} are preempted for ${name}, but ${named(own.victims)} would be enough`;
   for (const other of known.cluster.nodes) {
     const choice = other === node ? null : choiceOn(known, pod, other, budgets);
-    if (choice !== null && isBetter(choice, own))
-      return `${named(victims)} on ${nominated} are preempted for ${name}, but ${named(choice.victims)} on ${other.metadata.name} would cost less`;
+    if (choice === null || !isBetter(choice, own)) continue;
+    const better =
+      choice.victims.length === 0
+        ? `it fits on ${other.metadata.name} without a victim`
+        : `${named(choice.victims)} on ${other.metadata.name} would cost less`;
+    return `${named(victims)} on ${nominated} are preempted for ${name}, but ${better}`;
   }
   return null;
 }
