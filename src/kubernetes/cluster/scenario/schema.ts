@@ -87,9 +87,14 @@ const NodeSchema = Schema.Struct({
   cpu: Schema.optionalKey(Cpu),
   memory: Schema.optionalKey(Memory),
   pods: Schema.optionalKey(PodCount),
-  zone: Schema.optionalKey(Schema.String),
+  zone: Schema.optionalKey(described(Schema.String, "The value of both the current and the beta zone label.")),
   runtime: Schema.optionalKey(RuntimeSchema),
-  labels: Schema.optionalKey(Schema.Record(Schema.String, Schema.String)),
+  labels: Schema.optionalKey(
+    described(
+      Schema.Record(Schema.String, Schema.String),
+      "Labels that add to or replace the default ones, which include the beta labels of the zone and the region.",
+    ),
+  ),
   resources: Schema.optionalKey(
     described(
       Schema.Record(Schema.String, Schema.Union([Schema.String, Schema.Finite])),
