@@ -28,6 +28,14 @@ test("the phase and the address follow from the containers and the sandbox", () 
   expect(harness().report(status({ podIP: "10.0.0.3" })).violated).toMatch(/the addresses 10.0.0.3/);
 });
 
+test("a pod whose containers have run is pending while an init container runs again, but not while a sidecar runs", () => {
+  const again = status({ initContainerStatuses: [shown("init")] });
+  const verdictWith = (more: Loose) =>
+    harness({ initContainers: [{ name: "init", image: "web:1", ...more }] }).report(again).violated;
+  expect(verdictWith({})).toMatch(/the phase Running instead of Pending/);
+  expect(verdictWith({ restartPolicy: "Always" })).toBeNull();
+});
+
 test("a pod is ready only with all containers and gates", () => {
   const unready = { containerStatuses: [shown("main", { ready: false })] };
   expect(harness().report(status(unready)).violated).toMatch(/ContainersReady true/);

@@ -54,6 +54,7 @@ function factsOf(status: PodStatus) {
     hasSucceeded: (container: Container) => of(container)?.state?.terminated?.exitCode === 0,
     hasEnded: (container: Container) => of(container)?.state?.terminated !== undefined,
     hasStarted: (container: Container) => of(container)?.started === true,
+    isRunning: (container: Container) => of(container)?.state?.running !== undefined,
     isLost: (container: Container) => of(container)?.state?.terminated?.reason === "ContainerStatusUnknown",
     hasRun(container: Container) {
       const { state, lastState } = of(container) ?? {};
@@ -67,12 +68,14 @@ function duePhase({ pod, phase, verdict }: PodWorker, status: PodStatus, old: Po
   if (isTerminal(pod)) return phaseOf(pod);
   if (old?.phase === "Succeeded" || old?.phase === "Failed") return old.phase;
   const { containers, initContainers = [] } = pod.spec;
-  const { hasRun, hasSucceeded, isLost } = factsOf(status);
+  const { hasRun, hasSucceeded, isLost, isRunning } = factsOf(status);
   const isInitialized = initContainers.every((one) =>
     isSidecar(one) ? hasRun(one) && !isLost(one) : hasSucceeded(one),
   );
   switch (phase) {
     case "sync":
+      // A pod that has run is pending again while its init containers run in a new sandbox (kubernetes#126650).
+      if (initContainers.some((one) => !isSidecar(one) && (isRunning(one) || !hasRun(one)))) return "Pending";
       return containers.every(hasRun) ? (isInitialized ? "Running" : null) : "Pending";
     case "terminating":
       return null;
