@@ -44,3 +44,11 @@ test("violated when a revision is refused as compacted and is not", () => {
   expect(refuse("r1", 1).violated).toBeNull();
   expect(refuse("r2", 2).violated).toMatch(/is refused by m1 as compacted, but only what is before revision 2 is$/);
 });
+
+test.each([0, -1])("violated when the current revision, given as %i, is refused as compacted", (revision) => {
+  const run = written()
+    .run({ kind: "compact", revision: 2 })
+    .call("c1", "m1", "r1", rangeOf("a", { serializable: true, revision }))
+    .answer("m1", "c1", "r1", { kind: "error", code: "compacted", leaderHint: null });
+  expect(run.violated).toMatch(/at the current revision is refused by m1 as compacted$/);
+});

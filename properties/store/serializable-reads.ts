@@ -17,8 +17,13 @@ export const serializableReads: StoreProperty = {
         if (response === null || ledger.incomplete || !isSerializable(request)) return;
         const { committed } = ledger;
         if (response.kind === "error") {
-          if (response.code !== "compacted" || request.kind !== "range" || request.revision < committed.compactRevision)
+          if (response.code !== "compacted" || request.kind !== "range") return;
+          if (request.revision <= 0) {
+            const explanation = `${client}'s ${describeRequest(request)} at the current revision is refused by ${server} as compacted`;
+            context.violate(explanation, { id, request, response });
             return;
+          }
+          if (request.revision < committed.compactRevision) return;
           context.violate(
             `${client}'s ${describeRequest(request)} at revision ${request.revision} is refused by ${server} as compacted, but only what is before revision ${committed.compactRevision} is`,
             { id, request, response },

@@ -201,8 +201,8 @@ function txnOps(key: Arbitrary<string>, lease: Arbitrary<number>) {
     ranged,
     fc.record({
       kind: fc.constant("get"),
-      revision: fc.constantFrom<RevisionSpec>(0, 0, 0, 0, "seen", "seen-2", "seen-5", "seen+1", 1),
-      limit: fc.constantFrom(0, 0, 0, 1, 2, 3),
+      revision: fc.constantFrom<RevisionSpec>(0, 0, -1, -2, "seen", "seen-2", "seen-5", "seen+1", 1),
+      limit: fc.constantFrom(0, 0, -1, 1, 2, 3),
       serializable: weighted([3, false], [1, true]),
       keysOnly: weighted([5, false], [1, true]),
       countOnly: weighted([5, false], [1, true]),

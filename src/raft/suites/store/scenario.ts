@@ -61,16 +61,18 @@ const byOperator = { ...trigger, to: withDefault(Schema.String, "leader") };
 /** The field `count`, which repeats an operation. The repetitions write `x`, `x.1`, `x.2` and so on. */
 const counted = { count: withDefault(integer(1, 1000), 1) };
 
+const RelativeRevisionSchema = Schema.String.check(
+  Schema.isPattern(/^seen([+-]\d{1,6})?$/, { expected: 'an integer, or "seen", "seen-3", "seen+1"' }),
+);
+
 /**
  * A revision: a number, or one relative to the latest that the client has seen by then (`seen`, `seen-3`, `seen+1`). 0
  * is the current one.
  */
-const RevisionSchema = Schema.Union([
-  integer(0, 1_000_000_000),
-  Schema.String.check(
-    Schema.isPattern(/^seen([+-]\d{1,6})?$/, { expected: 'an integer, or "seen", "seen-3", "seen+1"' }),
-  ),
-]);
+const RevisionSchema = Schema.Union([integer(0, 1_000_000_000), RelativeRevisionSchema]);
+
+/** The revision of a read. etcd's API takes a negative one for the current one too (rpc.proto, RangeRequest). */
+const ReadRevisionSchema = Schema.Union([integer(-1_000_000_000, 1_000_000_000), RelativeRevisionSchema]);
 
 /**
  * The fields that select keys: the single `key`; all keys that begin with `key`, if `prefix` is set; or the keys from
@@ -93,8 +95,9 @@ const put = {
 const get = {
   kind: Schema.Literal("get"),
   ...ranged,
-  revision: withDefault(RevisionSchema, 0),
-  limit: withDefault(integer(0, 1_000_000), 0),
+  revision: withDefault(ReadRevisionSchema, 0),
+  /** The maximum number of keys in the response. 0 and negative numbers mean no limit. */
+  limit: withDefault(integer(-1_000_000, 1_000_000), 0),
   /** If true, the member answers from its local state, which may be stale. */
   serializable: withDefault(Schema.Boolean, false),
   keysOnly: withDefault(Schema.Boolean, false),
