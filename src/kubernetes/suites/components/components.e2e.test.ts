@@ -87,6 +87,16 @@ describe.each([controlPlaneSuite, networkSuite, schedulerSuite] as AnySuite[])("
   });
 });
 
+test("a controller's requests may be delayed, but only until the checks begin", () => {
+  const suite = controlPlaneSuite as AnySuite;
+  const scenario = [0, 1, 2, 3]
+    .flatMap((run) => componentScenariosAfter(suite, planOf(suite), run))
+    .find((one) => one.faults.length > 0 && /set$|^job$/.test((one as { component?: string }).component!))!;
+  expect(suite.contradiction(scenario)).toBeNull();
+  const faults = scenario.faults.map((one) => ({ ...one, durationMs: 2000 }));
+  expect(suite.contradiction({ ...scenario, faults })).toMatchObject({ path: ["faults"] });
+});
+
 describe("a missing action", () => {
   const suite = controlPlaneSuite as AnySuite;
   const scenarios = [0, 1, 2, 3].flatMap((run) => componentScenariosAfter(suite, planOf(suite), run));

@@ -13,6 +13,7 @@ import { anyOf, applying, changing, deleting, patching } from "./changes.ts";
 import { ago, type Component, controlledBy, listOf, ofApps, ofKind, oneOf, withProbability } from "./component.ts";
 import { LABELS, membership, ownerMetadata, podChange, replicaSet, somePods, workloadChange } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
+import { TAKES_DELAYS, withReplacement } from "./replacements.ts";
 
 const ownedBy = (set: string) => fc.constant({ metadata: controlledBy("ReplicaSet", set) });
 
@@ -58,11 +59,15 @@ export const REPLICASET: Component = {
     "idle-replicasets-are-done",
   ),
   durationMs: 2100,
+  ...TAKES_DELAYS,
   inputs: withRefusals(
-    changing(
-      replicaSetObjects,
-      [podChange, fc.oneof(workloadChange("replicasets"), anyOf(applying(ORPHAN)))],
-      fc.constantFrom({}, {}, { burstReplicas: 2 }),
+    withReplacement(
+      changing(
+        replicaSetObjects,
+        [podChange, fc.oneof(workloadChange("replicasets"), anyOf(applying(ORPHAN)))],
+        fc.constantFrom({}, {}, { burstReplicas: 2 }),
+      ),
+      "replicasets",
     ),
     "pods",
   ),

@@ -12,6 +12,7 @@ import { anyOf, changing, deleting, patching } from "./changes.ts";
 import { ago, type Component, listOf, ofBatch, ofKind, oneOf, withProbability } from "./component.ts";
 import { LABELS, membership, ownerMetadata, podChange } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
+import { TAKES_DELAYS, withReplacement } from "./replacements.ts";
 
 /** Returns the spec of a Job's pod, which has an init container, a sidecar and a main container. */
 const podSpecWith = (restartPolicy: string) => ({
@@ -316,11 +317,15 @@ export const JOB: Component = {
   ),
   settings: { batchUs: 0 },
   durationMs: 8100,
+  ...TAKES_DELAYS,
   inputs: withRefusals(
-    changing(
-      (merged(choices, withProbability(0.25, replacing)) as Arbitrary<Choices>).map(objectsOf),
-      [podChange, jobChange],
-      weighted([6, {}], [1, { burst: 2 }], [1, { maxUncountedPods: 2 }], [1, { podBackoffMaxUs: 15_000_000 }]),
+    withReplacement(
+      changing(
+        (merged(choices, withProbability(0.25, replacing)) as Arbitrary<Choices>).map(objectsOf),
+        [podChange, jobChange],
+        weighted([6, {}], [1, { burst: 2 }], [1, { maxUncountedPods: 2 }], [1, { podBackoffMaxUs: 15_000_000 }]),
+      ),
+      "jobs",
     ),
     "pods",
   ),

@@ -1,5 +1,6 @@
 /** The claims, volumes and disks in the scheduler's small clusters. */
 import * as keys from "../../../../models/machinery/well-known.ts";
+import { merged } from "../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../engine/harness/fast-check.ts";
 import { listOf, oneOf, withProbability } from "./component.ts";
 import type { Aspect } from "./scheduler.ts";
@@ -8,16 +9,37 @@ export const CSI_DRIVER = "csi.example.com";
 
 const size = fc.constantFrom("1Gi", "2Gi", "3Gi");
 
-/** Generates the part of a volume that ties it to a zone: a node affinity, a label, or nothing. */
-const place = fc.constantFrom("zone-1", "zone-2").chain((zone) => {
+const anyZone = fc.constantFrom("zone-1", "zone-2");
+const volumeZones = fc.oneof(anyZone, anyZone, fc.constant("zone-1__zone-3"));
+const anyRegion = fc.constantFrom("region-1", "region-1", "region-2");
+
+/** Generates a label of a zone or a region, under its current or its beta name. A volume may be in two zones. */
+const placeLabel = fc.oneof(
+  fc.record({ [keys.ZONE_LABEL]: volumeZones }),
+  fc.record({ [keys.BETA_ZONE_LABEL]: volumeZones }),
+  fc.oneof(fc.record({ [keys.REGION_LABEL]: anyRegion }), fc.record({ [keys.BETA_REGION_LABEL]: anyRegion })),
+);
+
+/** Generates the labels that a node has besides its zone. A beta label may be missing, or differ from the current one. */
+const nodePlace = merged(
+  merged(
+    withProbability(0.3, fc.record({ [keys.BETA_ZONE_LABEL]: anyZone })),
+    withProbability(0.3, fc.record({ [keys.BETA_REGION_LABEL]: anyRegion })),
+  ),
+  withProbability(0.6, fc.record({ [keys.REGION_LABEL]: anyRegion })),
+).map((labels) => ({ metadata: { labels } }));
+
+/** Generates the part of a volume that ties it to a place: a node affinity, a label, or nothing. */
+const place = fc.oneof(
+  { weight: 2, arbitrary: anyZone.map(affinityTo) },
+  { weight: 2, arbitrary: fc.record({ labels: placeLabel }) },
+  fc.constant({}),
+);
+
+function affinityTo(zone: string): object {
   const nodeSelectorTerms = [{ matchExpressions: [{ key: keys.ZONE_LABEL, operator: "In", values: [zone] }] }];
-  return fc.constantFrom<{ labels?: object; nodeAffinity?: object }[]>(
-    { nodeAffinity: { required: { nodeSelectorTerms } } },
-    { nodeAffinity: { required: { nodeSelectorTerms } } },
-    { labels: { [keys.ZONE_LABEL]: zone } },
-    {},
-  );
-});
+  return { nodeAffinity: { required: { nodeSelectorTerms } } };
+}
 
 function volumeOf(name: string, { labels, ...affinity }: { labels?: object }, spec: object, phase: string) {
   return {
@@ -84,7 +106,7 @@ const disk = oneOf(
 );
 
 export const VOLUME_ASPECTS: Readonly<Record<string, Aspect>> = {
-  boundClaims: { pod: mounting("bound"), objects: boundClaims },
+  boundClaims: { pod: mounting("bound"), node: nodePlace, objects: boundClaims },
   delayedClaims: { pod: mounting("delayed"), objects: delayedClaims },
   disks: {
     pod: withProbability(

@@ -178,6 +178,22 @@ function outageOf(kind: Parameters<typeof outage>[0], target: string) {
 
 export const kubeletRestart = outageOf("kill", KUBELET);
 
+/**
+ * Generates a reboot, or a restart of the runtime, at a step of a pod's first start. The pod may lose its sandbox when
+ * it has no container yet, one that has not started, or one that runs.
+ */
+export const brokenStart: Arbitrary<(start: Trigger) => Fault> = fc
+  .tuple(
+    fc.oneof(outageOf("crash", NODE), outageOf("crash", NODE), outageOf("kill", RUNTIME)),
+    weighted([4, "pullImage"], [1, "createContainer"], [1, "startContainer"]),
+    fc.constantFrom("before", "after"),
+  )
+  .map(
+    ([stop, call, edge]) =>
+      ({ atMs }) =>
+        stop({ atMs, on: onSend(KUBELET, criCall(call), 1, edge) }),
+  );
+
 /** The network fails just when the kubelet writes a status, so that the request or its answer is lost. */
 const lostStatus = fc.tuple(outageOf("partition", KUBELET), fc.constantFrom("before", "after")).map(
   ([cut, edge]) =>

@@ -16,6 +16,7 @@ import { type Dependency, dependency } from "./dependencies.ts";
 import {
   addressBlock,
   anyTime,
+  brokenStart,
   deletion,
   fault,
   kubeletRestart,
@@ -33,8 +34,10 @@ import {
   demandingPod,
   hungryPod,
   NODE_LABELS,
+  oneShotPod,
   type PodPlan,
   realized,
+  relapsingPod,
   steadyPod,
   troubledPod,
 } from "./pods.ts";
@@ -110,6 +113,20 @@ const troubledStart = fc.record({
   faults: fc.oneof(anyFaults, anyFaults, anyFaults, interruptions),
 });
 
+/** A pod loses its sandbox during its first start. */
+const lostSandbox = fc.record({
+  focusMs: earlyMs,
+  lives: fc.tuple(life(oneShotPod, anyTime)),
+  faults: brokenStart.map((faultAt) => [[() => 0, {}, faultAt] as const]),
+});
+
+/** The container of a pod is restarted several times while it is probed. */
+const repeatedRestarts = fc.record({
+  focusMs: earlyMs,
+  lives: fc.tuple(life(relapsingPod, anyTime)),
+  faults: listOf(fc.tuple(anyTime, point, fault), 0, 1),
+});
+
 /** The kubelet restarts when its pods have run for a while, and they have trouble around that time. */
 const lateRestart = fc.record({
   focusMs: fc.integer({ min: 11_500, max: 15_000 }),
@@ -147,6 +164,8 @@ const story: Arbitrary<Story> = fc.oneof(
   { weight: 4, arbitrary: troubledStart },
   { weight: 4, arbitrary: lateRestart },
   { weight: 2, arbitrary: fullNode },
+  { weight: 2, arbitrary: lostSandbox },
+  { weight: 1, arbitrary: repeatedRestarts },
   { weight: 1, arbitrary: memoryPressure },
 );
 

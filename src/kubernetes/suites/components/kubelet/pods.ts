@@ -152,6 +152,42 @@ export const steadyPod = densePod(
   ),
 );
 
+/** Generates a troubled pod that often has the restart policy `Never`, under which a lost sandbox may end it. */
+export const oneShotPod: Arbitrary<PodPlan> = fc
+  .tuple(troubledPod, weighted([1, "Always"], [1, "OnFailure"], [3, "Never"]))
+  .map(([plan, restartPolicy]) => ({ ...plan, spec: { ...plan.spec, restartPolicy } }));
+
+/** Makes a probe run every second, and decide only after several equal outcomes. */
+function counting(probe: Arbitrary<ManifestSpec>): Arbitrary<ManifestSpec> {
+  const timing = { initialDelaySeconds: 0, periodSeconds: 1, timeoutSeconds: 1 };
+  return together(probe, fc.constant(timing), fc.record({ failureThreshold: fc.constantFrom(2, 3, 4) }));
+}
+
+const probedMain = fc.record({
+  fields: together(
+    fc.oneof(
+      { weight: 2, arbitrary: fc.record({ livenessProbe: counting(killingProbe(0)) }) },
+      fc.record({ startupProbe: counting(killingProbe(0)), livenessProbe: counting(killingProbe(0)) }),
+    ),
+    withProbability(0.4, fc.record({ readinessProbe: counting(readinessProbe) })),
+  ),
+  program: together(
+    fc.record({ startsAfterMs: fc.constantFrom(0, 1500, 2500, 3_600_000) }),
+    oneOf({ hangsAfterMs: 3000 }, { hangsAfterMs: 3000 }, { exitsAfterMs: 3000, exitCode: 1 }),
+  ),
+});
+
+/**
+ * Generates a pod whose container fails its probes or exits again after each restart. A new container may fail its first
+ * probes, which shows whether the kubelet has kept a count or a result of the previous one.
+ */
+export const relapsingPod: Arbitrary<PodPlan> = fc.record({
+  metadata: fc.constant({}),
+  spec: together(restartPolicy, fc.constant({ terminationGracePeriodSeconds: 1 })),
+  inits: fc.constant([]),
+  mains: fc.tuple(probedMain),
+});
+
 function resources(requests: Arbitrary<object>): Arbitrary<object> {
   const device = withProbability(0.25, fc.record({ [DEVICE]: fc.constantFrom("1", "2") }));
   return fc.tuple(requests, device, fc.boolean()).map(([usual, devices, isGuaranteed]) => {
