@@ -92,13 +92,16 @@ function withoutTopology({ [ZONE_LABEL]: _zone, [REGION_LABEL]: _region, ...othe
 
 function isReplaced({ resource, subresource, object }: UpdateRequest, update: Update): boolean {
   const [asked, after] = [statedIn(object, subresource), fieldsOf(update.after)];
-  if (subresource === "finalize") return keeps(update, ["status"]);
+  // The subresource `finalize` keeps only the status, and replaces the metadata (namespaceFinalizeStrategy).
+  const isFinalize = subresource === "finalize";
+  if (isFinalize && !keeps(update, ["status"], METADATA)) return false;
   if (subresource === "scale") return isScaled(asked, update);
   if (!partsOf(resource, subresource).every((part) => fits(after[part], asked[part], after[part], "replace")))
     return false;
   // A Job without labels gets those of its pods, and a namespace has its name as a label.
   const names = METADATA.filter((name) => name !== "labels" || (resource !== "jobs" && resource !== "namespaces"));
-  return subresource !== "" || names.every((name) => sameOrEmpty(object.metadata[name], update.after.metadata[name]));
+  if (subresource !== "" && !isFinalize) return true;
+  return names.every((name) => sameOrEmpty(object.metadata[name], update.after.metadata[name]));
 }
 
 /** Returns the fields of a request's body. A resize states only the resources in its spec (dropNonResizeUpdates). */

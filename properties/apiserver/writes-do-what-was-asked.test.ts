@@ -83,3 +83,11 @@ test("a patch may leave a repeated finalizer as it is", () => {
 test("a patch that is null explains nothing", () => {
   expect(isExplained(patch(null), labelled)).toBe(false);
 });
+
+test("the subresource finalize replaces the metadata, and keeps the status", () => {
+  const annotated = withMeta(pod, { annotations: { note: "a" } });
+  const finalize = { ...updateRequest(annotated), subresource: "finalize" };
+  expect(isExplained(finalize, annotated)).toBe(true);
+  expect(isExplained(finalize, withMeta(pod, { annotations: { note: "b" } }))).toBe(false);
+  expect(isExplained(finalize, { ...annotated, status: { phase: "Failed" } })).toBe(false);
+});
