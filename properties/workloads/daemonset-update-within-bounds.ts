@@ -32,6 +32,8 @@ function checkRequest(
   { wall }: Moment,
 ): string | null {
   const { owner: set } = sync;
+  // The deletion of a set clears its expectations, so its last sync goes on with pods that it has just deleted.
+  if (sync.moments.at(-1)!.view.get("daemonsets", sync.key)?.metadata.uid !== set.metadata.uid) return null;
   const { wanted, surges, surge, unavailable } = updateBoundsOf(set, placements);
   const update = updateRevisionIn(sync);
   const done = sync.exchanges.filter(({ response }) => isSuccess(response)).map((one) => one.request);

@@ -13,8 +13,9 @@ edits:
           return { ...actions, createsSandbox: false };
     replace: |2
         const isUnstarted =
-          snapshot.containers.some(({ state }) => state === "created") ||
-          pod.spec.containers.some(({ name }) => latestOf(snapshot, name) === null);
+          snapshot.containers.length > 0 &&
+          (snapshot.containers.some(({ state }) => state === "created") ||
+            pod.spec.containers.some(({ name }) => latestOf(snapshot, name) === null));
         if (restartPolicy === "Never" && attempt !== 0 && snapshot.containers.length > 0 && !isUnstarted)
           return { ...actions, createsSandbox: false };
   - file: models/kubelet/actions.ts

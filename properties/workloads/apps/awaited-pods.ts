@@ -29,10 +29,20 @@ export class AwaitedPods {
     const { sync, lists } = this.#latest.get(keyOf(owner)) ?? {};
     if (sync === undefined) return false;
     // A sync may go on after its owner was replaced, and its expectations then hold back the successor.
-    if (uidOf(sync.owner) !== uidOf(owner)) return true;
+    if (uidOf(sync.owner) !== uidOf(owner)) return mayExpectForSuccessor(sync);
     const hasRelisted = this.#leader.listsOf("pods") !== lists;
     return sync.exchanges.some((exchange) => mayCauseNoEvent(owner, exchange, hasRelisted));
   }
+}
+
+/**
+ * Whether a sync may have set expectations after its owner had left the cache. The deletion event clears earlier ones
+ * (replica_set.go, deleteRS). A ReplicaSet's sync sets them once, before its first change of a pod.
+ */
+function mayExpectForSuccessor({ owner, key, sent }: Sync): boolean {
+  if (owner.kind !== "ReplicaSet") return true;
+  const cached = sent.find(({ request }) => changesPods(request))!.view.get("replicasets", key);
+  return cached === undefined || uidOf(cached) !== uidOf(owner);
 }
 
 /** Whether a request of a sync counts as successful, although the owner may get no event for it afterwards. */

@@ -12,6 +12,7 @@ import { anyOf, applying, changing, deleting, patching } from "./changes.ts";
 import { ago, type Component, controlledBy, listOf, ofApps, ofKind, oneOf, withProbability } from "./component.ts";
 import { LABELS, membership, ownerMetadata, podChange, somePods, TEMPLATE, workloadChange } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
+import { TAKES_DELAYS, withReplacement } from "./replacements.ts";
 
 const setOf = (kind: string, metadata: object, spec: object): ManifestSpec => ({
   apiVersion: "apps/v1",
@@ -289,8 +290,12 @@ export const DAEMONSET: Component = {
     "workloads/daemonset-update-within-bounds",
   ],
   durationMs: 2100,
+  ...TAKES_DELAYS,
   inputs: withRefusals(
-    changing(daemonSetObjects, [podChange, fc.oneof(nodeChange, nodeChange, templateChange("daemonsets"))]),
+    withReplacement(
+      changing(daemonSetObjects, [podChange, fc.oneof(nodeChange, nodeChange, templateChange("daemonsets"))]),
+      "daemonsets",
+    ),
     "pods",
     "pods",
     "pods",
