@@ -33,6 +33,11 @@ export interface CampaignPlan {
   readonly verification?: SearchPlan;
   /** Set if the campaign explores no small worlds. */
   readonly skipsSmallWorlds?: true;
+  /**
+   * Set if the component runs go before their generated run, and a violation ends both. Only a campaign that ends at
+   * that violation may set it.
+   */
+  readonly makesComponentsFirst?: true;
 }
 
 /** A run that violated a property. */

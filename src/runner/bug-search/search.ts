@@ -108,6 +108,7 @@ function planSearch(entry: CataloguedBug, suites: readonly AnySuite[], options: 
     seed: options.seed,
     runs: options.runs ?? RUNS_UNBOUNDED,
     shard: { index: 0, of: 1 },
+    makesComponentsFirst: true,
     ...(bug.focus === undefined ? {} : { focus: bug.focus }),
   };
   const checked = validateScenario(suite, scenarioOf(suite, plan, 0));

@@ -147,6 +147,7 @@ async function makeScreened(
   return parts.length === 0 ? null : joinBatches(parts);
 }
 
-function lowestRun({ hashes, faults }: BatchResult): number {
-  return Math.min(...[...hashes, ...faults].map(({ run }) => run));
+function lowestRun({ hashes, faults, violations }: BatchResult): number {
+  // A violation in a component run may have ended the batch before its first generated run.
+  return Math.min(...[...hashes, ...faults, ...violations].map(({ run }) => run));
 }

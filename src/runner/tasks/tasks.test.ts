@@ -69,7 +69,11 @@ test("a campaign that stops at a violation makes component runs first, and goes 
   const batchWith = (stopAtViolation: boolean, ...findings: readonly PatchedFinding[]) => {
     const task = { suite: "raft", bug: BUG, plan, runs: [0], selfCheck: false, progress: new SharedArrayBuffer(4) };
     const attributor = new ViolationAttributor({ suite: load }, "raft", findings, BUG);
-    return performTask("batch", attributor, { ...task, stopAtViolation });
+    return performTask("batch", attributor, {
+      ...task,
+      plan: stopAtViolation ? { ...plan, makesComponentsFirst: true } : plan,
+      stopAtViolation,
+    });
   };
   const stopped = { sums: { runs: 0, componentRuns: 1 }, violations: [{ run: 0, isOfComponent: true }] };
   expect(await batchWith(true)).toMatchObject(stopped);

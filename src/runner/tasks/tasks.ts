@@ -238,9 +238,9 @@ async function runBatchTask(suite: AnySuite, task: BatchTask, attributor: Violat
   // A known finding does not stop a campaign.
   const isStopped = () => stopAtViolation && parts.some(({ violations }) => violations.length > 0);
   for (let made = 0; made < runs.length && !isStopped(); ) {
-    // A campaign that stops at a violation makes the cheap runs first. The self-check repeats only whole batches.
-    const isCheapFirst = stopAtViolation && !selfCheck && plan.verification === undefined;
-    const components = isCheapFirst ? await makeComponentRuns(suite, plan, runs[made]!, attributor, onRun) : null;
+    const components = plan.makesComponentsFirst
+      ? await makeComponentRuns(suite, plan, runs[made]!, attributor, onRun)
+      : null;
     if (components !== null) parts.push(components);
     if (isStopped()) break;
     const last = components ? made : runs.findIndex((run, i) => i >= made && worldsAfter(suite, plan, run).length > 0);

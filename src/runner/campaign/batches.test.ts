@@ -1,0 +1,16 @@
+import { expect, test } from "vitest";
+import { type FoundViolation, joinBatches } from "../../engine/harness/campaign.ts";
+import { raftSuite } from "../../raft/suites/raft/suite.ts";
+import { runCampaign } from "./batches.ts";
+
+test("a campaign that stops at a violation keeps it, even if its batch has made no generated run", async () => {
+  const plan = { suite: "raft", profile: raftSuite.profiles.smoke!, seed: 1, runs: 5, shard: { index: 0, of: 1 } };
+  const violation = { property: "test", explanation: "wrong", evidence: {}, event: 0, atUs: 0 };
+  const make = async ([run]: readonly number[]) => ({
+    ...joinBatches([]),
+    violations: [{ run, violation, isOfComponent: true } as FoundViolation],
+  });
+  const options = { bail: true, selfCheck: false, secondsMax: 10, runSecondsMax: 10, signal: AbortSignal.any([]) };
+  const { tally, stoppedBy } = await runCampaign({ places: 2, batchRuns: 1, make }, plan, options);
+  expect([stoppedBy, tally.violations.map(({ run }) => run)]).toEqual(["bail", [0]]);
+});
