@@ -1,5 +1,5 @@
 id: assumed-pod-turns-out-otherwise
-title: A pod is not tried again when the assumed pod in its way is bound with other labels, or to another node
+title: A pod is not tried again when the assumed pod in its way is bound with other labels or requests, or to another node
 reference: unreported for labels; a comment in deletePodFromSchedulingQueue names kubernetes#134859 for the other node
 affects: Kubernetes 1.36.3
 evidence: reproduced
@@ -12,6 +12,7 @@ edits:
     find: |2
         retryPods(turn, POD_ADDED, null, pod);
     replace: |2
-        const placeOf = ({ spec, metadata }) => JSON.stringify([spec.nodeName, metadata.labels]);
+        const sizeOf = (spec) => [spec, ...spec.containers, ...(spec.initContainers ?? [])].map((one) => one.resources);
+        const placeOf = ({ spec, metadata }) => JSON.stringify([spec.nodeName, metadata.labels, sizeOf(spec)]);
         if (known?.assumed && placeOf(known.info.pod) !== placeOf(pod)) retryPods(turn, POD_DELETED, known.info.pod, null);
         retryPods(turn, POD_ADDED, null, pod);
