@@ -122,7 +122,8 @@ function startsAgainAtOnce(kubelet: KubeletView, worker: PodWorker, containerId:
   if (!spec.containers.includes(container) || container.imagePullPolicy === "Never") return false;
   const why = kubelet.whyKill(container, real);
   if (why === null || why === "postStart") return false;
-  // The image may change while the preStop hook of a kill for a failed probe runs.
+  // The image may change while the preStop hook of a kill for a failed probe runs. The calls do not show which came
+  // first, so a container with both reasons is judged as one that has failed its probe.
   const isProbed = kubelet.whyKill({ ...container, image: real.image }, real) !== null;
   return !isProbed || (container.restartPolicy ?? spec.restartPolicy) !== "Never";
 }

@@ -33,7 +33,7 @@ function checkRequest(
 ): string | null {
   const { owner: set } = sync;
   // The deletion of a set clears its expectations, so its last sync goes on with pods that it has just deleted.
-  if (sync.moments.at(-1)!.view.get("daemonsets", sync.key)?.metadata.uid !== set.metadata.uid) return null;
+  const isGone = sync.moments.at(-1)!.view.get("daemonsets", sync.key)?.metadata.uid !== set.metadata.uid;
   const { wanted, surges, surge, unavailable } = updateBoundsOf(set, placements);
   const update = updateRevisionIn(sync);
   const done = sync.exchanges.filter(({ response }) => isSuccess(response)).map((one) => one.request);
@@ -50,13 +50,13 @@ function checkRequest(
         (given.has(name) || pods.some(isNew)) &&
         !pods.some((pod) => serves(pod) && isNew(pod)),
     );
-    if (surging.length <= surge || !surging.some(({ name }) => name === nodeOf(created))) return null;
+    if (isGone || surging.length <= surge || !surging.some(({ name }) => name === nodeOf(created))) return null;
     return `gives ${nodeOf(created)} a second pod: ${surging.length} nodes then have two, but maxSurge is ${surge}`;
   }
   const name = deletedBy(request, "pods");
   const pod = nodes.flatMap(({ pods }) => pods).find(({ metadata }) => metadata.name === name);
   if (pod === undefined) return `deletes pod ${name}, which it does not know`;
-  if (!serves(pod) || isSurplus(set, placements, pod, update)) return null;
+  if (isGone || !serves(pod) || isSurplus(set, placements, pod, update)) return null;
   const { eligibility, pods } = placements.get(nodeOf(pod))!;
   if (pods.some((other) => other !== pod && serves(other))) return null;
   const served = nodes.filter((node) => node.pods.some(serves));

@@ -125,15 +125,15 @@ export class NaiveStore {
 
   #errorOf(op: TxnOp): ErrorCode | null {
     if (op.kind === "put") return op.lease !== 0 && !this.terms.has(op.lease) ? "leaseNotFound" : null;
-    if (op.kind === "deleteRange" || op.revision === 0) return null;
+    if (op.kind === "deleteRange" || op.revision <= 0) return null;
     if (op.revision > this.revision) return "futureRevision";
     return op.revision < this.compactRevision ? "compacted" : null;
   }
 
   #range(request: RangeRequest, content: Content, current: Revision): TxnOpResponse {
-    const at = request.revision === 0 ? content : this.contents[request.revision]!;
+    const at = request.revision <= 0 ? content : this.contents[request.revision]!;
     const all = inRange(at, request);
-    const limited = request.limit === 0 ? all : all.slice(0, request.limit);
+    const limited = request.limit <= 0 ? all : all.slice(0, request.limit);
     const kvs = limited.map((kv) => (request.keysOnly ? { ...kv, value: "" } : kv));
     if (request.countOnly) return { kind: "range", revision: current, kvs: [], count: all.length, more: false };
     return { kind: "range", revision: current, kvs, count: all.length, more: all.length > kvs.length };

@@ -87,7 +87,8 @@ function render({ bugs: rows, seed, unbroken }: BugsResult): string {
   const found = rows.filter((row) => row.found).length;
   const isShrunk = rows.some(({ shrinkExecutions }) => shrinkExecutions !== null);
   const counts = isShrunk ? " Faults and operations are counted after shrinking." : "";
-  const closing = `${found} of ${rows.length} bugs found, seed ${seed}.${counts}`;
+  const side = rows.some(({ componentRuns }) => componentRuns) ? " The runs do not include component runs." : "";
+  const closing = `${found} of ${rows.length} bugs found, seed ${seed}.${counts}${side}`;
   const crashing = rows.filter((row) => !row.found && row.errors !== undefined).map(({ id }) => id);
   const missing = rows.filter((row) => !row.found && row.errors === undefined).map(({ id }) => id);
   return [

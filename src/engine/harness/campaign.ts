@@ -47,7 +47,7 @@ export interface FoundViolation {
   readonly violation: Violation;
   readonly hash: string;
   readonly events: number;
-  /** Set if the scenario is that of a component run which has followed the run with this number. */
+  /** Set if the scenario is that of a component run of the run with this number. */
   readonly isOfComponent?: true;
   /** Set if the scenario confirms a counterexample of a small world, which was explored after that run. */
   readonly isOfWorld?: true;
@@ -118,7 +118,7 @@ export interface RunTotals {
   componentRuns?: number | undefined;
 }
 
-/** A run of a campaign, or a component run or a search that has followed it. */
+/** A run of a campaign, or one of its component runs or searches. */
 export interface NumberedRun {
   readonly run: number;
   /** The scenario of a component run or of a small world, which the run number does not identify. */
@@ -129,7 +129,7 @@ export interface NumberedRun {
 
 /** The results of some runs of a campaign. */
 export interface BatchResult {
-  /** The trace hash of each run. `components` is a hash of those of the component runs that have followed it. */
+  /** The trace hash of each run. `components` is a hash of those of its component runs. */
   readonly hashes: readonly { readonly run: number; readonly hash: string; readonly components?: string }[];
   readonly sums: RunTotals;
   readonly violations: readonly FoundViolation[];

@@ -261,8 +261,8 @@ function runGenerated(run: SuiteRun): Promise<CampaignOutcome> {
   const ofSearches = searching && { onStates: (number: number, states: number) => searching.update(number, states) };
   const limits = { secondsMax, untilMs, runSecondsMax };
   const screen = run.triage?.screenBatch.bind(run.triage);
-  // A campaign goes on after a pre-existing violation, and the self-check repeats whole batches.
-  const endsAtViolation = bail && screen === undefined && !selfCheck && plan.verification === undefined;
+  // A campaign goes on after a pre-existing violation.
+  const endsAtViolation = bail && screen === undefined && plan.verification === undefined;
   const ordered: CampaignPlan = endsAtViolation ? { ...plan, makesComponentsFirst: true } : plan;
   return work.campaign(ordered, { bail, selfCheck, ...limits, signal, coverage, onBatch, screen, ...ofSearches });
 }

@@ -238,9 +238,10 @@ async function runBatchTask(suite: AnySuite, task: BatchTask, attributor: Violat
   // A known finding does not stop a campaign.
   const isStopped = () => stopAtViolation && parts.some(({ violations }) => violations.length > 0);
   for (let made = 0; made < runs.length && !isStopped(); ) {
-    const components = plan.makesComponentsFirst
-      ? await makeComponentRuns(suite, plan, runs[made]!, attributor, onRun)
-      : null;
+    const components =
+      plan.makesComponentsFirst && stopAtViolation && !selfCheck
+        ? await makeComponentRuns(suite, plan, runs[made]!, attributor, onRun)
+        : null;
     if (components !== null) parts.push(components);
     if (isStopped()) break;
     const last = components ? made : runs.findIndex((run, i) => i >= made && worldsAfter(suite, plan, run).length > 0);
@@ -277,10 +278,11 @@ async function makeComponentRuns(
   attributor: ViolationAttributor,
   onRun: (run: number) => void,
 ): Promise<BatchResult | null> {
-  let left = componentScenariosAfter(suite, plan, run);
+  onRun(run);
+  // If the generator throws, the batch meets that error again, and reports it as one of this run.
+  let left = await outsidePromiseJobs(suite, () => componentScenariosAfter(suite, plan, run)).catch(() => []);
   if (left.length === 0) return null;
   const parts: BatchResult[] = [];
-  onRun(run);
   while (left.length > 0) {
     const { batch, hashes } = await outsidePromiseJobs(suite, () => runComponents(suite, left, run));
     const part = await attribute(batch, attributor, onRun);
