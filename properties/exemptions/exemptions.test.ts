@@ -6,6 +6,7 @@ import { forbidden, statusResponse } from "../../models/machinery/status.ts";
 import { ClusterHarness, type Loose, objectOf, ownedBy, podOf } from "../cluster/testing.ts";
 import { daemonSetsConverge } from "../workloads/daemonsets-converge.ts";
 import { replicaSetsConverge } from "../workloads/replicasets-converge.ts";
+import { statefulSetsConverge } from "../workloads/statefulsets-converge.ts";
 
 const MANAGER = "controller-manager-1";
 
@@ -57,6 +58,17 @@ test("a pod with an unbound claim is exempt only if no volume suits the claim", 
     .put(waiting({ volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] }));
   expect(cluster.put(volume("1Gi")).exemptions).toMatchObject([{ reason: "a claim has no volume" }]);
   expect(cluster.put(volume("2Gi")).pending).toMatch(/pod default\/b is not bound/);
+});
+
+test("a StatefulSet's pod is exempt without a claim, unless the set creates that claim", () => {
+  const owner = objectOf("StatefulSet", "db", { spec: { replicas: 1, template: { spec: { containers: [] } } } });
+  const exemptionsWithout = (claimName: string) => {
+    const spec = { volumes: [{ name: "data", persistentVolumeClaim: { claimName } }] };
+    const pod = podOf("db-0", { owner, phase: "Pending", ready: false, spec });
+    return new ClusterHarness(statefulSetsConverge).put(node()).put(owner).put(pod).exemptions;
+  };
+  expect(exemptionsWithout("shared")).toMatchObject([{ reason: "a claim has no volume" }]);
+  expect(exemptionsWithout("data-db-0")).toEqual([]);
 });
 
 test("a pod on a node is exempt only while its kubelet waits for a claim that no volume suits", () => {

@@ -49,10 +49,12 @@ export class Placement {
 
 function obstacleOf(stored: Known, pod: Pod): Reason | null {
   const { nodes } = stored.cluster;
-  const claims = claimKeys(pod).map((key) => stored.storage.claims.get(key));
-  // A StatefulSet creates the claims that its pods lack.
-  if (controllerOf(pod)?.kind === "StatefulSet" && claims.some((one) => one === undefined || isDeleting(one)))
-    return null;
+  const keys = claimKeys(pod);
+  const claims = keys.map((key) => stored.storage.claims.get(key));
+  const missing = keys.filter((_key, at) => claims[at] === undefined || isDeleting(claims[at]));
+  // A StatefulSet creates the claims of its templates, whose names end with that of the pod, and no others.
+  const isOfTemplate = (key: string) => key.endsWith(`-${pod.metadata.name}`);
+  if (controllerOf(pod)?.kind === "StatefulSet" && missing.length > 0 && missing.every(isOfTemplate)) return null;
   const known = claims.some((one) => one !== undefined && !isBound(one))
     ? { ...stored, storage: withLateBinding(stored.storage) }
     : stored;
