@@ -146,8 +146,8 @@ export class Exemptions {
    */
   ofFlapping(object: KubeObject): Reason | null {
     if (this.#flapping.goesOn(object)) return "flapping";
-    if (this.#preemptions.areFutile(object, this.#context.now())) return "preemptedOnItsNode";
-    return this.#evictions.goOn(object, this.#context.now()) ? "evicted" : null;
+    const now = this.#context.now();
+    return this.#preemptions.whyFutile(object, now) ?? (this.#evictions.goOn(object, now) ? "evicted" : null);
   }
 
   /**

@@ -1,9 +1,17 @@
 import type { Micros } from "../../models/kernel/index.ts";
-import type { CronJob, KubeObject, Pod, ReplicaSet } from "../../models/machinery/kinds/index.ts";
+import type {
+  CronJob,
+  KubeObject,
+  PersistentVolumeClaim,
+  Pod,
+  ReplicaSet,
+} from "../../models/machinery/kinds/index.ts";
 import { rootOf } from "../cluster/desired.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { controllerOf, isActive, keyOf, uidOf } from "../cluster/objects.ts";
 import { isMarkedAsVictim } from "../scheduler/victims.ts";
+import { claimKeys } from "../scheduler/volumes.ts";
+import type { Reason } from "./reasons.ts";
 
 /**
  * How long a preemption counts as recent. A CronJob runs at most once a minute, so a workload that has not been
@@ -24,10 +32,12 @@ interface Preemption {
 }
 
 /**
- * The preemption of a pod whose template names its node. It is futile, because the pod's replacement bypasses the
- * scheduler and takes the freed room again.
+ * A preemption after which the victim's replacement takes back what was freed. If its template names the node, it
+ * bypasses the scheduler. If it shares a ReadWriteOncePod claim with the preemptor, it gets another node while the
+ * preemptor is in its backoff, because a nomination reserves the claim only on the nominated node.
  */
 interface FutilePreemption {
+  readonly reason: Reason;
   readonly atUs: Micros;
   /**
    * The UIDs of the higher-priority pods that were waiting for a node when this preemption happened (`waiting`), and of
@@ -60,11 +70,12 @@ export class Preemptions {
     return cronJob !== undefined && cronJob.spec.suspend !== true;
   }
 
-  /** Whether the same waiting pod keeps preempting a workload's pods on the node that their template names. */
-  areFutile(object: KubeObject, now: Micros): boolean {
+  /** Returns why the same waiting pod keeps preempting a workload's pods in vain, or null if none does. */
+  whyFutile(object: KubeObject, now: Micros): Reason | null {
     const latest = this.#futile.size === 0 ? undefined : this.#futile.get(this.#rootOf(object));
-    if (latest === undefined || now - latest.atUs > RECENT_US) return false;
-    return latest.stillWaiting.some((uid) => isWaiting(this.#ledger.byUid(uid)?.object as Pod | undefined));
+    if (latest === undefined || now - latest.atUs > RECENT_US) return null;
+    const waits = (uid: string) => isWaiting(this.#ledger.byUid(uid)?.object as Pod | undefined);
+    return latest.stillWaiting.some(waits) ? latest.reason : null;
   }
 
   #record(victim: Pod, atUs: Micros): void {
@@ -73,10 +84,16 @@ export class Preemptions {
       .filter((pod) => isWaiting(pod) && (pod.spec.priority ?? 0) > (victim.spec.priority ?? 0));
     const root = this.#rootOf(victim);
     const owner = this.#ledger.byUid(controllerOf(victim)?.uid ?? "")?.object as Partial<ReplicaSet> | undefined;
-    if (owner?.spec?.template?.spec.nodeName) {
-      const waiting = preemptors.map(uidOf);
+    const namesNode = Boolean(owner?.spec?.template?.spec.nodeName);
+    const waiting = preemptors.filter((pod) => namesNode || this.#shareExclusiveClaim(pod, victim)).map(uidOf);
+    if (namesNode || waiting.length > 0) {
       const stillWaiting = waiting.filter((uid) => this.#futile.get(root)?.waiting.includes(uid));
-      this.#futile.set(root, { atUs, waiting, stillWaiting });
+      this.#futile.set(root, {
+        reason: namesNode ? "preemptedOnItsNode" : "preemptedForItsClaim",
+        atUs,
+        waiting,
+        stillWaiting,
+      });
     }
     for (const pod of preemptors) {
       const job = this.#ledger.byUid(controllerOf(pod)?.uid ?? "")?.object;
@@ -87,6 +104,14 @@ export class Preemptions {
       this.#latest.set(root, { atUs, job: uidOf(job), cronJob: cronJob.uid, isRepeated });
       return;
     }
+  }
+
+  #shareExclusiveClaim(one: Pod, two: Pod): boolean {
+    const isExclusive = (key: string) =>
+      this.#ledger
+        .get<PersistentVolumeClaim>("persistentvolumeclaims", key)
+        ?.object.spec.accessModes?.includes("ReadWriteOncePod");
+    return claimKeys(one).some((key) => claimKeys(two).includes(key) && isExclusive(key));
   }
 
   #rootOf(object: KubeObject): string {
