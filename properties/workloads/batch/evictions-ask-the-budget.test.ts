@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { badRequest, statusResponse } from "../../../models/machinery/status.ts";
 import { ClusterHarness, objectOf, podOf } from "../../cluster/testing.ts";
 import { evictionsAskTheBudget } from "./evictions-ask-the-budget.ts";
 import { at, conditions } from "./testing.ts";
@@ -13,7 +14,7 @@ function requestEviction(...objects: readonly object[]) {
   const harness = new ClusterHarness(evictionsAskTheBudget);
   for (const object of objects) harness.put(object);
   const request = { verb: "create", resource: "pods", subresource: "eviction", namespace: "default", name: "a" };
-  return { harness, id: harness.call("kubectl", { ...request, object: {} }) };
+  return { harness, id: harness.call("kubectl", { ...request, object: { metadata: { name: "a" } } }) };
 }
 
 function evicted(harness: ClusterHarness, ready: boolean): string | null {
@@ -57,4 +58,9 @@ test("an exhausted budget asks the client to try again", () => {
   const { harness, id } = requestEviction(podOf("a"), budget({}));
   const status = { code: 500, message: "This pod has more than one PodDisruptionBudget" };
   expect(harness.answer(id, { kind: "status", status } as never).violated).toMatch(/may allow it later/);
+});
+
+test("an eviction that names its pod is no bad request", () => {
+  const { harness, id } = requestEviction(podOf("a"));
+  expect(harness.answer(id, statusResponse(badRequest("wrong name"))).violated).toMatch(/as a bad request/);
 });

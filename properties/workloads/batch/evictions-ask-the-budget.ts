@@ -1,6 +1,6 @@
 import type { RequestId } from "../../../models/kernel/index.ts";
 import type { Status } from "../../../models/machinery/api.ts";
-import type { Pod, PodDisruptionBudget } from "../../../models/machinery/kinds/index.ts";
+import type { Eviction, Pod, PodDisruptionBudget } from "../../../models/machinery/kinds/index.ts";
 import type { Revision } from "../../../models/store/types.ts";
 import { type ApiCall, callLedgerOf, isDryRun, keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
@@ -46,7 +46,10 @@ export const evictionsAskTheBudget: ClusterProperty = {
         if (!isEviction(call) || response.kind !== "status") return;
         const key = keyOfRequest(call.request);
         if (response.status.code < 500) attempts.get(key)?.delete(call.id);
-        const violation = violationOfRefusal(ledger, key, call.sentAt, response.status);
+        const violation =
+          response.status.code === 400 && isWellFormed(call)
+            ? "as a bad request, although it names that pod and has no options"
+            : violationOfRefusal(ledger, key, call.sentAt, response.status);
         if (violation !== null) context.violate(`${call.server} refuses to evict pod ${key}, ${violation}`);
       },
     });
@@ -64,6 +67,13 @@ export const evictionsAskTheBudget: ClusterProperty = {
 
 function isEviction({ request }: ApiCall): boolean {
   return request.verb === "create" && request.subresource === "eviction" && !isDryRun(request);
+}
+
+/** Whether an eviction has nothing in it that the server could refuse. A body sent over HTTP may have more. */
+function isWellFormed({ request }: ApiCall): boolean {
+  if (request.verb !== "create" || "fieldValidation" in request) return false;
+  const { metadata, deleteOptions = {} } = request.object as Eviction;
+  return metadata.name === request.name && Object.keys(deleteOptions).length === 0;
 }
 
 /** Whether a call may delete a pod without an eviction. */
