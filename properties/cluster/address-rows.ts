@@ -1,5 +1,7 @@
 /** Endpoints and EndpointSlices may group their addresses in any way, so they are compared as rows of address and port. */
+
 import type { EndpointAddress, EndpointSlice, Endpoints } from "../../models/machinery/kinds/index.ts";
+import { SERVICE_NAME_LABEL } from "../../models/machinery/well-known.ts";
 import type { Fields } from "./objects.ts";
 
 /**
@@ -40,4 +42,10 @@ export function wrongRow(actual: readonly string[], wanted: readonly string[]): 
   if (surplus !== undefined) return `has the surplus address "${surplus}"`;
   const missing = wanted.find((row) => !actual.includes(row));
   return missing === undefined ? null : `lacks the address "${missing}"`;
+}
+
+/** Returns the service of a slice as `namespace/name`, or an empty string if it has none. */
+export function serviceOfSlice(slice: EndpointSlice | null): string {
+  const name = slice?.metadata.labels?.[SERVICE_NAME_LABEL] ?? "";
+  return name === "" ? "" : `${slice?.metadata.namespace ?? ""}/${name}`;
 }

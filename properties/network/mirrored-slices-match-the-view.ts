@@ -6,7 +6,7 @@ import {
   SLICE_MANAGED_BY_LABEL,
   TRIGGER_TIME_ANNOTATION,
 } from "../../models/machinery/well-known.ts";
-import { rowsOfSlice, wrongRow } from "../cluster/address-rows.ts";
+import { rowsOfSlice, serviceOfSlice, wrongRow } from "../cluster/address-rows.ts";
 import { keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { isMirrored, MIRRORING_MANAGER, optsOut, wantedRows } from "../cluster/mirrored-rows.ts";
@@ -15,7 +15,6 @@ import type { View } from "../cluster/view.ts";
 import type { LeaderSession } from "../controllers/leader-session.ts";
 import { eachSession } from "../controllers/leaders.ts";
 import { type ExpectedAction, expectInTime } from "../workloads/lifecycle/expected-actions.ts";
-import { serviceOfSlice } from "./slices.ts";
 
 const CONTROLLER = "endpointslice-mirroring";
 

@@ -1,9 +1,9 @@
 import type { EndpointSlice, Namespace, Service } from "../../models/machinery/kinds/index.ts";
 import type { DnsResult, DnsState, DnsType } from "../../models/network/types.ts";
+import { serviceOfSlice } from "../cluster/address-rows.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { keyOf } from "../cluster/objects.ts";
 import { View } from "../cluster/view.ts";
-import { serviceOfSlice } from "./slices.ts";
 import { auditSteps } from "./steps.ts";
 
 /**

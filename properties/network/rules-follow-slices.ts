@@ -3,9 +3,9 @@ import type { EndpointSlice, Node, Service } from "../../models/machinery/kinds/
 import { ZONE_LABEL } from "../../models/machinery/well-known.ts";
 import type { PortRule, ProxyState } from "../../models/proxy/types.ts";
 import type { Exemption } from "../../src/engine/checkers/property.ts";
+import { serviceOfSlice } from "../cluster/address-rows.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf, objectsAt } from "../cluster/ledger.ts";
-import { serviceOfSlice } from "./slices.ts";
 import { isProxied, wantedEndpoints } from "./wanted-rules.ts";
 
 /** The time that a change may take to reach a proxy when no fault is active. */

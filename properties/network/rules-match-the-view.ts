@@ -2,11 +2,11 @@ import { mapEntries, mapGet } from "../../models/kernel/index.ts";
 import type { EndpointSlice, Node, Service, ServicePort } from "../../models/machinery/kinds/index.ts";
 import { ZONE_LABEL } from "../../models/machinery/well-known.ts";
 import type { PortRule, ProxyState } from "../../models/proxy/types.ts";
+import { serviceOfSlice } from "../cluster/address-rows.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Fields, keyOf, same } from "../cluster/objects.ts";
 import { View } from "../cluster/view.ts";
 import { endpointOf } from "./kernel.ts";
-import { serviceOfSlice } from "./slices.ts";
 import { blocksOf } from "./targets.ts";
 import { isProxied, wantedEndpoints, wantedFrontend } from "./wanted-rules.ts";
 

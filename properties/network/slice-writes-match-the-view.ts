@@ -1,12 +1,12 @@
 import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { EndpointSlice, Service } from "../../models/machinery/kinds/index.ts";
+import { serviceOfSlice } from "../cluster/address-rows.ts";
 import { keyOfRequest, objectAnswered } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, keyOf, same, uidOf } from "../cluster/objects.ts";
 import type { View } from "../cluster/view.ts";
 import { eachSession } from "../controllers/leaders.ts";
 import type { Sync } from "../controllers/sync.ts";
-import { serviceOfSlice } from "./slices.ts";
 import { hasSlices, isManaged, SLICE_CONTROLLER, wrongSlice } from "./wanted-endpoints.ts";
 
 /**

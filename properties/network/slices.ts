@@ -1,5 +1,5 @@
 import type { Endpoint, EndpointSlice } from "../../models/machinery/kinds/index.ts";
-import { SERVICE_NAME_LABEL } from "../../models/machinery/well-known.ts";
+import { serviceOfSlice } from "../cluster/address-rows.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf, subMap } from "../cluster/ledger.ts";
 import { sharedByRun } from "../cluster/shared.ts";
@@ -50,12 +50,6 @@ export class SliceLedger {
   endpointsOf(service: string): readonly Endpoint[] {
     return this.endpointsAt(service, Number.MAX_SAFE_INTEGER) ?? [];
   }
-}
-
-/** Returns the service of a slice as `namespace/name`, or an empty string if it has none. */
-export function serviceOfSlice(slice: EndpointSlice | null): string {
-  const name = slice?.metadata.labels?.[SERVICE_NAME_LABEL] ?? "";
-  return name === "" ? "" : `${slice?.metadata.namespace ?? ""}/${name}`;
 }
 
 export const sliceLedgerOf: (context: ClusterContext) => SliceLedger = sharedByRun(

@@ -10,9 +10,9 @@ import {
   SLICE_MANAGED_BY_LABEL,
   ZONE_LABEL,
 } from "../../models/machinery/well-known.ts";
+import { serviceOfSlice } from "../cluster/address-rows.ts";
 import { type Fields, isDeleting, isReady, isTerminal, keyOf, same, selects } from "../cluster/objects.ts";
 import type { View } from "../cluster/view.ts";
-import { serviceOfSlice } from "./slices.ts";
 
 export const SLICE_CONTROLLER = "endpointslice";
 const MANAGER = "endpointslice-controller.k8s.io";

@@ -1,10 +1,9 @@
 import type { EndpointSlice, Endpoints, Service } from "../../models/machinery/kinds/index.ts";
-import { rowsOfSlice } from "../cluster/address-rows.ts";
+import { rowsOfSlice, serviceOfSlice } from "../cluster/address-rows.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { isMirrored, optsOut, wantedRows } from "../cluster/mirrored-rows.ts";
 import { isDeleting, same } from "../cluster/objects.ts";
-import { serviceOfSlice } from "../network/slices.ts";
 import { runsController } from "./leaders.ts";
 
 /**

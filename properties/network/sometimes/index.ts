@@ -1,10 +1,11 @@
 import { mapEach } from "../../../models/kernel/index.ts";
 import type { EndpointSlice, Service } from "../../../models/machinery/kinds/index.ts";
 import type { ProxyState } from "../../../models/proxy/types.ts";
+import { serviceOfSlice } from "../../cluster/address-rows.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import type { Change } from "../../cluster/ledger.ts";
 import { type Situation, sometimes } from "../../cluster/situation.ts";
-import { serviceOfSlice, sliceLedgerOf } from "../slices.ts";
+import { sliceLedgerOf } from "../slices.ts";
 import { serviceOfPlan } from "../targets.ts";
 
 /**
