@@ -30,6 +30,8 @@ function eventsOf(before: ControllerManagerState, after: ControllerManagerState,
     } else if (call === undefined) ended.push(old!);
     else if (old === undefined) made.push(call);
   });
+  // IDs end with a counter, and the map has them in the order of texts, in which 1000 comes before 999.
+  made.sort((one, two) => one.id.length - two.id.length);
   for (const call of ended) {
     const tag = tagOf(call)!;
     const next = made.find((one) => one.tag === tag || continues(tagOf(one)!, tag));
