@@ -38,6 +38,8 @@ interface Preemption {
  */
 interface FutilePreemption {
   readonly reason: Reason;
+  /** The victim's node. */
+  readonly node: string | undefined;
   readonly atUs: Micros;
   /**
    * The UIDs of the higher-priority pods that were waiting for a node when this preemption happened (`waiting`), and of
@@ -87,9 +89,14 @@ export class Preemptions {
     const namesNode = Boolean(owner?.spec?.template?.spec.nodeName);
     const waiting = preemptors.filter((pod) => namesNode || this.#shareExclusiveClaim(pod, victim)).map(uidOf);
     if (namesNode || waiting.length > 0) {
-      const stillWaiting = waiting.filter((uid) => this.#futile.get(root)?.waiting.includes(uid));
+      const [earlier, node] = [this.#futile.get(root), victim.spec.nodeName];
+      // The scheduler must keep a replacement off the node that it has nominated for the preemptor.
+      const stillWaiting = waiting.filter(
+        (uid) => earlier?.waiting.includes(uid) && (namesNode || earlier.node !== node),
+      );
       this.#futile.set(root, {
         reason: namesNode ? "preemptedOnItsNode" : "preemptedForItsClaim",
+        node,
         atUs,
         waiting,
         stillWaiting,

@@ -61,6 +61,10 @@ test("an exhausted budget asks the client to try again", () => {
 });
 
 test("an eviction that names its pod is no bad request", () => {
-  const { harness, id } = requestEviction(podOf("a"));
-  expect(harness.answer(id, statusResponse(badRequest("wrong name"))).violated).toMatch(/as a bad request/);
+  const refused = (message: string) => {
+    const { harness, id } = requestEviction(podOf("a"));
+    return harness.answer(id, statusResponse(badRequest(message))).violated;
+  };
+  expect(refused("wrong name")).toMatch(/as a bad request/);
+  expect(refused("admission webhook guard denied the request: no")).toBeNull();
 });

@@ -47,7 +47,7 @@ export const evictionsAskTheBudget: ClusterProperty = {
         const key = keyOfRequest(call.request);
         if (response.status.code < 500) attempts.get(key)?.delete(call.id);
         const violation =
-          response.status.code === 400 && isWellFormed(call)
+          isBadRequest(response.status) && isWellFormed(call)
             ? "as a bad request, although it names that pod and has no options"
             : violationOfRefusal(ledger, key, call.sentAt, response.status);
         if (violation !== null) context.violate(`${call.server} refuses to evict pod ${key}, ${violation}`);
@@ -67,6 +67,11 @@ export const evictionsAskTheBudget: ClusterProperty = {
 
 function isEviction({ request }: ApiCall): boolean {
   return request.verb === "create" && request.subresource === "eviction" && !isDryRun(request);
+}
+
+/** A webhook that denies a request without a code also causes a 400. */
+function isBadRequest({ code, message }: Status): boolean {
+  return code === 400 && !message.startsWith("admission webhook ");
 }
 
 /** Whether an eviction has nothing in it that the server could refuse. A body sent over HTTP may have more. */
