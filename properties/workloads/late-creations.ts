@@ -1,11 +1,9 @@
-import type { RequestId } from "../../models/kernel/index.ts";
-import { mapHas } from "../../models/kernel/index.ts";
+import { mapHas, type RequestId } from "../../models/kernel/index.ts";
 import type { Uid } from "../../models/machinery/kinds/index.ts";
 import type { CallLedger } from "../cluster/calls.ts";
 import type { ClusterProcess } from "../cluster/cluster-property.ts";
 import { apiOf } from "../cluster/informers.ts";
 import { controllerOf } from "../cluster/objects.ts";
-import { openCallOf } from "../controllers/manager-steps.ts";
 import { leadOf } from "./leaders.ts";
 
 /**
@@ -55,9 +53,8 @@ export class LateCreations {
   }
 
   #isLate(id: RequestId, process: ClusterProcess): boolean {
-    const { state } = process;
-    const calls = state?.kind === "controllerManager" ? undefined : apiOf(state)?.calls;
-    if (calls === undefined ? openCallOf(state, id) === undefined : !mapHas(calls, id)) return true;
+    const api = apiOf(process.state);
+    if (api === null || !mapHas(api.calls, id)) return true;
     const lead = leadOf(this.#calls.ledger, process);
     return lead !== null && lead.holder !== lead.identity;
   }
