@@ -47,7 +47,7 @@ export interface FoundViolation {
   readonly violation: Violation;
   readonly hash: string;
   readonly events: number;
-  /** Set if the scenario is that of a component run of the run with this number. */
+  /** Set if the scenario is a component run that belongs to the generated run with this number. */
   readonly isOfComponent?: true;
   /** Set if the scenario confirms a counterexample of a small world, which was explored after that run. */
   readonly isOfWorld?: true;

@@ -247,7 +247,7 @@ export const BugResultSchema = Schema.Struct({
   found: Schema.Boolean,
   property: described(TextOrNull, "The property that found the bug; null if none did."),
   runs: Count,
-  componentRuns: optional(Count, "The component runs beside those runs."),
+  componentRuns: optional(Count, "How many component runs were made in addition."),
   errors: optional(Count, "The runs that ended with an error. They do not count as finding the bug."),
   seconds: Schema.Number,
   recorded: optional(

@@ -61,7 +61,7 @@ export interface BugSearchResult {
   readonly row: BugResult;
   /** The number of the run that found the bug. */
   readonly run: number | undefined;
-  /** The search that found the bug beside that run, if the run itself did not. */
+  /** The kind of search that found the bug, if the generated run with that number did not. */
   readonly sideSearch?: "a component run" | "a small world";
 }
 

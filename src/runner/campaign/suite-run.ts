@@ -261,7 +261,7 @@ function runGenerated(run: SuiteRun): Promise<CampaignOutcome> {
   const ofSearches = searching && { onStates: (number: number, states: number) => searching.update(number, states) };
   const limits = { secondsMax, untilMs, runSecondsMax };
   const screen = run.triage?.screenBatch.bind(run.triage);
-  // A campaign goes on after a pre-existing violation.
+  // With `--base`, the campaign goes on after a pre-existing violation, so no run may be cut short by one.
   const endsAtViolation = bail && screen === undefined && plan.verification === undefined;
   const ordered: CampaignPlan = endsAtViolation ? { ...plan, makesComponentsFirst: true } : plan;
   return work.campaign(ordered, { bail, selfCheck, ...limits, signal, coverage, onBatch, screen, ...ofSearches });
