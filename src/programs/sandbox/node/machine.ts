@@ -73,6 +73,8 @@ export interface ProgramConfig {
    * encryption.
    */
   readonly goPeers?: readonly ProcessId[];
+  /** If false, goroutines still run in a seeded order, but none loses virtual time at a lock or a channel. */
+  readonly delaysGoroutines?: boolean;
   /** The texts of files that are on the host from its start, by their paths. */
   readonly files?: Readonly<Record<string, string>>;
   /** The port to which the requests of clients are sent. Defaults to the first port on which the program listens. */

@@ -1,13 +1,13 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { join, relative } from "node:path";
 import process from "node:process";
 import { joinNames } from "../../../../engine/narration/text.ts";
 import { withoutHeartbeat } from "../../../../os/heartbeat.ts";
 import { compileScript } from "../../node/bundle.ts";
 import { findAssertions } from "../output/assertion-calls.ts";
 import { type PackageFailure, readFailures } from "./compiler-errors.ts";
-import { Instrumenter } from "./instrument.ts";
+import { Instrumenter, type TestedModule } from "./instrument.ts";
 import { changeLibrary, libraryHash, refusalOfRelease } from "./library.ts";
 import { Porter } from "./linux/porter.ts";
 import { withBuildInfo } from "./module-file.ts";
@@ -40,13 +40,13 @@ export class Build {
    * @param scratch an empty folder for the build's temporary files
    * @param label the prefix of each progress line
    */
-  constructor(go: Toolchain, options: GoOptions, scratch: string, label: string) {
+  constructor(go: Toolchain, options: GoOptions, scratch: string, label: string, tested?: TestedModule) {
     this.#go = go;
     this.#options = options;
     this.#progress = { label, startedMs: Date.now(), compiled: 0 };
     this.#output = join(scratch, "main.wasm");
     this.#overlay = new Overlay(scratch);
-    this.#instrumenter = new Instrumenter(go, this.#overlay, dirname(go.settings.GOMOD));
+    this.#instrumenter = new Instrumenter(go, this.#overlay, tested);
     this.#porter = new Porter(go, this.#overlay, (one, name) => this.#instrumenter.sourceOf(one, name));
     this.#stamps = new Stamps(go.settings);
   }
@@ -64,7 +64,10 @@ export class Build {
       this.#instrumenter.apply(packages);
       const failures = this.#compile(packages.length);
       if (failures.length === 0) return this.#result(packages);
-      const hopeless = this.#porter.repair(failures, packages);
+      // The port of a package would drop the files that are added to it.
+      const isTested = ({ importPath }: PackageFailure) =>
+        packages.some((one) => one.ImportPath === importPath && this.#instrumenter.isTested(one));
+      const hopeless = failures.some(isTested) ? failures.filter(isTested) : this.#porter.repair(failures, packages);
       if (hopeless.length > 0) throw this.#refusalFor(hopeless, packages);
     }
   }

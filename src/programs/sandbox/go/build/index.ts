@@ -16,7 +16,7 @@ import { createAtomically, useEntry } from "../../../../os/cache-directory.ts";
 import { cacheFor } from "../../node/modules/cache.ts";
 import { Build, shortened } from "./build.ts";
 import { cachePath, exclusively, sha256 } from "./cache.ts";
-import { countersSource } from "./instrument.ts";
+import { countersSource, type TestedModule } from "./instrument.ts";
 import { libraryHash } from "./library.ts";
 import { simulatedCalls } from "./linux/syscall-package.ts";
 import { type BuildInfo, readBuildInfo } from "./module-file.ts";
@@ -25,7 +25,7 @@ import { type Shipment, shippedFor } from "./shipped.ts";
 import { isUnchanged, type Stamp } from "./stamps.ts";
 import { type GoOptions, readSettings, Toolchain } from "./toolchain.ts";
 
-export { BuildRefusal, type GoOptions };
+export { BuildRefusal, type GoOptions, type TestedModule };
 
 /** A Go program that is ready to run. */
 export interface GoProgram {
@@ -33,7 +33,7 @@ export interface GoProgram {
   readonly file: string;
   /**
    * The directory that the program sees as `/app`: the directory of its go.mod, or of the WebAssembly module if that
-   * was prebuilt.
+   * was prebuilt, or that of its tested module.
    */
   readonly root: string;
   /** The SHA-256 of the module. */
@@ -72,16 +72,16 @@ export function preparedGoPrograms(): readonly (Shipment & { readonly program: G
  * @param path the absolute path of the package's folder, of one of its files, or of a WebAssembly module
  * @throws BuildRefusal
  */
-export function prepareGoProgram(path: string, options: GoOptions = {}): GoProgram {
-  const key = `seatrial:go:${JSON.stringify([path, options])}`;
+export function prepareGoProgram(path: string, options: GoOptions = {}, tested?: TestedModule): GoProgram {
+  const key = `seatrial:go:${JSON.stringify([path, options, tested])}`;
   const inherited = isMainThread ? undefined : (getEnvironmentData(key) as GoProgram | undefined);
-  const program = inherited ?? findOrBuild(path, options);
+  const program = inherited ?? findOrBuild(path, options, tested);
   setEnvironmentData(key, program);
   prepared.set(key, { path, options, program });
   return program;
 }
 
-function findOrBuild(path: string, options: GoOptions): GoProgram {
+function findOrBuild(path: string, options: GoOptions, tested?: TestedModule): GoProgram {
   const shipped = shippedFor(path).find((one) => JSON.stringify(one.options) === JSON.stringify(options));
   if (shipped !== undefined) return store(path, readFileSync(shipped.module), shipped.root);
   const isFolder = statSync(path).isDirectory();
@@ -90,26 +90,27 @@ function findOrBuild(path: string, options: GoOptions): GoProgram {
     throw new BuildRefusal(path, "is built already, so the option go has no effect");
   return isModule
     ? store(path, readFileSync(path), dirname(path))
-    : buildUnlessCached(realpathSync(isFolder ? path : dirname(path)), options);
+    : buildUnlessCached(realpathSync(isFolder ? path : dirname(path)), options, tested);
 }
 
-function buildUnlessCached(folder: string, options: GoOptions): GoProgram {
+function buildUnlessCached(folder: string, options: GoOptions, tested?: TestedModule): GoProgram {
   if (!readdirSync(folder).some((name) => name.endsWith(".go")))
     throw new BuildRefusal(folder, "has no Go files: give the folder of a Go main package, or a main file for Node");
   const settings = readSettings(folder);
-  const inputs = JSON.stringify([folder, options, settings]);
+  const inputs = JSON.stringify([folder, options, settings, tested]);
   const entryFile = cachePath(
     `${basename(nameFor(inputs, libraryHash(), countersSource(), ...simulatedCalls().flat()))}.json`,
   );
-  const label = `Building ${printable(shortened(folder))}`;
+  const label = `Building ${printable(tested?.name ?? shortened(folder))}`;
   const update = (): GoProgram => {
     const last = useEntry(entryFile) ? (JSON.parse(readFileSync(entryFile, "utf8")) as CacheEntry) : null;
     if (last !== null && isUnchanged(last.stamps) && useEntry(last.program.file)) return last.program;
     tell(`${label} with ${settings.GOVERSION}`);
     const scratch = mkdtempSync(cachePath("build-"));
     try {
-      const { module, stamps } = new Build(new Toolchain(folder, settings, options), options, scratch, label).run();
-      const program = store(folder, module, dirname(settings.GOMOD));
+      const go = new Toolchain(folder, settings, options);
+      const { module, stamps } = new Build(go, options, scratch, label, tested).run();
+      const program = store(folder, module, tested === undefined ? dirname(settings.GOMOD) : realpathSync(tested.root));
       const [previous = null, ...old] = [last?.program.file, last?.previous].filter(
         (file): file is string => typeof file === "string" && file !== program.file,
       );
@@ -134,7 +135,8 @@ function store(origin: string, module: Buffer, root: string): GoProgram {
   return { file, root, hash, info };
 }
 
-function tell(line: string): void {
+/** Prints a line about the progress of a build. */
+export function tell(line: string): void {
   if (isMainThread) process.stderr.write(`${line}\n`);
   // Here, `process.stderr` would wait for the end of the build.
   else writeSync(2, `${line}\n`);

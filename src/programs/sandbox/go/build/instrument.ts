@@ -1,7 +1,7 @@
 // Every build counts the blocks of the user's module. So a run is the same with and without `--coverage`.
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
-import { join, relative } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { createAtomically, useEntry } from "../../../../os/cache-directory.ts";
 import { cachePath, sha256 } from "./cache.ts";
 import type { Overlay } from "./overlay.ts";
@@ -36,40 +36,75 @@ export interface CountedFile {
   readonly functions: readonly (readonly [line: number, name: string, block: number])[];
 }
 
-/** Adds coverage counters to the files of the main Go modules, using Go's own `cover` tool. */
+/**
+ * The module under test, for a program that only starts code of another module. The build changes that module as
+ * described here, but not its files on disk. Paths are relative to `root`, with forward slashes.
+ */
+export interface TestedModule {
+  /** The name by which progress lines call the program. */
+  readonly name: string;
+  /** The folder that the program's go.mod names for the module. It must not be in Go's module cache. */
+  readonly root: string;
+  /** The folders of the packages whose coverage is counted, instead of that of the main modules. */
+  readonly packages: readonly string[];
+  /** The sources of further files, by their paths. Their coverage is not counted. */
+  readonly added: Readonly<Record<string, string>>;
+  /**
+   * Replacements in the files of `packages`. They are made after the counters are in place, so they do not change the
+   * coverage, and `find` must lie within one statement.
+   */
+  readonly edits: readonly { readonly file: string; readonly find: string; readonly replace: string }[];
+}
+
+/** Adds coverage counters to the files of the main Go modules or of a tested module, using Go's own `cover` tool. */
 export class Instrumenter {
   readonly #go: Toolchain;
   readonly #overlay: Overlay;
   readonly #root: string;
+  readonly #tested: TestedModule | undefined;
   /** The instrumented source of each file and the description of its counters, by the path of the original file. */
   readonly #files = new Map<string, { readonly source: string; readonly counted: CountedFile | null }>();
   #tool: string | null = null;
 
-  /** @param root the folder of go.mod */
-  constructor(go: Toolchain, overlay: Overlay, root: string) {
+  constructor(go: Toolchain, overlay: Overlay, tested?: TestedModule) {
     this.#go = go;
     this.#overlay = overlay;
-    this.#root = root;
+    this.#root = tested?.root ?? dirname(go.settings.GOMOD);
+    this.#tested = tested;
+    for (const [path, source] of Object.entries(tested?.added ?? {})) overlay.write(join(this.#root, path), source);
     overlay.write(join(go.library, COUNTERS_PACKAGE, "counters.go"), countersSource());
   }
 
   /**
-   * Returns the source to compile for a file of a package: instrumented if the package is in a main module, and
-   * otherwise unchanged.
+   * Returns the source to compile for a file of a package: instrumented if the package is counted, and otherwise
+   * unchanged.
    */
-  sourceOf({ ImportPath, Dir, Module }: GoPackage, name: string): string {
-    const file = join(Dir!, name);
-    if (Module?.Main !== true) return readFileSync(file, "utf8");
-    if (!this.#files.has(file)) this.#files.set(file, this.#instrument(file, `${ImportPath}/${name}`));
-    return this.#files.get(file)!.source;
+  sourceOf(one: GoPackage, name: string): string {
+    const file = join(one.Dir!, name);
+    if (!this.#isCounted(one)) return readFileSync(file, "utf8");
+    if (!this.#files.has(file)) this.#files.set(file, this.#instrument(file, `${one.ImportPath}/${name}`));
+    const edits = this.#tested?.edits.filter((edit) => join(this.#root, edit.file) === file) ?? [];
+    return edits.reduce((source, { find, replace }) => {
+      if (!source.includes(find)) throw new BuildRefusal(file, `has no statement with the text ${find}`);
+      return source.replaceAll(find, () => replace);
+    }, this.#files.get(file)!.source);
+  }
+
+  /** Whether a package is one of those that the tested module names. */
+  isTested({ Dir }: GoPackage): boolean {
+    return this.#tested?.packages.some((path) => join(this.#root, path) === Dir) === true;
+  }
+
+  #isCounted(one: GoPackage): boolean {
+    return this.#tested === undefined ? one.Module?.Main === true : this.isTested(one);
   }
 
   /**
-   * Writes the instrumented source of each file of the main modules to the overlay, unless the overlay already replaces
+   * Writes the instrumented source of each counted file to the overlay, unless the overlay already replaces
    * that file.
    */
   apply(packages: readonly GoPackage[]): void {
-    for (const one of packages.filter(({ Module }) => Module?.Main === true))
+    for (const one of packages.filter((other) => this.#isCounted(other)))
       for (const name of one.GoFiles ?? [])
         if (!this.#overlay.has(join(one.Dir!, name)))
           this.#overlay.write(join(one.Dir!, name), this.sourceOf(one, name));

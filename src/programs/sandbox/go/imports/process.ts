@@ -25,6 +25,7 @@ const SCHEDULES = [
   [1, 8, 2, 0, 0],
   [1, 32, 8, 64, 2000],
 ] as const;
+const COLUMNS_WITHOUT_DELAYS = 3;
 
 /** Returns the WebAssembly imports for arguments, clocks, random numbers, memory, pausing and exiting. */
 export function processCalls(kernel: Kernel): Calls {
@@ -66,7 +67,8 @@ export function processCalls(kernel: Kernel): Calls {
     heap_minimum: () => HEAP_MINIMUM_BYTES,
     schedule(memory, to: number) {
       const schedule = SCHEDULES[randomInt(streamKey(seed, "goroutines"), 0, 0, 0, SCHEDULES.length - 1)]!;
-      for (const [i, value] of schedule.entries()) memory.setUint32(to + 4 * i, value);
+      const columns = kernel.config.delaysGoroutines === false ? schedule.slice(0, COLUMNS_WITHOUT_DELAYS) : schedule;
+      for (const [i, value] of columns.entries()) memory.setUint32(to + 4 * i, value);
     },
     idle(_memory, untilNs: bigint) {
       kernel.timerUs = untilNs === 0n ? null : kernel.clock.dueUs(untilNs);
