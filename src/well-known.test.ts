@@ -18,7 +18,7 @@ const EXCEPTIONS: readonly { readonly reason: string; readonly file?: RegExp; re
   { reason: "names of volume plugins", file: /csi-migration\.ts$/, line: /plugin: "/ },
   { reason: "the domain of native resources", file: /resource-names\.ts$/, line: /"kubernetes\.io\/"/ },
   { reason: "a made-up resource in that domain", file: /kinds\/policies\.ts$/, line: /"a\.kubernetes\.io\/b"/ },
-  { reason: "a Go module", line: /"k8s\.io\/client-go"/ },
+  { reason: "a Go module", line: /"k8s\.io\/(client-go|kubernetes)"/ },
   { reason: "a path in containers", line: /\/var\/run\/secrets\// },
   { reason: "example manifests, as users write them", file: /^src\/kubernetes\/play\/.*examples\.ts$/ },
   { reason: "an example command, as users type it", line: /^\s*example: "/ },

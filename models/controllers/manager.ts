@@ -15,7 +15,7 @@ import { EMPTY_QUEUE } from "../machinery/client/workqueue.ts";
 import type { Controller } from "./controller.ts";
 import { DISCOVERY } from "./discovery/index.ts";
 import { note } from "./notes.ts";
-import { ManagerTurn, type Roster } from "./turn.ts";
+import { type Guest, ManagerTurn, type Roster } from "./turn.ts";
 import type {
   ControllerManagerConfig,
   ControllerManagerState,
@@ -45,13 +45,13 @@ export const CONTROLLER_MANAGER_DEFAULTS: Pick<
  * and controllers only while it is the leader. A manager that loses leadership exits, and restarts with empty memory
  * (cmd/kube-controller-manager/app/controllermanager.go: "leaderelection lost").
  */
-export function controllerManager(controllers: readonly Controller[]): Machine<Types> {
+export function controllerManager(controllers: readonly Controller[], guest?: Guest): Machine<Types> {
   // Keyed by the names in a config, so that the controllers are not looked up in each step.
   const enabled = new WeakMap<readonly string[], Roster>();
   const enabledIn = (config: ControllerManagerConfig): Roster => {
     let some = enabled.get(config.controllers);
     if (some === undefined) {
-      some = rosterOf(enabledOf(controllers, config));
+      some = { ...rosterOf(enabledOf(controllers, config)), guest };
       enabled.set(config.controllers, some);
     }
     return some;
@@ -101,6 +101,7 @@ function step(roster: Roster, state: ControllerManagerState, input: Input<Types>
     startControllers(turn);
     for (const answer of answers) takeAnswer(turn, answer);
   }
+  if (turn.state.phase === "leading") roster.guest?.(turn, state, input, news);
   if (turn.state.phase === "leading") work(turn);
   return turn.end();
 }

@@ -1,9 +1,10 @@
-import type { ClockReading, Draft, Micros, Note, Step } from "../kernel/index.ts";
+import type { ClockReading, Draft, Input, Micros, Note, Step } from "../kernel/index.ts";
 import type { ResourceName } from "../machinery/api.ts";
 import type { View } from "../machinery/client/api.ts";
 import { Election } from "../machinery/client/election.ts";
 import { informer } from "../machinery/client/informer-spec.ts";
 import { ApiClientTurn } from "../machinery/client/turn.ts";
+import type { News } from "../machinery/client/types.ts";
 import { queueAdd, queueAddAfter } from "../machinery/client/workqueue.ts";
 import type { KubeObject } from "../machinery/kinds/index.ts";
 import { type ResourceNames, STORED_RESOURCES } from "../machinery/resources.ts";
@@ -24,7 +25,19 @@ export interface Roster {
    * enabled.
    */
   readonly observingAll: readonly number[] | null;
+  readonly guest?: Guest | undefined;
 }
+
+/**
+ * Runs further controllers that are not models, in each step of a leader. They share its informers and its API client.
+ * Their slots follow those of the models, and the manager leaves these slots and the answers to their calls alone.
+ */
+export type Guest = (
+  turn: ManagerTurn,
+  before: ControllerManagerState,
+  input: Input<ControllerManagerTypes>,
+  news: News | null,
+) => void;
 
 /**
  * A step of the controller manager in progress. Gives access to its API client, its leader election, and the slots that

@@ -53,6 +53,8 @@ export type CallTag = {
   readonly key: string;
   /** False for the first request of a sync. */
   readonly continuesSync: boolean;
+  /** The id by which a controller that is not a model knows the call. Its sync may have several calls at once. */
+  readonly request?: string;
 };
 
 /**

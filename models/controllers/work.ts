@@ -82,6 +82,7 @@ function workOn(turn: ManagerTurn, at: number): void {
 
 export function takeAnswer(turn: ManagerTurn, { tag, response }: Answer): void {
   const { slot: at, key } = tag as CallTag;
+  if (at >= turn.controllers.length) return;
   const open = turn.open(at);
   const { name, tasks } = open.slot;
   if (!mapHas(tasks, key)) throw new ModelBug(`${name} waits for no answer about ${key}`);

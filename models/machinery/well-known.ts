@@ -59,6 +59,8 @@ export const JOB_UID_LABEL = "batch.kubernetes.io/controller-uid";
 export const LEGACY_JOB_NAME_LABEL = "job-name";
 export const LEGACY_JOB_UID_LABEL = "controller-uid";
 export const JOB_INDEX_ANNOTATION = "batch.kubernetes.io/job-completion-index";
+/** The environment variable that has the index of a Job's pod. */
+export const JOB_INDEX_VARIABLE = "JOB_COMPLETION_INDEX";
 /**
  * The pod annotation that counts how often pods of the same Job completion index had failed before this pod was
  * created.

@@ -11,7 +11,7 @@ import {
 } from "../kernel/index.ts";
 import { Api } from "../machinery/client/api.ts";
 import { bootElection, ELECTION_DEFAULTS } from "../machinery/client/election.ts";
-import type { Answer, ApiConfig } from "../machinery/client/types.ts";
+import type { Answer, ApiConfig, News } from "../machinery/client/types.ts";
 import { ATTEMPT_TIMER, endAttempt, startAttempt } from "./attempt.ts";
 import { bindingAnswered, checkWaiting, giveUpWaiting } from "./binding.ts";
 import { EMPTY_CACHE } from "./cache.ts";
@@ -75,6 +75,19 @@ export const scheduler: Machine<SchedulerTypes> = {
   disk: { empty: null, write: nothingIsWritten, pieces: nothingIsWritten },
 };
 
+/** Does a leader's work in place of the model, in each of its steps. It shares the informers and the API client. */
+export type Guest = (
+  turn: SchedulerTurn,
+  before: SchedulerState,
+  input: Input<SchedulerTypes>,
+  news: News | null,
+) => void;
+
+/** Returns a scheduler that only elects a leader, lists and watches, and leaves the rest to a guest. */
+export function schedulerAround(guest: Guest): Machine<SchedulerTypes> {
+  return { ...scheduler, step: (state, input) => step(state, input, guest) };
+}
+
 function nothingIsWritten(): never {
   throw new ModelBug("a scheduler keeps nothing on disk");
 }
@@ -101,7 +114,7 @@ function start(turn: SchedulerTurn): Step<SchedulerTypes> {
   return turn.end();
 }
 
-function step(state: SchedulerState, input: Input<SchedulerTypes>): Step<SchedulerTypes> {
+function step(state: SchedulerState, input: Input<SchedulerTypes>, guest?: Guest): Step<SchedulerTypes> {
   if (state.phase === "exited")
     return isTimer(input, RESTART_TIMER) ? restart(input, state) : { state, effects: NO_EFFECTS };
   const turn = new SchedulerTurn(input, state);
@@ -109,6 +122,12 @@ function step(state: SchedulerState, input: Input<SchedulerTypes>): Step<Schedul
   if (news === null) takeTimer(turn, input);
   const answers = news === null ? [] : news.answers.filter((answer) => !turn.election.answered(answer));
   if (turn.election.change === "lost") return exit(turn);
+  if (guest !== undefined) {
+    const isElected = turn.election.change === "elected";
+    if (isElected) lead(turn);
+    if (turn.state.phase === "leading") guest(turn, state, input, news);
+    return turn.end();
+  }
   if (news !== null) {
     for (const event of news.events) observe(turn, event);
     for (const answer of answers) takeAnswer(turn, answer);

@@ -5,7 +5,6 @@ import { type KindRules, specChanged } from "./base.ts";
 import { isZero, validateNotMoreThan100Percent, validateNotNegative, validatePositiveIntOrPercent } from "./common.ts";
 import { type Errors, invalid, notSupported, required } from "./fields.ts";
 import { filled, mapped } from "./fill.ts";
-import { podTemplateDefaults } from "./pod-defaults.ts";
 import {
   validateCounts,
   validateImmutable,
@@ -13,6 +12,7 @@ import {
   validateSelectedTemplate,
   validateSelector,
 } from "./pod-template.ts";
+import { podTemplateDefaults } from "./stored-template.ts";
 import { workloadWarnings } from "./warnings/pods.ts";
 
 const NO_STATUS = { currentNumberScheduled: 0, numberMisscheduled: 0, desiredNumberScheduled: 0, numberReady: 0 };

@@ -4,7 +4,6 @@ import { type KindRules, specChanged, withMetaOf } from "./base.ts";
 import { isZero, validateNotMoreThan100Percent, validateNotNegative, validatePositiveIntOrPercent } from "./common.ts";
 import { type Errors, forbidden, invalid, notSupported, required } from "./fields.ts";
 import { filled, mapped } from "./fill.ts";
-import { podTemplateDefaults } from "./pod-defaults.ts";
 import {
   validateCounts,
   validateImmutable,
@@ -12,6 +11,7 @@ import {
   validateSelectedTemplate,
   validateSelector,
 } from "./pod-template.ts";
+import { podTemplateDefaults } from "./stored-template.ts";
 import { workloadWarnings } from "./warnings/pods.ts";
 
 export const DEPLOYMENT: KindRules<Deployment> = {

@@ -13,9 +13,9 @@ import { validateFailurePolicy, validateJobTemplateUpdate, validateSuccessPolicy
 import { validateJobStatus, validateSentJobStatus, validateWrittenTimes } from "./job-status.ts";
 import { dnsLabel, domainPrefixedPath } from "./names.ts";
 import { Place } from "./place.ts";
-import { podTemplateDefaults } from "./pod-defaults.ts";
 import { validatePodTemplate } from "./pod-spec.ts";
 import { validateImmutable } from "./pod-template.ts";
+import { podTemplateDefaults } from "./stored-template.ts";
 import { workloadWarnings } from "./warnings/pods.ts";
 
 export const JOB: KindRules<Job> = {

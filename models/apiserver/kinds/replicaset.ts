@@ -3,7 +3,6 @@ import { type KindRules, specChanged } from "./base.ts";
 import { validateNotNegative } from "./common.ts";
 import { type Errors, invalid } from "./fields.ts";
 import { filled, mapped } from "./fill.ts";
-import { podTemplateDefaults } from "./pod-defaults.ts";
 import {
   validateCounts,
   validateImmutable,
@@ -11,6 +10,7 @@ import {
   validateSelectedTemplate,
   validateSelector,
 } from "./pod-template.ts";
+import { podTemplateDefaults } from "./stored-template.ts";
 import { workloadWarnings } from "./warnings/pods.ts";
 
 export const REPLICA_SET: KindRules<ReplicaSet> = {

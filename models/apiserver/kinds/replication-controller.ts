@@ -4,8 +4,8 @@ import { type KindRules, specChanged } from "./base.ts";
 import { validateNotNegative } from "./common.ts";
 import { type Errors, forbidden, invalid, notSupported, required } from "./fields.ts";
 import { filled, mapped } from "./fill.ts";
-import { podTemplateDefaults } from "./pod-defaults.ts";
 import { validatePodTemplate } from "./pod-spec.ts";
+import { podTemplateDefaults } from "./stored-template.ts";
 import { workloadWarnings } from "./warnings/pods.ts";
 
 type Spec = Partial<ReplicationController["spec"]>;

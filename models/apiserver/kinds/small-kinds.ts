@@ -18,10 +18,10 @@ import { mapped } from "./fill.ts";
 import { validateLabels } from "./meta.ts";
 import { dnsLabel, dnsSubdomain, pathSegment, qualifiedName } from "./names.ts";
 import { immutableFields, type Place, top } from "./place.ts";
-import { podTemplateDefaults } from "./pod-defaults.ts";
 import { validatePodTemplate } from "./pod-spec.ts";
 import { validateImmutable } from "./pod-template.ts";
 import { validateTolerations } from "./scheduling.ts";
+import { podTemplateDefaults } from "./stored-template.ts";
 import { workloadWarnings } from "./warnings/pods.ts";
 
 export { ENDPOINT_SLICE } from "./endpoints.ts";

@@ -13,8 +13,9 @@ import { filled, mapped, mappedList } from "./fill.ts";
 import { dnsLabel } from "./names.ts";
 import { validateClaimSpec } from "./persistent-volume-claim.ts";
 import { Place } from "./place.ts";
-import { claimSpecDefaults, podTemplateDefaults } from "./pod-defaults.ts";
+import { claimSpecDefaults } from "./pod-defaults.ts";
 import { validateCounts, validateLastingTemplate, validateSelectedTemplate, validateSelector } from "./pod-template.ts";
+import { podTemplateDefaults } from "./stored-template.ts";
 import { workloadWarnings } from "./warnings/pods.ts";
 
 const ALL_REVISIONS =

@@ -3,7 +3,7 @@ import { withoutWrites } from "../../machinery/client/consistency.ts";
 import { forgetExpectations } from "../../machinery/client/expectations.ts";
 import type { InformerEvent } from "../../machinery/client/types.ts";
 import { deepEqual } from "../../machinery/equality.ts";
-import type { DaemonSet, Node } from "../../machinery/kinds/index.ts";
+import type { DaemonSet, Node, Pod } from "../../machinery/kinds/index.ts";
 import { keyOf } from "../../machinery/meta.ts";
 import { type PodSetKind, podChanged } from "../shared/pod-events.ts";
 import { fitnessOf } from "./nodes.ts";
@@ -58,7 +58,7 @@ function withoutSet(backoffs: DaemonSetState["backoffs"], uid: string): DaemonSe
 
 /**
  * Handles a node event by enqueueing only the DaemonSets for which it changes whether their pod should run on that node
- * (addNode, updateNode).
+ * (syncNodeUpdate).
  */
 function nodeChanged(turn: DaemonSetTurn, { type, old, object }: InformerEvent): void {
   if (type === "deleted" || type === "resync") return;
@@ -68,9 +68,19 @@ function nodeChanged(turn: DaemonSetTurn, { type, old, object }: InformerEvent):
   for (const set of turn.view<DaemonSet>("daemonsets").list()) {
     const now = fitnessOf(node, set);
     const was = before === null ? null : fitnessOf(before, set);
-    if (was === null ? now.shouldRun : was.shouldRun !== now.shouldRun || was.shouldContinue !== now.shouldContinue)
+    const isUnwanted = () => !now.shouldContinue && hasPodOn(turn, set, node);
+    if (
+      was === null
+        ? now.shouldRun || isUnwanted()
+        : was.shouldRun !== now.shouldRun || was.shouldContinue !== now.shouldContinue
+    )
       turn.enqueue(keyOf(set));
   }
+}
+
+function hasPodOn(turn: DaemonSetTurn, set: DaemonSet, node: Node): boolean {
+  const pods = turn.view<Pod>("pods").byIndex("byController", set.metadata.uid ?? "");
+  return pods.some(({ spec }) => spec.nodeName === node.metadata.name);
 }
 
 /**

@@ -50,7 +50,7 @@ export function planNodes(turn: DaemonSetTurn, sight: Sight, nodes: readonly Nod
     if (!known.has(node))
       // "If node doesn't exist then pods are never scheduled and can't be deleted by PodGCController."
       for (const pod of pods)
-        if ((pod.spec.nodeName ?? "") === "" && !isDeleting(pod)) {
+        if ((pod.spec.nodeName ?? "") === "") {
           turn.note(note.withoutNode);
           doomed.push(pod);
         }

@@ -1,8 +1,7 @@
 import type { ApiRequest, ApiResponse } from "../../machinery/api.ts";
-import { getRequest, updateRequest } from "../../machinery/client/requests.ts";
+import { getRequest, patchRequest, updateRequest } from "../../machinery/client/requests.ts";
 import { templateHash } from "../../machinery/hash.ts";
-import type { ControllerRevision, DaemonSet, Pod } from "../../machinery/kinds/index.ts";
-import { withMeta } from "../../machinery/meta.ts";
+import type { ControllerRevision, DaemonSet, Node, Pod } from "../../machinery/kinds/index.ts";
 import { isAlreadyExists, objectOf } from "../../machinery/status.ts";
 import { REVISION_HASH_LABEL as HASH_LABEL } from "../../machinery/well-known.ts";
 import { errorOf, hasFailed, retry } from "../shared/answers.ts";
@@ -30,6 +29,7 @@ export function findRevision(
   pods: readonly Pod[],
   revisions: readonly ControllerRevision[],
   then: WithRevision,
+  nodes?: readonly Node[],
 ): DaemonSetOutcome {
   const hash = templateHash(set.spec.template, set.status?.collisionCount);
   const fresh = (revision: number): ControllerRevision =>
@@ -44,7 +44,7 @@ export function findRevision(
   const equal = revisions.filter((one) => isEqualRevision(one, wanted));
   const old = revisions.filter((one) => !equal.includes(one));
   const number = old.reduce((most, { revision }) => Math.max(most, revision), 0) + 1;
-  const base = { kind: "revision", set, pods, old, duplicates: [], toRelabel: [] } as const;
+  const base = { kind: "revision", set, nodes, pods, old, duplicates: [], toRelabel: [] } as const;
   const current = equal.at(-1);
   if (current === undefined) {
     const revision = fresh(number);
@@ -52,15 +52,16 @@ export function findRevision(
   }
   const duplicates = equal.slice(0, -1);
   const currentHash = current.metadata.labels?.[HASH_LABEL];
-  const stale = duplicates.map(({ metadata }) => metadata.labels?.[HASH_LABEL]);
-  const toRelabel = pods.filter(({ metadata }) => stale.includes(metadata.labels?.[HASH_LABEL]));
+  // The pods of older templates get the current hash too, and are then never updated (dedupCurHistories).
+  const toRelabel =
+    duplicates.length === 0 ? [] : pods.filter(({ metadata }) => metadata.labels?.[HASH_LABEL] !== currentHash);
   const task: RevisionTask = { ...base, step: "relabel", revision: current, duplicates, toRelabel };
   if (currentHash !== undefined && current.revision >= number) return deduplicate(turn, task, then);
   turn.note(note.revisionReused);
   return { kind: "call", request: renumberRevision(current, number), task: { ...task, step: "renumber" } };
 }
 
-/** Relabels the pods of duplicate revisions, and then deletes the duplicates (update.go, dedupCurHistories). */
+/** Gives all pods the current hash, and then deletes the duplicate revisions (update.go, dedupCurHistories). */
 function deduplicate(turn: DaemonSetTurn, task: RevisionTask, then: WithRevision): DaemonSetOutcome {
   const { set, pods, old, revision, duplicates, toRelabel } = task;
   const hash = revision.metadata.labels?.[HASH_LABEL] ?? "";
@@ -71,15 +72,15 @@ function deduplicate(turn: DaemonSetTurn, task: RevisionTask, then: WithRevision
   });
   const [pod] = toRelabel;
   if (pod !== undefined) {
-    const labels = { ...pod.metadata.labels, [HASH_LABEL]: hash };
-    return call("relabel", updateRequest(withMeta(pod, { labels })));
+    const { namespace = "", name } = pod.metadata;
+    return call("relabel", patchRequest("pods", namespace, name, { metadata: { labels: { [HASH_LABEL]: hash } } }));
   }
   const [duplicate] = duplicates;
   if (duplicate !== undefined) {
     turn.note(note.duplicatesMerged);
     return call("deduplicate", deleteRevision(duplicate));
   }
-  return then(turn, { set, hash, old, pods });
+  return then(turn, { set, nodes: task.nodes, hash, old, pods });
 }
 
 export function revisionAnswered(

@@ -25,7 +25,7 @@ import { note } from "./notes.ts";
 import { isRollingUpdate, planNodes, planUpdate } from "./plan.ts";
 import { findRevision, HASH_LABEL, revisionAnswered } from "./revision.ts";
 import { isSteady, statusOf } from "./status.ts";
-import type { DaemonSetOutcome, DaemonSetTask, DaemonSetTurn, NodePlan, Phase, Sight } from "./types.ts";
+import type { DaemonSetOutcome, DaemonSetTask, DaemonSetTurn, NodePlan, Phase, Sight, Subject } from "./types.ts";
 
 type Task<K extends DaemonSetTask["kind"]> = Extract<DaemonSetTask, { readonly kind: K }>;
 
@@ -50,7 +50,11 @@ export function sync(turn: DaemonSetTurn, key: string): DaemonSetOutcome {
     return DONE;
   }
   const revisions = ownOrOrphans<ControllerRevision>(turn, "controllerrevisions", set);
-  return claimRevisions(turn, set, claimOf(set, selectorOf(set.spec.selector), revisions));
+  return claimRevisions(
+    turn,
+    { set, nodes: turn.view<Node>("nodes").list() },
+    claimOf(set, selectorOf(set.spec.selector), revisions),
+  );
 }
 
 export function answered(
@@ -61,12 +65,12 @@ export function answered(
 ): DaemonSetOutcome {
   switch (task.kind) {
     case "claimRevisions":
-      return claimRevisions(turn, task.set, claimAnswered(task.set, task.claim, response));
+      return claimRevisions(turn, task, claimAnswered(task.set, task.claim, response));
     case "claimPods": {
       const claim = claimAnswered(task.set, task.claim, response);
       wroteClaimed(turn, task.set, response);
       if (claim.owned.length > task.claim.owned.length) turn.note(note.adopted);
-      return claimPods(turn, task.set, task.revisions, claim);
+      return claimPods(turn, task, task.revisions, claim);
     }
     case "revision":
       return revisionAnswered(turn, task, response, withRevision);
@@ -85,25 +89,29 @@ export function answered(
 
 // ---- Adoption and release
 
-function claimRevisions(turn: DaemonSetTurn, set: DaemonSet, claim: Claim<ControllerRevision>): DaemonSetOutcome {
+function claimRevisions(
+  turn: DaemonSetTurn,
+  { set, nodes }: Subject,
+  claim: Claim<ControllerRevision>,
+): DaemonSetOutcome {
   const request = claimRequest(set, claim);
-  if (request !== null) return { kind: "call", request, task: { kind: "claimRevisions", set, claim } };
+  if (request !== null) return { kind: "call", request, task: { kind: "claimRevisions", set, nodes, claim } };
   if (claim.error !== "") return retry(claim.error);
   const revisions = sortRevisions(claim.owned);
   const pods = ownOrOrphans<Pod>(turn, "pods", set);
-  return claimPods(turn, set, revisions, claimOf(set, selectorOf(set.spec.selector), pods));
+  return claimPods(turn, { set, nodes }, revisions, claimOf(set, selectorOf(set.spec.selector), pods));
 }
 
 function claimPods(
   turn: DaemonSetTurn,
-  set: DaemonSet,
+  { set, nodes }: Subject,
   revisions: readonly ControllerRevision[],
   claim: Claim<Pod>,
 ): DaemonSetOutcome {
   const request = claimRequest(set, claim);
-  if (request !== null) return { kind: "call", request, task: { kind: "claimPods", set, revisions, claim } };
+  if (request !== null) return { kind: "call", request, task: { kind: "claimPods", set, nodes, revisions, claim } };
   if (claim.error !== "") return retry(claim.error);
-  return findRevision(turn, set, claim.owned, revisions, withRevision);
+  return findRevision(turn, set, claim.owned, revisions, withRevision, nodes);
 }
 
 /**
@@ -112,7 +120,7 @@ function claimPods(
  */
 function withRevision(turn: DaemonSetTurn, sight: Sight): DaemonSetOutcome {
   if (!expectationsMet(turn, keyOf(sight.set))) return writeStatus(turn, sight, "", false);
-  return syncNodes(turn, sight, "manage", planNodes(turn, lookAgain(turn, sight), nodesOf(turn)));
+  return syncNodes(turn, sight, "manage", planNodes(turn, lookAgain(turn, sight), nodesOf(turn, sight)));
 }
 
 function expectationsMet(turn: DaemonSetTurn, key: string): boolean {
@@ -122,8 +130,8 @@ function expectationsMet(turn: DaemonSetTurn, key: string): boolean {
   return state !== "unmet";
 }
 
-function nodesOf(turn: DaemonSetTurn): readonly Node[] {
-  return turn.view<Node>("nodes").list();
+function nodesOf(turn: DaemonSetTurn, { nodes }: Subject): readonly Node[] {
+  return nodes ?? turn.view<Node>("nodes").list();
 }
 
 // ---- Pods
@@ -226,7 +234,7 @@ function deleted(
 function update(turn: DaemonSetTurn, sight: Sight): DaemonSetOutcome {
   if (!isRollingUpdate(sight.set) || !expectationsMet(turn, keyOf(sight.set))) return truncate(turn, sight);
   const now = lookAgain(turn, sight);
-  const plan = planUpdate(turn, now, nodesOf(turn));
+  const plan = planUpdate(turn, now, nodesOf(turn, sight));
   return "error" in plan ? writeStatus(turn, now, plan.error, true) : syncNodes(turn, now, "update", plan);
 }
 
@@ -274,7 +282,7 @@ function truncated(turn: DaemonSetTurn, task: Task<"truncate">, response: ApiRes
 
 function writeStatus(turn: DaemonSetTurn, sight: Sight, error: string, observesGeneration: boolean): DaemonSetOutcome {
   const { set } = sight;
-  const status = statusOf(lookAgain(turn, sight), nodesOf(turn), turn.wall, observesGeneration);
+  const status = statusOf(lookAgain(turn, sight), nodesOf(turn, sight), turn.wall, observesGeneration);
   const isAwaited = status.numberReady !== (status.numberAvailable ?? 0);
   if (isSteady(set, status)) return finish(turn, set, error, isAwaited);
   return writeNext(statusWrite(set, status), error, isAwaited);

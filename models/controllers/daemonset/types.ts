@@ -1,7 +1,7 @@
 import type { Micros, OrderedMap } from "../../kernel/index.ts";
 import type { Writes } from "../../machinery/client/consistency.ts";
 import type { Expectations } from "../../machinery/client/expectations.ts";
-import type { ControllerRevision, DaemonSet, Pod } from "../../machinery/kinds/index.ts";
+import type { ControllerRevision, DaemonSet, Node, Pod } from "../../machinery/kinds/index.ts";
 import type { ControllerTurn, Outcome } from "../controller.ts";
 import type { Claim } from "../shared/claim.ts";
 import type { StatusWrite } from "../shared/status-write.ts";
@@ -42,12 +42,18 @@ export interface NodePlan {
   readonly doomed: readonly Pod[];
 }
 
+/** A DaemonSet, with the nodes that its sync has listed when it began (syncDaemonSet). */
+export interface Subject {
+  readonly set: DaemonSet;
+  /** Default: the nodes that the cache has now. */
+  readonly nodes?: readonly Node[] | undefined;
+}
+
 /**
  * The objects that a DaemonSet sync works from once the current revision is known: the set, the revision's hash, the
  * old revisions and the pods.
  */
-export interface Sight {
-  readonly set: DaemonSet;
+export interface Sight extends Subject {
   readonly hash: string;
   readonly old: readonly ControllerRevision[];
   readonly pods: readonly Pod[];
@@ -57,24 +63,24 @@ export interface Sight {
 export type Phase = "manage" | "update";
 
 export type DaemonSetTask =
-  | { readonly kind: "claimRevisions"; readonly set: DaemonSet; readonly claim: Claim<ControllerRevision> }
-  | {
+  | (Subject & { readonly kind: "claimRevisions"; readonly claim: Claim<ControllerRevision> })
+  | (Subject & {
       readonly kind: "claimPods";
-      readonly set: DaemonSet;
       readonly revisions: readonly ControllerRevision[];
       readonly claim: Claim<Pod>;
-    }
+    })
   | {
       readonly kind: "revision";
       readonly step: "create" | "read" | "renumber" | "readSet" | "countCollision" | "relabel" | "deduplicate";
       readonly set: DaemonSet;
+      readonly nodes?: Subject["nodes"];
       readonly pods: readonly Pod[];
       /** The revision that the sync is about to create, or the existing revision for the current template. */
       readonly revision: ControllerRevision;
       readonly old: readonly ControllerRevision[];
       /**
        * Other ControllerRevisions with the DaemonSet's current template, which will be deleted. `toRelabel` lists the
-       * pods that have the hash of one of them.
+       * pods that then get the hash of the remaining one.
        */
       readonly duplicates: readonly ControllerRevision[];
       readonly toRelabel: readonly Pod[];

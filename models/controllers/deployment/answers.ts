@@ -98,7 +98,8 @@ function answerCreate(turn: DeploymentTurn, work: Work, response: ApiResponse | 
     return before(work, { kind: "createFailed", name, error: errorOf(response) });
   }
   turn.note(note.setCreated);
-  return before(withNewSet(work, objectOf<ReplicaSet>(response)!), { kind: "created", name, isNew: true });
+  const set = objectOf<ReplicaSet>(response)!;
+  return before(withNewSet(work, set), { kind: "created", name: set.metadata.name, isNew: true });
 }
 
 /**

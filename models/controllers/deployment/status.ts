@@ -16,7 +16,11 @@ export const NEW_SET_AVAILABLE = "NewReplicaSetAvailable";
 const TIMED_OUT = "ProgressDeadlineExceeded";
 const NO_DEADLINE = 2_147_483_647;
 
-type Write = Pick<Condition, "type" | "status" | "reason" | "message"> & { readonly reason: string };
+type Write = Pick<Condition, "type" | "status" | "reason" | "message"> & {
+  readonly reason: string;
+  /** The time of the change, if it is not now. */
+  readonly since?: string;
+};
 
 export function hasDeadline({ spec }: Deployment): boolean {
   return spec.progressDeadlineSeconds !== undefined && spec.progressDeadlineSeconds !== NO_DEADLINE;
@@ -29,9 +33,9 @@ export function hasDeadline({ spec }: Deployment): boolean {
 export function setCondition(conditions: readonly Condition[], write: Write, wall: Micros): readonly Condition[] {
   const old = findCondition(conditions, write.type);
   if (old !== null && old.status === write.status && old.reason === write.reason) return conditions;
-  const now = timeOf(wall);
+  const { since: now = timeOf(wall), ...fields } = write;
   const lastTransitionTime = old !== null && old.status === write.status ? (old.lastTransitionTime ?? now) : now;
-  return [...withoutCondition(conditions, write.type), { ...write, lastUpdateTime: now, lastTransitionTime }];
+  return [...withoutCondition(conditions, write.type), { ...fields, lastUpdateTime: now, lastTransitionTime }];
 }
 
 export function statusOf(
@@ -189,8 +193,9 @@ function failureOf(set: ReplicaSet): Condition | null {
   return findCondition(set.status?.conditions, "ReplicaFailure");
 }
 
-function failureWrite({ status, reason = "", message = "" }: Condition): Write {
-  return { type: "ReplicaFailure", status, reason, message };
+/** Copies the condition of a ReplicaSet, with the time of its transition (ReplicaSetToDeploymentCondition). */
+function failureWrite({ status, reason = "", message = "", lastTransitionTime }: Condition): Write {
+  return { type: "ReplicaFailure", status, reason, message, ...(lastTransitionTime && { since: lastTransitionTime }) };
 }
 
 /**

@@ -228,9 +228,10 @@ function create(turn: JobTurn, task: Task<"create">): JobOutcome {
 export function created(turn: JobTurn, task: Task<"create">, response: ApiResponse | null): JobOutcome {
   const key = keyOf(task.sight.job);
   let { sight } = task;
-  if (hasFailed(response)) {
+  // A pod that a terminating namespace refuses counts as created, so the Job asks for no other one (manageJob).
+  if (hasFailed(response) && !isNamespaceTerminating(response)) {
     turn.state = { ...turn.state, expectations: creationObserved(turn.state.expectations, key) };
-    if (!isNamespaceTerminating(response) && sight.error === "") sight = { ...sight, error: errorOf(response) };
+    if (sight.error === "") sight = { ...sight, error: errorOf(response) };
   } else {
     wrote(turn, sight.job, response);
     sight = { ...sight, active: sight.active + 1 };

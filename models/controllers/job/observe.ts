@@ -8,6 +8,7 @@ import type { InformerEvent } from "../../machinery/client/types.ts";
 import { deepEqual } from "../../machinery/equality.ts";
 import type { Job, OwnerReference, Pod } from "../../machinery/kinds/index.ts";
 import { controllerOf, isDeleting, keyOf } from "../../machinery/meta.ts";
+import { matchesLabels, selectorOf } from "../../machinery/selectors.ts";
 import { type OwnerKind, ownersMatching, resolveOwner } from "../shared/owners.ts";
 import { isTracked, uidOf } from "./pods.ts";
 import { isFinished } from "./status.ts";
@@ -43,12 +44,13 @@ function jobChanged(turn: JobTurn, { type, key, old, object }: InformerEvent): v
 }
 
 /**
- * Enqueues each of a Job's pods that still has the tracking finalizer as an orphan, so that the finalizer is removed.
- * The real controller enqueues the Job's selector instead, and tries each pod once (syncOrphanPodsBySelector).
+ * Enqueues as an orphan each pod that a Job selects and that still has the tracking finalizer. The real controller
+ * enqueues the Job's selector instead, and tries each pod once (syncOrphanPodsBySelector).
  */
 function cleanUp(turn: JobTurn, job: Job): void {
+  const selector = selectorOf(job.spec.selector);
   for (const pod of turn.view<Pod>("pods").byIndex("byController", job.metadata.uid ?? ""))
-    if (isTracked(pod)) turn.enqueue(`orphan:${keyOf(pod)}`);
+    if (isTracked(pod) && matchesLabels(selector, pod.metadata.labels)) turn.enqueue(`orphan:${keyOf(pod)}`);
 }
 
 function enqueueOrphan(turn: JobTurn, pod: Pod): void {

@@ -1,9 +1,18 @@
 /** Classifies and builds the pods of a Job (kubernetes pkg/controller/job/job_controller.go, tracking_utils.go). */
 import type { ApiRequest } from "../../machinery/api.ts";
 import { patchRequest } from "../../machinery/client/requests.ts";
-import type { Job, Json, Pod, PodTemplateSpec, StringMap, Uid } from "../../machinery/kinds/index.ts";
+import type {
+  Container,
+  Job,
+  Json,
+  Pod,
+  PodSpec,
+  PodTemplateSpec,
+  StringMap,
+  Uid,
+} from "../../machinery/kinds/index.ts";
 import { hasFinalizer, isDeleting } from "../../machinery/meta.ts";
-import { JOB_TRACKING_FINALIZER as TRACKING } from "../../machinery/well-known.ts";
+import { JOB_INDEX_VARIABLE, JOB_TRACKING_FINALIZER as TRACKING } from "../../machinery/well-known.ts";
 import { byActivity } from "../replicaset/deletion-order.ts";
 import { podFromTemplate } from "../shared/pod-control.ts";
 import { INDEX_ANNOTATION, indexOf, isIndexed } from "./indexes.ts";
@@ -110,8 +119,20 @@ export function jobPod(job: Job, index: number | null, notes: StringMap = {}): P
   return {
     ...pod,
     metadata: { ...pod.metadata, generateName: generateNameOf(job.metadata.name, index) },
-    spec: { ...pod.spec, hostname: `${job.metadata.name}-${index}` },
+    spec: { ...withIndexVariable(pod.spec), hostname: `${job.metadata.name}-${index}` },
   };
+}
+
+/** Gives each container the variable with its pod's index, unless it has one (addCompletionIndexEnvVariables). */
+function withIndexVariable(spec: PodSpec): PodSpec {
+  const fieldRef = { fieldPath: `metadata.labels['${INDEX_ANNOTATION}']` };
+  const completed = (container: Container): Container =>
+    container.env?.some((one) => (one as StringMap)["name"] === JOB_INDEX_VARIABLE)
+      ? container
+      : { ...container, env: [...(container.env ?? []), { name: JOB_INDEX_VARIABLE, valueFrom: { fieldRef } }] };
+  const { containers, initContainers } = spec;
+  const init = initContainers && { initContainers: initContainers.map(completed) };
+  return { ...spec, containers: containers.map(completed), ...init };
 }
 
 export function untrackRequest(pod: Pod): ApiRequest {

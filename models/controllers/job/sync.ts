@@ -30,7 +30,7 @@ export function memoryOf(turn: JobTurn, job: Job): JobMemory {
   const uid = job.metadata.uid ?? "";
   const known = mapGet(turn.state.jobs, keyOf(job));
   if (known !== undefined && known.uid === uid) return known;
-  return { uid, backoff: NO_FAILURES, removed: [], confirmed: false };
+  return { uid, backoff: NO_FAILURES, removed: [], confirmed: turn.config.trustsItsCaches === true };
 }
 
 export function remember(turn: JobTurn, job: Job, changes: Partial<JobMemory>): void {

@@ -26,6 +26,8 @@ export interface JobConfig {
   readonly maxUncountedPods: number;
   /** The time after which unmet expectations expire [ExpectationsTimeout, 5 min]. */
   readonly expectationsTimeoutUs: Micros;
+  /** If true, a new leader creates pods without asking the API first, as the real controller does. */
+  readonly trustsItsCaches?: boolean;
 }
 
 export const JOB_DEFAULTS: JobConfig = Object.freeze({

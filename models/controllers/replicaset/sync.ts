@@ -193,15 +193,17 @@ function beginDeleting(turn: ReplicaSetTurn, sight: Sight, active: readonly Pod[
 }
 
 /**
- * The pods of all ReplicaSets with the same controller, including this one; none if it has no controller
+ * The pods that all ReplicaSets with the same controller select, including this one; none if it has no controller
  * (replica_set.go, getIndirectlyRelatedPods).
  */
 function relatedPods(turn: ReplicaSetTurn, set: Replicator): readonly Pod[] {
   const owner = controllerOf(set);
   const pods = turn.view<Pod>("pods");
   if (owner === null) return [];
-  const siblings = turn.view(resourceOfKind(set.apiVersion, set.kind).name).byIndex("byController", owner.uid);
-  return siblings.flatMap(({ metadata }) => pods.byIndex("byController", metadata.uid ?? ""));
+  const sets = turn.view<Replicator>(resourceOfKind(set.apiVersion, set.kind).name);
+  const selectors = sets.byIndex("byController", owner.uid).map(selectorOfOwner);
+  const isSelected = ({ metadata }: Pod) => selectors.some((selector) => matchesLabels(selector, metadata.labels));
+  return pods.list(set.metadata.namespace).filter(isSelected);
 }
 
 function doom(task: Task<"delete">): ReplicaSetOutcome {

@@ -63,7 +63,8 @@ export function claimRequest(owner: KubeObject, claim: Claim, finalizers: readon
   }
   const reference = step.kind === "adopt" ? controllerReference(owner) : { $patch: "delete", uid: owner.metadata.uid };
   const { namespace = "", name, uid } = step.object.metadata;
-  const tracked = step.kind === "adopt" && finalizers.length > 0 ? { finalizers } : {};
+  const field = step.kind === "adopt" ? "finalizers" : "$deleteFromPrimitiveList/finalizers";
+  const tracked = finalizers.length > 0 ? { [field]: finalizers } : {};
   const patch = { metadata: { ownerReferences: [reference], uid, ...tracked } } as unknown as Json;
   return patchRequest(resourceOf(step.object), namespace, name, patch, { type: "strategic" });
 }

@@ -70,7 +70,7 @@ function identityLabels(name: string): StringMap {
 export function newPod(set: StatefulSet, template: PodTemplateSpec, revision: string, ordinal: number): Pod {
   const name = podNameOf(set, ordinal);
   const pod = podFromTemplate(template, set);
-  const { generateName: _generateName, ...metadata } = pod.metadata;
+  const { metadata } = pod;
   const { subdomain: _subdomain, ...spec } = pod.spec;
   return {
     ...pod,
@@ -126,12 +126,12 @@ export function claimsOf(set: StatefulSet, ordinal: number): readonly Persistent
 }
 
 /**
- * Adds the StatefulSet identity labels to a pod. Returns the same object if it already has them (stateful_set_utils.go,
- * identityMatches, updateIdentity).
+ * Adds the StatefulSet identity labels to a pod. Returns the same object if the label with its name is right
+ * (stateful_set_utils.go, identityMatches, updateIdentity).
  */
 export function withIdentity(pod: Pod): Pod {
   const wanted = identityLabels(pod.metadata.name);
   const { labels } = pod.metadata;
-  if (Object.keys(wanted).every((name) => labels?.[name] === wanted[name])) return pod;
+  if (labels?.[POD_NAME_LABEL] === pod.metadata.name) return pod;
   return { ...pod, metadata: { ...pod.metadata, labels: { ...labels, ...wanted } } };
 }

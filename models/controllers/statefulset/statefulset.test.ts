@@ -74,7 +74,7 @@ describe("ordered pods", () => {
       },
       spec: { hostname: "db-3", subdomain: "db" },
     });
-    expect(pod(harness, "db-3").metadata.generateName).toBeUndefined();
+    expect(pod(harness, "db-3").metadata.generateName).toBe("db-");
   });
 
   test("have no subdomain if the set has no service, whatever the template says", () => {

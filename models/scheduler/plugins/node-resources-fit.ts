@@ -1,7 +1,7 @@
 import { requestOf } from "../../machinery/pods.ts";
 import type { NodeInfo } from "../framework/node-info.ts";
 import { NO_ANSWER, type Plugin } from "../framework/plugin.ts";
-import type { PodInfo } from "../framework/pod-info.ts";
+import { type PodInfo, podInfoOf } from "../framework/pod-info.ts";
 import { isExtendedResource } from "../framework/resource-names.ts";
 import { type Status, unresolvable, unschedulable } from "../framework/status.ts";
 import { type WantedResource, wantedResources } from "./resource-allocation.ts";
@@ -38,9 +38,16 @@ export function nodeResourcesFit(args: NodeResourcesFitArgs): Plugin<never, read
       const insufficient = insufficientResources(pod, info, args);
       return insufficient.length === 0 ? null : statusOf(insufficient);
     },
-    preScore: ({ pod }) => ({ status: null, state: wantedResources(pod, resources, "nonzero") }),
+    preScore: ({ pod }) => ({ status: null, state: wantedResources(withoutPodLevel(pod), resources, "nonzero") }),
     score: (wanted, _, info) => scorer(info, wanted!),
   };
+}
+
+/** The score ignores the new pod's pod-level requests, because NewFit does not give its scorer the feature gate. */
+function withoutPodLevel(info: PodInfo): PodInfo {
+  if (info.pod.spec.resources === undefined) return info;
+  const { resources: _, ...spec } = info.pod.spec;
+  return podInfoOf({ ...info.pod, spec });
 }
 
 /** A fast path for the common case: true if the pod requests only CPU and memory, and fits on the node. */
