@@ -1,3 +1,4 @@
+import type { ControllerManagerState } from "../../models/controllers/types.ts";
 import type { ApiRequest, ApiResponse, ResourceName } from "../../models/machinery/api.ts";
 import type { Informer } from "../../models/machinery/client/types.ts";
 import type { WorkQueue } from "../../models/machinery/client/workqueue.ts";
@@ -38,4 +39,12 @@ export interface ControllerStep {
   readonly informers: readonly Informer[];
   readonly controllers: readonly ControllerReport[];
   readonly events: readonly ControllerEvent[];
+}
+
+/** The state of a manager that runs real controllers, which report their own events. */
+export interface ReportingState extends ControllerManagerState {
+  /** The events of the real controllers in the step that has led to this state. */
+  readonly reported?: readonly ControllerEvent[];
+  /** The errors that they have logged in that step. */
+  readonly errors?: readonly string[];
 }

@@ -7,7 +7,7 @@ import type { ClusterContext, ClusterProcess } from "../cluster/cluster-property
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { FedOnce, sharedByRun } from "../cluster/shared.ts";
 import { LeaderSession, type SyncListener, type Watcher } from "./leader-session.ts";
-import { stepOfModels } from "./manager-steps.ts";
+import { stepOfManager } from "./manager-steps.ts";
 
 class Leaders {
   readonly #context: ClusterContext;
@@ -23,7 +23,7 @@ class Leaders {
       concerns: { changes: ["slots", "informers", "election"], received: ["apiAnswer"], messages: [], notes: [] },
       onStep: (process, before, after, input) => {
         if (after.kind !== "controllerManager" || after.phase !== "leading") return;
-        const step = stepOfModels(before as ControllerManagerState, after, input);
+        const step = stepOfManager(before as ControllerManagerState, after, input);
         let session = this.#sessions.get(process);
         if (session?.identity !== after.election.identity) {
           session = new LeaderSession(context, process, after, step, input.now);

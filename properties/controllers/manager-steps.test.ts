@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { emptyOrderedMap, mapSet } from "../../models/kernel/index.ts";
 import { EMPTY_QUEUE } from "../../models/machinery/client/workqueue.ts";
 import type { Loose } from "../cluster/testing.ts";
-import { stepOfModels } from "./manager-steps.ts";
+import { stepOfManager } from "./manager-steps.ts";
 
 const call = (number: number, key: string, continuesSync = false) => ({
   id: `manager/0/${number}`,
@@ -17,7 +17,7 @@ function eventsBetween(before: readonly Loose[], after: readonly Loose[]): reado
       slots: [{ name: "job", queue: EMPTY_QUEUE }],
     }),
   );
-  const { events } = stepOfModels(old, now, { kind: "timer" } as Loose);
+  const { events } = stepOfManager(old, now, { kind: "timer" } as Loose);
   return events.map((event) => ("key" in event ? `${event.kind} ${event.key}` : event.kind));
 }
 

@@ -5,17 +5,18 @@ import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { PendingCall } from "../../models/machinery/client/types.ts";
 import type { ClusterInput, ClusterState } from "../cluster/cluster-property.ts";
 import { View } from "../cluster/view.ts";
-import type { ControllerEvent, ControllerStep, SyncName } from "./events.ts";
+import type { ControllerEvent, ControllerStep, ReportingState, SyncName } from "./events.ts";
 import { ControllerStatus } from "./status.ts";
 
 const NO_EVENTS: readonly ControllerEvent[] = [];
 
-export function stepOfModels(
+export function stepOfManager(
   before: ControllerManagerState,
-  after: ControllerManagerState,
+  after: ReportingState,
   input: ClusterInput,
 ): ControllerStep {
-  const events = before.api.calls === after.api.calls ? NO_EVENTS : eventsOf(before, after, input);
+  const derived = before.api.calls === after.api.calls ? NO_EVENTS : eventsOf(before, after, input);
+  const events = after.reported === undefined ? derived : [...derived, ...after.reported];
   return { informers: after.api.informers, controllers: after.slots, events };
 }
 
@@ -24,7 +25,9 @@ function eventsOf(before: ControllerManagerState, after: ControllerManagerState,
   const answer = input.kind === "receive" && input.message.kind === "apiAnswer" ? input.message : null;
   const [ended, made]: [PendingCall[], PendingCall[]] = [[], []];
   mapDifference(before.api.calls, after.api.calls, (id, old, call) => {
-    if (tagOf((old ?? call)!) === undefined) {
+    const tag = tagOf((old ?? call)!);
+    if (tag?.request !== undefined) return;
+    if (tag === undefined) {
       const isList = id === answer?.id && answer.response.kind === "list" && old!.informer >= 0;
       if (isList) events.push({ kind: "listed", resource: old!.request.resource });
     } else if (call === undefined) ended.push(old!);

@@ -1,4 +1,4 @@
-import { type Micros, mapGet, mapHas } from "../../models/kernel/index.ts";
+import { type Micros, mapEntries, mapGet, mapHas } from "../../models/kernel/index.ts";
 import { queueNextDue } from "../../models/machinery/client/workqueue.ts";
 import type { ControllerReport } from "./events.ts";
 
@@ -27,6 +27,10 @@ export class ControllerStatus {
 
   get hasSyncs(): boolean {
     return this.report.queue.processing.size > 0;
+  }
+
+  get syncingKeys(): readonly string[] {
+    return [...mapEntries(this.report.queue.processing)].map(([key]) => key);
   }
 
   get hasFailures(): boolean {

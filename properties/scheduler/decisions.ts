@@ -21,6 +21,8 @@ export class Decided {
   readonly state: SchedulerState;
   /** The time of the decision, by the scheduler's own clock. */
   readonly nowUs: Micros;
+  /** The same time by its calendar. */
+  readonly wall: Micros;
   readonly #shared: ReadonlySet<string>;
   #known: Known | null = null;
 
@@ -31,7 +33,9 @@ export class Decided {
     state: SchedulerState,
     nowUs: Micros,
     shared: ReadonlySet<string> = new Set(),
+    wall: Micros = Number.MAX_SAFE_INTEGER,
   ) {
+    this.wall = wall;
     this.#shared = shared;
     this.process = process;
     this.decision = decision;
@@ -41,8 +45,8 @@ export class Decided {
 
   /** Whether a plugin failed with an error, in which case the decision says nothing about which nodes fit. */
   get isError(): boolean {
-    const { node, message } = this.decision;
-    return node === "" && !/nodes? (are )?available/.test(message);
+    const { node, message, unschedulablePlugins } = this.decision;
+    return node === "" && unschedulablePlugins.length === 0 && !/nodes? (are )?available/.test(message);
   }
 
   get pod(): Pod {
@@ -161,12 +165,12 @@ export class DecisionLedger {
   readonly #shared = new Map<ProcessId, ReadonlySet<string>>();
   readonly #feed = new FedOnce({
     concerns: { changes: ["decision"], messages: [], notes: [] },
-    onStep: (process, before, after, { now }) => {
+    onStep: (process, before, after, { now, wall }) => {
       if (after.kind !== "scheduler" || after.lastDecision === null) return;
       if (after.lastDecision === (before as SchedulerState).lastDecision) return;
       const shared = this.#shared.get(process.id) ?? new Set();
       this.#shared.set(process.id, sharedWrites(after, shared));
-      const decided = new Decided(process, after.lastDecision, after, now, shared);
+      const decided = new Decided(process, after.lastDecision, after, now, shared, wall);
       for (const listener of this.#listeners) listener(decided);
     },
   });

@@ -22,6 +22,8 @@ interface Permits {
   node: string;
   /** The claims that must be bound before the pod's binding is sent. */
   claims: readonly string[];
+  /** The node that the pod's last decision has chosen or nominated, which its status may therefore nominate. */
+  nominated: string;
   /** Whether the pod's last decision gave it a node. A binding that fails clears the nomination. */
   wasAssumed: boolean;
   isVictim: boolean;
@@ -44,7 +46,8 @@ export const requestsFollowDecisions: ClusterProperty = {
     const permits = new Map<ProcessId, Map<Uid, Permits>>();
     const permitsOf = (scheduler: ProcessId, uid: Uid): Permits => {
       const own = subMap(permits, scheduler);
-      if (!own.has(uid)) own.set(uid, { node: "", claims: [], wasAssumed: false, isVictim: false, isOutranked: false });
+      if (!own.has(uid))
+        own.set(uid, { node: "", nominated: "", claims: [], wasAssumed: false, isVictim: false, isOutranked: false });
       return own.get(uid)!;
     };
     /**
@@ -57,12 +60,22 @@ export const requestsFollowDecisions: ClusterProperty = {
     });
     // A patch of a pod that only awaits its removal removes it, and succeeds (store.go, ShouldDeleteDuringUpdate).
     const isMarked = (uid: Uid) => marked.has(uid) || ledger.byUid(uid) === undefined;
+    /** The real scheduler patches and deletes pods by name. These are the UIDs that its decisions last had for each name. */
+    const uids = new Map<string, Uid>();
     decisions.listen(({ process: { id }, pod, decision, known }) => {
+      const nominated = known.nominated.get(decision.nominated) ?? [];
+      for (const one of [pod, ...nominated, ...decision.victims.map((victim) => victim.pod)])
+        uids.set(`${id} ${keyOf(one)}`, uidOf(one));
       const node = known.cluster.nodes.find(({ metadata }) => metadata.name === decision.node);
       const claims = node === undefined ? [] : volumesToBind(known.storage, pod, node).map(([claim]) => keyOf(claim));
-      Object.assign(permitsOf(id, uidOf(pod)), { node: decision.node, claims, wasAssumed: node !== undefined });
+      Object.assign(permitsOf(id, uidOf(pod)), {
+        node: decision.node,
+        nominated: decision.node || decision.nominated,
+        claims,
+        wasAssumed: node !== undefined,
+      });
       for (const victim of decision.victims) permitsOf(id, uidOf(victim.pod)).isVictim = true;
-      for (const other of known.nominated.get(decision.nominated) ?? [])
+      for (const other of nominated)
         if (priorityOf(other) < priorityOf(pod)) permitsOf(id, uidOf(other)).isOutranked = true;
     });
     return ledger.with(
@@ -70,7 +83,8 @@ export const requestsFollowDecisions: ClusterProperty = {
         concerns: { changes: [], messages: ["apiCall"], notes: [] },
         onSend({ id, state }, _to, message) {
           if (state.kind !== "scheduler" || message.kind !== "apiCall" || message.request.resource !== "pods") return;
-          const wrong = whatIsWrong(message.request, state, (uid) => permitsOf(id, uid), isMarked);
+          const named = uids.get(`${id} ${keyOfRequest(message.request)}`) ?? "";
+          const wrong = whatIsWrong(message.request, named, state, (uid) => permitsOf(id, uid), isMarked);
           if (wrong !== null) context.violate(`${id} ${wrong}`, { scheduler: id });
         },
       }),
@@ -78,8 +92,10 @@ export const requestsFollowDecisions: ClusterProperty = {
   },
 };
 
+/** @param named the UID to use if the request names none */
 function whatIsWrong(
   request: ApiRequest,
+  named: Uid,
   state: SchedulerState,
   permitsOf: (uid: Uid) => Permits,
   isMarked: (uid: Uid) => boolean,
@@ -87,17 +103,20 @@ function whatIsWrong(
   const key = keyOfRequest(request);
   if (request.verb === "create") return wrongBinding(request.object as Binding, key, state, permitsOf);
   if (request.verb === "delete") {
-    const uid = request.options.preconditions?.uid ?? "";
+    const uid = request.options.preconditions?.uid ?? named;
     if (!permitsOf(uid).isVictim) return `deletes ${key}, which it has not chosen as a victim`;
     return isMarked(uid) ? null : `deletes ${key} without giving it the condition DisruptionTarget`;
   }
   const patch = statusPatchIn(request);
   if (patch === null) return null;
-  const { wasAssumed, isVictim, isOutranked } = permitsOf(patch.uid);
+  const uid = patch.uid || named;
+  const { nominated, wasAssumed, isVictim, isOutranked } = permitsOf(uid);
+  if (patch.nominated && patch.nominated !== nominated)
+    return `nominates ${key} to ${patch.nominated} without such a decision`;
   if (!isVictim && patch.conditions.some(({ type }) => type === "DisruptionTarget"))
     return `marks ${key}, which it has not chosen as a victim`;
   // After an attempt of the pod itself, `scheduler/statuses-say-why` judges the patch.
-  const isOwn = wasAssumed || state.lastDecision?.pod.id === patch.uid;
+  const isOwn = wasAssumed || state.lastDecision?.pod.id === uid;
   if (patch.nominated === null || isOwn || isOutranked) return null;
   return `changes the nomination of ${key}, although no more important pod has taken its node`;
 }

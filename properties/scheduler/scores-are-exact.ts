@@ -22,6 +22,11 @@ export const scoresAreExact: ClusterProperty = {
       const exact = naiveScores(known.cluster, spread, nodes as never);
       const at = scores.findIndex(({ total }, i) => total !== exact[i]);
       if (at < 0) return;
+      // NodeResourcesFit ignores the pod-level requests of the new pod. If that gives the pod a worse node,
+      // `scheduler/decisions-are-the-naive-ones` reports it (score-ignores-pod-level-requests).
+      const { resources: _, ...spec } = spread.spec;
+      const without = naiveScores(known.cluster, spread, nodes as never, { ...spread, spec });
+      if (scores.every(({ total }, i) => total === without[i])) return;
       const { node, total } = scores[at]!;
       context.violate(`${node} has a score of ${total} for ${decided.name}, instead of ${exact[at]}`, {
         ...evidenceOf(decided),

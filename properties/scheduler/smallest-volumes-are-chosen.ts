@@ -4,7 +4,7 @@ import { SELECTED_NODE_ANNOTATION } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { keyOf, uidOf } from "../cluster/objects.ts";
 import { type Decided, decisionsOf, evidenceOf } from "./decisions.ts";
-import { claimKeys, volumesToBind } from "./volumes.ts";
+import { claimKeys, isAsGood, volumesToBind } from "./volumes.ts";
 
 export const smallestVolumesAreChosen: ClusterProperty = {
   id: "scheduler/smallest-volumes-are-chosen",
@@ -26,7 +26,7 @@ export const smallestVolumesAreChosen: ClusterProperty = {
 
 /**
  * Describes how the volumes that a scheduler chose for a pod differ from the smallest suitable ones, or returns null.
- * Among equal volumes, both the scheduler and this check take the first by name.
+ * Among volumes of one size, the real scheduler takes any.
  */
 function whatIsWrong({ state, pod, known, decision }: Decided): string | null {
   const node = known.cluster.nodes.find(({ metadata }) => metadata.name === decision.node);
@@ -43,7 +43,10 @@ function whatIsWrong({ state, pod, known, decision }: Decided): string | null {
     const chosen = writes.find(
       (one): one is PersistentVolume => one.kind === "PersistentVolume" && one.spec.claimRef?.uid === uidOf(claim),
     );
-    if (chosen === undefined || keyOf(chosen) !== keyOf(best))
+    if (
+      chosen === undefined ||
+      (keyOf(chosen) !== keyOf(best) && !isAsGood(known.storage, keyOf(chosen), best, claim, node))
+    )
       return `but its claim ${key} gets ${chosen?.metadata.name ?? "no volume"} instead of ${keyOf(best)}`;
   }
   return null;

@@ -2,6 +2,7 @@
  * An independent implementation of how the scheduler chooses preemption victims, against which its decisions are
  * checked.
  */
+import type { Micros } from "../../models/kernel/index.ts";
 import type { Node, Pod, PodDisruptionBudget } from "../../models/machinery/kinds/index.ts";
 import { conditionOf, isDeleting, microsOf, selects } from "../cluster/objects.ts";
 import type { Decided } from "./decisions.ts";
@@ -32,7 +33,7 @@ export function mayPreempt({ pod, known }: Decided): boolean | null {
   return naiveRefusals(known, pod, node).some((plugin) => UNRESOLVABLE.includes(plugin)) ? true : null;
 }
 
-interface Choice {
+export interface Choice {
   readonly victims: readonly Pod[];
   /**
    * The costs of this choice of victims, one for each criterion and the most important first. Lower values are better.
@@ -40,8 +41,27 @@ interface Choice {
   readonly costs: readonly number[];
 }
 
-/** Returns the victims to preempt on a node, or null if there are none or deleting pods does not help. */
-export function choiceOn(known: Known, pod: Pod, node: Node, budgets: readonly PodDisruptionBudget[]): Choice | null {
+/** The parts of the order of importance that the rules leave open. */
+export interface VictimOrder {
+  /** Orders pods of the same priority and start time. */
+  readonly byTie: (one: Pod, two: Pod) => number;
+  /** The start time of a pod that has not started. */
+  readonly wall: Micros;
+}
+
+const USUAL_ORDER: VictimOrder = { byTie: () => 0, wall: Number.MAX_SAFE_INTEGER };
+
+/**
+ * Returns the victims to preempt on a node, or null if there are none or deleting pods does not help.
+ */
+export function choiceOn(
+  known: Known,
+  pod: Pod,
+  node: Node,
+  budgets: readonly PodDisruptionBudget[],
+  { byTie, wall }: VictimOrder = USUAL_ORDER,
+): Choice | null {
+  const startOf = ({ status }: Pod) => (status?.startTime === undefined ? wall : microsOf(status.startTime));
   const { pods } = known.cluster;
   const isThere = ({ spec }: Pod) => spec.nodeName === node.metadata.name;
   const lower = pods.filter((one) => isThere(one) && priorityOf(one) < priorityOf(pod));
@@ -50,7 +70,9 @@ export function choiceOn(known: Known, pod: Pod, node: Node, budgets: readonly P
     fitsOn({ ...known, cluster: { ...known.cluster, pods: pods.filter((one) => !gone.has(one)) } }, pod, node);
   const gone = new Set(lower);
   if (!fits(gone)) return null;
-  const ordered = lower.toSorted(moreImportant);
+  const ordered = lower.toSorted(
+    (one, two) => priorityOf(two) - priorityOf(one) || startOf(one) - startOf(two) || byTie(one, two),
+  );
   const guarded = violatingOf(ordered, budgets);
   let violations = 0;
   for (const one of [...ordered.filter((each) => guarded.has(each)), ...ordered.filter((each) => !guarded.has(each))]) {
@@ -83,15 +105,6 @@ function violatingOf(pods: readonly Pod[], budgets: readonly PodDisruptionBudget
       if (left.get(budget)! < 0) violating.add(pod);
     }
   return violating;
-}
-
-function moreImportant(one: Pod, two: Pod): number {
-  return priorityOf(two) - priorityOf(one) || startOf(one) - startOf(two);
-}
-
-/** Returns a pod's start time for sorting. A pod that has not started counts as the most recent. */
-function startOf({ status }: Pod): number {
-  return status?.startTime === undefined ? Number.MAX_SAFE_INTEGER : microsOf(status.startTime);
 }
 
 export function isBetter({ costs }: Choice, other: Choice): boolean {

@@ -68,6 +68,19 @@ function volumeFor({ volumes }: Storage, claim: PersistentVolumeClaim, node: Nod
   return fitting.find((volume) => isUsable(volume, node));
 }
 
+/** Whether a volume suits a claim on a node as well as the best one. None does if that is reserved for the claim. */
+export function isAsGood(
+  { volumes }: Storage,
+  name: string,
+  best: PersistentVolume,
+  claim: PersistentVolumeClaim,
+  node: Node,
+): boolean {
+  const volume = volumes.find((one) => keyOf(one) === name);
+  if (volume === undefined || best.spec.claimRef !== undefined) return false;
+  return capacityOf(volume) === capacityOf(best) && fits(volume, claim) && isUsable(volume, node);
+}
+
 /** Whether a volume suits a claim on some node: it is reserved for the claim, or free. */
 function fits(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean {
   const { spec, metadata, status } = volume;

@@ -1,6 +1,7 @@
 import type { Micros, RequestId } from "../../models/kernel/index.ts";
 import { callLedgerOf, keyOfRequest, objectAnswered } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { isDeleting } from "../cluster/objects.ts";
 import { openCallOf } from "../controllers/manager-steps.ts";
 import { EXPECTATIONS_US } from "./creations.ts";
 
@@ -8,13 +9,16 @@ import { EXPECTATIONS_US } from "./creations.ts";
  * Checks that a DaemonSet's controller deletes each pod only once. A controller that deletes a pod again waits for a
  * deletion that it has already seen, and neglects all other nodes until then. If the pod's node is lost, that takes as
  * long as the node stays lost.
+ *
+ * The real controller only counts its expected deletions. The deletion of another pod can satisfy that count before the
+ * cache shows this pod as terminating. A second deletion then does no harm, because the event is still to come.
  */
 export const daemonPodsDeletedOnce: ClusterProperty = {
   id: "workloads/daemon-pods-deleted-once",
   kind: "always",
   summary: "A DaemonSet's controller deletes each pod only once.",
   source:
-    "kubernetes#78974: deleting terminating pods again; pkg/controller/daemon/daemon_controller.go, podsShouldBeOnNode, and controller_utils.go, UIDTrackingControllerExpectations",
+    "kubernetes#78974: deleting terminating pods again; pkg/controller/daemon/daemon_controller.go, podsShouldBeOnNode",
   monitor(context) {
     const calls = callLedgerOf(context);
     /**
@@ -34,7 +38,7 @@ export const daemonPodsDeletedOnce: ClusterProperty = {
         const of = `${state.election.identity}/${pod.metadata.uid}`;
         asked.set(id, of);
         const told = toldAt.get(of);
-        if (told === undefined || context.now() - told > EXPECTATIONS_US) return;
+        if (told === undefined || !isDeleting(pod) || context.now() - told > EXPECTATIONS_US) return;
         context.violate(
           `${process.id} deletes pod ${pod.metadata.name} again, though it was told ${Math.round((context.now() - told) / 1_000)} ms ago that the pod is being deleted`,
           { uid: pod.metadata.uid ?? "" },

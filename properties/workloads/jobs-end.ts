@@ -56,6 +56,12 @@ export const jobsEnd: ClusterProperty = {
      * backoff. A skewed clock may have written this time far in the future.
      */
     const failedAt = new Map<Uid, Micros>();
+    /** The pods that were stored after their Job had ended, as happens to a creation that has timed out. */
+    const late = new Set<Uid>();
+    ledger.on<Pod>("pods", ({ before, after: pod }) => {
+      const job = before === null ? ledger.byUid(controllerOf(pod!)?.uid ?? "")?.object : undefined;
+      if (job?.kind === "Job" && hasEnded(job as Job)) late.add(pod!.metadata.uid ?? "");
+    });
     ledger.on<Pod>("pods", ({ after: pod }) => {
       if (pod === null || !isTracked(pod) || hasSucceeded(pod) || isActive(pod)) return;
       const uid = controllerOf(pod)?.uid ?? "";
@@ -98,7 +104,7 @@ export const jobsEnd: ClusterProperty = {
         },
         mustRecover: () => withStuckPods(exemptions),
         pending() {
-          const kept = keptFinalizer(ledger, context.now());
+          const kept = keptFinalizer(ledger, context.now(), late);
           if (kept !== null) return kept;
           for (const stored of ledger.all<Job>("jobs").values()) {
             const { key, object: job } = stored;
@@ -134,13 +140,14 @@ function hasEnded({ status }: Job): boolean {
 
 /**
  * Describes a pod that keeps the tracking finalizer although its Job has finished or is gone, or returns null if there
- * is none.
+ * is none. The real controller leaves the finalizer on a late pod until that pod or its Job is deleted.
  */
-function keptFinalizer(ledger: ClusterLedger, now: Micros): string | null {
+function keptFinalizer(ledger: ClusterLedger, now: Micros, late: ReadonlySet<Uid>): string | null {
   for (const { key, object: pod, atUs } of ledger.all<Pod>("pods").values()) {
     const owner = controllerOf(pod);
     if (owner?.kind !== "Job" || !(pod.metadata.finalizers ?? []).includes(JOB_TRACKING_FINALIZER)) continue;
     const job = ledger.byUid(owner.uid)?.object as Job | undefined;
+    if (job !== undefined && late.has(pod.metadata.uid ?? "") && !isDeleting(pod)) continue;
     if ((job === undefined || hasEnded(job)) && now - atUs > KEPT_US)
       return `pod ${key} still has the finalizer ${JOB_TRACKING_FINALIZER}, but Job ${owner.name} ${job === undefined ? "is gone" : "has ended"}`;
   }

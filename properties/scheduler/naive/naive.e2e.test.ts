@@ -232,6 +232,8 @@ function compare(seed: number): { readonly taken: number; readonly refused: numb
           cluster,
           pod,
           feasible.map(({ node }) => node),
+          // The model has the finding score-ignores-pod-level-requests.
+          { ...pod, spec: { ...pod.spec, resources: {} } },
         ),
       );
     if (result.node !== null) {

@@ -23,12 +23,19 @@ import { allocatable, requested, requestedInScores } from "./requests.ts";
 /**
  * Returns each node's total score for a pod: the weighted sum over naive implementations of the scheduler's default
  * score plugins. Default topology spread constraints must already have been added to the pod.
+ *
+ * @param allocated the pod as the score of NodeResourcesFit counts it
  */
-export function naiveScores(cluster: NaiveCluster, pod: Pod, nodes: readonly Node[]): readonly number[] {
+export function naiveScores(
+  cluster: NaiveCluster,
+  pod: Pod,
+  nodes: readonly Node[],
+  allocated = pod,
+): readonly number[] {
   const parts: readonly (readonly [weight: number, scores: readonly number[]])[] = [
     [3, inverted(nodes.map((node) => badTaints(pod, node)))],
     [2, upTo100(nodes.map((node) => preferredNode(pod, node)))],
-    [1, nodes.map((node) => leastAllocated(cluster, pod, node))],
+    [1, nodes.map((node) => leastAllocated(cluster, allocated, node))],
     [2, spreadScores(cluster, pod, nodes)],
     [2, between(nodes.map((node) => friendship(cluster, pod, node)))],
     [1, nodes.map((node) => balance(cluster, pod, node))],

@@ -54,8 +54,8 @@ export function placementsOf(set: DaemonSet, pods: readonly Pod[], view: View): 
 
 /**
  * Wraps a check of a DaemonSet's requests so that it also gets each node's eligibility and daemon pods (the
- * placements). These are built from the currently cached nodes, and the pods cached either now or when the sync began,
- * because each part of a sync reads the pods again (daemon_controller.go, getNodesToDaemonPods).
+ * placements). These are built from the nodes cached when the sync began, and the pods cached either now or then,
+ * because each part of a sync reads the pods again (daemon_controller.go, syncDaemonSet and getNodesToDaemonPods).
  */
 export function byPlacements(
   isConcerned: (request: ApiRequest) => boolean,
@@ -64,9 +64,10 @@ export function byPlacements(
   return (sync, request, moment) => {
     if (!isConcerned(request)) return null;
     const checkWith = (pods: readonly Pod[]) =>
-      checkRequest(placementsOf(sync.owner, pods, moment.view), sync, request, moment);
+      checkRequest(placementsOf(sync.owner, pods, sync.view), sync, request, moment);
     const why = checkWith(membersIn(sync, "pods"));
-    return why === null || sync.moments.some((read) => checkWith(podsAt(sync, moment, read)) === null) ? null : why;
+    if (why === null || checkWith(moment.view.membersOf<Pod>("pods", sync.owner)) === null) return null;
+    return sync.moments.some((read) => checkWith(podsAt(sync, moment, read)) === null) ? null : why;
   };
 }
 

@@ -1,6 +1,6 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { ApiRequest } from "../../../models/machinery/api.ts";
-import type { Condition, Deployment, DeploymentStatus } from "../../../models/machinery/kinds/index.ts";
+import type { Condition, Deployment, DeploymentStatus, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
 import { isAlreadyExists, isSuccess } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, isDeleting, microsOf, same } from "../../cluster/objects.ts";
@@ -53,17 +53,21 @@ function checkRequest(sync: Sync<Deployment>, request: ApiRequest, { wall }: Mom
   const { owner } = sync;
   const status = updatedBy<Deployment>(request, "deployments")?.status;
   if (status === undefined || sync.exchanges.some((one) => updatedBy(one.request, "deployments") !== null)) return null;
-  return wrongTransition(owner, status, wall) ?? (hasDeadline(owner) ? wrongProgress(sync, status, wall) : null);
+  return wrongTransition(sync, status, wall) ?? (hasDeadline(owner) ? wrongProgress(sync, status, wall) : null);
 }
 
 /**
  * Describes a condition with a wrong `lastTransitionTime`, or returns null. That time must change exactly when the
- * condition's status changes.
+ * condition's status changes. ReplicaFailure is copied from a ReplicaSet, with its time.
  */
-function wrongTransition(owner: Deployment, { conditions = [] }: DeploymentStatus, wall: Micros): string | null {
+function wrongTransition(sync: Sync<Deployment>, { conditions = [] }: DeploymentStatus, wall: Micros): string | null {
   const wrong = conditions.find(({ type, status, lastTransitionTime }) => {
-    const old = conditionOf(owner.status?.conditions, type);
-    return old?.status === status ? old.lastTransitionTime !== lastTransitionTime : !isNow(lastTransitionTime, wall);
+    const old = conditionOf(sync.owner.status?.conditions, type);
+    if (old?.status === status) return old.lastTransitionTime !== lastTransitionTime;
+    const isCopied = (set: ReplicaSet) =>
+      type === "ReplicaFailure" &&
+      conditionOf(set.status?.conditions, type)?.lastTransitionTime === (lastTransitionTime ?? null);
+    return !isNow(lastTransitionTime, wall) && !setsIn(sync).some(isCopied);
   });
   return wrong === undefined ? null : `reports that ${wrong.type} last changed at ${wrong.lastTransitionTime}`;
 }

@@ -32,7 +32,7 @@ test("the status may count a node that went during or after the last sync", () =
   const story = (...nodes: Loose[]) =>
     new SyncStory(idleDaemonSetsAreDone, set, [webRevision("DaemonSet", 2), ...nodes]);
   expect(story().ends().violated).toBe("status.desiredNumberScheduled is 1 instead of 0");
-  expect(story(node(0)).loses(node(0)).ends().violated).toBeNull();
+  expect(story(node(0)).enqueues().ends().after(1).loses(node(0)).dequeues().ends().violated).toBeNull();
   const writing = story(node(0)).enqueues().updates(set);
   expect(writing.loses(node(0)).after(1).dequeues().ends().violated).toBeNull();
 });

@@ -1,10 +1,19 @@
-import type { ControllerRevision, DaemonSet, Pod } from "../../../models/machinery/kinds/index.ts";
+import type { ControllerRevision, DaemonSet, Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { clusterLedgerOf } from "../../cluster/ledger.ts";
 import { isActive, isDeleting, isReady, isTerminal, phaseOf, same, uidOf } from "../../cluster/objects.ts";
 import type { View } from "../../cluster/view.ts";
+import type { LeaderSession } from "../../controllers/leader-session.ts";
+import { leadersOf } from "../../controllers/leaders.ts";
+import { nodeOf } from "../one-daemon-pod-on-a-node.ts";
 import { count, END_OF_TIME, wrongCount } from "./counts.ts";
-import { daemonSetCounts, isSurplus, type Placements, placementsOf, updateBoundsOf } from "./daemonsets.ts";
+import {
+  daemonSetCounts,
+  eligibilityOf,
+  isSurplus,
+  type Placements,
+  placementsOf,
+  updateBoundsOf,
+} from "./daemonsets.ts";
 import { checkIdle, type Idle, lateAvailability, unclaimed } from "./idle.ts";
 import { hasRevision, historyLeft, REVISIONS, updateRevisionOf } from "./revisions.ts";
 
@@ -15,33 +24,51 @@ export const idleDaemonSetsAreDone: ClusterProperty = {
     "A DaemonSet for which no work is planned has a pod on each eligible node and no surplus one, can take no step of its update, and has a right status and history.",
   source: "kubernetes pkg/controller/daemon: syncDaemonSet and its event handlers; update.go, rollingUpdate",
   monitor(context) {
-    let hasNodeGone = false;
-    clusterLedgerOf(context).on("nodes", ({ after }) => {
-      hasNodeGone ||= !after;
-    });
-    return checkIdle(context, "daemonset", ["pods", "nodes", REVISIONS], (idle) => workLeft(idle, hasNodeGone));
+    /** The leaders that have seen a node change or go. */
+    const changed = new Set<LeaderSession>();
+    leadersOf(context).watch(context, (leader) =>
+      leader.onSeen<Node>("nodes", (_key, before, after) => {
+        if (before !== undefined && (after === undefined || !same(traitsOf(before), traitsOf(after))))
+          changed.add(leader);
+      }),
+    );
+    return checkIdle(context, "daemonset", ["pods", "nodes", REVISIONS], (idle) =>
+      workLeft(idle, changed.has(idle.leader)),
+    );
   },
 };
 
-/**
- * Whether a DaemonSet's latest sync saw the current set of nodes. A node that is deleted, or that joins and needs no
- * pod, does not trigger a sync (daemon_controller.go, addNode). A sync without a request cannot be observed, so its
- * nodes are known only while no node has been deleted.
- */
-function hasSeenTheNodes({ view, latest }: Idle<DaemonSet>, hasNodeGone: boolean): boolean {
-  const nodesIn = (one: View) => one.all("nodes").map(uidOf);
-  return latest?.moments.every((moment) => same(nodesIn(moment.view), nodesIn(view))) ?? !hasNodeGone;
+function traitsOf({ metadata, spec }: Node): unknown {
+  return [metadata.uid, metadata.labels, spec?.taints];
 }
 
-function workLeft(idle: Idle<DaemonSet>, hasNodeGone: boolean): string | null {
+/**
+ * Whether a DaemonSet's latest sync saw the current nodes, each as eligible as it is now. A change of a node triggers a
+ * sync only if a pod must be created there, or a bound one deleted (daemon_controller.go, syncNodeUpdate). A sync
+ * without a request cannot be observed, so its nodes are known only while no node has changed or been deleted.
+ */
+function hasSeenTheNodes({ owner, view, latest }: Idle<DaemonSet>, hasNodeChanged: boolean): boolean {
+  const nodesIn = (one: View) => one.all<Node>("nodes").map((node) => [uidOf(node), eligibilityOf(owner, node)]);
+  return latest === undefined ? !hasNodeChanged : same(nodesIn(latest.view), nodesIn(view));
+}
+
+function workLeft(idle: Idle<DaemonSet>, hasNodeChanged: boolean): string | null {
   const { owner: set, view, wakeAt } = idle;
   const pods = view.membersOf<Pod>("pods", set);
   const placements = placementsOf(set, pods, view);
   const { surges } = updateBoundsOf(set, placements);
-  for (const [node, { eligibility, pods: there }] of placements)
-    if (eligibility === "wanted" && (surges ? there.every(isDeleting) : there.length === 0))
-      return `${node} has no pod`;
-  if (!hasSeenTheNodes(idle, hasNodeGone)) return null;
+  const hasSeen = hasSeenTheNodes(idle, hasNodeChanged);
+  for (const [node, { eligibility, pods: there }] of placements) {
+    const isEmpty = hasSeen
+      ? surges
+        ? there.every(isDeleting)
+        : there.length === 0
+      : !pods.some((pod) => nodeOf(pod) === node);
+    if (eligibility === "wanted" && isEmpty) return `${node} has no pod`;
+    const bound = there.find((pod) => eligibility === "refused" && pod.spec.nodeName && !isDeleting(pod));
+    if (bound !== undefined) return `pod ${bound.metadata.name} is surplus`;
+  }
+  if (!hasSeen) return null;
   const update = updateRevisionOf(set, view.membersOf<ControllerRevision>(REVISIONS, set));
   const {
     numberAvailable = 0,

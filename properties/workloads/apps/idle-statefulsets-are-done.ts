@@ -1,8 +1,9 @@
 import type { StatefulSetConfig } from "../../../models/controllers/statefulset/types.ts";
 import type { Pod, StatefulSet } from "../../../models/machinery/kinds/index.ts";
-import { POD_INDEX_LABEL, POD_NAME_LABEL, REVISION_HASH_LABEL } from "../../../models/machinery/well-known.ts";
+import { POD_NAME_LABEL, REVISION_HASH_LABEL } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, isTerminal } from "../../cluster/objects.ts";
+import type { View } from "../../cluster/view.ts";
 import { count, END_OF_TIME, wrongCount } from "./counts.ts";
 import { checkIdle, type Idle, lateAvailability, unclaimed } from "./idle.ts";
 import { historyLeft, REVISIONS } from "./revisions.ts";
@@ -55,7 +56,7 @@ function revisionOf({ metadata }: Pod): string | undefined {
   return metadata.labels?.[REVISION_HASH_LABEL];
 }
 
-function podsLeft({ owner: set, config }: Idle<StatefulSet>, pods: ReadonlyMap<number, Pod>): string | null {
+function podsLeft({ owner: set, config, view }: Idle<StatefulSet>, pods: ReadonlyMap<number, Pod>): string | null {
   const ordinals = ordinalsOf(set);
   const isDue = (ordinal: number) =>
     isRolledOut(set, ordinal) && revisionOf(pods.get(ordinal)!) !== set.status?.updateRevision;
@@ -63,15 +64,17 @@ function podsLeft({ owner: set, config }: Idle<StatefulSet>, pods: ReadonlyMap<n
   for (const ordinal of ordinals) {
     const pod = pods.get(ordinal);
     const name = `${set.metadata.name}-${ordinal}`;
-    if (pod === undefined) return `pod ${name} is missing`;
+    if (pod === undefined && !awaitsClaim(set, name, view)) return `pod ${name} is missing`;
+    if (pod === undefined && isOrdered(set)) return null;
+    if (pod === undefined) continue;
     if (isTerminal(pod) && !isDeleting(pod)) return `pod ${name} has ended`;
     if (isOrdered(set) && !isHealthy(ordinal)) {
       const isBroken = !isDeleting(pod) && !isRunningAndReady(pod) && isDue(ordinal);
       const isReplaced = isBroken && (config as StatefulSetConfig).replacesBrokenPods;
       return isReplaced ? `it waits for pod ${name}, which has an old revision and is not ready` : null;
     }
-    const { [POD_NAME_LABEL]: ownName, [POD_INDEX_LABEL]: index } = pod.metadata.labels ?? {};
-    if (!isTerminal(pod) && (ownName !== name || index !== String(ordinal)))
+    // The controller does not notice a wrong index label (stateful_set_utils.go, identityMatches).
+    if (!isTerminal(pod) && pod.metadata.labels?.[POD_NAME_LABEL] !== name)
       return `pod ${name} lacks a label of its identity`;
   }
   const surplus = [...pods.keys()].filter((ordinal) => !ordinals.includes(ordinal));
@@ -83,4 +86,13 @@ function podsLeft({ owner: set, config }: Idle<StatefulSet>, pods: ReadonlyMap<n
   if ((isOrdered(set) && surplus.length > 0) || !ordinals.every(isHealthy)) return null;
   const due = ordinals.findLast(isDue);
   return due === undefined ? null : `pod ${set.metadata.name}-${due} is due for its update`;
+}
+
+/** Whether a new pod must wait until a claim that an earlier pod of its name owns is gone (PodClaimIsStale). */
+function awaitsClaim({ metadata, spec }: StatefulSet, pod: string, view: View): boolean {
+  if (spec.persistentVolumeClaimRetentionPolicy?.whenScaled !== "Delete") return false;
+  return (spec.volumeClaimTemplates ?? []).some((template) => {
+    const claim = view.named("persistentvolumeclaims", metadata.namespace, `${template.metadata.name}-${pod}`);
+    return claim?.metadata.ownerReferences?.some(({ kind, name }) => kind === "Pod" && name === pod);
+  });
 }

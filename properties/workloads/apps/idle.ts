@@ -7,6 +7,7 @@ import type { Monitor } from "../../../src/engine/checkers/property.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
 import { isDeleting, keyOf, selects, uidOf } from "../../cluster/objects.ts";
 import type { Owner, View } from "../../cluster/view.ts";
+import type { LeaderSession } from "../../controllers/leader-session.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
 import type { ControllerStatus } from "../../controllers/status.ts";
 import { resourceOf, type Sync } from "../../controllers/sync.ts";
@@ -18,6 +19,7 @@ import type { ControllerName, Subjects } from "./workload-syncs.ts";
  * An object that its controller is not working on and will not retry, although the controller's caches show all writes.
  */
 export interface Idle<O extends KubeObject> {
+  readonly leader: LeaderSession;
   readonly owner: O;
   readonly view: View;
   /** The settings of the controller. */
@@ -79,7 +81,7 @@ export function checkIdle<C extends Exclude<ControllerName, "horizontal-pod-auto
         const due = status.dueAt(key);
         const latest = syncs.get(key);
         const wakeAt = due === null ? null : wallUs + due - nowUs;
-        const why = workLeft({ owner, view, config: status.config, wakeAt, hasSteadyClocks, latest });
+        const why = workLeft({ leader, owner, view, config: status.config, wakeAt, hasSteadyClocks, latest });
         if (why !== null)
           context.violate(`${leader.id} has no more work planned for ${owner.kind} ${key}, but ${why}`, {
             uid: uidOf(owner),
@@ -95,10 +97,12 @@ export function checkIdle<C extends Exclude<ControllerName, "horizontal-pod-auto
 }
 
 /**
- * Whether a controller has unmet expectations for a key. They excuse it only if the messages show that an expected
- * event may never come. The controller then waits until the expectations expire.
+ * Whether a controller may have unmet expectations for a key. A real controller does not report them, so it always may.
+ * They excuse it only if the messages show that an expected event may never come. The controller then waits until the
+ * expectations expire.
  */
 function expectsPods({ report: { state } }: ControllerStatus, key: string): boolean {
+  if (state === undefined) return true;
   const expectations = (state as { readonly expectations?: Expectations } | null)?.expectations;
   const expected = expectations && mapGet(expectations, key);
   return expected !== undefined && (expected.creations > 0 || expected.deletions > 0);

@@ -1,13 +1,13 @@
 import type { Micros } from "../../../models/kernel/index.ts";
-import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { Pod, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
 import { DELETION_COST_ANNOTATION } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { conditionOf, controllerOf, isActive, isReady, microsOf, phaseOf, uidOf } from "../../cluster/objects.ts";
+import { conditionOf, controllerOf, isActive, isReady, microsOf, phaseOf, selects } from "../../cluster/objects.ts";
+import { leadersOf } from "../../controllers/leaders.ts";
 import type { Moment, Sync } from "../../controllers/sync.ts";
 import { count } from "./counts.ts";
 import { sizeOf } from "./replicasets.ts";
-import { checkRequests, deletedBy, membersIn } from "./workload-syncs.ts";
+import { deletedBy, membersIn, reportSync } from "./workload-syncs.ts";
 
 export const scaleDownOrder: ClusterProperty = {
   id: "workloads/apps/scale-down-order",
@@ -15,7 +15,26 @@ export const scaleDownOrder: ClusterProperty = {
   summary:
     "A ReplicaSet first deletes pods that are unbound, pending, not ready, cheap, on crowded nodes, recently ready, restarted or young, in this order.",
   source: "kubernetes pkg/controller/controller_utils.go, ActivePodsWithRanks",
-  monitor: (context) => checkRequests(context, { replicaset: checkRequest }),
+  monitor(context) {
+    const leaders = leadersOf(context);
+    leaders.watch(context, (leader) => {
+      // Deletions that are sent in one step have no order, so they are checked when all of them are known.
+      const deletions: (readonly [Sync<ReplicaSet>, string])[] = [];
+      leader.listen<ReplicaSet>("replicaset", {
+        requested(sync, { request }) {
+          const name = deletedBy(request, "pods");
+          if (name !== null) deletions.push([sync, name]);
+        },
+      });
+      leader.afterStep(() => {
+        for (const [sync, name] of deletions.splice(0)) {
+          const reasons = sync.moments.map((moment) => whyTooEarly(sync, name, moment));
+          if (!reasons.includes(null)) reportSync(context, sync, reasons[0]!);
+        }
+      });
+    });
+    return leaders.with();
+  },
 };
 
 /**
@@ -25,20 +44,19 @@ export const scaleDownOrder: ClusterProperty = {
 type Criterion = readonly [why: string, rankOf: (pod: Pod) => number];
 
 /**
- * Checks that a ReplicaSet deletes its pods in the order of the scale-down criteria. If it deletes all of its pods,
- * their order does not matter.
+ * Describes a pod that a ReplicaSet should have deleted before the one with this name, or returns null. If it deletes
+ * all of its pods, their order does not matter.
  */
-function checkRequest(sync: Sync<ReplicaSet>, request: ApiRequest, moment: Moment): string | null {
-  const name = deletedBy(request, "pods");
-  if (name === null || sizeOf(sync.owner) === 0) return null;
-  const gone = new Set(sync.exchanges.map((one) => deletedBy(one.request, "pods")));
-  const left = membersIn<Pod>(sync, "pods").filter((pod) => isActive(pod) && !gone.has(pod.metadata.name));
-  const chosen = left.find(({ metadata }) => metadata.name === name);
+function whyTooEarly(sync: Sync<ReplicaSet>, name: string, moment: Moment): string | null {
+  if (sizeOf(sync.owner) === 0) return null;
+  const gone = new Set(sync.sent.map((one) => deletedBy(one.request, "pods")));
+  const active = membersIn<Pod>(sync, "pods").filter(isActive);
+  const chosen = active.find(({ metadata }) => metadata.name === name);
   if (chosen === undefined) return null;
   const criteria = criteriaAt(sync.owner, moment);
   // Ties make the order intransitive, so restarts and creation only count while no times of readiness differ.
-  const isMixed = new Set(left.filter(isReady).map(readySince)).size > 1;
-  for (const other of left) {
+  const isMixed = new Set(active.filter(isReady).map(readySince)).size > 1;
+  for (const other of active.filter(({ metadata }) => !gone.has(metadata.name))) {
     const applicable = isMixed && isReady(chosen) ? criteria.slice(0, -3) : criteria;
     const [why, rankOf] = applicable.find(([, rankOf]) => rankOf(other) !== rankOf(chosen)) ?? [];
     if (rankOf !== undefined && rankOf(other) < rankOf(chosen))
@@ -49,9 +67,12 @@ function checkRequest(sync: Sync<ReplicaSet>, request: ApiRequest, moment: Momen
 
 function criteriaAt(set: ReplicaSet, { view, wall }: Moment): readonly Criterion[] {
   const owner = controllerOf(set);
-  const related = (owner === undefined ? [] : view.controlledBy("replicasets", owner.uid))
-    .flatMap((sibling) => view.controlledBy<Pod>("pods", uidOf(sibling)))
-    .filter(isActive);
+  const siblings = owner === undefined ? [] : view.controlledBy<ReplicaSet>("replicasets", owner.uid);
+  // The pods that a sibling selects count, whoever owns them (replica_set.go, getIndirectlyRelatedPods).
+  const isRelated = ({ metadata }: Pod) =>
+    metadata.namespace === set.metadata.namespace &&
+    siblings.some(({ spec }) => selects(spec.selector, metadata.labels));
+  const related = view.all<Pod>("pods").filter((pod) => isActive(pod) && isRelated(pod));
   return [
     ["has no node", ({ spec }) => (spec.nodeName ? 1 : 0)],
     ["is not running", (pod) => ["Pending", "Unknown", "Running"].indexOf(phaseOf(pod))],

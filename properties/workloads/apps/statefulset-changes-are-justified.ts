@@ -1,3 +1,4 @@
+import { canonical } from "../../../models/apiserver/kinds/stored/forms.ts";
 import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { KubeObject, PersistentVolumeClaim, StatefulSet } from "../../../models/machinery/kinds/index.ts";
 import { isSuccess } from "../../../models/machinery/status.ts";
@@ -78,6 +79,9 @@ function ofStatus(sync: Sync<StatefulSet>, { view, wall }: Moment): string | nul
   const pods = podsIn(sync);
   for (const ordinal of ordinalsOf(set)) {
     const pod = pods.get(ordinal);
+    // The sync fails at a claim that is being deleted (stateful_pod_control.go, createPersistentVolumeClaims).
+    const claims = claimsIn(view, set, `${set.metadata.name}-${ordinal}`);
+    if ((pod === undefined || phaseOf(pod) === "Pending") && claims.some(isDeleting)) return null;
     const isAwaited = isOrdered(set) && whyUnavailable(set, pod, wall) !== null;
     const isReached = pod !== undefined && !isTerminal(pod) && (!isAwaited || phaseOf(pod) === "Pending");
     const wrong = isReached ? neglectedClaim(sync, pod.metadata.name, view) : undefined;
@@ -91,7 +95,7 @@ function ofStatus(sync: Sync<StatefulSet>, { view, wall }: Moment): string | nul
 
 /**
  * Describes a pod that a StatefulSet with the Parallel policy has left to a later sync, or returns null. Such a set
- * creates and deletes all pods in one sync; a new pod may only wait for a claim that is being deleted.
+ * creates and deletes all pods in one sync; a new pod may only wait for a claim that goes.
  */
 function leftForLater(sync: Sync<StatefulSet>, view: View): string | null {
   const { owner: set, exchanges } = sync;
@@ -103,11 +107,14 @@ function leftForLater(sync: Sync<StatefulSet>, view: View): string | null {
   const isDue = (ordinal: number) => {
     const pod = pods.get(ordinal);
     if (pod !== undefined) return !isDeleting(pod) && (isTerminal(pod) || !wanted.includes(ordinal));
-    const name = nameOf(ordinal);
-    return !claimNames(set, name).some((claim) => goes(set, name, view.named(CLAIMS, set.metadata.namespace, claim)));
+    return !claimsIn(view, set, nameOf(ordinal)).some((claim) => goes(set, nameOf(ordinal), claim));
   };
   const left = [...wanted, ...pods.keys()].find((ordinal) => !changed.includes(nameOf(ordinal)) && isDue(ordinal));
   return left === undefined ? null : `leaves pod ${nameOf(left)} to a later sync, but its policy is Parallel`;
+}
+
+function claimsIn(view: View, set: StatefulSet, pod: string): readonly KubeObject[] {
+  return claimNames(set, pod).flatMap((claim) => view.named(CLAIMS, set.metadata.namespace, claim) ?? []);
 }
 
 /** Whether a claim is being deleted, or will be deleted together with an earlier pod of this name. */
@@ -149,7 +156,9 @@ function ofClaim(sync: Sync<StatefulSet>, claim: PersistentVolumeClaim, isNew: b
   const { matchLabels = {} } = set.spec.selector;
   if (!selects({ matchLabels }, labels)) return `creates claim ${name} without the labels of its selector`;
   const template = set.spec.volumeClaimTemplates![claimNames(set, `${set.metadata.name}-${ordinal}`).indexOf(name)]!;
-  const isCopy = same(claim.spec, template.spec) && same(labels, { ...template.metadata.labels, ...matchLabels });
+  const specOf = ({ spec }: Pick<PersistentVolumeClaim, "spec">) =>
+    (canonical({ ...claim, spec } as KubeObject).object as PersistentVolumeClaim).spec;
+  const isCopy = same(specOf(claim), specOf(template)) && same(labels, { ...template.metadata.labels, ...matchLabels });
   return isCopy ? null : `creates claim ${name} without the spec or the labels of its template`;
 }
 

@@ -66,11 +66,11 @@ test("a DaemonSet's new pod still counts if it is orphaned later in the same syn
   const old = webRevision("DaemonSet", 1);
   const counts = { desiredNumberScheduled: 2, currentNumberScheduled: 1, updatedNumberScheduled: 1 };
   const written = (seenFirst: Loose) =>
-    new SyncStory(statusesMatchTheView, web("DaemonSet"), [old, webRevision("DaemonSet", 2), node(0)])
+    new SyncStory(statusesMatchTheView, web("DaemonSet"), [old, webRevision("DaemonSet", 2), node(0), node(1)])
       .creates(pod)
       .sees(seenFirst)
       .deletes(old)
-      .sees(orphan, node(1))
+      .sees(orphan)
       .updates(web("DaemonSet", {}, { status: { ...counts, numberUnavailable: 2 } })).violated;
   expect(written(pod)).toBeNull();
   expect(written(orphan)).not.toBeNull();

@@ -65,7 +65,8 @@ function ofDeployment(sync: Sync<Deployment>, request: ApiRequest): string | nul
   const status = updatedBy<Deployment>(request, "deployments")?.status;
   if (status === undefined) return null;
   const counted = ({ conditions, collisionCount: _, ...counts }: NonNullable<Deployment["status"]> = {}) => [
-    counts,
+    // Go omits a count of 0.
+    Object.fromEntries(Object.entries(counts).filter(([, number]) => number !== 0)),
     conditionOf(conditions, "Available"),
   ];
   if (same(counted(status), counted(owner.status))) return null;

@@ -1,9 +1,10 @@
 import type { JobConfig } from "../../../models/controllers/job/types.ts";
-import type { Job, Pod, PodSpec } from "../../../models/machinery/kinds/index.ts";
+import type { Container, Job, Pod, PodSpec } from "../../../models/machinery/kinds/index.ts";
 import {
   INDEX_FAILURES_ANNOTATION as FAILURES,
   INDEX_IGNORED_FAILURES_ANNOTATION as IGNORED_FAILURES,
   JOB_INDEX_ANNOTATION,
+  JOB_INDEX_VARIABLE,
 } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, same, selects } from "../../cluster/objects.ts";
@@ -81,9 +82,26 @@ function followsTemplate({ metadata, spec }: Pod, { spec: { template } }: Job, i
     selects({ matchLabels: ownLabels }, metadata.labels) &&
     own.every(([key, value]) => metadata.annotations?.[key] === value) &&
     finalizers.every((one) => metadata.finalizers?.includes(one)) &&
-    Object.entries(template.spec).every(
-      ([field, value]) => (isIndexed && field === "hostname") || same(spec[field as keyof PodSpec], value),
-    )
+    Object.entries(template.spec).every(([field, value]) => {
+      const actual = spec[field as keyof PodSpec];
+      if (!isIndexed) return same(actual, value);
+      if (field !== "containers" && field !== "initContainers") return field === "hostname" || same(actual, value);
+      const [containers = [], given] = [actual as Container[] | undefined, value as Container[]];
+      return containers.length === given.length && containers.every((one, i) => hasIndexVariable(one, given[i]!));
+    })
+  );
+}
+
+/** Whether a container is that of the template, with a variable for the index unless the template defines it. */
+function hasIndexVariable(container: Container, given: Container): boolean {
+  const { env = [] } = given;
+  const isVariable = (one: unknown) => (one as { readonly name: string } | undefined)?.name === JOB_INDEX_VARIABLE;
+  if (env.some(isVariable)) return same(container, given);
+  const last = container.env?.at(-1);
+  return (
+    isVariable(last) &&
+    JSON.stringify(last).includes(JOB_INDEX_ANNOTATION) &&
+    same(container, { ...given, env: [...env, last] })
   );
 }
 

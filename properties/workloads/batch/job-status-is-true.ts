@@ -3,7 +3,7 @@ import type { Job, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, isReady, isTrue, microsOf } from "../../cluster/objects.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
-import { failsWith, isAccepted, statusWritten } from "../../controllers/sync.ts";
+import { type Exchange, failsWith, isAccepted, statusWritten } from "../../controllers/sync.ts";
 import { announcedEnding, hasSucceeded, indexesIn, isManagedElsewhere, totalOf } from "./job-facts.ts";
 import { changesOwner, type JobSync, jobSyncsOf, podCreated, podDeleted, podUntracked } from "./job-syncs.ts";
 
@@ -53,11 +53,16 @@ function outdatedAfterFailure(jobSync: JobSync): string | null {
 function violationOfPods(jobSync: JobSync, { status = {} }: Job): string | null {
   const { sync, facts } = jobSync;
   const left = facts.active.filter((pod) => !wasRemoved(jobSync, pod));
+  // A pod that a terminating namespace has refused counts as created (job_controller.go, manageJob).
+  const isCounted = (one: Exchange) => isAccepted(one) || failsWith(one, "NamespaceTerminating");
   const right = {
-    active: left.length + sync.sent.filter((one) => podCreated(one) !== undefined && isAccepted(one)).length,
+    active: left.length + sync.sent.filter((one) => podCreated(one) !== undefined && isCounted(one)).length,
     ready: left.filter(isReady).length,
     terminating: facts.terminating.length + facts.active.length - left.length,
   };
+  // Until its next sync, the real controller does not count a pod as ready that it has failed to delete.
+  const isSpared = (pod: Pod) => !sync.sent.some((one) => podDeleted(facts, one) === pod);
+  if ((status.ready ?? 0) === left.filter(isSpared).filter(isReady).length) right.ready = status.ready ?? 0;
   const wrong = (["active", "ready", "terminating"] as const).find((field) => (status[field] ?? 0) !== right[field]);
   return wrong === undefined ? null : `${status[wrong] ?? 0} ${wrong} pods, but knows of ${right[wrong]}`;
 }

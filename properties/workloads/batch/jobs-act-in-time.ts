@@ -1,9 +1,10 @@
 import type { JobConfig } from "../../../models/controllers/job/types.ts";
 import type { Job, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { controllerOf, isDeleting, isReady, isTrue, joinKey, keyOf } from "../../cluster/objects.ts";
+import { controllerOf, isDeleting, isReady, isTrue, joinKey, keyOf, uidOf } from "../../cluster/objects.ts";
+import type { Owner } from "../../cluster/view.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
-import type { Sync } from "../../controllers/sync.ts";
+import { failsWith, type Sync } from "../../controllers/sync.ts";
 import { mayHaveMissedEvents, type Poll, wasRefused, watchExpectedActions } from "./expected-actions.ts";
 import { backoffEnds, type Streak } from "./job-backoff.ts";
 import { announcedEnding, finalConditionOf, isManagedElsewhere, isTracked, type JobFacts } from "./job-facts.ts";
@@ -11,8 +12,9 @@ import { jobSyncsOf, podCreated } from "./job-syncs.ts";
 
 /**
  * Checks that, within seconds, a Job ends at its deadline or limit, adjusts its pods to its spec, and updates its
- * status. If a relist may have hidden the creation of a pod, the controller waits for that pod for minutes (its
- * expectations). Even then it must stop the pods of a Job that ends, and keep the counts up to date.
+ * status. If a relist may have hidden the creation of a pod, or a terminating namespace has refused it, the controller
+ * waits for that pod for minutes (its expectations). Even then it must stop the pods of a Job that ends, and keep the
+ * counts up to date.
  */
 export const jobsActInTime: ClusterProperty = {
   id: "workloads/batch/jobs-act-in-time",
@@ -30,18 +32,32 @@ export const jobsActInTime: ClusterProperty = {
         if (podCreated(exchange) !== undefined) creations.set(`${sync.leader.id} ${sync.key}`, sync);
       },
     });
+    /** The pods that a leader had in its cache when it saw a change of their finished Job. */
+    const leftBehind = new Set<string>();
+    leadersOf(context).watch(context, (leader) =>
+      leader.onSeen<Job>("jobs", (_key, before, job) => {
+        if (before === undefined || job === undefined || finalConditionOf(job) === undefined) return;
+        for (const pod of leader.view.membersOf("pods", job as Owner))
+          leftBehind.add(`${leader.identity} ${uidOf(pod)}`);
+      }),
+    );
     watchExpectedActions(context, "job", ["jobs", "pods"], function* (poll) {
       for (const job of poll.view.all<Job>("jobs")) {
         if (finalConditionOf(job) !== undefined || isDeleting(job) || isManagedElsewhere(job)) continue;
         const key = keyOf(job);
         const { facts, streak } = jobSyncs.factsOf(poll.leader, poll.view, job);
         const creation = creations.get(`${poll.leader.id} ${key}`);
-        const mayWait = creation?.leader === poll.leader && mayHaveMissedEvents(creation);
+        const mayWait =
+          creation?.leader === poll.leader &&
+          (mayHaveMissedEvents(creation) || creation.exchanges.some((one) => failsWith(one, "NamespaceTerminating")));
         const omission = overdueAlways(facts, poll) ?? (mayWait ? null : overdueUnlessWaiting(facts, streak, poll));
         if (omission !== null) yield [key, `leaves Job ${key} ${omission}`];
       }
-      for (const pod of poll.view.all<Pod>("pods"))
-        if (isTracked(pod) && isAbandoned(pod, poll))
+      // The real controller also queues all pods of a Job under one key, which has the Job's selector.
+      const selectors = poll.leader.controller("job")!.syncingKeys.filter((key) => key.includes("="));
+      const maySync = ({ metadata }: Pod) => selectors.some((key) => key.startsWith(`orphan:${metadata.namespace}/`));
+      for (const pod of poll.view.all<Pod>("pods").filter((one) => !maySync(one)))
+        if (isTracked(pod) && isAbandoned(pod, poll, leftBehind.has(`${poll.leader.identity} ${uidOf(pod)}`)))
           yield [`orphan:${keyOf(pod)}`, `leaves its finalizer on pod ${keyOf(pod)}, which no Job will count`];
     });
     return leadersOf(context).with();
@@ -51,13 +67,14 @@ export const jobsActInTime: ClusterProperty = {
 /**
  * Whether no running Job tracks a pod any more: the pod has no controller, or its Job has finished or is gone
  * (kubernetes#108752). If the Job is gone, the controller may wait until the garbage collector has deleted the pod.
+ * For a pod that shows up after its Job has finished, it may wait until that pod is deleted (job_controller.go, addPod).
  */
-function isAbandoned(pod: Pod, { view }: Poll): boolean {
+function isAbandoned(pod: Pod, { view }: Poll, isLeftBehind: boolean): boolean {
   const owner = controllerOf(pod);
   if (owner === undefined) return true;
   const job = view.get<Job>("jobs", joinKey(pod.metadata.namespace, owner.name));
   if (job === undefined || job.metadata.uid !== owner.uid) return owner.kind === "Job" && isDeleting(pod);
-  return finalConditionOf(job) !== undefined && !isManagedElsewhere(job);
+  return finalConditionOf(job) !== undefined && !isManagedElsewhere(job) && (isLeftBehind || isDeleting(pod));
 }
 
 function overdueAlways(facts: JobFacts, { timerWall }: Poll): string | null {
@@ -73,7 +90,8 @@ function overdueAlways(facts: JobFacts, { timerWall }: Poll): string | null {
     ...newFailures.filter((pod) => facts.predecessorsOf(facts.indexOf(pod)).length === 0),
   ];
   if (finished !== undefined) return `without counting pod ${finished.metadata.name}`;
-  return job.spec.suspend !== true && status.startTime === undefined ? "without a start time" : null;
+  // A Job that is resumed while it ends gets its start time with its next status.
+  return ending === null && job.spec.suspend !== true && status.startTime === undefined ? "without a start time" : null;
 }
 
 function overdueUnlessWaiting(facts: JobFacts, streak: Streak | null, poll: Poll): string | null {

@@ -1,4 +1,4 @@
-import type { ApiRequest, DeleteRequest } from "../../../models/machinery/api.ts";
+import type { ApiRequest, DeleteRequest, PatchRequest } from "../../../models/machinery/api.ts";
 import type { KubeObject, ObjectMeta, OwnerReference, Uid } from "../../../models/machinery/kinds/index.ts";
 import { isNotFound } from "../../../models/machinery/status.ts";
 import { keyOfRequest } from "../../cluster/calls.ts";
@@ -43,14 +43,25 @@ export const collectionFollowsPolicy: ClusterProperty = {
       if (request.verb === "delete") return whyNotGarbage(session, request, sync);
       if (request.verb !== "patch") return null;
       const { metadata } = request.patch as unknown as { readonly metadata: Partial<ObjectMeta> };
-      if (metadata.uid === undefined)
-        return `changes ${request.resource} ${keyOfRequest(request)} without naming its UID`;
       if (metadata.finalizers !== undefined) return whyStillHeld(session, request, metadata, sync);
-      const removed = (metadata.ownerReferences ?? []).filter((reference) => "$patch" in reference);
+      if (metadata.uid === undefined && metadata.resourceVersion === undefined)
+        return `changes ${request.resource} ${keyOfRequest(request)} without naming its UID`;
+      const removed = ownersRemovedBy(session, request, metadata, sync);
       return removed.map(({ uid }) => whyStillOwner(session, request, uid, sync)).find((why) => why !== null) ?? null;
     });
   }),
 };
+
+/** A custom resource takes no strategic merge patch, so its patch lists the owners that stay, for one version. */
+function ownersRemovedBy({ view }: LeaderSession, request: PatchRequest, patch: Partial<ObjectMeta>, sync: Sync) {
+  const listed = patch.ownerReferences ?? [];
+  if (request.type === "strategic" || patch.uid !== undefined)
+    return listed.filter((reference) => "$patch" in reference);
+  const key = keyOfRequest(request);
+  const known = [view.get(request.resource, key), sync.told(request.resource, key)].map((one) => one?.metadata);
+  const seen = known.find((one) => one?.resourceVersion === patch.resourceVersion);
+  return (seen?.ownerReferences ?? []).filter((owner) => !listed.some(({ uid }) => uid === owner.uid));
+}
 
 function stateOf({ ledger }: LeaderSession, sync: Sync, item: KubeObject, reference: OwnerReference): OwnerState {
   const place = placeOfOwner(item, reference);
