@@ -38,9 +38,10 @@ for (const name of status === 0 ? readdirSync(`${top}dist/src/entries`) : []) {
 }
 
 // Go sources lie beside the modules that read them.
-for (const file of readdirSync(`${top}src/programs/sandbox/go`, { recursive: true, encoding: "utf8" }))
-  if (file.endsWith(".txt") && !file.includes("testdata"))
-    cpSync(`${top}src/programs/sandbox/go/${file}`, `${top}dist/src/programs/sandbox/go/${file}`);
+for (const folder of ["src/programs/sandbox/go", "src/kubernetes/real/go"])
+  for (const file of readdirSync(top + folder, { recursive: true, encoding: "utf8" }))
+    if (file.endsWith(".txt") && !file.includes("testdata"))
+      cpSync(`${top}${folder}/${file}`, `${top}dist/${folder}/${file}`);
 
 // `exports` leads the paths of earlier releases to these modules. No other file can be imported by its path.
 cpSync(`${top}compat.json`, `${top}dist/compat.json`);

@@ -17,6 +17,7 @@ import {
   sizeOption,
   speedOption,
 } from "./options.ts";
+import { addRealOptions } from "./real-options.ts";
 
 /** The handler of a command. It receives the command's arguments, followed by its options. */
 type Action = (...args: never[]) => Promise<ExitStatus>;
@@ -180,7 +181,7 @@ function addRun(root: Command): Command {
     .addOption(reportsOption());
   addReportingOptions(command);
   for (const { name, description } of REPORTERS) command.option(`--${name} <file>`, description);
-  return command.addOption(suitesOption()).addHelpText("after", HELP.run);
+  return addRealOptions(command).addOption(suitesOption()).addHelpText("after", HELP.run);
 }
 
 function addVerify(root: Command): Command {
@@ -359,7 +360,7 @@ function addPlay(root: Command): Command {
 }
 
 function addReplay(root: Command): Command {
-  return root
+  const command = root
     .command("replay")
     .summary("run one scenario again, and show what led to its violation")
     .description(
@@ -392,9 +393,8 @@ function addReplay(root: Command): Command {
     .option("--debug", "make the run in the main thread, for a debugger; without one, wait until one attaches")
     .option("--break-at <event>", "like --debug, and stop before the event with this number", eventOption)
     .addOption(runTimeoutOption())
-    .addOption(findingsOption())
-    .addOption(suitesOption())
-    .addHelpText("after", HELP.replay);
+    .addOption(findingsOption());
+  return addRealOptions(command).addOption(suitesOption()).addHelpText("after", HELP.replay);
 }
 
 function addBisect(root: Command): Command {

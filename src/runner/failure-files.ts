@@ -6,6 +6,7 @@ import { FAILURE_FORMAT, type Failure } from "../engine/harness/failure.ts";
 import type { Scenario } from "../engine/harness/scenario.ts";
 import { describeFsError, displayPath } from "../os/files.ts";
 import { NODE_VERSION, VERSION } from "./loader/project.ts";
+import { realOptionsOf } from "./loader/real-components.ts";
 import { probeFile, warn, writeAtomically } from "./loader/writing.ts";
 import type { FinishedViolation } from "./tasks/tasks.ts";
 
@@ -86,9 +87,16 @@ export function fileReplayCommand(file: string, suites: readonly string[]): stri
   return `npx seatrial replay ${shellQuote(displayPath(file))}${suitesOptions(suites)}`;
 }
 
-/** The `--suites` options that a command needs to load the same modules, with a space before each. */
+/** The options that a command needs to load the same modules, with a space before each. */
 export function suitesOptions(modules: readonly string[]): string {
-  return modules.map((module) => ` --suites ${shellQuote(projectPath(module))}`).join("");
+  return [...new Set(modules.map(optionsOfModule))].join("");
+}
+
+function optionsOfModule(module: string): string {
+  const real = realOptionsOf(module);
+  if (real === null) return ` --suites ${shellQuote(projectPath(module))}`;
+  const checkout = real.kubernetes === undefined ? "" : ` --kubernetes ${shellQuote(real.kubernetes)}`;
+  return ` --real${checkout}${real.compare === true ? " --compare" : ""}`;
 }
 
 /**

@@ -4,6 +4,7 @@ import { statSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import type { CampaignPlan } from "../engine/harness/campaign.ts";
+import type { Scenario } from "../engine/harness/scenario.ts";
 import type { AnySuite } from "../engine/harness/suite.ts";
 import { pluralize } from "../engine/narration/numbers.ts";
 import { findingsForWorkers, loadFindings } from "./bugs/known-findings.ts";
@@ -13,7 +14,9 @@ import { campaignResultOf, runSuites, type SuitePlan } from "./campaign/run-suit
 import type { Session } from "./campaign/suite-run.ts";
 import { BUILT_IN_NAMES } from "./loader/built-in.ts";
 import { type CorpusEntry, corpusAtPaths, filesAt, namedScenarios, savedFailures } from "./loader/corpus.ts";
-import { modulesNamedIn } from "./loader/scenarios.ts";
+import { type RealOptions, realModules, realOptionsOf, realSuitesOf } from "./loader/real-components.ts";
+import { readScenarioDocument } from "./loader/scenario-size.ts";
+import { modulesNamedIn, realOptionsFor } from "./loader/scenarios.ts";
 import { readSearchCorpus } from "./loader/search-corpus.ts";
 import { loadNamedSuites, pickSuites, suitesIn } from "./loader/suites.ts";
 import { UsageError } from "./loader/usage-error.ts";
@@ -22,7 +25,7 @@ import type { Coordinator } from "./queue/coordinator.ts";
 import { WorkerPool } from "./workers/pool.ts";
 
 /** The options of `run`. Durations are in seconds. */
-export interface RunOptions extends PlanOptions, ReportingOptions {
+export interface RunOptions extends PlanOptions, RealOptions, ReportingOptions {
   readonly suites?: readonly string[];
   readonly runs?: number;
   readonly seed?: number;
@@ -62,9 +65,14 @@ export async function planCampaign(given: readonly string[], seed: number, optio
   const base =
     options.base === undefined ? undefined : (await import("./base/base.ts")).findBase(options.base, "--base");
   const files = given.filter((name) => statSync(name, { throwIfNoEntry: false })?.isFile());
+  const scenarios = filesAt(options.scenario ?? []);
+  const real = realOptionsFor(scenarios, options);
+  const names = real.real === true && given.length === 0 ? realSuitesFor(scenarios, real) : [];
   const own = [...(options.suites ?? []), ...files];
-  const modules = [...new Set(own.length > 0 ? own : filesAt(options.scenario ?? []).flatMap(modulesNamedIn))];
-  const names: string[] = [];
+  const named = own.length > 0 ? own : scenarios.flatMap(modulesNamedIn);
+  const modules = [...new Set([...named, ...realModules(real, [...names, ...given])])];
+  if (real.real === true && (options.base ?? options.queue) !== undefined)
+    throw new UsageError("--base and --queue cannot run real components; leave them out, or use --shard");
   for (const name of given)
     names.push(...(files.includes(name) ? (await suitesIn(name)).map((suite) => suite.name) : [name]));
   // Load all suites if the user names scenario or finding files, because those may be about any suite.
@@ -84,6 +92,13 @@ export async function planCampaign(given: readonly string[], seed: number, optio
       : planFiles(corpusAtPaths(suites, options.scenario), picked, planOf);
   const workers = Math.max(...plans.map((plan) => usefulWorkers(plan, options.workers !== undefined)));
   return { plans, modules, findings, base, workers: Math.min(options.workers ?? availableParallelism(), workers) };
+}
+
+/** Returns the suites with real components that these files name, or all of them if there is no file. */
+function realSuitesFor(files: readonly string[], options: RealOptions): string[] {
+  const named = files.map((file) => (readScenarioDocument(file).value as Partial<Scenario> | null)?.suite);
+  const needed = realSuitesOf(options).filter((name) => named.includes(name));
+  return needed.length > 0 ? needed : [...realSuitesOf(options)];
 }
 
 /**
@@ -118,7 +133,27 @@ function withCorpus(suites: readonly AnySuite[], suite: AnySuite, plan: Campaign
   if (!options.corpus) return { suite, plan, corpus: stored, unreadable: [] };
   const { entries, unreadable } = savedFailures(suites, suite, options.reports);
   const named = namedScenarios(suites, suite, profile.regressionsOnly);
-  return { suite, plan, corpus: [...entries, ...named, ...stored], unreadable };
+  const all = [...entries, ...named];
+  const left = all.filter((entry) => realOptionsIn(entry) !== null && !isFor(options, entry));
+  const corpus = [...all.filter((entry) => isFor(options, entry)), ...stored];
+  if (left.length === 0) return { suite, plan, corpus, unreadable };
+  const files = left.map(({ file }) => file).join(", ");
+  const campaign = [suite.campaign, `These files did not run, because they need --real or --compare: ${files}`];
+  return { suite: { ...suite, campaign: campaign.filter(Boolean).join(". ") }, plan, corpus, unreadable };
+}
+
+function realOptionsIn(entry: CorpusEntry): RealOptions | null {
+  const modules = entry.kind === "failure" ? entry.failure.modules : [entry.scenario.module];
+  return modules?.map(realOptionsOf).find((one) => one?.suite === entry.suite.name) ?? null;
+}
+
+/**
+ * Whether a corpus file belongs in a campaign. A file that was written for the models says nothing about real
+ * components, and the other way round. A difference between the two shows only in a comparison.
+ */
+function isFor({ real = false, compare = false }: RealOptions, entry: CorpusEntry): boolean {
+  const written = realOptionsIn(entry);
+  return written === null ? !real : real && (compare || written.compare !== true);
 }
 
 /** Plans for the files of `--scenario`, without generated runs. */

@@ -10,6 +10,7 @@ import { setStatus } from "../../os/heartbeat.ts";
 import { loadFindings } from "../../runner/bugs/known-findings.ts";
 import { OutputFiles } from "../../runner/failure-files.ts";
 import { suiteNamedAtStart } from "../../runner/loader/document.ts";
+import { realOptionsOf } from "../../runner/loader/real-components.ts";
 import { assertWritable, warn } from "../../runner/loader/writing.ts";
 import {
   isInCorpus,
@@ -167,7 +168,7 @@ function saveRegression(regression: Regression, given: string | undefined, outpu
   const file = given ?? regressionFile(regression);
   if (!output.write(file, renderRegression(regression), modeOf(regression))) return [];
   const use = isInCorpus(suite, file)
-    ? "Commit it: every later run tries it first."
+    ? `Commit it: every later run ${realOptionsOf(regression.module) === null ? "" : "with --real "}tries it first.`
     : `Later runs only try the files in ${scenarioDirectory(suite)}.`;
   const warning = holdsSecrets(suite, scenario)
     ? ["  It has values of Secrets. Replace them before you share it."]

@@ -43,6 +43,8 @@ export interface Patch {
   /** The name of the patch in messages, such as `bug B01`. */
   readonly name: string;
   readonly edits: readonly Edit[];
+  /** The id of the known finding that the patch fixes. A suite with real components fixes it in them too. */
+  readonly finding?: string;
 }
 
 /** An edit that does not apply, because its text does not occur exactly once. */

@@ -3,6 +3,9 @@ import { described, optional } from "../simulator/schema.ts";
 import { EditSchema } from "./bugs.ts";
 import type { ExemptObject, RunResult, Violation } from "./run.ts";
 
+/** Stands for the edits of a finding that only runs with `--real` can show. */
+export const ONLY_REAL = "only-real";
+
 export const FindingEvidence = optional(
   Schema.Literals(["reproduced", "source"]),
   "`reproduced`: the real software was run, and has the bug. `source`: the bug was only read in its source.",
@@ -18,7 +21,7 @@ export function describeAffected({ affects, evidence }: Pick<Finding, "affects" 
 }
 
 /**
- * A known finding: a bug in the real software that the models reproduce. Its edits are the fix. If a run violates one
+ * A known finding: a bug in the real software that runs can show. Its edits are the fix. If a run violates one
  * of the listed properties, and passes with the fix applied, it is attributed to this finding instead of being reported
  * as new.
  */
@@ -34,7 +37,10 @@ export const FindingSchema = Schema.Struct({
   suites: Schema.NonEmptyArray(Schema.String),
   properties: described(Schema.NonEmptyArray(Schema.String), "The properties that it may violate."),
   scenario: optional(Schema.String, "A scenario that shows it: the run violates a property, and holds with the edits."),
-  edits: Schema.NonEmptyArray(EditSchema),
+  edits: described(
+    Schema.Union([Schema.NonEmptyArray(EditSchema), Schema.Literal(ONLY_REAL)]),
+    `The fix. seatrial's own findings have \`${ONLY_REAL}\` if no model has the bug, and their fix is in Go.`,
+  ),
 });
 
 export type Finding = typeof FindingSchema.Type;

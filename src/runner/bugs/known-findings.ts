@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { type Finding, FindingSchema } from "../../engine/harness/known-findings.ts";
+import { join, resolve } from "node:path";
+import { type Finding, FindingSchema, ONLY_REAL } from "../../engine/harness/known-findings.ts";
 import type { KnownFindingRow } from "../../engine/harness/result.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
@@ -84,19 +84,24 @@ function findingIn(document: SourceDocument, under: readonly number[], suites: r
   if (loaded.length + derived.length === 0) return [];
   const ids = loaded.flatMap(({ properties }) => properties.map(({ id }) => id));
   const unknown = finding.properties.findIndex((id) => !ids.includes(id));
-  if (unknown >= 0 && missing < 0) {
+  // A suite with real components has properties of its own, and lacks some of those of the models.
+  const real = loaded.filter(({ properties }) => properties.some(({ id }) => id.startsWith("real/")));
+  const isOnlyReal = finding.edits === ONLY_REAL;
+  if (isOnlyReal && !resolve(document.file).startsWith(join(PROJECT_ROOT, "scenarios")))
+    document.reject([{ path: ["edits"], message: "expected a list of edits" }], under);
+  if (unknown >= 0 && missing < 0 && !isOnlyReal && real.length === 0) {
     const id = finding.properties[unknown]!;
     const message = `expected a property of ${finding.suites.join(" or ")}, not ${id}${didYouMean(id, ids)}`;
     document.reject([{ path: ["properties", unknown], message }], under);
   }
-  const patch = patchOf(`finding ${finding.id}`, finding.edits, libraryRoots(), document, under);
+  const patch = patchOf(`finding ${finding.id}`, isOnlyReal ? [] : finding.edits, libraryRoots(), document, under);
   const { id, properties } = finding;
   return [
     {
       id,
-      suites: [...finding.suites, ...derived.map(({ name }) => name)] as const,
+      suites: isOnlyReal ? real.map(({ name }) => name) : [...finding.suites, ...derived.map(({ name }) => name)],
       properties,
-      patch,
+      patch: { ...patch, finding: id },
       finding,
       file: document.file,
     },
@@ -130,7 +135,7 @@ export function findingRow(
 /** The properties that the scenarios of known findings violate, without any seeded bug. */
 export function propertiesBroken(findings: readonly KnownFinding[]): readonly string[] {
   return findings.flatMap(({ finding }) => {
-    const scenario = scenarioOf(finding);
+    const scenario = finding.edits === ONLY_REAL ? null : scenarioOf(finding);
     const value = scenario === null ? null : (readDocument(scenario).value as Partial<Scenario> | null);
     return value?.expect?.property ?? [];
   });

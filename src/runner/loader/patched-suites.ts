@@ -6,6 +6,9 @@ import { prepareEdition, unusedEdits } from "./hooks/edits.mjs";
 import { moduleOf } from "./project.ts";
 import { loadSuites, suiteNamed } from "./suites.ts";
 
+/** The loaded modules belong to the thread, so the numbers of their editions do too. */
+let lastEdition = 0;
+
 /**
  * Loads and caches a worker's suites, both unchanged and with text edits (patches) applied to their models, such as
  * seeded bugs or fixes. Each variant is loaded when it is first needed.
@@ -13,7 +16,6 @@ import { loadSuites, suiteNamed } from "./suites.ts";
 export class PatchedSuites {
   readonly #modules: readonly string[];
   readonly #suites = new Map<string, Promise<AnySuite>>();
-  #last = 0;
 
   /** @param modules the user's modules that define suites */
   constructor(modules: readonly string[]) {
@@ -36,9 +38,10 @@ export class PatchedSuites {
     if (patches.length === 0) return suiteNamed(await loadSuites(this.#modules, [name]), name);
     // The edited suite shares modules with the original, which has to be loaded first.
     await this.suite(name);
-    const version = String(++this.#last);
+    const version = String(++lastEdition);
     await prepareEdition(version, Object.fromEntries(await modulesWith(patches)));
-    const suite = suiteNamed(await loadSuites(this.#modules, [name], `?edits=${version}`), name);
+    const fixes = patches.flatMap(({ finding }) => finding ?? []);
+    const suite = suiteNamed(await loadSuites(this.#modules, [name], `?edits=${version}`, fixes), name);
     const unused = await unusedEdits(version);
     if (unused.length === 0) return suite;
     throw new Error(

@@ -9,8 +9,10 @@ import type { AnySuite } from "../../engine/harness/suite.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
 import type { SourceDocument } from "./document.ts";
 import { withManifests } from "./manifests.ts";
+import { type RealOptions, realOptionsOf } from "./real-components.ts";
 import { readScenarioDocument } from "./scenario-size.ts";
 import { unknownSuite } from "./suites.ts";
+import { UsageError } from "./usage-error.ts";
 
 export interface LoadedScenario {
   readonly kind: "scenario";
@@ -60,6 +62,38 @@ export function loadScenarioOrFailure(
 export function modulesNamedIn(file: string): readonly string[] {
   const { module, modules } = asObject(readScenarioDocument(file).value);
   return [module, modules].flat().filter(isProjectFile);
+}
+
+/**
+ * Returns the options with which some failure or scenario files must run: the given ones, and those that the files were
+ * written with. For safety, a checkout of Kubernetes is never taken from a file.
+ *
+ * @throws UsageError if the given options must say whether real components run, or which
+ */
+export function realOptionsFor(files: readonly string[], given: RealOptions): RealOptions {
+  const written = files.map((file) => {
+    const { module, modules, suite } = asObject(readScenarioDocument(file).value);
+    // A failure file has the modules of all suites of its campaign.
+    return (
+      [module, modules]
+        .flat()
+        .map(realOptionsOf)
+        .find((one) => one !== null && (module !== undefined || one.suite === suite)) ?? null
+    );
+  });
+  const real = written.findIndex((one) => one !== null);
+  if (real < 0) return given;
+  const ofCheckout = written.findIndex((one) => one?.kubernetes !== undefined);
+  if (given.real !== true && ofCheckout >= 0)
+    throw new UsageError(
+      `${files[ofCheckout]}: was written with a checkout of Kubernetes; add --kubernetes DIR, or --real for the pinned release`,
+    );
+  if (given.real !== true && written.includes(null))
+    throw new UsageError(
+      `${files[real]}: needs real components, but ${files[written.indexOf(null)]} is for the models; run them apart, or add --real`,
+    );
+  const compare = given.compare === true || written.some((one) => one?.compare === true);
+  return { real: true, kubernetes: given.kubernetes, compare };
 }
 
 function isProjectFile(path: unknown): path is string {

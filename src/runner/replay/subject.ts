@@ -4,8 +4,9 @@ import { scenarioOf } from "../../engine/harness/campaign.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { walkStepsAfter } from "../../engine/harness/walk-budget.ts";
 import { SourceDocument } from "../loader/document.ts";
+import { type RealOptions, realModules, realSuitesOf } from "../loader/real-components.ts";
 import { readScenarioDocument } from "../loader/scenario-size.ts";
-import { loadScenarioOrFailure, modulesNamedIn, validateScenario } from "../loader/scenarios.ts";
+import { loadScenarioOrFailure, modulesNamedIn, realOptionsFor, validateScenario } from "../loader/scenarios.ts";
 import { loadSuites, suiteNamed } from "../loader/suites.ts";
 import { UsageError } from "../loader/usage-error.ts";
 import { warn } from "../loader/writing.ts";
@@ -18,7 +19,7 @@ import { decodeInline } from "./inline.ts";
 import type { ReplaySource } from "./report.ts";
 
 /** The options of `replay` that say which scenario to run. */
-export interface ReplaySourceOptions extends PlanOptions {
+export interface ReplaySourceOptions extends PlanOptions, RealOptions {
   readonly suites?: readonly string[];
   readonly findings?: readonly string[];
   readonly suite?: string;
@@ -59,10 +60,15 @@ export async function loadReplaySource(
 
 /** Returns the user's modules that the arguments need, and the name of their suite unless all suites are needed. */
 export function suitesToLoad(what: string | undefined, options: ReplaySourceOptions, format?: ScenarioFormat) {
-  const named = what === undefined || isSeed(what) || format !== undefined ? [] : modulesNamedIn(what);
-  const modules = [...(options.suites ?? named), ...(format === undefined ? [] : [format.module])];
+  const files = what !== undefined && !isSeed(what) && format === undefined ? [what] : [];
+  const wanted = realOptionsFor(files, options);
+  const suite =
+    format?.suite ?? (options.findings === undefined || wanted.real ? suiteNameOf(what, options) : undefined);
+  const real = realModules(wanted, suite === undefined ? realSuitesOf(wanted) : [suite]);
+  const own = options.suites ?? files.flatMap(modulesNamedIn);
+  const modules = [...own, ...real, ...(format === undefined ? [] : [format.module])];
   // Load all suites if the user names findings, because those may be about any suite.
-  const name = options.findings !== undefined ? undefined : (format?.suite ?? suiteNameOf(what, options));
+  const name = options.findings !== undefined ? undefined : suite;
   return { modules, name };
 }
 
@@ -90,6 +96,8 @@ function resolveSource(
   const source = options.edits === undefined ? given : shrunkForm(given, options.edits);
   if (options.suite !== undefined && source.suite.name !== options.suite)
     throw new UsageError(`${source.name}: is for the suite ${source.suite.name}, not ${options.suite}`);
+  // This refuses a suite that has no real components.
+  realModules(options, [source.suite.name]);
   if (options.check !== undefined) verify(source, options.check, isBySeed || source !== given);
   return source;
 }

@@ -22,7 +22,9 @@ import { outsidePromiseJobs } from "../outside-promises.ts";
  * A known finding, which is a known bug of the real software that the models reproduce, reduced to what workers need to
  * test whether it explains a violation. That includes its fix as a patch.
  */
-export interface PatchedFinding extends Pick<Finding, "id" | "suites" | "properties"> {
+export interface PatchedFinding extends Pick<Finding, "id" | "properties"> {
+  /** The suites whose runs it may explain. */
+  readonly suites: readonly string[];
   /** The upstream fix, as edits to the models. */
   readonly patch: Patch;
 }

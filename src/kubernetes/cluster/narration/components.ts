@@ -8,6 +8,7 @@ import type { TrafficResult } from "../../../../models/network/types.ts";
 import type { PortRule } from "../../../../models/proxy/types.ts";
 import type { RuntimeContainer } from "../../../../models/runtime/types.ts";
 import type { Decision } from "../../../../models/scheduler/types.ts";
+import type { ReportingState } from "../../../../properties/controllers/events.ts";
 import { type NarratedLine, WEIGHT, type Weight } from "../../../engine/narration/narrator.ts";
 import { formatMicros, joinNames } from "../../../engine/narration/text.ts";
 
@@ -22,6 +23,8 @@ type Say = (weight: Weight, what: string, about?: readonly string[], more?: Pick
 export function narrateComponentStep(id: string, before: State, after: State): NarratedLine[] {
   const lines: NarratedLine[] = [];
   const say: Say = (weight, what, about = [], more = {}) => lines.push({ who: id, what, weight, about, ...more });
+  for (const text of (after as ReportingState).errors ?? [])
+    say(WEIGHT.detail, `logs an error: ${text}`, text.match(/[\w.-]+\/[\w.-]+/g) ?? []);
   switch (after.kind) {
     case "controllerManager":
       narrateElection(before as typeof after, after, say);

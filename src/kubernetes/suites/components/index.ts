@@ -1,6 +1,6 @@
 /** Adds runs of single components to a suite with a cluster. */
 import * as Schema from "effect/Schema";
-import { fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import { described } from "../../../engine/harness/schema.ts";
 import type { Profile } from "../../../engine/harness/suite.ts";
 import type { ScenarioError } from "../../../raft/etcd/name-checks.ts";
@@ -48,11 +48,6 @@ export function withComponentRuns(
     const name = componentOf(scenario);
     return name === undefined ? suite.system(scenario) : componentSystem(name, components[name]!, suite, scenario);
   };
-  const base = withDefaults({ system: { nodes: 0 } });
-  const scenarios = Object.entries(components).map(([name, one]) => ({
-    weight: one.weight ?? USUAL_WEIGHT,
-    arbitrary: componentScenarios(name, one, base),
-  }));
   return {
     ...suite,
     system,
@@ -65,10 +60,20 @@ export function withComponentRuns(
     },
     componentRuns: {
       of: { arbitrary: suite.arbitrary, system },
-      arbitrary: fc.oneof(...scenarios),
+      arbitrary: scenariosOfComponents(components, withDefaults),
       count: ({ name }: Profile) => (name === "start" ? START_COUNT : count),
     },
   };
+}
+
+/** Generates the scenarios of component runs, for each of these components as often as its weight says. */
+export function scenariosOfComponents(components: Components, withDefaults = scenarioWith): Arbitrary<ClusterScenario> {
+  const base = withDefaults({ system: { nodes: 0 } });
+  const scenarios = Object.entries(components).map(([name, one]) => ({
+    weight: one.weight ?? USUAL_WEIGHT,
+    arbitrary: componentScenarios(name, one, base),
+  }));
+  return fc.oneof(...scenarios);
 }
 
 /** Generates the scenarios of a component. Their other fields are those of `base`. */

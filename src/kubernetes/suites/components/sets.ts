@@ -150,7 +150,8 @@ const statefulSetObjects = fc
       const behind = updated === null ? any : Number(i < pods.length - updated);
       const identity = { [keys.POD_NAME_LABEL]: `web-${i + 1}`, [keys.POD_INDEX_LABEL]: String(i + 1) };
       const labels = { [keys.REVISION_HASH_LABEL]: revisionAt(letters, behind), ...(state === "usual" && identity) };
-      return state === "missing" ? [] : [overlay(pod, { metadata: { labels } })];
+      const volumes = [{ name: "data", persistentVolumeClaim: { claimName: `data-web-${i + 1}` } }];
+      return state === "missing" ? [] : [overlay(pod, { metadata: { labels }, spec: { volumes } })];
     });
     const goesWithSet = spec.persistentVolumeClaimRetentionPolicy.whenDeleted === "Delete";
     const usual = goesWithSet ? controlledBy("StatefulSet", "web") : {};

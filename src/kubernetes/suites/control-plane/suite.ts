@@ -8,7 +8,7 @@ import { CRON_JOB, DISRUPTION, TTL_AFTER_FINISHED } from "../components/batch.ts
 import { AUTOSCALER, QUOTA, REPLICASET } from "../components/controllers.ts";
 import { DEPLOYMENT } from "../components/deployments.ts";
 import { ENDPOINT_SLICE } from "../components/endpoints.ts";
-import { componentField, withComponentRuns } from "../components/index.ts";
+import { componentField, scenariosOfComponents, withComponentRuns } from "../components/index.ts";
 import { JOB } from "../components/jobs.ts";
 import { KUBELET_COMPONENT } from "../components/kubelet/index.ts";
 import { NODE_LIFECYCLE, POD_GC, TAINT_EVICTION } from "../components/nodes.ts";
@@ -44,6 +44,11 @@ const COMPONENTS = {
 
 /** The number of component runs after each run of a whole cluster. Together they take about half as long as it does. */
 const COMPONENT_RUNS = 120;
+
+/** Generates the scenarios of the runs of some components. */
+export function componentRunsOf(names: readonly string[]): ReturnType<typeof scenariosOfComponents> {
+  return scenariosOfComponents(Object.fromEntries(Object.entries(COMPONENTS).filter(([name]) => names.includes(name))));
+}
 
 export const ControlPlaneScenarioSchema = Schema.Struct({
   ...clusterFields,

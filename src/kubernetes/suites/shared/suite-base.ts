@@ -76,26 +76,25 @@ export const CLUSTER_SUITE_BASE = {
   shrinkHints: CLUSTER_SHRINK_HINTS,
 } as const satisfies Partial<ClusterSuite>;
 
-/**
- * Deletes the nodes that are permanently lost, as a person or a cloud controller would. Other sessions of kubectl may
- * be waiting for this, for example to delete a pod of such a node, so it uses a session that no operation uses.
- */
+/** Deletes the nodes that are permanently lost, as a person or a cloud controller would. */
 function deleteLostNodes(world: World<ClusterTypes>, poll: number): void {
   const isRegistered = (name: string) =>
     currentObjects(world.processes, "nodes").some((node) => node.metadata.name === name && !isDeleting(node));
   for (const { status, config } of world.processes) {
     if (status !== "dead" || config.kind !== "kubelet" || (poll > 0 && !isRegistered(config.node))) continue;
-    const command = {
-      kind: "delete",
-      resource: "nodes",
-      namespace: "",
-      name: config.node,
-      options: {},
-      wait: false,
-    } as const;
     const id = poll === 0 ? `lost.${config.node}` : `lost.${config.node}.${poll}`;
-    world.request(KUBECTL, id, { session: spareSession(world), command });
+    deleteAsUser(world, id, { resource: "nodes", namespace: "", name: config.node });
   }
+}
+
+/** Lets kubectl delete an object. Its other sessions may be waiting for that, so it uses one that no operation uses. */
+export function deleteAsUser(
+  world: World<ClusterTypes>,
+  id: string,
+  object: { readonly resource: string; readonly namespace: string; readonly name: string },
+): void {
+  const command = { kind: "delete", ...object, options: {}, wait: false } as const;
+  world.request(KUBECTL, id, { session: spareSession(world), command });
 }
 
 function spareSession(world: World<ClusterTypes>): number {

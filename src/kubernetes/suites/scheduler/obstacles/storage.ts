@@ -188,7 +188,13 @@ const MIGRATED_SOURCES: Readonly<Record<string, (disk: string, isInline: boolean
     awsElasticBlockStore: { volumeID: `${isInline ? "" : "aws://zone-1/"}vol-${disk}` },
   }),
   "pd.csi.storage.gke.io": (pdName) => ({ gcePersistentDisk: { pdName, readOnly: true } }),
-  "disk.csi.azure.com": (diskName) => ({ azureDisk: { diskName, diskURI: `https://disks.example/${diskName}.vhd` } }),
+  "disk.csi.azure.com": (diskName) => ({
+    azureDisk: {
+      kind: "Managed",
+      diskName,
+      diskURI: `/subscriptions/a/resourcegroups/a/providers/microsoft.compute/disks/${diskName}`,
+    },
+  }),
   "cinder.csi.openstack.org": (volumeID) => ({ cinder: { volumeID } }),
   "pxd.portworx.com": (volumeID) => ({ portworxVolume: { volumeID } }),
 };

@@ -1,0 +1,118 @@
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import type { Loose } from "../../../properties/cluster/testing.ts";
+import { leadersOf } from "../../../properties/controllers/leaders.ts";
+import { HAS_GO } from "../../../test/go.ts";
+import { differingVariants } from "../../engine/harness/differing-variants.ts";
+import { runScenario } from "../../engine/harness/run.ts";
+import { prepareGoProgram } from "../../programs/sandbox/go/build/index.ts";
+import { scenarioWith } from "../cluster/scenario/scenario.ts";
+import type { RealBuild } from "./build/index.ts";
+import { goSourcesIn } from "./build/workspace.ts";
+import { realControlPlane } from "./controllers/suite.ts";
+
+const module = mkdtempSync(join(tmpdir(), "seatrial-bridge-"));
+let build: RealBuild;
+
+/** Builds the small controller. */
+function buildSmallController() {
+  cpSync(fileURLToPath(new URL("./testdata/small", import.meta.url)), module, { recursive: true });
+  mkdirSync(join(module, "link"));
+  for (const [name, source] of goSourcesIn("link")) writeFileSync(join(module, "link", name), source);
+  writeFileSync(join(module, "go.mod"), "module seatrial\n\ngo 1.25\n");
+  build = { program: prepareGoProgram(module), origin: "a test", fixes: ["surplus", "other"], missingFixes: [] };
+}
+
+function scenarioOf(annotation: string, seed = 1) {
+  const labels = { app: "web" };
+  const template = { metadata: { labels }, spec: { containers: [{ name: "main", image: "app:v1" }] } };
+  const spec = { replicas: 4, selector: { matchLabels: labels }, template };
+  const set = {
+    apiVersion: "apps/v1",
+    kind: "ReplicaSet",
+    metadata: { name: "web", annotations: { test: annotation } },
+    spec,
+  };
+  const scenario = scenarioWith({ system: { nodes: 0, objects: [set] }, phases: { chaosMs: 3000 } });
+  return { ...scenario, seed, component: "replicaset" };
+}
+
+/** The small controller writes no status, so the suite has only the properties of requests. */
+function suiteOf(applied: string[] = [], compares = false) {
+  const suite = realControlPlane(build, { compares }, applied);
+  const ids = ["real/components-do-not-crash", "real/models-agree", "workloads/replicaset-no-overshoot", "spy"];
+  return { ...suite, propertiesOf: () => ids };
+}
+
+/** Runs a scenario, and returns what a property hears of the small controller. */
+function heardIn(scenario: Loose) {
+  const heard: string[] = [];
+  const monitor = (context: Loose) => {
+    leadersOf(context).listen("replicaset", {
+      requested: (sync, { request }: Loose) =>
+        heard.push(`${sync.key} at ${Math.round(context.now() / 1e6)} s: ${request.object.metadata.generateName}`),
+      answered: () => heard.push("answer"),
+      ended: ({ sent }) => heard.push(`end after ${sent.length}`),
+    });
+    return leadersOf(context).with({ onStep: (_process, _before, { errors = [] }: Loose) => heard.push(...errors) });
+  };
+  const suite = suiteOf();
+  const result = runScenario(
+    { ...suite, properties: [...suite.properties, { id: "spy", kind: "always", source: "", monitor }] },
+    scenario,
+  );
+  return { ...result, heard };
+}
+
+describe.skipIf(!HAS_GO)("a Go program in place of a controller's model", () => {
+  beforeAll(buildSmallController, 300_000);
+  afterAll(() => rmSync(module, { recursive: true, force: true }));
+
+  test("sends parallel requests, which properties hear as parts of one sync", () => {
+    const { verdict, heard } = heardIn(scenarioOf("none"));
+    expect(verdict).toEqual({ kind: "holds" });
+    expect(heard.slice(0, 4).sort()).toEqual([0, 1, 2, 3].map((i) => `default/web at 1 s: web-${i}-`));
+    expect(heard.filter((line) => line.startsWith("pod")).sort()).toEqual([0, 1, 2, 3].map((i) => `pod ${i} got 201`));
+    expect(heard.filter((line) => /^(answer|end)/.test(line))).toEqual([...Array(4).fill("answer"), "end after 4"]);
+  });
+
+  test("orders its goroutines by the seed", () => {
+    const orderOf = (seed: number) => heardIn(scenarioOf("none", seed)).heard.slice(0, 4).join();
+    const orders = [1, 2, 3, 4, 5, 6].map(orderOf);
+    expect(new Set(orders).size).toBeGreaterThan(2);
+    expect([1, 2, 3, 4, 5, 6].map(orderOf)).toEqual(orders);
+  });
+
+  test("violates a property when it panics", () => {
+    expect(runScenario(suiteOf(), scenarioOf("crash")).verdict).toMatchObject({
+      violation: {
+        property: "real/components-do-not-crash",
+        explanation: "controller-manager-1 has crashed: panic: no such field",
+      },
+    });
+  });
+
+  test("is judged by the properties of the model, and holds with the fix of its finding", () => {
+    const scenario = scenarioOf("surplus");
+    const plain = runScenario(suiteOf(), scenario);
+    expect(plain.verdict).toMatchObject({ violation: { property: "workloads/replicaset-no-overshoot" } });
+    expect(runScenario(suiteOf(["other"]), scenario).hash).toBe(plain.hash);
+    expect(runScenario(suiteOf(["surplus"]), scenario).verdict).toEqual({ kind: "holds" });
+    const variants = new Map(["other", "surplus"].map((id) => [id, suiteOf([id])]));
+    expect([...differingVariants(suiteOf(), scenario, variants)]).toEqual(["surplus"]);
+  });
+
+  test("is compared with the model", () => {
+    expect(runScenario(suiteOf([], true), scenarioOf("none")).verdict).toMatchObject({
+      violation: {
+        property: "real/models-agree",
+        explanation: expect.stringMatching(
+          /differ for default\/web: in create pods web-\d-, metadata.generateName is "web-\d-", and "web-" in the model/,
+        ),
+      },
+    });
+  });
+});

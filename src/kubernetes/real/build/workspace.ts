@@ -1,0 +1,99 @@
+/** Creates the Go module from which the real components are built. */
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { folderFor } from "../../../programs/sandbox/go/build/cache.ts";
+import { BuildRefusal, tell } from "../../../programs/sandbox/go/build/index.ts";
+import { LINUX, readSettings, Toolchain, WASI } from "../../../programs/sandbox/go/build/toolchain.ts";
+
+/** The release of Kubernetes that the models follow. */
+export const PINNED_RELEASE = "1.36.3";
+
+const KUBERNETES = "k8s.io/kubernetes";
+const SOURCES = fileURLToPath(new URL("../go", import.meta.url));
+const SUFFIX = ".txt";
+
+/** Returns our Go sources in a folder of `../go`, by the names of their files. */
+export function goSourcesIn(folder: string): ReadonlyMap<string, string> {
+  const names = readdirSync(join(SOURCES, folder)).filter((name) => name.endsWith(SUFFIX));
+  return new Map(
+    names.sort().map((name) => [name.slice(0, -SUFFIX.length), readFileSync(join(SOURCES, folder, name), "utf8")]),
+  );
+}
+
+/**
+ * Returns a folder with Kubernetes' source: the user's checkout, or else the pinned release, which Go downloads.
+ *
+ * @throws BuildRefusal if the folder is not a checkout of Kubernetes, or the download fails
+ */
+export function kubernetesSource(checkout: string | undefined): string {
+  if (checkout === undefined) return pinnedSource();
+  const file = join(checkout, "go.mod");
+  if (!existsSync(file) || /^module\s+(\S+)/m.exec(readFileSync(file, "utf8"))?.[1] !== KUBERNETES)
+    throw new BuildRefusal(checkout, `expected a checkout of Kubernetes, with the go.mod of ${KUBERNETES}`);
+  return resolve(checkout);
+}
+
+function pinnedSource(): string {
+  const link = (folder: string) => join(folder, "kubernetes");
+  const download = (draft: string) => {
+    writeFileSync(join(draft, "go.mod"), "module download\n");
+    const go = toolchainIn(draft);
+    tell(`Fetching the source of Kubernetes ${PINNED_RELEASE}`);
+    const { Dir } = JSON.parse(go.run(["mod", "download", "-json", `${KUBERNETES}@v${PINNED_RELEASE}`]));
+    // Go allows no overlay below the path of its module cache.
+    symlinkSync(Dir, link(draft), "junction");
+  };
+  // The link leads nowhere once `go clean -modcache` has run.
+  const source = link(folderFor([KUBERNETES, PINNED_RELEASE], download));
+  if (existsSync(source)) return source;
+  rmSync(dirname(source), { recursive: true });
+  return link(folderFor([KUBERNETES, PINNED_RELEASE], download));
+}
+
+/**
+ * Returns the folder of a main package in a cached Go module that takes Kubernetes from `source`.
+ *
+ * @param main the folder of the main package in `../go`
+ */
+export function mainPackageFor(source: string, main: string): string {
+  const files = ["link", "bridge", main].flatMap((folder) =>
+    [...goSourcesIn(folder)].map(([name, text]) => [join(folder, name), text] as const),
+  );
+  const theirs = readFileSync(join(source, "go.mod"), "utf8");
+  const own = moduleFile(source, theirs);
+  const folder = folderFor([own, theirs, ...files.flat()], (draft) => {
+    for (const [path, text] of [...files, ["go.mod", own]]) {
+      mkdirSync(dirname(join(draft, path!)), { recursive: true });
+      writeFileSync(join(draft, path!), text!);
+    }
+    if (existsSync(join(source, "go.sum"))) writeFileSync(join(draft, "go.sum"), readFileSync(join(source, "go.sum")));
+    tell("Fetching the Go modules that Kubernetes needs");
+    for (const target of [WASI, LINUX]) toolchainIn(draft).run(["list", "-mod=mod", "-deps", "./..."], target);
+  });
+  return join(folder, main);
+}
+
+/**
+ * Returns our go.mod. Kubernetes takes modules such as k8s.io/api from its folder `staging`, which a checkout has, and
+ * the published module lacks.
+ */
+function moduleFile(source: string, theirs: string): string {
+  const staged = [...theirs.matchAll(/(\S+) => \.\/(staging\/\S+)/g)].map(([, name, path]) => {
+    const folder = join(source, path!);
+    const published = `${name} v${PINNED_RELEASE.replace(/^1/, "0")}`;
+    return `replace ${name} => ${existsSync(join(folder, "go.mod")) ? JSON.stringify(folder) : published}`;
+  });
+  return [
+    "module seatrial",
+    /^go \S+/m.exec(theirs)?.[0] ?? "",
+    `require ${KUBERNETES} v${PINNED_RELEASE}`,
+    `replace ${KUBERNETES} => ${JSON.stringify(source)}`,
+    ...staged,
+    "",
+  ].join("\n");
+}
+
+function toolchainIn(folder: string): Toolchain {
+  return new Toolchain(folder, readSettings(folder), {});
+}

@@ -1,0 +1,63 @@
+import { CONTROLLERS } from "../../../../../models/controllers/controllers.ts";
+import type { ClusterProperty } from "../../../../../properties/cluster/cluster-property.ts";
+import { GARBAGE_COLLECTOR } from "../../../../../properties/workloads/lifecycle/owners.ts";
+import { REAL_CONTROLLERS, type RealManagerState } from "../manager.ts";
+import { Shadow } from "./shadow.ts";
+
+const SKIPPED =
+  "some syncs were not compared with the model: those of the garbage collector, those for the pods that no Job counts, and those of an object after a failed read, after a failure among parallel requests, or after the two had chosen different pods to delete";
+
+export const modelsAgree: ClusterProperty = {
+  id: "real/models-agree",
+  kind: "always",
+  required: true,
+  summary: "Given the same caches and answers, a controller's model makes the writes that the real controller makes.",
+  source: "the models claim to follow Kubernetes' controllers",
+  monitor(context) {
+    /** By the identity of a leader, and then by controller. */
+    const leaders = new Map<string, ReadonlyMap<string, Shadow>>();
+    let hasSkipped = false;
+    return {
+      concerns: { changes: ["slots", "informers"], messages: [], notes: [] },
+      onStep({ id }, _before, after, input) {
+        if (after.kind !== "controllerManager" || after.phase !== "leading") return;
+        const { election, api, seen = [], reported = [] } = after as RealManagerState;
+        if (!leaders.has(election.identity)) leaders.set(election.identity, shadowsOf(after));
+        const shadows = leaders.get(election.identity)!;
+        for (const shadow of shadows.values()) shadow.see(input, api.informers, seen);
+        for (const event of reported) {
+          if (event.kind === "listed") continue;
+          if (event.kind === "answered") {
+            for (const shadow of shadows.values()) shadow.answered(event.id, event.response);
+            continue;
+          }
+          const { controller, key } = event;
+          const shadow = shadows.get(controller);
+          if (shadow === undefined) hasSkipped = true;
+          else if (event.kind === "syncBegan") shadow.began(key);
+          else if (event.kind === "requested") shadow.requested(key, event.id, event.request);
+          else {
+            const comparison = shadow.ended(key);
+            if (comparison.kind === "same") context.reach();
+            else if (comparison.kind === "different")
+              context.violate(
+                `the ${controller} controller of ${id} and its model differ for ${key}: ${comparison.text}`,
+                {
+                  differences: comparison.fields,
+                },
+              );
+            else hasSkipped = true;
+          }
+        }
+      },
+      remarks: () => (hasSkipped ? [SKIPPED] : []),
+    };
+  },
+};
+
+function shadowsOf({ slots }: RealManagerState): ReadonlyMap<string, Shadow> {
+  const real = slots.filter(({ name }) => Object.hasOwn(REAL_CONTROLLERS, name) && name !== GARBAGE_COLLECTOR);
+  return new Map(
+    real.map(({ name, config }) => [name, new Shadow(CONTROLLERS.find((one) => one.name === name)!, config)]),
+  );
+}

@@ -1,0 +1,198 @@
+/**
+ * Runs a controller's model in step with the real controller. The model gets the same watch events, begins a sync
+ * whenever the real controller does, and gets the answers to the real requests. Its own requests are never sent.
+ */
+import type { Controller, ControllerTurn, Outcome } from "../../../../../models/controllers/controller.ts";
+import { type ClockReading, type Micros, mapGet } from "../../../../../models/kernel/index.ts";
+import type { ApiRequest, ApiResponse, ResourceName } from "../../../../../models/machinery/api.ts";
+import type { Informer, InformerEvent } from "../../../../../models/machinery/client/types.ts";
+import { CacheView, type View } from "../../../../../models/machinery/client/view.ts";
+import type { KubeObject } from "../../../../../models/machinery/kinds/index.ts";
+import { keyOf } from "../../../../../models/machinery/meta.ts";
+import { isNotFound, isSuccess, objectOf } from "../../../../../models/machinery/status.ts";
+import { informerOf } from "../../../../../properties/cluster/informers.ts";
+import { differencesOf, fieldsOf, isRead, kindOf, nameIn } from "./writes.ts";
+
+/** A request of the real controller. */
+interface Call {
+  readonly id: string;
+  readonly request: ApiRequest;
+  /** Undefined while the controller waits for it. */
+  response?: ApiResponse | null;
+  /** Whether the model has made a request of the same kind, and has taken this one's answer for it. */
+  isTaken: boolean;
+}
+
+interface Sync {
+  readonly key: string;
+  readonly beganAt: Micros;
+  /** The caches at that time. */
+  readonly informers: readonly Informer[];
+  readonly calls: Call[];
+  readonly modelRequests: ApiRequest[];
+  /** The model's next request, or the end of its sync. */
+  outcome: Outcome<unknown>;
+  isParallel: boolean;
+}
+
+/** The result of comparing one sync. It is `skipped` if the two may rightly differ. */
+export type Comparison =
+  | { readonly kind: "same" | "skipped" }
+  | { readonly kind: "different"; readonly text: string; readonly fields: readonly string[] };
+
+const NO_PERIOD = [Infinity, 0] as const;
+
+export class Shadow implements ControllerTurn {
+  readonly config: unknown;
+  state: unknown;
+  now: Micros = 0;
+  wall: Micros = 0;
+  readonly #model: Controller;
+  #informers: readonly Informer[] = [];
+  readonly #syncs = new Map<string, Sync>();
+  /** The keys for which the model remembers other writes than the real controller has made. */
+  readonly #parted = new Set<string>();
+
+  constructor(model: Controller, config: unknown) {
+    this.#model = model;
+    this.config = config;
+    this.state = model.initial;
+  }
+
+  view<O extends KubeObject>(resource: ResourceName): View<O> {
+    const informer = informerOf(this.#informers, resource)!;
+    return new CacheView<O>(informer, informer.synced, informer.resourceVersion);
+  }
+
+  // The real queue decides when a sync begins, and the rules of the model are no part of the run.
+  enqueue(): void {}
+  enqueueAfter(): void {}
+  note(): void {}
+
+  /** Begins a step of the manager. */
+  see({ now, wall }: ClockReading, informers: readonly Informer[], events: readonly InformerEvent[]): void {
+    Object.assign(this, { now, wall });
+    this.#informers = informers;
+    for (const event of events)
+      if (this.#model.informers.some(({ resource }) => resource === event.resource)) this.#model.observe(this, event);
+  }
+
+  /** The real controller has queues of its own for some work, such as the pods that no Job counts. */
+  began(key: string): void {
+    if (this.#parted.has(key) || key.includes(":")) return;
+    const outcome = this.#model.sync(this, key);
+    this.#syncs.set(key, {
+      key,
+      beganAt: this.wall,
+      informers: this.#informers,
+      calls: [],
+      modelRequests: [],
+      outcome,
+      isParallel: false,
+    });
+  }
+
+  requested(key: string, id: string, request: ApiRequest): void {
+    const sync = this.#syncs.get(key);
+    if (sync === undefined) return;
+    sync.isParallel ||= sync.calls.some(({ response }) => response === undefined);
+    sync.calls.push({ id, request, isTaken: false });
+    this.#advance(sync, false);
+  }
+
+  answered(id: string, response: ApiResponse | null): void {
+    for (const sync of this.#syncs.values()) {
+      const call = sync.calls.find((one) => one.id === id);
+      if (call === undefined) continue;
+      call.response = response;
+      this.#advance(sync, false);
+    }
+  }
+
+  ended(key: string): Comparison {
+    const sync = this.#syncs.get(key);
+    if (sync === undefined) return { kind: "skipped" };
+    this.#syncs.delete(key);
+    this.#advance(sync, true);
+    if (sync.outcome.kind === "call") sync.modelRequests.push(sync.outcome.request);
+    const comparison = this.#compare(sync);
+    if (comparison.kind !== "same") this.#parted.add(key);
+    return comparison;
+  }
+
+  /** Gives the model the answers that it waits for, as far as the real controller has got them. */
+  #advance(sync: Sync, hasEnded: boolean): void {
+    while (sync.outcome.kind === "call") {
+      const { request, task } = sync.outcome;
+      const free = sync.calls.filter(({ isTaken }) => !isTaken);
+      const alike = free.filter((one) => kindOf(one.request) === kindOf(request));
+      const named = alike.find((one) => nameIn(one.request) === nameIn(request));
+      // A request for the same object may still come, while the real controller makes further ones of that kind.
+      const isSettled = hasEnded || free.some((one) => !alike.includes(one) && !isRead(one.request));
+      const unchanged = this.#unchangedBy(request, sync);
+      const isTaken = (one: Call) => unchanged === null || this.#unchangedBy(one.request, sync) !== null;
+      const call = [named, isSettled || request.verb === "create" ? alike[0] : undefined].find(
+        (one) => one && isTaken(one),
+      );
+      const ownAnswer =
+        unchanged !== null && isSettled ? ({ kind: "object", object: unchanged, warnings: [] } as const) : undefined;
+      const response = call === undefined ? ownAnswer : call.response;
+      if (response === undefined) return;
+      if (call !== undefined) call.isTaken = true;
+      sync.modelRequests.push(request);
+      sync.outcome = this.#model.answered(this, sync.key, task, response);
+    }
+  }
+
+  /** Returns the object of an update that changes nothing in the version on which it is based, and otherwise null. */
+  #unchangedBy(request: ApiRequest, { informers, calls }: Sync): KubeObject | null {
+    if (request.verb !== "update") return null;
+    const { metadata } = request.object;
+    const cached = mapGet(informerOf(informers, request.resource)!.objects, keyOf(request.object));
+    const known = [cached, ...calls.map(({ response = null }) => objectOf(response))];
+    const base = known.find(
+      (one) => one?.metadata.uid === metadata.uid && one?.metadata.resourceVersion === metadata.resourceVersion,
+    );
+    if (base === undefined || base === null) return null;
+    return differencesOf(fieldsOf(request, NO_PERIOD), fieldsOf({ ...request, object: base }, NO_PERIOD)).length === 0
+      ? base
+      : null;
+  }
+
+  #compare(sync: Sync): Comparison {
+    const { calls, modelRequests, isParallel, beganAt } = sync;
+    const isWrite = (request: ApiRequest) => !isRead(request) && this.#unchangedBy(request, sync) === null;
+    const period = [Math.min(beganAt, this.wall), Math.max(beganAt, this.wall)] as const;
+    const described = (request: ApiRequest) => ({ request, fields: fieldsOf(request, period) });
+    const ofReal = calls
+      .map(({ request }) => request)
+      .filter(isWrite)
+      .map(described);
+    const ofModel = modelRequests.filter(isWrite).map(described);
+    // A write that one of the two repeats is no difference.
+    const missingIn = (others: typeof ofReal) => (write: (typeof ofReal)[number]) =>
+      !others.some(
+        (one) => kindOf(one.request) === kindOf(write.request) && differencesOf(one.fields, write.fields).length === 0,
+      );
+    const [real, model] = [ofReal.filter(missingIn(ofModel)), ofModel.filter(missingIn(ofReal))];
+    if (real.length + model.length === 0) return { kind: "same" };
+    // After a failure, a model sends no further request of a batch that the real controller has already sent whole.
+    const failed = calls.filter(({ response = null }) => !isSuccess(response) && !isNotFound(response));
+    if (failed.some(({ request, isTaken }) => isParallel || (isRead(request) && !isTaken))) return { kind: "skipped" };
+    // Among equal pods, the real controller chooses by UID or in the order of a Go map. Other properties judge that.
+    const pods = (writes: typeof real) => writes.filter(({ request }) => kindOf(request) === "delete pods").length;
+    if (pods(real) > 0 && pods(real) === pods(model)) return { kind: "skipped" };
+    const [first] = real;
+    const label = ({ request }: (typeof real)[number]) => `${kindOf(request)} ${nameIn(request)}`;
+    const other = model.find(({ request }) => first !== undefined && kindOf(request) === kindOf(first.request));
+    if (first !== undefined && other !== undefined) {
+      const fields = differencesOf(first.fields, other.fields);
+      return { kind: "different", text: `in ${label(first)}, ${fields[0]}`, fields };
+    }
+    const only = [
+      ...real.map((one) => `only the real controller sends ${label(one)}`),
+      ...model.map((one) => `only the model sends ${label(one)}`),
+    ];
+    return { kind: "different", text: only[0]!, fields: only };
+  }
+}

@@ -1,0 +1,213 @@
+/** The part of Kubernetes' source that has the real controllers, with the fixes of their known findings. */
+import { editsBelow, type GoEdit, type RealSource } from "../build/source.ts";
+
+const ROOT = "pkg/controller";
+const { replacing, before, after, and, first, wrapping } = editsBelow(ROOT);
+
+const REPLICASET = "replicaset/replica_set";
+const DAEMON = "daemon/daemon_controller";
+const JOB = "job/job_controller";
+const STATEFULSET = "statefulset/stateful_set";
+const CONTROL = "statefulset/stateful_set_control";
+
+const COLLECTOR = "garbagecollector/garbagecollector";
+const GRAPH = "garbagecollector/graph_builder";
+
+const ADD_POD = "addPod(logger klog.Logger, obj interface{})";
+const UPDATE_POD = "updatePod(logger klog.Logger, old, cur interface{})";
+const DELETE_POD = "deletePod(logger klog.Logger, obj interface{})";
+
+const AWAITS_CREATIONS = after(
+  "controller_utils",
+  '"Created pod: %v", newPod.Name)',
+  "go awaitCreation(newPod, controllerRef)",
+);
+
+function countingHiddenPods(file: string, receiver: string): readonly GoEdit[] {
+  return [
+    AWAITS_CREATIONS,
+    first(file, "Run(ctx context.Context, workers int)", `${receiver}.countHiddenPods()`),
+    first(file, ADD_POD, "controller.NoteAddedPod(obj)"),
+  ];
+}
+
+const tellingFormerOwner = (file: string, deletion: string) =>
+  first(file, UPDATE_POD, `if controller.TellsFormerOwner(old, cur) { ${deletion} }`);
+
+const retryingSoon = (file: string, queue: string, key: string) =>
+  before(
+    file,
+    `${queue}.AddRateLimited(${key})`,
+    `if controller.RetriesWithoutBackoff(${queue}, ${key}, err) { return true }`,
+  );
+
+const IS_SCALED = "*(activeOrLatest.Spec.Replicas) == *(deployment.Spec.Replicas)";
+
+const FIXES: RealSource["fixes"] = {
+  "adopted-during-a-second-deletion": [
+    replacing(
+      "garbagecollector/operations",
+      'gc.deleteObject(item, "", nil, policy)',
+      "gc.deleteObject(item, versionForRetry(liveObject), ownersAtResourceVersion, policy)",
+    ),
+  ],
+  "adopted-pod-gone-before-it-was-seen": [
+    first(REPLICASET, DELETE_POD, "rsc.observeDeletedOrphan(logger, controller.PodIn(obj))"),
+  ],
+  "daemonset-deletes-a-pod-again": [and(DAEMON, "if len(pod.Spec.NodeName) == 0", "!isLeftAlone(pod)")],
+  "daemonset-expects-pods-of-its-predecessor": [
+    before(
+      DAEMON,
+      "dsc.expectations.SetExpectations(logger, dsKey, createDiff, deleteDiff)",
+      'if createDiff+deleteDiff > 0 && dsc.isReplaced(ds) { return fmt.Errorf("the DaemonSet has been replaced") }',
+    ),
+  ],
+  "daemonset-ignores-a-deleted-node": [
+    after(DAEMON, "dsc.nodeLister = nodeInformer.Lister()", "dsc.watchDeletedNodes(nodeInformer.Informer())"),
+  ],
+  "daemonset-relabels-outdated-pods": [
+    and("daemon/update", "!= keepCur.Labels[apps.DefaultDaemonSetUniqueLabelKey]", "!keepsItsHash(pod, curHistories)"),
+  ],
+  "daemonset-surge-behind-a-clock": [
+    replacing(
+      DAEMON,
+      "numberReady != numberAvailable",
+      "(numberReady != numberAvailable || awaitsSurgePod(ds, nodeToDaemonPods))",
+    ),
+  ],
+  "deleted-job-leaves-a-finalizer": [
+    after(JOB, '"syncing orphan pod failed", "pod", klog.KObj(pod))', "if retriesOrphans() { return err }"),
+  ],
+  "deployment-counts-pods-on-their-way-out": [
+    after(
+      "deployment/rolling",
+      "availablePodCount := deploymentutil.GetAvailableReplicaCountForReplicaSets(allRSs)",
+      "availablePodCount = withoutLeavingPods(availablePodCount, allRSs)",
+    ),
+  ],
+  "deployment-is-given-up": [
+    replacing(
+      "deployment/deployment_controller",
+      "dc.queue.NumRequeues(key) < maxRetries",
+      "dc.queue.NumRequeues(key) < maxRetries || retriesForEver(dc.queue.NumRequeues(key))",
+    ),
+  ],
+  "ended-pods-block-scaling-down": [
+    first(
+      CONTROL,
+      "condemned []*v1.Pod, i int, now time.Time) (bool, error)",
+      "if monotonic && needNotWait(condemned[i], firstUnhealthyPod) { firstUnhealthyPod = condemned[i] }",
+    ),
+  ],
+  "foreground-deletion-of-a-cycle": [
+    replacing(COLLECTOR, "item.blockingDependents()", "gc.withoutCycles(item, item.blockingDependents())"),
+  ],
+  "foreground-deletion-repeated": [
+    first(GRAPH, "newAccessor metav1.Object, n *node)", "gb.repeatDeletion(oldObj, newAccessor, n)"),
+  ],
+  "invalid-owner-removed": [
+    after(GRAPH, "gb.removeDependentFromOwners(existingNode, removed)", "gb.retryAfterRemoval(existingNode, removed)"),
+  ],
+  "job-behind-a-clock": [
+    after(JOB, "job.Status.CompletionTime = &finishedCond.LastTransitionTime", "completeAfterStart(&job.Status)"),
+  ],
+  "job-counts-a-gone-pod-again": [replacing(JOB, "pod := pods[i]", "pod := pods[i]; jm := withGonePodsExpected(jm)")],
+  "job-pod-first-seen-terminating": [first(JOB, ADD_POD, "jm.countTerminatingPod(logger, obj.(*v1.Pod))")],
+  "job-pod-gone-before-it-was-seen": countingHiddenPods(JOB, "jm"),
+  "job-replaced-during-a-relist": [after(JOB, "curJob := cur.(*batch.Job)", "jm.cleanUpPredecessor(oldJob, curJob)")],
+  "kubernetes-102551": [
+    and("deployment/sync", IS_SCALED, "!hasStaleAnnotations(activeOrLatest, deployment)"),
+    replacing(
+      "deployment/sync",
+      "activeOrLatest, *(deployment.Spec.Replicas), deployment, false)",
+      `activeOrLatest, *(deployment.Spec.Replicas), deployment, ${IS_SCALED})`,
+    ),
+  ],
+  "kubernetes-124388": [
+    and(DAEMON, "len(daemonPodsRunning) == 0 && shouldRun", "!waitsForBackoff(daemonPods, podsToDelete)"),
+  ],
+  "kubernetes-125568": [and("deployment/deployment_controller", "if scalingEvent", "!recreatesSeveralSets(d, rsList)")],
+  "kubernetes-136831": [
+    and("statefulset/stateful_set_utils", "status.Replicas == *set.Spec.Replicas", "!isCompleteTooSoon(status)"),
+  ],
+  "kubernetes-137409": [
+    first(
+      CONTROL,
+      "if unavailablePods >= maxUnavailable",
+      "if pod := brokenPodOf(replicas, updateMin, updateRevision); pod != nil { return &status, ssc.replaceBrokenPod(set, pod, &status) }",
+    ),
+  ],
+  "kubernetes-26120": [
+    replacing(
+      COLLECTOR,
+      "gc.orphanDependents(logger, owner.identity, dependents)",
+      "gc.orphanUnseen(owner.identity, func(all []*node) error { return gc.orphanDependents(logger, owner.identity, all) }, dependents)",
+    ),
+  ],
+  "owner-replaced-during-a-relist": [
+    first(
+      GRAPH,
+      "UpdateFunc: func(oldObj, newObj interface{})",
+      "if gb.splitsReplacement(oldObj, newObj, kind) { return }",
+    ),
+  ],
+  "pod-gone-before-it-was-seen": [...countingHiddenPods(REPLICASET, "rsc"), ...countingHiddenPods(DAEMON, "dsc")],
+  "replicaset-status-on-a-successor": [
+    wrapping(
+      "replicaset/replica_set_utils",
+      "c.Get(context.TODO(), rs.Name, metav1.GetOptions{})",
+      "unlessReplaced(rs)",
+    ),
+    wrapping(DAEMON, "dsClient.Get(ctx, ds.Name, metav1.GetOptions{})", "controller.Successor(ds)"),
+    wrapping(
+      "statefulset/stateful_set_status_updater",
+      "ssu.setLister.StatefulSets(set.Namespace).Get(set.Name)",
+      "unlessReplaced(set)",
+    ),
+  ],
+  "statefulset-counts-below-zero": [
+    { ...after(CONTROL, "status.CurrentReplicas--", "keepCurrentCount(&status, replicas[target])"), places: 2 },
+  ],
+  "statefulset-ignores-its-claims": [
+    after(STATEFULSET, "ssc.setLister = setInformer.Lister()", "ssc.watchOrphanedClaims(pvcInformer.Informer())"),
+  ],
+  "statefulset-waits-for-a-free-name": [
+    first(STATEFULSET, DELETE_POD, "ssc.enqueueNamesake(logger, controller.PodIn(obj))"),
+  ],
+  "statefulset-waits-for-a-gone-claim": [
+    after(STATEFULSET, "ssc.setLister = setInformer.Lister()", "ssc.watchDeletedClaims(pvcInformer.Informer())"),
+  ],
+  "surplus-pod-and-its-claim-wait": [
+    wrapping("statefulset/stateful_set_utils", "metav1.NewControllerRef(owner, gvk)", "withoutBlockingPods"),
+  ],
+  "suspended-job-cannot-finish": [
+    after(JOB, "finishedCond := jobCtx.finishedCondition", "ensureStartTime(&job.Status, finishedCond)"),
+  ],
+  "terminating-pod-loses-its-owner": [
+    tellingFormerOwner(REPLICASET, "rsc.deletePod(logger, old)"),
+    tellingFormerOwner(DAEMON, "dsc.deletePod(logger, old)"),
+    tellingFormerOwner(JOB, "jm.deletePod(logger, old, true)"),
+  ],
+  "unselected-pod-holds-its-job": [
+    replacing(JOB, "jm.podControl, j, selector,", "jm.podControl, releasing(j, selector, pods), selector,"),
+  ],
+  "unselected-pod-outlives-its-job": [
+    first(JOB, "enqueueLabelSelector(jobObj *batch.Job)", "jm.enqueueUnselectedPods(jobObj)"),
+  ],
+  "workloads-back-off-behind-their-cache": [
+    retryingSoon(REPLICASET, "rsc.queue", "key"),
+    retryingSoon(DAEMON, "dsc.queue", "dsKey"),
+    retryingSoon(STATEFULSET, "ssc.queue", "key"),
+  ],
+};
+
+export const CONTROLLERS_SOURCE: RealSource = {
+  name: "the controllers",
+  folder: "manager",
+  root: ROOT,
+  packages: [
+    ...["daemon", "daemon/util", "deployment", "deployment/util", "history", "job", "job/util"],
+    ...["garbagecollector", "replicaset", "statefulset", "util/consistency"],
+  ],
+  fixes: FIXES,
+};

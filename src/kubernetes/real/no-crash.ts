@@ -1,0 +1,16 @@
+import type { ClusterProperty } from "../../../properties/cluster/cluster-property.ts";
+import type { GuestState } from "./bridge/guest.ts";
+
+export const componentsDoNotCrash: ClusterProperty = {
+  id: "real/components-do-not-crash",
+  kind: "always",
+  summary: "No real component panics, exits, or runs a loop that does not end.",
+  source: "a panic in one controller ends kube-controller-manager, with all its other controllers",
+  monitor: (context) => ({
+    concerns: { changes: ["slots", "scheduling"], messages: [], notes: [] },
+    onStep({ id }, _before, after) {
+      const output = (after as GuestState).crash?.split("\n");
+      if (output !== undefined) context.violate(`${id} has crashed: ${output[0]}`, { output });
+    },
+  }),
+};

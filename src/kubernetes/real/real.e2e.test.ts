@@ -1,0 +1,61 @@
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import process from "node:process";
+import { afterAll, beforeEach, expect, test } from "vitest";
+import { runScenario } from "../../engine/harness/run.ts";
+import { findingsForWorkers, loadFindings } from "../../runner/bugs/known-findings.ts";
+import { PatchedSuites } from "../../runner/loader/patched-suites.ts";
+import { realModules } from "../../runner/loader/real-components.ts";
+import { loadScenario } from "../../runner/loader/scenarios.ts";
+import { ViolationAttributor } from "../../runner/tasks/attribution.ts";
+import { CONTROLLERS_SOURCE } from "./controllers/source.ts";
+import { SCHEDULER_SOURCE } from "./scheduler/source.ts";
+
+const BUILD_MS = 900_000;
+/** A race may need another order of goroutines and messages than it does with the models. */
+const SEEDS = 20;
+
+const SOURCES = { "control-plane": CONTROLLERS_SOURCE, scheduler: SCHEDULER_SOURCE };
+const patched = new PatchedSuites(realModules({ real: true }, Object.keys(SOURCES)));
+const reports = mkdtempSync(join(tmpdir(), "seatrial-real-"));
+
+afterAll(() => rmSync(reports, { recursive: true, force: true }));
+
+beforeEach(({ skip }) => {
+  if (process.env["SEATRIAL_UPSTREAM"] !== "1") skip("SEATRIAL_UPSTREAM=1 runs it: it builds Kubernetes");
+});
+
+test.each(Object.entries(SOURCES).flatMap(([name, { fixes }]) => Object.keys(fixes).map((id) => [id, name])))(
+  "the real code shows %s, and its fix explains it",
+  { timeout: BUILD_MS },
+  async (id, name) => {
+    const suite = await patched.suite(name);
+    const findings = loadFindings([suite]);
+    const { scenario } = loadScenario([suite], findings.find((one) => one.id === id)!.finding.scenario!);
+    const attributor = new ViolationAttributor(patched, suite.name, findingsForWorkers(findings), null);
+    for (let seed = scenario.seed; seed < scenario.seed + SEEDS; seed++) {
+      const { verdict } = runScenario(suite, { ...scenario, seed });
+      if (verdict.kind !== "violated") continue;
+      expect(await attributor.attribute({ ...scenario, seed }, verdict.violation)).toEqual({
+        kind: "known",
+        findings: [id],
+      });
+      return;
+    }
+    expect.fail(`it holds with ${SEEDS} seeds`);
+  },
+);
+
+test("a campaign has the same hash on one and on two workers", { timeout: BUILD_MS }, () => {
+  const [one, two] = ["1", "2"].map((workers) => {
+    const args = ["run", "--real", "--runs", "2", "--seed", "1", "--workers", workers, "--reports", reports];
+    expect(spawnSync(process.execPath, ["src/cli/seatrial.mjs", ...args]).status).toBe(0);
+    return JSON.parse(readFileSync(join(reports, "last-run.json"), "utf8")).suites.map(
+      ({ hash, binaries }: { hash: string; binaries: object }) => [hash, ...Object.keys(binaries)].join(" "),
+    );
+  });
+  expect(one.join()).toMatch(/^\w{16} kube-controller-manager,\w{16} kube-scheduler$/);
+  expect(two).toEqual(one);
+});

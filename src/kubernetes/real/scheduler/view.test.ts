@@ -1,0 +1,65 @@
+import { expect, test } from "vitest";
+import { mapEntries, mapGet, orderedMapFrom } from "../../../../models/kernel/index.ts";
+import { nodesOf } from "../../../../models/scheduler/framework/snapshot.ts";
+import { SCHEDULER_DEFAULTS, scheduler } from "../../../../models/scheduler/scheduler.ts";
+import { SchedulerTurn } from "../../../../models/scheduler/turn.ts";
+import type { Loose } from "../../../../properties/cluster/testing.ts";
+import { cacheObject, follow, followAnswer, type SchedulerReport } from "./view.ts";
+
+const podOf = (name: string, nodeName = ""): Loose => ({
+  ...{ apiVersion: "v1", kind: "Pod", metadata: { name, namespace: "default", uid: name } },
+  spec: { nodeName, containers: [{ name: "main" }] },
+});
+const [first, second, running] = [podOf("first"), podOf("second"), podOf("running", "n1")];
+const node = { apiVersion: "v1", kind: "Node", metadata: { name: "n1" } };
+
+/** Returns a turn whose informers show one node, a pod on it, and two pods that wait. */
+function turnAfter(...reports: SchedulerReport[]): SchedulerTurn {
+  const clock = { now: 0, wall: 0, hostBoots: 1 };
+  const config: Loose = { ...SCHEDULER_DEFAULTS, id: "scheduler-1", api: { id: "scheduler-1", servers: ["api-1"] } };
+  const { state } = scheduler.boot(null, config, clock);
+  const objects = orderedMapFrom([first, running, second].map((pod) => [`default/${pod.metadata.name}`, pod]));
+  const informers = state.api.informers.map((one) => (one.spec.resource === "pods" ? { ...one, objects } : one));
+  const turn = new SchedulerTurn(clock, { ...state, api: { ...state.api, informers } as Loose });
+  cacheObject(turn, { type: "added", resource: "nodes", old: null, object: node });
+  cacheObject(turn, { type: "added", resource: "pods", old: null, object: running });
+  for (const report of reports) follow(turn, report);
+  return turn;
+}
+
+const attempt = (pod: Loose) => ({ kind: "attempt", pod }) as const;
+const CHOSEN = { kind: "chosen", node: "n1", scores: [] } as const;
+const podsSeenBy = ({ state }: SchedulerTurn) => nodesOf(state.lastDecision!.snapshot)[0]!.pods.map(({ id }) => id);
+
+test("a decision counts the pods that were assumed before its attempt began", () => {
+  const forgotten = { kind: "forgotten", uid: "first", node: "n1" } as const;
+  expect(podsSeenBy(turnAfter(attempt(first), CHOSEN, attempt(second), forgotten, CHOSEN))).toEqual([
+    "running",
+    "first",
+  ]);
+  expect(podsSeenBy(turnAfter(attempt(first), CHOSEN, forgotten, attempt(second), CHOSEN))).toEqual(["running"]);
+});
+
+test("a rejection has its victims, and the nominations of the last report of the queue", () => {
+  const nominated = [{ key: "default/second", uid: "second", node: "n1" }];
+  const { lastDecision } = turnAfter({ kind: "queue", waiting: [], nominated }, attempt(first), {
+    ...{ kind: "rejected", message: "full", plugins: ["NodeResourcesFit"] },
+    ...{ nominated: "n1", victims: ["running"] },
+  }).state;
+  expect(lastDecision).toMatchObject({ node: "", nominated: "n1", victims: [{ pod: running }] });
+  expect(mapGet(lastDecision!.nominations, "n1")).toMatchObject([{ pod: second }]);
+});
+
+test("a reserved volume counts until its binding fails, unless it has been written", () => {
+  const volume: Loose = { apiVersion: "v1", kind: "PersistentVolume", metadata: { name: "disk" }, spec: {} };
+  const turn = turnAfter(attempt(first), CHOSEN, { kind: "reserved", objects: [volume] });
+  const keys = () =>
+    [...mapEntries(turn.state.bindings), ...mapEntries(turn.state.storage.volumes)].map(([key]) => key);
+  expect(keys()).toEqual(["first", "disk"]);
+  follow(turn, { kind: "unreserved", uid: "first" });
+  expect(keys()).toEqual([]);
+  follow(turn, { kind: "reserved", objects: [volume] });
+  followAnswer(turn, { kind: "object", object: volume } as Loose);
+  follow(turn, { kind: "unreserved", uid: "first" });
+  expect(keys()).toEqual(["PersistentVolume disk", "disk"]);
+});

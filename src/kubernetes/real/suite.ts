@@ -1,0 +1,75 @@
+/** The parts that all suites with real components share. */
+import type { ClusterTypes } from "../../../models/cluster/types.ts";
+import type { Machine } from "../../../models/kernel/index.ts";
+import type { ClusterProperty } from "../../../properties/cluster/cluster-property.ts";
+import type { ProgramConfig } from "../../programs/sandbox/node/machine.ts";
+import type { ClusterSuite } from "../suites/shared/suite-base.ts";
+import { programConfig } from "./bridge/program.ts";
+import type { RealBuild } from "./build/index.ts";
+import { componentsDoNotCrash } from "./no-crash.ts";
+
+/** The number of component runs after each run of a whole cluster. Together they take about as long as it does. */
+const COMPONENT_RUNS = 40;
+
+/** A Go program that takes the place of models in the processes of one kind. */
+export interface Replacement {
+  readonly kind: ClusterTypes["config"]["kind"];
+  /** The name of its binary in results. */
+  readonly binary: string;
+  /** Says for reports which components are real. */
+  readonly text: string;
+  machine(this: void, config: ProgramConfig): unknown;
+  /** Further properties. */
+  readonly properties: readonly ClusterProperty[];
+  /** The ids of the properties that cannot judge the program. */
+  readonly unfit: readonly string[];
+  /** Whether a rule is one of the replaced models. */
+  replaces(this: void, rule: string): boolean;
+}
+
+export function withRealComponents(models: ClusterSuite, build: RealBuild, real: Replacement): ClusterSuite {
+  const { smallWorlds, notes: _, ...suite } = models;
+  const { program, origin, missingFixes } = build;
+  const own = [componentsDoNotCrash, ...real.properties];
+  const isFit = (id: string) => !real.unfit.includes(id);
+  const system: ClusterSuite["system"] = (scenario) => {
+    const whole = suite.system(scenario);
+    const processes = whole.processes.map((process) => {
+      if (process.config.kind !== real.kind) return process;
+      const machine = real.machine(programConfig(program, process.id, scenario.seed)) as Machine<ClusterTypes>;
+      return { ...process, machine };
+    });
+    return { ...whole, processes };
+  };
+  const skipped = suite.properties.filter(({ id, kind }) => !isFit(id) && kind !== "sometimes").map(({ id }) => id);
+  const remarks = [
+    ["these properties are not checked, because they read the data of a model", skipped],
+    [`these known findings are not recognized, because their fixes do not fit ${origin}`, missingFixes],
+  ] as const;
+  return {
+    ...suite,
+    campaign: `${real.text}; all other components are models. ${smallWorlds ? "Small worlds and the" : "The"} named scenarios and failures of the models are left out`,
+    system,
+    binaries: { [real.binary]: program.hash },
+    properties: [...own, ...suite.properties.filter(({ id }) => isFit(id))],
+    propertiesOf(scenario) {
+      const ids = suite.propertiesOf!(scenario);
+      return ids && [...ids.filter(isFit), ...own.map(({ id }) => id)];
+    },
+    rules: suite.rules.filter((rule) => !real.replaces(rule)),
+    remarks: (scenario) => [
+      ...suite.remarks!(scenario),
+      ...([...scenario.workload, ...scenario.faults].some(
+        ({ on }) => on?.effect === "note" && real.replaces(on.detail ?? ""),
+      )
+        ? ["a trigger waits for a rule of a replaced model, which the real code does not report"]
+        : []),
+      ...remarks.flatMap(([text, names]) => (names.length === 0 ? [] : [`${text}: ${names.join(", ")}`])),
+    ],
+    componentRuns: {
+      ...suite.componentRuns!,
+      of: { arbitrary: suite.arbitrary, system },
+      count: (profile) => Math.min(COMPONENT_RUNS, suite.componentRuns!.count(profile)),
+    },
+  };
+}
