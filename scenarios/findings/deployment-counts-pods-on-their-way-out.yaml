@@ -5,7 +5,7 @@ affects: Kubernetes 1.36.3
 evidence: reproduced
 suites: [control-plane, scheduler, network]
 properties: [workloads/rolling-update-within-bounds]
-scenario: scenarios/control-plane/rollback-rolled-over.yaml
+scenario: scenarios/control-plane/rolled-over-behind-a-lagging-cache.yaml
 # rolling.go, scaleDownOldReplicaSetsForRollingUpdate: no set has more available replicas than it asks for.
 edits:
   - file: models/controllers/deployment/rolling.ts

@@ -5,7 +5,8 @@ import { findingsForWorkers, loadFindings } from "../../src/runner/bugs/known-fi
 import { loadScenario } from "../../src/runner/loader/scenarios.ts";
 import { WorkerPool } from "../../src/runner/workers/pool.ts";
 
-const findings = loadFindings(SUITES);
+/** Those that only the real code has are tested with it. */
+const findings = loadFindings(SUITES).filter(({ suites }) => suites.length > 0);
 const pool = new WorkerPool({ workers: 1, suites: [], findings: findingsForWorkers(findings) });
 
 afterAll(() => pool.close());

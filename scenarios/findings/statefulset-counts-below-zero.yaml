@@ -2,7 +2,7 @@ id: statefulset-counts-below-zero
 title: A StatefulSet writes a negative currentReplicas, which the API refuses, when it replaces a pod of a third revision
 reference: kubernetes PR 75498, which was closed
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
 suites: [control-plane]
 properties: [workloads/statuses-are-valid]
 scenario: scenarios/control-plane/statefulset-counts-below-zero.yaml

@@ -9,5 +9,8 @@ const here = fileURLToPath(new URL(".", import.meta.url));
 const named = describeScenarios(schedulerSuite, here);
 
 test.each(filesIn(here, /\.yaml$/).map((file) => basename(file, ".yaml")))("%s is shown to reach something", (name) => {
-  expect(named(name).scenario.expect?.reached ?? []).not.toEqual([]);
+  const { scenario } = named(name);
+  // A component run records no situations, so only its violation shows that it does something.
+  if ("component" in scenario) expect(scenario.expect?.verdict).toBe("violated");
+  else expect(scenario.expect?.reached ?? []).not.toEqual([]);
 });

@@ -1,0 +1,12 @@
+id: daemonset-relabels-outdated-pods
+title: A DaemonSet with two equal revisions labels its outdated pods as current, and never updates them
+reference: unreported; pkg/controller/daemon/update.go, dedupCurHistories
+affects: Kubernetes 1.36.3
+evidence: reproduced
+suites: [control-plane, scheduler, network]
+properties: [workloads/end-state-is-desired]
+scenario: scenarios/control-plane/rollback-to-a-duplicate-revision.yaml
+edits:
+  - file: models/controllers/daemonset/revision.ts
+    find: metadata.labels?.[HASH_LABEL] !== currentHash)
+    replace: metadata.labels?.[HASH_LABEL] !== currentHash && duplicates.some((one) => one.metadata.labels[HASH_LABEL] === metadata.labels?.[HASH_LABEL]))

@@ -1,0 +1,12 @@
+id: score-ignores-pod-level-requests
+title: A pod with pod-level requests gets the fuller node, because the score of NodeResourcesFit ignores them
+reference: unreported; pkg/scheduler/framework/plugins/noderesources/fit.go, NewFit
+affects: Kubernetes 1.36.3
+evidence: reproduced
+suites: [scheduler, network, control-plane]
+properties: [scheduler/decisions-are-the-naive-ones]
+scenario: scenarios/scheduler/score-ignores-pod-level-requests.yaml
+edits:
+  - file: models/scheduler/plugins/node-resources-fit.ts
+    find: wantedResources(withoutPodLevel(pod), resources
+    replace: wantedResources(pod, resources

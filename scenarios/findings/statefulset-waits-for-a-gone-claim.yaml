@@ -1,0 +1,12 @@
+id: statefulset-waits-for-a-gone-claim
+title: A StatefulSet that is scaled down and up again does not create its pod after the old claim has been deleted
+reference: unreported
+affects: Kubernetes 1.36.3
+evidence: reproduced
+suites: [control-plane]
+properties:
+  - workloads/apps/idle-statefulsets-are-done
+  - workloads/statefulsets-converge
+scenario: scenarios/real/scaled-up-before-the-claim-has-gone.yaml
+# A sync that meets a stale claim ends without an error, and the controller has no handler for claims.
+edits: only-real
