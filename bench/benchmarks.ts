@@ -99,6 +99,10 @@ export const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
     flags: [],
     measure: async () => (await import("./same-scenarios.ts")).sameScenarios(),
   },
+  "real-verdicts": {
+    flags: [],
+    measure: async () => (await import("./real-verdicts.ts")).realVerdicts(),
+  },
   costs: {
     flags: [],
     measure: async () => (await import("./costs.ts")).costs(),

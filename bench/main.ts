@@ -11,7 +11,16 @@ const CHILD = "SEATRIAL_BENCHMARK";
 const ALIASES: Readonly<Record<string, string>> = { acceleration: "raft-simulate" };
 
 /** These install the last release and take long, so they run only if they are named. */
-const ON_REQUEST = ["bug-finding", "operator", "same-scenarios", "shrink-clusters", "start-up", "throughput", "verify"];
+const ON_REQUEST = [
+  "bug-finding",
+  "operator",
+  "real-verdicts",
+  "same-scenarios",
+  "shrink-clusters",
+  "start-up",
+  "throughput",
+  "verify",
+];
 
 async function main(): Promise<void> {
   const child = process.env[CHILD];

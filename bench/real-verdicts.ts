@@ -1,0 +1,67 @@
+/** Runs the same generated scenarios on the models and on Kubernetes' real components, and compares the verdicts. */
+import { scenarioOf } from "../src/engine/harness/campaign.ts";
+import { runScenario } from "../src/engine/harness/run.ts";
+import type { Scenario } from "../src/engine/harness/scenario.ts";
+import { findingsForWorkers, loadFindings } from "../src/runner/bugs/known-findings.ts";
+import { PatchedSuites } from "../src/runner/loader/patched-suites.ts";
+import { realModules } from "../src/runner/loader/real-components.ts";
+import { ViolationAttributor } from "../src/runner/tasks/attribution.ts";
+import { tuneV8For } from "../src/runner/workers/v8-flags.ts";
+import type { Figure } from "./benchmarks.ts";
+
+const SUITE = process.env["SEATRIAL_BENCH_SUITE"] ?? "control-plane";
+
+async function sideOf(modules: readonly string[]) {
+  const patched = new PatchedSuites(modules);
+  const suite = await patched.suite(SUITE);
+  const attributor = new ViolationAttributor(patched, SUITE, findingsForWorkers(loadFindings([suite])), null);
+  let cpuUs = 0;
+  return {
+    suite,
+    seconds: () => cpuUs / 1e6,
+    /** Returns the verdict that a campaign would give the run, its first violation, and the cause of that. */
+    async run(scenario: Scenario) {
+      const before = process.cpuUsage();
+      const { verdict } = runScenario(suite, scenario);
+      const { user, system } = process.cpuUsage(before);
+      cpuUs += user + system;
+      if (verdict.kind !== "violated") return { verdict: verdict.kind, property: null, text: verdict.kind };
+      const { property, explanation } = verdict.violation;
+      const cause = await attributor.attribute(scenario, verdict.violation);
+      if (cause.kind === "known") return { verdict: "holds", property, text: `known: ${cause.findings.join(", ")}` };
+      return { verdict: property, property, text: `NEW: ${property}: ${explanation}` };
+    },
+  };
+}
+
+/** Prints each run that has a violation on either side. */
+export async function realVerdicts(): Promise<readonly Omit<Figure, "ratio">[]> {
+  const [seed, runs] = [
+    Number(process.env["SEATRIAL_BENCH_SEED"] ?? 1),
+    Number(process.env["SEATRIAL_BENCH_RUNS"] ?? 500),
+  ];
+  const [models, real] = [await sideOf([]), await sideOf(realModules({ real: true }, [SUITE]))];
+  tuneV8For(real.suite);
+  let [same, alike] = [0, 0];
+  for (let run = 0; run < runs; run++) {
+    const scenario = scenarioOf(models.suite, { seed, profile: models.suite.profiles["quick"]! }, run);
+    const [one, two] = [await models.run(scenario), await real.run(scenario)];
+    if (one.verdict === two.verdict) same++;
+    if (one.property === two.property) alike++;
+    if (one.text !== "holds" || two.text !== "holds") console.error(`run ${run}: real ${two.text}; models ${one.text}`);
+  }
+  const shareOf = (count: number, what: string) => ({
+    ...{ value: (100 * count) / runs, unit: "%" },
+    note: `${count} of ${runs} generated runs of seed ${seed} ${what}`,
+  });
+  return [
+    { name: "real-verdicts", ...shareOf(same, "get the same verdict; a known finding is no violation") },
+    { name: "real-verdicts strict", ...shareOf(alike, "violate the same property first, or none") },
+    {
+      name: "real-verdicts cost",
+      value: real.seconds() / models.seconds(),
+      unit: "times",
+      note: `${(real.seconds() / runs).toFixed(2)} CPU s a run`,
+    },
+  ];
+}
