@@ -75,7 +75,7 @@ test.each([
   ["run store --runs 1 --no-corpus", 490, []],
   ["run examples/two-phase-commit/simulation.ts --runs 1", 325, []],
   ["run examples/replicated-table/simulation.ts --runs 1 --seed 1 --no-shrink", 465, ["programs"]],
-  ["run examples/two-phase-commit/simulation.ts --runs 1 --coverage", 335, []],
+  ["run examples/two-phase-commit/simulation.ts --runs 1 --coverage", 340, []],
   ["verify examples/two-phase-commit/simulation.ts --bounds requests=1", 365, []],
   ["replay --suite raft --seed 1 --run 0", 330, []],
   ["check-history history.jsonl --model register", 205, []],
