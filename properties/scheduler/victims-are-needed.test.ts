@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { ClusterHarness, objectOf } from "../cluster/testing.ts";
 import { decided, nodeOf, pendingPod, schedulerState } from "./testing.ts";
-import { victimsAreNeeded } from "./victims-are-needed.ts";
+import { ordersOf, victimsAreNeeded } from "./victims-are-needed.ts";
 
 const on = (node: string, name: string, cpu: string, priority: number, labels = { app: name }) =>
   pendingPod(name, { node, cpu, priority, labels, status: { startTime: "2026-01-01T00:00:10Z" } });
@@ -48,4 +48,14 @@ test("pods that a budget protects are the last victims", () => {
   const others = { poddisruptionbudgets: [budget] };
   expect(after([one, two, high], { nominated: "n1", victims: [two] }, others)).toBeNull();
   expect(after([one, two, high], { nominated: "n1", victims: [one] }, others)).toContain("but two would be enough");
+});
+
+test("a pod that a budget spares may come at any place among equally important victims", () => {
+  const orders = [...ordersOf(["s"], ["a", "b", "c"])].map((order) => order.join(""));
+  expect([...new Set(orders)].sort()).toEqual(["abcs", "absc", "asbc", "sabc"]);
+});
+
+test("the victims may come between the spared pods, and are tried last at first", () => {
+  const orders = [...ordersOf(["s", "t"], ["a"])].map((order) => order.join(""));
+  expect([...new Set(orders)]).toEqual(["sta", "sat", "ast"]);
 });

@@ -42,15 +42,17 @@ function whatIsWrong(decided: Decided): string | null {
       .join(", ");
   // The real scheduler takes pods of the same importance in any order, and a pod that has not started as starting now.
   const { wall } = decided;
+  const taken = victims.map(keyOf);
   const spared = podsOn(known.cluster, node!)
     .map(keyOf)
-    .filter((key) => !victims.some((victim) => keyOf(victim) === key));
-  // Usually the victims come last. They may also come earlier, because pods that would violate a budget are spared first.
+    .filter((key) => !taken.includes(key));
   let real: Choice | null = null;
-  for (let place = spared.length; place >= 0 && real === null; place--) {
-    const rank = (one: Pod) => (spared.includes(keyOf(one)) ? spared.indexOf(keyOf(one)) : place - 0.5);
-    const choice = choiceOn(known, pod, node!, budgets, { wall, byTie: (one, two) => rank(one) - rank(two) })!;
-    if (named(choice.victims) === named(victims)) real = choice;
+  for (const order of ordersOf(spared, taken)) {
+    const byTie = (one: Pod, two: Pod) => order.indexOf(keyOf(one)) - order.indexOf(keyOf(two));
+    const choice = choiceOn(known, pod, node!, budgets, { wall, byTie })!;
+    if (named(choice.victims) !== named(victims)) continue;
+    real = choice;
+    break;
   }
   const own = real ?? usual;
   if (own.victims.length === 0 && victims.length > 0)
@@ -71,4 +73,14 @@ function whatIsWrong(decided: Decided): string | null {
     return `${named(victims)} on ${nominated} are preempted for ${name}, but ${better}`;
   }
   return null;
+}
+
+/**
+ * Yields orders of a node's pods that may lead to these victims. Usually the victims come last. Some or all of them may
+ * come earlier, because the last pods in the order violate a budget, and are therefore spared first.
+ */
+export function* ordersOf(spared: readonly string[], victims: readonly string[]): Generator<readonly string[]> {
+  for (let early = 0; early <= victims.length; early++)
+    for (let place = spared.length; place >= 0; place--)
+      yield [...victims.slice(0, early), ...spared.slice(0, place), ...victims.slice(early), ...spared.slice(place)];
 }
