@@ -59,3 +59,12 @@ test("the victims may come between the spared pods, and are tried last at first"
   const orders = [...ordersOf(["s", "t"], ["a"])].map((order) => order.join(""));
   expect([...new Set(orders)]).toEqual(["sta", "sat", "ast"]);
 });
+
+test("violated by victims of a possible order that cost more than those of another node", () => {
+  const [big, one, two] = [on("n1", "big", "1", 1), on("n1", "one", "500m", 1), on("n1", "two", "500m", 1)];
+  const decision = { nominated: "n1", victims: [one, two] };
+  expect(after([one, two, big, high], decision)).toBeNull();
+  expect(after([one, two, big, on("n2", "other", "2", 1)], decision)).toBe(
+    "one, two on n1 are preempted for default/a, but other on n2 would cost less",
+  );
+});

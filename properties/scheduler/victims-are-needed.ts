@@ -40,9 +40,11 @@ function whatIsWrong(decided: Decided): string | null {
       .map(({ metadata }) => metadata.name)
       .sort()
       .join(", ");
+  const taken = victims.map(keyOf);
+  const isTaken = (choice: Choice) =>
+    choice.victims.length === taken.length && choice.victims.every((one) => taken.includes(keyOf(one)));
   // The real scheduler takes pods of the same importance in any order, and a pod that has not started as starting now.
   const { wall } = decided;
-  const taken = victims.map(keyOf);
   const spared = podsOn(known.cluster, node!)
     .map(keyOf)
     .filter((key) => !taken.includes(key));
@@ -50,18 +52,18 @@ function whatIsWrong(decided: Decided): string | null {
   for (const order of ordersOf(spared, taken)) {
     const byTie = (one: Pod, two: Pod) => order.indexOf(keyOf(one)) - order.indexOf(keyOf(two));
     const choice = choiceOn(known, pod, node!, budgets, { wall, byTie })!;
-    if (named(choice.victims) !== named(victims)) continue;
+    if (!isTaken(choice)) continue;
     real = choice;
     break;
   }
   const own = real ?? usual;
   if (own.victims.length === 0 && victims.length > 0)
     return `${named(victims)} on ${nominated} are preempted for ${name}, but it fits there without a victim`;
-  if (named(own.victims) !== named(victims))
+  if (!isTaken(own))
     return `${named(victims)} on ${nominated} are preempted for ${name}, but ${named(own.victims)} would be enough`;
   for (const other of known.cluster.nodes) {
     const choice = other === node ? null : choiceOn(known, pod, other, budgets);
-    if (choice === null || !isBetter(choice, usual)) continue;
+    if (choice === null || !isBetter(choice, isTaken(usual) ? usual : own)) continue;
     // The cost of that node may depend on the order of its pods of the same importance.
     const bySize = (one: Pod, two: Pod) => requested(one, "cpu") - requested(two, "cpu");
     const orders = [bySize, (one: Pod, two: Pod) => bySize(two, one)];

@@ -57,8 +57,8 @@ function withoutSet(backoffs: DaemonSetState["backoffs"], uid: string): DaemonSe
 }
 
 /**
- * Handles a node event by enqueueing only the DaemonSets for which it changes whether their pod should run on that node
- * (syncNodeUpdate).
+ * Handles a node event. It enqueues the DaemonSets for which the event changes whether their pod should run on that
+ * node, and those that have an unwanted pod on a new node.
  */
 function nodeChanged(turn: DaemonSetTurn, { type, old, object }: InformerEvent): void {
   if (type === "deleted" || type === "resync") return;
