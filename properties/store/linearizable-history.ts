@@ -24,6 +24,7 @@ const SHOWN_MAX = 6;
 export const linearizableHistory: StoreProperty = {
   id: "store/linearizable-history",
   kind: "always",
+  needsNoConvergence: true,
   summary: "Some order of the calls explains every answer and respects real time (serializable reads aside).",
   source:
     'etcd, KV API guarantees: "etcd ensures strict serializability"; Herlihy and Wing 1990: "each operation applied by concurrent processes appears to take effect instantaneously at some point between its invocation and its response"',

@@ -29,6 +29,11 @@ export interface Property<T extends MachineTypes> {
    * `pending`, or `atEnd` for `history`, or one function without parameters as both `onStep` and `onBoot`.
    */
   readonly dependsOn?: "state" | "history";
+  /**
+   * Says that the monitor's `atEnd` checks safety, and is right even if the system has not converged. It then also runs
+   * after a liveness violation, and its own violation takes precedence. `dependsOn: "history"` implies this.
+   */
+  readonly needsNoConvergence?: boolean;
   /** Creates a monitor for one run. The monitor's cost per event must not grow with the length of the run. */
   monitor(context: MonitorContext<T>): Monitor<T>;
 }
@@ -49,7 +54,10 @@ export interface MonitorContext<T extends MachineTypes> {
   undecided(reason: string): void;
 }
 
-/** Plain data that demonstrates a violation. Keep it small enough to read. */
+/**
+ * Plain data that demonstrates a violation. Keep it small enough to read. A campaign groups the violations of a property
+ * by their explanations, unless they have a text in `cause`, such as the line of a panic.
+ */
 export type Evidence = Readonly<Record<string, unknown>>;
 
 /** An object that is fully or partly exempt from a liveness property, because something blocks its progress. */

@@ -12,11 +12,34 @@ export function normalizeMessage(text: string): string {
 interface Explained {
   readonly property: string;
   readonly explanation: string;
+  readonly evidence?: Readonly<Record<string, unknown>>;
 }
 
-/** A key for the probable cause of a violation: the property and its normalized explanation. */
-export function causeKeyOf(violation: Explained): string {
-  return `${violation.property}: ${normalizeMessage(violation.explanation)}`;
+/**
+ * A key for the probable cause of a violation: the property, with the cause that the evidence names or else the
+ * normalized explanation.
+ */
+export function causeKeyOf({ property, explanation, evidence }: Explained): string {
+  return `${property}: ${textIn(evidence, "cause") ?? normalizeMessage(explanation)}`;
+}
+
+/** Returns the place in the tested program that a violation is blamed on: its own, or that of its faults. */
+export function placeOf({ evidence }: Explained): string | undefined {
+  return textIn(evidence, "cause") ?? textIn(evidence, "faultSite");
+}
+
+/** Returns the sentences that reports show below the explanation of a violation. */
+export function notesOn({ evidence }: Explained): readonly string[] {
+  const [site, other] = [textIn(evidence, "faultSite"), textIn(evidence, "alsoViolates")];
+  return [
+    ...(site === undefined ? [] : [`The fault was injected at ${site}`]),
+    ...(other === undefined ? [] : [`The run also violates ${other}`]),
+  ];
+}
+
+function textIn(evidence: Explained["evidence"], field: string): string | undefined {
+  const value = evidence?.[field];
+  return typeof value === "string" ? value : undefined;
 }
 
 /** The way in which a violation shows, apart from the names and numbers that shrinking may change. */

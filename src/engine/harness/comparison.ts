@@ -57,7 +57,8 @@ export function newBecause(reason: string): Comparison {
  */
 export async function compareWithBase(found: ComparedRun, versions: Versions, isVaried = true): Promise<Comparison> {
   const { scenario, violation, hash, events } = found;
-  const cause = causeKeyOf(violation);
+  // The evidence is left out, because the base does not send any, and a line of code may have moved.
+  const cause = causeKeyOf({ property: violation.property, explanation: violation.explanation });
   const isSame = (outcome: Outcome) => outcome.kind === "violated" && causeKeyOf(outcome) === cause;
   const exact = await versions.runAtBase(scenario);
   if (exact.kind === "unfit") return newBecause(`The scenario does not fit the base: ${quote(exact.reason)}.`);

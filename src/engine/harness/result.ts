@@ -36,6 +36,8 @@ export const ViolationSchema = Schema.Struct({
   replay: described(TextOrNull, "The command that replays the counterexample. It needs no file of the campaign."),
   page: optional(Schema.String, "The page about the failure, if `--html` asked for one."),
   story: optional(Texts, "The events that led to the violation, as `replay` prints them."),
+  place: optional(Schema.String, "The line of the tested program that has panicked, or that made the faulted write."),
+  notes: optional(Texts, "Further sentences, such as the explanations of other runs with the same cause."),
   comparison: optional(Schema.String, "With `--base`: why the violation counts as new or as pre-existing."),
 });
 

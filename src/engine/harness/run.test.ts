@@ -34,6 +34,21 @@ describe("a property that cannot be decided", () => {
   });
 });
 
+test.each([
+  [true, { property: "toy/safe", evidence: { alsoViolates: expect.stringMatching(/^toy\/live: still pending/) } }],
+  [false, { property: "toy/live" }],
+])(
+  "a final check that needs no convergence (%s) is not hidden by a liveness violation",
+  (needsNoConvergence, expected) => {
+    const safe = toyProperty("toy/safe", "always", (context) => ({ atEnd: () => context.violate("bad") }));
+    const { verdict } = runScenario(
+      toySuite([eventually("toy/live", () => "stuck"), { ...safe, needsNoConvergence }]),
+      toyScenario(),
+    );
+    expect(violation(verdict)).toMatchObject(expected);
+  },
+);
+
 test("a run in slices is the same run", () => {
   const scenario = toyScenario({ network: {} });
   const slices = runInSlices(toySuite([]), scenario, {}, 3);

@@ -1,8 +1,8 @@
 import type { MachineTypes, Micros, ProcessId, RequestId } from "../../../models/kernel/index.ts";
 import type { Evidence, Exemption, Monitor, Property } from "../checkers/property.ts";
 import { unreadableReason } from "../checkers/state-format.ts";
-import { type Agenda, TimedAgenda } from "../simulator/agenda.ts";
-import { ChosenAgenda, pctChooser, randomChooser, replayChooser } from "../simulator/chooser.ts";
+import type { Agenda } from "../simulator/agenda.ts";
+import { ChosenAgenda } from "../simulator/chooser.ts";
 import { armFaultPoint, FAULT_KINDS, FaultInjector } from "../simulator/faults.ts";
 import type { WorldEvent } from "../simulator/process.ts";
 import { type Director, IN_FLIGHT_MAX, ScriptedAgenda } from "../simulator/script/agenda.ts";
@@ -15,6 +15,7 @@ import { World } from "../simulator/world.ts";
 import type { ClientTally } from "./client-tally.ts";
 import { ConditionError } from "./condition-error.ts";
 import type { Scenario } from "./scenario.ts";
+import { agendaOf } from "./schedules.ts";
 import { type AnySuite, DEFAULT_SETTLE, type RunClients } from "./suite.ts";
 
 /** A property that did not hold in a run. */
@@ -116,6 +117,11 @@ const TOO_MANY_MESSAGES = `the script was not played to its end: more than ${IN_
 const WAIT_POLL_US = 20_000;
 /** The maximum time that the setup waits for services to become ready. A service that listens on no port never does. */
 const SERVICES_START_US = 5_000_000;
+/**
+ * For processes that start in order: the longest wait until one is ready, and the pause after that, which is long enough
+ * for an election.
+ */
+const ORDERED_START = { readyMaxUs: 10_000_000, gapUs: 5_000_000 };
 
 /** An `eventually` property that does not hold yet, and why. */
 interface Pending {
@@ -221,6 +227,8 @@ class Run<T extends MachineTypes> {
     if (setup !== undefined) yield* this.#setUp(setup);
     if (!this.#isRunning()) return this.#result(null);
     this.#observe(setup?.services ?? []);
+    yield* this.#startInOrder(world.system.supervision?.startOrder ?? []);
+    if (!this.#isRunning()) return this.#result(null);
     this.#schedule();
     this.#start();
     const healUs = world.originUs + Math.round(phases.chaosMs * 1000);
@@ -230,7 +238,21 @@ class Run<T extends MachineTypes> {
     // Other final checks may rely on a system that has converged.
     const final = this.#monitors.filter(({ property }) => !this.#endsBeforeHeal || property.dependsOn === "history");
     if (this.#isRunning()) for (const { monitor } of final) monitor.atEnd?.();
+    this.#preferSafety();
     return this.#result(exemption);
+  }
+
+  /** After a liveness violation, makes the final safety checks, and reports their violation instead if there is one. */
+  #preferSafety(): void {
+    const liveness = this.#violation;
+    const isSafety = ({ property }: Watched<T>) => property.needsNoConvergence ?? property.dependsOn === "history";
+    const failed = this.#monitors.find(({ property }) => property.id === liveness?.property);
+    if (liveness === null || failed?.property.kind !== "eventually" || isSafety(failed)) return;
+    this.#violation = null;
+    for (const { monitor } of this.#monitors.filter(isSafety)) monitor.atEnd?.();
+    const safety = this.#violation as Violation | null;
+    const alsoViolates = `${liveness.property}: ${liveness.explanation}`;
+    this.#violation = safety === null ? liveness : { ...safety, evidence: { ...safety.evidence, alsoViolates } };
   }
 
   /**
@@ -253,6 +275,19 @@ class Run<T extends MachineTypes> {
       world.retire(id);
     }
     world.originUs = world.now;
+  }
+
+  /** Starts some processes one after the other. The scenario begins once the last one has had its turn. */
+  *#startInOrder(ids: readonly ProcessId[]): Generator<Micros, void> {
+    const world = this.#world;
+    for (const id of ids) {
+      if (!this.#isRunning()) return;
+      world.boot(id);
+      const isStarting = () => !world.system.supervision!.isReady(world.process(id));
+      yield* this.#runWhile(isStarting, world.now + ORDERED_START.readyMaxUs);
+      if (this.#isRunning()) yield* this.#runUntil(world.now + ORDERED_START.gapUs);
+      world.originUs = world.now;
+    }
   }
 
   /**
@@ -450,9 +485,11 @@ class Run<T extends MachineTypes> {
     });
   }
 
-  #violate(property: string, explanation: string, evidence: Evidence): void {
+  #violate(property: string, explanation: string, given: Evidence): void {
     if (this.#violation !== null) return;
     const world = this.#world;
+    const faultSite = this.#clients?.faultSite?.() ?? null;
+    const evidence = faultSite === null ? given : { ...given, faultSite };
     this.#violation = { property, explanation, evidence, event: world.events, atUs: world.now };
     world.tell(() => `violated ${property}: ${explanation}`, noticeEvent({ kind: "violation", property, explanation }));
     world.stopped = true;
@@ -470,6 +507,7 @@ class Run<T extends MachineTypes> {
     ];
     const ofSuite = [
       ...(this.#suite.remarks?.(this.#scenario) ?? []),
+      ...(this.#clients?.remarks?.() ?? []),
       ...remarksOnComponent(this.#suite, this.#scenario),
     ];
     const remarks = [...new Set([...ofSuite, ...ofMonitors, ...ofScript])];
@@ -524,22 +562,6 @@ export function distinctExemptions({ exemptObjects = [] }: Pick<RunResult, "exem
 export function obstacleOf({ excuse, exemptObjects }: Pick<RunResult, "excuse" | "exemptObjects">): string | null {
   const blocked = exemptObjects?.find(({ isInherent }) => isInherent !== true);
   return excuse ?? (blocked === undefined ? null : `${blocked.reason}: ${blocked.object}`);
-}
-
-function agendaOf<T extends MachineTypes>(scenario: Scenario, director: Director<T>): Agenda<WorldEvent<T>> {
-  const { schedule, seed } = scenario;
-  switch (schedule.kind) {
-    case "timed":
-      return new TimedAgenda();
-    case "pct":
-      return new ChosenAgenda(pctChooser(seed, schedule.depth, schedule.steps), schedule.windowMs * 1000);
-    case "random":
-      return new ChosenAgenda(randomChooser(seed), schedule.windowMs * 1000);
-    case "replay":
-      return new ChosenAgenda(replayChooser(schedule.choices), schedule.windowMs * 1000);
-    case "script":
-      return new ScriptedAgenda(schedule.allows, director);
-  }
 }
 
 /**

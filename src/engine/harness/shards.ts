@@ -6,6 +6,7 @@ import { type FileCoverage, keyOfFile, mergeCodeCoverage } from "./code-coverage
 import type { CampaignResult, KnownFindingRow, SuiteResult, ViolationRow } from "./result.ts";
 import { eventsPerSecond, notesOf } from "./suite-result.ts";
 import { decideVerdict, verdictOf } from "./verdict.ts";
+import { joinRows } from "./violation-rows.ts";
 
 /**
  * Computes the fields of a campaign result that are aggregated from its suites, such as the verdict and the number of
@@ -133,8 +134,8 @@ function hashOfRuns(parts: readonly SuiteResult[]): string {
 
 /** Merges violations into one row per cause. Keeps the row with the lowest run number, and adds up the occurrences. */
 function mergeViolations(rows: readonly ViolationRow[]): readonly ViolationRow[] {
-  const causes = [...groupBy(rows.toSorted(byRun), causeKeyOf).values()];
-  return causes.map((same) => ({ ...same[0]!, occurrences: sumBy(same, ({ occurrences }) => occurrences) }));
+  const keyOf = (row: ViolationRow) => causeKeyOf({ ...row, evidence: { cause: row.place } });
+  return [...groupBy(rows.toSorted(byRun), keyOf).values()].map(joinRows);
 }
 
 function mergeFindings(rows: readonly KnownFindingRow[]): readonly KnownFindingRow[] {

@@ -95,6 +95,13 @@ export interface RunClients<T extends MachineTypes> extends Observer<T> {
    * once, at the end of the run.
    */
   tally(): ClientTally | undefined;
+  /**
+   * Describes the places in the tested program at which faults have been injected so far, or returns null if none is
+   * known. Violations of one property with the same places are reported as one.
+   */
+  faultSite?(): string | null;
+  /** Returns sentences to show beside the verdict. Called once, at the end of the run. */
+  remarks?(): readonly string[];
 }
 
 /** A fault point: a specific fault at a specific point in an execution, with the scenario that injects it. */

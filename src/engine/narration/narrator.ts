@@ -53,10 +53,10 @@ export interface NarratedLine {
   /** For a line about a change of a state: the paths of the changed fields, such as `log.entries`. */
   readonly changed?: readonly string[];
   /**
-   * Marks the simulator's own lines about the start of a fault and about a violation, and the lines that list the code
-   * that a program ran.
+   * Marks the simulator's own lines about the start of a fault and about a violation, the lines that list the code
+   * that a program ran, and the errors that a program logs.
    */
-  readonly role?: "fault" | "networkFault" | "violation" | "code";
+  readonly role?: "fault" | "networkFault" | "violation" | "code" | "error";
 }
 
 /** A component that has to act before a liveness property can hold. */

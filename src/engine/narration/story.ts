@@ -1,4 +1,5 @@
 import type { Micros } from "../../../models/kernel/index.ts";
+import { groupBy } from "../simulator/collections.ts";
 import type { Fault } from "../simulator/faults.ts";
 import { noticeKindOf, type TraceEntry } from "../simulator/trace.ts";
 import { CausalPast } from "./causal-past.ts";
@@ -70,6 +71,9 @@ const OTHERS_MIN = 14;
 
 /** The maximum number of lines of the decisive step that a story includes whatever their relevance. */
 const DECISIVE_MAX = 6;
+
+/** The maximum number of logged errors that a story includes whatever their relevance. */
+const ERRORS_MAX = 4;
 
 /** The maximum number of lines for which the story of a script shows all. */
 const SCRIPT_LINES_MAX = 200;
@@ -195,7 +199,7 @@ export class Story {
         (line.call === undefined || own.findLast(({ call }) => call === line.call) === line),
     );
     const decisive = sent.toSorted((a, b) => b.weight - a.weight).slice(0, DECISIVE_MAX);
-    const required = distinct([...faults, ...cited, ...requests, ...decisive]);
+    const required = distinct([...faults, ...errorsAfter(faults, inOrder), ...cited, ...requests, ...decisive]);
     const shown = new Set(required.map(({ number }) => number));
     const calls = new Set(decisive.flatMap(({ call }) => call ?? []));
     // Neither later events nor the step's work on other objects have led to the incident.
@@ -267,6 +271,16 @@ export function withoutSteps({ step: _step, origin: _origin, ...line }: TracedLi
 /** Returns a narrated line with its note, such as a repeat count, appended to its text in parentheses. */
 export function withNote({ note, ...line }: StoryLine): StoryLine {
   return note === undefined ? line : { ...line, what: `${line.what} (${note})` };
+}
+
+/** Returns the first errors that programs log after the first fault, except those that they have logged before. */
+function errorsAfter(faults: readonly StoryLine[], lines: readonly StoryLine[]): readonly StoryLine[] {
+  const fromUs = Math.min(...faults.map(({ atUs }) => atUs));
+  const errors = groupBy(
+    lines.filter(({ role }) => role === "error"),
+    (line) => line.alike ?? repeatKeyOf(line),
+  );
+  return [...errors.values()].flatMap(([first]) => (first!.atUs >= fromUs ? first! : [])).slice(0, ERRORS_MAX);
 }
 
 function byPosition(a: StoryLine, b: StoryLine): number {

@@ -154,16 +154,18 @@ function preexistingCase(violation: SuiteResult["violations"][number], index: nu
 /** Builds one JUnit test case from all violations of a property. Each violation has a different cause. */
 function violationCase(violations: SuiteResult["violations"], suite: SuiteResult): Case {
   const [first] = violations;
-  const details = violations.map(({ explanation, run, occurrences, replay, scenarioFile, comparison, story = [] }) =>
-    [
-      explanation,
-      ...(comparison === undefined ? [] : [`counted as new: ${comparison}`]),
-      describeViolatedBounds(suite, run) ??
-        `runs that violate it: ${occurrences}${run === null ? "" : `, first ${run}`}`,
-      ...(scenarioFile === null ? [] : [`counterexample: ${scenarioFile}`]),
-      ...(replay === null ? [] : [`replay: ${replay}`]),
-      ...story,
-    ].join("\n"),
+  const details = violations.map(
+    ({ explanation, run, occurrences, replay, scenarioFile, comparison, story = [], notes = [] }) =>
+      [
+        explanation,
+        ...notes,
+        ...(comparison === undefined ? [] : [`counted as new: ${comparison}`]),
+        describeViolatedBounds(suite, run) ??
+          `runs that violate it: ${occurrences}${run === null ? "" : `, first ${run}`}`,
+        ...(scenarioFile === null ? [] : [`counterexample: ${scenarioFile}`]),
+        ...(replay === null ? [] : [`replay: ${replay}`]),
+        ...story,
+      ].join("\n"),
   );
   const { property, explanation } = first!;
   const element = `      <failure message="${escapeXml(explanation)}" type="${escapeXml(property)}">${escapeXml(details.join("\n\n"))}</failure>`;

@@ -160,6 +160,7 @@ function violationPart(violation: ViolationRow, suite: SuiteResult, isPreexistin
     `### ${isPreexisting ? "⚠️ Pre-existing:" : "❌"} ${code(property)}`,
     "",
     `Violated ${describeViolatedBounds(suite, run) ?? where}: ${text(explanation)}`,
+    ...(violation.notes ?? []).flatMap((note) => ["", text(note)]),
     ...(violation.comparison === undefined
       ? []
       : ["", `${isPreexisting ? "" : "Counted as new. "}${text(violation.comparison)}`]),

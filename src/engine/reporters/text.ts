@@ -32,6 +32,8 @@ export interface TextOptions {
   readonly coverage?: string | undefined;
   /** The path of the campaign page, if it was written. */
   readonly page?: string | undefined;
+  /** The words that start seatrial ["npx seatrial"]. */
+  readonly command?: string | undefined;
 }
 
 const WIDTH_MAX = 100;
@@ -46,6 +48,7 @@ const FINDINGS_MAX = 2;
 interface Layout {
   readonly paint: Colors;
   readonly verbose: boolean;
+  readonly command: string;
   /** Escapes text and breaks it into indented lines. */
   paragraph(text: string, indentation?: string): string;
 }
@@ -57,6 +60,7 @@ export function renderText(given: CampaignResult, paint: Colors = NO_COLORS, opt
   const layout: Layout = {
     paint,
     verbose: options.verbose ?? false,
+    command: options.command ?? "npx seatrial",
     paragraph: (text, indentation = "  ") => wrapText(printable(text), width, indentation),
   };
   const parts =
@@ -315,7 +319,9 @@ function violationPart(
   const when = describeViolatedBounds(suite, run) ?? `${times}, ${where}`;
   const lines = [
     `  ${isPreexisting ? paint.doubtful("! pre-existing:") : paint.bad("✗")} ${printable(property)}  ${paint.faint(`violated ${when}`)}`,
-    paragraph(truncate(explanation, EXPLANATION_LENGTH_MAX), "    "),
+    ...[explanation, ...(violation.notes ?? [])].map((text) =>
+      paragraph(truncate(text, EXPLANATION_LENGTH_MAX), "    "),
+    ),
   ];
   if (violation.comparison !== undefined)
     lines.push(paragraph(`${isPreexisting ? "" : "Counted as new. "}${violation.comparison}`, "    "));
@@ -366,7 +372,11 @@ function errorParts({ faults, suites }: CampaignResult, { paint }: Layout): stri
 }
 
 /** The overall verdict with its reasons and limits, and what to do next. */
-function verdictPart(result: CampaignResult, { paint, paragraph, verbose }: Layout, page: string | undefined): string {
+function verdictPart(
+  result: CampaignResult,
+  { command, paint, paragraph, verbose }: Layout,
+  page: string | undefined,
+): string {
   const { verdict, stoppedBy, suites, violations, faults, hash, profile, reasons = [] } = result;
   const isOfSearches = isVerification(result);
   const generated = !isOfSearches && suites.some(({ runs }) => runs > 0);
@@ -390,14 +400,14 @@ function verdictPart(result: CampaignResult, { paint, paragraph, verbose }: Layo
     );
   if (violations.length + faults.length === 0 && stoppedBy !== "interrupt") {
     // After `npm start`, suggest a full command, because the user has no command line to add options to.
-    const more = profile === "start" ? "npx seatrial run" : "--runs, --profile ci or --time 10m";
+    const more = profile === "start" ? `${command} run` : "--runs, --profile ci or --time 10m";
     // Small worlds have their own bounds.
     const bounds = suites.some(({ verification }) => verification?.worlds !== undefined) ? "" : "--bounds, ";
     if (isOfSearches)
-      next.push(`Other limits: ${bounds}--time, --memory. Random tests beyond the bounds: npx seatrial run`);
+      next.push(`Other limits: ${bounds}--time, --memory. Random tests beyond the bounds: ${command} run`);
     else if (!generated && suites.some(({ corpus }) => corpus > 0))
-      next.push("See what happens in a file: npx seatrial replay FILE --trace");
-    else next.push(`More runs: ${more}.${verbose ? "" : " Details: npx seatrial report --verbose"}`);
+      next.push(`See what happens in a file: ${command} replay FILE --trace`);
+    else next.push(`More runs: ${more}.${verbose ? "" : ` Details: ${command} report --verbose`}`);
   }
   const footnotes = footnotesOf(result).map((footnote) => `Note: ${footnote}`);
   return [...lines, ...[...next, ...footnotes].map((line) => paint.faint(paragraph(line, "")))].join("\n");

@@ -121,6 +121,8 @@ export interface Supervision<T extends MachineTypes> {
   /** Whether a running process is ready to accept requests. */
   isReady(process: ProcessView<T>): boolean;
   readonly setup?: Setup<T>;
+  /** The processes that start one after the other, after the setup and before any fault or operation. */
+  readonly startOrder?: readonly ProcessId[];
 }
 
 /**

@@ -1,10 +1,11 @@
 import { join } from "node:path";
 import { CAUSES_MAX, type FoundViolation, type ViolationGroup } from "../../engine/harness/campaign.ts";
-import { causeKeyOf } from "../../engine/harness/cause.ts";
+import { causeKeyOf, notesOn, placeOf } from "../../engine/harness/cause.ts";
 import type { ViolationRow } from "../../engine/harness/result.ts";
 import type { RunResult, Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import { joinRows, withWordings } from "../../engine/harness/violation-rows.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { displayPath } from "../../os/files.ts";
 import { unlessAborted } from "../abort.ts";
@@ -33,7 +34,8 @@ interface FailingFile {
  */
 interface Finished {
   readonly row: ViolationRow;
-  readonly cause: string;
+  /** The key of its cause before shrinking, and those of the violations that were merged into it. */
+  readonly causes: readonly string[];
   /** The kinds of faults and operations left after shrinking (see {@link shapeOf}); null if it was not shrunk. */
   readonly shape: string | null;
   readonly scenario: Scenario;
@@ -49,6 +51,8 @@ export class ViolationCollector {
   readonly #commands: ReplayCommands | undefined;
   /** For each cause, the lowest-numbered run found so far, and its preliminary failure file. */
   readonly #early = new Map<string, { readonly property: string; readonly run: number; readonly file: string }>();
+  /** The violations that were printed while the campaign ran. */
+  readonly #announced: { readonly run: number; readonly violation: Violation }[] = [];
   /** The failure files of the final result. */
   readonly #written = new Set<string>();
   /** The corpus files whose run was not as expected, by cause. */
@@ -92,8 +96,10 @@ export class ViolationCollector {
     const causes = [...this.#early.values()].filter((other) => other.property === property);
     if (before === undefined && causes.length >= CAUSES_MAX) return;
     const file = this.#fileOf(found);
-    if (before === undefined) progress.say(`✗ ${property}, run ${run}: ${explanation}`);
-    else output.remove(before.file);
+    if (before === undefined) {
+      progress.say(`✗ ${property}, run ${run}: ${explanation}`);
+      this.#announced.push({ run, violation: found.violation });
+    } else output.remove(before.file);
     this.#early.set(cause, { property, run, file });
     output.writeFailure(file, failureOf(found, null, fileReplayCommand(file, modules)));
   }
@@ -122,22 +128,34 @@ export class ViolationCollector {
     const finished: Finished[] = [];
     for (const one of [...asTheyAre, ...(await Promise.all(shrinking))]) {
       // Two causes may turn out to be the same after shrinking.
-      const i = finished.findIndex(
-        ({ cause, shape }) => cause === one.cause || (shape !== null && shape === one.shape),
-      );
+      const i = finished.findIndex((other) => hasSameCause(one, other));
       const same = finished[i];
       if (same === undefined) finished.push(one);
       else {
         // A generated run replaces a corpus file that fails for the same cause.
-        const kept = same.row.run === null ? one : same;
-        finished[i] = { ...kept, row: { ...kept.row, occurrences: same.row.occurrences + one.row.occurrences } };
+        const [kept, other] = same.row.run === null ? [one, same] : [same, one];
+        finished[i] = { ...kept, causes: [...same.causes, ...one.causes], row: joinRows([kept.row, other.row]) };
         if (kept === same && one.row.run !== null && one.row.scenarioFile !== null) output.remove(one.row.scenarioFile);
       }
     }
     for (const { file } of this.#early.values()) if (!this.#written.has(file)) output.remove(file);
     if (finished.length > 0)
       progress.begin(`${this.#suite}: writing ${pluralize(finished.length, "story", "stories")}`);
-    return Promise.all(finished.map(async ({ row, scenario }) => ({ ...row, ...(await this.#storyOf(scenario)) })));
+    return Promise.all(
+      finished.map(async (one) => ({ ...this.#withAnnounced(one, finished), ...(await this.#storyOf(one.scenario)) })),
+    );
+  }
+
+  /** Returns a row with the words of the announced violations that it counts, so that the user can find each of them. */
+  #withAnnounced(own: Finished, all: readonly Finished[]): ViolationRow {
+    const counted = this.#announced.filter(({ violation }) => {
+      const ofCause = all.find(({ causes }) => causes.includes(causeKeyOf(violation)));
+      return own === (ofCause ?? all.find(({ row }) => row.property === violation.property));
+    });
+    return withWordings(
+      own.row,
+      counted.map(({ run, violation }) => ({ run, explanation: violation.explanation })),
+    );
   }
 
   async #storyOf(scenario: Scenario): Promise<Pick<ViolationRow, "story">> {
@@ -155,7 +173,8 @@ export class ViolationCollector {
     const [scenarioFile, original] = entry.kind === "failure" ? [entry.file, entry.failure.original] : [null, null];
     const replay = this.#commandFor(entry, result.hash, false);
     const row = { ...mismatch, scenarioFile, run: null, occurrences, ...figuresOf(original ?? run, run), replay };
-    return { cause, shape: null, scenario, row };
+    const details = result.verdict.kind === "violated" && detailsOf(result.verdict.violation);
+    return { causes: [cause], shape: null, scenario, row: { ...row, ...details } };
   }
 
   async #shrinkFile({ entry, mismatch, result, occurrences }: FailingFile, violation: Violation): Promise<Finished> {
@@ -194,11 +213,12 @@ export class ViolationCollector {
       run,
       occurrences,
       ...(found.comparison !== undefined && { comparison: found.comparison }),
+      ...detailsOf(violation),
       ...figuresOf(found, finished ?? found),
       replay: this.#commands?.forViolation(found, finished) ?? (saved && fileReplayCommand(file, modules)),
     };
     const shape = finished?.shrinking ? shapeOf(scenario, violation) : null;
-    return { cause: causeKeyOf(found.violation), shape, scenario, row };
+    return { causes: [causeKeyOf(found.violation)], shape, scenario, row };
   }
 
   #fileOf(found: FoundRun): string {
@@ -231,6 +251,20 @@ function orNull<T>(work: Promise<T>, failure: string, { signal, progress }: Sess
     progress.say(`! ${failure}: ${error.message}`);
     return null;
   });
+}
+
+function hasSameCause(one: Finished, other: Finished): boolean {
+  const { property, place } = one.row;
+  return (
+    other.causes.includes(one.causes[0]!) ||
+    (one.shape !== null && one.shape === other.shape) ||
+    (place !== undefined && place === other.row.place && property === other.row.property)
+  );
+}
+
+function detailsOf(violation: Violation): Pick<ViolationRow, "place" | "notes"> {
+  const [place, notes] = [placeOf(violation), notesOn(violation)];
+  return { ...(place !== undefined && { place }), ...(notes.length > 0 && { notes }) };
 }
 
 /** The size of a counterexample before and after shrinking. */

@@ -59,7 +59,7 @@ function renderExplanation(failure: Failure, result: CampaignResult): Markup {
     shrinkExecutions > 0 &&
     ` Shrunk from ${formatCount(actionsBefore)} to ${formatCount(actionsAfter)} faults and operations.`;
   return html`<p class="explanation">${explanation}</p>
-<p class="note">Suite ${suite}, violated ${where}.${shrunk}${failure.comparison !== undefined && html`<br>${failure.comparison}`}${source ? html`<br>Source: ${source}` : null}</p>`;
+<p class="note">Suite ${suite}, violated ${where}.${shrunk}${failure.notes?.map((note) => html`<br>${note}`)}${failure.comparison !== undefined && html`<br>${failure.comparison}`}${source ? html`<br>Source: ${source}` : null}</p>`;
 }
 
 function renderStory({ story = [] }: Failure, isOpen: boolean): Content {

@@ -1,0 +1,19 @@
+import { expect, test } from "vitest";
+import type { ViolationRow } from "./result.ts";
+import { joinRows, withWordings } from "./violation-rows.ts";
+
+const row = (run: number, explanation: string) => ({ run, explanation, occurrences: 1 }) as ViolationRow;
+
+test("joined rows keep each explanation that differs by more than names and numbers, once", () => {
+  const joined = joinRows([
+    row(1, "n1 has no phase"),
+    row(2, "n2 has no phase"),
+    row(3, "n1 is behind"),
+    row(4, "n3 is behind"),
+  ]);
+  expect(joined).toEqual({ ...row(1, "n1 has no phase"), occurrences: 4, notes: ["Also in run 3: n1 is behind"] });
+  expect(withWordings(joined, [row(3, "n1 is behind"), row(1, "n1 has no phase; n1 is lost")]).notes).toEqual([
+    "Also in run 3: n1 is behind",
+    "Before shrinking: n1 has no phase; n1 is lost",
+  ]);
+});
