@@ -61,6 +61,7 @@ export function deployedProgram(simulation: ProgramSimulation): SuiteDefinition<
     // After an unsupported call the run is undecided, so further restarts would only cost time.
     restarts: ({ state, config }) => isRestarted(state.exitCode!) && firstUnsupportedCallOrStall(config) === null,
     isReady: ({ state }) => realmOfState(state).status.isListening,
+    ...(simulation.startInOrder === true && { startOrder: [...Object.keys(services), ...nodes] }),
     ...(jobs.size > 0 && { setup: setupOf(Object.keys(services), jobs) }),
   });
   return {

@@ -19,8 +19,10 @@ import {
   recordOf,
 } from "../api/options.ts";
 import { Milliseconds } from "../engine/harness/schema.ts";
+import { printable } from "../engine/narration/text.ts";
 import type { SetupProgram } from "./deployment/options.ts";
 import type { ProgramSimulation } from "./program.ts";
+import type { HostSettings } from "./program-settings.ts";
 import type { GoOptions } from "./sandbox/go/build/index.ts";
 import type { Service } from "./sandbox/service.ts";
 
@@ -76,6 +78,11 @@ const ServicesSchema = recordOf(
 
 const Arguments = listOf("a list of arguments", expecting("a string", Schema.String));
 
+const Port = matching("a port from 1 to 65535", Schema.is(Schema.Int.check(ABOVE_ZERO, Schema.isLessThan(65_536))));
+
+/** The options that may be functions of the host. */
+const BY_HOST = { env: Variables, args: Arguments, port: Port } satisfies FieldsOf<HostSettings>;
+
 const SetupSchema = objectOf(
   'a program, such as { program: "./migrate.js", args: ["up"] }',
   Schema.Struct({
@@ -90,9 +97,19 @@ export const HOST_FIELDS = {
   nodes: optional(HostCount),
   probe: optional(ProbeSchema),
   look: optional(ProbeSchema),
-  // `env` is validated once the hosts are known, because it may be a function of the host.
+  // These three are validated once the hosts are known, because they may be functions of the host.
   env: optional(Schema.Unknown),
-  args: optional(Arguments),
+  args: optional(Schema.Unknown),
+  port: optional(Schema.Unknown),
+  hosts: optional(
+    recordOf(
+      'settings by host, such as { n1: { args: ["--bootstrap"] } }',
+      objectOf(
+        "args, env or port",
+        Schema.Struct({ env: optional(Variables), args: optional(Arguments), port: optional(Port) }),
+      ),
+    ),
+  ),
   go: optional(
     objectOf(
       'options of the build, such as { tags: ["netgo"] }',
@@ -101,9 +118,6 @@ export const HOST_FIELDS = {
         ldflags: optional(expecting('flags of the linker, such as "-X main.version=1.2.3"', Schema.String)),
       } satisfies FieldsOf<GoOptions>),
     ),
-  ),
-  port: optional(
-    matching("a port from 1 to 65535", Schema.is(Schema.Int.check(ABOVE_ZERO, Schema.isLessThan(65_536)))),
   ),
   stepLimitMs: optional(matching("a number of milliseconds above 0", Schema.is(Schema.Number.check(ABOVE_ZERO)))),
   allowUnsupported: optional(
@@ -119,8 +133,9 @@ export const PROGRAM_FIELDS: FieldsOf<ProgramSimulation> = {
   client: optional(matching("an async function, or the result of withInput or commands", isClient)),
   services: optional(ServicesSchema),
   neighbours: optional(ServicesSchema),
-  localhost: optional(listOf('a list of services, such as ["db"]', expecting("a name", Schema.String))),
+  localhost: optional(listOf('a list of services or hosts, such as ["db"]', expecting("a name", Schema.String))),
   mayExit: optional(Flag),
+  startInOrder: optional(Flag),
   restart: optional(Schema.Literals(["on-failure", "always", "never"])),
   graceMs: optional(matching("milliseconds, up to a week", Schema.is(Milliseconds))),
   setup: optional(listOf('a list of programs, such as ["./migrate.js"]', Schema.Union([MainFile, SetupSchema]))),
@@ -142,9 +157,15 @@ export function checkHosts(simulation: Options, prefix: string): void {
   for (const [old, name] of Object.entries({ neighbours: "services", look: "probe" }))
     if (simulation[old] !== undefined && simulation[name] !== undefined)
       throw new Error(`${old}: is the older name of ${name}; give only one of the two`);
-  const { nodes = 1, env = {}, neighbours = {}, services = neighbours } = simulation;
+  const { nodes = 1, neighbours = {}, services = neighbours } = simulation;
   const hosts = Array.from({ length: Number(nodes) }, (_, i) => prefix + (i + 1));
   checkRequestTo(simulation, [...hosts, ...Object.keys(services as Options)]);
-  if (typeof env !== "function") check(Variables, env, "env");
-  else for (const host of hosts) check(Variables, env(host) ?? {}, `env("${host}")`);
+  for (const [name, schema] of Object.entries(BY_HOST)) {
+    const value = simulation[name];
+    const checkIfGiven = (given: unknown, path: string) => given === undefined || check(schema, given, path);
+    if (typeof value !== "function") checkIfGiven(value, name);
+    else for (const host of hosts) checkIfGiven(value(host) ?? undefined, `${name}("${host}")`);
+  }
+  const unknown = Object.keys(simulation["hosts"] ?? {}).find((host) => !hosts.includes(host));
+  if (unknown !== undefined) throw new Error(printable(`hosts: expected one of ${hosts.join(", ")}, not ${unknown}`));
 }

@@ -9,6 +9,7 @@ import type { ProcessView } from "../engine/simulator/system.ts";
 import type { TraceEntry } from "../engine/simulator/trace.ts";
 import { FileNarrator } from "./file-narrator.ts";
 import { describeItem, type LogEntry, type OutputItem, readOutput } from "./sandbox/go/output/index.ts";
+import { shortNameOf } from "./sandbox/go/output/stack.ts";
 import type { CodeLog } from "./sandbox/node/code-log.ts";
 import { type HttpRequest, logCodeOf, type ProgramTypes } from "./sandbox/node/machine.ts";
 import type { DiskRecord } from "./sandbox/node/realm/disk.ts";
@@ -35,6 +36,8 @@ const USUAL_HEADER =
 /** The headers that may hold credentials. */
 const SECRET_HEADER = /auth|cookie|token|secret|pass|credential|session|sig|jwt|csrf|xsrf|(?<!idempotency-?)key/i;
 const SECRET_VALUE = /^(basic|bearer) |^eyJ|:\/\/.*[@?]/i;
+
+const ERROR_WORDS = /\b(error|failed|unable to|cannot)\b/i;
 
 const LOG_WEIGHTS: Readonly<Record<LogEntry["level"], Weight>> = {
   debug: WEIGHT.detail,
@@ -165,12 +168,19 @@ function printedBy({ id, state }: ProcessView<ProgramTypes>): readonly NarratedL
     }));
     const frames = (item.kind === "panic" ? item.panic.frames.slice(0, FRAMES_MAX) : []).map((frame) => ({
       who: id,
-      what: `  at ${frame.file}:${frame.line} (${frame.function.slice(frame.function.lastIndexOf("/") + 1)})`,
+      what: `  at ${frame.file}:${frame.line} (${shortNameOf(frame)})`,
       weight: WEIGHT.detail,
       about: [],
     }));
-    return [{ ...first!, what, weight: weightOf(item), ...alike }, ...frames, ...rest];
+    const role = isError(item) && { role: "error" as const };
+    return [{ ...first!, what, weight: weightOf(item), ...alike, ...role }, ...frames, ...rest];
   });
+}
+
+function isError(item: OutputItem): boolean {
+  if (item.kind !== "log") return item.kind === "panic" || (item.kind === "text" && ERROR_WORDS.test(item.lines[0]!));
+  const { level, error, message } = item.entry;
+  return !["debug", "info"].includes(level) || error !== null || ERROR_WORDS.test(message);
 }
 
 function weightOf(item: OutputItem): Weight {

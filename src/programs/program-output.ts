@@ -1,7 +1,9 @@
 /** Condenses the output of programs for reports, which have no room for all of it. */
 import type { ProcessId } from "../../models/kernel/index.ts";
+import type { Evidence } from "../engine/checkers/property.ts";
 import { truncate, withoutColors } from "../engine/narration/text.ts";
-import { describeItem, readOutput } from "./sandbox/go/output/index.ts";
+import { describeItem, findPanic, readOutput } from "./sandbox/go/output/index.ts";
+import { describePlace } from "./sandbox/go/output/stack.ts";
 
 const FIRST_LINES = 6;
 const LAST_LINES = 10;
@@ -42,6 +44,12 @@ export function meaningfulLines(printed: readonly string[]): readonly string[] {
   return readOutput(printed)
     .flatMap((item) => (item.kind === "assertion" ? [] : withoutColors(describeItem(item))))
     .flatMap((line) => (FILLER.test(line) ? [] : line.trim()));
+}
+
+/** Returns evidence that makes all Go panics at one line a single cause, whatever their messages. */
+export function evidenceOfPanic(printed: readonly string[]): Evidence {
+  const frames = findPanic(printed)?.frames ?? [];
+  return frames.length === 0 ? {} : { cause: describePlace(frames) };
 }
 
 /** Returns the part of a program's last output that explains why it exited, starting at the error if there is one. */

@@ -4,6 +4,19 @@ import type { HttpRequest, ProgramConfig } from "./sandbox/node/machine.ts";
 
 type Variables = Readonly<Record<string, string>>;
 
+/** A value for all hosts, or a function that returns it for one host. */
+type ByHost<Value> = Value | ((id: ProcessId) => Value);
+
+/** The settings of one host that differ from those of the others. */
+export interface HostSettings {
+  /** The host's whole command line, in place of the common one. */
+  readonly args?: readonly string[];
+  /** The host's variables, in addition to the common ones. */
+  readonly env?: Variables;
+  /** The host's port for requests and probes. */
+  readonly port?: number;
+}
+
 /** The settings for running a program, on its own or with a cluster. */
 export interface ProgramSettings {
   /**
@@ -11,15 +24,20 @@ export interface ProgramSettings {
    * names, separated by commas, and `HOSTNAME` to the host's own name.
    */
   readonly env?: Variables | ((id: ProcessId) => Variables);
-  /** The command line after the main file, such as `["serve", "--port", "80"]`. */
-  readonly args?: readonly string[];
+  /**
+   * The command line after the main file, such as `["serve", "--port", "80"]`, or a function that returns it for one
+   * host. Here and in `env`, `$(HOSTNAME)` stands for the host's name, and `$(HOST_NUMBER)` for the number in it.
+   */
+  readonly args?: ByHost<readonly string[]>;
+  /** The settings that differ by host: `{ n1: { args: ["--bootstrap"] } }`. */
+  readonly hosts?: Readonly<Record<ProcessId, HostSettings>>;
   /** How a Go package is built: `{ tags: ["sqlite"], ldflags: "-X main.version=1.2.3" }`. */
   readonly go?: GoOptions;
   /**
-   * The port for requests and probes. The program is ready once it listens there. Defaults to the first port that the
-   * program opens.
+   * The port for requests and probes, or a function that returns it for one host. The program is ready once it listens
+   * there. Defaults to the first port that the program opens.
    */
-  readonly port?: number | undefined;
+  readonly port?: ByHost<number> | undefined;
   /**
    * A request that is sent repeatedly to every host while the system converges. Properties find the answer in
    * `state.seen`.
@@ -44,13 +62,17 @@ export interface ProgramSettings {
  * `PEERS`, its arguments and port, and its sandbox limits.
  */
 export function applySettings(
-  { env, args, port, stepLimitMs, allowUnsupported }: ProgramSettings,
+  { hosts, stepLimitMs, allowUnsupported, ...common }: ProgramSettings,
   id: ProcessId,
   peers: readonly ProcessId[],
 ): Pick<ProgramConfig, "env" | "args" | "port" | "stepLimitMs" | "allowUnsupported"> {
+  const own = <Value>(setting: ByHost<Value>) => (setting instanceof Function ? (setting(id) ?? undefined) : setting);
+  const { args = own(common.args), port = own(common.port), env: added } = hosts?.[id] ?? {};
+  const expand = (text: string) => text.replaceAll("$(HOSTNAME)", id).replaceAll("$(HOST_NUMBER)", /\d*$/.exec(id)![0]);
+  const variables = Object.entries(stringifyValues({ ...own(common.env), ...added }));
   return {
-    env: { PEERS: peers.join(","), ...stringifyValues(typeof env === "function" ? env(id) : env) },
-    ...(args !== undefined && { args }),
+    env: { PEERS: peers.join(","), ...Object.fromEntries(variables.map(([name, value]) => [name, expand(value)])) },
+    ...(args !== undefined && { args: args.map(expand) }),
     ...(port !== undefined && { port }),
     ...(stepLimitMs !== undefined && { stepLimitMs }),
     ...(allowUnsupported !== undefined && { allowUnsupported }),

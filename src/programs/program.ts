@@ -4,8 +4,9 @@ import type { RaftOption } from "../api/invariants/raft/status.ts";
 import type { ConditionContext } from "../api/properties.ts";
 import type { SuiteDefinition } from "../api/simulate.ts";
 import type { Property } from "../engine/checkers/property.ts";
-import { printable } from "../engine/narration/text.ts";
+import { joinNames, printable } from "../engine/narration/text.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
+import type { ProcessView } from "../engine/simulator/system.ts";
 import type { World } from "../engine/simulator/world.ts";
 import type { ClientBehaviour } from "./clients/client.ts";
 import { clientAssertions } from "./clients/runner.ts";
@@ -16,7 +17,14 @@ import { assertionsIn, binariesOf, remarksOnBuilds } from "./go-programs.ts";
 import { ProgramNarrator } from "./program-narrator.ts";
 import { applySettings, type ProgramSettings, stringifyValues } from "./program-settings.ts";
 import { programMachine } from "./sandbox/machine.ts";
-import { connectionRefusal, digestProgram, type HttpRequest, type ProgramTypes } from "./sandbox/node/machine.ts";
+import {
+  connectionRefusal,
+  digestProgram,
+  type HttpRequest,
+  type ProgramTypes,
+  realmOfState,
+} from "./sandbox/node/machine.ts";
+import { FIRST_EPHEMERAL_PORT, LOCAL_PEERS } from "./sandbox/node/realm/sockets.ts";
 import { loadResident } from "./sandbox/node/resident.ts";
 import { checkPlatform } from "./sandbox/node/self-test.ts";
 import { isGo, prepareProgram } from "./sandbox/programs.ts";
@@ -57,7 +65,10 @@ export interface ProgramSimulation extends ProgramSettings, DeploymentOptions {
    * redis() }` is reachable at `cache:6379`.
    */
   readonly services?: Readonly<Record<ProcessId, Service>>;
-  /** Services that the program also finds on `localhost`, at their usual ports: `["db"]` for `localhost:5432`. */
+  /**
+   * Services that the program also finds on `localhost`, at their usual ports: `["db"]` for `localhost:5432`. With the
+   * names of its own hosts, it finds there every port on which one of them listens.
+   */
   readonly localhost?: readonly ProcessId[];
   /** The older name of the option `services`: the databases and other programs that the tested program uses. */
   readonly neighbours?: Readonly<Record<ProcessId, Service>>;
@@ -98,7 +109,7 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
   const engines = beside.flatMap((name) =>
     services[name]!.engine === undefined ? [] : [[name, services[name]!.engine]],
   );
-  const local = localPorts(simulation.localhost ?? [], services);
+  const local = localPorts(simulation.localhost ?? [], services, ids);
   // Prepare the programs now, so that the user learns at once if one cannot run.
   checkPlatform();
   const own = prepareProgram(program, simulation.go);
@@ -116,6 +127,7 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
     properties: guardProperties(
       mayExit ? properties : [...properties, staysUp],
       beside.filter((name) => isBuiltIn(services[name]!)),
+      (process) => ((hasClients || probe !== undefined) && ids.includes(process.id) ? remarksOnPorts(process) : []),
     ),
     // Services start before the programs that need them.
     ids: [...beside, ...ids],
@@ -149,7 +161,7 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
         peers: [...ids, ...beside],
         ...(goPeers.length > 0 && { goPeers }),
         ...settings,
-        ...(!simulation.localhost?.includes(id) && { services: local }),
+        ...((service === undefined || !simulation.localhost?.includes(id)) && { services: local }),
       };
       const { resident } = service ?? {};
       return resident === undefined ? config : { ...config, resident: () => loadResident(id, resident(engine)) };
@@ -174,16 +186,34 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
 }
 
 /** Maps each local address, such as `localhost:5432`, to the service behind it. */
-function localPorts(names: readonly ProcessId[], services: Readonly<Record<ProcessId, Service>>) {
+function localPorts(
+  names: readonly ProcessId[],
+  services: Readonly<Record<ProcessId, Service>>,
+  ids: readonly ProcessId[],
+) {
   const local: Record<string, readonly ProcessId[]> = {};
-  for (const name of new Set(names)) {
+  const peers = ids.filter((id) => names.includes(id));
+  for (const name of new Set(names.filter((one) => !peers.includes(one)))) {
     const port = Object.hasOwn(services, name) ? services[name]!.port : undefined;
-    if (port === undefined) throw new Error(`localhost: ${printable(JSON.stringify(name))} is no service with a port`);
+    if (port === undefined)
+      throw new Error(
+        `localhost: ${printable(JSON.stringify(name))} is no service with a port, and none of the hosts ${joinNames(ids)}`,
+      );
     const [other] = local[`localhost:${port}`] ?? [];
     if (other !== undefined) throw new Error(`localhost: ${other} and ${name} both have the port ${port}`);
     local[`localhost:${port}`] = [name];
   }
-  return local;
+  return peers.length === 0 ? local : { ...local, [LOCAL_PEERS]: peers };
+}
+
+/** Returns a remark if clients may be talking to the wrong one of a host's ports. */
+function remarksOnPorts({ state, config }: ProcessView<ProgramTypes>): readonly string[] {
+  if (state === null || config.port !== undefined) return [];
+  const ports = realmOfState(state).status.ports.filter((port) => port < FIRST_EPHEMERAL_PORT);
+  if (ports.length < 2) return [];
+  return [
+    `the program listens on the ports ${joinNames(ports.map(String))}, and requests go to the first; the option port chooses another`,
+  ];
 }
 
 function checkName(option: string, name: string, ids: readonly ProcessId[]): void {

@@ -2,8 +2,10 @@ import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { ConditionContext } from "../api/properties.ts";
 import type { Monitor, MonitorContext, Property } from "../engine/checkers/property.ts";
 import { sharedByRun } from "../engine/checkers/shared-monitor.ts";
+import type { ProcessView } from "../engine/simulator/system.ts";
 import { hasEndedByItself } from "./deployment/ending.ts";
 import { exitMessageOf } from "./program-output.ts";
+import { observationsOf } from "./sandbox/go/observations.ts";
 import {
   firstUnsupportedCallOrStall,
   isProgramConfig,
@@ -16,6 +18,7 @@ import { explainPostgresGap, explainProbeFailure } from "./sandbox/postgres/gaps
 type Blocker =
   | UnsupportedCallOrStall
   | { readonly kind: "service"; readonly host: ProcessId; readonly stack: readonly string[]; readonly what: string };
+type RemarksOn<T extends MachineTypes> = (process: ProcessView<T>) => readonly string[];
 type Finder = () => Blocker | null;
 type FinderOf<T extends MachineTypes> = (context: MonitorContext<T>) => Finder;
 
@@ -31,13 +34,15 @@ const FRAMES_SHOWN = 4;
  * observing and are undecided.
  *
  * @param builtIn the services that are part of seatrial. If one exits or stalls, that is not the program's fault either
+ * @param remarksOn returns remarks about a process at the end of a run
  */
 export function guardProperties<T extends MachineTypes>(
   properties: readonly Property<T>[],
   builtIn: readonly ProcessId[] = [],
+  remarksOn: RemarksOn<T> = () => [],
 ): readonly Property<T>[] {
   const finderOf = sharedByRun((context: MonitorContext<T>) => blockerFinder(context, builtIn));
-  return [...properties.map((property) => guardProperty(property, finderOf)), stepsReturn(finderOf)];
+  return [...properties.map((property) => guardProperty(property, finderOf)), stepsReturn(finderOf, remarksOn)];
 }
 
 function guardProperty<T extends MachineTypes>(property: Property<T>, finderOf: FinderOf<T>): Property<T> {
@@ -86,7 +91,7 @@ function bindMethods<T extends MachineTypes>(monitor: Monitor<T>): Monitor<T> {
   return members;
 }
 
-function stepsReturn<T extends MachineTypes>(finderOf: FinderOf<T>): Property<T> {
+function stepsReturn<T extends MachineTypes>(finderOf: FinderOf<T>, remarksOn: RemarksOn<T>): Property<T> {
   return {
     id: "every step returns",
     kind: "always",
@@ -105,9 +110,16 @@ function stepsReturn<T extends MachineTypes>(finderOf: FinderOf<T>): Property<T>
           if (why !== null) context.undecided(why);
         }
       };
-      return { onBoot: check, onStep: check, atEnd };
+      const remarks = () => context.processes.flatMap((process) => [...remarksOn(process), ...remarksOnCost(process)]);
+      return { onBoot: check, onStep: check, atEnd, remarks };
     },
   };
+}
+
+/** Returns a remark if one function of a Go program makes the run slow. */
+function remarksOnCost({ config }: { readonly config: unknown }): readonly string[] {
+  const call = isProgramConfig(config) ? observationsOf(config).hotCall : null;
+  return call === null ? [] : [`runs are slow, because the program spends most of its time in ${call}`];
 }
 
 /**

@@ -2,7 +2,7 @@ import type { ProcessId } from "../../../models/kernel/index.ts";
 import type { Property } from "../../engine/checkers/property.ts";
 import { truncate } from "../../engine/narration/text.ts";
 import type { ProcessView } from "../../engine/simulator/system.ts";
-import { exitMessageOf } from "../program-output.ts";
+import { evidenceOfPanic, exitMessageOf } from "../program-output.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
 import { hasEndedByItself } from "./ending.ts";
 
@@ -23,9 +23,13 @@ export const staysUp: Property<ProgramTypes> = {
     const check = ({ id, state }: ProcessView<ProgramTypes>) => {
       if (state.printed.length > 0) lastPrinted.set(id, state.printed);
       if (!hasEndedByItself(state)) return;
-      const why = truncate(exitMessageOf(lastPrinted.get(id) ?? []), EXIT_MESSAGE_MAX).replace(/\.$/, "");
+      const printed = lastPrinted.get(id) ?? [];
+      const why = truncate(exitMessageOf(printed), EXIT_MESSAGE_MAX).replace(/\.$/, "");
       const advice = hasHadFault ? "If a supervisor restarts it, set mayExit" : "No fault had been injected yet";
-      violate(`${id} ended with exit code ${state.exitCode}: ${why || "it printed nothing"}. ${advice}`);
+      violate(
+        `${id} ended with exit code ${state.exitCode}: ${why || "it printed nothing"}. ${advice}`,
+        evidenceOfPanic(printed),
+      );
     };
     return {
       onBoot(process) {

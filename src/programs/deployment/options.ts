@@ -20,6 +20,11 @@ export interface DeploymentOptions {
    * exit code is 0. Setting this option implies `mayExit`.
    */
   readonly restart?: "on-failure" | "always" | "never";
+  /**
+   * Whether the hosts start one after the other, each 5 s after the one before has begun to listen. Faults and requests
+   * begin after that. By default, all start at once.
+   */
+  readonly startInOrder?: boolean;
   /** The time from SIGTERM to SIGKILL, in milliseconds [10,000]. */
   readonly graceMs?: number;
 }

@@ -8,6 +8,7 @@ import { processCalls, STOPPED } from "./imports/process.ts";
 import { streamCalls } from "./imports/streams.ts";
 import { SystemError } from "./kernel/errors.ts";
 import { Kernel } from "./kernel/kernel.ts";
+import { type Observations, observationsOf } from "./observations.ts";
 import { culpritsOf, type GoFrame } from "./output/stack.ts";
 import type { Calls, Instance, Tenant } from "./wasm/instance.ts";
 import { type Invoke, Journal } from "./wasm/journal.ts";
@@ -45,6 +46,10 @@ export class Execution implements Tenant {
   /** The Go program counter at the last check for an endless loop. The watchdog uses it to read the program's stack. */
   #pc = 0;
   #printedAtPoll: number | undefined;
+  #ticksOfStep = 0;
+  #fuel = POLL_FUEL;
+  /** Null while the program repeats work: its package initializers, or the steps of an earlier execution. */
+  #observations: Observations | null = null;
   readonly #keepSnapshot: (journal: Journal) => void;
 
   /** @param isRepeated whether the process is being replayed because another process took its WebAssembly instance */
@@ -73,8 +78,12 @@ export class Execution implements Tenant {
     return this.#instance.timersNs();
   }
 
-  /** Runs the program until all its goroutines wait, and returns the effects of the step. */
-  step(kind: "boot" | "step"): readonly Effect<ProgramTypes>[] {
+  /**
+   * Runs the program until all its goroutines wait, and returns the effects of the step.
+   *
+   * @param isRepeated whether an earlier execution of this process has taken the same step
+   */
+  step(kind: "boot" | "step", isRepeated = false): readonly Effect<ProgramTypes>[] {
     this.#watchdog.begin(kind);
     try {
       const journal = this.#journal;
@@ -84,6 +93,7 @@ export class Execution implements Tenant {
         if (!this.#hasGap) this.#keepSnapshot(journal);
       }
       this.kernel.clock.goLive();
+      this.#observations = isRepeated ? null : observationsOf(this.#config);
       this.#run();
     } catch (error) {
       if (error !== STOPPED) this.#trapped(error);
@@ -103,8 +113,11 @@ export class Execution implements Tenant {
   tick(pc: number): number {
     this.#pc = pc;
     this.#printedAtPoll ??= this.kernel.output.printed.length;
+    // While the watchdog looks for an endless loop, it asks for a tick at every call, and that depends on the machine.
+    if (this.#fuel === POLL_FUEL) this.#observations?.countTick(++this.#ticksOfStep, () => this.#instance.frames(pc));
     const ticks = this.#watchdog.poll(pc, this.#instance.polls);
-    if (ticks > 0) return ticks === 1 ? 1 : POLL_FUEL;
+    this.#fuel = ticks === 1 ? 1 : POLL_FUEL;
+    if (ticks > 0) return this.#fuel;
     const { sites, readsClock } = this.#watchdog.stall!;
     this.#stall({ kind: readsClock ? "spinWait" : "stall" }, sites);
     throw STOPPED;
@@ -122,6 +135,8 @@ export class Execution implements Tenant {
 
   #run(): void {
     this.#printedAtPoll = undefined;
+    this.#ticksOfStep = 0;
+    this.#fuel = POLL_FUEL;
     this.#instance.run(POLL_FUEL);
   }
 
@@ -137,7 +152,9 @@ export class Execution implements Tenant {
       if (stack !== null) reportUnsupported(config, { kind: "gap", name, host: config.id, stack });
     };
     const shippedFile = (path: string) => findShipped(files, projects.get(root)!, path, reportGap);
-    const kernel = new Kernel(config, { shippedFile, reportGap, frames: () => this.#instance.frames() }, reading, disk);
+    const frames = () => this.#instance.frames();
+    const onRequest = (method: string, path: string) => this.#observations?.onRequest?.(method, path, frames);
+    const kernel = new Kernel(config, { shippedFile, reportGap, frames, onRequest }, reading, disk);
     this.#counters = new Counters();
     this.#calls = { ...this.#counters.calls, ...processCalls(kernel), ...streamCalls(kernel), ...fileCalls(kernel) };
     return kernel;

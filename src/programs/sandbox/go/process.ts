@@ -65,11 +65,11 @@ export class GoProcess implements RunningProgram {
   #revive(): Execution {
     if (this.#execution.hasInstance) return this.#execution;
     const execution = this.#start(true);
-    execution.step("boot");
+    execution.step("boot", true);
     for (const input of this.#inputs) {
       if (execution.printedBeforeStall !== null) break;
       execution.kernel.begin(...input);
-      execution.step("step");
+      execution.step("step", true);
     }
     this.#execution = execution;
     return execution;

@@ -8,10 +8,10 @@ import { BuildRefusal } from "./refusal.ts";
 import type { Toolchain } from "./toolchain.ts";
 
 /**
- * The Go release for which seatrial's patches to the standard library were written. It is recommended in the error
+ * The latest Go release with which seatrial's patches to the standard library are tested. It is recommended in the error
  * message if the patches do not apply.
  */
-const KNOWN_RELEASE = "1.26";
+const KNOWN_RELEASE = "1.27";
 
 let hash: string | undefined;
 

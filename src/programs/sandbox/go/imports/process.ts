@@ -75,6 +75,9 @@ export function processCalls(kernel: Kernel): Calls {
     },
     next_event: () => kernel.events.shift(),
     unsupported: (memory, name: number, length: number) => kernel.host.reportGap(textAt(memory, name, length)),
+    request(memory, method: number, methodLength: number, path: number, pathLength: number) {
+      kernel.host.onRequest(textAt(memory, method, methodLength), textAt(memory, path, pathLength));
+    },
     look_up(memory, kind: number, kindLength: number, key: number, keyLength: number, to: number, capacity: number) {
       const answer = answers[textAt(memory, kind, kindLength)]!(textAt(memory, key, keyLength));
       const bytes = Buffer.from(answer ?? "").subarray(0, capacity);

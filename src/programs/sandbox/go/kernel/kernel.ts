@@ -29,6 +29,8 @@ export interface KernelHost {
    * initializers run.
    */
   frames(): readonly GoFrame[];
+  /** Called when a goroutine begins an HTTP request. */
+  onRequest(method: string, path: string): void;
 }
 
 const SIGTERM = 15;
@@ -121,7 +123,12 @@ export class Kernel {
   }
 
   get status(): ProgramStatus {
-    return { isListening: this.#clientListener !== undefined, told: this.#told, hasCrashed: this.hasCrashed };
+    return {
+      isListening: this.#clientListener !== undefined,
+      ports: this.#tcp.ports(),
+      told: this.#told,
+      hasCrashed: this.hasCrashed,
+    };
   }
 
   /** A number in [0, 1) for a decision of the kernel. */

@@ -30,6 +30,24 @@ describe("log entries", () => {
     expect(readOutput(lines).flatMap((item) => item.lines)).toEqual(lines);
   });
 
+  test("about a panic that client-go only logs do not call it recovered", () => {
+    const stack = [
+      ...[
+        "goroutine 7 [running]:",
+        "k8s.io/apimachinery/pkg/util/runtime.handleCrash()",
+        "\tk8s.io/apimachinery@v0.35.4/runtime.go:107",
+      ],
+      ...["panic({0x1, 0x2})", "\truntime/panic.go:860", "main.onUpdate()", "\texample.com/app/main.go:9"],
+    ];
+    const line = JSON.stringify({
+      level: "error",
+      msg: "Observed a panic",
+      panic: "nil map",
+      stacktrace: stack.join("\n"),
+    });
+    expect(described(line)).toEqual(["panic: nil map, at example.com/app/main.go:9"]);
+  });
+
   test("of controller-runtime keep all fields, and show each once", () => {
     const fields = { controller: "vault", controllerKind: "Vault", Vault: { name: "a" }, name: "a", reconcileID: "7" };
     const line = `2026-01-01T00:00:01Z\tERROR\tReconciler error\t${JSON.stringify({ ...fields, error: "no" })}`;

@@ -12,7 +12,7 @@ export interface GoPanic {
   readonly message: string;
   /** The calls that led to it, innermost first, without those in Go's library and in loggers. */
   readonly frames: readonly GoFrame[];
-  /** Whether Kubernetes' libraries or `net/http` have caught and logged it. The process may go on. */
+  /** Whether controller-runtime or `net/http` has caught and logged it, so that the process goes on. */
   readonly isRecovered: boolean;
 }
 
@@ -111,6 +111,8 @@ function recoveredPanicOf({ message, fields }: LogEntry, below: readonly string[
   const { panic = rest.split("\n")[0], stacktrace } = fields;
   // zap adds a stack of its own, below the line or as a second field with the same name.
   const stacks = [textOfValue(stacktrace ?? "").split("\n"), rest.split("\n"), below].map(parseStack);
-  const frames = culpritsOf(stacks.find((stack) => stack.length > 0) ?? []);
-  return { message: `panic: ${textOfValue(panic)}`, frames, isRecovered: true };
+  const stack = stacks.find(({ length }) => length > 0) ?? [];
+  // client-go's handler only logs the panic, and then panics again.
+  const isRecovered = !stack.some((frame) => /\/util\/runtime\.[hH]andleCrash/.test(frame.function));
+  return { message: `panic: ${textOfValue(panic)}`, frames: culpritsOf(stack), isRecovered };
 }

@@ -62,12 +62,22 @@ export function culpritsOf(frames: readonly GoFrame[]): readonly GoFrame[] {
     .filter((frame) => !OWN_FILE.test(frame.file));
 }
 
+/** Whether a frame is in a required module, whose files have its version in their paths. */
+export function isOfDependency({ file }: GoFrame): boolean {
+  return file.includes("@v");
+}
+
+/** Returns the function of a frame with the last part of its package: `store.(*Store).Get`. */
+export function shortNameOf(frame: GoFrame): string {
+  return frame.function.slice(frame.function.lastIndexOf("/") + 1);
+}
+
 /**
  * Returns `file:line` of the first frame. If that frame is in a dependency, appends `file:line` of the first frame in
  * the program's own module.
  */
 export function describePlace(frames: readonly GoFrame[]): string {
-  const shown = new Set([frames[0], frames.find(({ file }) => !file.includes("@v"))]);
+  const shown = new Set([frames[0], frames.find((frame) => !isOfDependency(frame))]);
   return [...shown]
     .flatMap((frame) => (frame === undefined ? [] : `${frame.file}:${frame.line}`))
     .join(", called from ");

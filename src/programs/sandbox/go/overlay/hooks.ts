@@ -80,6 +80,7 @@ const NETWORK: readonly Hook[] = [
   atStart("net/dnsclient_unix.go", "lookup", 'return dnsmessage.Parser{}, "", simNotFound(name)'),
   atStart("net/interface_stub.go", "interfaceTable", "return simInterfaces(ifindex), nil"),
   atStart("net/interface_stub.go", "interfaceAddrTable", "return simInterfaceAddresses(ifi), nil"),
+  atStart("net/http/transport.go", "roundTrip", "simNoteRequest(req)"),
   replacing("crypto/tls/conn.go", /^type Conn struct \{$/m, "$& simIsPlain bool"),
   replacing("crypto/tls/conn.go", /c\.handshakeFn\(handshakeCtx\)/, "c.simHandshake(handshakeCtx)"),
   ...["Read", "Write"].map((name) =>

@@ -6,7 +6,7 @@ import { HOOKS } from "./hooks.ts";
  * The standard library packages to which seatrial adds a file. The file is in this folder, and is named after the last
  * part of the package's path.
  */
-const EXTENDED = ["runtime", "sync", "math/rand", "syscall", "os", "net", "crypto/tls"];
+const EXTENDED = ["runtime", "sync", "math/rand", "syscall", "os", "net", "net/http", "crypto/tls"];
 
 /**
  * Returns the changed and added files of Go's standard library, by their paths below `$GOROOT/src`. Any change to these

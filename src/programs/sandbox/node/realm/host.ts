@@ -57,6 +57,8 @@ export type Host = typeof HOST_SERVICES & {
 
 /** The parts of Node's library that the realm itself uses. */
 export interface Library {
+  _http_agent: Pick<typeof import("node:http"), "Agent">;
+  _http_client: Pick<typeof import("node:http"), "ClientRequest">;
   crypto: { readonly webcrypto: object };
   events: new () => NodeJS.EventEmitter;
   fs: typeof import("node:fs");

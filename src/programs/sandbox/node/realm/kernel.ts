@@ -264,6 +264,13 @@ export function createKernel(host: Host) {
 
   // ---- Requests of clients, and the state that properties see
 
+  /** Creates the agent for one request. It uses no export of `net` or `http` that the program may have replaced. */
+  function ownAgent() {
+    const { Socket } = requireModule("net");
+    const createConnection = (options: object) => new Socket(options).connect(options as never);
+    return Object.assign(new (requireModule("_http_agent").Agent)(), { createConnection });
+  }
+
   /** Sends a request to the program's own server, over http. */
   function ask({ method = "GET", path = "/", headers = {}, body }: HttpRequest): Promise<HttpAnswer> {
     const port = tcp.clientPort(host.port);
@@ -271,8 +278,8 @@ export function createKernel(host: Host) {
     const isText = typeof body === "string";
     const type = body === undefined || isText ? {} : { "content-type": "application/json" };
     return new Promise((resolve, reject) => {
-      const options = { host: "127.0.0.1", port, method, path, headers: { ...type, ...headers }, agent: false };
-      const request = requireModule("http").request(options, (response) => {
+      const options = { host: "127.0.0.1", port, method, path, headers: { ...type, ...headers }, agent: ownAgent() };
+      const request = new (requireModule("_http_client").ClientRequest)(options, (response) => {
         let text = "";
         response.setEncoding("utf8");
         response.on("data", (chunk: string) => {
@@ -434,6 +441,7 @@ export function createKernel(host: Host) {
     status: () =>
       JSON.stringify({
         isListening: tcp.clientPort(host.port) !== undefined,
+        ports: tcp.ports(),
         told,
         hasCrashed,
       } satisfies ProgramStatus),

@@ -9,6 +9,8 @@ export type SupervisorMessage = { readonly kind: "sigterm" | "runToEnd" };
 
 export interface ProgramStatus {
   readonly isListening: boolean;
+  /** The TCP ports on which the process listens, in the order in which it has opened them. */
+  readonly ports: readonly number[];
   /** The kind of the last message that the process received from a supervisor, or null if it has received none. */
   readonly told: SupervisorMessage["kind"] | null;
   /** Whether an uncaught error has ended the process. */

@@ -16,6 +16,9 @@ export interface Network<Message> {
 
 export const FIRST_EPHEMERAL_PORT = 32_768;
 
+/** The key in `services` for the hosts whose ports a program also finds on `localhost`. */
+export const LOCAL_PEERS = "localhost:peers";
+
 export const isLoopback = (address: string) => address === "127.0.0.1" || address === "::1";
 
 export function assignAddresses(

@@ -1,5 +1,5 @@
 import type { Host } from "./host.ts";
-import { FIRST_EPHEMERAL_PORT, isLoopback, type Network, SocketHandle } from "./sockets.ts";
+import { FIRST_EPHEMERAL_PORT, isLoopback, LOCAL_PEERS, type Network, SocketHandle } from "./sockets.ts";
 
 type Side = "client" | "server";
 type Payload =
@@ -63,11 +63,35 @@ export function createTcp(
     return behind === undefined ? name : behind[Math.floor(random() * behind.length)];
   }
 
+  /** The peer that has last accepted a connection to a localhost port, by port. */
+  const localOwners = new Map<number, string>();
+  /** For each connection to a localhost port whose owner is not known yet, the peers that have not answered. */
+  const unanswered = new Map<string, Set<string>>();
+
   /**
-   * Returns the process that a connection to a localhost port reaches. That is the service that publishes the port, as
-   * with `docker run -p`, unless this process listens on the port itself.
+   * Returns the processes that may answer a connection to a localhost port. Unless this process listens on the port
+   * itself, that is the service that publishes it, as with `docker run -p`, or else one of the local peers.
    */
-  const processAtLocal = (port: number) => (listening.has(port) ? undefined : services[`localhost:${port}`]?.[0]) ?? id;
+  function processesAtLocal(port: number): readonly string[] {
+    if (listening.has(port)) return [id];
+    const owner = services[`localhost:${port}`]?.[0] ?? localOwners.get(port);
+    const peers = owner === undefined ? (services[LOCAL_PEERS] ?? []).filter((peer) => peer !== id) : [owner];
+    return peers.length > 0 ? peers : [id];
+  }
+
+  /**
+   * Handles a peer's answer to a connection that was offered to several. The first peer that accepts gets it, and it
+   * fails once all have refused.
+   */
+  function onCandidate(end: TCP, from: string, accepts: boolean) {
+    const left = unanswered.get(end.key)!;
+    if (!left.delete(from) || (!accepts && left.size > 0)) return;
+    unanswered.delete(end.key);
+    if (!accepts) return end.fail(UV.UV_ECONNREFUSED);
+    localOwners.set(end.peerPort, from);
+    end.peer = from;
+    end.connected();
+  }
 
   const other = (side: Side) => (side === "client" ? "server" : "client");
 
@@ -125,7 +149,8 @@ export function createTcp(
       return this.peer ? 0 : UV.UV_ENOTCONN;
     }
     connect(request: Request, address: string, port: number) {
-      const peer = isLoopback(address) ? processAtLocal(port) : processAt(address);
+      const [local, ...others] = isLoopback(address) ? processesAtLocal(port) : [];
+      const peer = local ?? processAt(address);
       if (peer === undefined) {
         later(() => request.oncomplete(UV.UV_EHOSTUNREACH, this, request, false, false));
         return 0;
@@ -135,6 +160,9 @@ export function createTcp(
       ends.set(this.key, this);
       const name = behindGateway(address);
       this.push({ kind: "connect", port, from: this.port, ...(name !== undefined && { host: name }) });
+      if (others.length > 0) unanswered.set(this.key, new Set([peer, ...others]));
+      for (const to of others)
+        send(to, { kind: "connect", port, from: this.port, connection: this.connection, side: "server" });
       return 0;
     }
 
@@ -197,6 +225,7 @@ export function createTcp(
         if (this.arrived.some((bytes) => bytes !== null)) this.abort();
         else this.end();
         ends.delete(this.key);
+        unanswered.delete(this.key);
       }
       this.isClosed = true;
       this.reading = false;
@@ -279,13 +308,18 @@ export function createTcp(
   function receive(from: string, message: Segment) {
     if (message.kind === "connect") return accept(from, message);
     if (message.kind === "gone") {
-      for (const end of [...ends.values()]) if (end.peer === from) end.fail(UV.UV_ECONNRESET);
+      for (const end of [...ends.values()])
+        if (unanswered.has(end.key)) onCandidate(end, from, false);
+        else if (end.peer === from) end.fail(UV.UV_ECONNRESET);
       return;
     }
     const { kind, connection, side } = message;
     const end = ends.get(`${connection}/${side}`);
-    if (end === undefined) {
-      if (kind === "data") send(from, { kind: "reset", connection, side: other(side) });
+    const isOffered = side === "client" && Object.hasOwn(services, LOCAL_PEERS);
+    if (end !== undefined && unanswered.has(end.key)) onCandidate(end, from, kind === "accept");
+    else if (end === undefined || (isOffered && end.peer !== from)) {
+      if (kind === "data" || (isOffered && kind === "accept"))
+        send(from, { kind: "reset", connection, side: other(side) });
     } else if (kind === "accept") end.connected();
     else if (kind === "refused") end.fail(UV.UV_ECONNREFUSED);
     else if (kind === "reset") end.fail(UV.UV_ECONNRESET);
@@ -299,6 +333,7 @@ export function createTcp(
      * Returns undefined if nothing listens there.
      */
     clientPort: (wanted?: number) => [...listening.keys()].find((port) => port === (wanted ?? port)),
+    ports: () => [...listening.keys()],
     /** Whether a socket keeps the event loop alive. */
     isAlive: () =>
       [...listening.values(), ...ends.values()].some(

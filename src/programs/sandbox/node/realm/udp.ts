@@ -1,5 +1,5 @@
 import { bytesOf, type Host } from "./host.ts";
-import { FIRST_EPHEMERAL_PORT, isLoopback, type Network, SocketHandle } from "./sockets.ts";
+import { FIRST_EPHEMERAL_PORT, isLoopback, LOCAL_PEERS, type Network, SocketHandle } from "./sockets.ts";
 
 export interface Datagram {
   readonly kind: "datagram";
@@ -10,7 +10,7 @@ export interface Datagram {
 }
 
 /** Replaces Node's binding to UDP. A datagram may be lost, arrive twice, or overtake an earlier one. */
-export function createUdp({ id, uv: UV }: Host, { addresses, names, later, send }: Network<Datagram>) {
+export function createUdp({ id, services, uv: UV }: Host, { addresses, names, later, send }: Network<Datagram>) {
   /** The largest payload of a datagram. */
   const BYTES_MAX = 65_507;
   /** Sockets by port. */
@@ -21,8 +21,8 @@ export function createUdp({ id, uv: UV }: Host, { addresses, names, later, send 
   const isBroadcast = (address: string) => /(^|\.)255$/.test(address);
 
   /** The hosts that get what is sent to an address. */
-  function receivers(address: string) {
-    if (isLoopback(address)) return [id];
+  function receivers({ address, port }: { readonly address: string; readonly port: number }) {
+    if (isLoopback(address)) return (bound.has(port) ? undefined : services[LOCAL_PEERS]) ?? [id];
     if (isMulticast(address) || isBroadcast(address)) return Object.keys(addresses);
     const name = names.get(address);
     return name === undefined ? [] : [name];
@@ -67,7 +67,7 @@ export function createUdp({ id, uv: UV }: Host, { addresses, names, later, send 
       const to = typeof address === "string" ? { address, port } : this.peer!;
       const text = bytesOf(bytes).toString("latin1");
       const group = isMulticast(to.address) ? { group: to.address } : {};
-      for (const name of receivers(to.address))
+      for (const name of receivers(to))
         send(name, { kind: "datagram", port: to.port, from: this.port, text, ...group });
       return bytes.byteLength + 1;
     }
