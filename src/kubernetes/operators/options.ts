@@ -23,13 +23,13 @@ const { optional } = Schema;
 
 const isPath = (value: unknown) => typeof value === "string" || value instanceof URL;
 
-const Name = expecting('the name of a custom resource, such as "sample" or "Vault/sample"', Schema.NonEmptyString);
+const Name = expecting('the name of an object, such as "sample" or "Vault/sample"', Schema.NonEmptyString);
 const isManifest = (value: unknown) =>
   isPlainObject(value) &&
   isPlainObject(value["metadata"]) &&
   [value["apiVersion"], value["kind"], value["metadata"]["name"]].every((text) => typeof text === "string");
 const StepSchema = expecting(
-  "{ create }, { edit, patch } or { delete }",
+  "{ create }, { edit, patch }, { delete } or { wait }",
   Schema.Union([
     Schema.Struct({
       create: matching(
@@ -39,6 +39,7 @@ const StepSchema = expecting(
     }),
     Schema.Struct({ edit: Name, patch: matching("a merge patch, such as { spec: { replicas: 3 } }", isPlainObject) }),
     Schema.Struct({ delete: Name }),
+    Schema.Struct({ wait: expecting('a duration, such as "10m"', Schema.String) }),
   ]),
 );
 
@@ -53,6 +54,18 @@ const PortsSchema = objectOf(
   ),
 );
 
+const Text = expecting("a string", Schema.String);
+
+const HelmSchema = objectOf(
+  'options of Helm, such as { set: ["rbac.create=true"] }',
+  Schema.Struct({
+    values: optional(listOf("a list of files", Text)),
+    set: optional(listOf("a list of key=value", Text)),
+    release: optional(Text),
+    namespace: optional(Text),
+  }),
+);
+
 /**
  * The schemas that validate the operator-specific options of a cluster simulation, such as `campaign`, `serviceAccount`
  * and `resources`.
@@ -62,6 +75,12 @@ const OPERATOR_FIELDS = {
   serviceAccount: optional(expecting('"name" or "namespace/name"', Schema.String)),
   deployment: optional(
     matching('"name", "namespace/name" or false', (value) => value === false || typeof value === "string"),
+  ),
+  samples: optional(
+    listOf(
+      "a list of paths and objects",
+      matching("a path, or an object with apiVersion, kind and metadata.name", (one) => isPath(one) || isManifest(one)),
+    ),
   ),
   resources: optional(
     recordOf(
@@ -81,12 +100,13 @@ const OPERATOR_FIELDS = {
   skip: optional(listOf("a list of built-in properties", expecting("a name", Schema.String))),
 };
 
-export const CLUSTER_FIELDS: FieldsOf<ClusterSimulation> = {
+export const CLUSTER_FIELDS = {
   cluster: objectOf(
     'an object, such as { manifests: "k8s/" }',
     Schema.Struct({
       ...SystemSchema.fields,
       manifests: optional(matching("paths or URLs", (value) => [value].flat().every(isPath))),
+      helm: optional(HelmSchema),
       objects: optional(listOf("a list of Kubernetes objects", Schema.Unknown)),
     }),
   ),
@@ -94,7 +114,7 @@ export const CLUSTER_FIELDS: FieldsOf<ClusterSimulation> = {
   ...COMMON_FIELDS,
   request: optional(matching("a function that returns the n-th request", isFunction)),
   ...OPERATOR_FIELDS,
-};
+} satisfies FieldsOf<ClusterSimulation>;
 
 /** @throws Error that names each wrong option and what was expected */
 export function checkClusterOptions(simulation: Options): void {

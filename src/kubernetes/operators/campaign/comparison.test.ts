@@ -37,6 +37,18 @@ test("a field that all references agree on must be the same", () => {
   expect(difference({ spec: { x: 1 } }, {}, {})).toMatch("spec.x 1, but unset");
 });
 
+test("an observed generation differs only by being behind", () => {
+  const observing = (observedGeneration: number, generation: number) => ({
+    metadata: { name: "a", generation },
+    status: { observedGeneration },
+  });
+  expect(difference(observing(1, 2), observing(3, 3))).toBe(
+    `${RESOURCE} a: status.observedGeneration is 1, but the generation is 2`,
+  );
+  expect(difference(observing(1, 2), observing(2, 3))).toBeNull();
+  expect(difference(observing(2, 2), observing(2, 3))).toBeNull();
+});
+
 test("runs that end in different phases have different causes", () => {
   const causeOf = (phase: string) =>
     normalizeMessage(difference({ status: { phase } }, { status: { phase: "started" } })!);

@@ -4,7 +4,7 @@
  */
 import { pluralize } from "../../../engine/narration/numbers.ts";
 import { joinNames, truncate } from "../../../engine/narration/text.ts";
-import { type Content, keyOfId, resourceOfId } from "./objects.ts";
+import { type Content, keyOfId, OLD_GENERATION, resourceOfId } from "./objects.ts";
 
 /** The final objects of a run and how often they were created and deleted, by object id. */
 export interface Outcome {
@@ -46,7 +46,7 @@ export function differenceInObjects(outcome: Outcome, references: readonly Outco
       ofExistence.push(describeCount(group, found.length, min, max) + which);
     } else
       for (const content of found)
-        ofFields.push(...differences(content, expected.flat(), "").map((text) => `${group} has ${text}`));
+        ofFields.push(...differences(content, expected.flat(), "").map((text) => group + text));
   }
   const all = [...new Set([...ofExistence, ...ofFields])];
   const more = all.length > DIFFERENCES_SHOWN ? [pluralize(all.length - DIFFERENCES_SHOWN, "more difference")] : [];
@@ -129,11 +129,15 @@ function describeCount(group: string, count: number, min: number, max: number): 
 }
 
 /**
- * Describes the differences between a field and its values in the reference runs.
+ * Describes the differences between a field and its values in the reference runs. Each text follows the id of the object.
  *
  * @param expected the same field in each reference run; undefined where it is absent
  */
 function differences(found: Content | undefined, expected: readonly (Content | undefined)[], path: string): string[] {
+  if (path === `status.${OLD_GENERATION}`) {
+    const isBehind = typeof found === "string" && expected.every((one) => one === undefined);
+    return isBehind ? [`: status.observedGeneration is ${JSON.parse(found)}`] : [];
+  }
   const trees = expected.filter((one) => typeof one === "object");
   const values = new Set(expected.filter((one) => typeof one === "string"));
   const mayBeAbsent = expected.includes(undefined);
@@ -150,7 +154,7 @@ function differences(found: Content | undefined, expected: readonly (Content | u
             expected.find((one) => one !== undefined),
             path,
           );
-    return [`${path} ${describeValue(found, path)}, but ${wanted} without faults`];
+    return [` has ${path} ${describeValue(found, path)}, but ${wanted} without faults`];
   }
   const childrenOf = (key: string) => expected.map((one) => (typeof one === "object" ? one.get(key) : undefined));
   const known = new Set(trees.flatMap((tree) => [...tree.keys()]));

@@ -1,7 +1,7 @@
 import type { ResourceName } from "../../../../models/machinery/api.ts";
 import { STORED_RESOURCES } from "../../../../models/machinery/resources.ts";
 import { quoteValue } from "../../../engine/narration/text.ts";
-import type { Ignores } from "./objects.ts";
+import { type Ignores, OLD_GENERATION } from "./objects.ts";
 
 /** The fields of an object that the user has excluded from comparisons. */
 export type IgnoreRules = (resource: ResourceName, name: string) => Ignores;
@@ -25,6 +25,7 @@ export function parseIgnore(entries: readonly string[]): IgnoreRules {
     const isNamed = (pattern: string) =>
       pattern.endsWith("*") ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
     const paths = rules.filter((rule) => rule.resource === resource && isNamed(rule.name)).map(({ path }) => path);
-    return (path) => paths.includes(path);
+    return (path) =>
+      paths.includes(path) || (path === `status.${OLD_GENERATION}` && paths.includes("status.observedGeneration"));
   };
 }

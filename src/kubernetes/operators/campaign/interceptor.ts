@@ -81,6 +81,11 @@ export class Interceptor {
     this.#armed.push({ fault, left: fault.write.nth });
   }
 
+  /** The faults that still wait for their write. */
+  get waiting(): readonly WriteFault[] {
+    return this.#armed.map(({ fault }) => fault);
+  }
+
   wrap(server: Machine<ApiServerTypes>): Machine<ApiServerTypes> {
     return {
       ...server,

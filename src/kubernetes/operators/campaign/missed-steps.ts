@@ -1,18 +1,17 @@
 /** Computes how a user's commands appear to an operator that missed some of them because of a fault. */
 import type { Json, KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { mergePatch } from "../../../../models/machinery/patch.ts";
-import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
-import { isStep, overtakenSteps, type Scenario } from "./scenario.ts";
+import { isStep, overtakenSteps, type Scenario, type Step } from "./scenario.ts";
 
 /**
  * Returns the variants of the user's command sequence that the operator may have observed because of a fault. A variant
  * omits commands that the operator may not have finished before the next one arrived, or merges later edits into an
  * object's creation.
  */
-export function seenVariantsOf(scenario: Scenario): readonly (readonly ClusterOperation[])[] {
+export function seenVariantsOf(scenario: Scenario): readonly (readonly Step[])[] {
   const steps = scenario.workload.filter(isStep);
-  const missed = overtakenSteps(scenario).filter(({ kind }) => kind !== "delete");
+  const missed: readonly Step[] = overtakenSteps(scenario).filter(({ kind }) => kind !== "delete");
   const choices = [...missed.map((step) => [step]), ...(missed.length > 1 ? [missed] : [])];
   return [
     ...choices.map((left) => steps.filter((step) => !left.includes(step))),
@@ -24,7 +23,7 @@ export function seenVariantsOf(scenario: Scenario): readonly (readonly ClusterOp
  * For each edit that follows the creation at index `at`, returns a step sequence in which the object is created with
  * that edit already applied.
  */
-function createdWithEdits(steps: readonly ClusterOperation[], at: number): readonly (readonly ClusterOperation[])[] {
+function createdWithEdits(steps: readonly Step[], at: number): readonly (readonly Step[])[] {
   const [creation, edit] = steps.slice(at);
   if (creation?.kind !== "apply" || creation.objects.length !== 1) return [];
   if (edit?.kind !== "patch" || edit.type !== "merge" || edit.subresource) return [];

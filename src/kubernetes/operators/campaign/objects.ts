@@ -20,6 +20,12 @@ import { hashTexts } from "../../../engine/simulator/hash.ts";
 /** The annotation that seatrial adds and removes to give an object a new resource version. */
 export const TOUCH_ANNOTATION = "seatrial.io/touch";
 
+/**
+ * The field of a compared status that is set if `observedGeneration` is behind. The generations themselves depend on
+ * timing.
+ */
+export const OLD_GENERATION = "observedGenerationIsOld";
+
 /** The compared fields of an object, as a tree whose leaves are JSON strings. Empty subtrees are omitted. */
 export type Content = string | ReadonlyMap<string, Content>;
 
@@ -164,7 +170,10 @@ function statusOf(resource: ResourceName, status: Readonly<Record<string, unknow
   return {
     ...status,
     conditions: Object.fromEntries(conditions.map((condition) => [String(condition["type"]), condition["status"]])),
-    observedGenerationIsOld: typeof observedGeneration === "number" && observedGeneration !== generation,
+    [OLD_GENERATION]:
+      typeof observedGeneration === "number" &&
+      observedGeneration !== generation &&
+      `${observedGeneration}, but the generation is ${generation}`,
   };
 }
 

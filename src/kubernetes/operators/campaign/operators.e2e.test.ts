@@ -8,6 +8,7 @@ import { decode } from "../../../engine/harness/schema.ts";
 import type { AnySuite } from "../../../engine/harness/suite.ts";
 import { simulate } from "../../../entries/api.ts";
 import type { ClusterSimulation } from "../cluster/suite.ts";
+import { LATER_WORK } from "./scheduled-work.ts";
 
 afterAll(takeSimulations);
 
@@ -59,7 +60,7 @@ test.each([
     "duplicate",
     'laggingCache at "create configmaps',
     {},
-    /^same-final-objects: there are \d of configmaps default\/a-0\*/,
+    /^no-extra-creation-or-deletion: configmaps default\/a-0\* is created/,
   ],
   ["dropped-error", 'failedWrite at "update widgets.example.com/status', {}, /^same-final-objects: .* has status/],
   ["panic", "lostAnswer", {}, "no-panic: operator-1: Uncaught Error: Timeout"],
@@ -162,9 +163,51 @@ test("a step waits for pods whose probes begin late", () => {
   expect(verdictOf(suiteWith("none", { cluster }))).toMatch("raise `settleMs`");
 });
 
-test("an operator that counts its reconciles never comes to rest", () => {
-  expect(verdictOf(suiteWith("restless"))).toMatch(
+test("work that goes on without faults is named and no violation, unlike work that a fault has started", () => {
+  const regular = suiteWith("restless");
+  expect(runScenario(regular, pointOf(regular, 'crashAfterWrite at "create secrets').scenario)).toMatchObject({
+    verdict: { kind: "holds" },
+    remarks: expect.arrayContaining([expect.stringContaining('repeats "update widgets.example.com/status" for ever')]),
+  });
+  const started = suiteWith("restless-after-error");
+  expect(verdictOf(started, pointOf(started, 'failedWrite at "create secrets').scenario)).toMatch(
     /^comes-to-rest: .* "update widgets.example.com\/status default\/a"/,
+  );
+});
+
+test("scheduled work gets fault points. It may be late, but not happen too often", () => {
+  const verdictsWith = (BUG: string, ...points: string[]) => {
+    const suite = suiteWith(BUG, { env: { BUG, BACKUP_SECONDS: "60" } });
+    return points.map((point) => verdictOf(suite, pointOf(suite, point).scenario));
+  };
+  const at = ' at "create configmaps default/backup-*" in step 2 of "w, wait';
+  expect(verdictsWith("none", `lostAnswer${at}`, `failedWrite${at}`, "kill before its scheduled work")).toEqual(
+    Array(3).fill("holds"),
+  );
+  expect(verdictsWith("repeats-backup", `lostAnswer${at}`)[0]).toMatch(
+    /^no-extra-creation-or-deletion: configmaps default\/backup-\* is created/,
+  );
+});
+
+test("a scenario follows the manifests, unless it has its own copy, and a fault that finds no write is named", () => {
+  const gadget = (description: string) => ({
+    manifests,
+    objects: [definitionOf("Gadget", { type: "object", description })],
+  });
+  const [before, after] = ["old", "new"].map((text) =>
+    suiteWith("none", { cluster: gadget(text), serviceAccount: "manager" }),
+  );
+  const { scenario } = pointOf(before!, "failedWrite");
+  expect([scenario.system.objects, scenario.usesManifests]).toEqual([[], true]);
+  const remarksOn = (more: object) => String(after!.remarks!({ ...scenario, ...more }));
+  const copy = { usesManifests: false, system: { ...scenario.system, objects: gadget("old").objects } };
+  expect(remarksOn(copy)).toContain("CustomResourceDefinition gadgets.example.com, which differs");
+  expect(remarksOn({})).not.toContain("which differs");
+  const workload = scenario.workload.map((one: { write?: object }) =>
+    one.write ? { ...one, write: { ...one.write, key: "default/b" } } : one,
+  );
+  expect(String(runScenario(after!, { ...scenario, workload }).remarks)).toContain(
+    "a fault failedWrite is not injected",
   );
 });
 
@@ -195,6 +238,7 @@ test("an operator that fails without faults is undecided, unless only a generate
   // A worker that has planned further reports the same about an early run.
   expect(planAt(1).points).toBe(early.points);
   expect(planAt(100).remarks).toEqual([
+    LATER_WORK,
     expect.stringMatching(/^nothing is tested in step \d of .* the license has expired$/),
   ]);
   expect(verdictOf(suiteWith("none", { resources: undefined as never }))).toMatch("add a valid custom resource");
@@ -211,13 +255,14 @@ test("a command that the cluster refuses is named", () => {
   const large = { create: { ...widget, metadata: { name: "b" }, spec: { text: "x".repeat(270_000) } } };
   const suite = suiteWith("none", { resources: { w: [create, large] } });
   expect(suite.planFaults!(1, campaignOf(suite).profile).remarks).toEqual([
+    LATER_WORK,
     expect.stringMatching(/^in step 2 of "w", the user's command is refused: .*"b"/),
   ]);
 });
 
 test.each([
   [{ cluster: { manifests: "missing.yaml" } }, "missing.yaml"],
-  [{ resources: { w: [remove] } }, "is no custom resource"],
+  [{ resources: { w: [remove] } }, "is no object"],
   [{ skip: ["panic"] }, "skip[0]"],
 ])("a mistake shows before the program is built: %j", (options, message) => {
   // The build would refuse `go` for this program.

@@ -2,25 +2,24 @@
  * Plans the runs of an operator campaign: each workload without faults, then with each of its fault points, and runs
  * with random faults.
  */
-import type { ProcessId } from "../../../../models/kernel/index.ts";
 import { fc, sampleArbitrary } from "../../../engine/harness/fast-check.ts";
 import type { FaultPlan, Profile } from "../../../engine/harness/suite.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
-import { NEEDED_KIND, pointsOf, type RankedPoint } from "./points.ts";
+import { NEEDED_KIND, type Operator, pointsOf, type RankedPoint } from "./points.ts";
 import { randomFaults } from "./random.ts";
 import { REFERENCE_SEED, type Reference, type References, refusalIn } from "./references.ts";
 import type { ResourceWorkload, ResourceWorkloads } from "./resources/index.ts";
 import type { Scenario } from "./scenario.ts";
+import { LATER_WORK, leadingCreations, waitForWork } from "./scheduled-work.ts";
 import { type Stage, stagesOf } from "./stages.ts";
 
-export interface PlanSetup {
+export interface PlanSetup extends Operator {
   /** Base scenarios without a workload, in order of increasing node count. */
   readonly bases: readonly Scenario[];
-  /** The workloads on custom resources, or null if there are none. */
+  /** The workloads of users, or null if there are none. */
   readonly workloads: ResourceWorkloads | null;
   /** Whether the user wrote the workloads, as opposed to seatrial deriving them from the sample custom resources. */
   readonly areOwn: boolean;
-  readonly ids: readonly ProcessId[];
   readonly kinds: readonly Fault["kind"][];
   readonly references: References;
   failureOf(reference: Reference): string | null;
@@ -121,7 +120,7 @@ export class Planner {
     const { listed = [], generated = null } = this.#setup.workloads ?? {};
     const first = listed.length > 0 ? listed : [{ name: "", steps: [] }];
     for (const workload of first) {
-      plan.add(workload);
+      for (const one of plan.withScheduledWork(workload)) plan.add(one);
       this.#begun.add(workload.name);
       if (!this.#setup.areOwn || workload === first.at(-1)) yield;
     }
@@ -199,13 +198,28 @@ class Plan {
     return true;
   }
 
+  /**
+   * Returns a workload, and another one that waits after its first creations if the operator then does scheduled work.
+   * That one replaces a workload which only creates objects.
+   */
+  withScheduledWork(workload: ResourceWorkload): readonly ResourceWorkload[] {
+    if (workload.steps.some(({ kind }) => kind === "wait")) return [workload];
+    const steps = leadingCreations(workload.steps);
+    const last = this.#stagesOf({ ...workload, steps }).at(-1)!;
+    if (this.#setup.failureOf(last.reference) !== null || !this.#isNew(`wait ${keyOf(last.scenario)}`))
+      return [workload];
+    this.remarks.add(LATER_WORK);
+    const waiting = waitForWork({ ...workload, steps }, last, this.#setup.references);
+    return waiting === null ? [workload] : steps.length === workload.steps.length ? [waiting] : [workload, waiting];
+  }
+
   #addFaultFree({ scenario }: Stage): void {
     if (this.#isNew(keyOf(scenario))) this.faultFree.push(scenario);
   }
 
   #newPoints(stages: readonly Stage[]): readonly RankedPoint[] {
-    const { ids, kinds, references } = this.#setup;
-    return pointsOf(stages, ids).filter(
+    const { kinds, references } = this.#setup;
+    return pointsOf(stages, this.#setup).filter(
       (point) =>
         point.kinds.every((kind) => kinds.includes(NEEDED_KIND[kind as keyof typeof NEEDED_KIND])) &&
         !this.#known.has(keyOf(point.scenario)) &&

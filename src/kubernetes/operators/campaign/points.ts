@@ -24,6 +24,12 @@ export interface RankedPoint extends FaultPoint<Scenario> {
   readonly theme: string;
 }
 
+/** The hosts of an operator, and whether its manifests register webhooks. */
+export interface Operator {
+  readonly ids: readonly ProcessId[];
+  readonly hasWebhooks: boolean;
+}
+
 /**
  * For each kind of operator fault, the simulator's fault kind that must be listed in the option `faults` to enable it.
  */
@@ -60,9 +66,11 @@ const WORK_MS = 8000;
  *
  * @param stages the prefixes of the workload, one for each step, in which the operator works without faults
  */
-export function pointsOf(stages: readonly Stage[], ids: readonly ProcessId[]): readonly RankedPoint[] {
+export function pointsOf(stages: readonly Stage[], operator: Operator): readonly RankedPoint[] {
+  const { ids } = operator;
   return stages.flatMap((stage, i) => {
-    const later = stages.slice(i + 1);
+    const waitAt = stages.findIndex((other, at) => at > i && isWait(other));
+    const later = stages.slice(i + 1, waitAt < 0 ? undefined : waitAt);
     const writes = stage.reference.writes.filter(({ nth }, at, all) => {
       const name = describeWrite(all[at]!);
       return nth <= REPEATS_MAX || all.slice(0, at).filter((one) => describeWrite(one) === name).length < REPEATS_MAX;
@@ -70,9 +78,13 @@ export function pointsOf(stages: readonly Stage[], ids: readonly ProcessId[]): r
     return [
       ...writes.flatMap((write, at) => atWrite(stage, write, writes[at + 1])),
       ...staleRestarts(stage, writes, later, ids),
-      ...(i === 0 ? [] : [...missedStates(stage, later[0], ids), ...missedObjects(stage, later)]),
+      ...(i === 0 ? [] : [...missedStates(stage, later[0], operator), ...missedObjects(stage, later)]),
     ];
   });
+}
+
+function isWait({ scenario }: Stage): boolean {
+  return scenario.workload.at(-1)?.kind === "wait";
 }
 
 interface Chaos {
@@ -128,8 +140,12 @@ function atWrite(stage: Stage, write: RecordedWrite, next: RecordedWrite | undef
   // A repeated create is harmful only with a generated name: the API server refuses a second object with the same name.
   const mayBeRepeated = write.verb === "create" && write.key.endsWith("*");
   const isRoutine = write.resource.endsWith("/status") || !write.isVisible;
+  // Scheduled work is often the whole purpose of an operator, so its points come early.
   const of = (rank: number, fault: WriteFault, longerMs = 0) =>
-    point(nameOf(write), rank + (isRoutine ? 1 : 0), stage, stage, { workload: [fault], longerMs });
+    point(nameOf(write), rank + (isRoutine ? 1 : isWait(stage) ? -2 : 0), stage, stage, {
+      workload: [fault],
+      longerMs,
+    });
   const durationMs = takeoverMs(stage);
   // Pausing the leader is harmless if its next write names a resource version, because the API server then refuses the
   // late write.
@@ -208,10 +224,10 @@ function staleRestarts(
  * Creates points at which the operator misses a step because it is down, or misses a state because its watches get no
  * events.
  */
-function missedStates(stage: Stage, next: Stage | undefined, ids: readonly ProcessId[]): readonly RankedPoint[] {
+function missedStates(stage: Stage, next: Stage | undefined, { ids, hasWebhooks }: Operator): readonly RankedPoint[] {
   const { atMs, scenario, reference } = stage;
   const down = ids.map((target): Fault => ({ kind: "kill", atMs: atMs - LEAD_MS, target, downMs: 3000 }));
-  const hasWebhooks = scenario.system.objects.some(({ kind }) => String(kind).endsWith("WebhookConfiguration"));
+  if (isWait(stage)) return [point("before its scheduled work", 0, stage, stage, { faults: down })];
   // While the operator is down, its own webhooks would block the user's command, unless that is a deletion.
   const mayBeDown = !hasWebhooks || scenario.workload.at(-1)!.kind === "delete";
   return [

@@ -10,13 +10,15 @@ import { type OperatorTypes, PROGRAM_FIELD } from "../cluster/system.ts";
 import { differenceInObjects, type Outcome, surplusIn, unreplacedIn, unsteadyObjects } from "./comparison.ts";
 import { allowedCountIn } from "./ranges.ts";
 import type { Recorder } from "./recorder.ts";
-import { answersIn, QUIET_US, type Reference, type References } from "./references.ts";
+import { answersIn, type Reference, type References } from "./references.ts";
 import { hotLoopIn, unrestOf } from "./rest.ts";
-import { isStep, overtakenSteps, type Scenario } from "./scenario.ts";
+import { isCommand, isStep, overtakenSteps, type Scenario } from "./scenario.ts";
 
 /** The run that is being checked, with the fault-free reference runs of its scenario. */
 export interface CheckedRun {
   readonly scenario: Scenario;
+  /** The initial objects of the cluster. */
+  readonly objects: readonly object[];
   readonly recorder: Recorder;
   readonly references: References;
   /**
@@ -29,14 +31,16 @@ export interface CheckedRun {
 }
 
 type Context = MonitorContext<OperatorTypes>;
-type BuiltIn = Pick<Property<OperatorTypes>, "kind" | "source"> & {
+type BuiltIn = Pick<Property<OperatorTypes>, "kind" | "source" | "needsNoConvergence"> & {
   monitor(run: CheckedRun, context: Context): Monitor<OperatorTypes>;
 };
 
 const SIEVE = "Sun et al., Automatic Reliability Testing for Cluster Management Controllers (OSDI 2022)";
 const MISSED_STEP =
   "a difference is accepted, because a fault may have hidden a state that the user's next command replaced";
-const POLL_US: Micros = 1_000_000;
+const SCHEDULED_WORK = "a difference is accepted, because the operator's scheduled work also makes it without faults";
+/** How much earlier than in the fault-free run scheduled work may happen, through jitter and the skew of clocks. */
+const EARLY_US: Micros = 10_000_000;
 
 /**
  * The built-in operator properties. Their monitors run in this order and the first violation is reported, so causes are
@@ -62,7 +66,7 @@ export const BUILT_IN = {
     monitor({ recorder, first }, { violate }) {
       // An operator that never gets as far as a write probably lacks something in its environment.
       if (first[0]!.idleness !== null) return {};
-      const check = () => recorder.panic !== null && violate(recorder.panic);
+      const check = () => recorder.panic !== null && violate(recorder.panic.explanation, recorder.panic.evidence);
       return { concerns: { changes: [PROGRAM_FIELD] }, onBoot: check, onStep: check };
     },
   },
@@ -89,19 +93,22 @@ export const BUILT_IN = {
     source: "Sun et al., Anvil (OSDI 2024): eventually stable reconciliation",
     monitor({ recorder, first, obstacle }, { now, violate }) {
       if (obstacle !== null) return {};
+      const regularWrites = new Set(first.flatMap((reference) => [...reference.regularWrites]));
       const pending = () => {
         const loop = hotLoopIn(recorder.writes);
         if (loop !== null) violate(loop);
-        return unrestOf(recorder, now(), first[0]!.isRestless ? QUIET_US : POLL_US);
+        return unrestOf(recorder, now(), regularWrites);
       };
-      return { pending };
+      const regular = joinNames([...regularWrites].sort().map((write) => `"${write}"`));
+      const remark = `the operator repeats ${regular} for ever, even without faults, so that counts as regular work`;
+      return { pending, remarks: () => (regularWrites.size > 0 ? [remark] : []) };
     },
   },
   "no-stuck-finalizer": {
     kind: "eventually",
     source: "Kubernetes, Finalizers: the controller removes its key once it has cleaned up",
     monitor(run) {
-      const given = givenFinalizers(run.scenario);
+      const given = givenFinalizers(run);
       return run.obstacle === null ? { pending: () => stuckFinalizerIn(run.recorder, given) } : {};
     },
   },
@@ -125,6 +132,7 @@ export const BUILT_IN = {
   },
   "no-extra-creation-or-deletion": {
     kind: "eventually",
+    needsNoConvergence: true,
     source: `${SIEVE}: objects are created and deleted as in a run without faults`,
     monitor(run, context) {
       const unsteady = unsteadyObjects(outcomesOf(run.first));
@@ -132,29 +140,31 @@ export const BUILT_IN = {
         unsteady === null
           ? []
           : [`fault-free runs create different numbers of ${unsteady}, so any of them is accepted`];
-      return run.obstacle === null ? comparing(run, context, surplusIn, own) : {};
+      return run.obstacle === null ? comparing(run, context, surplusIn, { remarks: own, isOfEveryMoment: true }) : {};
     },
   },
 } as const satisfies Record<string, BuiltIn>;
 
 export type BuiltInName = keyof typeof BUILT_IN;
 
-function outcomesOf(references: readonly Reference[]): readonly Outcome[] {
+function outcomesOf(references: readonly { readonly outcome: Outcome }[]): readonly Outcome[] {
   return references.map(({ outcome }) => outcome);
 }
 
 /**
  * Creates a monitor that compares the run's outcome with the fault-free reference runs. A difference is a violation
  * only if further reference runs do not explain it. Those can start only after this run is over.
+ *
+ * @param options.isOfEveryMoment whether to compare the earlier outcomes too. Later scheduled work may hide a surplus
  */
 function comparing(
   run: CheckedRun,
-  { violate }: Context,
+  { now, violate }: Context,
   differenceOf: (outcome: Outcome, references: readonly Outcome[]) => string | null,
-  ownRemarks: readonly string[] = [],
+  options: { readonly remarks?: readonly string[]; readonly isOfEveryMoment?: boolean } = {},
 ): Monitor<OperatorTypes> {
   const { scenario, recorder, references, first } = run;
-  const remarks = [...ownRemarks];
+  const remarks = [...(options.remarks ?? [])];
   return {
     remarks: () => remarks,
     exemptions() {
@@ -171,9 +181,22 @@ function comparing(
       }
       const all = references.all(scenario);
       if (differenceFrom(all) === null) return;
-      const difference = differenceFrom([...all, ...references.withoutMissedSteps(scenario)]);
+      const { history } = references.until(scenario, now() + EARLY_US);
+      const later = history.filter(({ atUs }) => atUs > all[0]!.restMs * 1000);
+      const moments = [
+        ...(options.isOfEveryMoment ? recorder.history : []),
+        { atUs: now(), outcome: recorder.outcome },
+      ];
+      const lastDifferenceFrom = (some: readonly Reference[]) =>
+        moments
+          .map(({ atUs, outcome }) =>
+            differenceOf(outcome, outcomesOf([...some, ...later.filter((one) => one.atUs <= atUs + EARLY_US)])),
+          )
+          .findLast((one) => one !== null) ?? null;
+      const isScheduled = lastDifferenceFrom(all) === null;
+      const difference = isScheduled ? null : lastDifferenceFrom([...all, ...references.withoutMissedSteps(scenario)]);
       if (difference === null) {
-        remarks.push(MISSED_STEP);
+        remarks.push(isScheduled ? SCHEDULED_WORK : MISSED_STEP);
         return;
       }
       // Name the objects in the evidence, because the narration of a replay follows the objects that a violation names.
@@ -194,8 +217,11 @@ function exemptionOf({ scenario, recorder, first }: CheckedRun): string | null {
 }
 
 /** Returns the finalizers that the user has set on objects. They may belong to a controller that is not running. */
-function givenFinalizers({ system, workload }: Scenario): ReadonlySet<string> {
-  const objects = [...system.objects, ...workload.filter(isStep).flatMap(objectsStoredBy)] as unknown as KubeObject[];
+function givenFinalizers({ objects: first, scenario }: CheckedRun): ReadonlySet<string> {
+  const objects = [
+    ...first,
+    ...scenario.workload.filter(isCommand).flatMap(objectsStoredBy),
+  ] as unknown as KubeObject[];
   return new Set(objects.flatMap(({ metadata }) => metadata.finalizers ?? []));
 }
 

@@ -9,11 +9,11 @@ import type { KubeObject, Node, Pod } from "../../../../models/machinery/kinds/i
 import { controllerOf, isDeleting, keyFor, keyOf, revisionOf } from "../../../../models/machinery/meta.ts";
 import { failureOf, objectOf } from "../../../../models/machinery/status.ts";
 import { type Change, type ClusterLedger, clusterLedgerOf } from "../../../../properties/cluster/ledger.ts";
-import type { MonitorContext } from "../../../engine/checkers/property.ts";
+import type { Evidence, MonitorContext } from "../../../engine/checkers/property.ts";
 import { normalizeMessage } from "../../../engine/harness/cause.ts";
 import type { Observer, ProcessView } from "../../../engine/simulator/system.ts";
 import type { World } from "../../../engine/simulator/world.ts";
-import { exitMessageOf } from "../../../programs/program-output.ts";
+import { evidenceOfPanic, exitMessageOf } from "../../../programs/program-output.ts";
 import { isConditional } from "../../cluster/api-faults/requests.ts";
 import { isPacket, isProgram, type OperatorTypes, PROGRAM_FIELD } from "../cluster/system.ts";
 import type { Outcome } from "./comparison.ts";
@@ -44,6 +44,12 @@ export interface RecordedWrite extends Write {
   readonly isVisible: boolean;
 }
 
+/** The outcome of a run from one time on. */
+export interface Snapshot {
+  readonly atUs: Micros;
+  readonly outcome: Outcome;
+}
+
 /** An error that the operator has printed or received, or an exit of the operator. */
 export interface RecordedError {
   readonly text: string;
@@ -66,6 +72,8 @@ export class Recorder {
   readonly ledger: ClusterLedger;
   readonly observer: Observer<OperatorTypes>;
   readonly writes: RecordedWrite[] = [];
+  /** The outcomes at the polls after the fault phase, without repeats. */
+  readonly history: Snapshot[] = [];
   /** The operator's most recent error for each distinct cause. */
   readonly errors = new Map<string, RecordedError>();
   /** The answers to the user's operations. */
@@ -84,7 +92,7 @@ export class Recorder {
   probedUs: Micros = 0;
   /** The duration of the operator's leader election lease, or null if it uses no leader election. */
   leaseSeconds: number | null = null;
-  panic: string | null = null;
+  panic: { readonly explanation: string; readonly evidence: Evidence } | null = null;
   /** The last lines that the operator has printed since the user's last operation. */
   lastPrinted: readonly string[] = [];
   readonly forbidden = new Set<string>();
@@ -164,6 +172,11 @@ export class Recorder {
         ({ message = "" }) => !spec.nodeName && /anti-affinity|topology spread|free ports/.test(message),
       ),
     );
+  }
+
+  onPoll(): void {
+    const { outcome } = this;
+    if (this.history.at(-1)?.outcome !== outcome) this.history.push({ atUs: this.#world.now, outcome });
   }
 
   onOperation(): void {
@@ -284,7 +297,7 @@ export class Recorder {
     const { printed, exitCode } = state;
     if (printed.length > 0) this.lastPrinted = printed;
     const panic = panicIn(printed, exitCode !== null);
-    if (panic !== null) this.panic ??= `${id}: ${panic}`;
+    if (panic !== null) this.panic ??= { explanation: `${id}: ${panic}`, evidence: evidenceOfPanic(printed) };
     for (const { text, mayBeOfReconcile } of errorsIn(printed))
       this.#onError(text, mayBeOfReconcile ? "reconcile" : "other");
     // Record each exit only once: a program that has exited keeps its exit code, but loses its last lines at the next

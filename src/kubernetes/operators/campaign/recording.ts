@@ -7,6 +7,7 @@ import { FAULT_LABEL } from "../../../engine/narration/faults.ts";
 import { formatMicros } from "../../../engine/narration/text.ts";
 import { noticeEvent } from "../../../engine/simulator/trace.ts";
 import type { World } from "../../../engine/simulator/world.ts";
+import { type GoFrame, shortNameOf } from "../../../programs/sandbox/go/output/stack.ts";
 import { commandApiServers } from "../../cluster/api-faults/inject.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
 import type { clusterParts, OperatorScenario } from "../cluster/suite.ts";
@@ -15,7 +16,8 @@ import { describeWrite, isWriteFault, type Write, type WriteFault, writeFaultOf 
 import type { IgnoreRules } from "./ignore.ts";
 import { Interceptor } from "./interceptor.ts";
 import { Recorder } from "./recorder.ts";
-import { isStep, type Operation, type Scenario } from "./scenario.ts";
+import { isCommand, isStep, type Operation, type Scenario } from "./scenario.ts";
+import { Senders } from "./senders.ts";
 
 export type ClusterParts = ReturnType<typeof clusterParts>;
 export type RecordingSuite = Suite<OperatorTypes, ClusterSpec, Operation, Scenario>;
@@ -45,10 +47,10 @@ export function recordingSuite(
   return {
     ...(base as unknown as RecordingSuite),
     contradiction({ workload, ...rest }) {
-      const others = workload.filter((operation) => !isWriteFault(operation));
+      const others = workload.filter((operation) => !isWriteFault(operation) && operation.kind !== "wait");
       const found = base.contradiction({ ...rest, workload: others } as OperatorScenario);
       if (found?.path[0] !== "workload") return found;
-      const operation = workload.filter(isStep)[Number(found.path[1])]!;
+      const operation = workload.filter(isCommand)[Number(found.path[1])]!;
       return { ...found, path: found.path.with(1, workload.indexOf(operation)) };
     },
     system(scenario) {
@@ -59,13 +61,16 @@ export function recordingSuite(
       return system;
     },
     clients(world, scenario) {
-      const recorder = new Recorder(world, ignored, scenario.system.objects.length > 0);
+      const recorder = new Recorder(world, ignored, parts.followed.resolve(scenario).system.objects.length > 0);
+      const interceptor = interceptors.get(world.system)!;
+      const senders = new Senders(world.processes);
+      const sites = new Set<string>();
       const healUs = Math.round(scenario.phases.chaosMs * 1000);
       const lastsUs = (fault: WriteFault) =>
         world.now >= healUs
           ? null
           : Math.min(healUs - world.now, "durationMs" in fault ? Math.round(fault.durationMs * 1000) : 0);
-      interceptors.get(world.system)!.connect({
+      interceptor.connect({
         onRequest: (watched) => recorder.onRequest(watched),
         onWrite: (write, call) => recorder.onWrite(write, call),
         onLease: (seconds) => recorder.onLease(seconds),
@@ -73,17 +78,30 @@ export function recordingSuite(
         lastsUs,
         inject(fault, write, program) {
           const us = lastsUs(fault);
-          if (us !== null) world.schedule(world.now, () => inject(world, { fault, write, program, us }, recorder));
+          if (us === null) return;
+          const stack = senders.of(program, write);
+          if (stack.length > 0) sites.add(describeSite(write, stack));
+          world.schedule(world.now, () => inject(world, { fault, write, program, us, stack }, recorder));
         },
       });
       recorders.set(world, recorder);
       if (hasStandby(scenario)) world.schedule(0, () => world.kill(STANDBY, "waits as a standby"));
-      return { ...recorder.observer, isBusy: onRun(recorder, scenario, world), tally: () => undefined };
+      return {
+        ...recorder.observer,
+        isBusy: onRun(recorder, scenario, world),
+        tally: () => undefined,
+        faultSite: () => (sites.size === 0 ? null : [...sites].join(", and at ")),
+        remarks: () => interceptor.waiting.flatMap(remarksOnMissed),
+      };
+    },
+    probe(world, poll) {
+      recorders.get(world)!.onPoll();
+      base.probe(world, poll);
     },
     perform(world, operation, index, self) {
       if (isStep(operation)) recorders.get(world)!.onOperation();
       if (isWriteFault(operation)) interceptors.get(world.system)!.arm(writeFaultOf(operation));
-      else base.perform(world, operation, index, self);
+      else if (operation.kind !== "wait") base.perform(world, operation, index, self);
     },
   };
 }
@@ -94,12 +112,32 @@ interface Injection {
   readonly program: ProcessId;
   /** How long the fault lasts. */
   readonly us: Micros;
+  /** The operator's code that has sent the write, innermost first. */
+  readonly stack: readonly GoFrame[];
+}
+
+/** The number of frames that identify the place of a write. The innermost one is often in a helper for all writes. */
+const SITE_FRAMES = 2;
+const SHOWN_FRAMES = 6;
+
+function describeSite(write: Write, stack: readonly GoFrame[]): string {
+  const lines = stack.slice(0, SITE_FRAMES).map(({ file, line }) => `${file}:${line}`);
+  return `"${write.verb} ${write.resource}" in ${lines.join(", called from ")}`;
+}
+
+/** Returns a remark on a fault that was meant for one particular write, as those of failure files are. */
+function remarksOnMissed({ kind, write: { verb, resource, key } }: WriteFault): readonly string[] {
+  if (verb === undefined || resource === undefined || key === undefined) return [];
+  return [`a fault ${kind} is not injected, because its "${describeWrite({ verb, resource, key })}" does not come`];
 }
 
 function inject(world: World<OperatorTypes>, what: Injection, recorder: Recorder): void {
   const { fault, program, us } = what;
   world.countFault(fault.kind);
-  world.tell(() => `${FAULT_LABEL} ${describeInjection(what)}`, noticeEvent({ kind: "suiteFault" }));
+  const notice = noticeEvent({ kind: "suiteFault" });
+  world.tell(() => `${FAULT_LABEL} ${describeInjection(what)}`, notice);
+  for (const frame of what.stack.slice(0, SHOWN_FRAMES))
+    world.tell(() => `  at ${frame.file}:${frame.line} (${shortNameOf(frame)})`, notice);
   if (fault.kind === "crashAfterWrite") {
     world.kill(program);
     world.schedule(world.now + us, () => world.boot(program));

@@ -4,6 +4,9 @@
  */
 import type { KubectlResponse } from "../../../../models/kubectl/types.ts";
 import type { ResourceName } from "../../../../models/machinery/api.ts";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { keyFor } from "../../../../models/machinery/meta.ts";
+import { resourceAmong } from "../../../../models/machinery/resources.ts";
 import type { Property } from "../../../engine/checkers/property.ts";
 import { requestId, runScenario } from "../../../engine/harness/run.ts";
 import { decode } from "../../../engine/harness/schema.ts";
@@ -11,7 +14,7 @@ import type { Fault } from "../../../engine/simulator/faults.ts";
 import { hashTexts } from "../../../engine/simulator/hash.ts";
 import { ClockProfileSchema, DiskProfileSchema, NetworkProfileSchema } from "../../../engine/simulator/profiles.ts";
 import type { ProcessView } from "../../../engine/simulator/system.ts";
-import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
+import { objectsStoredBy } from "../../cluster/scenario/operations.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";
 import { unansweredIn } from "../cluster/pods/unanswered.ts";
 import type { OperatorTypes } from "../cluster/system.ts";
@@ -19,11 +22,11 @@ import type { Outcome } from "./comparison.ts";
 import { lastMessageIn } from "./errors.ts";
 import type { IgnoreRules } from "./ignore.ts";
 import { seenVariantsOf } from "./missed-steps.ts";
-import { isCustom, isSameContent, resourceOfId } from "./objects.ts";
-import type { RecordedWrite, Recorder } from "./recorder.ts";
+import { idOf, isCustom, isSameContent, resourceOfId } from "./objects.ts";
+import type { RecordedWrite, Recorder, Snapshot } from "./recorder.ts";
 import { type ClusterParts, recordingSuite } from "./recording.ts";
-import { hotLoopIn } from "./rest.ts";
-import { isStep, type Scenario } from "./scenario.ts";
+import { hotLoopIn, patternOf } from "./rest.ts";
+import { endMsOf, isCommand, isStep, type Scenario, type Step } from "./scenario.ts";
 
 /** The results of one fault-free reference run. */
 export interface Reference {
@@ -37,8 +40,10 @@ export interface Reference {
   readonly watched: ReadonlySet<ResourceName>;
   /** The time at which the run converged, after which nothing changed. */
   readonly restMs: number;
-  /** Whether the operator was still changing objects at the time limit. */
-  readonly isRestless: boolean;
+  /** The outcomes that the run has had after its fault phase. */
+  readonly history: readonly Snapshot[];
+  /** The writes that the operator was still repeating at the time limit, each as its verb and resource. */
+  readonly regularWrites: ReadonlySet<string>;
   /** The error with which the operator's reconciles keep failing, or null. */
   readonly failure: string | null;
   /** The explanation of why the run tested nothing, if the operator wrote nothing; otherwise null. */
@@ -60,7 +65,7 @@ export const REFERENCE_SEED = 1;
  * How long nothing may change before a run counts as converged. Together with the polls that confirm it, this exceeds
  * the usual requeue interval of 30 s.
  */
-export const QUIET_US = 25_000_000;
+const QUIET_US = 25_000_000;
 /** The time at which the operator starts: 3 s into the run. */
 const START_MS = 3000;
 
@@ -71,8 +76,8 @@ const FIRST_VARIANTS = 2;
  * needed only if a run's outcome differs from those.
  */
 const ALL_VARIANTS = 6;
-/** The index of the reference run that continues until the time limit, for operators with long timers. */
-const PATIENT_VARIANT = 2;
+/** The lengths of long reference runs are multiples of this, so that runs of similar lengths share one. */
+const LENGTH_STEP_US = 90_000_000;
 const CACHED_MAX = 400;
 /** The number of failures, with no progress after the last one, at which a reconcile is assumed never to succeed. */
 const FAILURES_MIN = 5;
@@ -115,6 +120,16 @@ export class References {
     return this.#variants(scenario, ALL_VARIANTS);
   }
 
+  /** Returns the main reference run, continued at least until a time. It shows the operator's scheduled work. */
+  until(scenario: Scenario, untilUs: number): Reference {
+    return this.#of(
+      scenario,
+      scenario.workload.filter(isStep),
+      0,
+      Math.ceil(untilUs / LENGTH_STEP_US) * LENGTH_STEP_US,
+    );
+  }
+
   /**
    * Returns reference runs with the commands as the operator may have seen them, because it need not act on a state
    * that a fault has hidden from it.
@@ -123,7 +138,7 @@ export class References {
     const main = this.main(scenario);
     return seenVariantsOf(scenario)
       .map((steps) => this.#of(scenario, steps, 0))
-      .filter((other) => other.failure === null && hasSameSpecs(other.outcome, main.outcome));
+      .filter((other) => other.failure === null && hasSameSpecs(other.outcome, main.outcome, scenario));
   }
 
   #variants(scenario: Scenario, count: number): readonly Reference[] {
@@ -131,11 +146,14 @@ export class References {
     return Array.from({ length: count }, (_, variant) => this.#of(scenario, steps, variant));
   }
 
-  #of(scenario: Scenario, steps: readonly ClusterOperation[], variant: number): Reference {
-    const { system, calendarStartMs } = scenario;
+  #of(scenario: Scenario, steps: readonly Step[], variant: number, untilUs = 0): Reference {
+    const { system, calendarStartMs, usesManifests } = scenario;
     if (!this.#digests.has(system)) this.#digests.set(system, hashTexts([JSON.stringify(system)]));
-    const key = hashTexts([this.#digests.get(system)!, JSON.stringify([steps, calendarStartMs, variant])]);
-    const reference = this.#cache.get(key) ?? this.#run(this.#faultFree(scenario, steps, variant), variant);
+    const key = hashTexts([
+      this.#digests.get(system)!,
+      JSON.stringify([steps, calendarStartMs, usesManifests, variant, untilUs]),
+    ]);
+    const reference = this.#cache.get(key) ?? this.#run(this.#faultFree(scenario, steps, variant, untilUs), untilUs);
     this.#cache.delete(key);
     this.#cache.set(key, reference);
     if (this.#cache.size > CACHED_MAX) this.#cache.delete(this.#cache.keys().next().value!);
@@ -147,30 +165,30 @@ export class References {
    * processes start and the commands are given, so that times, UIDs and resource versions differ between the reference
    * runs.
    */
-  #faultFree(scenario: Scenario, steps: readonly ClusterOperation[], variant: number): Scenario {
+  #faultFree(scenario: Scenario, steps: readonly Step[], variant: number, untilUs: number): Scenario {
     const laterMs = variant * 2100;
     const late = (target: string, downMs: number): Fault => ({ kind: "kill", atMs: 0, target, downMs });
     const starts = [
       ...topologyOf(scenario.system).apiServers.map((id) => late(id, variant)),
       ...this.#parts.ids.map((id) => late(id, START_MS + laterMs)),
     ];
-    const chaosMs = Math.max(START_MS, ...steps.map(({ atMs }) => atMs)) + laterMs + 1000;
+    const chaosMs = Math.max(START_MS, ...steps.map(endMsOf)) + laterMs + 1000;
     return {
       ...scenario,
       ...CALM,
       seed: REFERENCE_SEED + variant,
       faults: variant === 0 ? [] : starts,
       workload: steps.map((step) => ({ ...step, atMs: step.atMs + laterMs })),
-      phases: { chaosMs, settleMs: this.#settleMs, stayDown: [] },
+      phases: { chaosMs, settleMs: Math.max(this.#settleMs, untilUs / 1000 - chaosMs), stayDown: [] },
     };
   }
 
-  #run(scenario: Scenario, variant: number): Reference {
+  #run(scenario: Scenario, untilUs: number): Reference {
     let recorder!: Recorder;
     let processes: readonly ProcessView<OperatorTypes>[] = [];
     const suite = recordingSuite(this.#parts, this.#ignored, (made, _, world) => {
       [recorder, processes] = [made, world.processes];
-      return () => variant === PATIENT_VARIANT;
+      return () => false;
     });
     const rests: Property<OperatorTypes> = {
       id: "reconciles",
@@ -180,6 +198,7 @@ export class References {
         pending() {
           const loop = hotLoopIn(recorder.writes);
           if (loop !== null) violate(loop);
+          if (now() < untilUs) return "the operator may have scheduled work";
           if (now() < recorder.probedUs) return "pods wait for their probes";
           return now() - recorder.activeUs < QUIET_US ? "objects change" : null;
         },
@@ -204,10 +223,10 @@ export class References {
     const answers = answersIn(scenario, recorder);
     const [lastMs, restUs] = [steps.at(-1)?.atMs ?? 0, recorder.activeUs];
     const gap = verdict.kind === "unknown" ? (undecidedReason ?? verdict.reason) : null;
+    const isLooping = hotLoopIn(recorder.writes) !== null;
     const isCutShort =
-      verdict.kind === "violated" &&
-      recorder.probedUs > Math.max(0, virtualUs - 2 * QUIET_US) &&
-      hotLoopIn(recorder.writes) === null;
+      verdict.kind === "violated" && recorder.probedUs > Math.max(0, virtualUs - 2 * QUIET_US) && !isLooping;
+    const late = recorder.writes.filter(({ atUs, isVisible }) => isVisible && atUs > virtualUs - 2 * QUIET_US);
     const [unanswered] = unansweredIn(processes);
     const explained = (why: string | null) =>
       why === null || unanswered === undefined ? why : `${unanswered}; ${why}`;
@@ -219,9 +238,8 @@ export class References {
       terminating: [...recorder.recent.terminating].filter((resource) => recorder.watched.has(resource)),
       watched: recorder.watched,
       restMs: Math.ceil(restUs / 1000),
-      isRestless:
-        verdict.kind === "violated" &&
-        recorder.writes.some(({ atUs, isVisible }) => isVisible && atUs > virtualUs - 2 * QUIET_US),
+      history: recorder.history,
+      regularWrites: new Set(isLooping || verdict.kind !== "violated" ? [] : late.map(patternOf)),
       failure: gap ?? (isCutShort ? SLOW_PODS : explained(failureIn(recorder, virtualUs))),
       idleness: explained(idlenessIn(recorder, steps, answers)),
       hasDefect: recorder.panic !== null || recorder.forbidden.size > 0,
@@ -258,7 +276,7 @@ export function refusalIn(answers: Reference["answers"]): string | null {
 
 function idlenessIn(
   { writes, errors, lastPrinted }: Recorder,
-  steps: readonly ClusterOperation[],
+  steps: readonly Step[],
   answers: Reference["answers"],
 ): string | null {
   // Ignore the operator's writes at startup: they are not a reaction to a resource or an edit that comes later.
@@ -273,12 +291,23 @@ function idlenessIn(
   return `the operator changes no object${message === null ? "" : `; its last message is: ${message}`}`;
 }
 
-/** Whether the custom resources have the same specs at the end of both runs. */
-function hasSameSpecs(one: Outcome, other: Outcome): boolean {
+/**
+ * Whether the user has asked for the same at the end of both runs: the custom resources have the same specs, and the other
+ * objects of the user's commands are equal.
+ */
+function hasSameSpecs(one: Outcome, other: Outcome, { workload }: Scenario): boolean {
   const specOf = ({ objects }: Outcome, id: string) => {
     const content = objects.get(id)?.[0];
-    return typeof content === "object" ? (content.get("spec") ?? "") : undefined;
+    return typeof content === "object" && isCustom(resourceOfId(id)) ? (content.get("spec") ?? "") : content;
   };
-  const ids = [...one.objects.keys(), ...other.objects.keys()].filter((id) => isCustom(resourceOfId(id)));
+  const commanded = workload
+    .filter(isCommand)
+    .flatMap((command) => [
+      ...(command.kind === "patch" ? [`${command.resource} ${keyFor(command.namespace, command.name)}`] : []),
+      ...(objectsStoredBy(command) as unknown as KubeObject[]).map((object) => idOf(resourceAmong(object, []), object)),
+    ]);
+  const ids = [...one.objects.keys(), ...other.objects.keys()].filter(
+    (id) => isCustom(resourceOfId(id)) || commanded.includes(id),
+  );
   return ids.every((id) => isSameContent(specOf(one, id), specOf(other, id)));
 }

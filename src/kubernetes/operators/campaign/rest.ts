@@ -45,14 +45,20 @@ export function hotLoopIn(writes: readonly RecordedWrite[]): string | null {
   return same.length < LOOP_WRITES ? null : `the operator repeats "${name}" ${same.length} times within 10 s`;
 }
 
+/** Describes a write without its object, because scheduled work often puts the time into names. */
+export function patternOf({ verb, resource }: RecordedWrite): string {
+  return `${verb} ${resource}`;
+}
+
 /**
  * Returns the reason why the operator has not converged, or null if it has.
  *
- * @param quietUs how long the operator must not have changed anything
+ * @param regular the writes that the operator also keeps making without faults; see {@link patternOf}
  */
-export function unrestOf({ writes, errors }: Recorder, now: Micros, quietUs: Micros): string | null {
-  const recent = writes.slice(writes.findLastIndex(({ atUs }) => atUs <= now - quietUs) + 1);
-  const isBusy = recent.filter(({ atUs }) => atUs > now - 1_000_000).length > HEARTBEATS_MAX;
+export function unrestOf({ writes, errors }: Recorder, now: Micros, regular: ReadonlySet<string>): string | null {
+  const ofLastSecond = writes.slice(writes.findLastIndex(({ atUs }) => atUs <= now - 1_000_000) + 1);
+  const recent = ofLastSecond.filter((write) => !regular.has(patternOf(write)));
+  const isBusy = recent.length > HEARTBEATS_MAX;
   const write = recent.findLast(({ isVisible }) => isVisible || isBusy);
   if (write !== undefined) return `the operator still changes objects, last by "${describeWrite(write)}"`;
   const exit = errors.get("exit");

@@ -1,16 +1,36 @@
+import * as Schema from "effect/Schema";
+import { described } from "../../../engine/harness/schema.ts";
+import { durationFields, startFields } from "../../../engine/simulator/fault-fields.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import { isApiFault } from "../cluster/api-faults.ts";
 import type { OperatorOperation, OperatorScenario } from "../cluster/suite.ts";
 import { isWriteFault, type StatedWriteFault } from "./faults.ts";
 
-export type Operation = OperatorOperation | StatedWriteFault;
+export const WaitSchema = described(
+  Schema.Struct({ kind: Schema.Literal("wait"), atMs: startFields.atMs, ...durationFields }),
+  "The user waits. The operator's scheduled work in this time is compared with that of the fault-free runs.",
+);
+
+/** A step of a user: a command, or a wait. */
+export type Step = ClusterOperation | typeof WaitSchema.Type;
+
+export type Operation = OperatorOperation | StatedWriteFault | Step;
 
 /** A scenario of an operator with built-in properties. */
 export type Scenario = Omit<OperatorScenario, "workload"> & { readonly workload: readonly Operation[] };
 
-/** Whether an operation is a user's command, rather than a fault or a client request. */
-export function isStep(operation: Operation): operation is ClusterOperation {
+/** Whether an operation is a user's step, rather than a fault or a client request. */
+export function isStep(operation: Operation): operation is Step {
   return operation.kind !== "request" && !isApiFault(operation) && !isWriteFault(operation);
+}
+
+export function isCommand(operation: Operation): operation is ClusterOperation {
+  return isStep(operation) && operation.kind !== "wait";
+}
+
+/** Returns the time at which the user has finished a step. */
+export function endMsOf(step: Step): number {
+  return step.atMs + (step.kind === "wait" ? step.durationMs : 0);
 }
 
 /**
@@ -23,5 +43,5 @@ export const LEAD_MS = 1000;
 export function overtakenSteps({ faults, workload }: Scenario): readonly ClusterOperation[] {
   const steps = workload.filter(isStep);
   const fromMs = Math.min(...[...faults, ...workload.filter((one) => !isStep(one))].map(({ atMs }) => atMs));
-  return steps.filter((_, i) => fromMs < (steps[i + 1]?.atMs ?? 0) - LEAD_MS);
+  return steps.filter((_, i) => fromMs < (steps[i + 1]?.atMs ?? 0) - LEAD_MS).filter(isCommand);
 }

@@ -5,7 +5,7 @@
 
 import type { Reference, References } from "./references.ts";
 import type { ResourceWorkload } from "./resources/index.ts";
-import type { Scenario } from "./scenario.ts";
+import { endMsOf, isStep, type Scenario, type Step } from "./scenario.ts";
 
 /** A prefix of a workload, up to and including one of its steps. */
 export interface Stage {
@@ -36,18 +36,23 @@ export function stagesOf(
   references: References,
   failureOf: (reference: Reference) => string | null,
 ): readonly Stage[] {
-  const stageOf = (label: string, workload: Scenario["workload"], atMs: number): Stage => {
+  const stageOf = (label: string, workload: readonly Step[], atMs: number): Stage => {
     const reference = references.main({ ...base, workload });
     // Round up to whole seconds, which shrinking does not change. Any other time would need its own reference runs.
-    const chaosMs = Math.ceil((Math.max(atMs, reference.restMs) + MARGIN_MS) / 1000) * 1000;
-    return { label, scenario: { ...base, workload, phases: { ...base.phases, chaosMs } }, reference, atMs };
+    const endMs = Math.max(0, ...workload.map(endMsOf));
+    const chaosMs = Math.ceil((Math.max(endMs, reference.restMs) + MARGIN_MS) / 1000) * 1000;
+    // After a fault, an operator may leave its scheduled work until the next time that it is due.
+    const settleMs = base.phases.settleMs + endMs - atMs;
+    return { label, scenario: { ...base, workload, phases: { ...base.phases, chaosMs, settleMs } }, reference, atMs };
   };
   const stages = [stageOf("at the start", [], 0)];
   for (const [i, step] of steps.entries()) {
     const { scenario, reference } = stages.at(-1)!;
     if (failureOf(reference) !== null) break;
     const atMs = scenario.phases.chaosMs;
-    stages.push(stageOf(`in step ${i + 1} of "${name}"`, [...scenario.workload, { ...step, atMs }], atMs));
+    stages.push(
+      stageOf(`in step ${i + 1} of "${name}"`, [...scenario.workload.filter(isStep), { ...step, atMs }], atMs),
+    );
   }
   return stages;
 }

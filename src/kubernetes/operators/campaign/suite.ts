@@ -16,12 +16,11 @@ import { BUILT_IN, type BuiltInName, type CheckedRun } from "./properties.ts";
 import { type ClusterParts, type RecordingSuite, recordingSuite } from "./recording.ts";
 import { type Reference, References } from "./references.ts";
 import { resourceWorkloads } from "./resources/index.ts";
-import { isStep, type Scenario } from "./scenario.ts";
+import { isStep, type Scenario, WaitSchema } from "./scenario.ts";
 
 /** The cluster sizes to try. A workload gets more nodes only if its pods need them. */
 const NODE_COUNTS = [1, 3, 5];
-const NO_RESOURCES =
-  "the operator has nothing to do: add a valid custom resource to `cluster.manifests` or `resources`";
+const NO_RESOURCES = "the operator has nothing to do: add a valid custom resource to `samples` or `resources`";
 
 /** The options that only the built-in properties use. */
 const BUILT_IN_OPTIONS = ["resources", "ignore", "skip"] as const;
@@ -65,7 +64,7 @@ function operatorSuite(name: string, simulation: ClusterSimulation, parts: Clust
   const { installation, ids } = parts;
   const references = new References(parts, ignored, settleMs);
   const workloadsOf = (objects?: readonly unknown[]) =>
-    resourceWorkloads(resources, objects, installation.samples, installation.namespace);
+    resourceWorkloads(resources, objects, installation.samples, installation.namespace, installation.builtInSamples);
   const ownWorkloads = workloadsOf(installation.objects);
   const isDefinition = (object: unknown) => (object as KubeObject).kind === "CustomResourceDefinition";
   const lacksResources = !ownWorkloads?.listed.length && installation.objects?.some(isDefinition) === true;
@@ -75,7 +74,8 @@ function operatorSuite(name: string, simulation: ClusterSimulation, parts: Clust
   const recording = recordingSuite(parts, ignored, (recorder, scenario, world) => {
     const first = references.first(scenario);
     const obstacle = failureOf(first[0]!) ?? first[0]!.idleness;
-    runs.set(world.processes, { scenario, recorder, references, first, obstacle });
+    const { objects } = parts.followed.resolve(scenario).system;
+    runs.set(world.processes, { scenario, objects, recorder, references, first, obstacle });
     return () => obstacle === null && !recorder.isLeading;
   });
   const builtIn = names.map(
@@ -85,7 +85,7 @@ function operatorSuite(name: string, simulation: ClusterSimulation, parts: Clust
       monitor: (context) => BUILT_IN[id].monitor(runs.get(context.processes)!, context),
     }),
   );
-  const operations = Schema.Union([...parts.operations, ...StatedWriteFaultSchema.members]);
+  const operations = Schema.Union([...parts.operations, ...StatedWriteFaultSchema.members, WaitSchema]);
   const schema = Schema.Struct({ ...parts.fields, workload: withDefault(Schema.Array(operations), []) });
 
   const makePlan = (seed: number, profile: Profile, given?: readonly unknown[]) => {
@@ -99,11 +99,17 @@ function operatorSuite(name: string, simulation: ClusterSimulation, parts: Clust
         phases: { chaosMs: 0, settleMs },
         calendarStartMs: CALENDAR_START_MS,
       };
-      return decode(schema, fields, `a scenario of ${name}`) as Scenario;
+      const base = decode(schema, fields, `a scenario of ${name}`) as Scenario;
+      return given === undefined ? parts.followed.refer(base) : base;
     });
     const areOwn = resources !== undefined;
-    const planner = new Planner({ bases, workloads, areOwn, ids, kinds, references, failureOf }, seed, profile);
-    const remarks = workloads?.remarks ?? ["no user edits anything, because there is no custom resource"];
+    const hasWebhooks = (setup.objects ?? []).some((one) => (one as KubeObject).kind.endsWith("WebhookConfiguration"));
+    const planner = new Planner(
+      { bases, workloads, areOwn, ids, hasWebhooks, kinds, references, failureOf },
+      seed,
+      profile,
+    );
+    const remarks = workloads?.remarks ?? ["no user edits anything, because there is no sample"];
     return { planner, remarks: [...remarks, ...skip.map((id) => `the property ${id} is skipped`)] };
   };
   let last: ({ readonly key: string } & ReturnType<typeof makePlan>) | null = null;

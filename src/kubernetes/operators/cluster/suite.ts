@@ -21,6 +21,7 @@ import type { HttpRequest } from "../../../programs/sandbox/node/machine.ts";
 import { checkPlatform } from "../../../programs/sandbox/node/self-test.ts";
 import { languageOf, prepareProgram } from "../../../programs/sandbox/programs.ts";
 import { guardProperties } from "../../../programs/sandbox-limits.ts";
+import type { ChartOptions } from "../../cluster/manifests/rendering/helm.ts";
 import { type ClusterOperation, OperationSchema } from "../../cluster/scenario/operations.ts";
 import { type ClusterScenario, clusterFields } from "../../cluster/scenario/scenario.ts";
 import { type ClusterSpec, SystemSchema } from "../../cluster/scenario/schema.ts";
@@ -32,6 +33,7 @@ import { findScenarioError } from "../../cluster/system/validation.ts";
 import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../../suites/shared/suite-base.ts";
 import { type ApiFaultOperation, ApiFaultOperationSchema, isApiFault, performApiFault } from "./api-faults.ts";
 import type { ContainerTypes } from "./container.ts";
+import { FollowedManifests } from "./followed-manifests.ts";
 import { operatorScenario } from "./generate.ts";
 import { type Installation, type InstallationOptions, installOperator, RULES } from "./installation/index.ts";
 import { installedSystem } from "./installed-system.ts";
@@ -48,6 +50,8 @@ import { clusterViewOf } from "./view.ts";
 export interface ClusterSetup extends Omit<ClusterOptions, "manifests"> {
   /** Manifest files or directories, as paths relative to the working directory or as URLs. */
   readonly manifests?: string | URL | readonly (string | URL)[];
+  /** How charts among the manifests are rendered: `{ set: ["rbac.create=true"], namespace: "operators" }`. */
+  readonly helm?: ChartOptions;
 }
 
 /** A Kubernetes cluster, and optionally the user's program beside it, such as an operator. */
@@ -66,7 +70,7 @@ export interface ClusterSimulation<T extends OperatorTypes = OperatorTypes>
   /** Safety and liveness properties. Their conditions see the objects of the cluster, and the programs. */
   readonly properties?: readonly Property<T>[];
   /**
-   * Named workloads, each a list of steps that a user performs on custom resources. By default, the steps are derived
+   * Named workloads, each a list of steps that a user performs on objects of any kind. By default, the steps are derived
    * from the samples and the schema.
    */
   readonly resources?: Readonly<Record<string, readonly ResourceStep[]>>;
@@ -106,6 +110,8 @@ export type OperatorOperation = ClusterOperation | ClientRequest | ApiFaultOpera
 export type OperatorScenario = Scenario<ClusterSpec, OperatorOperation> & {
   /** The programs' calendar time at the start, in milliseconds since 1970. Older files lack it. */
   readonly calendarStartMs?: number;
+  /** Whether the cluster also begins with the objects that the simulation's manifests have now. */
+  readonly usesManifests?: boolean;
 };
 export type OperatorSuite = Suite<OperatorTypes, ClusterSpec, OperatorOperation, OperatorScenario>;
 
@@ -129,15 +135,18 @@ export function clusterParts(
   const ids = program === undefined ? [] : Array.from({ length: nodes }, (_, i) => `operator-${i + 1}`);
   const asked = request === undefined ? [] : (simulation.requestTo ?? ids);
   // Validate the options now, so that mistakes show at once instead of in the first run.
-  const { manifests = [], objects = [], ...options } = cluster;
+  const { manifests = [], objects = [], helm = {}, ...options } = cluster;
   const spec = specOf(options);
   if (program !== undefined) checkPlatform();
   const language = program === undefined ? null : languageOf(program);
-  const installation = installOperator(name, { objects, manifests: [manifests].flat() }, simulation, language);
+  const installation = installOperator(name, { objects, manifests: [manifests].flat(), helm }, simulation, language);
   check?.(installation);
   const bundle = program === undefined ? null : prepareProgram(program, simulation.go);
   const bundles = bundle === null ? [] : [bundle];
   const { objects: own, samples, account } = installation;
+  const followed = new FollowedManifests(own ?? []);
+  // Without roles or a Deployment, the manifests are only the input of a run, which shrinking may reduce.
+  const areTested = account !== null || installation.podOf !== null;
   /**
    * Prepares properties for use in a cluster suite. Lets their conditions see the cluster's objects, adds the program's
    * Antithesis assertions, makes them undecided after a call that could not be simulated, and prefixes their ids with
@@ -161,7 +170,11 @@ export function clusterParts(
       ...(language === "go" && { goPeers: hosts }),
       ...applySettings(simulation, host, hosts),
     }));
-    return installedSystem(scenario, programs, { installation, answers: simulation, ...(wrap && { wrap }) });
+    return installedSystem(followed.resolve(scenario), programs, {
+      installation,
+      answers: simulation,
+      ...(wrap && { wrap }),
+    });
   };
   const setup = {
     suite: id,
@@ -177,6 +190,7 @@ export function clusterParts(
     ...clusterFields,
     suite: Schema.Literal(id),
     calendarStartMs: Schema.optionalKey(integer(0, 4_000_000_000_000)),
+    usesManifests: Schema.optionalKey(Schema.Boolean),
   };
   const operations = [OperationSchema, requestSchema(asked), ...ApiFaultOperationSchema.members];
   const schema = Schema.Struct({ ...fields, workload: withDefault(Schema.Array(Schema.Union(operations)), []) });
@@ -189,13 +203,17 @@ export function clusterParts(
       ...CLUSTER_SUITE_BASE.manifests,
       read: (files) => readUserManifests(files, ignoredIn, RULES.strategyFor),
     },
-    remarks: ({ system }) => [
-      ...remarksOnRefusals(system.objects, RULES.strategyFor),
-      // Remark only on the user's own objects, not on generated workloads.
-      ...(own === undefined ? [] : remarksOnObjects(system.objects, ignoredIn)),
-      ...installation.remarks,
-      ...remarksOnBuilds(bundles),
-    ],
+    remarks(scenario) {
+      const { objects } = followed.resolve(scenario).system;
+      return [
+        ...remarksOnRefusals(objects, RULES.strategyFor),
+        // Remark only on the user's own objects, not on generated workloads.
+        ...(own === undefined ? [] : remarksOnObjects(objects, ignoredIn)),
+        ...(areTested ? followed.remarksOn(scenario) : []),
+        ...installation.remarks,
+        ...remarksOnBuilds(bundles),
+      ];
+    },
     name: id,
     summary: name,
     schema: schema as unknown as OperatorSuite["schema"],
@@ -203,11 +221,11 @@ export function clusterParts(
     properties: adapt(simulation.properties ?? []),
     rules: [],
     settle: { pollMs: 1000, stayPolls: 10 },
-    arbitrary: (profile, given = own && [...own, ...samples]) =>
-      operatorScenario(profile, { ...setup, objects: given }).map((scenario) =>
-        ids.length === 0 ? scenario : { ...scenario, calendarStartMs: CALENDAR_START_MS },
-      ),
-    contradiction: (scenario) => findScenarioError(ofCluster(scenario), ids),
+    arbitrary: (profile, given) =>
+      operatorScenario(profile, { ...setup, objects: given ?? (own && [...own, ...samples]) })
+        .map((scenario) => (ids.length === 0 ? scenario : { ...scenario, calendarStartMs: CALENDAR_START_MS }))
+        .map((scenario) => (areTested && given === undefined ? followed.refer(scenario) : scenario)),
+    contradiction: (scenario) => findScenarioError(ofCluster(followed.resolve(scenario)), ids),
     system: (scenario) => systemOf(scenario),
     // The hints would remove the objects and the fields that a program needs.
     shrinkHints: undefined,
@@ -229,11 +247,11 @@ export function clusterParts(
     excuse: (world) => lostProcessExemption(world.processes as unknown as readonly ProcessView<ClusterTypes>[]),
     narrator: () => new OperatorNarrator(),
   };
-  return { suite, installation, ids, options, spec, fields, operations, systemOf, adapt };
+  return { suite, installation, ids, options, spec, fields, operations, followed, systemOf, adapt };
 }
 
 /** The cluster that the options describe, with defaults. Throws an error that names the first mistake in them. */
-function specOf(options: Omit<ClusterSetup, "manifests" | "objects">): ClusterSpec {
+function specOf(options: Omit<ClusterSetup, "manifests" | "objects" | "helm">): ClusterSpec {
   const checked = validate(SystemSchema, options);
   if (checked.kind === "fits") return checked.value;
   const { path, message } = checked.errors[0]!;

@@ -1,12 +1,14 @@
-/** Derives the edits that a user might make to the spec of a custom resource from its values and its schema. */
+/** Derives the edits that a user might make to an object from its values and the schema of its spec. */
 import { type Schema, schemaOfField } from "../../../../../models/apiserver/kinds/custom/schema.ts";
 import { isObject } from "../../../../../models/kernel/index.ts";
-import type { Json } from "../../../../../models/machinery/kinds/index.ts";
+import type { Json, KubeObject } from "../../../../../models/machinery/kinds/index.ts";
+import { renderPath } from "../../../../engine/harness/schema.ts";
+import { HIDDEN } from "../../../../engine/narration/redactor.ts";
 
 type Path = readonly (string | number)[];
 
 /** The kinds of edit, starting with those that make an operator create and delete the most objects. */
-export const EDIT_KINDS = ["scale", "grow", "upgrade", "toggle", "choose", "remove", "add", "tune"] as const;
+export const EDIT_KINDS = ["scale", "grow", "upgrade", "rewrite", "toggle", "choose", "remove", "add", "tune"] as const;
 
 export interface Edit {
   readonly kind: (typeof EDIT_KINDS)[number];
@@ -36,10 +38,47 @@ const NEEDED = /^(spec|image|requests|resources)$|storage|claim/i;
 /** The maximum depth to which edits descend into schema objects that the resource does not set. */
 const ABSENT_DEPTH_MAX = 2;
 
-/** Returns all edits of a spec, ordered by kind. They still have to be validated against the whole schema. */
-export function editsOf(spec: Json | undefined, schema: Schema): readonly Edit[] {
-  const edits = [...editsBelow(spec ?? {}, schema, [], 0), ...upgradesBelow(spec, [])];
+/** Matches the names of fields that hold entries of free text, as `data` of a ConfigMap does. */
+const TEXTS = /^(data|stringData)$/;
+
+/**
+ * Returns all edits of an object, ordered by kind. They still have to be validated against the whole schema.
+ *
+ * @param schema the schema of the object's spec
+ */
+export function editsOf(object: KubeObject, schema: Schema): readonly Edit[] {
+  const { metadata: _metadata, status: _status, ...fields } = object as unknown as Readonly<Record<string, Json>>;
+  const ofSpec = [...editsBelow(fields["spec"] ?? {}, schema, [], 0), ...upgradesBelow(fields["spec"], [])];
+  const edits = [
+    ...ofSpec.map((edit) => ({ ...edit, path: ["spec", ...edit.path] })),
+    ...rewritesBelow(fields, [], object.kind === "Secret"),
+  ];
   return EDIT_KINDS.flatMap((kind) => edits.filter((edit) => edit.kind === kind));
+}
+
+/** Yields edits that change each entry of free text, add an entry, and remove one. */
+function* rewritesBelow(value: Json | undefined, path: Path, isSecret: boolean): Generator<Edit> {
+  if (!isObject(value)) return;
+  const entries = Object.entries(value);
+  if (!TEXTS.test(String(path.at(-1))) || entries.some(([, text]) => typeof text !== "string")) {
+    for (const [name, inner] of entries) yield* rewritesBelow(inner, [...path, name], isSecret);
+    return;
+  }
+  // In a Secret, the text is one that reports do not treat as a secret value.
+  const other = (text: string) => (isSecret ? (path[0] === "data" ? btoa(SECRET_TEXT) : SECRET_TEXT) : rewritten(text));
+  for (const [key, text] of entries)
+    yield { kind: "rewrite", path: [...path, key], values: [other(String(text)), text] };
+  yield { kind: "add", path: [...path, "added"], values: [other("1"), undefined] };
+  if (entries.length > 1)
+    yield { kind: "remove", path: [...path, entries[0]![0]], values: [undefined, entries[0]![1]] };
+}
+
+const SECRET_TEXT = `${HIDDEN}hidden-0`;
+
+/** Returns another text that a program can probably still parse: with its last number raised, or else with a suffix. */
+function rewritten(text: string): string {
+  const raised = text.replace(/\d{1,15}(?=\D*$)/, (digits) => String(Number(digits) + 1));
+  return raised !== text ? raised : text + (/[\n{}[\]]/.test(text) ? "\n" : "-2");
 }
 
 function* editsBelow(value: Json | undefined, schema: Schema, path: Path, absent: number): Generator<Edit> {
@@ -149,10 +188,11 @@ export function withValueAt(holder: Json | undefined, schema: Schema, path: Path
 }
 
 /** Describes an edit in words, such as `set spec.replicas to 1 and back`. */
-export function describeEdit({ path, values }: Edit): string {
-  const field = `spec${path.map((key) => (typeof key === "number" ? `[${key}]` : `.${key}`)).join("")}`;
+export function describeEdit({ kind, path, values }: Edit): string {
+  const field = renderPath(path);
   const [first] = values;
   const back = values.length > 1 ? " and back" : "";
+  if (kind === "rewrite") return `change ${field}${back}`;
   if (first === undefined) return `remove ${field}${back && " and add it again"}`;
   return Array.isArray(first) ? `shorten ${field}${back}` : `set ${field} to ${JSON.stringify(first)}${back}`;
 }

@@ -1,9 +1,10 @@
 /** Converts the workloads that the user lists in the option `resources` into cluster operations. */
+import { parseSeconds } from "../../../../../models/kernel/duration.ts";
 import type { Json, KubeObject } from "../../../../../models/machinery/kinds/index.ts";
 import { mergePatch } from "../../../../../models/machinery/patch.ts";
 import { joinNames, printable } from "../../../../engine/narration/text.ts";
-import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ResourceStep } from "../../cluster/resource-steps.ts";
+import type { Step } from "../scenario.ts";
 import { creation, deletion, statusUpdate, update } from "./steps.ts";
 import { identityOf, labelOf, refusalOf, type Subject, subjectOf } from "./subjects.ts";
 
@@ -19,33 +20,46 @@ export interface Start {
   readonly namespace: string;
 }
 
+/** A longer wait would exceed the number of events that a run may have. */
+const WAIT_MAX_MS = 2 * 3_600_000;
+
 /**
  * Converts the steps of a user's workload into cluster operations.
  *
  * @throws Error that names the step, if the step refers to an unknown object, or if the API server would refuse it
  */
-export function operationsOf(workload: string, steps: readonly ResourceStep[], start: Start): ClusterOperation[] {
+export function operationsOf(workload: string, steps: readonly ResourceStep[], start: Start): Step[] {
   const byIdentity = (all: readonly Subject[]) => new Map(all.map((one) => [identityOf(one), one]));
   const existing = byIdentity(start.objects.flatMap((object) => subjectOf(object, start.objects) ?? []));
   const known = byIdentity([...start.samples, ...existing.values()]);
-  return steps.flatMap((step, i) => {
+  const installed = new Set(
+    [...existing.values()].filter(({ definition }) => definition === undefined).map(identityOf),
+  );
+  const isOfUser = (subject: Subject) => !installed.has(identityOf(subject));
+  return steps.flatMap((step, i): Step | readonly Step[] => {
     const fail = (why: string): never => {
       throw new Error(printable(`resources[${JSON.stringify(workload)}][${i}]: ${why}`));
     };
     const named = (name: string, among: ReadonlyMap<string, Subject>, which: string): Subject => {
       const all = [...among.values()];
-      const found = all.filter(({ object }) => name === object.metadata.name || name === slashed(object));
-      const choice = joinNames((found.length > 1 ? found : all).map(({ object }) => slashed(object)));
+      const alike = all.filter(({ object }) => name === object.metadata.name || name === slashed(object));
+      // The installation often has objects with the name of a sample.
+      const found = alike.some(isOfUser) ? alike.filter(isOfUser) : alike;
+      const choice = joinNames((found.length > 1 ? found : all.filter(isOfUser)).map(({ object }) => slashed(object)));
       if (found.length > 1) return fail(`${JSON.stringify(name)} may mean ${choice}`);
-      return (
-        found[0] ?? fail(`${JSON.stringify(name)} is no custom resource ${which}${choice && `; there is ${choice}`}`)
-      );
+      return found[0] ?? fail(`${JSON.stringify(name)} is no object ${which}${choice && `; there is ${choice}`}`);
     };
     const store = (subject: Subject) => {
       const refusal = refusalOf(subject, existing.get(identityOf(subject))?.object);
       if (refusal !== null) fail(`${labelOf(subject)} is invalid: ${refusal}`);
       existing.set(identityOf(subject), subject);
     };
+    if ("wait" in step) {
+      const durationMs = 1000 * (parseSeconds(step.wait) ?? 0);
+      return durationMs >= 1000 && durationMs <= WAIT_MAX_MS
+        ? { kind: "wait", atMs: 0, durationMs: Math.round(durationMs) }
+        : fail(`wait: expected a duration from 1s to 2h, not ${JSON.stringify(step.wait)}`);
+    }
     if ("create" in step) {
       const { create } = step;
       const subject =

@@ -1,12 +1,13 @@
-/** Workloads on custom resources, in which a user creates, edits, deletes and re-creates them. */
+/** Workloads, in which a user creates, edits, deletes and re-creates custom resources or other objects. */
 import type { KubeObject } from "../../../../../models/machinery/kinds/index.ts";
 import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
 import { joinNames } from "../../../../engine/narration/text.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ResourceStep } from "../../cluster/resource-steps.ts";
+import type { Step } from "../scenario.ts";
 import { describeEdit, EDIT_KINDS, type Edit, editsOf } from "./edits.ts";
 import { operationsOf } from "./given.ts";
-import { creation, deletion, specOf, stepsOfEdit } from "./steps.ts";
+import { creation, deletion, stepsOfEdit } from "./steps.ts";
 import {
   identityOf,
   isInStoredVersion,
@@ -21,7 +22,7 @@ import {
 /** A named sequence of one user's commands, which have no times assigned yet. */
 export interface ResourceWorkload {
   readonly name: string;
-  readonly steps: readonly ClusterOperation[];
+  readonly steps: readonly Step[];
 }
 
 export interface ResourceWorkloads {
@@ -44,12 +45,13 @@ const LISTED_EDITS_MAX = 5;
 const GENERATED_ACTIONS_MAX = 3;
 
 /**
- * Returns the workloads of a simulation, or null if it has no custom resources.
+ * Returns the workloads of a simulation, or null if it has neither custom resources nor other samples.
  *
  * @param given the option `resources`
  * @param first the cluster's initial objects, including the CustomResourceDefinitions
  * @param samples custom resources that only workloads create
  * @param namespace the namespace for samples and user objects that do not specify one
+ * @param builtInSamples those of the initial objects that workloads act on if there is no custom resource
  * @throws Error if `given` is invalid
  */
 export function resourceWorkloads(
@@ -57,6 +59,7 @@ export function resourceWorkloads(
   first: readonly unknown[] = [],
   samples: readonly unknown[] = [],
   namespace = "default",
+  builtInSamples: readonly KubeObject[] = [],
 ): ResourceWorkloads | null {
   const objects = first as readonly KubeObject[];
   const subjectsIn = (all: readonly unknown[]) =>
@@ -68,7 +71,12 @@ export function resourceWorkloads(
     return listed.length === 0 ? null : { listed, generated: null, remarks: [] };
   }
   const existing = subjectsIn(objects).map((subject) => ({ ...subject, existsAtStart: true }));
-  const all = withoutOtherVersions([...existing, ...sampled]);
+  const custom = withoutOtherVersions([...existing.filter(({ definition }) => definition !== undefined), ...sampled]);
+  // Deleting a namespace would delete the other objects in it.
+  const hasContent = ({ object: { kind, metadata } }: Subject) =>
+    kind === "Namespace" && objects.some((one) => one.metadata.namespace === metadata.name);
+  const builtIn = subjectsIn(builtInSamples).filter((subject) => !hasContent(subject));
+  const all = custom.length > 0 ? custom : builtIn.map((subject) => ({ ...subject, existsAtStart: true }));
   if (all.length === 0) return null;
   const refusals = new Map(all.map((subject) => [subject, refusalOf(subject)]));
   const subjects = all.filter((subject) => refusals.get(subject) === null);
@@ -99,7 +107,7 @@ function withoutOtherVersions(subjects: readonly Subject[]): readonly Subject[] 
 interface Action {
   readonly text: string;
   readonly steps: readonly ClusterOperation[];
-  /** The custom resource after the action. */
+  /** The object after the action. */
   readonly after: Subject;
 }
 
@@ -141,7 +149,7 @@ function firstValid(subject: Subject, edits: readonly Edit[]): Action | null {
 
 /** Returns the edits of a resource, grouped by kind of edit, without empty groups. */
 function editsByKind(subject: Subject): readonly (readonly Edit[])[] {
-  const edits = editsOf(specOf(subject), schemaOfSpec(subject));
+  const edits = editsOf(subject.object, schemaOfSpec(subject));
   return EDIT_KINDS.map((kind) => edits.filter((edit) => edit.kind === kind)).filter(({ length }) => length > 0);
 }
 
@@ -151,7 +159,7 @@ function listedWorkloads(subjects: readonly Subject[]): readonly ResourceWorkloa
     const recreations = [recreation(subject), ...recreationWithReferences(subject, subjects)];
     const actions = [...recreations, ...edits.slice(0, LISTED_EDITS_MAX)];
     // Rank further samples of the same kind lower. Otherwise a project with dozens of them would never get to an edit.
-    const alike = subjects.filter(({ definition }) => definition === subject.definition).indexOf(subject);
+    const alike = subjects.filter(({ resource }) => resource === subject.resource).indexOf(subject);
     return actions.map((action, i) => ({ rank: i + 2 * alike, workload: workloadOf(subject, subjects, [action]) }));
   });
   return ranked.toSorted((a, b) => a.rank - b.rank).map(({ workload }) => workload);

@@ -81,7 +81,47 @@ describe("workloads from samples", () => {
     [{ template: { spec: { containers: [{ image: "web:v2" }] } }, version: "8.0" }, ["web:v3", "8.1"]],
     [{ image: "example.com:5000/db", initImage: "db@sha256:12", apiVersion: "v1", labels: { version: "1" } }, []],
   ])("images and versions are upgraded: %j", (spec, expected) => {
-    expect(editsOf(spec, {}).flatMap(({ values }) => values)).toEqual(expected);
+    expect(editsOf({ ...STORE, spec } as never, {}).flatMap(({ values }) => values)).toEqual(expected);
+  });
+
+  test("without a custom resource, workloads act on the samples of built-in kinds, and edit their texts", () => {
+    const metadata = { name: "a", namespace: "team" };
+    const samples = [
+      { apiVersion: "v1", kind: "Namespace", metadata: { name: "team" } },
+      { apiVersion: "v1", kind: "ConfigMap", metadata, data: { size: "9", mode: "fast" } },
+      { apiVersion: "v1", kind: "Secret", metadata, data: { token: btoa("***") } },
+    ];
+    const { listed } = resourceWorkloads(undefined, samples, [], "default", samples)!;
+    expect(listed.map(({ name }) => name)).toEqual([
+      "ConfigMap a: create, delete, re-create",
+      "Secret a: create, delete, re-create",
+      "ConfigMap a: create, change data.size and back",
+      "Secret a: create, change data.token and back",
+      "ConfigMap a: create, remove data.size and add it again",
+      expect.stringMatching(/^Secret a: create, set data.added/),
+      'ConfigMap a: create, set data.added to "2" and back',
+    ]);
+    expect(listed[2]!.steps).toMatchObject([
+      { resource: "configmaps", namespace: "team", patch: { data: { size: "10" } } },
+      { patch: { data: { size: "9" } } },
+    ]);
+    const withCustom = resourceWorkloads(undefined, [...DEFINITIONS, ...samples], [STORE], "default", samples)!;
+    expect(withCustom.listed.filter(({ name }) => !name.startsWith("Store"))).toEqual([]);
+  });
+
+  test("steps may act on built-in kinds, and wait", () => {
+    const create = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "c" } };
+    const stepsOf = (...w: ResourceStep[]) => resourceWorkloads({ w })!.listed[0]!.steps;
+    expect(
+      stepsOf({ create }, { edit: "c", patch: { data: { a: "2" } } }, { wait: "1m30s" }, { delete: "c" }),
+    ).toMatchObject([
+      { kind: "apply" },
+      { kind: "patch", resource: "configmaps", namespace: "default" },
+      { kind: "wait", durationMs: 90_000 },
+      { kind: "delete", resource: "configmaps" },
+    ]);
+    expect(() => stepsOf({ wait: "3h" })).toThrow("expected a duration from 1s to 2h");
+    expect(() => stepsOf({ create: { ...create, data: { "a b": "" } } })).toThrow("ConfigMap c is invalid");
   });
 
   test("a sample comes after the one that it names, and an invalid one is named", () => {
@@ -105,7 +145,7 @@ describe("the user's workloads", () => {
   });
 
   test.each<[ResourceStep, RegExp]>([
-    [{ delete: "mian" }, /"mian" is no custom resource that exists at this step; there is Store\/main/],
+    [{ delete: "mian" }, /"mian" is no object that exists at this step; there is Store\/main/],
     [{ edit: "main", patch: { spec: { engine: "b" } } }, /resources\["w"\]\[1\]: Store main is invalid: spec.engine/],
     [{ create: resource("Shop", "a", {}) }, /do not define the kind Shop/],
   ])("a mistake is named: %j", (step, message) => {

@@ -1,4 +1,4 @@
-import type { Json, KubeObject, UnstructuredObject } from "../../../../../models/machinery/kinds/index.ts";
+import type { Json, KubeObject } from "../../../../../models/machinery/kinds/index.ts";
 import { mergePatchBetween } from "../../../../../models/machinery/patch.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
@@ -7,8 +7,8 @@ import { hasStatusSubresource, isInStoredVersion, refusalOf, type Subject, schem
 
 const AT_ONCE = { atMs: 0, session: 0 };
 
-function target({ object: { metadata }, definition }: Subject) {
-  return { ...AT_ONCE, resource: definition.metadata.name, namespace: metadata.namespace ?? "", name: metadata.name };
+function target({ object: { metadata }, resource }: Subject) {
+  return { ...AT_ONCE, resource, namespace: metadata.namespace ?? "", name: metadata.name };
 }
 
 export function creation({ object }: Pick<Subject, "object">): ClusterOperation {
@@ -39,12 +39,8 @@ export function statusUpdate(subject: Subject, status: Json | undefined): readon
   ];
 }
 
-export function specOf({ object }: Subject): Json | undefined {
-  return (object as UnstructuredObject).spec as Json | undefined;
-}
-
 /**
- * Returns one update operation for each successive value that an edit gives a spec field, and the custom resource after
+ * Returns one update operation for each successive value that an edit gives a field, and the object after
  * those updates. Stops before the first update that the API server would refuse.
  */
 export function stepsOfEdit(subject: Subject, { path, values }: Edit) {
@@ -52,9 +48,10 @@ export function stepsOfEdit(subject: Subject, { path, values }: Edit) {
   let current = subject;
   for (const value of values) {
     // Reverting an edit also removes the parent objects that its first step has added.
-    const spec = withValueAt(specOf(subject), schemaOfSpec(subject), path, value);
+    const schema = { properties: { spec: schemaOfSpec(subject) } };
+    const object = withValueAt(subject.object as unknown as Json, schema, path, value) as unknown as KubeObject;
     const isBack = steps.length > 0 && value === undefined;
-    const next = isBack ? subject : { ...subject, object: { ...subject.object, spec } as KubeObject };
+    const next = isBack ? subject : { ...subject, object };
     if (refusalOf(next, current.object) !== null) break;
     steps.push(update(current, next.object));
     current = next;

@@ -4,68 +4,75 @@ import {
   storedVersionOf,
   versionOf,
 } from "../../../../../models/apiserver/kinds/custom/schema.ts";
+import type { ResourceName } from "../../../../../models/machinery/api.ts";
 import type { KubeObject, UnstructuredObject } from "../../../../../models/machinery/kinds/index.ts";
 import { withMeta, withoutMeta } from "../../../../../models/machinery/meta.ts";
-import { parseApiVersion, resourceNamed } from "../../../../../models/machinery/resources.ts";
+import { parseApiVersion, resourceNamed, STORED_RESOURCES } from "../../../../../models/machinery/resources.ts";
 import { strategyWithRules } from "../../../cluster/http/validation-rules.ts";
 
-/** A custom resource that a workload acts on. */
+/** An object that a workload acts on. */
 export interface Subject {
   readonly object: KubeObject;
-  readonly definition: Definition;
+  readonly resource: ResourceName;
+  /** The definition of a custom resource. Undefined for a built-in kind. */
+  readonly definition?: Definition;
   /** Whether the resource is among the cluster's initial objects. */
   readonly existsAtStart?: boolean;
 }
 
 /**
- * Pairs a custom resource with its definition, and sets its namespace to match the definition's scope. Returns null if
- * `objects` do not define its kind.
+ * Pairs an object with its resource, and sets its namespace to match the resource's scope. Returns null if its kind is
+ * neither built in nor defined by `objects`.
  */
 export function subjectOf(object: KubeObject, objects: readonly KubeObject[], namespace = "default"): Subject | null {
   const { group } = parseApiVersion(object.apiVersion);
   const definition = (objects as readonly Definition[]).find(
     ({ kind, spec }) => kind === "CustomResourceDefinition" && spec.group === group && spec.names.kind === object.kind,
   );
-  if (definition === undefined) return null;
+  const placed = (whole: KubeObject, isNamespaced: boolean) =>
+    isNamespaced
+      ? withMeta(whole, { namespace: object.metadata.namespace ?? namespace })
+      : withoutMeta(whole, "namespace");
+  if (definition === undefined) {
+    const builtIn = STORED_RESOURCES.find((one) => one.apiVersion === object.apiVersion && one.kind === object.kind);
+    return builtIn === undefined ? null : { object: placed(object, builtIn.namespaced), resource: builtIn.name };
+  }
   // kubebuilder's samples begin with a spec that has only a comment.
   const needsSpec = versionOf(definition, object.apiVersion)?.schema?.openAPIV3Schema?.required?.includes("spec");
   const whole = needsSpec === true ? { ...object, spec: (object as UnstructuredObject).spec ?? {} } : object;
-  const placed =
-    definition.spec.scope === "Cluster"
-      ? withoutMeta(whole, "namespace")
-      : withMeta(whole, { namespace: object.metadata.namespace ?? namespace });
-  return { object: placed, definition };
+  return { object: placed(whole, definition.spec.scope !== "Cluster"), resource: definition.metadata.name, definition };
 }
 
-/** Returns the kind and name of a custom resource, such as `Vault sample`. */
+/** Returns the kind and name of an object, such as `Vault sample`. */
 export function labelOf({ object }: Subject): string {
   return `${object.kind} ${object.metadata.name}`;
 }
 
-/** Returns a key for a custom resource that is the same for all API versions of the object. */
-export function identityOf({ object: { metadata }, definition }: Subject): string {
-  return `${definition.metadata.name}/${metadata.namespace ?? ""}/${metadata.name}`;
+/** Returns a key for an object that is the same for all its API versions. */
+export function identityOf({ object: { metadata }, resource }: Subject): string {
+  return `${resource}/${metadata.namespace ?? ""}/${metadata.name}`;
 }
 
 export function isInStoredVersion({ object, definition }: Subject): boolean {
-  return parseApiVersion(object.apiVersion).version === storedVersionOf(definition)?.name;
+  return definition === undefined || parseApiVersion(object.apiVersion).version === storedVersionOf(definition)?.name;
 }
 
-export function hasStatusSubresource({ object, definition }: Subject): boolean {
+export function hasStatusSubresource({ object, resource, definition }: Subject): boolean {
+  if (definition === undefined) return resourceNamed(resource).hasStatus;
   return versionOf(definition, object.apiVersion)?.subresources?.status !== undefined;
 }
 
 export function schemaOfSpec({ object, definition }: Subject): Schema {
-  return versionOf(definition, object.apiVersion)?.schema?.openAPIV3Schema?.properties?.["spec"] ?? {};
+  return (definition && versionOf(definition, object.apiVersion))?.schema?.openAPIV3Schema?.properties?.["spec"] ?? {};
 }
 
 /**
- * Returns the reason why the schema or a CEL rule refuses the object, or null if it is valid.
+ * Returns the reason why the validation of its kind refuses the object, or null if it is valid.
  *
  * @param old the previous object, for an update; omit it to validate a creation
  */
-export function refusalOf({ object, definition }: Subject, old?: KubeObject): string | null {
-  const strategy = strategyWithRules(resourceNamed(definition.metadata.name), object, definition);
+export function refusalOf({ object, resource, definition }: Subject, old?: KubeObject): string | null {
+  const strategy = strategyWithRules(resourceNamed(resource), object, definition);
   const stored = (one: KubeObject) => withMeta(strategy.defaults(one), { uid: "0", resourceVersion: "1" });
   const [error] =
     old === undefined ? strategy.validate(stored(object)) : strategy.validateUpdate(stored(object), stored(old));

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
-const { BUG, RECORDS_REPLICAS, LISTS, NEEDS, KUBERNETES_SERVICE_HOST } = process.env;
+const { BUG, RECORDS_REPLICAS, LISTS, NEEDS, BACKUP_SECONDS, KUBERNETES_SERVICE_HOST } = process.env;
 const token = readFileSync("/var/run/secrets/kubernetes.io/serviceaccount/token", "utf8");
 const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
 const FINALIZER = "example.com/cleanup";
@@ -28,6 +28,7 @@ const caches: Record<string, Map<string, Json>> = {};
 /** The names of the objects that it has created and not seen yet. */
 const expected = new Set<string>();
 let isDirty = true;
+let isRestless = BUG === "restless";
 let wake = () => {};
 
 function notify(): void {
@@ -106,13 +107,22 @@ async function reconcile(widget: Json): Promise<void> {
   for (const { metadata, data } of parts)
     if (Number(data.index) >= widget.spec.replicas) await call("DELETE", `configmaps/${metadata.name}`, undefined, 404);
   if (BUG === "dropped-error" && parts.length < widget.spec.replicas) return;
-  if (widget.status?.observedGeneration === generation && BUG !== "restless") return;
-  const reconciles = BUG === "restless" ? (widget.status?.reconciles ?? 0) + 1 : undefined;
+  if (widget.status?.observedGeneration === generation && !isRestless) return;
+  const reconciles = isRestless ? (widget.status?.reconciles ?? 0) + 1 : undefined;
   const status = { observedGeneration: generation, updatedAt: new Date().toISOString(), reconciles };
   await call("PUT", `widgets/${name}/status`, { ...widget, status }, BUG === "dropped-error" ? 500 : 0);
-  if (BUG === "restless") await sleep(3000);
+  if (isRestless) await sleep(3000);
 }
 
+async function backUp(): Promise<never> {
+  const create = () => call("POST", "configmaps", { metadata: { generateName: "backup-" } });
+  for (;;) {
+    await sleep(Number(BACKUP_SECONDS) * 1000);
+    await create().catch(() => BUG === "repeats-backup" && create());
+  }
+}
+
+if (BACKUP_SECONDS) backUp();
 const RESOURCES = ["widgets", "secrets", "configmaps", ...(NEEDS ? [NEEDS] : [])];
 for (const resource of RESOURCES) inform(resource);
 for (;;) {
@@ -124,6 +134,7 @@ for (;;) {
   } catch (error) {
     const { status, message } = error as Json;
     if (BUG === "panic" && status === 504) throw error;
+    isRestless ||= BUG === "restless-after-error";
     console.log(`reconcile error: ${message}`);
     await sleep(2000);
     isDirty = true;

@@ -11,11 +11,12 @@ import type { AccountName } from "../../../../../models/machinery/users.ts";
 import { DEFAULT_STORAGE_CLASS_ANNOTATION } from "../../../../../models/machinery/well-known.ts";
 import { joinNames } from "../../../../engine/narration/text.ts";
 import { storageClass } from "../../../cluster/manifests/index.ts";
+import type { ChartOptions } from "../../../cluster/manifests/rendering/helm.ts";
 import { parseServiceAccount } from "../service-account.ts";
 import { certificateFiles, DEFAULT_CERTIFICATE_FOLDERS, issuedSecrets, withAuthority } from "./certificates.ts";
 import { type ContainerSettings, containerSettings } from "./container-settings.ts";
 import { accountOf, findDeployment, podOf, remarksOfChoice } from "./deployment.ts";
-import { type ReadManifests, readSimulationManifests } from "./manifests.ts";
+import { type ReadManifests, readSimulationManifests, type Sample } from "./manifests.ts";
 
 export { RULES } from "./manifests.ts";
 
@@ -33,6 +34,11 @@ export interface InstallationOptions {
    * Deployment is detected if the program is written in Go or the manifests belong to a kubebuilder project.
    */
   readonly deployment?: string | false;
+  /**
+   * The objects that users create, edit and delete, or the paths of their manifests. They may be of built-in kinds, such
+   * as ConfigMaps. Defaults to `config/samples` of a kubebuilder project.
+   */
+  readonly samples?: readonly Sample[];
 }
 
 export interface Installation {
@@ -40,6 +46,8 @@ export interface Installation {
   readonly objects: readonly KubeObject[] | undefined;
   /** Custom resources that workloads create. They are not among `objects`. */
   readonly samples: readonly KubeObject[];
+  /** The samples of built-in kinds. They are among `objects` too, because they often need each other. */
+  readonly builtInSamples: readonly KubeObject[];
   /** The namespace for custom resources that name none: one that the operator watches. */
   readonly namespace: string;
   /** The program's service account, or null if the program is an administrator. */
@@ -68,11 +76,18 @@ const ADD_ONS = ["cert-manager.io", "monitoring.coreos.com"];
  */
 export function installOperator(
   name: string,
-  cluster: { readonly objects: readonly unknown[]; readonly manifests: readonly (string | URL)[] },
-  { serviceAccount, deployment: wanted }: InstallationOptions,
+  cluster: {
+    readonly objects: readonly unknown[];
+    readonly manifests: readonly (string | URL)[];
+    readonly helm?: ChartOptions;
+  },
+  { serviceAccount, deployment: wanted, samples }: InstallationOptions,
   language: "go" | "node" | null,
 ): Installation {
-  const read = readSimulationManifests(name, cluster.objects, cluster.manifests);
+  const read = readSimulationManifests(name, cluster.objects, cluster.manifests, {
+    helm: cluster.helm ?? {},
+    samples: samples ?? [],
+  });
   const { objects = [] } = read;
   const isFitted = language === "go" || (language !== null && (read.isKubebuilder || typeof wanted === "string"));
   const deployment = isFitted && wanted !== false ? findDeployment(objects, wanted) : null;
@@ -81,7 +96,15 @@ export function installOperator(
   const account = accountName === undefined ? null : parseServiceAccount(accountName, objects);
   const ofChoice = deployment === null || wanted !== undefined ? [] : remarksOfChoice(objects, deployment);
   if (isFitted) return { ...fitted({ ...read, remarks: [...read.remarks, ...ofChoice] }, deployment), account };
-  return { ...read, namespace: "default", account, podOf: null, settingsOf: null };
+  const parts = byDefinition(read.samples, objects);
+  const all = parts.builtInSamples.length > 0 ? withoutDuplicates([...objects, ...parts.builtInSamples]) : read.objects;
+  return { ...read, ...parts, objects: all, namespace: "default", account, podOf: null, settingsOf: null };
+}
+
+/** Splits samples into the custom resources that `objects` define, and the others. */
+function byDefinition(all: readonly KubeObject[], objects: readonly KubeObject[]) {
+  const builtInSamples = all.filter((one) => !isDefined(one, objects) && !ADD_ONS.includes(groupOf(one)));
+  return { samples: all.filter((one) => isDefined(one, objects)), builtInSamples };
 }
 
 /**
@@ -104,11 +127,12 @@ function fitted(read: ReadManifests, deployment: Deployment | null): Omit<Instal
   const samples = read.samples.map((one) =>
     one.metadata.namespace === "default" ? withMeta(one, { namespace }) : one,
   );
+  const parts = byDefinition(samples, kept);
   const hasClass = kept.some((one) => annotationOf(one, DEFAULT_STORAGE_CLASS_ANNOTATION) === "true");
   const objects = withoutDuplicates([
     ...kept.map((object) => withAuthority(object, authority)),
     ...issued,
-    ...samples.filter((one) => !isDefined(one, kept) && !isAddOn(one)),
+    ...parts.builtInSamples,
     ...(hasClass ? [] : [storageClass("standard", true)]),
     ...classesNamedIn([...kept, ...samples].filter((one) => isDefined(one, kept))),
     ...(namespace === "default" ? [] : [{ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } }]),
@@ -117,8 +141,8 @@ function fitted(read: ReadManifests, deployment: Deployment | null): Omit<Instal
     ...new Set(given.filter((one) => isAddOn(one) && groupOf(one) !== ADD_ONS[0]).map(({ kind }) => kind)),
   ];
   return {
-    objects: read.objects === undefined ? undefined : objects,
-    samples: samples.filter((one) => isDefined(one, kept)),
+    objects: read.objects === undefined && samples.length === 0 ? undefined : objects,
+    ...parts,
     namespace,
     podOf: deployment === null ? null : (id) => podOf(deployment, id),
     settingsOf,
@@ -162,7 +186,8 @@ function defaultFiles({ mountPaths }: ContainerSettings, certificate: StringMap)
 function watchedNamespace({ metadata }: Deployment, env: StringMap, objects: readonly KubeObject[]): string {
   const named = (env["WATCH_NAMESPACE"] ?? env["WATCH_NAMESPACES"] ?? "").split(",")[0]!.trim();
   if (/^[a-z0-9-]+$/.test(named)) return named;
-  const groups = ["*", ...definitionsIn(objects).map(({ spec }) => spec.group)];
+  const defined = definitionsIn(objects).map(({ spec }) => spec.group);
+  const groups = ["*", ...(defined.length > 0 ? defined : ["", "apps", "batch"])];
   const isBound = ({ kind, metadata }: KubeObject) =>
     kind === "ClusterRole" &&
     objects.some((one) => one.kind === "ClusterRoleBinding" && valueAt(one, ".roleRef.name") === metadata.name);

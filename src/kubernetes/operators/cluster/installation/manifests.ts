@@ -4,6 +4,7 @@ import { displayPath } from "../../../../os/files.ts";
 import { rulesWithCel } from "../../../cluster/http/admission-rules.ts";
 import { readManifestPaths } from "../../../cluster/manifests/files.ts";
 import { JSON_CHARACTERS_MAX, type ManifestFile } from "../../../cluster/manifests/index.ts";
+import type { ChartOptions } from "../../../cluster/manifests/rendering/helm.ts";
 import {
   type KubebuilderConfig,
   kubebuilderConfigAt,
@@ -14,11 +15,14 @@ import { readUserManifests } from "../../../cluster/scenario/user-manifests.ts";
 
 export const RULES = rulesWithCel(true);
 
+/** An object, or the path of manifests. */
+export type Sample = string | URL | object;
+
 /** The manifests of a simulation. */
 export interface ReadManifests {
   /** The objects of the manifests, or undefined if the simulation specifies none. */
   readonly objects: readonly KubeObject[] | undefined;
-  /** The objects in the `samples` folders of kubebuilder projects. */
+  /** The objects of the option `samples`, or else those in the `samples` folders of kubebuilder projects. */
   readonly samples: readonly KubeObject[];
   readonly isKubebuilder: boolean;
   readonly remarks: readonly string[];
@@ -33,23 +37,33 @@ export function readSimulationManifests(
   name: string,
   inCode: readonly unknown[],
   paths: readonly (string | URL)[],
+  { helm = {}, samples: given = [] }: { readonly helm?: ChartOptions; readonly samples?: readonly Sample[] } = {},
 ): ReadManifests {
   const projects = paths.map(kubebuilderConfigAt);
   const remarks: string[] = [];
   const files = [
     ...inCode.map((object, i) => ({ path: `objects[${i}]`, text: JSON.stringify(object, null, 2) })),
     ...paths.flatMap((path, i) =>
-      projects[i] ? filesOfProject(projects[i], remarks) : readManifestPaths([path], BYTES_MAX),
+      projects[i] ? filesOfProject(projects[i], remarks) : readManifestPaths([path], BYTES_MAX, helm),
     ),
   ];
   const objects = files.length === 0 ? undefined : objectsIn(files, `the cluster of ${JSON.stringify(name)}:\n`);
-  const samples = [...new Set(projects.flatMap((project) => project?.samples ?? []))].flatMap((path) =>
-    samplesAt(path, remarks),
-  );
+  const ofProjects = [...new Set(projects.flatMap((project) => project?.samples ?? []))];
+  const samples = given.length > 0 ? givenSamples(given) : ofProjects.flatMap((path) => samplesAt(path, remarks));
   return { objects, samples, isKubebuilder: projects.some((project) => project !== null), remarks };
 }
 
 const BYTES_MAX = JSON_CHARACTERS_MAX * 2;
+
+/** Reads the option `samples`. Unlike with a project's own samples, a mistake in one is an error. */
+function givenSamples(samples: readonly Sample[]): readonly KubeObject[] {
+  const files = samples.flatMap((sample, i) =>
+    typeof sample === "string" || sample instanceof URL
+      ? readManifestPaths([sample], BYTES_MAX)
+      : { path: `samples[${i}]`, text: JSON.stringify(sample, null, 2) },
+  );
+  return objectsIn(files, "samples:\n").map((sample) => withoutMeta(sample, "ownerReferences"));
+}
 
 /**
  * Reads the sample objects at a path. If their kustomization is broken, reads each file separately, because few

@@ -1,0 +1,49 @@
+/** Finds the Go code that has sent a write of the operator. */
+import type { ProcessId } from "../../../../models/kernel/index.ts";
+import { splitKey } from "../../../../models/machinery/meta.ts";
+import type { ProcessView } from "../../../engine/simulator/system.ts";
+import { observationsOf } from "../../../programs/sandbox/go/observations.ts";
+import { culpritsOf, type GoFrame, isOfDependency } from "../../../programs/sandbox/go/output/stack.ts";
+import { isProgramConfig } from "../../../programs/sandbox/node/machine.ts";
+import type { OperatorTypes } from "../cluster/system.ts";
+import type { Write } from "./faults.ts";
+
+const METHODS: Readonly<Record<Write["verb"], string>> = {
+  create: "POST",
+  update: "PUT",
+  patch: "PATCH",
+  delete: "DELETE",
+  deletecollection: "DELETE",
+};
+
+/** Matches the paths of leader election and of Events, at which no fault is injected. */
+const UNFAULTED = /\/(leases|events)(\/|$)/;
+/** Matches the files of a generated client, which say nothing about why a write was made. */
+const GENERATED = /\/(clientset|typed)\/|\/zz_generated/;
+
+export class Senders {
+  /** The stack of the latest request with each process, method and path. */
+  readonly #stacks = new Map<string, readonly GoFrame[]>();
+
+  constructor(processes: readonly ProcessView<OperatorTypes>[]) {
+    for (const { id, config } of processes)
+      if (isProgramConfig(config))
+        observationsOf(config).onRequest = (method, path, frames) => {
+          if (method !== "GET" && !UNFAULTED.test(path))
+            this.#stacks.set(`${id} ${method} ${withoutGroup(path)}`, frames());
+        };
+  }
+
+  /** Returns the frames of the operator's own module that have sent a write, innermost first. Node programs have none. */
+  of(program: ProcessId, { verb, resource, key }: Write): readonly GoFrame[] {
+    const [[namespace, name], [withGroup = "", subresource]] = [splitKey(key), resource.split("/")];
+    const hasName = subresource !== undefined || (verb !== "create" && verb !== "deletecollection");
+    const path = [namespace && `namespaces/${namespace}`, withGroup.split(".")[0], hasName && name, subresource];
+    const stack = this.#stacks.get(`${program} ${METHODS[verb]} ${path.filter(Boolean).join("/")}`) ?? [];
+    return culpritsOf(stack).filter((frame) => !isOfDependency(frame) && !GENERATED.test(frame.file));
+  }
+}
+
+function withoutGroup(path: string): string {
+  return path.replace(/^\/(api|apis\/[^/]+)\/[^/]+\/|\/$/g, "");
+}

@@ -1,0 +1,54 @@
+/**
+ * Lets scenarios refer to the manifests of their simulation instead of having a copy. A failure file then tests the
+ * roles and definitions as they are now.
+ */
+import { deepEqual } from "../../../../models/kernel/equality.ts";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { keyOf } from "../../../../models/machinery/meta.ts";
+import type { ClusterSpec, ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { inInstallOrder } from "../../cluster/scenario/user-manifests.ts";
+
+interface WithCluster {
+  readonly system: ClusterSpec;
+  readonly usesManifests?: boolean;
+}
+
+export class FollowedManifests {
+  readonly #objects: readonly ManifestSpec[];
+  readonly #systems = new WeakMap<ClusterSpec, ClusterSpec>();
+
+  /** @param objects the objects that the simulation's manifests have now */
+  constructor(objects: readonly object[]) {
+    this.#objects = inInstallOrder(objects as readonly ManifestSpec[]);
+  }
+
+  /** Returns a scenario that has all its initial objects. */
+  resolve<S extends WithCluster>(scenario: S): S {
+    const { system, usesManifests } = scenario;
+    if (usesManifests !== true) return scenario;
+    if (!this.#systems.has(system))
+      this.#systems.set(system, { ...system, objects: inInstallOrder([...this.#objects, ...system.objects]) });
+    return { ...scenario, system: this.#systems.get(system)!, usesManifests: false };
+  }
+
+  /** The inverse of {@link resolve}, for a scenario that was generated with all objects of the manifests. */
+  refer<S extends WithCluster>(scenario: S): S {
+    const own = new Set(this.#objects.map(identityOf));
+    const objects = scenario.system.objects.filter((object) => !own.has(identityOf(object)));
+    return { ...scenario, system: { ...scenario.system, objects }, usesManifests: true };
+  }
+
+  /** Returns a remark if a scenario has an object of the manifests in another form. */
+  remarksOn({ system }: WithCluster): readonly string[] {
+    const copies = new Map(system.objects.map((object) => [identityOf(object), object]));
+    const changed = this.#objects.find((object) => !deepEqual(object, copies.get(identityOf(object)) ?? object));
+    if (changed === undefined) return [];
+    const advice = "with `usesManifests: true` in place of `system.objects`, it follows them";
+    return [`a scenario has its own ${identityOf(changed)}, which differs from the simulation's manifests; ${advice}`];
+  }
+}
+
+function identityOf(object: ManifestSpec): string {
+  const { apiVersion, kind } = object;
+  return `${apiVersion}/${kind} ${keyOf(object as unknown as KubeObject)}`;
+}
