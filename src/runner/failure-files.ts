@@ -5,6 +5,7 @@ import { type CampaignPlan, type FoundViolation, isDerived } from "../engine/har
 import { FAILURE_FORMAT, type Failure } from "../engine/harness/failure.ts";
 import type { Scenario } from "../engine/harness/scenario.ts";
 import { describeFsError, displayPath } from "../os/files.ts";
+import { commandName } from "./command-name.ts";
 import { NODE_VERSION, VERSION } from "./loader/project.ts";
 import { realOptionsOf } from "./loader/real-components.ts";
 import { probeFile, warn, writeAtomically } from "./loader/writing.ts";
@@ -84,7 +85,7 @@ export function pagePathOf(file: string): string {
 }
 
 export function fileReplayCommand(file: string, suites: readonly string[]): string {
-  return `npx seatrial replay ${shellQuote(displayPath(file))}${suitesOptions(suites)}`;
+  return `${commandName()} replay ${shellQuote(displayPath(file))}${suitesOptions(suites)}`;
 }
 
 /** The options that a command needs to load the same modules, with a space before each. */

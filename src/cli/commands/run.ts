@@ -1,4 +1,5 @@
 import { randomInt } from "node:crypto";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
@@ -10,6 +11,7 @@ import { CampaignReports } from "../../runner/campaign/reports.ts";
 import { hasCodeCoverage } from "../../runner/campaign/results.ts";
 import type { SuitePlan } from "../../runner/campaign/run-suites.ts";
 import { VERSION } from "../../runner/loader/project.ts";
+import { DEFAULT_SIMULATION_FILE, isSimulationFile } from "../../runner/loader/simulation-file.ts";
 import { UsageError } from "../../runner/loader/usage-error.ts";
 import { assertWritable, warn } from "../../runner/loader/writing.ts";
 import { type PlannedCampaign, planCampaign, type RunOptions, runOnWorkers } from "../../runner/run.ts";
@@ -21,7 +23,9 @@ import { colorsFor } from "../paint.ts";
 export async function runCommand(given: readonly string[], options: RunOptions): Promise<ExitStatus> {
   const reports = prepareReports(options);
   const { seed, how } = chooseSeed(options);
-  const campaign = await planCampaign(given, seed, options);
+  const isNamed = given.length > 0 || (options.scenario ?? options.suites ?? options.real) !== undefined;
+  const names = isNamed || !existsSync(DEFAULT_SIMULATION_FILE) ? given : [DEFAULT_SIMULATION_FILE];
+  const campaign = await planCampaign(names, seed, options);
   await warnOfManifests(campaign.plans);
   return runAndReport(campaign, options, reports, describePlans(campaign.plans, how));
 }
@@ -47,6 +51,9 @@ export function runAndReport(
   heading: string,
 ): Promise<ExitStatus> {
   return withSession(options.time, async (session) => {
+    // A project with a simulation file should need no other change, not even of its own .gitignore.
+    if (!existsSync(options.reports) && options.reports === "reports" && campaign.modules.some(isSimulationFile))
+      session.output.write(join(options.reports, ".gitignore"), "*\n");
     session.output.prepare(join(options.reports, "failures"));
     const where = options.queue === undefined ? pluralize(campaign.workers, "worker") : "on other machines";
     session.progress.say(`seatrial ${VERSION}: ${heading}, ${where}`);

@@ -10,6 +10,7 @@ import { UsageError } from "../../runner/loader/usage-error.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 
 const SCHEMAS = {
+  simulation: null,
   scenario: null,
   failure: FailureSchema,
   result: CampaignResultSchema,
@@ -30,7 +31,10 @@ export async function schemaCommand(
     );
   }
   const known = SCHEMAS[what as keyof typeof SCHEMAS];
-  const chosen = known ?? suiteNamed(await loadSuites(options.suites ?? []), options.suite).schema;
+  const chosen =
+    what === "simulation"
+      ? await (await import("../../entries/simulation-file.ts")).simulationFileSchema()
+      : (known ?? suiteNamed(await loadSuites(options.suites ?? []), options.suite).schema);
   const { schema: body, definitions } = Schema.toJsonSchemaDocument(chosen, { onExcessProperty: "error" });
   const document = {
     $schema: "https://json-schema.org/draft/2020-12/schema",

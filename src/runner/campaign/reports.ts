@@ -1,4 +1,5 @@
 /** The reports of a campaign, which the commands `run` and `report` create in the same way. */
+
 import { dirname, join, relative, sep } from "node:path";
 import process from "node:process";
 import type { CampaignResult } from "../../engine/harness/result.ts";
@@ -10,6 +11,7 @@ import { type FileFormat, REPORTERS } from "../../engine/reporters/index.ts";
 import * as markdown from "../../engine/reporters/markdown.ts";
 import * as text from "../../engine/reporters/text.ts";
 import { describeFsError, displayPath } from "../../os/files.ts";
+import { commandName } from "../command-name.ts";
 import { writeCoverageFiles } from "../coverage/formats.ts";
 import { readSource } from "../coverage/sources.ts";
 import type { OutputFiles } from "../failure-files.ts";
@@ -73,7 +75,13 @@ export class CampaignReports {
     const width = process.stdout.columns || undefined;
     const layout = { paint, width: Math.min(width ?? 100, 100), baseline: this.#baseline };
     const coverage = shown === null ? undefined : renderCoverageSummary(shown, layout);
-    return text.renderText(result, paint, { verbose: this.#options.verbose, width, coverage, page });
+    return text.renderText(result, paint, {
+      verbose: this.#options.verbose,
+      width,
+      coverage,
+      page,
+      command: commandName(),
+    });
   }
 
   file(format: FileFormat, result: CampaignResult): string {

@@ -7,6 +7,7 @@ import { didYouMean } from "../../engine/narration/nearest.ts";
 import { BUILT_IN_NAMES, loadBuiltIn } from "./built-in.ts";
 import { acceptProjectOf, registerHooks } from "./hooks/typescript.mjs";
 import { loadRealSuite, realOptionsOf } from "./real-components.ts";
+import { defineSimulationOf, isSimulationFile } from "./simulation-file.ts";
 import { UsageError } from "./usage-error.ts";
 
 interface SuitesModule {
@@ -71,14 +72,20 @@ export async function suitesIn(
   const file = resolve(module);
   const plain = pathToFileURL(file).href;
   const url = plain + query;
-  let loaded: SuitesModule;
+  let loaded: SuitesModule = {};
   // Discard the simulations defined so far, because they do not belong to this module.
   takeSimulations();
   try {
-    await acceptProjectOf(file);
-    acceptTestsIn(file);
-    loaded = (await import(url)) as SuitesModule;
+    if (isSimulationFile(file)) {
+      if (!simulations.has(url)) await defineSimulationOf(module, query);
+    } else {
+      await acceptProjectOf(file);
+      acceptTestsIn(file);
+      loaded = (await import(url)) as SuitesModule;
+    }
   } catch (error) {
+    if (isSimulationFile(file))
+      throw error instanceof UsageError ? error : new UsageError(`${module}: ${(error as Error).message}`);
     throw new UsageError(`${module}: cannot be loaded as a module of suites: ${(error as Error).message}`);
   }
   const defined = takeSimulations();

@@ -3,6 +3,7 @@
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import { hasUnknownSecrets, holdsSecrets, scenarioRedactor } from "../../engine/harness/secrets.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import { commandName } from "../command-name.ts";
 import { type FoundRun, projectPath, shellQuote, suitesOptions } from "../failure-files.ts";
 import { type CorpusEntry, isInSearchCorpus, isNamedScenario, scenarioOfEntry } from "../loader/corpus.ts";
 import type { FinishedViolation } from "../tasks/tasks.ts";
@@ -145,7 +146,7 @@ export class ReplayCommands {
     const findingsOption = findings.map((path) => ` --findings ${shellQuote(projectPath(path))}`).join("");
     const trace = run?.hash === undefined ? "" : `.${run.hash.slice(0, TRACE_DIGITS)}`;
     const check = run === null ? "" : ` --check ${scenarioDigest(this.#suite, run.scenario)}${trace}`;
-    return `npx seatrial replay ${subject}${suitesOptions(modules)}${findingsOption}${check}${shrink ? " --shrink" : ""}`;
+    return `${commandName()} replay ${subject}${suitesOptions(modules)}${findingsOption}${check}${shrink ? " --shrink" : ""}`;
   }
 }
 

@@ -8,11 +8,27 @@ const exported = isCheckout ? JSON.parse(readFileSync(new URL("package.json", TO
 
 /** @type {import("node:module").ResolveHook} */
 export async function resolve(specifier, context, nextResolve) {
-  const resolved = await nextResolve(isCheckout ? inCheckout(specifier, context.parentURL) : specifier, context);
+  const resolved = await (isCheckout
+    ? nextResolve(inCheckout(specifier, context.parentURL), context)
+    : inPackage(specifier, context, nextResolve));
   // Load TypeScript as ES modules, even though `npm init` writes `"type": "commonjs"` into package.json, which few
   // people intend for TypeScript. An ES module can import seatrial, and edits of models apply to it.
   const isTypeScript = /^file:[^?#]*\.tsx?(?:[?#]|$)/.test(resolved.url) && !resolved.url.includes("/node_modules/");
   return isTypeScript ? { ...resolved, format: "module" } : resolved;
+}
+
+/**
+ * Resolves seatrial to the running copy in a project that has none, such as a Go project.
+ *
+ * @type {import("node:module").ResolveHook}
+ */
+async function inPackage(specifier, context, nextResolve) {
+  try {
+    return await nextResolve(specifier, context);
+  } catch (error) {
+    if (!/^seatrial(?:\/|$)/.test(specifier)) throw error;
+    return nextResolve(specifier, { ...context, parentURL: import.meta.url });
+  }
 }
 
 /**

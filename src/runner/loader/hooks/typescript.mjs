@@ -100,13 +100,26 @@ function chooseOnDemand(specifier, context, nextResolve) {
 export async function acceptProjectOf(file) {
   const tsconfig = tsconfigAbove(dirname(file));
   const hasTypeScript = tsconfig !== undefined || /\.[cm]?tsx?$/.test(file);
-  if (!hasTypeScript && !isCheckout) return;
+  if (!hasTypeScript && !isCheckout && isInstalledFor(file)) return;
   await preloadEntry();
   if (tsconfig === OWN_TSCONFIG) return register(tsconfig);
   // Hooks that are registered first are called last, so tsx gets the results of these.
   if (!hasHooks) registerHooks("./project-hooks.mjs");
   hasHooks = true;
-  await register(tsconfig ?? false);
+  if (hasTypeScript || isCheckout) await register(tsconfig ?? false);
+}
+
+/**
+ * Whether a module can import a copy of seatrial from its own project. It cannot if seatrial is installed globally.
+ *
+ * @param {string} file an absolute path
+ */
+export function isInstalledFor(file) {
+  try {
+    return Boolean(module.createRequire(file).resolve("seatrial/package.json"));
+  } catch {
+    return false;
+  }
 }
 
 /**
