@@ -116,9 +116,12 @@ function addInit(root: Command): Command {
     .command("init")
     .summary("write a first simulation for the project in this directory")
     .description(
-      "Finds the program that your project starts, with its databases, environment, migrations and routes, and writes a simulation of it. Changes no file that exists.",
+      "Finds the program that your project starts, with its databases, environment, migrations and routes, or its manifests, and writes a simulation of it: a module for a Node project, and seatrial.yaml with a Go test for a Go project. Changes no file that exists.",
     )
-    .argument("[file]", "the main file of your program (default: what package.json starts)");
+    .argument(
+      "[program]",
+      "the main file of a Node program, or the folder of a Go main package (default: found in the project)",
+    );
 }
 
 function addRun(root: Command): Command {
@@ -584,9 +587,9 @@ function addSchema(root: Command): Command {
     .command("schema")
     .summary("print the JSON Schema of a file format")
     .description(
-      "Prints the JSON Schema of scenario files, failure files, results of run, bugs and check-history, or seeded bugs.",
+      "Prints the JSON Schema of simulations in YAML, scenario files, failure files, results of run, bugs and check-history, or seeded bugs.",
     )
-    .argument("<format>", "scenario, failure, result, bugs, histories or bug")
+    .argument("<format>", "simulation, scenario, failure, result, bugs, histories or bug")
     .option("--suite <name>", "for scenario: the suite", "raft")
     .addOption(suitesOption());
 }

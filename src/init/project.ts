@@ -39,6 +39,15 @@ export class Project {
     this.files = this.#filesIn("").sort((a, b) => depthOf(a) - depthOf(b) || (a < b ? -1 : 1));
   }
 
+  /** Returns the files below a folder that `files` leaves out, such as `examples`. The folder need not exist. */
+  filesBelow(folder: string): readonly string[] {
+    try {
+      return this.#filesIn(folder).sort();
+    } catch {
+      return [];
+    }
+  }
+
   #filesIn(folder: string): string[] {
     return readdirSync(join(this.root, folder), { withFileTypes: true }).flatMap((entry) => {
       const path = join(folder, entry.name);

@@ -1,9 +1,14 @@
-import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
 import process from "node:process";
 import { displayPath } from "../os/files.ts";
+import { foldersUpFrom } from "../os/packages.ts";
+import { commandName } from "../runner/command-name.ts";
+import { DEFAULT_SIMULATION_FILE } from "../runner/loader/simulation-file.ts";
 import { UsageError } from "../runner/loader/usage-error.ts";
-import { detectOperator, renderOperatorSimulation } from "./operator.ts";
+import type { DetectedGoProgram } from "./go/project.ts";
+import { REGRESSION_TEST, renderSimulationFile } from "./go/render.ts";
+import { Project } from "./project.ts";
 import { renderSimulation } from "./render.ts";
 import { type DetectedService, detectServices, inspectProgram, type PackageJson } from "./service.ts";
 
@@ -33,26 +38,34 @@ export async function writeFirstSimulation(given: string | undefined) {
   return { file, isTest, service, others: others.map((other) => other.file) };
 }
 
+/** Whether `package.json` of the current directory starts something that looks like a server. */
+export async function hasNodeService(): Promise<boolean> {
+  return existsSync("package.json") && (await servicesOf(readPackageJson())).length > 0;
+}
+
 /**
- * Writes a first simulation for the operator in the current directory. Returns null if there is no operator.
- *
- * @param given the main package; by default, the first that starts a controller manager
+ * Writes the simulation of a Go program, and a Go test for its regressions, into the current directory. The test is null
+ * if that is in no Go module.
  */
-export function writeOperatorSimulation(given: string | undefined) {
-  const operator = detectOperator(".", given);
-  if (operator === null) return null;
-  const file = `${operator.name}.simulation.mjs`;
-  writeNew(file, renderOperatorSimulation(operator, file));
-  return { file, operator };
+export function writeGoSimulation(detected: DetectedGoProgram) {
+  const { program } = new Project(".", {}).data<{ program: string }>(DEFAULT_SIMULATION_FILE);
+  const isTaken = typeof program === "string" && resolve(program) !== resolve(detected.program);
+  const file = isTaken ? `${detected.name}.${DEFAULT_SIMULATION_FILE}` : DEFAULT_SIMULATION_FILE;
+  writeNew(file, renderSimulationFile(detected));
+  if (!foldersUpFrom(process.cwd()).some((folder) => existsSync(join(folder, "go.mod")))) return { file, test: null };
+  const test = join("scenarios", detected.name, "regressions_test.go");
+  if (!existsSync(test)) writeNew(test, REGRESSION_TEST);
+  return { file, test };
 }
 
 function writeNew(file: string, text: string): void {
   try {
+    mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, text, { flag: "wx" });
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     throw new UsageError(
-      code === "EEXIST" ? `${file} exists, and is left as it is: npx seatrial run ${file}` : message,
+      code === "EEXIST" ? `${file} exists, and is left as it is: ${commandName()} run ${file}` : message,
     );
   }
 }

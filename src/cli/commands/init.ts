@@ -1,35 +1,88 @@
+import { join } from "node:path";
 import process from "node:process";
+import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { printableLines } from "../../engine/narration/text.ts";
-import type { DetectedOperator } from "../../init/operator.ts";
+import {
+  type DetectedGoProgram,
+  type DetectedOperator,
+  type DetectedServer,
+  detectGoProgram,
+  isGoPath,
+  isGoProject,
+} from "../../init/go/project.ts";
 import { hostsFor } from "../../init/render.ts";
 import type { DetectedService } from "../../init/service.ts";
-import { writeFirstSimulation, writeOperatorSimulation } from "../../init/simulation.ts";
+import { hasNodeService, writeFirstSimulation, writeGoSimulation } from "../../init/simulation.ts";
+import { displayPath } from "../../os/files.ts";
+import { commandName } from "../../runner/command-name.ts";
+import { PROJECT_ROOT } from "../../runner/loader/project.ts";
+import { UsageError } from "../../runner/loader/usage-error.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 
 /** Writes a starter simulation for the project in the current directory. */
 export async function initCommand(given: string | undefined): Promise<ExitStatus> {
-  const written = writeOperatorSimulation(given);
-  const lines = written === null ? await initService(given) : describeOperator(written.file, written.operator);
+  const isGo = given === undefined ? isGoProject(".") || !(await hasNodeService()) : isGoPath(given);
+  const detected = isGo ? detectGoProgram(".", given) : null;
+  if (detected === null && given === undefined && isGoProject("."))
+    throw new UsageError("This project has no main package.");
+  const lines = detected === null ? await initService(given) : initGo(detected);
   process.stdout.write(`${printableLines(lines.join("\n"))}\n`);
   return EXIT.holds;
 }
 
-function describeOperator(
-  file: string,
-  { program, others, manifests, hasSamples, usesExec }: DetectedOperator,
-): readonly string[] {
+function initGo(detected: DetectedGoProgram): readonly string[] {
+  const { kind, program, others } = detected;
+  const { file, test } = writeGoSimulation(detected);
+  const command = commandName();
+  const [found, steps] = detected.kind === "operator" ? describeOperator(detected) : describeServer(detected);
   return [
-    `Wrote ${file}: the operator in ${program === "." ? "this folder" : program}.`,
-    ...(manifests.length === 0 ? [] : [`  Manifests: ${manifests.join(", ")}`]),
-    ...(others.length === 0 ? [] : [`  Other programs: npx seatrial init ${others.join(" | ")}`]),
-    "",
-    "What next:",
-    ...(manifests.length > 0 ? [] : ["  Name its definitions, roles and Deployment in `manifests`."]),
-    ...(hasSamples ? [] : ["  Put a custom resource into `manifests` or `resources`."]),
-    ...(usesExec ? ["  The operator runs commands in pods. Give their output in `exec`."] : []),
-    `  Run it: npx seatrial run ${file}. The first build takes several minutes.`,
-    "  All options: node_modules/seatrial/docs/operator-setup.md",
+    `Wrote ${file}: the ${kind} in ${program === "." ? "this folder" : program}.`,
+    ...found.map((line) => `  ${line}`),
+    ...(others.length === 0 ? [] : [`  Other programs: ${command} init ${others.join(" | ")}`]),
+    ...(test === null ? [] : [`Wrote ${test}: go test runs the regressions that you save.`]),
+    ...section("What next:", [
+      ...steps,
+      `Run it: ${command} run ${file} --time 2m. The first build may take several minutes.`,
+      `All options: ${displayPath(join(PROJECT_ROOT, "docs/simulation-file.md"))}`,
+    ]),
   ];
+}
+
+/** The lines about what was found, and those about what the user has to do. */
+type Description = readonly [found: readonly string[], steps: readonly string[]];
+
+function describeOperator({
+  installation: { paths, problem, objects },
+  samples,
+  usesExec,
+}: DetectedOperator): Description {
+  const names = samples?.items.map((item) => (typeof item === "string" ? item : `a ${(item as KubeObject).kind}`));
+  const hasDeployment = objects.some(({ kind }) => kind === "Deployment");
+  const found = [
+    ...(paths.length === 0 ? [] : [`Manifests: ${paths.join(", ")}`]),
+    ...(names?.length === 0 ? [] : [`Samples: ${names?.join(", ") ?? "config/samples"}`]),
+  ];
+  const steps = [
+    problem !== null && `Make the manifests readable: ${problem}`,
+    problem === null &&
+      !hasDeployment &&
+      "No Deployment was found, so the operator has all rights. Give its flags in `args`.",
+    names?.length === 0 && "Put an object that the operator acts on into `samples`.",
+    samples?.areMadeUp === true &&
+      names!.length > 0 &&
+      "The samples are made up. Check that they have the annotations or labels that the operator looks for.",
+    usesExec && "The operator runs commands in pods. Give their output in `exec`.",
+  ];
+  return [found, steps.filter((step) => step !== false)];
+}
+
+function describeServer({ args, routes: { all, keyValue } }: DetectedServer): Description {
+  const found = [...(args.length === 0 ? [] : [`Flags: ${args.join(" ")}`]), `Routes: ${all.length || "none found"}`];
+  const requests =
+    keyValue === null
+      ? "Describe its requests in `keyValue` or `requests`."
+      : "Check the requests in `keyValue`, which are guessed.";
+  return [found, ["Check `args`, which are guessed.", requests]];
 }
 
 async function initService(given: string | undefined): Promise<readonly string[]> {

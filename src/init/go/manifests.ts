@@ -1,0 +1,111 @@
+// The manifests that install a controller.
+import { basename, dirname, join } from "node:path";
+import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
+import { JSON_CHARACTERS_MAX } from "../../kubernetes/cluster/manifests/documents.ts";
+import { readManifestPaths } from "../../kubernetes/cluster/manifests/files.ts";
+import { readManifests } from "../../kubernetes/cluster/manifests/read.ts";
+import { CHART_FILE } from "../../kubernetes/cluster/manifests/rendering/charts.ts";
+import { kubebuilderConfigAt } from "../../kubernetes/cluster/manifests/rendering/kubebuilder.ts";
+import { KUSTOMIZATION_FILES } from "../../kubernetes/cluster/manifests/rendering/kustomize.ts";
+import type { Project } from "../project.ts";
+
+export interface Installation {
+  /** Files, folders, charts and kustomizations, relative to the project. */
+  readonly paths: readonly string[];
+  /** The values that a chart needs to install its definitions, each as `key=value`. */
+  readonly set: readonly string[];
+  readonly objects: readonly KubeObject[];
+  /** The reason why the most likely manifests cannot be read, if no others take their place. */
+  readonly problem: string | null;
+}
+
+export const DEFINITION = "CustomResourceDefinition";
+export const OF_TESTS = /(^|[/_-])(e2e|tests?|testdata|hack|vendor)\//;
+/** The number of places that are read. A chart or a kustomization takes a process of its own. */
+const PLACES_MAX = 12;
+
+/** Returns the YAML files of a project, with those of its examples. */
+export function yamlFilesOf(project: Project, folders = ["examples"]): readonly string[] {
+  return [...project.files, ...folders.flatMap((one) => project.filesBelow(one))].filter((path) =>
+    /\.ya?ml$/.test(path),
+  );
+}
+
+/** Chooses the place that has the most of a Deployment, roles and definitions, and adds the definitions that it lacks. */
+export function findInstallation(project: Project): Installation {
+  const files = yamlFilesOf(project).filter((path) => !OF_TESTS.test(path));
+  const withKind = (kind: string) => {
+    const pattern = new RegExp(`^kind: *["']?${kind}\\b`, "m");
+    return files.filter((path) => pattern.test(project.text(path)) && !/(^|\/)templates\//.test(path));
+  };
+  const foldersOf = (some: readonly string[]) => some.map(dirname).filter((folder) => folder !== ".");
+  const named = (names: readonly string[]) => files.filter((path) => names.includes(basename(path)));
+  const [bindings, deployments] = [withKind("(Cluster)?RoleBinding"), withKind("Deployment")];
+  const places = new Set([
+    ...(kubebuilderConfigAt(join(project.root, "config")) === null ? [] : ["config"]),
+    ...deployments.filter((path) => bindings.includes(path)),
+    ...named([CHART_FILE]).map(dirname),
+    ...foldersOf(named(KUSTOMIZATION_FILES)).filter((folder) => !folder.startsWith("config/")),
+    ...foldersOf(bindings),
+    ...foldersOf(foldersOf(bindings)),
+  ]);
+  const read: Installation[] = [];
+  for (const place of [...places].slice(0, PLACES_MAX)) {
+    read.push(readPlace(project, place));
+    if (scoreOf(read.at(-1)!) === SCORE_MAX || (place === "config" && read.at(-1)!.problem === null)) break;
+  }
+  const [best] = read.filter((one) => scoreOf(one) > 1).sort((a, b) => scoreOf(b) - scoreOf(a));
+  const chosen = best ??
+    read.find(({ problem }) => problem !== null) ?? { paths: [], set: [], objects: [], problem: null };
+  return chosen.problem === null ? withDefinitions(project, chosen, withKind(DEFINITION)) : chosen;
+}
+
+const SCORE_MAX = 7;
+
+function scoreOf({ objects }: Installation): number {
+  const has = (kind: RegExp) => Number(objects.some((object) => kind.test(object.kind)));
+  return has(/RoleBinding$/) * (2 + 4 * has(/^Deployment$/)) + has(new RegExp(DEFINITION));
+}
+
+function readPlace(project: Project, place: string): Installation {
+  const path = join(project.root, place);
+  const config = place === "config" ? kubebuilderConfigAt(path) : null;
+  const set = switchesOfDefinitions(project, place);
+  const tries = (config?.installations ?? [path]).map((one): Installation => {
+    try {
+      const files = readManifestPaths([one], JSON_CHARACTERS_MAX, { set, readsOutside: config !== null });
+      const { objects, flaws } = readManifests(files);
+      const [flaw] = flaws;
+      if (flaw !== undefined) throw new Error(`${flaw.file}:${flaw.line}: ${flaw.message}`);
+      return { paths: [place], set, objects: objects.map(({ object }) => object), problem: null };
+    } catch (error) {
+      return { paths: [place], set, objects: [], problem: (error as Error).message.split("\n")[0]! };
+    }
+  });
+  return tries.find(({ problem }) => problem === null) ?? tries[0]!;
+}
+
+/** Returns the values that turn on the templates of a chart's definitions, such as `installCRDs=true`. */
+function switchesOfDefinitions(project: Project, chart: string): readonly string[] {
+  const templates = project.filesBelow(join(chart, "templates")).map((path) => project.text(path));
+  const switches = templates
+    .filter((text) => text.includes(`kind: ${DEFINITION}`))
+    .flatMap((text) => /^\s*\{\{-? *if \.Values\.([\w.]+) *-?\}\}/.exec(text)?.[1] ?? []);
+  return [...new Set(switches)].map((name) => `${name}=true`);
+}
+
+/** Adds files with definitions to an installation that has none. Many projects apply them in a step of their own. */
+function withDefinitions(project: Project, installation: Installation, files: readonly string[]): Installation {
+  if (installation.objects.some(({ kind }) => kind === DEFINITION)) return installation;
+  const [paths, objects] = [[...installation.paths], [...installation.objects]];
+  for (const path of files) {
+    const own = readPlace(project, path).objects;
+    const isNew = (one: KubeObject) =>
+      one.kind === DEFINITION && !objects.some(({ metadata }) => metadata.name === one.metadata.name);
+    if (own.length === 0 || !own.every(isNew)) continue;
+    objects.push(...own);
+    // A kubebuilder project's `config` stands for its `crd` folder too.
+    if (!(paths[0] === "config" && path.startsWith("config/crd/"))) paths.push(path);
+  }
+  return { ...installation, paths, objects };
+}

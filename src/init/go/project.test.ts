@@ -1,0 +1,195 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { expect, onTestFinished, test } from "vitest";
+import { parse, stringify } from "yaml";
+import { validate } from "../../engine/harness/schema.ts";
+import { simulationFileSchema } from "../../entries/simulation-file.ts";
+import { detectGoProgram, isGoProject } from "./project.ts";
+import { renderSimulationFile } from "./render.ts";
+
+const EXAMPLE = fileURLToPath(new URL("../../../examples/go/operator", import.meta.url));
+const SCHEMA = await simulationFileSchema();
+
+function projectWith(files: Record<string, string | object[]>): string {
+  const root = mkdtempSync(join(tmpdir(), "seatrial-init-"));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  for (const [path, content] of Object.entries({ "go.mod": "module example.com/lamps/v2", ...files })) {
+    mkdirSync(dirname(join(root, path)), { recursive: true });
+    writeFileSync(
+      join(root, path),
+      typeof content === "string" ? content : content.map((one) => stringify(one)).join("---\n"),
+    );
+  }
+  return root;
+}
+
+/** The file that init writes, which must fit the schema. */
+function fileOf(root: string, given?: string) {
+  const file = parse(renderSimulationFile(detectGoProgram(root, given)!));
+  expect(validate(SCHEMA, file)).toMatchObject({ kind: "fits" });
+  return file;
+}
+
+const mainWith = (body: string, ...imports: string[]) =>
+  `package main\n\nimport (\n${imports.map((path) => `\t"${path}"\n`).join("")})\n\nfunc main() {\n${body}\n}\n`;
+const CONTROLLER = mainWith("factory.Core().V1().ConfigMaps().Informer()", "k8s.io/client-go/informers");
+
+const named = (apiVersion: string, kind: string, rest: object = {}) => ({
+  apiVersion,
+  kind,
+  metadata: { name: "a" },
+  ...rest,
+});
+const lamp = (spec: object | null) => named("example.com/v1", "Lamp", { spec });
+const DEFINITION = named("apiextensions.k8s.io/v1", "CustomResourceDefinition", {
+  metadata: { name: "lamps.example.com" },
+  spec: {
+    group: "example.com",
+    scope: "Namespaced",
+    names: { kind: "Lamp", plural: "lamps" },
+    versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }],
+  },
+});
+const labels = { app: "a" };
+const DEPLOYMENT = named("apps/v1", "Deployment", {
+  spec: {
+    selector: { matchLabels: labels },
+    template: { metadata: { labels }, spec: { containers: [{ name: "a", image: "a" }] } },
+  },
+});
+const BINDING = named("rbac.authorization.k8s.io/v1", "ClusterRoleBinding", {
+  roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "edit" },
+  subjects: [{ kind: "ServiceAccount", name: "default", namespace: "default" }],
+});
+
+test("a kubebuilder project gets its manager and its config folder, with the samples in it", () => {
+  expect(fileOf(EXAMPLE)).toEqual({ name: "vaults", program: "cmd", cluster: { manifests: ["config"] } });
+});
+
+test("the argument names a main package, or one of its files", () => {
+  expect(detectGoProgram(EXAMPLE, "./cmd/main.go")?.program).toBe("cmd");
+  expect(() => detectGoProgram(EXAMPLE, "api/v1")).toThrow("api/v1: is no main package");
+});
+
+test("the main package is the one that watches the cluster, even through a package of its module", () => {
+  const root = projectWith({
+    "cmd/agent/main.go": mainWith("", "fmt"),
+    "cmd/watcher/main.go": mainWith("", "example.com/lamps/v2/internal/run"),
+    "internal/run/run.go": CONTROLLER.replace("package main", "package run"),
+    "api/vendor/tool/main.go": CONTROLLER,
+    "gen.go": `//go:build ignore\n\n${CONTROLLER}`,
+    "package.json": "{}",
+  });
+  expect(detectGoProgram(root)).toMatchObject({
+    kind: "operator",
+    name: "lamps",
+    program: "cmd/watcher",
+    others: ["cmd/agent"],
+  });
+  expect(detectGoProgram(root, "cmd/agent")).toMatchObject({ kind: "server", name: "lamps-agent" });
+  expect(isGoProject(root)).toBe(false);
+});
+
+test.each([
+  [
+    "a folder, with definitions elsewhere, and the shortest sample that has a spec",
+    {
+      "deploy/operator.yaml": [DEPLOYMENT],
+      "deploy/rbac.yaml": [BINDING],
+      "crds/lamp.yaml": [DEFINITION],
+      "examples/app.yaml": [DEPLOYMENT],
+      "examples/large.yaml": [lamp({ watts: 1, lit: true })],
+      "examples/small.yaml": [lamp({ watts: 1 })],
+      "examples/stub.yaml": [lamp(null)],
+      "e2e-tests/a.yaml": [lamp({ a: 1 })],
+    },
+    { cluster: { manifests: ["deploy", "crds/lamp.yaml"] }, samples: ["examples/small.yaml"] },
+  ],
+  [
+    "a definition without a Deployment",
+    { "examples/definition.yaml": [DEFINITION], "examples/lamp.yaml": [lamp({ watts: 1 })] },
+    { cluster: { manifests: ["examples/definition.yaml"] }, samples: ["examples/lamp.yaml"] },
+  ],
+  [
+    "a sample in the README",
+    {
+      "install.yaml": [DEFINITION, BINDING, DEPLOYMENT],
+      "README.md": `\`\`\`sh\r\nkubectl apply -f - <<EOF\r\n${stringify(lamp({ text: "a\nb" }))}EOF\r\n\`\`\`\r\n`,
+    },
+    { cluster: { manifests: ["install.yaml"] }, samples: [lamp({ text: "a\nb" })] },
+  ],
+  [
+    "no custom resource, and only a fragment in the README",
+    {
+      "keys.go": 'package main\nconst prefix = "lamps.example.com/"',
+      "README.md": ["ignore", "copy"]
+        .map((key) => `\`\`\`\nkind: ConfigMap\nmetadata:\n  annotations: { lamps.example.com/${key}: true }\n\`\`\`\n`)
+        .join(""),
+    },
+    {
+      samples: [
+        { kind: "ConfigMap", metadata: { annotations: { "lamps.example.com/copy": "true" } }, data: { key: "1" } },
+      ],
+    },
+  ],
+])("a controller with %s", (_, files, expected) => {
+  expect(fileOf(projectWith({ "main.go": CONTROLLER, ...files }))).toMatchObject(expected);
+});
+
+test("manifests that cannot be read are named", () => {
+  const root = projectWith({ "main.go": CONTROLLER, "install.yaml": [BINDING, { ...DEPLOYMENT, spec: {} }] });
+  expect(detectGoProgram(root)).toMatchObject({
+    installation: { problem: expect.stringMatching(/install.yaml:\d+: /) },
+  });
+});
+
+test.each([
+  [
+    `flag.StringVar(&id, "id", "", "node id")
+    flag.StringVar(&a, "http-addr", defaultAddress, "HTTP address")
+    flag.StringVar(&r, "raft-addr", ":12000", "Raft address")
+    flag.StringVar(&j, "join", "", "a member to join")
+    flag.BoolVar(&v, "verbose", false, "log more")
+    dir := flag.Arg(0)
+    const defaultAddress = "localhost:11000"
+    r.HandleFunc("/join", join).Methods("POST")
+    r.HandleFunc("/keys/{key}", get).Methods("GET")
+    r.HandleFunc("/keys/{key}", put).Methods(http.MethodPut)`,
+    {
+      nodes: 3,
+      args: [
+        "--id=$(HOSTNAME)",
+        "--http-addr=$(HOSTNAME):11000",
+        "--raft-addr=$(HOSTNAME):12000",
+        "--join=n1:11000",
+        "/data",
+      ],
+      hosts: {
+        n1: { args: ["--id=$(HOSTNAME)", "--http-addr=$(HOSTNAME):11000", "--raft-addr=$(HOSTNAME):12000", "/data"] },
+      },
+      startInOrder: true,
+      port: 11000,
+      keyValue: { write: { method: "PUT", path: "/keys/$(KEY)", body: "$(VALUE)" }, read: { path: "/keys/$(KEY)" } },
+    },
+  ],
+  [
+    `cmd.Flags().Uint64P("id", "i", 1, "node id")
+    cmd.Flags().IntP("port", "p", 9000, "API port")
+    cmd.Flags().String("peers", "", "id=http://host:port, with commas")
+    http.HandleFunc("/set", set)
+    http.HandleFunc("/get", get)
+    key, value := r.URL.Query().Get("key"), r.URL.Query().Get("value")`,
+    {
+      args: ["--id=$(HOST_NUMBER)", "--port=9000", "--peers=1=http://n1:9000,2=http://n2:9000,3=http://n3:9000"],
+      keyValue: {
+        write: { method: "POST", path: "/set?key=$(KEY)&value=$(VALUE)" },
+        read: { path: "/get?key=$(KEY)" },
+      },
+    },
+  ],
+  ['http.ListenAndServe(":80", nil)', { nodes: 1, args: [], requests: [{ path: "/" }], probe: { path: "/" } }],
+])("a server gets its flags and requests (%#)", (body, expected) => {
+  expect(fileOf(projectWith({ "main.go": mainWith(body, "net/http") }))).toMatchObject(expected);
+});

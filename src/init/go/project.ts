@@ -1,0 +1,96 @@
+// What `init` finds in a Go project.
+import { basename, dirname, join, relative, resolve } from "node:path";
+import { toKebabCase } from "../../api/names.ts";
+import { isDirectory } from "../../os/files.ts";
+import { BUILT_IN_NAMES } from "../../runner/loader/built-in.ts";
+import { UsageError } from "../../runner/loader/usage-error.ts";
+import { Project } from "../project.ts";
+import { type CommandLines, guessCommandLines } from "./flags.ts";
+import { findInstallation, type Installation } from "./manifests.ts";
+import { findMainPackages, type MainPackage, mainPackageAt } from "./packages.ts";
+import { guessRoutes, type Routes } from "./routes.ts";
+import { findSamples, type Samples } from "./samples.ts";
+
+export interface DetectedOperator {
+  readonly kind: "operator";
+  readonly installation: Installation;
+  /** Null if the samples of a kubebuilder project apply. */
+  readonly samples: Samples | null;
+  /** Whether the operator runs commands in containers. */
+  readonly usesExec: boolean;
+}
+
+export interface DetectedServer extends CommandLines {
+  readonly kind: "server";
+  readonly routes: Routes;
+  /** Whether the README promises linearizable reads. */
+  readonly isLinearizable: boolean;
+}
+
+export type DetectedGoProgram = (DetectedOperator | DetectedServer) & {
+  readonly name: string;
+  /** The folder of the main package, relative to the project. */
+  readonly program: string;
+  /** The folders of the other main packages. */
+  readonly others: readonly string[];
+};
+
+/** The folders of `scenarios` that seatrial has itself. Their files would run with a simulation of the same name. */
+const TAKEN_NAMES = [...BUILT_IN_NAMES, "bugs", "findings", "real"];
+
+/** Whether the argument of `init` means a Go program. */
+export function isGoPath(path: string): boolean {
+  return path.endsWith(".go") || isDirectory(path);
+}
+
+/** Whether a project is about its Go code even if it has a package.json, which may be there only for tools. */
+export function isGoProject(root: string): boolean {
+  const project = new Project(root, {});
+  return (
+    project.has("go.mod") &&
+    (!project.has("package.json") || project.text("go.mod").includes("sigs.k8s.io/controller-runtime"))
+  );
+}
+
+/**
+ * Returns null if the project has no main package.
+ *
+ * @param given the main package, or one of its files. Defaults to the most likely one
+ * @throws UsageError if that is no main package
+ */
+export function detectGoProgram(root: string, given?: string): DetectedGoProgram | null {
+  const project = new Project(root, {});
+  const mains = findMainPackages(project);
+  const folder = given && (relative(root, resolve(root, given.endsWith(".go") ? dirname(given) : given)) || ".");
+  const main = folder ? mainPackageAt(project, folder) : (mains[0] ?? null);
+  if (main === null && folder)
+    throw new UsageError(
+      `${given}: is no main package of a Go module`,
+      ...mains.map((one) => `  seatrial init ${one.folder}`),
+    );
+  if (main === null) return null;
+  const own = /^projectName: *["']?([\w.-]+)/m.exec(project.text("PROJECT"))?.[1] ?? basename(main.module);
+  const name =
+    toKebabCase(main.folder === (mains[0] ?? main).folder ? own : `${own} ${basename(main.folder)}`) || "program";
+  return {
+    ...(main.usesKubernetes ? operatorOf(project, main) : serverOf(project, main)),
+    name: TAKEN_NAMES.includes(name) ? `my-${name}` : name,
+    program: main.folder,
+    others: mains.map((one) => one.folder).filter((one) => one !== main.folder),
+  };
+}
+
+function operatorOf(project: Project, { source }: MainPackage): DetectedOperator {
+  const installation = findInstallation(project);
+  const samples = findSamples(project, installation, source);
+  const isOfConfig = (item: string | object) => typeof item === "string" && item.startsWith("config/samples/");
+  const hasOwn = installation.paths[0] === "config" && isDirectory(join(project.root, "config/samples"));
+  const keepsOwn = hasOwn && !samples.areMadeUp && (samples.items.length === 0 || samples.items.some(isOfConfig));
+  const usesExec = source.includes('"k8s.io/client-go/tools/remotecommand"');
+  return { kind: "operator", installation, samples: keepsOwn ? null : samples, usesExec };
+}
+
+function serverOf(project: Project, { source }: MainPackage): DetectedServer {
+  const isLinearizable = /\blinearizab|strong(ly)?[ -]consisten/i.test(project.text("README.md"));
+  return { kind: "server", ...guessCommandLines(source), routes: guessRoutes(source), isLinearizable };
+}
