@@ -32,6 +32,16 @@ test.each(["StatefulSet", "DaemonSet"])(
   },
 );
 
+test("a revision needs no annotations if its owner has an empty map of them", () => {
+  const created = (annotations: Loose) =>
+    new SyncStory(historyIsKept, withMeta(web("StatefulSet"), { annotations })).creates({
+      ...webRevision("StatefulSet", 2),
+      revision: 1,
+    }).violated;
+  expect(created({})).toBeNull();
+  expect(created({ a: "b" })).toMatch(/without the annotations/);
+});
+
 test("a set to which a Deployment returns lists its earlier revisions", () => {
   const set = (revision: string, earlier: string) =>
     webSet(2, 0, 0, { [REVISION_ANNOTATION]: revision, [REVISION_HISTORY_ANNOTATION]: earlier });

@@ -165,8 +165,8 @@ function ofRevisions(sync: Sync<Versioned>, request: ApiRequest, { view }: Momen
   const { labels, annotations } = written.metadata;
   if (controllerOf(written)?.uid !== uidOf(owner) || !selects(owner.spec.selector, labels))
     return `${does}, without its owner or the labels of its selector`;
-  // `kubectl rollout history` reads the cause of a change from them.
-  if (request.verb === "create" && !same(annotations, owner.metadata.annotations))
+  // `kubectl rollout history` reads the cause of a change from them. A patch may leave an empty map, which Go omits.
+  if (request.verb === "create" && !same(annotations ?? {}, owner.metadata.annotations ?? {}))
     return `${does}, without the annotations of its owner`;
   const existing = request.verb === "create" ? updateRevisionOf(owner, revisions) : undefined;
   if (existing !== undefined) return `${does}, but ${existing.metadata.name} has its template already`;
