@@ -42,6 +42,22 @@ test("a revision needs no annotations if its owner has an empty map of them", ()
   expect(created({ a: "b" })).toMatch(/without the annotations/);
 });
 
+test("a DaemonSet keeps either of two equal revisions with the same number", () => {
+  const violated = (kind: string, number: number, ...deleted: ("first" | "second")[]) => {
+    const first = webRevision(kind, 2);
+    const second = { ...withMeta(first, { name: "v2-copy", uid: "copy" }), revision: number };
+    const story = new SyncStory(historyIsKept, web(kind), [first, second]);
+    for (const one of deleted) story.deletes({ first, second }[one]);
+    return story.violated;
+  };
+  expect(violated("DaemonSet", 2, "first")).toBeNull();
+  expect(violated("DaemonSet", 2, "second")).toBeNull();
+  expect(violated("DaemonSet", 2, "second", "first")).toBe("deletes v2, the revision of its template");
+  expect(violated("DaemonSet", 2, "first", "second")).toBe("deletes v2-copy, the revision of its template");
+  expect(violated("DaemonSet", 3, "second")).toMatch(/the revision of its template/);
+  expect(violated("StatefulSet", 2, "second")).toMatch(/the revision of its template/);
+});
+
 test("a set to which a Deployment returns lists its earlier revisions", () => {
   const set = (revision: string, earlier: string) =>
     webSet(2, 0, 0, { [REVISION_ANNOTATION]: revision, [REVISION_HISTORY_ANNOTATION]: earlier });

@@ -16,6 +16,7 @@ import { isUnused, newSetOf, revisionOf, setsIn } from "./deployments.ts";
 import {
   claimsRevisions,
   historyOf,
+  keptRevisionsIn,
   REVISIONS,
   revisionsIn,
   templateIn,
@@ -143,6 +144,15 @@ function wrongEarlierRevisions(sync: Sync<Deployment>, set: ReplicaSet): string 
   return isRight ? null : `writes "${has}" as the earlier revisions of ${set.metadata.name} instead of "${right}"`;
 }
 
+/**
+ * Whether a DaemonSet has another revision with the same template and number. It may keep either, because it reads them
+ * in the order of a Go map (daemon/update.go, dedupCurHistories).
+ */
+function isTied(sync: Sync<Versioned>, update: ControllerRevision): boolean {
+  const others = keptRevisionsIn(sync).filter((one) => uidOf(one) !== uidOf(update));
+  return sync.owner.kind === "DaemonSet" && updateRevisionOf(sync.owner, others)?.revision === update.revision;
+}
+
 function ofRevisions(sync: Sync<Versioned>, request: ApiRequest, { view }: Moment): string | null {
   if (request.resource !== REVISIONS) return null;
   const { owner } = sync;
@@ -151,7 +161,8 @@ function ofRevisions(sync: Sync<Versioned>, request: ApiRequest, { view }: Momen
   const name = deletedBy(request, REVISIONS);
   if (name !== null) {
     const revision = revisions.find(({ metadata }) => metadata.name === name);
-    if (name === updateRevisionIn(sync)?.metadata.name) return `deletes ${name}, the revision of its template`;
+    const update = updateRevisionIn(sync);
+    if (name === update?.metadata.name && !isTied(sync, update)) return `deletes ${name}, the revision of its template`;
     if (revision !== undefined && isOfTemplate(revision)) return null;
     const { unused, excess } = historyOf(owner, revisions, membersIn<Pod>(sync, "pods", view));
     if (revision === undefined || !unused.includes(revision)) return `deletes revision ${name}, which is in use`;

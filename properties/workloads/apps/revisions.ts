@@ -11,7 +11,7 @@ import { REVISION_HASH_LABEL } from "../../../models/machinery/well-known.ts";
 import { isDeleting, same } from "../../cluster/objects.ts";
 import type { Sync } from "../../controllers/sync.ts";
 import type { Idle } from "./idle.ts";
-import type { RequestCheck } from "./workload-syncs.ts";
+import { deletedBy, type RequestCheck } from "./workload-syncs.ts";
 
 export type Versioned = StatefulSet | DaemonSet;
 
@@ -45,13 +45,19 @@ export function revisionsIn({ owner, moments }: Sync<Versioned>): ControllerRevi
 
 /**
  * Returns the update revision for a sync: the ControllerRevision for the current pod template that the sync has written
- * or read, or else the one in its cache.
+ * or read, or else the one in its cache that it has not deleted.
  */
 export function updateRevisionIn(sync: Sync<Versioned>): ControllerRevision | undefined {
   const answered = sync.exchanges.flatMap(({ request, response }) =>
     request.resource === REVISIONS && request.verb !== "delete" ? (objectOf<ControllerRevision>(response) ?? []) : [],
   );
-  return updateRevisionOf(sync.owner, answered) ?? updateRevisionOf(sync.owner, revisionsIn(sync));
+  return updateRevisionOf(sync.owner, answered) ?? updateRevisionOf(sync.owner, keptRevisionsIn(sync));
+}
+
+/** Returns the cached ControllerRevisions that a sync has not tried to delete so far. */
+export function keptRevisionsIn(sync: Sync<Versioned>): ControllerRevision[] {
+  const deleted = new Set(sync.exchanges.map(({ request }) => deletedBy(request, REVISIONS)));
+  return revisionsIn(sync).filter(({ metadata }) => !deleted.has(metadata.name));
 }
 
 /**
