@@ -32,3 +32,10 @@ test("at most maxSurge nodes get a second pod, which is available before the fir
   expect(story(surge, next(0, false)).creates(next(1, false)).violated).toMatch(/2 nodes then have two/);
   expect(story(surge, next(0, false)).deletes(old(0)).violated).toMatch(/maxUnavailable is 0/);
 });
+
+test("a surge may delete the old pod of a node that was tainted during the sync, if the others are enough", () => {
+  const taints = [{ key: "busy", effect: "NoSchedule" }];
+  const begun = () => story({ maxSurge: 1, maxUnavailable: 0 }, node(3, taints), old(3)).gets(web("DaemonSet"));
+  expect(begun().sees(node(0, taints)).deletes(old(0)).violated).toBeNull();
+  expect(begun().deletes(old(0)).violated).toMatch(/maxUnavailable is 0/);
+});

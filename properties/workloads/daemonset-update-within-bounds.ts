@@ -5,7 +5,14 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { isActive } from "../cluster/objects.ts";
 import type { Moment, Sync } from "../controllers/sync.ts";
 import { count, isAvailable } from "./apps/counts.ts";
-import { byPlacements, changesPods, isSurplus, type Placements, updateBoundsOf } from "./apps/daemonsets.ts";
+import {
+  byPlacements,
+  changesPods,
+  eligibilityAt,
+  isSurplus,
+  type Placements,
+  updateBoundsOf,
+} from "./apps/daemonsets.ts";
 import { hasRevision, unlessClaimingRevisions, updateRevisionIn } from "./apps/revisions.ts";
 import { checkRequests, createdBy, deletedBy } from "./apps/workload-syncs.ts";
 import { nodeOf } from "./one-daemon-pod-on-a-node.ts";
@@ -29,7 +36,7 @@ function checkRequest(
   placements: Placements,
   sync: Sync<DaemonSet>,
   request: ApiRequest,
-  { wall }: Moment,
+  moment: Moment,
 ): string | null {
   const { owner: set } = sync;
   // The deletion of a set clears its expectations, so its last sync goes on with pods that it has just deleted.
@@ -38,7 +45,7 @@ function checkRequest(
   const update = updateRevisionIn(sync);
   const done = sync.exchanges.filter(({ response }) => isSuccess(response)).map((one) => one.request);
   const gone = new Set(done.map((one) => deletedBy(one, "pods")));
-  const serves = (pod: Pod) => isActive(pod) && isAvailable(pod, set, wall) && !gone.has(pod.metadata.name);
+  const serves = (pod: Pod) => isActive(pod) && isAvailable(pod, set, moment.wall) && !gone.has(pod.metadata.name);
   const isNew = (pod: Pod) => isActive(pod) && hasRevision(set, pod, update);
   const nodes = [...placements].map(([name, placement]) => ({ name, ...placement }));
   const created = createdBy<Pod>(request, "pods");
@@ -57,11 +64,11 @@ function checkRequest(
   const pod = nodes.flatMap(({ pods }) => pods).find(({ metadata }) => metadata.name === name);
   if (pod === undefined) return `deletes pod ${name}, which it does not know`;
   if (isGone || !serves(pod) || isSurplus(set, placements, pod, update)) return null;
-  const { eligibility, pods } = placements.get(nodeOf(pod))!;
+  const { pods } = placements.get(nodeOf(pod))!;
   if (pods.some((other) => other !== pod && serves(other))) return null;
   const served = nodes.filter((node) => node.pods.some(serves));
   // A node that wants no pod gets no new one, so its old pod goes when the others are enough.
-  if (surges && eligibility !== "wanted" && served.length > wanted) return null;
+  if (surges && eligibilityAt(moment, set, nodeOf(pod)) !== "wanted" && served.length > wanted) return null;
   const without = wanted - count(served, (node) => node.eligibility === "wanted") + 1;
   if (without <= unavailable) return null;
   return `deletes the available pod ${name}: ${without} of ${wanted} nodes then have none, but maxUnavailable is ${unavailable}`;

@@ -202,7 +202,7 @@ export function planUpdate(turn: DaemonSetTurn, sight: Sight, nodes: readonly No
   const order = [...onNodes].sort(([one], [two]) => (one < two ? -1 : 1));
   // "obey the default of unavailable=1 (in the event the apiserver returns 0 for both surge and unavailability)"
   if (surge === 0) return replaceInPlace(turn, sight, order, unavailable === 0 && wanted > 0 ? 1 : unavailable);
-  return replaceBySurge(turn, sight, order, { surge, wanted }, nodes);
+  return replaceBySurge(turn, sight, order, { surge, wanted });
 }
 
 /**
@@ -244,8 +244,9 @@ function replaceBySurge(
   { set, hash }: Sight,
   order: readonly (readonly [string, readonly Pod[]])[],
   { surge, wanted }: { readonly surge: number; readonly wanted: number },
-  nodes: readonly Node[],
 ): NodePlan | UpdateError {
+  // Unlike the rest of the sync, this part reads the nodes from the cache again.
+  const nodes = turn.view<Node>("nodes").list();
   const shouldRun = new Map(nodes.map((node) => [node.metadata.name, fitnessOf(node, set).shouldRun]));
   let surging = 0;
   let available = 0;

@@ -20,3 +20,15 @@ test("a pod is deleted for NoExecute or a rolling update", () => {
   expect(story({}, node(1), old).deletes(old).violated).toBeNull();
   expect(story({ updateStrategy: { type: "OnDelete" } }, node(1), old).deletes(old).violated).toMatch(/OnDelete/);
 });
+
+test("only a surge goes by a node that has become eligible during the sync", () => {
+  const surge = { updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } };
+  const created = (later: Loose, ...pods: Loose[]) =>
+    story(surge, tainted("NoSchedule"), ...pods)
+      .gets(web("DaemonSet", surge))
+      .sees(later)
+      .creates(pod).violated;
+  expect(created(node(1), old)).toBeNull();
+  expect(created(tainted("NoSchedule"), old)).toMatch(/not eligible/);
+  expect(created(node(1))).toMatch(/not eligible/);
+});

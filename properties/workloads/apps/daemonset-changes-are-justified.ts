@@ -4,10 +4,10 @@ import type { DaemonSet, Pod } from "../../../models/machinery/kinds/index.ts";
 import { isSuccess } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isActive, isDeleting, isTerminal } from "../../cluster/objects.ts";
-import type { Sync } from "../../controllers/sync.ts";
+import type { Moment, Sync } from "../../controllers/sync.ts";
 import { nodeOf } from "../one-daemon-pod-on-a-node.ts";
 import { count } from "./counts.ts";
-import { byPlacements, changesPods, isSurplus, type Placements, updateBoundsOf } from "./daemonsets.ts";
+import { byPlacements, changesPods, eligibilityAt, isSurplus, type Placements, updateBoundsOf } from "./daemonsets.ts";
 import { afterFailedBatch } from "./replicaset-changes-are-justified.ts";
 import { hasRevision, unlessClaimingRevisions, updateRevisionIn } from "./revisions.ts";
 import { checkRequests, createdBy, deletedBy } from "./workload-syncs.ts";
@@ -23,7 +23,12 @@ export const daemonSetChangesAreJustified: ClusterProperty = {
     checkRequests(context, { daemonset: unlessClaimingRevisions(byPlacements(changesPods, checkRequest)) }),
 };
 
-function checkRequest(placements: Placements, sync: Sync<DaemonSet>, request: ApiRequest): string | null {
+function checkRequest(
+  placements: Placements,
+  sync: Sync<DaemonSet>,
+  request: ApiRequest,
+  moment: Moment,
+): string | null {
   const { owner: set } = sync;
   if (isDeleting(set)) return "changes pods, but the set is being deleted";
   // Missing pods and the update each have a burst and a slow start of their own.
@@ -36,7 +41,9 @@ function checkRequest(placements: Placements, sync: Sync<DaemonSet>, request: Ap
   if (created !== null) {
     const does = `creates a pod for node ${nodeOf(created)}`;
     const { eligibility, pods = [] } = placements.get(nodeOf(created)) ?? {};
-    if (eligibility !== "wanted") return `${does}, which is not eligible`;
+    const isSurge = surges && pods.some((pod) => !isDeleting(pod));
+    if ((isSurge ? eligibilityAt(moment, set, nodeOf(created)) : eligibility) !== "wanted")
+      return `${does}, which is not eligible`;
     if (!surges && afterFailedBatch(sync)) return `${does} although its last batch had a failure`;
     const there = surges ? pods.find((pod) => isActive(pod) && hasRevision(set, pod, update)) : pods[0];
     return there === undefined ? null : `${does}, which has ${there.metadata.name}`;

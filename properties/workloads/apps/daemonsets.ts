@@ -25,6 +25,15 @@ export function eligibilityOf(set: DaemonSet, node: Node): Eligibility {
   return against.some(({ effect }) => effect === "NoExecute") ? "refused" : "kept";
 }
 
+/**
+ * Returns a node's eligibility at a later point of a sync. A rolling update with surge reads the node of each old pod
+ * from the cache again, instead of the list with which the sync began (daemon/update.go, rollingUpdate).
+ */
+export function eligibilityAt({ view }: Moment, set: DaemonSet, name: string): Placement["eligibility"] {
+  const node = view.get<Node>("nodes", name);
+  return node === undefined ? "unknown" : eligibilityOf(set, node);
+}
+
 /** A node's eligibility for a DaemonSet, and the set's pods that are on that node or were created for it. */
 export interface Placement {
   /** The node's eligibility, or `unknown` if the node does not exist. */
