@@ -1,8 +1,9 @@
 /** The addresses that the EndpointSlice mirroring controller must copy from an Endpoints object. */
-import type { EndpointSlice, EndpointSubset, Endpoints } from "../../models/machinery/kinds/index.ts";
+import type { EndpointSlice, EndpointSubset, Endpoints, Service } from "../../models/machinery/kinds/index.ts";
 import { LEADER_ANNOTATION, SKIP_MIRROR_LABEL, SLICE_MANAGED_BY_LABEL } from "../../models/machinery/well-known.ts";
 import { rowsOfEndpoints } from "./address-rows.ts";
 import { same } from "./objects.ts";
+import type { View } from "./view.ts";
 
 export const MIRRORING_MANAGER = "endpointslicemirroring-controller.k8s.io";
 
@@ -13,6 +14,16 @@ export function isMirrored({ metadata }: EndpointSlice): boolean {
 /** Whether Endpoints opt out of mirroring, or serve as a leader election lock. */
 export function optsOut({ metadata: { labels, annotations } }: Endpoints): boolean {
   return labels?.[SKIP_MIRROR_LABEL] === "true" || annotations?.[LEADER_ANNOTATION] !== undefined;
+}
+
+/**
+ * Returns the Endpoints of a service if the mirroring controller must copy them into EndpointSlices, and otherwise
+ * undefined.
+ */
+export function sourceOf(view: View, key: string): Endpoints | undefined {
+  const [service, endpoints] = [view.get<Service>("services", key), view.get<Endpoints>("endpoints", key)];
+  if (service === undefined || service.spec.selector !== undefined) return undefined;
+  return endpoints === undefined || optsOut(endpoints) ? undefined : endpoints;
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { ApiRequest } from "../../models/machinery/api.ts";
-import type { EndpointSlice, Endpoints, Service } from "../../models/machinery/kinds/index.ts";
+import type { EndpointSlice, Endpoints } from "../../models/machinery/kinds/index.ts";
 import {
   LAST_APPLIED_ANNOTATION,
   SERVICE_NAME_LABEL,
@@ -9,7 +9,7 @@ import {
 import { rowsOfSlice, serviceOfSlice, wrongRow } from "../cluster/address-rows.ts";
 import { keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { isMirrored, MIRRORING_MANAGER, optsOut, wantedRows } from "../cluster/mirrored-rows.ts";
+import { isMirrored, MIRRORING_MANAGER, sourceOf, wantedRows } from "../cluster/mirrored-rows.ts";
 import { controllerOf, isDeleting, keyOf, same, uidOf, versionOf } from "../cluster/objects.ts";
 import type { View } from "../cluster/view.ts";
 import type { LeaderSession } from "../controllers/leader-session.ts";
@@ -38,16 +38,6 @@ export const mirroredSlicesMatchTheView: ClusterProperty = {
     expectInTime(session, CONTROLLER, ["services", "endpoints", "endpointslices"], () => expectedActionsOf(session));
   }),
 };
-
-/**
- * Returns the Endpoints of a service if the mirroring controller must copy them into EndpointSlices, and otherwise
- * undefined.
- */
-function sourceOf(view: View, key: string): Endpoints | undefined {
-  const [service, endpoints] = [view.get<Service>("services", key), view.get<Endpoints>("endpoints", key)];
-  if (service === undefined || service.spec.selector !== undefined) return undefined;
-  return endpoints === undefined || optsOut(endpoints) ? undefined : endpoints;
-}
 
 function wrongRequest(view: View, request: ApiRequest, cached: EndpointSlice | undefined): string | null {
   if (cached !== undefined && !isMirrored(cached)) return "somebody else manages it";

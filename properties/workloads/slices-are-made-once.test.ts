@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
-import { ClusterHarness, type Loose, objectOf } from "../cluster/testing.ts";
+import { SERVICE_NAME_LABEL, SLICE_MANAGED_BY_LABEL } from "../../models/machinery/well-known.ts";
+import { MIRRORING_MANAGER } from "../cluster/mirrored-rows.ts";
+import { ClusterHarness, type Loose, objectOf, withMeta } from "../cluster/testing.ts";
 import { slicesAreMadeOnce } from "./slices-are-made-once.ts";
 import { ManagerStory } from "./testing.ts";
 
@@ -41,4 +43,18 @@ test("holds if a write of which the manager was not told has added the endpoint"
   const changed = slice("a", "10.0.0.2");
   run.harness.put({ ...changed, metadata: { ...changed.metadata, generation: 2 } });
   expect(run.asks(slice("b", "10.0.0.2"), "endpointslices").violated).toBeNull();
+});
+
+test("a mirrored slice is forgotten only if the manager has seen that its Endpoints are not to be mirrored", () => {
+  const labels = { [SERVICE_NAME_LABEL]: "web", [SLICE_MANAGED_BY_LABEL]: MIRRORING_MANAGER };
+  const [first, second] = ["a", "b"].map((name) => withMeta(slice(name, "10.0.0.1"), { labels }));
+  const plain = { ...service, spec: {} };
+  const violatedAfter = (between: Loose) => {
+    const run = new ManagerStory(new ClusterHarness(slicesAreMadeOnce));
+    run.sees("services", plain).sees("endpoints", objectOf("Endpoints", "web"));
+    run.asks(first, "endpointslices").harness.put(first);
+    return run.told().sees("services", between).sees("services", plain).asks(second, "endpointslices").violated;
+  };
+  expect(violatedAfter({ ...plain, spec: { selector: { app: "web" } } })).toBeNull();
+  expect(violatedAfter({ ...plain })).toMatch(/is in default\/a already/);
 });

@@ -1,9 +1,12 @@
 import type { RequestId } from "../../models/kernel/index.ts";
 import type { Endpoint, EndpointSlice, Uid } from "../../models/machinery/kinds/index.ts";
+import { serviceOfSlice } from "../cluster/address-rows.ts";
 import { callLedgerOf, objectAnswered } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { startOf } from "../cluster/informers.ts";
+import { isMirrored, sourceOf } from "../cluster/mirrored-rows.ts";
 import { isDeleting, same } from "../cluster/objects.ts";
+import { View } from "../cluster/view.ts";
 
 /** The latest write of a slice by a manager. */
 interface Made {
@@ -11,6 +14,8 @@ interface Made {
   readonly by: string;
   readonly id: RequestId;
   readonly generation: number | undefined;
+  /** The key of the Endpoints that the slice mirrors, or null. */
+  readonly mirrors: string | null;
   /** Whether the controller manager has received the API server's response to this write of an EndpointSlice. */
   isTold: boolean;
 }
@@ -18,7 +23,8 @@ interface Made {
 /**
  * Checks that a controller that knows it has created an EndpointSlice creates no second one with the same endpoint, for
  * the same service and ports. The controller must remember the first slice even before its informer shows it. It cannot
- * know of a later write whose response it has missed, or that another client has made.
+ * know of a later write whose response it has missed, or that another client has made. The mirroring controller
+ * also forgets its slices while its caches say that their Endpoints are not to be mirrored (syncEndpoints).
  */
 export const slicesAreMadeOnce: ClusterProperty = {
   id: "workloads/slices-are-made-once",
@@ -54,18 +60,25 @@ export const slicesAreMadeOnce: ClusterProperty = {
         const by = starts.get(id);
         if (by === undefined) return;
         starts.delete(id);
-        const { uid, generation } = objectAnswered(response)?.metadata ?? {};
-        if (uid !== undefined) made.set(uid, { by, id, generation, isTold: false });
+        const slice = objectAnswered(response) as EndpointSlice | null;
+        if (slice?.metadata.uid === undefined) return;
+        const { uid, generation } = slice.metadata;
+        made.set(uid, { by, id, generation, mirrors: isMirrored(slice) ? serviceOfSlice(slice) : null, isTold: false });
       },
     });
     calls.ledger.on<EndpointSlice>("endpointslices", ({ before, after }) => {
       if (after === null) made.delete(before?.metadata.uid ?? "");
     });
     return calls.with({
-      concerns: { changes: ["slots"], messages: [], notes: [] },
-      onStep(_process, _before, _after, input) {
-        if (input.kind !== "receive" || input.message.kind !== "apiAnswer") return;
-        for (const one of made.values()) if (one.id === input.message.id) one.isTold = true;
+      concerns: { changes: ["slots", "informers"], messages: [], notes: [] },
+      onStep(process, _before, after, input) {
+        if (after.kind !== "controllerManager") return;
+        const answered = input.kind === "receive" && input.message.kind === "apiAnswer" ? input.message.id : null;
+        for (const [uid, one] of made) {
+          if (one.id === answered) one.isTold = true;
+          if (one.mirrors === null || !one.isTold || one.by !== `${process.id} ${startOf(process)}`) continue;
+          if (sourceOf(new View(after.api.informers), one.mirrors) === undefined) made.delete(uid);
+        }
       },
     });
   },
