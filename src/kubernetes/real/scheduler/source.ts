@@ -67,6 +67,13 @@ export const SCHEDULER_SOURCE: RealSource = {
         "nominatingInfo = clearedAfterPreFilter(pod, fitError, status)",
       ),
     ],
+    "nomination-of-a-pod-that-never-preempts": [
+      replacing(
+        "framework/preemption/preemption",
+        "return nil, fwk.NewStatus(fwk.Unschedulable, msg)",
+        "return clearedWithoutVictims(pod), fwk.NewStatus(fwk.Unschedulable, msg)",
+      ),
+    ],
     "preemption-counts-one-user-of-a-claim": [
       replacing(
         "framework/plugins/volumerestrictions/volume_restrictions",
