@@ -27,7 +27,12 @@ export interface Replacement {
   replaces(this: void, rule: string): boolean;
 }
 
-export function withRealComponents(models: ClusterSuite, build: RealBuild, real: Replacement): ClusterSuite {
+export interface RealSuite extends ClusterSuite {
+  /** The ids of the models' properties that the suite leaves out. The runner knows a real suite by this field. */
+  readonly unfitProperties: readonly string[];
+}
+
+export function withRealComponents(models: ClusterSuite, build: RealBuild, real: Replacement): RealSuite {
   const { smallWorlds, notes: _, ...suite } = models;
   const { program, origin, missingFixes } = build;
   const own = [componentsDoNotCrash, ...real.properties];
@@ -52,6 +57,7 @@ export function withRealComponents(models: ClusterSuite, build: RealBuild, real:
     system,
     binaries: { [real.binary]: program.hash },
     properties: [...own, ...suite.properties.filter(({ id }) => isFit(id))],
+    unfitProperties: real.unfit,
     propertiesOf(scenario) {
       const ids = suite.propertiesOf!(scenario);
       return ids && [...ids.filter(isFit), ...own.map(({ id }) => id)];

@@ -10,6 +10,7 @@ import { fileReplayCommand } from "../failure-files.ts";
 import { filesAt, filesIn } from "../loader/corpus.ts";
 import { readDocument, type SourceDocument } from "../loader/document.ts";
 import { libraryRoots, PROJECT_ROOT } from "../loader/project.ts";
+import { unfitPropertiesOf } from "../loader/real-components.ts";
 import { UsageError } from "../loader/usage-error.ts";
 import type { PatchedFinding } from "../tasks/attribution.ts";
 import { patchOf } from "./catalogue.ts";
@@ -82,14 +83,14 @@ function findingIn(document: SourceDocument, under: readonly number[], suites: r
     (suite) => !loaded.includes(suite) && finding.suites.includes(suite.basedOn ?? suite.name),
   );
   if (loaded.length + derived.length === 0) return [];
-  const ids = loaded.flatMap(({ properties }) => properties.map(({ id }) => id));
+  // A finding also applies to the models, so it may name the properties that cannot judge real components.
+  const ids = loaded.flatMap((suite) => [...suite.properties.map(({ id }) => id), ...(unfitPropertiesOf(suite) ?? [])]);
   const unknown = finding.properties.findIndex((id) => !ids.includes(id));
-  // A suite with real components has properties of its own, and lacks some of those of the models.
-  const real = loaded.filter(({ properties }) => properties.some(({ id }) => id.startsWith("real/")));
+  const real = loaded.filter((suite) => unfitPropertiesOf(suite) !== undefined);
   const isOnlyReal = finding.edits === ONLY_REAL;
   if (isOnlyReal && !resolve(document.file).startsWith(join(PROJECT_ROOT, "scenarios")))
     document.reject([{ path: ["edits"], message: "expected a list of edits" }], under);
-  if (unknown >= 0 && missing < 0 && !isOnlyReal && real.length === 0) {
+  if (unknown >= 0 && missing < 0 && !isOnlyReal) {
     const id = finding.properties[unknown]!;
     const message = `expected a property of ${finding.suites.join(" or ")}, not ${id}${didYouMean(id, ids)}`;
     document.reject([{ path: ["properties", unknown], message }], under);

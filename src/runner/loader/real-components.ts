@@ -62,6 +62,14 @@ export function realOptionsOf(module: unknown): RealModule | null {
   return { real: true, suite: query.get("suite") ?? "", kubernetes, compare: query.get("compare") === "true" };
 }
 
+/**
+ * Returns the ids of the models' properties that a suite with real components leaves out, or undefined for any other
+ * suite.
+ */
+export function unfitPropertiesOf(suite: AnySuite): readonly string[] | undefined {
+  return (suite as { readonly unfitProperties?: readonly string[] }).unfitProperties;
+}
+
 const loaded = new Map<string, Promise<AnySuite>>();
 
 /**
