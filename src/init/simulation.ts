@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import process from "node:process";
@@ -55,8 +56,13 @@ export function writeGoSimulation(detected: DetectedGoProgram) {
   if (!foldersUpFrom(process.cwd()).some((folder) => existsSync(join(folder, "go.mod")))) return { file, test: null };
   const test = join("scenarios", detected.name, "regressions_test.go");
   if (!existsSync(test)) writeNew(test, REGRESSION_TEST);
+  // Many projects ignore their binary by its bare name, which is also that of the folder.
+  const isIgnored = spawnSync("git", ["check-ignore", "--quiet", test]).status === 0;
+  if (isIgnored && !existsSync(EXCEPTIONS)) writeNew(EXCEPTIONS, "!/*/\n");
   return { file, test };
 }
+
+const EXCEPTIONS = join("scenarios", ".gitignore");
 
 function writeNew(file: string, text: string): void {
   try {

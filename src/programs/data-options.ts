@@ -45,11 +45,6 @@ export const COMMON_FILE_FIELDS = {
 
 /** Converts the common fields of a file to options of `simulate`. Other fields stay as they are. */
 export function commonOptions(file: Schema.Struct.Type<typeof COMMON_FILE_FIELDS>, pathOf: PathResolver): object {
-  const { name: _name, code: _code, program, hosts = {}, ...rest } = file;
-  const withTexts = (own: Schema.Struct.Type<typeof hostFields>) => ({ ...own, args: own.args?.map(String) });
-  return {
-    ...withTexts(rest),
-    program: pathOf(program),
-    hosts: Object.fromEntries(Object.entries(hosts).map(([host, own]) => [host, withTexts(own)])),
-  };
+  const { name: _name, code: _code, program, ...rest } = file;
+  return { ...rest, program: pathOf(program) };
 }

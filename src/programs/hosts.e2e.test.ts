@@ -105,10 +105,10 @@ test.each([
   ["in-memory", { linearizable: false }, /^last-write-survives .* is lost, though n1 acknowledged it/],
   ["stale", {}, /^linearizable /],
   ["quiet-refusal", { linearizable: false }, /^last-write-survives .* though n[23] acknowledged it/],
-  ["quiet-refusal", { acknowledgement: "stored" }, /^$/],
+  ["quiet-refusal", { refusal: "try again" }, /^$/],
   ["none", { acknowledgement: "never", linearizable: false }, /^unreached: last-write-survives$/],
 ])("a key-value server with the bug %s and %j", async (bug, more, problem) => {
-  const api = { write: { method: "PUT", path: "/$(KEY)", body: "$(VALUE)" }, read: { path: "/$(KEY)" }, ...more };
+  const api = { write: { method: "PUT", path: "/$(KEY)", body: "a_$(VALUE)" }, read: { path: "/$(KEY)" }, ...more };
   const program = new URL("./clients/testdata/table.ts", import.meta.url);
   const suite = programSuite("table", { program, nodes: 2, args: [bug], ...keyValueOptions(api) });
   const { problems } = await new Promise<ReturnType<typeof campaign>>((resolve) =>

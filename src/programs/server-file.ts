@@ -24,6 +24,7 @@ const KeyValueSchema = Schema.Struct({
     Schema.String,
     "A text that the answer to a successful write has. Left out: any status 2xx.",
   ),
+  refusal: optional(Schema.NonEmptyString, "A text by which an answer is a refusal, whatever its status."),
   linearizable: optional(Schema.Boolean, "Whether reads must be linearizable. Left out: true."),
 });
 
@@ -53,6 +54,8 @@ export const FileSchema = Schema.Struct({
 
 const everyHostAnswers = () =>
   eventually<ProgramTypes>("every host answers", (hosts) => {
+    const ended = hosts.find(({ state }) => state.exitCode !== null);
+    if (ended !== undefined) return `${ended.id} has ended with exit code ${ended.state.exitCode}`;
     const silent = hosts.find(({ state: { seen } }) => seen === null || "error" in seen || seen.status >= 500);
     return silent === undefined || `${silent.id} answers ${JSON.stringify(silent.state.seen)}`;
   });

@@ -36,6 +36,8 @@ test("Go's tools find nothing in the package", () => {
 
 describe.skipIf(!HAS_GO)("a Go project", () => {
   test("gets a simulation whose mistakes are named with their lines", () => {
+    writeFileSync(join(project, ".gitignore"), "lamps\n");
+    run("git init");
     expect(run("seatrial init").text).toMatch(
       /Wrote seatrial.yaml: the operator in this folder. Manifests: install.yaml .* Run it: seatrial run/,
     );
@@ -58,15 +60,8 @@ describe.skipIf(!HAS_GO)("a Go project", () => {
     expect(run(`seatrial replay reports/failures/${failure} --save --no-shrink`).text).toContain(
       "Saved: scenarios/lamps/",
     );
-    expect(readdirSync(project).sort()).toEqual([
-      "go.mod",
-      "install.yaml",
-      "main.go",
-      "reports",
-      "scenarios",
-      "seatrial.yaml",
-    ]);
-    expect(readFileSync(join(project, "reports/.gitignore"), "utf8")).toBe("*\n");
+    const files = run("git ls-files --others --exclude-standard").text;
+    expect(files).toMatch(/^.gitignore go.mod install.yaml main.go (scenarios\/\S+ ){3}seatrial.yaml $/);
     expect(run("go test ./scenarios/...")).toMatchObject({ status: 1, text: expect.stringContaining("cannot patch") });
     edit("install.yaml", "[list]", "[list, patch]");
     expect(run("go test ./scenarios/...").status).toBe(0);

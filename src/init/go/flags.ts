@@ -9,7 +9,7 @@ export interface CommandLines {
   /** Whether any flag is about other hosts. */
   readonly hasPeers: boolean;
   /** The names of the flags that get no value. */
-  readonly others: readonly string[];
+  readonly otherFlags: readonly string[];
 }
 
 interface Flag {
@@ -29,7 +29,7 @@ const ROLES: readonly (readonly [Role, RegExp])[] = [
   ["peers", /(peers|members|nodes|servers|seeds|cluster|addrs|addresses)$/],
   ["id", /^(node|raft|server|member|local|my|self)?(id|name)$|^node$/],
   ["directory", /dir$|^(data|db|storage|store)(path)?$/],
-  ["port", /port$/],
+  ["port", /(?<!trans|ex|re|im|sup)port$/],
   ["address", /addr|bind|listen|advertise|^(http|raft|api)$/],
 ];
 
@@ -73,7 +73,7 @@ export function guessCommandLines(source: string): CommandLines {
       case "join":
         return isFirst || isSwitch ? null : `${schemeOf(flag)}n1:${portFor(/\braft addr/i.test(flag.usage))}`;
       case "peers": {
-        const sign = /\w([=@])\w/.exec(`${flag.initial} ${flag.usage}`)?.[1];
+        const sign = /(?:^|[\s,("])\w+([=@/])\w/.exec(`${flag.initial} ${flag.usage}`)?.[1];
         const prefixOf = (n: number) => (sign === undefined ? "" : `${hasNumbers ? "" : "n"}${n}${sign}`);
         return HOST_NUMBERS.map((n) => `${prefixOf(n)}${schemeOf(flag)}n${n}:${portFor(true)}`).join();
       }
@@ -91,7 +91,7 @@ export function guessCommandLines(source: string): CommandLines {
     firstArgs: args.join() === firstArgs.join() ? null : firstArgs,
     port: ofClients === undefined ? null : portOf(ofClients),
     hasPeers: ofPeers !== undefined || [...withRole("join"), ...withRole("peers")].length > 0,
-    others: flags
+    otherFlags: flags
       .filter((flag) => (argumentOf(flag, false) ?? argumentOf(flag, true)) === null)
       .map(({ name }) => name),
   };

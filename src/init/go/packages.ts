@@ -41,7 +41,9 @@ export function findMainPackages(project: Project): readonly MainPackage[] {
 }
 
 function isMainFile(text: string): boolean {
-  return /^package main\b/m.test(text) && /^func main\(/m.test(text) && !/^\/\/go:build (ignore|tools)/m.test(text);
+  return (
+    /^\uFEFF?package main\b/m.test(text) && /^func main\(/m.test(text) && !/^\/\/go:build (ignore|tools)/m.test(text)
+  );
 }
 
 /** Returns null if the folder has no main package, or is in no module. */

@@ -15,7 +15,10 @@ const SCHEMA = await simulationFileSchema();
 function projectWith(files: Record<string, string | object[]>): string {
   const root = mkdtempSync(join(tmpdir(), "seatrial-init-"));
   onTestFinished(() => rmSync(root, { recursive: true }));
-  for (const [path, content] of Object.entries({ "go.mod": "module example.com/lamps/v2", ...files })) {
+  for (const [path, content] of Object.entries<string | object[]>({
+    "go.mod": "module example.com/lamps/v2",
+    ...files,
+  })) {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(
       join(root, path),

@@ -1,4 +1,5 @@
 // What `init` finds in a Go project.
+import { existsSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { toKebabCase } from "../../api/names.ts";
 import { isDirectory } from "../../os/files.ts";
@@ -40,7 +41,7 @@ const TAKEN_NAMES = [...BUILT_IN_NAMES, "bugs", "findings", "real"];
 
 /** Whether the argument of `init` means a Go program. */
 export function isGoPath(path: string): boolean {
-  return path.endsWith(".go") || isDirectory(path);
+  return path.endsWith(".go") || isDirectory(path) || (!existsSync(path) && isGoProject("."));
 }
 
 /** Whether a project is about its Go code even if it has a package.json, which may be there only for tools. */
@@ -70,8 +71,8 @@ export function detectGoProgram(root: string, given?: string): DetectedGoProgram
     );
   if (main === null) return null;
   const own = /^projectName: *["']?([\w.-]+)/m.exec(project.text("PROJECT"))?.[1] ?? basename(main.module);
-  const name =
-    toKebabCase(main.folder === (mains[0] ?? main).folder ? own : `${own} ${basename(main.folder)}`) || "program";
+  const words = main.folder === (mains[0] ?? main).folder ? own : `${own} ${basename(main.folder)}`;
+  const name = /[a-z0-9]/i.test(words) ? toKebabCase(words) : "program";
   return {
     ...(main.usesKubernetes ? operatorOf(project, main) : serverOf(project, main)),
     name: TAKEN_NAMES.includes(name) ? `my-${name}` : name,

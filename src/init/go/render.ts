@@ -57,7 +57,7 @@ function serverLines({
   firstArgs,
   port,
   hasPeers,
-  others,
+  otherFlags,
   routes,
   isLinearizable,
 }: DetectedServer): readonly string[] {
@@ -66,7 +66,7 @@ function serverLines({
     "# The hosts are called n1, n2 and so on. Their command lines are guessed from the program's flags.",
     `nodes: ${hasPeers ? 3 : 1}`,
     `args: ${flow(args)}`,
-    ...listed("Other flags", others),
+    ...listed("Other flags", otherFlags),
     ...(firstArgs === null ? [] : [`hosts: ${flow({ n1: { args: firstArgs } })}`, "startInOrder: true"]),
     ...(port === null ? [] : [`port: ${port}`]),
     "# A supervisor restarts the program when it fails.",

@@ -27,7 +27,9 @@ interface Example {
 }
 
 const EXAMPLE_LENGTH_MAX = 20_000;
-const BUILT_IN_EXAMPLES_MAX = 4;
+const BUILT_IN_EXAMPLES_MAX = 8;
+/** One example of a custom kind is not enough, because the operator may refuse it, or have nothing to do for it. */
+const EXAMPLES_PER_KIND = 3;
 /** Matches the keys of Kubernetes itself, of its common tools, and import paths. */
 const COMMON_KEY =
   /^([\w.-]+\.)?(kubernetes\.io|k8s\.io|helm\.sh|prometheus\.io|github\.com|gopkg\.in|golang\.org|uber\.org)\/|^(app|name)$/;
@@ -51,9 +53,9 @@ export function findSamples(project: Project, installation: Installation, source
     source.includes(key.includes("/") ? `"${key.split("/")[0]}` : `"${key}"`);
   const markersOf = ({ objects }: Example) =>
     objects.flatMap(({ metadata }) => Object.keys({ ...metadata.annotations, ...metadata.labels }).filter(isMarker));
-  const custom = covering(examples, customKindsOf);
+  const custom = covering(examples, customKindsOf, EXAMPLES_PER_KIND);
   const chosen =
-    custom.length > 0 || defined.length > 0 ? custom : covering(examples, markersOf).slice(0, BUILT_IN_EXAMPLES_MAX);
+    custom.length > 0 || defined.length > 0 ? custom : covering(examples, markersOf, 1).slice(0, BUILT_IN_EXAMPLES_MAX);
   const items = chosen.flatMap((one): readonly (string | object)[] => (one.isFile ? [one.path] : one.objects));
   if (defined.length > 0) return { items, areMadeUp: false, keys };
   // An example often needs objects of other kinds, such as a namespace to copy a Secret to.
@@ -73,22 +75,27 @@ function hasContent([field, value]: readonly [string, unknown]): boolean {
 }
 
 /**
- * Picks the shortest example for each topic. Examples refer to each other by name, so all come from the one folder that
+ * Picks the shortest examples for each topic. Examples refer to each other by name, so all come from the one folder that
  * has the most topics, and no two have the same object. Those of tests count only if there are no others.
  */
-function covering(examples: readonly Example[], topicsOf: (example: Example) => readonly string[]): readonly Example[] {
+function covering(
+  examples: readonly Example[],
+  topicsOf: (example: Example) => readonly string[],
+  perTopic: number,
+): readonly Example[] {
   const relevant = examples.filter((one) => topicsOf(one).length > 0);
   const forUsers = relevant.filter(({ path }) => !OF_TESTS.test(path));
   const usable = (forUsers.length > 0 ? forUsers : relevant).sort(
     (a, b) => Number(b.isFile) - Number(a.isFile) || a.length - b.length,
   );
   const choices = [...new Set(usable.map(({ path }) => dirname(path)))].map((folder) => {
-    const [topics, names] = [new Set<string>(), new Set<string>()];
+    const [topics, names] = [new Map<string, number>(), new Set<string>()];
     const picked = usable.filter((one) => {
       const own = one.objects.map((object) => `${object.kind} ${object.metadata.namespace} ${object.metadata.name}`);
-      const isNew = topicsOf(one).some((topic) => !topics.has(topic)) && !own.some((name) => names.has(name));
+      const isNew =
+        topicsOf(one).some((topic) => (topics.get(topic) ?? 0) < perTopic) && !own.some((name) => names.has(name));
       if (dirname(one.path) !== folder || !isNew) return false;
-      for (const topic of topicsOf(one)) topics.add(topic);
+      for (const topic of new Set(topicsOf(one))) topics.set(topic, (topics.get(topic) ?? 0) + 1);
       for (const name of own) names.add(name);
       return true;
     });

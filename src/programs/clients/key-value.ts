@@ -2,6 +2,7 @@
  * The clients and properties of a key-value server that is described by two requests. Every written value is unique, so
  * it can be found in an answer of any format.
  */
+import type { ProcessId } from "../../../models/kernel/index.ts";
 import type { ClientCall } from "../../api/clients/history.ts";
 import { historyOf } from "../../api/clients/history.ts";
 import { linearizable } from "../../api/invariants/linearizable.ts";
@@ -19,14 +20,18 @@ export interface KeyValueApi {
   readonly read: HttpRequest;
   /** A text that the answer to a successful write has. */
   readonly acknowledgement?: string;
+  /** A text by which an answer is a refusal, whatever its status. Defaults to words such as "not the leader". */
+  readonly refusal?: string;
   readonly linearizable?: boolean;
 }
 
 type Call = ClientCall<ProgramTypes>;
 
 const KEY = "k1";
-const VALUE = /\bv\d+x\d+\b/;
+const VALUE = /v\d+x\d+z/;
+const USUAL_REFUSAL = /\b(not|no) (the |a )?leader\b/i;
 const TIMEOUT_MS = 2500;
+const SILENT_HOSTS = "some hosts answer no read after the faults, so their data is not checked";
 const STALE_READS = "reads during the faults are not checked, because keyValue.linearizable is false";
 
 /** @throws Error if the write has no value */
@@ -34,8 +39,7 @@ export function keyValueOptions(api: KeyValueApi) {
   if (!JSON.stringify(api.write).includes("$(VALUE)"))
     throw new Error("keyValue.write: expected a request with $(VALUE)");
   const read = fillIn(api.read, { KEY });
-  const isAcknowledged = (answer: HttpAnswer | undefined) =>
-    isSuccess(answer) && answer.body.includes(api.acknowledgement ?? "");
+  const answers = answersOf(api);
   const step = fc.record({ pauseMs: fc.constantFrom(0, 0, 100, 600), writes: fc.boolean() });
   const isLinearizable = api.linearizable !== false;
   return {
@@ -43,29 +47,40 @@ export function keyValueOptions(api: KeyValueApi) {
     client: withInput(fc.array(step, { minLength: 1, maxLength: 4 }), async (client, steps) => {
       let count = 0;
       // Each try has a value of its own, because one that seemed to fail may still take effect.
-      const nextWrite = () => fillIn(api.write, { KEY, VALUE: `v${client.n}x${count++}` });
+      const nextWrite = () => fillIn(api.write, { KEY, VALUE: `v${client.n}x${count++}z` });
       for (const { pauseMs, writes } of steps) {
         await client.sleep(pauseMs);
-        if (writes || !isLinearizable) await sendToSome(client, nextWrite, isAcknowledged);
-        else await sendToSome(client, () => read, isRead);
+        if (writes || !isLinearizable) await sendToSome(client, nextWrite, answers.isAcknowledged);
+        else await sendToSome(client, () => read, answers.isRead);
       }
     }),
     properties: [
-      lastWriteSurvives(isAcknowledged, isLinearizable ? [] : [STALE_READS]),
-      ...(isLinearizable ? [linearizableReads(isAcknowledged)] : []),
+      lastWriteSurvives(answers, isLinearizable ? [] : [STALE_READS]),
+      ...(isLinearizable ? [linearizableReads(answers)] : []),
     ],
   };
 }
 
-type Accepts = (answer: HttpAnswer | undefined) => boolean;
+type Accepts = (answer: HttpAnswer | null | undefined) => answer is Extract<HttpAnswer, { readonly status: number }>;
 
-function isSuccess(answer: HttpAnswer | null | undefined): answer is Extract<HttpAnswer, { readonly status: number }> {
-  return answer !== undefined && answer !== null && "status" in answer && answer.status < 300;
+interface Answers {
+  readonly isAcknowledged: Accepts;
+  /** Whether an answer says what the key has. Any other may come from a host that is not the leader. */
+  readonly isRead: Accepts;
 }
 
-/** Whether an answer says what the key has. Any other may come from a host that is not the leader. */
-function isRead(answer: HttpAnswer | null | undefined): answer is Extract<HttpAnswer, { readonly status: number }> {
-  return isSuccess(answer) || (answer as { readonly status?: number } | null | undefined)?.status === 404;
+function answersOf({ acknowledgement = "", refusal }: KeyValueApi): Answers {
+  const accepting = (fits: (status: number, body: string) => boolean) =>
+    ((answer) =>
+      answer !== undefined &&
+      answer !== null &&
+      "status" in answer &&
+      !(refusal === undefined ? USUAL_REFUSAL.test(answer.body) : answer.body.includes(refusal)) &&
+      fits(answer.status, answer.body)) as Accepts;
+  return {
+    isAcknowledged: accepting((status, body) => status < 300 && body.includes(acknowledgement)),
+    isRead: accepting((status) => status < 300 || status === 404),
+  };
 }
 
 /** Tries one host after the other until one accepts a request, because often only the leader does. */
@@ -90,7 +105,7 @@ function valueIn(text: string): string | null {
 
 const writtenBy = ({ request }: Call) => valueIn(JSON.stringify(request));
 
-function linearizableReads(isAcknowledged: Accepts): Property<ProgramTypes> {
+function linearizableReads({ isAcknowledged, isRead }: Answers): Property<ProgramTypes> {
   return linearizable(
     registerModel,
     (call: Call) => {
@@ -103,7 +118,7 @@ function linearizableReads(isAcknowledged: Accepts): Property<ProgramTypes> {
 }
 
 /** After the faults, all hosts that answer reads have one value, and no acknowledged write has begun after its own. */
-function lastWriteSurvives(isAcknowledged: Accepts, remarks: readonly string[]): Property<ProgramTypes> {
+function lastWriteSurvives(answers: Answers, remarks: readonly string[]): Property<ProgramTypes> {
   const id = "last write survives";
   return {
     id,
@@ -111,30 +126,45 @@ function lastWriteSurvives(isAcknowledged: Accepts, remarks: readonly string[]):
     source: "durability: a write that was acknowledged survives every fault, until a later one replaces it",
     required: true,
     monitor(context) {
+      let hasSilentHost = false;
       const condition = (hosts: readonly RunningProcess<ProgramTypes>[]) => {
-        const writes = historyOf(context).calls.filter(
-          (call) => writtenBy(call) !== null && isAcknowledged(call.answer),
-        );
+        const { calls } = historyOf(context);
+        const writes = calls.filter((call) => writtenBy(call) !== null && answers.isAcknowledged(call.answer));
         if (writes.length === 0) return true;
-        const readers = hosts.flatMap(({ id, state: { seen } }) =>
-          isRead(seen) ? { id, value: valueIn(seen.body) } : [],
+        const reads = hosts.flatMap(({ id, state: { seen, exitCode } }) =>
+          exitCode === null && answers.isRead(seen) ? { id, seen, value: valueIn(seen.body) } : [],
         );
-        const [first] = readers;
-        if (first === undefined)
-          return `no host answers a read: ${truncate(JSON.stringify(hosts[0]?.state.seen ?? null), 200)}`;
+        hasSilentHost = reads.length < hosts.length;
+        if (reads.length === 0) return `no host answers a read: ${quote(hosts[0]?.state.seen ?? null)}`;
         context.reach();
-        const other = readers.find(({ value }) => value !== first.value);
-        if (other !== undefined)
-          return `${first.id} has ${first.value ?? "no value"}, but ${other.id} has ${other.value ?? "no value"}`;
-        // A write without an acknowledgement may take effect at any later time.
-        const endedAt = first.value === null ? -1 : writes.find((call) => writtenBy(call) === first.value)?.returnedAt;
-        const lost = writes.findLast(({ invokedAt }) => invokedAt > (endedAt ?? Number.POSITIVE_INFINITY));
-        return (
-          lost === undefined ||
-          `${writtenBy(lost)} is lost, though ${lost.host} acknowledged it (${lost.id}): the hosts have ${first.value === null ? "no value" : `the older ${first.value}`}`
-        );
+        return findLoss(reads, writes) ?? true;
       };
-      return { ...eventually<ProgramTypes>(id, condition).monitor(context), remarks: () => remarks };
+      const monitor = eventually<ProgramTypes>(id, condition).monitor(context);
+      return { ...monitor, remarks: () => (hasSilentHost ? [...remarks, SILENT_HOSTS] : remarks) };
     },
   };
+}
+
+interface Read {
+  readonly id: ProcessId;
+  readonly seen: HttpAnswer;
+  readonly value: string | null;
+}
+
+/** Describes how the final reads disagree with each other or with the acknowledged writes. Null if they do not. */
+function findLoss(reads: readonly Read[], writes: readonly Call[]): string | null {
+  const describe = ({ id, seen, value }: Read) => `${id} has ${value ?? `no value in ${quote(seen)}`}`;
+  const first = reads[0]!;
+  const other = reads.find(({ value }) => value !== first.value);
+  if (other !== undefined) return `${describe(first)}, but ${describe(other)}`;
+  // A write without an acknowledgement may take effect at any later time.
+  const endedAt = first.value === null ? -1 : writes.find((call) => writtenBy(call) === first.value)?.returnedAt;
+  const lost = writes.findLast(({ invokedAt }) => invokedAt > (endedAt ?? Number.POSITIVE_INFINITY));
+  if (lost === undefined) return null;
+  return `${writtenBy(lost)} is lost, though ${lost.host} acknowledged it with ${quote(lost.answer!)} (${lost.id}): ${describe(first)}`;
+}
+
+function quote(answer: HttpAnswer | null): string {
+  const shown = answer !== null && "status" in answer ? { status: answer.status, body: answer.body } : answer;
+  return truncate(JSON.stringify(shown), 200);
 }

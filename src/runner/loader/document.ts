@@ -1,7 +1,7 @@
 import { closeSync, openSync, readFileSync, readSync } from "node:fs";
 import { getHeapStatistics } from "node:v8";
 import type * as Schema from "effect/Schema";
-import { type Document, LineCounter, parseDocument } from "yaml";
+import { type Document, isScalar, LineCounter, parseDocument } from "yaml";
 import { renderPath, type ValidationError, validate } from "../../engine/harness/schema.ts";
 import { positionOfPath, type SourcePosition } from "../../engine/harness/source-positions.ts";
 import { decodeFileText, describeFsError } from "../../os/files.ts";
@@ -56,6 +56,12 @@ export class SourceDocument {
   /** Returns the line number of the value at a path, counting from 1. */
   lineOf(path: readonly (string | number)[]): number {
     return this.#placeOf(path).line;
+  }
+
+  /** Returns a number or a boolean as it is written, such as `1.10` or `0644`. Undefined for any other value. */
+  sourceOf(path: readonly (string | number)[]): string | undefined {
+    const node = this.#parse().document.getIn(path, true);
+    return isScalar(node) && ["number", "boolean"].includes(typeof node.value) ? node.source : undefined;
   }
 
   /** The value at a path, with the defaults of its schema. Throws UsageError that describes all validation errors. */

@@ -1,4 +1,20 @@
-import type { BuildOptions, Metafile } from "esbuild";
+import { dirname, resolve } from "node:path";
+import type { BuildOptions, Metafile, Plugin } from "esbuild";
+import { readDocument } from "./document.ts";
+
+/** Reads a simulation file as a module that imports the file's `code`. */
+const SIMULATION_FILES: Plugin = {
+  name: "simulation files",
+  setup: (build) =>
+    build.onLoad({ filter: /\.ya?ml$/ }, ({ path }) => {
+      const { code } = Object(readDocument(path).value);
+      const resolveDir = dirname(path);
+      return {
+        resolveDir,
+        contents: typeof code === "string" ? `import ${JSON.stringify(resolve(resolveDir, code))}` : "",
+      };
+    }),
+};
 
 /**
  * Returns the given modules and all files that they import, directly or indirectly, each with its own imports. Packages
@@ -14,6 +30,7 @@ export async function followImports(
   const { build } = await import("esbuild");
   const { metafile } = await build({
     ...options,
+    plugins: [SIMULATION_FILES, ...(options.plugins ?? [])],
     entryPoints: [...modules],
     absWorkingDir: directory,
     bundle: true,

@@ -49,6 +49,17 @@ test("an observed generation differs only by being behind", () => {
   expect(difference(observing(2, 2), observing(2, 3))).toBeNull();
 });
 
+test("scheduled work allows the values that it gives a field, and any value only of a field that keeps changing", () => {
+  const withStatus = (status: object) => outcome([{ status }]);
+  const later = [2, 3].map((count) => withStatus({ phase: "Expired", count, last: `backup-${count}` }));
+  const differenceOf = (status: object) =>
+    differenceInObjects(withStatus(status), [withStatus({ phase: "Active", count: 1 })], later);
+  expect(differenceOf({ phase: "Expired", count: 7, last: "backup-7" })).toBeNull();
+  expect(differenceOf({ phase: "Active", count: 1 })).toBeNull();
+  expect(differenceOf({ phase: "Failed", count: 1 })).toMatch("status.phase Failed, but Active");
+  expect(differenceOf({ phase: "Active", count: 1, error: "no" })).toMatch("status.error no, but unset");
+});
+
 test("runs that end in different phases have different causes", () => {
   const causeOf = (phase: string) =>
     normalizeMessage(difference({ status: { phase } }, { status: { phase: "started" } })!);

@@ -17,6 +17,9 @@ export interface Outcome {
   readonly rolledOut?: ReadonlySet<string>;
 }
 
+/** The value of a field, or undefined if it is absent. */
+type Field = Content | undefined;
+
 const DIFFERENCES_SHOWN = 3;
 const NAMES_SHOWN = 5;
 const VALUE_LENGTH_MAX = 120;
@@ -26,10 +29,16 @@ const CONDITIONS = "status.conditions";
 
 /**
  * Describes how the final objects differ from those of all fault-free reference runs, or returns null if they do not.
+ *
+ * @param later the outcomes through which scheduled work leads a fault-free run
  */
-export function differenceInObjects(outcome: Outcome, references: readonly Outcome[]): string | null {
-  const groupOf = groupingOf(references);
-  const [own, ...others] = [outcome, ...references].map(({ objects }) => {
+export function differenceInObjects(
+  outcome: Outcome,
+  references: readonly Outcome[],
+  later: readonly Outcome[] = [],
+): string | null {
+  const groupOf = groupingOf([...references, ...later]);
+  const [own, ...others] = [outcome, ...references, ...later].map(({ objects }) => {
     const groups = new Map<string, Content[]>();
     for (const [id, contents] of objects) groups.set(groupOf(id), [...(groups.get(groupOf(id)) ?? []), ...contents]);
     return groups;
@@ -44,9 +53,14 @@ export function differenceInObjects(outcome: Outcome, references: readonly Outco
       const names = [...outcome.objects.keys()].filter((id) => id !== group && groupOf(id) === group);
       const which = names.length === 0 ? "" : ` (${JSON.stringify(joinNames(names.map(keyOfId), NAMES_SHOWN))})`;
       ofExistence.push(describeCount(group, found.length, min, max) + which);
-    } else
+    } else {
+      const [atRest, afterwards] = [
+        expected.slice(0, references.length).flat(),
+        expected.slice(references.length).flat(),
+      ];
       for (const content of found)
-        ofFields.push(...differences(content, expected.flat(), "").map((text) => group + text));
+        ofFields.push(...differences(content, atRest, afterwards, "").map((text) => group + text));
+    }
   }
   const all = [...new Set([...ofExistence, ...ofFields])];
   const more = all.length > DIFFERENCES_SHOWN ? [pluralize(all.length - DIFFERENCES_SHOWN, "more difference")] : [];
@@ -131,9 +145,13 @@ function describeCount(group: string, count: number, min: number, max: number): 
 /**
  * Describes the differences between a field and its values in the reference runs. Each text follows the id of the object.
  *
- * @param expected the same field in each reference run; undefined where it is absent
+ * @param atRest the same field in each reference run; undefined where it is absent
+ * @param later the values that scheduled work gives the field. They are allowed too, but make it vary only if they are many
  */
-function differences(found: Content | undefined, expected: readonly (Content | undefined)[], path: string): string[] {
+function differences(found: Field, atRest: readonly Field[], later: readonly Field[], path: string): string[] {
+  const expected = atRest.some((one) => one !== undefined) || later.length === 0 ? atRest : [...atRest, ...later];
+  const isChanging = new Set([...expected, ...later].filter((one) => typeof one === "string")).size > 2;
+  if (typeof found !== "object" && (later.includes(found) || (isChanging && found !== undefined))) return [];
   if (path === `status.${OLD_GENERATION}`) {
     const isBehind = typeof found === "string" && expected.every((one) => one === undefined);
     return isBehind ? [`: status.observedGeneration is ${JSON.parse(found)}`] : [];
@@ -156,14 +174,20 @@ function differences(found: Content | undefined, expected: readonly (Content | u
           );
     return [` has ${path} ${describeValue(found, path)}, but ${wanted} without faults`];
   }
-  const childrenOf = (key: string) => expected.map((one) => (typeof one === "object" ? one.get(key) : undefined));
+  const childrenOf = (fields: readonly Field[], key: string) =>
+    fields.map((one) => (typeof one === "object" ? one.get(key) : undefined));
   const known = new Set(trees.flatMap((tree) => [...tree.keys()]));
   // If the references have different keys, such as generated names, allow further keys. Also allow further conditions,
   // because some operators keep a history of them, with the errors that a fault has caused.
   const isOpen = path === CONDITIONS || trees.some(({ size }) => size < known.size);
   const keys = isOpen ? known : new Set([...known, ...(found?.keys() ?? [])]);
   return [...keys].flatMap((key) =>
-    differences(found?.get(key), childrenOf(key), path === "" || key.startsWith("[") ? path + key : `${path}.${key}`),
+    differences(
+      found?.get(key),
+      childrenOf(atRest, key),
+      childrenOf(later, key),
+      path === "" || key.startsWith("[") ? path + key : `${path}.${key}`,
+    ),
   );
 }
 

@@ -189,6 +189,15 @@ test("scheduled work gets fault points. It may be late, but not happen too often
   );
 });
 
+test("scheduled work that a fault ends, or that is forbidden, is a violation", () => {
+  const withBackups = (BUG: string) =>
+    suiteWith(BUG, { env: { BUG, BACKUP_SECONDS: "60" }, serviceAccount: "manager" });
+  const ending = withBackups("ends-backups");
+  const { scenario } = pointOf(ending, 'lostAnswer at "create configmaps default/backup-*" in');
+  expect(verdictOf(ending, scenario)).toMatch(/^same-final-objects: there is 1 of configmaps default\/backup-\*/);
+  expect(verdictOf(withBackups("forbidden-backup"))).toMatch(/^no-forbidden-request: .* cannot create resource "pods"/);
+});
+
 test("a scenario follows the manifests, unless it has its own copy, and a fault that finds no write is named", () => {
   const gadget = (description: string) => ({
     manifests,

@@ -10,7 +10,7 @@ import { randomFaults } from "./random.ts";
 import { REFERENCE_SEED, type Reference, type References, refusalIn } from "./references.ts";
 import type { ResourceWorkload, ResourceWorkloads } from "./resources/index.ts";
 import type { Scenario } from "./scenario.ts";
-import { LATER_WORK, leadingCreations, waitForWork } from "./scheduled-work.ts";
+import { LATER_WORK, leadingCreations, waitForWork, waitsLong } from "./scheduled-work.ts";
 import { type Stage, stagesOf } from "./stages.ts";
 
 export interface PlanSetup extends Operator {
@@ -203,7 +203,7 @@ class Plan {
    * That one replaces a workload which only creates objects.
    */
   withScheduledWork(workload: ResourceWorkload): readonly ResourceWorkload[] {
-    if (workload.steps.some(({ kind }) => kind === "wait")) return [workload];
+    if (waitsLong(workload)) return [workload];
     const steps = leadingCreations(workload.steps);
     const last = this.#stagesOf({ ...workload, steps }).at(-1)!;
     if (this.#setup.failureOf(last.reference) !== null || !this.#isNew(`wait ${keyOf(last.scenario)}`))

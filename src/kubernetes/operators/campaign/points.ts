@@ -142,7 +142,7 @@ function atWrite(stage: Stage, write: RecordedWrite, next: RecordedWrite | undef
   const isRoutine = write.resource.endsWith("/status") || !write.isVisible;
   // Scheduled work is often the whole purpose of an operator, so its points come early.
   const of = (rank: number, fault: WriteFault, longerMs = 0) =>
-    point(nameOf(write), rank + (isRoutine ? 1 : isWait(stage) ? -2 : 0), stage, stage, {
+    point(nameOf(write), rank + (isRoutine ? 1 : isWait(stage) && write.nth === 1 ? -2 : 0), stage, stage, {
       workload: [fault],
       longerMs,
     });

@@ -3,7 +3,7 @@ import type { Micros } from "../../../../models/kernel/index.ts";
 import { FIRST_OBJECTS } from "../../../../models/kubectl/step.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { isDeleting } from "../../../../models/machinery/meta.ts";
-import type { Monitor, MonitorContext, Property } from "../../../engine/checkers/property.ts";
+import type { Evidence, Monitor, MonitorContext, Property } from "../../../engine/checkers/property.ts";
 import { joinNames } from "../../../engine/narration/text.ts";
 import { objectsStoredBy } from "../../cluster/scenario/operations.ts";
 import { type OperatorTypes, PROGRAM_FIELD } from "../cluster/system.ts";
@@ -30,6 +30,8 @@ export interface CheckedRun {
   readonly obstacle: string | null;
 }
 
+/** Describes how an outcome differs from those of the reference runs, and from their `later` ones. Null if it does not. */
+type Comparison = (outcome: Outcome, references: readonly Outcome[], later?: readonly Outcome[]) => string | null;
 type Context = MonitorContext<OperatorTypes>;
 type BuiltIn = Pick<Property<OperatorTypes>, "kind" | "source" | "needsNoConvergence"> & {
   monitor(run: CheckedRun, context: Context): Monitor<OperatorTypes>;
@@ -38,6 +40,7 @@ type BuiltIn = Pick<Property<OperatorTypes>, "kind" | "source" | "needsNoConverg
 const SIEVE = "Sun et al., Automatic Reliability Testing for Cluster Management Controllers (OSDI 2022)";
 const MISSED_STEP =
   "a difference is accepted, because a fault may have hidden a state that the user's next command replaced";
+const RUNAWAY_MIN = 12;
 const SCHEDULED_WORK = "a difference is accepted, because the operator's scheduled work also makes it without faults";
 /** How much earlier than in the fault-free run scheduled work may happen, through jitter and the skew of clocks. */
 const EARLY_US: Micros = 10_000_000;
@@ -118,8 +121,8 @@ export const BUILT_IN = {
     monitor(run, context) {
       const isEdit =
         run.scenario.workload.findLast(isStep)?.kind === "patch" && overtakenSteps(run.scenario).length === 0;
-      const differenceOf = (outcome: Outcome, references: readonly Outcome[]) =>
-        differenceInObjects(outcome, references) ?? (isEdit ? unreplacedIn(outcome, references) : null);
+      const differenceOf: Comparison = (outcome, references, later) =>
+        differenceInObjects(outcome, references, later) ?? (isEdit ? unreplacedIn(outcome, references) : null);
       let last: { readonly outcome: Outcome; readonly differs: boolean } | null = null;
       const isWaiting = () => {
         const { outcome } = run.recorder;
@@ -135,12 +138,19 @@ export const BUILT_IN = {
     needsNoConvergence: true,
     source: `${SIEVE}: objects are created and deleted as in a run without faults`,
     monitor(run, context) {
+      const surplusOf: Comparison = (outcome, references, later = []) => surplusIn(outcome, [...references, ...later]);
       const unsteady = unsteadyObjects(outcomesOf(run.first));
       const own =
         unsteady === null
           ? []
           : [`fault-free runs create different numbers of ${unsteady}, so any of them is accepted`];
-      return run.obstacle === null ? comparing(run, context, surplusIn, { remarks: own, isOfEveryMoment: true }) : {};
+      if (run.obstacle !== null) return {};
+      const monitor = comparing(run, context, surplusOf, { remarks: own, isOfEveryMoment: true });
+      const onSend = () => {
+        const surplus = isRunaway(run) ? surplusIn(run.recorder.outcome, outcomesOf(run.first)) : null;
+        if (surplus !== null) context.violate(surplus, evidenceOn(surplus, run.recorder));
+      };
+      return { ...monitor, concerns: { messages: ["data"] }, onSend };
     },
   },
 } as const satisfies Record<string, BuiltIn>;
@@ -160,7 +170,7 @@ function outcomesOf(references: readonly { readonly outcome: Outcome }[]): reado
 function comparing(
   run: CheckedRun,
   { now, violate }: Context,
-  differenceOf: (outcome: Outcome, references: readonly Outcome[]) => string | null,
+  differenceOf: Comparison,
   options: { readonly remarks?: readonly string[]; readonly isOfEveryMoment?: boolean } = {},
 ): Monitor<OperatorTypes> {
   const { scenario, recorder, references, first } = run;
@@ -190,7 +200,7 @@ function comparing(
       const lastDifferenceFrom = (some: readonly Reference[]) =>
         moments
           .map(({ atUs, outcome }) =>
-            differenceOf(outcome, outcomesOf([...some, ...later.filter((one) => one.atUs <= atUs + EARLY_US)])),
+            differenceOf(outcome, outcomesOf(some), outcomesOf(later.filter((one) => one.atUs <= atUs + EARLY_US))),
           )
           .findLast((one) => one !== null) ?? null;
       const isScheduled = lastDifferenceFrom(all) === null;
@@ -199,11 +209,26 @@ function comparing(
         remarks.push(isScheduled ? SCHEDULED_WORK : MISSED_STEP);
         return;
       }
-      // Name the objects in the evidence, because the narration of a replay follows the objects that a violation names.
-      const objects = [...recorder.generatedKeys].flatMap(([id, keys]) => (difference.includes(id) ? keys : []));
-      violate(difference, objects.length > 0 ? { objects } : {});
+      violate(difference, evidenceOn(difference, recorder));
     },
   };
+}
+
+/** Names the objects with generated names, because the story of a replay follows the objects that a violation names. */
+function evidenceOn(difference: string, { generatedKeys }: Recorder): Evidence {
+  const objects = [...generatedKeys].flatMap(([id, keys]) => (difference.includes(id) ? keys : []));
+  return objects.length > 0 ? { objects } : {};
+}
+
+/**
+ * Whether the operator has created far more objects than further reference runs or scheduled work could explain. The run
+ * then ends at once, because hundreds of pods would make it very slow.
+ */
+function isRunaway(run: CheckedRun): boolean {
+  const [id, count] = run.recorder.mostCreated;
+  const isFarAbove = ({ outcome, regularWrites }: Reference) =>
+    regularWrites.size === 0 && count > RUNAWAY_MIN + 3 * (outcome.created.get(id) ?? 0);
+  return count > RUNAWAY_MIN && run.first.every(isFarAbove) && !run.recorder.hasNodeFailed;
 }
 
 /**

@@ -107,6 +107,7 @@ export class Recorder {
   readonly #requests = new Map<string, number>();
   readonly #contents = new WeakMap<KubeObject, Content>();
   readonly #restarts = new Map<string, number>();
+  #mostCreated: readonly [string, number] = ["", 0];
   #outcome: Outcome | null = null;
   #rolesKnownUs: Micros;
   #endedUs: Micros = 0;
@@ -172,6 +173,11 @@ export class Recorder {
         ({ message = "" }) => !spec.nodeName && /anti-affinity|topology spread|free ports/.test(message),
       ),
     );
+  }
+
+  /** The id under which the most objects have been created, with their number. */
+  get mostCreated(): readonly [id: string, count: number] {
+    return this.#mostCreated;
   }
 
   onPoll(): void {
@@ -260,6 +266,7 @@ export class Recorder {
     if (isDerived(resource, object) || this.#strays.has(object.metadata.uid)) return;
     const counts = before === null ? this.#created : this.#deleted;
     counts.set(id, (counts.get(id) ?? 0) + 1);
+    if (before === null && counts.get(id)! > this.#mostCreated[1]) this.#mostCreated = [id, counts.get(id)!];
   }
 
   /**

@@ -10,6 +10,7 @@ import { resourceAmong } from "../../../../models/machinery/resources.ts";
 import type { Property } from "../../../engine/checkers/property.ts";
 import { requestId, runScenario } from "../../../engine/harness/run.ts";
 import { decode } from "../../../engine/harness/schema.ts";
+import { groupBy } from "../../../engine/simulator/collections.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import { hashTexts } from "../../../engine/simulator/hash.ts";
 import { ClockProfileSchema, DiskProfileSchema, NetworkProfileSchema } from "../../../engine/simulator/profiles.ts";
@@ -226,7 +227,6 @@ export class References {
     const isLooping = hotLoopIn(recorder.writes) !== null;
     const isCutShort =
       verdict.kind === "violated" && recorder.probedUs > Math.max(0, virtualUs - 2 * QUIET_US) && !isLooping;
-    const late = recorder.writes.filter(({ atUs, isVisible }) => isVisible && atUs > virtualUs - 2 * QUIET_US);
     const [unanswered] = unansweredIn(processes);
     const explained = (why: string | null) =>
       why === null || unanswered === undefined ? why : `${unanswered}; ${why}`;
@@ -239,7 +239,7 @@ export class References {
       watched: recorder.watched,
       restMs: Math.ceil(restUs / 1000),
       history: recorder.history,
-      regularWrites: new Set(isLooping || verdict.kind !== "violated" ? [] : late.map(patternOf)),
+      regularWrites: isLooping || verdict.kind !== "violated" ? new Set() : regularWritesIn(recorder.writes, virtualUs),
       failure: gap ?? (isCutShort ? SLOW_PODS : explained(failureIn(recorder, virtualUs))),
       idleness: explained(idlenessIn(recorder, steps, answers)),
       hasDefect: recorder.panic !== null || recorder.forbidden.size > 0,
@@ -253,6 +253,13 @@ export class References {
 /** The answer to each of the user's commands. */
 export function answersIn({ workload }: Scenario, { answers }: Recorder): readonly (KubectlResponse | undefined)[] {
   return workload.flatMap((operation, i) => (isStep(operation) ? [answers.get(requestId(i, 0))] : []));
+}
+
+/** Returns the kinds of write that kept coming towards the end of a run. */
+function regularWritesIn(writes: readonly RecordedWrite[], endUs: number): ReadonlySet<string> {
+  const late = writes.filter(({ atUs, isVisible }) => isVisible && atUs > endUs - 3 * QUIET_US);
+  const isRegular = (own: readonly RecordedWrite[]) => own.at(-1)!.atUs - own[0]!.atUs > QUIET_US;
+  return new Set([...groupBy(late, patternOf)].flatMap(([pattern, own]) => (isRegular(own) ? pattern : [])));
 }
 
 function failureIn({ errors, activeUs }: Recorder, endUs: number): string | null {

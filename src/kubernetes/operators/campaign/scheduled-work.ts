@@ -2,13 +2,17 @@
  * Finds the work that an operator does by its own clock. Its timers do not tell, because many operators poll, and
  * libraries have long timers too. So one fault-free run simply waits.
  */
+import { groupBy } from "../../../engine/simulator/collections.ts";
 import type { References } from "./references.ts";
 import type { ResourceWorkload } from "./resources/index.ts";
+import { patternOf } from "./rest.ts";
 import type { Step } from "./scenario.ts";
 import type { Stage } from "./stages.ts";
 
 /** How long that run waits. Five minutes is a common period, and jitter adds up to a tenth. */
 const PATIENCE_MS = 340_000;
+/** Writes of one kind that are closer together than this belong to the same occurrence of scheduled work. */
+const SAME_WORK_US = 25_000_000;
 
 export const LATER_WORK =
   'work that is scheduled more than 5 min after a creation is not seen, unless `resources` has a step such as { wait: "1h" }';
@@ -20,19 +24,36 @@ export function leadingCreations(steps: readonly Step[]): readonly Step[] {
   return end < 0 ? steps : steps.slice(0, end);
 }
 
+/** Whether a workload has a wait of its own that is at least as long as the search for scheduled work. */
+export function waitsLong({ steps }: ResourceWorkload): boolean {
+  return steps.some((step) => step.kind === "wait" && step.durationMs >= PATIENCE_MS);
+}
+
 /**
- * Returns a workload with a further step that waits until the operator has begun its next scheduled work. Returns null if
- * there is none, or if the operator works so often that every step sees it.
+ * Returns a workload with a further step that waits for the operator's scheduled work. Returns null if there is none,
+ * apart from work that is so frequent that every step sees it.
  *
  * @param last the last stage of the workload
  */
 export function waitForWork(workload: ResourceWorkload, last: Stage, references: References): ResourceWorkload | null {
-  if (last.reference.regularWrites.size > 0) return null;
-  const fromMs = last.scenario.phases.chaosMs;
-  const { writes } = references.until(last.scenario, (last.atMs + PATIENCE_MS) * 1000);
-  const write = writes.find(({ atUs, isVisible }) => isVisible && atUs > fromMs * 1000);
-  if (write === undefined) return null;
-  const seconds = Math.ceil((write.atUs / 1000 - fromMs) / 1000);
+  const [fromMs, untilMs] = [last.scenario.phases.chaosMs, last.atMs + PATIENCE_MS];
+  const { writes, forbidden, hasDefect, failure } = references.until(last.scenario, untilMs * 1000);
+  const scheduled = writes.filter(
+    (write) =>
+      write.isVisible &&
+      write.atUs > fromMs * 1000 &&
+      write.atUs < untilMs * 1000 &&
+      !last.reference.regularWrites.has(patternOf(write)),
+  );
+  // Wait for the second time of each kind of work, which shows whether a fault at the first has ended the schedule.
+  const timesUs = [...groupBy(scheduled, patternOf).values()].map(
+    (own) => (own.find(({ atUs }) => atUs > own[0]!.atUs + SAME_WORK_US) ?? own[0]!).atUs,
+  );
+  // Work that fails even without faults may have written nothing.
+  const fails =
+    failure !== null || forbidden.size > last.reference.forbidden.size || hasDefect !== last.reference.hasDefect;
+  if (!fails && timesUs.length === 0) return null;
+  const seconds = Math.max(1, Math.ceil(((fails ? untilMs : Math.max(...timesUs) / 1000) - fromMs) / 1000));
   const name = workload.name.replace(/: create, .*/, ": create");
   return {
     name: `${name}${name && ", "}wait ${seconds} s`,

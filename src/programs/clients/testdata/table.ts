@@ -14,7 +14,7 @@ createServer(async (request, response) => {
   const body = await text(request).catch(() => null);
   if (body === null) return;
   if (process.env["HOSTNAME"] !== "n1") {
-    if (request.method === "PUT") return response.writeHead(bug === "quiet-refusal" ? 200 : 307).end("not the leader");
+    if (request.method === "PUT") return response.writeHead(bug === "quiet-refusal" ? 200 : 307).end("try again");
     const answer = await fetch("http://n1/").then(
       async (one) => ({ status: one.status, body: await one.text() }),
       () => ({ status: bug === "stale" ? 404 : 503, body: "" }),

@@ -114,11 +114,17 @@ async function reconcile(widget: Json): Promise<void> {
   if (isRestless) await sleep(3000);
 }
 
-async function backUp(): Promise<never> {
-  const create = () => call("POST", "configmaps", { metadata: { generateName: "backup-" } });
+async function backUp(): Promise<void> {
+  const create = () =>
+    call("POST", BUG === "forbidden-backup" ? "pods" : "configmaps", { metadata: { generateName: "backup-" } });
   for (;;) {
     await sleep(Number(BACKUP_SECONDS) * 1000);
-    await create().catch(() => BUG === "repeats-backup" && create());
+    const hasFailed = await create().then(
+      () => false,
+      () => true,
+    );
+    if (hasFailed && BUG === "repeats-backup") await create();
+    if (hasFailed && BUG === "ends-backups") return;
   }
 }
 

@@ -286,6 +286,8 @@ export function createTcp(
       request?.oncomplete(0, this, request, true, true);
     }
     fail(code: number) {
+      // Another peer may have the port by now.
+      if (this.side === "client" && localOwners.get(this.peerPort) === this.peer) localOwners.delete(this.peerPort);
       ends.delete(this.key);
       this.hasEnded = true;
       const request = this.connecting;
