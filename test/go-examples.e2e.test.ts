@@ -38,4 +38,21 @@ describe.skipIf(!HAS_GO)("the Go examples", () => {
       expect(stdout).toContain("HOLDS");
     },
   );
+
+  test("the read-your-writes client of controller-runtime waits for a lagging cache", { timeout: 900_000 }, async ({
+    skip,
+  }) => {
+    if (process.env["SEATRIAL_UPSTREAM"] !== "1") skip("SEATRIAL_UPSTREAM=1 runs it: its build takes minutes");
+    const reports = new Reports();
+    onTestFinished(() => {
+      reports.remove();
+      vi.unstubAllEnvs();
+    });
+    const simulation = fileURLToPath(new URL("../examples/go/operator/simulation.ts", import.meta.url));
+    const options = ["--seed", "1", "--runs", "2", "--workers", "1", "--no-shrink", "--reports", reports.path];
+    vi.stubEnv("BUG", "stale");
+    expect((await seatrial(["run", simulation, ...options])).stdout).toMatch(/VIOLATED[\s\S]*laggingCache 1 of/);
+    vi.stubEnv("READ_YOUR_WRITES", "yes");
+    expect((await seatrial(["run", simulation, ...options])).stdout).toMatch(/HOLDS[\s\S]*laggingCache 1 of/);
+  });
 });

@@ -6,5 +6,5 @@ simulate("vaults", {
   program: new URL("./cmd", import.meta.url),
   cluster: { manifests: new URL("./config", import.meta.url) },
   campaign: "faultPoints",
-  env: { BUG: process.env["BUG"] ?? "" },
+  env: { BUG: process.env["BUG"] ?? "", READ_YOUR_WRITES: process.env["READ_YOUR_WRITES"] ?? "" },
 });

@@ -1,5 +1,5 @@
 // An operator as kubebuilder lays it out. Nothing in it knows of the simulator.
-// The variable BUG plants a bug: "crash" or "stale".
+// The variable BUG plants a bug: "crash" or "stale". READ_YOUR_WRITES turns on the client that waits for its cache.
 package main
 
 import (
@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	builtin "k8s.io/client-go/kubernetes/scheme"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/healthz"
 	"sigs.k8s.io/controller-runtime/pkg/log/zap"
 	metrics "sigs.k8s.io/controller-runtime/pkg/metrics/server"
@@ -33,8 +34,10 @@ func main() {
 	flag.Parse()
 	ctrl.SetLogger(zap.New(zap.UseFlagOptions(&logging)))
 
+	readsOwnWrites := os.Getenv("READ_YOUR_WRITES") != ""
 	manager, err := ctrl.NewManager(ctrl.GetConfigOrDie(), ctrl.Options{
 		Scheme:                 scheme,
+		Client:                 client.Options{Cache: &client.CacheOptions{EnableReadYourWritesConsistency: &readsOwnWrites}},
 		Metrics:                metrics.Options{BindAddress: "0"},
 		HealthProbeBindAddress: *probeAddress,
 		LeaderElection:         *leaderElect,
