@@ -1,8 +1,10 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { dirname, join, relative, resolve, sep } from "node:path";
+import { join, relative, resolve, sep } from "node:path";
 import process from "node:process";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { printableLines } from "../../../engine/narration/text.ts";
+import { isDirectory } from "../../../os/files.ts";
+import { foldersUpFrom } from "../../../os/packages.ts";
 import { readDocument } from "../../../runner/loader/document.ts";
 import { VERSION } from "../../../runner/loader/project.ts";
 import { UsageError } from "../../../runner/loader/usage-error.ts";
@@ -38,7 +40,7 @@ export function assertOutputsWritable({ html, json, junit, markdown, sarif, patc
   const isOurs = (file: string) =>
     file.endsWith(".yaml") &&
     /^apiVersion: \S+\nkind: Component\n(resources:\n {2}- resources.yaml\n)?(patches:|$)/.test(
-      readFileSync(file, "utf8"),
+      readFileSync(file, "utf8").replaceAll("\r\n", "\n"),
     );
   const own = KUSTOMIZATION_FILES.map((name) => join(patches, name)).find((file) => existsSync(file) && !isOurs(file));
   if (own !== undefined)
@@ -89,12 +91,17 @@ export function writePatches(
     writeAtomically(join(folder, name), text);
 }
 
-/** The path from the root of the file's git repository or, outside of one, from the current directory. */
-function pathInRepository(file: string): string | undefined {
+/**
+ * The path from the root of the file's git repository or, outside of one, from the current directory. A submodule does not
+ * count as a repository, because reports are uploaded from the outer checkout.
+ */
+export function pathInRepository(file: string): string | undefined {
   if (!existsSync(file)) return undefined;
   const absolute = resolve(file);
-  let root = absolute;
-  while (!existsSync(join(root, ".git")) && dirname(root) !== root) root = dirname(root);
-  const path = relative(existsSync(join(root, ".git")) ? root : process.cwd(), absolute);
+  const isRoot = (git: string) =>
+    existsSync(git) &&
+    (isDirectory(git) || !/^gitdir: .*\.git\/(worktrees\/[^/]+\/)?modules\//.test(readFileSync(git, "utf8")));
+  const root = foldersUpFrom(absolute).find((folder) => isRoot(join(folder, ".git")));
+  const path = relative(root ?? process.cwd(), absolute);
   return path === "" ? "." : path.split(sep).join("/");
 }

@@ -216,6 +216,16 @@ test("the summary of many risks fits a screen, and counts the rest", () => {
   expect(summary).toMatch(/… and 11\d more: port /);
 });
 
+test("only results of one rule at one line set GitHub's own fingerprint", () => {
+  const printsOf = (...findings: (typeof PORT)[]) =>
+    JSON.parse(sarifOf(assess({ findings }, null, [], 7))).runs[0].results.map(
+      (result: { partialFingerprints: Record<string, string> }) =>
+        result.partialFingerprints["primaryLocationLineHash"],
+    );
+  expect(printsOf(PORT)).toEqual([undefined]);
+  expect(new Set(printsOf(PORT, { ...PORT, key: "81" })).size).toBe(2);
+});
+
 test("an alert of SARIF keeps its fingerprint when its line and its figures change", () => {
   const [one, other] = [7, 20].map(
     (line) =>
@@ -223,13 +233,19 @@ test("an alert of SARIF keeps its fingerprint when its line and its figures chan
         .runs[0],
   );
   const printsOf = (run: typeof one) =>
-    run.results.map((result: typeof one) => result.partialFingerprints.primaryLocationLineHash);
+    run.results.map((result: typeof one) => result.partialFingerprints["seatrial/v1"]);
   expect(printsOf(other)).toEqual(printsOf(one));
   expect(new Set(printsOf(one)).size).toBe(2);
   expect(other.results[0]).toMatchObject({
     ruleId: other.tool.driver.rules[other.results[0].ruleIndex].id,
     locations: [{ physicalLocation: { artifactLocation: { uri: "k8s/my%20web.yaml" }, region: { startLine: 20 } } }],
   });
+});
+
+test("SARIF doubles braces, and leaves GitHub's own fingerprint to its upload", () => {
+  const text = sarifOf(assess({ findings: [{ ...PORT, text: 'selects {"app":"wob"}' }] }, null, []));
+  expect(JSON.parse(text).runs[0].results[0].message.text).toContain('selects {{"app":"wob"}}');
+  expect(text).not.toContain("primaryLocationLineHash");
 });
 
 function riskOf(incidents: readonly IncidentResult[], facts: object, kind = "Deployment") {

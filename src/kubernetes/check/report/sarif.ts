@@ -21,6 +21,15 @@ export function checkAsSarif(result: CheckResult, options: SarifOptions): string
   const risks = (result.risks ?? []).filter(({ severity }) => severity !== "note");
   const ids = [...new Set(risks.map(({ id }) => id))].sort();
   const alike = groupBy(risks, identityOf);
+  const placeOf = (risk: Risk) => JSON.stringify([risk.id, locationOf(risk, options)]);
+  const atPlace = groupBy(risks, placeOf);
+  const fingerprintsOf = (risk: Risk) => {
+    // Lines and figures are left out, so an alert survives edits around it.
+    const own = `${hashTexts([identityOf(risk)])}:${alike.get(identityOf(risk))!.indexOf(risk) + 1}`;
+    // GitHub's upload computes `primaryLocationLineHash` from the line, and warns about any other value. We set it only
+    // where that would give several results the same identity.
+    return { "seatrial/v1": own, ...(atPlace.get(placeOf(risk))!.length > 1 && { primaryLocationLineHash: own }) };
+  };
   const run = {
     tool: { driver: { name: "seatrial", version: options.version, rules: ids.map(ruleOf) } },
     invocations: [
@@ -37,10 +46,7 @@ export function checkAsSarif(result: CheckResult, options: SarifOptions): string
       level: risk.severity === "failure" ? "error" : "warning",
       message: { text: [headlineOf(risk), ...detailsOf(risk)].map(messageOf).join("\n") },
       locations: [locationOf(risk, options)],
-      // GitHub reads only this key. Lines and figures are left out, so an alert survives edits around it.
-      partialFingerprints: {
-        primaryLocationLineHash: `${hashTexts([identityOf(risk)])}:${alike.get(identityOf(risk))!.indexOf(risk) + 1}`,
-      },
+      partialFingerprints: fingerprintsOf(risk),
     })),
   };
   const log = { $schema: "https://json.schemastore.org/sarif-2.1.0.json", version: "2.1.0", runs: [run] };
@@ -51,9 +57,9 @@ function identityOf(risk: Risk): string {
   return JSON.stringify([risk.id, displayName(risk), risk.key ?? ""]);
 }
 
-/** Escapes text for a SARIF message, in which square brackets would begin a link (SARIF 3.11.6). */
+/** Escapes text for a SARIF message, in which braces begin a placeholder, and brackets a link (SARIF 3.11.5, 3.11.6). */
 function messageOf(text: string): string {
-  return printable(text).replace(/[[\]]/g, "\\$&");
+  return printable(text).replace(/[[\]]/g, "\\$&").replace(/[{}]/g, "$&$&");
 }
 
 function ruleOf(id: string) {
