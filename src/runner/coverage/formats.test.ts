@@ -38,6 +38,18 @@ test("Cobertura has the same totals", () => {
   expect(xml).toContain('<line number="2" hits="3" branch="true" condition-coverage="50% (1/2)"/>');
 });
 
+test("lcov has no line that ran without any of its branches", () => {
+  const text = renderLcov([{ ...FILE, branches: [[2, [0, 0]], ...FILE.branches.slice(1)] }]);
+  expect(text.match(/^BR.*/gm)).toEqual(["BRDA:5,1,0,-", "BRDA:5,1,1,-", "BRF:2", "BRH:0"]);
+});
+
+test("Cobertura names a file outside the root from a source above it", () => {
+  const xml = renderCobertura([FILE, { ...FILE, path: "../lib/l.go" }], "/project/app", 0);
+  expect(xml).toContain("<sources><source>/project</source></sources>");
+  expect(xml).toContain(`filename="app/${FILE.path}"`);
+  expect(xml).toContain('filename="lib/l.go"');
+});
+
 test("code that never ran has no covered branches, even if it has none", () => {
   expect(renderCobertura([{ ...FILE, lines: [[2, 0]], branches: [] }], "/", 0)).toContain(
     '<coverage line-rate="0" branch-rate="0"',

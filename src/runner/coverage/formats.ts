@@ -1,4 +1,4 @@
-import { join, posix, relative } from "node:path";
+import { join, posix, relative, resolve, sep } from "node:path";
 import process from "node:process";
 import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/code-coverage.ts";
 import { printable } from "../../engine/narration/text.ts";
@@ -34,8 +34,9 @@ export function writeCoverageFiles(files: readonly FileCoverage[], directory: st
 /** Renders coverage as LCOV, the tracefile format of geninfo(1). */
 export function renderLcov(files: readonly FileCoverage[]): string {
   const records = files.flatMap((file) => {
+    const kept = consistentBranchesOf(file);
     const functions = withUniqueNames(file);
-    const { lines, branches } = totalsOf([file]);
+    const { lines, branches } = totalsOf([{ ...file, branches: [...kept] }]);
     return [
       "TN:",
       `SF:${printable(file.path)}`,
@@ -43,7 +44,10 @@ export function renderLcov(files: readonly FileCoverage[]): string {
       ...functions.map(([, name, calls]) => `FNDA:${calls},${name}`),
       `FNF:${functions.length}`,
       `FNH:${functions.filter(([, , calls]) => calls > 0).length}`,
-      ...file.branches.flatMap(([line, arms], block) => {
+      // A decision keeps its number whichever others are left out, so that reports can be merged.
+      ...file.branches.flatMap((decision, block) => {
+        if (!kept.has(decision)) return [];
+        const [line, arms] = decision;
         // A dash says that the decision itself was never reached.
         const isReached = arms.some((hits) => hits > 0);
         return arms.map((hits, arm) => `BRDA:${statementLineOf(file, line)},${block},${arm},${isReached ? hits : "-"}`);
@@ -59,15 +63,39 @@ export function renderLcov(files: readonly FileCoverage[]): string {
   return records.map((record) => `${record}\n`).join("");
 }
 
+/**
+ * Returns the decisions, except those of each line that has run without reaching any of them, as in the body of a loop on the same
+ * line. lcov 2 refuses a file with such a line.
+ */
+function consistentBranchesOf(file: FileCoverage): ReadonlySet<FileCoverage["branches"][number]> {
+  const reached = file.branches.filter(([, arms]) => arms.some((hits) => hits > 0));
+  const allowed = new Set([
+    ...reached.map(([line]) => statementLineOf(file, line)),
+    ...file.lines.flatMap(([line, hits]) => (hits === 0 ? line : [])),
+  ]);
+  return new Set(file.branches.filter(([line]) => allowed.has(statementLineOf(file, line))));
+}
+
 /** Renders coverage as Cobertura XML (coverage-04.dtd), with a package for each folder and a class for each file. */
-export function renderCobertura(files: readonly FileCoverage[], root: string, timestampMs: number): string {
+export function renderCobertura(given: readonly FileCoverage[], root: string, timestampMs: number): string {
+  // GitLab does not normalize paths, so the source is a folder that contains all files.
+  const upwards =
+    given
+      .map(({ path }) => /^(\.\.\/)*/.exec(path)![0])
+      .sort()
+      .at(-1) ?? "";
+  const source = resolve(root, upwards);
+  const files = given.map((file) => ({
+    ...file,
+    path: relative(source, resolve(root, file.path)).replaceAll(sep, "/"),
+  }));
   const { lines, branches } = totalsOf(files);
   const folders = [...new Set(files.map(({ path }) => posix.dirname(path)))];
   const counts = `lines-covered="${lines.covered}" lines-valid="${lines.total}" branches-covered="${branches.covered}" branches-valid="${branches.total}"`;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<coverage ${ratesOf(files)} ${counts} version="${VERSION}" timestamp="${timestampMs}">`,
-    `  <sources><source>${escapeXml(root)}</source></sources>`,
+    `  <sources><source>${escapeXml(source)}</source></sources>`,
     "  <packages>",
     ...folders.flatMap((folder) => {
       const inside = files.filter(({ path }) => posix.dirname(path) === folder);
