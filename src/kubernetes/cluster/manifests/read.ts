@@ -186,6 +186,8 @@ export function formatDiagnostics(diagnostics: readonly ManifestDiagnostic[]): r
 function candidatesIn(source: ManifestFile, found: Reading): readonly Candidate[] {
   const { path, text, sourceOf } = source;
   const { documents, warnings, flaws: errors } = parseDocuments(text);
+  if (source.warning !== undefined)
+    found.warnings.push({ file: path, line: 1, column: 1, field: "", message: source.warning });
   const isTemplate = errors.length > 0 && sourceOf === undefined && text.includes("{{");
   const hint = isTemplate ? " (this is a template: render it first, as with helm template)" : "";
   const at = (line: number, column: number) =>

@@ -4,6 +4,8 @@ export interface ManifestFile {
   /** The path that messages show. */
   readonly path: string;
   readonly text: string;
+  /** What the tool that has rendered the text could not check. */
+  readonly warning?: string;
   /** Maps a field of a rendered object to its source line. Present only if a tool has rendered the text. */
   readonly sourceOf?: SourceOf;
   /**

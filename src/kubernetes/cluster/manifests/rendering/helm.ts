@@ -21,7 +21,14 @@ export interface ChartOptions {
   readonly namespace?: string | undefined;
 }
 
+interface HelmOptions extends ChartOptions {
+  readonly isUpgrade?: boolean;
+  readonly skipsSchema?: boolean;
+}
+
 const RELEASE_LENGTH_MAX = 53;
+/** Matches Helm's error if a `values.schema.json` refers to a schema on the network that it cannot fetch. */
+const REMOTE_SCHEMA = /specifications of the schema.*(?:failing loading|Get) "(https?:[^"]+)"/;
 
 /**
  * Renders a chart with the user's `helm template`, and returns the manifests that `helm install` would create.
@@ -29,6 +36,10 @@ const RELEASE_LENGTH_MAX = 53;
  * @throws Error if helm is missing or fails
  */
 export function renderChart(path: string, options: ChartOptions): ManifestFile {
+  return render(path, options);
+}
+
+function render(path: string, options: HelmOptions): ManifestFile {
   const shown = displayPath(path);
   const first = runHelm(path, options);
   const lacksDependencies =
@@ -38,6 +49,11 @@ export function renderChart(path: string, options: ChartOptions): ManifestFile {
     throw new Error(
       `${shown}: is a Helm chart, and helm is not on the PATH: install it (https://helm.sh/docs/intro/install)`,
     );
+  const [, remote] = (result.kind === "failed" && !options.skipsSchema && REMOTE_SCHEMA.exec(result.message)) || [];
+  if (remote !== undefined) {
+    const warning = `the values were not validated, because Helm cannot fetch the schema ${remote}`;
+    return { ...render(path, { ...options, skipsSchema: true }), warning };
+  }
   if (result.kind === "failed") throw new Error(`${shown}: helm template fails: ${result.message}`);
   let upgrade: ToolResult | undefined;
   const redraw = (template: string) => {
@@ -64,12 +80,13 @@ function drawsAtEachUpgrade(template: string): boolean {
   return /\brand(Alpha|Ascii|Numeric|Bytes)|\buuidv4/.test(text) && !/\blookup\s|"common\.secrets\./.test(text);
 }
 
-function runHelm(path: string, options: ChartOptions & { readonly isUpgrade?: boolean }): ToolResult {
+function runHelm(path: string, options: HelmOptions): ToolResult {
   return runTool("helm", [
     ...["template", "--include-crds", "--skip-tests", `--kube-version=${KUBERNETES_VERSION}`],
     // Without a cluster, Helm knows no kinds, and charts that ask for one fall back to versions that are gone.
     `--api-versions=${STORED_RESOURCES.map(({ apiVersion, kind }) => `${apiVersion}/${kind}`).join()}`,
     `--namespace=${options.namespace ?? "default"}`,
+    ...(options.skipsSchema ? ["--skip-schema-validation"] : []),
     ...(options.isUpgrade ? ["--is-upgrade"] : []),
     ...(options.values ?? []).map((file) => `--values=${file}`),
     ...(options.set ?? []).map((value) => `--set=${value}`),
@@ -91,7 +108,7 @@ function runHelmOnCopy(path: string, options: ChartOptions, failure: ToolResult)
     // A library that is missing shows as a template that is not defined, or as values that are not there.
     const isOfValues =
       result.kind === "failed" &&
-      result.message.startsWith("execution error") &&
+      (result.message.startsWith("execution error") || REMOTE_SCHEMA.test(result.message)) &&
       !result.message.includes(MISSING_DEPENDENCY);
     return result.kind === "rendered" || isOfValues ? result : failure;
   } finally {

@@ -1,5 +1,7 @@
 import { spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join, relative, resolve } from "node:path";
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
@@ -132,3 +134,26 @@ describe.skipIf(!has("kustomize") && !has("kubectl"))("with kustomize", () => {
     expect(() => read("broken")).toThrow(/fails: .*gone\.yaml/);
   });
 });
+
+test.skipIf(spawnSync("helm", ["version"]).status !== 0)(
+  "values are validated, or a warning says that their schema cannot be fetched",
+  async () => {
+    const readWith = (schema: object) => {
+      const files = {
+        "Chart.yaml": chart("remote"),
+        "templates/web.yaml": WEB,
+        "values.schema.json": JSON.stringify(schema),
+      };
+      mkdirSync(join(top, "remote/templates"), { recursive: true });
+      for (const [name, text] of Object.entries(files)) writeFileSync(join(top, "remote", name), text);
+      return () => readManifestPath(join(top, "remote"), 1e6);
+    };
+    expect(readWith({ required: ["size"] })).toThrow("size");
+    const server = createServer().listen(0, "127.0.0.1");
+    await once(server, "listening");
+    const $ref = `http://127.0.0.1:${(server.address() as AddressInfo).port}/pod.json`;
+    await once(server.close(), "close");
+    const read = readWith({ required: ["size"], properties: { pod: { $ref } } });
+    expect(JSON.stringify(read())).toContain(`not validated, because Helm cannot fetch the schema ${$ref}`);
+  },
+);
