@@ -5,7 +5,7 @@ import type { Resident } from "../node/resident.ts";
 import type { Service } from "../service.ts";
 import { embeddedResident, findPglite, PGLITE_PACKAGE } from "./embedded.ts";
 import { INSTALL_HINT } from "./gaps.ts";
-import { findInstallation } from "./native/binaries.ts";
+import { findInstallation, obstacleOfInstallation } from "./native/binaries.ts";
 import { nativeResident } from "./native/index.ts";
 import { PORT } from "./protocol.ts";
 import { readSchema } from "./schema.ts";
@@ -38,9 +38,12 @@ export function postgres({ schema, look, probe = look, mayFail = true, engine }:
     throw new Error(`postgres: engine: expected "postgres" or "pglite", not ${printable(JSON.stringify(engine))}`);
   const files = readSchema(schema);
   const installed = engine === "pglite" ? null : findInstallation();
+  const obstacle = engine === "pglite" ? null : obstacleOfInstallation();
   const library = findPglite();
   if (installed === null && engine === undefined && library === null)
-    throw new Error(`postgres() needs an engine. ${INSTALL_HINT}, or run: npm install --save-dev ${PGLITE_PACKAGE}`);
+    throw new Error(
+      `postgres() needs an engine. ${obstacle ?? INSTALL_HINT}, or run: npm install --save-dev ${PGLITE_PACKAGE}`,
+    );
   const own = installed === null ? (engine ?? "pglite") : `postgres ${installed.major}`;
 
   /**
@@ -62,7 +65,8 @@ export function postgres({ schema, look, probe = look, mayFail = true, engine }:
     const [isKnown, major] = /^postgres(?: (\d+))?$/.exec(name) ?? [];
     if (!isKnown) throw new Error(`system.engines: expected "postgres" or "pglite", not "${printable(name)}"`);
     const installation = (major === undefined ? null : findInstallation(Number(major))) ?? findInstallation();
-    if (installation === null) throw new Error(`the engine "${name}" is not installed. ${INSTALL_HINT}`);
+    if (installation === null)
+      throw new Error(`the engine "${name}" is not installed. ${obstacleOfInstallation() ?? INSTALL_HINT}`);
     return nativeResident(installation, files);
   }
 
@@ -76,7 +80,7 @@ export function postgres({ schema, look, probe = look, mayFail = true, engine }:
     engine: own,
     remark:
       own === "pglite"
-        ? "ran on PGlite, one transaction at a time"
+        ? `ran on PGlite, one transaction at a time${obstacle === null ? "" : `. ${obstacle}`}`
         : "ran one statement at a time, so races inside statements that wait for no lock were not tried",
     ...(engine === undefined &&
       library !== null && {

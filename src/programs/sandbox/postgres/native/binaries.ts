@@ -83,6 +83,16 @@ function hasPasswdEntry(): boolean {
 }
 
 const inspected = new Map<string, Installation | null>();
+/** The first installation that root has found, but that the account of the server may not run. */
+let forbidden: string | null = null;
+
+/** Says what to do about an installation that exists but cannot be used, or returns null if none was found. */
+export function obstacleOfInstallation(): string | null {
+  return (
+    forbidden &&
+    `Postgres cannot run as root, and the user nobody may not run ${forbidden}: install Postgres in a folder that every user may enter, or run as another user`
+  );
+}
 
 /** Returns the Postgres installation in a directory, or null if the directory has no server that seatrial can run. */
 function inspect(candidate: string): Installation | null {
@@ -91,7 +101,9 @@ function inspect(candidate: string): Installation | null {
   if (!existsSync(join(directory, "initdb"))) return null;
   const account = unprivilegedAccount();
   const options = { ...account, cwd: "/", env: serverEnvironment(), encoding: "utf8" } as const;
-  const version = spawnSync(join(directory, "postgres"), ["--version"], options).stdout?.trim() ?? "";
+  const { stdout, error } = spawnSync(join(directory, "postgres"), ["--version"], options);
+  if (account !== null && (error as NodeJS.ErrnoException | undefined)?.code === "EACCES") forbidden ??= directory;
+  const version = stdout?.trim() ?? "";
   const major = Number(/\(PostgreSQL\) (\d+)/.exec(version)?.[1]);
   return major >= VERSION_MIN ? { directory, version, major, account } : null;
 }

@@ -8,6 +8,7 @@ import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { TIMEOUT_NAMES, TIMEOUT_PREFIX } from "../timeouts.ts";
 import { type Installation, serverEnvironment } from "./binaries.ts";
+import { createServerDirectory } from "./leftovers.ts";
 
 export const SUPERUSER = "seatrial";
 /**
@@ -108,7 +109,7 @@ export class Cluster {
   #restored: Snapshot | null = null;
 
   constructor({ directory: programs, account }: Installation) {
-    const directory = fs.mkdtempSync(join(parentDirectory(account !== null), "seatrial-postgres-"));
+    const directory = createServerDirectory(parentDirectory(account !== null), account);
     this.#account = account;
     this.#own(directory);
     this.socket = join(directory, ".s.PGSQL.5432");
