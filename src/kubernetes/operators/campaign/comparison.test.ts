@@ -60,6 +60,16 @@ test("scheduled work allows the values that it gives a field, and any value only
   expect(differenceOf({ phase: "Active", count: 1, error: "no" })).toMatch("status.error no, but unset");
 });
 
+test("a state that scheduled work never reaches is a difference", () => {
+  const [atRest, ...later] = [{ phase: "Idle" }, { phase: "Running" }, { phase: "Done", result: "Succeeded" }].map(
+    (status) => outcome([{ status }]),
+  );
+  const differenceOf = (status: object) => differenceInObjects(outcome([{ status }]), [atRest!], later);
+  expect(differenceOf({ phase: "Running", result: "Succeeded" })).toBeNull();
+  expect(differenceOf({ phase: "Failed" })).toMatch("status.phase Failed, but Idle");
+  expect(differenceOf({ phase: "Done", result: "Failed" })).toMatch("status.result Failed, but Succeeded");
+});
+
 test("runs that end in different phases have different causes", () => {
   const causeOf = (phase: string) =>
     normalizeMessage(difference({ status: { phase } }, { status: { phase: "started" } })!);

@@ -150,7 +150,14 @@ function describeCount(group: string, count: number, min: number, max: number): 
  */
 function differences(found: Field, atRest: readonly Field[], later: readonly Field[], path: string): string[] {
   const expected = atRest.some((one) => one !== undefined) || later.length === 0 ? atRest : [...atRest, ...later];
-  const isChanging = new Set([...expected, ...later].filter((one) => typeof one === "string")).size > 2;
+  const seen = [...new Set([...atRest, ...later].filter((one) => typeof one === "string"))];
+  // Words that are the same in all reference runs are states, such as phases. No other word is as good as they are.
+  const isState = typeof found === "string" && new Set(atRest).size === 1 && [found, ...seen].every(isWord);
+  if (isState && seen.length > 0 && !seen.includes(found))
+    return [
+      ` has ${path} ${describeValue(found, path)}, but ${describeValue(atRest[0] ?? seen.at(-1), path)} without faults`,
+    ];
+  const isChanging = seen.length > 2;
   if (typeof found !== "object" && (later.includes(found) || (isChanging && found !== undefined))) return [];
   if (path === `status.${OLD_GENERATION}`) {
     const isBehind = typeof found === "string" && expected.every((one) => one === undefined);
@@ -191,10 +198,14 @@ function differences(found: Field, atRest: readonly Field[], later: readonly Fie
   );
 }
 
+function isWord(text: string): boolean {
+  return WORD.test(text);
+}
+
 function describeValue(content: Content | undefined, path: string): string {
   if (content === undefined) return "unset";
   // Omit the quotes, because reports ignore quoted text when they group violations, and ending in a different phase is
   // a different bug.
-  if (typeof content === "string" && path.startsWith("status.") && WORD.test(content)) return content.slice(1, -1);
+  if (typeof content === "string" && path.startsWith("status.") && isWord(content)) return content.slice(1, -1);
   return typeof content === "string" ? truncate(content, VALUE_LENGTH_MAX) : `with ${joinNames([...content.keys()])}`;
 }

@@ -63,6 +63,8 @@ test.each([
     /^no-extra-creation-or-deletion: configmaps default\/a-0\* is created/,
   ],
   ["dropped-error", 'failedWrite at "update widgets.example.com/status', {}, /^same-final-objects: .* has status/],
+  ["runaway", 'laggingCache at "create configmaps', {}, /again-\* is created 13 times/],
+  ["retries-conflicts", "laggingCache for a moment", {}, "has status.reconciles 2, but 1 without faults"],
   ["panic", "lostAnswer", {}, "no-panic: operator-1: Uncaught Error: Timeout"],
   [
     "forbidden",
@@ -230,9 +232,9 @@ test("a correct operator holds, and the totals say which points were tried", () 
   const { sums, violations, unknown, faults } = runBatch(suite, campaignOf(suite), [...runs, 8]);
   expect([...violations, ...unknown, ...faults]).toEqual([]);
   expect(describeTried(sums.faultPoints!)).toMatch(
-    /^3 of 23 tried \(crashAfterWrite 1 of 5, .*failedWrite 1 of 5, .*conflict 1 of 2/,
+    /^3 of 24 tried \(crashAfterWrite 1 of 5, .*failedWrite 1 of 5, .*conflict 1 of 2/,
   );
-  expect(describeUntried(sums.faultPoints!)).toMatch(/^not tried: 20 of 23 fault points/);
+  expect(describeUntried(sums.faultPoints!)).toMatch(/^not tried: 21 of 24 fault points/);
 });
 
 test("an operator that fails without faults is undecided, unless only a generated edit fails", () => {
@@ -258,6 +260,13 @@ test("an idle operator shows its last message, and a step writes the status that
   const status = { isAdmitted: true };
   for (const w of [[{ create: { ...widget, status } }], [create, { edit: "a", patch: { status } }]])
     expect(verdictOf(suiteWith("needs-admission", { resources: { w } }))).toBe("holds");
+});
+
+test("a watched kind that no workload changes is named", () => {
+  const suite = suiteWith("none", { env: { NEEDS: "serviceaccounts" } });
+  expect(suite.planFaults!(1, campaignOf(suite).profile).remarks).toContain(
+    "the operator watches serviceaccounts, but no tested step creates or patches one",
+  );
 });
 
 test("a command that the cluster refuses is named", () => {

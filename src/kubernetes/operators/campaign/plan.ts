@@ -11,7 +11,7 @@ import { REFERENCE_SEED, type Reference, type References, refusalIn } from "./re
 import type { ResourceWorkload, ResourceWorkloads } from "./resources/index.ts";
 import type { Scenario } from "./scenario.ts";
 import { LATER_WORK, leadingCreations, waitForWork, waitsLong } from "./scheduled-work.ts";
-import { type Stage, stagesOf } from "./stages.ts";
+import { remarksOnUnchanged, type Stage, stagesOf } from "./stages.ts";
 
 export interface PlanSetup extends Operator {
   /** Base scenarios without a workload, in order of increasing node count. */
@@ -139,7 +139,7 @@ export class Planner {
     this.#pending = points.filter((point) => !this.#taken.has(point));
     this.#known = {
       points,
-      remarks: [...this.#plan.remarks],
+      remarks: [...this.#plan.remarks, ...remarksOnUnchanged(this.#plan.stages)],
       workloads: Object.fromEntries((workloads?.listed ?? []).map(({ name }) => [name, this.#begun.has(name) ? 1 : 0])),
       random: fc.noBias(random.length > 0 ? fc.oneof(...random) : fc.constantFrom(...this.#faultFree)),
     };

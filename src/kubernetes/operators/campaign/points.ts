@@ -49,6 +49,8 @@ export const NEEDED_KIND = {
 const REPEATS_MAX = 8;
 const DOWN_MS = 1000;
 const LAG_MS = 3000;
+/** A lag that ends while client-go's `RetryOnConflict` still retries, so that a decision from stale state gets written. */
+const SHORT_LAG_MS = 25;
 /**
  * How long a gap in the operator's watches continues after the user's next command, so that the operator reacts to that
  * command while its cache still lacks an earlier change.
@@ -77,6 +79,7 @@ export function pointsOf(stages: readonly Stage[], operator: Operator): readonly
     });
     return [
       ...writes.flatMap((write, at) => atWrite(stage, write, writes[at + 1])),
+      ...shortLags(stage, writes),
       ...staleRestarts(stage, writes, later, ids),
       ...(i === 0 ? [] : [...missedStates(stage, later[0], operator), ...missedObjects(stage, later)]),
     ];
@@ -134,9 +137,26 @@ function takeoverMs({ reference }: Stage): number {
   return (reference.leaseSeconds ?? 0) * 1200 + WORK_MS;
 }
 
+function changesExistence({ verb }: RecordedWrite): boolean {
+  return verb !== "update" && verb !== "patch";
+}
+
+/**
+ * Creates points with a short lag at each conditional write that follows a creation or a deletion. The event of that
+ * object starts a reconcile, which does not yet see the write.
+ */
+function shortLags(stage: Stage, writes: readonly RecordedWrite[]): readonly RankedPoint[] {
+  return writes.flatMap((write, at) => {
+    const before = writes[at - 1];
+    if (!write.isConditional || changesExistence(write) || before === undefined || !changesExistence(before)) return [];
+    const fault = { kind: "laggingCache", ...triggerOf(stage, write), durationMs: SHORT_LAG_MS } as const;
+    const rank = before.verb === "create" ? 1 : 0;
+    return point(`for a moment ${nameOf(write)}`, rank, stage, stage, { workload: [fault] });
+  });
+}
+
 function atWrite(stage: Stage, write: RecordedWrite, next: RecordedWrite | undefined): readonly RankedPoint[] {
   const trigger = triggerOf(stage, write);
-  const changesExistence = ({ verb }: RecordedWrite) => verb !== "update" && verb !== "patch";
   // A repeated create is harmful only with a generated name: the API server refuses a second object with the same name.
   const mayBeRepeated = write.verb === "create" && write.key.endsWith("*");
   const isRoutine = write.resource.endsWith("/status") || !write.isVisible;

@@ -146,8 +146,12 @@ export const BUILT_IN = {
           : [`fault-free runs create different numbers of ${unsteady}, so any of them is accepted`];
       if (run.obstacle !== null) return {};
       const monitor = comparing(run, context, surplusOf, { remarks: own, isOfEveryMoment: true });
+      let checked = RUNAWAY_MIN;
       const onSend = () => {
-        const surplus = isRunaway(run) ? surplusIn(run.recorder.outcome, outcomesOf(run.first)) : null;
+        const [, count] = run.recorder.mostCreated;
+        if (count <= checked) return;
+        checked = count + RUNAWAY_MIN;
+        const surplus = isRunaway(run, context.now()) ? surplusIn(run.recorder.outcome, outcomesOf(run.first)) : null;
         if (surplus !== null) context.violate(surplus, evidenceOn(surplus, run.recorder));
       };
       return { ...monitor, concerns: { messages: ["data"] }, onSend };
@@ -224,11 +228,15 @@ function evidenceOn(difference: string, { generatedKeys }: Recorder): Evidence {
  * Whether the operator has created far more objects than further reference runs or scheduled work could explain. The run
  * then ends at once, because hundreds of pods would make it very slow.
  */
-function isRunaway(run: CheckedRun): boolean {
+function isRunaway(run: CheckedRun, nowUs: number): boolean {
   const [id, count] = run.recorder.mostCreated;
   const isFarAbove = ({ outcome, regularWrites }: Reference) =>
     regularWrites.size === 0 && count > RUNAWAY_MIN + 3 * (outcome.created.get(id) ?? 0);
-  return count > RUNAWAY_MIN && run.first.every(isFarAbove) && !run.recorder.hasNodeFailed;
+  return (
+    run.first.every(isFarAbove) &&
+    exemptionOf(run) === null &&
+    isFarAbove(run.references.until(run.scenario, nowUs + EARLY_US))
+  );
 }
 
 /**

@@ -121,7 +121,9 @@ const SITE_FRAMES = 2;
 const SHOWN_FRAMES = 6;
 
 function describeSite(write: Write, stack: readonly GoFrame[]): string {
-  const lines = stack.slice(0, SITE_FRAMES).map(({ file, line }) => `${file}:${line}`);
+  // A function that passes its own closure to a helper, as for retries, is one place.
+  const places = stack.filter((frame, i) => !stack[i - 1]?.function.startsWith(`${frame.function}.func`));
+  const lines = places.slice(0, SITE_FRAMES).map(({ file, line }) => `${file}:${line}`);
   return `"${write.verb} ${write.resource}" in ${lines.join(", called from ")}`;
 }
 

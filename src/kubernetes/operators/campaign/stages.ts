@@ -3,6 +3,8 @@
  * one.
  */
 
+import { joinNames } from "../../../engine/narration/text.ts";
+import { isCustom, resourceOfId } from "./objects.ts";
 import type { Reference, References } from "./references.ts";
 import type { ResourceWorkload } from "./resources/index.ts";
 import { endMsOf, isStep, type Scenario, type Step } from "./scenario.ts";
@@ -55,4 +57,18 @@ export function stagesOf(
     );
   }
   return stages;
+}
+
+/** Names the built-in resources that the operator watches, but of which no stage creates or patches an object. */
+export function remarksOnUnchanged(stages: readonly Stage[]): readonly string[] {
+  const changed = stages.flatMap(({ scenario, reference }) => {
+    const step = scenario.workload.at(-1);
+    if (step === undefined)
+      return reference.writes.flatMap(({ verb, resource }) => (verb === "create" ? resource : []));
+    return [...[...reference.created].map(resourceOfId), ...(step.kind === "patch" ? [step.resource] : [])];
+  });
+  const watched = new Set(stages.flatMap(({ reference }) => [...reference.watched]));
+  const unchanged = [...watched].filter((one) => !isCustom(one) && !changed.includes(one)).sort();
+  const names = joinNames(unchanged);
+  return unchanged.length === 0 ? [] : [`the operator watches ${names}, but no tested step creates or patches one`];
 }

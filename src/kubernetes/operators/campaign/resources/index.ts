@@ -71,7 +71,9 @@ export function resourceWorkloads(
     return listed.length === 0 ? null : { listed, generated: null, remarks: [] };
   }
   const existing = subjectsIn(objects).map((subject) => ({ ...subject, existsAtStart: true }));
-  const custom = withoutOtherVersions([...existing.filter(({ definition }) => definition !== undefined), ...sampled]);
+  const installed = existing.filter(({ definition }) => definition !== undefined);
+  const isNew = (sample: Subject) => !installed.some((one) => identityOf(one) === identityOf(sample));
+  const custom = [...sampled.filter(isNew), ...withoutOtherVersions(installed)];
   // Deleting a namespace would delete the other objects in it.
   const hasContent = ({ object: { kind, metadata } }: Subject) =>
     kind === "Namespace" && objects.some((one) => one.metadata.namespace === metadata.name);
@@ -154,13 +156,16 @@ function editsByKind(subject: Subject): readonly (readonly Edit[])[] {
 }
 
 function listedWorkloads(subjects: readonly Subject[]): readonly ResourceWorkload[] {
+  const hasSamples = subjects.some(({ existsAtStart }) => !existsAtStart);
   const ranked = subjects.flatMap((subject) => {
     const edits = editsByKind(subject).flatMap((ofKind) => firstValid(subject, ofKind) ?? []);
     const recreations = [recreation(subject), ...recreationWithReferences(subject, subjects)];
     const actions = [...recreations, ...edits.slice(0, LISTED_EDITS_MAX)];
     // Rank further samples of the same kind lower. Otherwise a project with dozens of them would never get to an edit.
     const alike = subjects.filter(({ resource }) => resource === subject.resource).indexOf(subject);
-    return actions.map((action, i) => ({ rank: i + 2 * alike, workload: workloadOf(subject, subjects, [action]) }));
+    // A chart may install custom resources of many kinds. The samples say which ones the user cares about.
+    const first = 2 * alike + (subject.existsAtStart && hasSamples ? LISTED_EDITS_MAX : 0);
+    return actions.map((action, i) => ({ rank: first + i, workload: workloadOf(subject, subjects, [action]) }));
   });
   return ranked.toSorted((a, b) => a.rank - b.rank).map(({ workload }) => workload);
 }

@@ -54,6 +54,11 @@ describe("workloads from samples", () => {
     expect(remarks).toEqual(["no workload creates backups.example.com, of which there is no sample"]);
   });
 
+  test("samples come before the custom resources that the manifests install", () => {
+    const { listed } = resourceWorkloads(undefined, [...DEFINITIONS, resource("Backup", "daily", {})], [STORE])!;
+    expect(listed.findIndex(({ name }) => name.startsWith("Backup daily"))).toBe(5);
+  });
+
   test("generated workloads vary, and keep to limits, rules and ports", () => {
     const { generated } = resourceWorkloads(undefined, DEFINITIONS, [STORE])!;
     const names = Array.from({ length: 40 }, (_, i) => sampleArbitrary(generated!, 1, i).name);

@@ -104,14 +104,32 @@ async function reconcile(widget: Json): Promise<void> {
       await create(widget, "configmaps", i, {
         data: { index: String(i), of: RECORDS_REPLICAS && String(widget.spec.replicas) },
       });
+  if (BUG === "runaway" && parts.length === 0) await createUntilSeen(widget);
   for (const { metadata, data } of parts)
     if (Number(data.index) >= widget.spec.replicas) await call("DELETE", `configmaps/${metadata.name}`, undefined, 404);
   if (BUG === "dropped-error" && parts.length < widget.spec.replicas) return;
+  if (BUG === "retries-conflicts") return countOnce(name);
   if (widget.status?.observedGeneration === generation && !isRestless) return;
   const reconciles = isRestless ? (widget.status?.reconciles ?? 0) + 1 : undefined;
   const status = { observedGeneration: generation, updatedAt: new Date().toISOString(), reconciles };
   await call("PUT", `widgets/${name}/status`, { ...widget, status }, BUG === "dropped-error" ? 500 : 0);
   if (isRestless) await sleep(3000);
+}
+
+async function createUntilSeen(widget: Json): Promise<void> {
+  for (await sleep(100); childrenOf(widget, "configmaps").length === 0; await sleep(10))
+    await call("POST", "configmaps", { metadata: { generateName: "again-" } });
+}
+
+/** Decides from the cache, and retries a conflict with the cache's newer object without deciding again. */
+async function countOnce(name: string): Promise<void> {
+  if (caches["widgets"]!.get(name).status) return;
+  for (let tries = 0; tries < 5; tries++) {
+    const latest = caches["widgets"]!.get(name);
+    const status = { reconciles: (latest.status?.reconciles ?? 0) + 1 };
+    if (await call("PUT", `widgets/${name}/status`, { ...latest, status }, 409)) return;
+    await sleep(10);
+  }
 }
 
 async function backUp(): Promise<void> {
