@@ -32,7 +32,7 @@ export async function initCommand(given: string | undefined): Promise<ExitStatus
 
 function initGo(detected: DetectedGoProgram): readonly string[] {
   const { kind, program, others } = detected;
-  const { file, test } = writeGoSimulation(detected);
+  const { file, test, note } = writeGoSimulation(detected);
   const command = commandName();
   const [found, steps] = detected.kind === "operator" ? describeOperator(detected) : describeServer(detected);
   return [
@@ -40,6 +40,7 @@ function initGo(detected: DetectedGoProgram): readonly string[] {
     ...found.map((line) => `  ${line}`),
     ...(others.length === 0 ? [] : [`  Other programs: ${command} init ${others.join(" | ")}`]),
     ...(test === null ? [] : [`Wrote ${test}: go test runs the regressions that you save.`]),
+    ...(note === undefined ? [] : [note]),
     ...section("What next:", [
       ...steps,
       `Run it: ${command} run ${file} --time 2m. The first build may take several minutes.`,

@@ -29,7 +29,7 @@ const ROLES: readonly (readonly [Role, RegExp])[] = [
   ["peers", /(peers|members|nodes|servers|seeds|cluster|addrs|addresses)$/],
   ["id", /^(node|raft|server|member|local|my|self)?(id|name)$|^node$/],
   ["directory", /dir$|^(data|db|storage|store)(path)?$/],
-  ["port", /(?<!trans|ex|re|im|sup)port$/],
+  ["port", /(?<!trans|ex|(?<!secu|sto)re|im|sup)port$/],
   ["address", /addr|bind|listen|advertise|^(http|raft|api)$/],
 ];
 
@@ -73,7 +73,9 @@ export function guessCommandLines(source: string): CommandLines {
       case "join":
         return isFirst || isSwitch ? null : `${schemeOf(flag)}n1:${portFor(/\braft addr/i.test(flag.usage))}`;
       case "peers": {
-        const sign = /(?:^|[\s,("])\w+([=@/])\w/.exec(`${flag.initial} ${flag.usage}`)?.[1];
+        const sign = /(?:^|[\s,("])(?:\w+(?=[=@])|\w*(?:\d|id|name))([=@/])\w/i.exec(
+          `${flag.initial} ${flag.usage}`,
+        )?.[1];
         const prefixOf = (n: number) => (sign === undefined ? "" : `${hasNumbers ? "" : "n"}${n}${sign}`);
         return HOST_NUMBERS.map((n) => `${prefixOf(n)}${schemeOf(flag)}n${n}:${portFor(true)}`).join();
       }

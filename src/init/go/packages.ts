@@ -19,6 +19,7 @@ const NO_PROGRAM = /_test\.go$|^hack\/|(^|\/)(vendor|testdata|tools)\//;
 const KUBERNETES =
   /"(k8s\.io\/client-go|sigs\.k8s\.io\/controller-runtime|knative\.dev\/pkg|KUBERNETES_SERVICE_HOST)\b/;
 const WATCHES = /\b(NewManager|manager\.New|\w*Informer\w*|Watch)\(/;
+const RECONCILES = /\b(NewControllerManagedBy|controller\.New|workqueue\.New\w*)[([]/;
 const LISTENS = /\b(ListenAndServe\w*|Listen|Serve)\(|"github\.com\/(gin-gonic|labstack|gofiber)\//;
 /** Matches the usual folders of the main program. They are preferred, because agents and sidecars watch and listen too. */
 const USUAL_MAIN = /^(\.|cmd)$|(manager|controller|operator|server)$/;
@@ -34,6 +35,8 @@ export function findMainPackages(project: Project): readonly MainPackage[] {
   const mains = mainsAmong(project.files);
   const scoreOf = ({ folder, module, source, usesKubernetes }: MainPackage) =>
     (usesKubernetes && WATCHES.test(source) ? 4 : LISTENS.test(source) ? 2 : 0) +
+    // A web server or a command-line tool of the same project may watch too, but reconciles nothing.
+    (usesKubernetes && RECONCILES.test(source) ? 2 : 0) +
     Number(USUAL_MAIN.test(folder) || basename(folder).startsWith(basename(module)));
   return (mains.length > 0 ? mains : mainsAmong(project.filesBelow("examples"))).sort(
     (a, b) => scoreOf(b) - scoreOf(a),

@@ -95,6 +95,14 @@ test("the main package is the one that watches the cluster, even through a packa
   expect(isGoProject(root)).toBe(false);
 });
 
+test("a program that reconciles is preferred to one that only watches", () => {
+  const root = projectWith({
+    "cmd/apiserver/main.go": CONTROLLER,
+    "cmd/controller/main.go": `${CONTROLLER}\nvar builder = ctrl.NewControllerManagedBy(manager)`,
+  });
+  expect(detectGoProgram(root)?.program).toBe("cmd/controller");
+});
+
 test.each([
   [
     "a folder, with definitions elsewhere, and the shortest sample that has a spec",
@@ -191,6 +199,11 @@ test.each([
         read: { path: "/get?key=$(KEY)" },
       },
     },
+  ],
+  [
+    `flag.Int("secure-port", 9443, "where to listen")
+    flag.String("peers", "", "list of host/IP addresses")`,
+    { args: ["--secure-port=9443", "--peers=n1:9443,n2:9443,n3:9443"] },
   ],
   ['http.ListenAndServe(":80", nil)', { nodes: 1, args: [], requests: [{ path: "/" }], probe: { path: "/" } }],
 ])("a server gets its flags and requests (%#)", (body, expected) => {

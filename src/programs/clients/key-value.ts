@@ -70,15 +70,24 @@ interface Answers {
 }
 
 function answersOf({ acknowledgement = "", refusal }: KeyValueApi): Answers {
+  // The default words yield to anything more definite: a value, or the user's own text for an acknowledgement.
+  const isRefusal = (body: string) =>
+    refusal === undefined
+      ? USUAL_REFUSAL.test(body) &&
+        valueIn(body) === null &&
+        (acknowledgement === "" || !body.includes(acknowledgement))
+      : body.includes(refusal);
+  // A refusal of a write may repeat its value.
+  const isRefusedEcho = (body: string) => refusal === undefined && acknowledgement === "" && USUAL_REFUSAL.test(body);
   const accepting = (fits: (status: number, body: string) => boolean) =>
     ((answer) =>
       answer !== undefined &&
       answer !== null &&
       "status" in answer &&
-      !(refusal === undefined ? USUAL_REFUSAL.test(answer.body) : answer.body.includes(refusal)) &&
+      !isRefusal(answer.body) &&
       fits(answer.status, answer.body)) as Accepts;
   return {
-    isAcknowledged: accepting((status, body) => status < 300 && body.includes(acknowledgement)),
+    isAcknowledged: accepting((status, body) => status < 300 && body.includes(acknowledgement) && !isRefusedEcho(body)),
     isRead: accepting((status) => status < 300 || status === 404),
   };
 }

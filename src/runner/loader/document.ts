@@ -1,7 +1,7 @@
 import { closeSync, openSync, readFileSync, readSync } from "node:fs";
 import { getHeapStatistics } from "node:v8";
 import type * as Schema from "effect/Schema";
-import { type Document, isScalar, LineCounter, parseDocument } from "yaml";
+import { type Document, isAlias, isCollection, isScalar, LineCounter, parseDocument } from "yaml";
 import { renderPath, type ValidationError, validate } from "../../engine/harness/schema.ts";
 import { positionOfPath, type SourcePosition } from "../../engine/harness/source-positions.ts";
 import { decodeFileText, describeFsError } from "../../os/files.ts";
@@ -60,7 +60,12 @@ export class SourceDocument {
 
   /** Returns a number or a boolean as it is written, such as `1.10` or `0644`. Undefined for any other value. */
   sourceOf(path: readonly (string | number)[]): string | undefined {
-    const node = this.#parse().document.getIn(path, true);
+    const { document } = this.#parse();
+    const resolved = (node: unknown) => (isAlias(node) ? node.resolve(document) : node);
+    const node = path.reduce<unknown>(
+      (parent, key) => (isCollection(parent) ? resolved(parent.get(key, true)) : undefined),
+      document.contents,
+    );
     return isScalar(node) && ["number", "boolean"].includes(typeof node.value) ? node.source : undefined;
   }
 
