@@ -21,6 +21,8 @@ const FAULTS: readonly Fault["kind"][] = [
   "clog",
   "terminate",
   "rollingRestart",
+  "reset",
+  "halfOpen",
 ];
 
 /**

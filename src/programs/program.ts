@@ -11,6 +11,7 @@ import type { World } from "../engine/simulator/world.ts";
 import type { ClientBehaviour } from "./clients/client.ts";
 import { clientAssertions } from "./clients/runner.ts";
 import { programWorkload } from "./clients/workload.ts";
+import { connectionsOf } from "./connections.ts";
 import { staysUp } from "./deployment/exits.ts";
 import type { DeploymentOptions } from "./deployment/options.ts";
 import { assertionsIn, binariesOf, remarksOnBuilds } from "./go-programs.ts";
@@ -74,7 +75,7 @@ export interface ProgramSimulation extends ProgramSettings, DeploymentOptions {
   readonly neighbours?: Readonly<Record<ProcessId, Service>>;
   /**
    * Kinds of fault to inject (`seatrial list` shows them) [kill, crash, partition, pause, storm, clog, terminate,
-   * rollingRestart].
+   * rollingRestart, reset, halfOpen].
    */
   readonly faults?: readonly Fault["kind"][];
   /**
@@ -172,6 +173,7 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
       isDatagram: ({ kind }) => kind === "datagram",
       refusal: connectionRefusal,
       reset: () => ({ kind: "gone" }),
+      connectionsOf,
       digestState: digestProgram,
     },
     more: {

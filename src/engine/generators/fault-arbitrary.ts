@@ -149,6 +149,10 @@ export function faultArbitrary(kind: Fault["kind"], context: FaultContext): Arbi
       const downMs = fc.integer({ min: 0, max: Math.min(electionTimeoutMs, 500) });
       return fc.record({ kind: fc.constant(kind), atMs, order, graceMs: fc.constant(graceMs), downMs });
     }
+    case "reset":
+      return merged(onProcess, fc.record({ kind: fc.constant(kind), connection }));
+    case "halfOpen":
+      return merged(onProcess, fc.record({ kind: fc.constant(kind), connection, durationMs }));
   }
 }
 
@@ -178,6 +182,9 @@ function triggerAndTarget(atMs: Arbitrary<number>, target: Arbitrary<string>, po
     { weight: 1, arbitrary: fc.record({ atMs, target: fc.constant("self"), on }) },
   );
 }
+
+/** The connection that was used last is the most likely one to have work in progress. */
+const connection = fc.oneof(fc.constant(0), fc.nat(11));
 
 const directions = weighted<"both" | "in" | "out">([2, "both"], [1, "in"], [1, "out"]);
 

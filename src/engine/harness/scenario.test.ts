@@ -32,6 +32,8 @@ const LEAST: Record<(typeof FAULT_KINDS)[number], object> = {
   crashByFile: { target: "m1", downMs: 5 },
   terminate: { target: "m1", graceMs: 5, downMs: 5 },
   rollingRestart: { order: ["m1", "m2"], graceMs: 5, downMs: 5 },
+  reset: { target: "m1" },
+  halfOpen: { target: "m1", durationMs: 5 },
 };
 
 describe("a fault", () => {

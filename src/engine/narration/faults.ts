@@ -103,6 +103,7 @@ function describeFault({ fault, targets, others }: FaultEvent): readonly [start:
   const ms = durationMsOf(fault) ?? 0;
   const time = ms === 0 ? "a moment" : formatMicros(ms * 1000);
   const link = `network from ${target} to ${other}`;
+  const peer = others.length === 0 ? "" : ` with ${other}`;
   const [linkHealed, healed] = [`the ${link} is normal again`, `${target} works normally again`];
   switch (fault.kind) {
     case "crash":
@@ -150,6 +151,10 @@ function describeFault({ fault, targets, others }: FaultEvent): readonly [start:
       return [`${target} is restarted, with ${formatMicros(fault.graceMs * 1000)} to shut down`];
     case "rollingRestart":
       return [`rolling restart of ${target}, each with ${formatMicros(fault.graceMs * 1000)} to shut down`];
+    case "reset":
+      return [`network: one connection of ${target}${peer} is reset`];
+    case "halfOpen":
+      return [`network: an idle connection of ${target}${peer} becomes half-open, and drops its data for ${time}`];
   }
 }
 

@@ -56,6 +56,14 @@ export const targetField = {
   ),
 };
 export const lastingTargetFields = { ...targetField, ...durationFields };
+export const connectionFields = {
+  ...targetField,
+  connection: withDefault(
+    integer(0, 1000),
+    0,
+    "Which of the target's connections it is. 0 is the one that was used last. After the oldest, the count begins again.",
+  ),
+};
 export const linkFields = {
   ...startFields,
   ...durationFields,

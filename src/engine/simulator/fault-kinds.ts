@@ -6,6 +6,7 @@
 import * as Schema from "effect/Schema";
 import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
 import {
+  connectionFields,
   downtimeFields,
   durationFields,
   lastingTargetFields,
@@ -122,6 +123,16 @@ export const FaultSchema = Schema.Union([
       ...shutdownFields,
     },
   ),
+  kind(
+    "reset",
+    "One TCP connection of the target is reset. Both ends stay up, and a new connection succeeds at once.",
+    connectionFields,
+  ),
+  kind(
+    "halfOpen",
+    "An idle TCP connection that the target has opened is reset only at its other end, as by a load balancer. The target learns of it after the fault, and only if it writes or uses TCP keep-alive.",
+    { ...connectionFields, ...durationFields },
+  ),
 ]);
 
 export type Fault = typeof FaultSchema.Type;
@@ -134,9 +145,11 @@ export const FAULT_KINDS: readonly Fault["kind"][] = FaultSchema.members.map(({ 
  * processes have started again.
  */
 export type DeploymentFault = Extract<Fault, { readonly graceMs: number }>;
-/** A fault that targets processes or their hosts rather than links, and is not a `DeploymentFault`. */
-export type ProcessFault = Exclude<Extract<Fault, { readonly target: string }>, DeploymentFault>;
-export type LinkFault = Exclude<Fault, ProcessFault | DeploymentFault>;
+/** A fault of a single TCP connection. */
+export type ConnectionFault = Extract<Fault, { readonly connection: number }>;
+/** A fault that targets processes or their hosts rather than links or connections, and is not a `DeploymentFault`. */
+export type ProcessFault = Exclude<Extract<Fault, { readonly target: string }>, DeploymentFault | ConnectionFault>;
+export type LinkFault = Exclude<Fault, ProcessFault | DeploymentFault | ConnectionFault>;
 
 /**
  * The processes that a fault targets and, for a fault that separates processes, the `others` from which it cuts them

@@ -1,4 +1,5 @@
 import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
+import { injectConnectionFault } from "./connection-faults.ts";
 import type { FaultPointSpec } from "./fault-fields.ts";
 import {
   affectsHost,
@@ -98,17 +99,12 @@ export class FaultInjector<T extends MachineTypes> {
   strike(fault: Fault, self: string | null): ActiveFault | null {
     if (this.#healed) return null;
     const world = this.#world;
-    const affected = this.#targetsOf(fault, self);
-    const heal =
-      "graceMs" in fault
-        ? this.#deploy(fault, affected, () => end())
-        : "target" in fault
-          ? this.#injectIntoTargets(fault, affected.targets)
-          : injectLinkFault(world, fault, affected, (name) => this.#resolve(name, self));
-    if (heal === null) {
+    const injected = this.#inject(fault, self, () => end());
+    if (injected === null) {
       world.tellFaultMissed(fault.kind);
       return null;
     }
+    const { affected, heal } = injected;
     this.struck.set(fault.kind, (this.struck.get(fault.kind) ?? 0) + 1);
     world.faultBegins(fault.kind);
     const end = () => {
@@ -119,6 +115,19 @@ export class FaultInjector<T extends MachineTypes> {
     };
     this.#active.add(end);
     return { targets: affected.targets, others: affected.others, end };
+  }
+
+  /** @param onDone is called when a deployment has ended by itself */
+  #inject(fault: Fault, self: string | null, onDone: () => void) {
+    const affected = this.#targetsOf(fault, self);
+    if ("connection" in fault) return injectConnectionFault(this.#world, fault, affected.targets);
+    const heal =
+      "graceMs" in fault
+        ? this.#deploy(fault, affected, onDone)
+        : "target" in fault
+          ? this.#injectIntoTargets(fault, affected.targets)
+          : injectLinkFault(this.#world, fault, affected, (name) => this.#resolve(name, self));
+    return heal === null ? null : { affected, heal };
   }
 
   #targetsOf(fault: Fault, self: string | null): FaultTargets {

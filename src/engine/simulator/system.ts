@@ -48,6 +48,13 @@ export interface System<T extends MachineTypes> {
    */
   reset?(ended: ProcessId, told: ProcessId): T["message"] | null;
   /**
+   * Returns the open connections of a running process to others, the most recently used first. If this method is
+   * omitted, the faults `reset` and `halfOpen` find no target.
+   *
+   * @param nowUs the time on the process's monotonic clock
+   */
+  connectionsOf?(process: ProcessView<T>, nowUs: Micros): readonly OpenConnection<T>[];
+  /**
    * Whether a process can still receive and send this message while its fsync hangs. All other inputs and effects wait,
    * in order. By default, everything waits.
    */
@@ -98,6 +105,17 @@ export interface System<T extends MachineTypes> {
    * of processes for which this is false.
    */
   survives(lost: ReadonlySet<ProcessId>, processes: readonly ProcessView<T>[]): boolean;
+}
+
+/** One end of a connection, with the messages by which a fault breaks it. A process gets its own ones from itself. */
+export interface OpenConnection<T extends MachineTypes> {
+  readonly peer: ProcessId;
+  /** The message that resets this end. */
+  readonly reset: T["message"];
+  /** The message that resets the peer's end. */
+  readonly resetOfPeer: T["message"];
+  /** The messages that begin and end the silence of a half-open connection. Omitted unless this is an idle client. */
+  readonly halfOpen?: { readonly begin: T["message"]; readonly end: T["message"] };
 }
 
 /** A check that the machines of one run have no hidden state. */

@@ -14,7 +14,14 @@ export interface Actions {
  * The probability weight of each kind of fault. Faults that leave a process with half-done work are more frequent;
  * unlisted kinds have weight 1.
  */
-const WEIGHTS: Partial<Record<Fault["kind"], number>> = { pause: 4, kill: 4, partition: 3, crash: 2, terminate: 3 };
+const WEIGHTS: Partial<Record<Fault["kind"], number>> = {
+  pause: 4,
+  kill: 4,
+  partition: 3,
+  crash: 2,
+  terminate: 3,
+  reset: 3,
+};
 
 /** Adds a fault that is injected while a request, or the work that it has caused, is in progress. */
 export function withAimedFault(
@@ -26,6 +33,24 @@ export function withAimedFault(
   return aimedFault(actions.workload, scope, requests, chaosMs).map((fault) => ({
     ...actions,
     faults: inTimeOrder([...actions.faults, fault], chaosMs),
+  }));
+}
+
+/**
+ * Adds up to three faults of single connections to half of the runs, or to all if they have no other kinds of fault.
+ * They cause no restart and cost little, so they come in addition to the other faults instead of displacing them.
+ */
+export function withConnectionFaults(
+  actions: Actions,
+  scope: FaultScope,
+  requests: readonly RequestSpan[],
+  chaosMs: number,
+  areOnlyFaults: boolean,
+): Arbitrary<Actions> {
+  const some = fc.array(aimedFault(actions.workload, scope, requests, chaosMs), { minLength: 1, maxLength: 3 });
+  return (areOnlyFaults ? some : fc.oneof(fc.constant([]), some)).map((faults) => ({
+    ...actions,
+    faults: inTimeOrder([...actions.faults, ...faults], chaosMs),
   }));
 }
 

@@ -4,8 +4,9 @@ import { type FaultScope, type RunGenerator, requestsAndFaults } from "../../api
 import { weighted } from "../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../engine/harness/fast-check.ts";
 import type { Profile } from "../../engine/harness/suite.ts";
+import { CONNECTION_FAULTS } from "../../engine/simulator/connection-faults.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
-import { type Actions, withAimedFault, withLongFault } from "./aimed-faults.ts";
+import { type Actions, withAimedFault, withConnectionFaults, withLongFault } from "./aimed-faults.ts";
 import { TimingObserver } from "./observer.ts";
 import { type GivenPhases, type LongRun, planTime } from "./plan.ts";
 
@@ -43,7 +44,14 @@ export function programRuns(
       const { timing } = observer;
       const plan = planTime(timing, profile.chaosMsMax, given);
       remarks = [...plan.remarks, ...(given.chaosMs === undefined && basic.kinds.length > 0 ? [UNSEEN] : [])];
-      const scope = { ...basic, ...deployment, habits: withTimers(basic.habits, plan.shortMs) };
+      const ofConnections = basic.kinds.filter((kind) => CONNECTION_FAULTS.includes(kind));
+      const kinds = basic.kinds.filter((kind) => !ofConnections.includes(kind));
+      const scope = { ...basic, ...deployment, kinds, habits: withTimers(basic.habits, plan.shortMs) };
+      const isOnly = kinds.length === 0;
+      const withBroken = (actions: Actions, chaosMs: number) =>
+        ofConnections.length > 0 && (timing.hasConnections || isOnly)
+          ? withConnectionFaults(actions, { ...scope, kinds: ofConnections }, timing.requests, chaosMs, isOnly)
+          : fc.constant(actions);
       const run = ({ gapMs, observeMs }: Omit<LongRun, "share">): Arbitrary<object> => {
         const windowMs = profile.chaosMsMax - (given.chaosMs === undefined ? 0 : gapMs);
         const within: Profile = { ...profile, chaosMsMax: windowMs };
@@ -55,7 +63,8 @@ export function programRuns(
             if (scope.kinds.length === 0) return fc.constant(actions);
             return fc.oneof(fc.constant(actions), withAimedFault(actions, scope, timing.requests, windowMs));
           };
-          return fc.noBias(more()).map((changed) => ({ ...drawn, ...changed, phases }));
+          const all = more().chain((changed) => withBroken(changed, phases.chaosMs));
+          return fc.noBias(all).map((changed) => ({ ...drawn, ...changed, phases }));
         });
       };
       const long = plan.longRuns.map((one) => [Math.ceil(one.share * PARTS), one] as const);

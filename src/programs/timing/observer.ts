@@ -20,6 +20,8 @@ export interface Timing {
   /** The cost in steps of the whole run (`runCost`), and of one second in which clients do nothing (`idleCost`). */
   readonly runCost: number;
   readonly idleCost: number;
+  /** Whether a process other than a setup job has connected to another one. */
+  readonly hasConnections?: boolean;
 }
 
 /**
@@ -45,6 +47,7 @@ export class TimingObserver {
   readonly #skewsUs = new Map<ProcessId, number>();
   #starts = 0;
   #idleSteps = 0;
+  #hasConnections = false;
 
   /** @param jobs the processes of the setup, whose timers end with them */
   constructor(jobs: readonly ProcessId[]) {
@@ -57,6 +60,7 @@ export class TimingObserver {
       requests: this.#requests,
       runCost: this.#stepsUs.length + START_COST * this.#starts,
       idleCost: this.#idleSteps / (IDLE_US / 1e6),
+      hasConnections: this.#hasConnections,
     };
   }
 
@@ -76,6 +80,8 @@ export class TimingObserver {
       this.#add(realmOfState(process.state).durations);
     if (what.kind !== "effect") return;
     const { effect } = what;
+    if (effect.kind === "send" && effect.message.kind === "connect" && effect.to !== process.id)
+      this.#hasConnections ||= !this.#jobs.includes(process.id);
     if (effect.kind === "send" && effect.message.kind === "data") {
       for (const request of this.#open.values()) if (request.host === process.id) request.writes++;
       const { connection, text: bytes = "" } = effect.message;

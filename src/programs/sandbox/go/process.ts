@@ -44,6 +44,10 @@ export class GoProcess implements RunningProgram {
     return this.#execution.kernel.status;
   }
 
+  get connections(): RunningProgram["connections"] {
+    return this.#execution.kernel.connections;
+  }
+
   get durations(): readonly Duration[] {
     if (this.#execution.kernel.exitCode !== null || this.#execution.printedBeforeStall !== null) return [];
     return this.#revive().timersNs.flatMap((ns) => (ns < NEVER_NS ? { ms: Math.round(ns / 1e6) } : []));

@@ -15,6 +15,7 @@ import type { Duration } from "./realm/durations.ts";
 import type { Callback, Host } from "./realm/host.ts";
 import type { createKernel } from "./realm/kernel.ts";
 import type { ProgramStatus } from "./realm/lifecycle.ts";
+import type { ConnectionEnd } from "./realm/tcp.ts";
 import { captureCallSites, describeFrames, locateStackLine } from "./stack-frames.ts";
 import { withoutWarnings } from "./surface.ts";
 import { POLL_TICKS, type Stall, Watchdog } from "./watchdog.ts";
@@ -125,7 +126,8 @@ export interface BootDisk {
 }
 
 /** A running program in any language, from one start until it ends. */
-export type RunningProgram = Pick<Realm, "exports" | "status" | "durations" | "take"> & Partial<Pick<Realm, "logCode">>;
+export type RunningProgram = Pick<Realm, "exports" | "status" | "durations" | "connections" | "take"> &
+  Partial<Pick<Realm, "logCode">>;
 
 /**
  * The key under which a program's machine state holds the running program and the state's digest. It is a symbol, so
@@ -265,6 +267,10 @@ export class Realm {
    */
   get status(): ProgramStatus {
     return JSON.parse(this.#kernel.status());
+  }
+
+  get connections(): readonly ConnectionEnd[] {
+    return JSON.parse(this.#kernel.connections());
   }
 
   /** The durations of the program's pending timers, and the durations that it has reported with `$duration`. */

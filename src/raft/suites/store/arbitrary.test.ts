@@ -123,7 +123,7 @@ describe("a generated scenario", () => {
 });
 
 describe("generated scenarios differ in kind", () => {
-  test.each(FAULT_KINDS.filter((kind) => kind !== "terminate" && kind !== "rollingRestart"))(
+  test.each(FAULT_KINDS.filter((kind) => !["terminate", "rollingRestart", "reset", "halfOpen"].includes(kind)))(
     "%s is in some, and not in all",
     (kind) => {
       const having = share(({ faults }) => faults.some((fault) => fault.kind === kind));

@@ -15,6 +15,7 @@ import {
 } from "../../../engine/generators/fault-arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { Profile } from "../../../engine/harness/suite.ts";
+import { CONNECTION_FAULTS } from "../../../engine/simulator/connection-faults.ts";
 import { FAULT_KINDS, type Fault } from "../../../engine/simulator/faults.ts";
 import { hashPair } from "../../etcd/raft-members.ts";
 import { paced, type RaftSwarm, scenarioOnRaft, sometimesAt } from "../shared/raft-scenario.ts";
@@ -25,9 +26,9 @@ import { clientIdsOf, memberIdsOf, type StoreOperation, type StoreScenario, type
 
 /**
  * The kinds of fault in the store suite. `terminate` and `rollingRestart` are omitted: for a process that cannot handle
- * SIGTERM, they are the same as `kill`.
+ * SIGTERM, they are the same as `kill`. The models have no TCP connections that could break.
  */
-const KINDS = FAULT_KINDS.filter((kind) => kind !== "terminate" && kind !== "rollingRestart");
+const KINDS = FAULT_KINDS.filter((kind) => !["terminate", "rollingRestart", ...CONNECTION_FAULTS].includes(kind));
 
 /** The subset of features that one run uses (swarm testing), so that runs differ in kind and not only in detail. */
 interface Swarm extends RaftSwarm<StoreSystemSpec> {

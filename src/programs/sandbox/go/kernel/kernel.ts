@@ -7,7 +7,7 @@ import type { ShippedFile } from "../../node/modules/project.ts";
 import { createDisk, type DiskRecord } from "../../node/realm/disk.ts";
 import type { ProgramStatus, SupervisorMessage } from "../../node/realm/lifecycle.ts";
 import { assignAddresses, type Network } from "../../node/realm/sockets.ts";
-import { createTcp, type Segment } from "../../node/realm/tcp.ts";
+import { type Breakage, type ConnectionEnd, createTcp, type Segment } from "../../node/realm/tcp.ts";
 import type { GoFrame } from "../output/stack.ts";
 import { Clock } from "./clock.ts";
 import { createDevice, type Descriptor, Descriptors, NO_BYTES } from "./descriptors.ts";
@@ -18,7 +18,7 @@ import { isDrawOfPrime, primeNear } from "./primes.ts";
 import { RequestSocket } from "./requests.ts";
 import { type Listener, Sockets } from "./sockets.ts";
 
-type Message = Segment | SupervisorMessage | { readonly kind: "durable"; readonly serial: number };
+type Message = Segment | Breakage | SupervisorMessage | { readonly kind: "durable"; readonly serial: number };
 
 /** The services that the simulated kernel needs from the code that runs the program. */
 export interface KernelHost {
@@ -96,7 +96,13 @@ export class Kernel {
     const send = (to: ProcessId, message: Message) => void this.#effects.push({ kind: "send", to, message });
     const shared = { id, peers, services, gateway: config.gateway, uv: UV_ERRNO };
     this.network = { ...assignAddresses(shared), later: (run) => after(0, run), send };
-    this.#tcp = createTcp(shared, this.network, random, () => `${this.clock.now}.${++this.#serial}`);
+    this.#tcp = createTcp(
+      shared,
+      this.network,
+      random,
+      () => `${this.clock.now}.${++this.#serial}`,
+      () => this.clock.now,
+    );
     this.sockets = new Sockets(id, goPeers, this.network, this.#tcp);
 
     const disk = createDisk(
@@ -129,6 +135,10 @@ export class Kernel {
       told: this.#told,
       hasCrashed: this.hasCrashed,
     };
+  }
+
+  get connections(): readonly ConnectionEnd[] {
+    return this.#tcp.connections();
   }
 
   /** A number in [0, 1) for a decision of the kernel. */
@@ -206,7 +216,8 @@ export class Kernel {
     } else if (message.kind === "sigterm" || message.kind === "runToEnd") {
       this.#told = message.kind;
       if (message.kind === "sigterm") this.events.push(SIGTERM);
-    } else if ("connection" in message || message.kind === "gone") this.#tcp.receive(from, message as Segment);
+    } else if (message.kind === "break") this.#tcp.breakEnd(message);
+    else if ("connection" in message || message.kind === "gone") this.#tcp.receive(from, message as Segment);
   }
 
   get #clientListener(): Listener | undefined {

@@ -141,6 +141,8 @@ export class Sockets {
     const address = isLoopback(given) || given.startsWith("127.") ? LOOPBACK : given;
     const handle = new this.#Handle(0);
     const socket = new Connection(handle);
+    // Go's dialer turns keep-alive on by default.
+    handle.setKeepAlive(true);
     socket.errno = ERRNO.EINPROGRESS;
     const oncomplete = (errno: number) => {
       socket.errno = errno;

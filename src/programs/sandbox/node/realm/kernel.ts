@@ -13,10 +13,15 @@ import { installSignals, type ProgramStatus, type SupervisorMessage } from "./li
 import { createModules } from "./modules.ts";
 import { createProcess, type Runtime } from "./process.ts";
 import { assignAddresses } from "./sockets.ts";
-import { createTcp, type Segment } from "./tcp.ts";
+import { type Breakage, createTcp, type Segment } from "./tcp.ts";
 import { createUdp, type Datagram } from "./udp.ts";
 
-type Message = Segment | Datagram | SupervisorMessage | { readonly kind: "durable"; readonly serial: number };
+type Message =
+  | Segment
+  | Breakage
+  | Datagram
+  | SupervisorMessage
+  | { readonly kind: "durable"; readonly serial: number };
 type KernelEffect = Effect<MachineTypes & { message: Message; record: DiskRecord; response: HttpAnswer }>;
 type ClientRequest = HttpRequest & { readonly look?: HttpRequest };
 type Task = { readonly dueUs: number; readonly fn: () => void };
@@ -118,7 +123,13 @@ export function createKernel(host: Host) {
     effects.push({ kind: "send", to, message });
   };
   const network = { ...assignAddresses(host), later, send };
-  const tcp = createTcp(host, network, random, () => `${clock.now}.${++serial}`);
+  const tcp = createTcp(
+    host,
+    network,
+    random,
+    () => `${clock.now}.${++serial}`,
+    () => clock.now,
+  );
   const udp = createUdp(host, network);
   const requireLater = ((name: string) => requireModule(name)) as RequireModule;
   const runtime: Runtime = { clock, gaps, print, importModule, requireModule: requireLater };
@@ -356,6 +367,7 @@ export function createKernel(host: Host) {
       turn(durable.get(message.serial)!);
       durable.delete(message.serial);
     } else if (message.kind === "datagram") turn(() => udp.receive(from, message));
+    else if (message.kind === "break") turn(() => tcp.breakEnd(message));
     else if (message.kind === "sigterm" || message.kind === "runToEnd") {
       told = message.kind;
       if (told === "sigterm") turn(() => deliverSignal("SIGTERM"));
@@ -445,6 +457,8 @@ export function createKernel(host: Host) {
         told,
         hasCrashed,
       } satisfies ProgramStatus),
+    /** Returns the open connections to other processes, as JSON. */
+    connections: () => JSON.stringify(tcp.connections()),
     /**
      * Returns, as JSON, the durations of the pending timers and the durations that the program has reported with
      * `$duration`, such as expiries. The simulator adapts the length of faults to them.

@@ -49,13 +49,13 @@ export function assignAddresses(
  */
 const unreferenced = new WeakSet<object>();
 
-/** The methods that Node's handles for TCP and UDP have in common. Options are accepted, and change nothing. */
+/** The methods that Node's handles for TCP and UDP have in common. These options are accepted, and change nothing. */
 export abstract class SocketHandle {
   declare address?: string;
   declare port: number;
 
   static {
-    const options = "setNoDelay setTypeOfService setKeepAlive setBroadcast setTTL setMulticastTTL setMulticastLoopback";
+    const options = "setNoDelay setTypeOfService setBroadcast setTTL setMulticastTTL setMulticastLoopback";
     for (const name of `${options} setMulticastInterface getSendQueueSize getSendQueueCount`.split(" "))
       Object.defineProperty(SocketHandle.prototype, name, { value: () => 0, writable: true, configurable: true });
   }

@@ -13,6 +13,28 @@ type Payload =
  */
 export type Segment = (Payload & { readonly connection: string; readonly side: Side }) | { readonly kind: "gone" };
 
+/**
+ * What a fault tells a process about one of its connections: it is `reset`, it becomes half-open and `silent`, or it
+ * stays half-open but `answers` with a reset from now on.
+ */
+export interface Breakage {
+  readonly kind: "break";
+  readonly how: "reset" | "silent" | "answers";
+  readonly connection: string;
+  readonly side: Side;
+}
+
+/** One end of an established connection to another process. */
+export interface ConnectionEnd {
+  readonly peer: string;
+  readonly connection: string;
+  readonly side: Side;
+  /** The time at which it last sent or received something. */
+  readonly usedUs: number;
+  /** Whether it has sent something, and has received nothing since. */
+  readonly isWaiting: boolean;
+}
+
 interface Request {
   oncomplete(status: number, ...more: unknown[]): void;
 }
@@ -27,6 +49,7 @@ export function createTcp(
   network: Network<Segment>,
   random: () => number,
   newSerial: () => string,
+  nowUs: () => number,
 ) {
   const { id, services, gateway, uv: UV } = host;
   const { addresses, names, later, send } = network;
@@ -42,6 +65,11 @@ export function createTcp(
   /** The connection endpoints that belong to this process, by connection and side. */
   const ends = new Map<string, TCP>();
   let ports = FIRST_EPHEMERAL_PORT;
+  // These are not fields of the handle, because a program that logs a socket prints its fields.
+  const usedUs = new WeakMap<TCP, number>();
+  const keptAlive = new WeakSet<TCP>();
+  /** The ends whose peers have forgotten them. `retransmits` is a silent one that has written since. */
+  const halfOpen = new WeakMap<TCP, "silent" | "retransmits" | "answers">();
 
   /**
    * Returns the requested name or address if a connection to `address` goes to the gateway, the processes that stand in
@@ -166,11 +194,22 @@ export function createTcp(
       return 0;
     }
 
+    setKeepAlive(isOn: boolean) {
+      if (isOn) keptAlive.add(this);
+      else keptAlive.delete(this);
+      return 0;
+    }
+
     // ---- Writing
 
     push(message: Payload) {
       this.isWaiting = true;
-      send(this.peer, { ...message, connection: this.connection, side: other(this.side) });
+      usedUs.set(this, nowUs());
+      const state = halfOpen.get(this);
+      if (state === undefined) send(this.peer, { ...message, connection: this.connection, side: other(this.side) });
+      else if (state === "answers")
+        later(() => breakEnd({ how: "reset", connection: this.connection, side: this.side }));
+      else halfOpen.set(this, "retransmits");
     }
     write(_request: Request, bytes: Buffer) {
       if (this.hasEnded) return UV.UV_EPIPE;
@@ -254,6 +293,7 @@ export function createTcp(
     }
     take(bytes: Buffer | null) {
       this.isWaiting = false;
+      usedUs.set(this, nowUs());
       this.arrived.push(bytes);
       this.deliver();
     }
@@ -312,11 +352,12 @@ export function createTcp(
     if (message.kind === "gone") {
       for (const end of [...ends.values()])
         if (unanswered.has(end.key)) onCandidate(end, from, false);
-        else if (end.peer === from) end.fail(UV.UV_ECONNRESET);
+        else if (end.peer === from && !halfOpen.has(end)) end.fail(UV.UV_ECONNRESET);
       return;
     }
     const { kind, connection, side } = message;
     const end = ends.get(`${connection}/${side}`);
+    if (end !== undefined && halfOpen.has(end)) return;
     const isOffered = side === "client" && Object.hasOwn(services, LOCAL_PEERS);
     if (end !== undefined && unanswered.has(end.key)) onCandidate(end, from, kind === "accept");
     else if (end === undefined || (isOffered && end.peer !== from)) {
@@ -328,8 +369,26 @@ export function createTcp(
     else end.take(message.kind === "data" ? Buffer.from(message.text, "latin1") : null);
   }
 
+  function breakEnd({ how, connection, side }: Omit<Breakage, "kind">) {
+    const end = ends.get(`${connection}/${side}`);
+    if (end === undefined) return;
+    const isNoticed = how === "answers" && (halfOpen.get(end) === "retransmits" || keptAlive.has(end));
+    if (how === "reset" || isNoticed) end.fail(UV.UV_ECONNRESET);
+    else halfOpen.set(end, how);
+  }
+
   return {
     receive,
+    breakEnd,
+    /** Returns the ends that a fault may break, the most recently used first. */
+    connections: (): ConnectionEnd[] =>
+      [...ends.values()]
+        .filter((end) => end.peer !== id && !end.connecting && !halfOpen.has(end))
+        .map((end) => {
+          const { peer, connection, side, isWaiting } = end;
+          return { peer, connection, side, isWaiting, usedUs: usedUs.get(end)! };
+        })
+        .sort((a, b) => b.usedUs - a.usedUs),
     /**
      * Returns the port to send client requests to: `wanted`, or by default the first port that the program listens on.
      * Returns undefined if nothing listens there.

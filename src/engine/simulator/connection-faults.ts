@@ -1,0 +1,38 @@
+/** Injects the faults that break a single TCP connection while both of its processes stay up. */
+import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
+import type { ConnectionFault, Fault, FaultTargets, HealFault } from "./fault-kinds.ts";
+import type { World } from "./world.ts";
+
+export const CONNECTION_FAULTS: readonly Fault["kind"][] = ["reset", "halfOpen"];
+
+/**
+ * Breaks one connection of the given processes. Returns its two processes and the function that ends the fault, or null
+ * if no connection is suitable.
+ */
+export function injectConnectionFault<T extends MachineTypes>(
+  world: World<T>,
+  fault: ConnectionFault,
+  targets: readonly ProcessId[],
+): { readonly affected: FaultTargets; readonly heal: HealFault } | null {
+  const candidates = targets
+    .map((id) => world.process(id))
+    .filter(({ status }) => status === "up")
+    .flatMap((process) =>
+      (world.system.connectionsOf?.(process, process.clock.monotonic(world.now)) ?? []).flatMap((connection) => {
+        const own = fault.kind === "reset" ? { begin: connection.reset, end: null } : connection.halfOpen;
+        return own === undefined ? [] : { process, connection, ...own };
+      }),
+    );
+  if (candidates.length === 0) return null;
+  const { process, connection, begin, end } = candidates[fault.connection % candidates.length]!;
+  const { id, incarnation } = process;
+  const affected = { targets: [id], others: [connection.peer] };
+  world.tell(() => `fault ${fault.kind} from ${id} to ${connection.peer}`, { kind: "fault", fault, ...affected });
+  world.signal(id, begin);
+  // The peer's reset uses the network, so it follows the data that the target has already sent.
+  world.network.send(process, world.process(connection.peer), connection.resetOfPeer);
+  const heal = () => {
+    if (end !== null && process.status === "up" && process.incarnation === incarnation) world.signal(id, end);
+  };
+  return { affected, heal };
+}

@@ -1,0 +1,109 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { campaign } from "../api/invariants/testdata/campaign.ts";
+import { always, eventually } from "../api/properties.ts";
+import { runScenario } from "../engine/harness/run.ts";
+import { decode } from "../engine/harness/schema.ts";
+import type { AnySuite } from "../engine/harness/suite.ts";
+import { programSuite } from "./index.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "seatrial-connections-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+let count = 0;
+
+function fileWith(source: string): string {
+  const file = join(folder, `program-${count++}.cjs`);
+  writeFileSync(file, source);
+  return file;
+}
+
+// n2 opens two connections to n1, and writes to the second one at the times in WRITES. Both note what they see.
+const PEERS = fileWith(`
+  const net = require("node:net");
+  exports.seen = [];
+  const note = (what) => exports.seen.push(what + " at " + Math.floor(performance.now() / 1000));
+  const watch = (name, socket) => socket.on("error", ({ code }) => note(name + " " + code)).on("data", () => note("data"));
+  let accepted = 0;
+  net.createServer((socket) => watch(++accepted, socket)).listen(7000);
+  if (process.env.HOSTNAME === "n2") {
+    setTimeout(() => watch(1, net.connect(7000, "n1")), 100);
+    setTimeout(() => {
+      const socket = watch(2, net.connect({ port: 7000, host: "n1", keepAlive: Boolean(process.env.KEEP_ALIVE) }));
+      for (const ms of JSON.parse(process.env.WRITES ?? "[]")) setTimeout(() => socket.write("x"), ms);
+    }, 200);
+  }`);
+
+function seenAfter(fault: object, env = {}) {
+  let seen: unknown[] = [];
+  const keeps = eventually("exports are kept", (hosts) => {
+    seen = hosts.map(({ state }) => (state as { exports: { seen: string[] } }).exports.seen.join(", "));
+    return true;
+  });
+  const suite: AnySuite = programSuite("peers", { program: PEERS, nodes: 2, env, properties: [keeps as never] });
+  const scenario = { suite: "peers", phases: { chaosMs: 6000 }, faults: [{ target: "n2", atMs: 1500, ...fault }] };
+  runScenario(suite, decode(suite.schema, scenario, "it"));
+  return seen;
+}
+
+const HALF_OPEN = { kind: "halfOpen", durationMs: 2000 };
+const AFTER_WRITE = { on: { process: "n2", effect: "send", detail: "data" } };
+
+test.each([
+  [{ kind: "reset" }, {}, "2 ECONNRESET at 1", "2 ECONNRESET at 1"],
+  [{ kind: "reset", connection: 3 }, {}, "1 ECONNRESET at 1", "1 ECONNRESET at 1"],
+  [{ kind: "reset", ...AFTER_WRITE }, { WRITES: "[2000]" }, "data at 2, 2 ECONNRESET at 2", "2 ECONNRESET at 2"],
+  [HALF_OPEN, {}, "2 ECONNRESET at 1", ""],
+  [HALF_OPEN, { WRITES: "[2000]" }, "2 ECONNRESET at 1", "2 ECONNRESET at 3"],
+  [HALF_OPEN, { WRITES: "[5000]" }, "2 ECONNRESET at 1", "2 ECONNRESET at 5"],
+  [HALF_OPEN, { KEEP_ALIVE: "1" }, "2 ECONNRESET at 1", "2 ECONNRESET at 3"],
+  [HALF_OPEN, { WRITES: "[100]" }, "data at 0, 1 ECONNRESET at 1", ""],
+  [{ ...HALF_OPEN, atMs: 400 }, {}, "", ""],
+  [{ ...HALF_OPEN, target: "n1" }, {}, "", ""],
+])("%j with %j: the server sees %j, and the client %j", (fault, env, server, client) => {
+  expect(seenAfter(fault, env)).toEqual([server, client]);
+});
+
+// The ledger books the lines of one connection together, at its "commit".
+const LEDGER = fileWith(`
+  exports.balance = 0;
+  require("node:net").createServer((socket) => {
+    let sum = 0;
+    require("node:readline").createInterface(socket).on("error", () => {}).on("line", (line) => {
+      if (line !== "commit") sum += Number(line);
+      else [exports.balance, sum] = [exports.balance + sum, 0];
+    });
+  }).listen(7000);`);
+
+const BOOKINGS = fileWith(`
+  let socket;
+  const open = () => {
+    socket = require("node:net").connect(7000, "ledger").on("error", () => {}).on("close", () => setTimeout(open, 10));
+  };
+  open();
+  let last = Promise.resolve();
+  require("node:http").createServer((_request, response) => {
+    last = last.then(async () => {
+      const first = socket;
+      if (first.readyState !== "open") return response.writeHead(503).end();
+      first.write("-1\\n");
+      await require("node:timers/promises").setTimeout(300);
+      (process.env.BUG ? socket : first).write("1\\ncommit\\n");
+      response.end();
+    });
+  }).listen(3000);`);
+
+test("a default campaign finds a client that continues a transaction on a new connection", () => {
+  const problemsWith = (env: Record<string, string>) => {
+    const balances = always("the books balance", (_nodes, { ledger }) => !ledger?.state.exports?.balance);
+    const suite = programSuite("bookings", {
+      ...{ program: BOOKINGS, nodes: 1, env, request: () => ({ method: "POST", path: "/" }) },
+      services: { ledger: { program: LEDGER, mayFail: false } },
+      properties: [balances],
+    });
+    return campaign(suite, 20).problems;
+  };
+  expect(problemsWith({ BUG: "1" })).toEqual([expect.stringMatching(/^the-books-balance in run/)]);
+  expect(problemsWith({})).toEqual([]);
+});

@@ -1,0 +1,25 @@
+/** Describes the TCP connections of a program to the faults that break one of them. */
+import type { Micros } from "../../models/kernel/index.ts";
+import type { OpenConnection, ProcessView } from "../engine/simulator/system.ts";
+import { type ProgramTypes, realmOfState } from "./sandbox/node/machine.ts";
+import type { Breakage } from "./sandbox/node/realm/tcp.ts";
+
+/** How long a connection must have had no traffic to count as idle. Real timeouts are longer than most runs. */
+const IDLE_US = 500_000;
+
+export function connectionsOf(
+  { state }: ProcessView<ProgramTypes>,
+  nowUs: Micros,
+): readonly OpenConnection<ProgramTypes>[] {
+  if (state.exitCode !== null) return [];
+  return realmOfState(state).connections.map(({ peer, connection, side, usedUs, isWaiting }) => {
+    const own = (how: Breakage["how"]): Breakage => ({ kind: "break", how, connection, side });
+    const isIdleClient = side === "client" && !isWaiting && nowUs - usedUs >= IDLE_US;
+    return {
+      peer,
+      reset: own("reset"),
+      resetOfPeer: { kind: "reset", connection, side: side === "client" ? "server" : "client" },
+      ...(isIdleClient && { halfOpen: { begin: own("silent"), end: own("answers") } }),
+    };
+  });
+}
