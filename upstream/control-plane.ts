@@ -19,7 +19,7 @@ export interface Asked {
   readonly method?: string;
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: string;
+  readonly body?: string | Buffer;
 }
 
 /** etcd and the control plane of Kubernetes on this machine. All sockets are on 127.0.0.1, and all files in a temporary folder. */
