@@ -32,6 +32,8 @@ export interface Observations {
   readonly unschedulable?: string | undefined;
   /** Whether a pod was still bound to a lost node at the end, and nobody had deleted it. */
   readonly isTolerating?: boolean;
+  /** Whether no API server was left at the end. */
+  readonly hasLostControlPlane?: boolean;
   /** The reason why the API server rejected the workload's pods at some point in the run. */
   readonly refusal?: string | undefined;
 }
@@ -62,6 +64,11 @@ export function causeOf(incident: Incident, object: KubeObject, figures: Figures
   const isPlanned = !isSilent && !parts.includes("node-restarted") && !parts.includes("master-lost");
   const ofRequests = isPlanned && seen.hasFailedRequests === true ? whyRequestsFail(object, isRolled, seen) : NONE;
   if (belowWantedSeconds === 0) return ofRequests;
+  if (seen.hasLostControlPlane === true)
+    return cause(
+      `${TEMPLATE}.affinity (a pod is on the only control plane node, so nothing replaces it or removes its endpoint)`,
+      `run three control plane nodes${object.kind === "DaemonSet" ? "" : ", or keep its pods off that node"}`,
+    );
   if (object.kind === "Pod") return cause("kind: Pod (nothing replaces it)", "run it as a Deployment");
   if (seen.wasPreempted === true)
     return cause(

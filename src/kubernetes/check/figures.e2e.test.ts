@@ -3,6 +3,7 @@ import type { Node } from "../../../models/machinery/kinds/index.ts";
 import { readManifests } from "../cluster/manifests/index.ts";
 import type { Statement } from "./application/index.ts";
 import { assess } from "./assessment.ts";
+import { servedWorkloads } from "./fix/unit.ts";
 import { parseIncidentNames } from "./incidents.ts";
 import { applyManifests, planExperiments } from "./index.ts";
 import { risksIn } from "./report/risks.ts";
@@ -56,11 +57,17 @@ function nodesIn(zones: string): readonly Node[] {
   })) as unknown as readonly Node[];
 }
 
-function checked(objects: readonly object[], zones: string, names: string, statements: readonly Statement[] = []) {
+/** @param zones as for {@link nodesIn}, or the nodes themselves */
+function checked(
+  objects: readonly object[],
+  zones: string | readonly Node[],
+  names: string,
+  statements: readonly Statement[] = [],
+) {
   const text = JSON.stringify({ apiVersion: "v1", kind: "List", items: objects });
   const manifests = { ...readManifests([{ path: "app.json", text }]), statements };
   expect(manifests.flaws).toEqual([]);
-  const steady = applyManifests(manifests, nodesIn(zones));
+  const steady = applyManifests(manifests, typeof zones === "string" ? nodesIn(zones) : zones);
   const incidents = names === "" ? [] : parseIncidentNames(names.split(","));
   const results = planExperiments(steady, manifests, incidents).map(({ tryOut }) => tryOut());
   const worst = <K extends "services" | "workloads">(of: K, name: string, incident = incidents[0]!.name) =>
@@ -70,6 +77,13 @@ function checked(objects: readonly object[], zones: string, names: string, state
     results,
     service: (name: string, incident?: string) => worst("services", name, incident),
     workload: (name: string, incident?: string) => worst("workloads", `default/${name}`, incident),
+    risks: () => {
+      const workloads = servedWorkloads(
+        manifests.objects.map(({ object }) => object),
+        statements,
+      );
+      return risksIn({ ...steady, incidents: results, problems: [] }, { workloads, locate: () => undefined });
+    },
     assessed: () => assess(steady, manifests, incidents, results, true),
   };
 }
@@ -302,7 +316,7 @@ describe("a lost node", () => {
     ]);
     expect(skipped.map(({ reason }) => reason)).toEqual([
       "all nodes are in one zone",
-      "it needs several control plane nodes in --nodes",
+      "it needs a control plane node in --nodes",
     ]);
   });
 });
@@ -370,4 +384,58 @@ test("a refusal with several errors names its object once", () => {
   const [web] = app("web", -1, { spec: { minReadySeconds: -1 } });
   const { loaded } = applyManifests(readManifests([{ path: "app.json", text: JSON.stringify(web) }]), nodesIn("a"));
   expect(loaded[0]!.reason).toMatch(/^Deployment.apps "web" is invalid: spec\.[^;]*; spec\./);
+});
+
+describe("a weakly guessed dependency", () => {
+  const web = app("web", 2, { pod: apart("web"), container: { ...PROBED, args: ["--search=http://search"] } });
+
+  test("is left out of the figures, and named in the risk and among the guesses", () => {
+    const { service, risks, assessed } = checked([...web, ...app("search", 1)], "aa", "node-restarted");
+    expect(service("web").outageSeconds).toBe(0);
+    expect(risks()[0]!.text).toMatch(/^takes Service default\/search down .*; Service default\/web may need it too$/);
+    expect(assessed().guesses).toMatchObject([{ isWeak: true, override: expect.stringContaining("[default/search]") }]);
+  });
+
+  test("never takes a Service down forever, unlike a stated one", () => {
+    const objects = [...web, ...app("search", 1, { kind: "StatefulSet" })];
+    const recoveryWith = (...statements: Statement[]) =>
+      checked(objects, "aa", "node-lost", statements).service("web").recoveredAfterSeconds;
+    expect(recoveryWith()).toBeLessThan(70);
+    expect(recoveryWith(stated("Deployment default/web", "needs", ["default/search"]))).toBeNull();
+  });
+});
+
+test("nothing replaces the pods of the only control plane node", () => {
+  const [first, second] = nodesIn("aa") as [Node, Node];
+  const labels = { ...first.metadata.labels, "node-role.kubernetes.io/control-plane": "" };
+  const nodes = [{ ...first, metadata: { ...first.metadata, labels } }, second];
+  const { service, workload } = checked(app("web", 2, { pod: apart("web") }), nodes, "master-lost");
+  expect(service("web")).toMatchObject({ recoveredAfterSeconds: null, failedShareAtEnd: 0.5 });
+  expect(workload("web").decidedBy).toContain("the only control plane node");
+});
+
+test("the loss of a headless Service without ports is only a note", () => {
+  const [set, service] = app("toolbox", 1, { kind: "StatefulSet", container: { ports: [] } });
+  const headless = { ...service, spec: { clusterIP: "None", selector: { app: "toolbox" } } };
+  expect(checked([set!, headless], "aa", "node-lost").risks()).toMatchObject([{ id: "downtime", severity: "note" }]);
+});
+
+test("a single store gets no advice to delay its end", () => {
+  const [risk] = checked(app("sessions", 1, { container: { ...PROBED, image: "redis:7" } }), "aa", "rollout").risks();
+  expect(risk).toMatchObject({ field: expect.stringContaining("preStop"), fix: expect.stringMatching(/^accept/) });
+});
+
+test("a disk that two workloads mount is the cause of the one that waits for it", () => {
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const claim = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "media" }, spec };
+  const pod = { volumes: [{ name: "media", persistentVolumeClaim: { claimName: "media" } }] };
+  const container = { volumeMounts: [{ name: "media", mountPath: "/media" }] };
+  const both = ["web", "worker"].map((name) => app(name, 1, { pod, container })[0]!);
+  expect(
+    checked([claim, ...both], "aa", "")
+      .risks()
+      .filter(({ id }) => /not-started|shared-disk/.test(id)),
+  ).toMatchObject([
+    { name: "worker", cause: expect.stringContaining("default/web"), fix: expect.stringContaining("ReadWriteMany") },
+  ]);
 });

@@ -153,10 +153,9 @@ export function targetsOf(
       onNodes("all nodes", names);
       break;
     case "master": {
-      // A single master stands for one that a cloud looks after.
-      const masters = mastersOf(steady);
-      if (masters.length > 1)
-        for (const { name: title, hosts, leads } of masters)
+      // If the nodes include no master, a cloud looks after the control plane.
+      if (steady.nodes.some(isMaster))
+        for (const { name: title, hosts, leads } of mastersOf(steady))
           add({ name: title, nodes: hosts, workload: null }, `${leads} ${loadOf([title])}`);
       break;
     }
@@ -175,7 +174,7 @@ export function whyNoTarget(incident: Incident, steady: Trial, workloads: readon
     const part = pair.find((one) => targetsOf(one, steady, workloads).length === 0);
     return part === undefined ? "no workload has pods on its nodes" : whyNoTarget(part, steady, workloads);
   }
-  if (scope === "master") return "it needs several control plane nodes in --nodes";
+  if (scope === "master") return "it needs a control plane node in --nodes";
   if (workloads.length === 0) return "no workload runs";
   if (scope === "zone") return "all nodes are in one zone";
   return name === "pod-killed" ? "only DaemonSets run" : "no Deployment, StatefulSet or DaemonSet runs";

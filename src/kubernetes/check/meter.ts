@@ -119,15 +119,12 @@ class Balancers extends LoadBalancers {
   }
 }
 
-/** Measures services and workloads during an incident. */
-export class OutageMeter {
-  readonly #watched: MeasuredSubjects;
+/** Measures the requests to all services under one set of dependencies. */
+class RequestMeter {
+  readonly #entryPoints: readonly EntryPoint[];
   readonly #services: readonly Series[];
   /** The share of answered requests for each service, not counting requests that load balancers send to lost nodes. */
   readonly #servicesAtPods: readonly Series[];
-  readonly #workloads: readonly Series[];
-  readonly #startMs: number;
-  readonly #balancers: Balancers;
   readonly #paths: RequestPaths;
   /** For each service, the workloads that caused its requests to fail. */
   readonly #causes: readonly Map<KubeObject, Blame>[];
@@ -138,6 +135,83 @@ export class OutageMeter {
    */
   #blamed: (readonly [Blame, number])[] = [];
   #blamedAt = 0;
+
+  constructor({ services, application }: MeasuredSubjects, countsWeak: boolean) {
+    this.#entryPoints = services;
+    this.#paths = new RequestPaths(services, application, countsWeak);
+    this.#causes = services.map(() => new Map());
+    this.#services = services.map(() => new Series(1));
+    this.#servicesAtPods = services.map(() => new Series(1));
+  }
+
+  /**
+   * @param own for each service, the share of requests that reach a listening program
+   * @param atPods the same without the requests that load balancers send to lost nodes
+   */
+  sample(at: number, own: readonly number[], atPods: readonly number[], outvoted: readonly KubeObject[]): void {
+    for (const [i, { share }] of this.#paths.outcomes(atPods, outvoted).entries())
+      this.#servicesAtPods[i]!.add(at, share);
+    this.#chargeUntil(at);
+    this.#blamed = [];
+    for (const [i, { share, causes }] of this.#paths.outcomes(own, outvoted).entries()) {
+      this.#services[i]!.add(at, share);
+      if (share >= 1) continue;
+      for (const cause of causes) {
+        const blame = this.#causes[i]!.get(cause) ?? { downSeconds: 0, lostSeconds: 0 };
+        this.#causes[i]!.set(cause, blame);
+        this.#blamed.push([blame, share]);
+      }
+    }
+  }
+
+  goOn(at: number): void {
+    this.#chargeUntil(at);
+    for (const series of [...this.#services, ...this.#servicesAtPods]) series.add(at);
+  }
+
+  #chargeUntil(at: number): void {
+    for (const [blame, share] of this.#blamed) {
+      blame.lostSeconds += (at - this.#blamedAt) * (1 - share);
+      if (share === 0) blame.downSeconds += at - this.#blamedAt;
+    }
+    this.#blamedAt = at;
+  }
+
+  get shares(): readonly number[] {
+    return this.#services.map(({ value }) => value);
+  }
+
+  get figures(): readonly ServiceFigures[] {
+    return this.#entryPoints.map((service, i) => {
+      const { namespace, name } = objectNameOf(service);
+      const { secondsAtZero, secondsBelow, lowest, missingShare, recoveredAfterSeconds, value } = this.#services[i]!;
+      const podFailingSeconds = rounded(this.#servicesAtPods[i]!.secondsBelow);
+      return {
+        ...(hasBackends(service) ? { kind: service.kind } : {}),
+        namespace,
+        name,
+        outageSeconds: rounded(secondsAtZero),
+        failedShare: missingShare,
+        failingSeconds: rounded(secondsBelow),
+        ...(podFailingSeconds < rounded(secondsBelow) ? { podFailingSeconds } : {}),
+        failedShareMax: missingShare === 0 ? 0 : Math.round((1 - lowest) * 1000) / 1000,
+        recoveredAfterSeconds,
+        ...(recoveredAfterSeconds === null ? { failedShareAtEnd: Math.round((1 - value) * 1000) / 1000 } : {}),
+        ...(missingShare === 0 ? {} : { causedBy: worstFirst(this.#causes[i]!) }),
+      };
+    });
+  }
+}
+
+/** Measures services and workloads during an incident. */
+export class OutageMeter {
+  readonly #watched: MeasuredSubjects;
+  readonly #requests: RequestMeter;
+  /** The same with the dependencies that are only weak guesses. */
+  readonly #guessedRequests: RequestMeter;
+  readonly #workloads: readonly Series[];
+  readonly #startMs: number;
+  readonly #balancers: Balancers;
   /** The workloads that had lost their quorum at the last sample. */
   #outvoted: readonly KubeObject[] = [];
   #byWorkload: ReadonlyMap<string, readonly Pod[]> = new Map();
@@ -148,12 +222,10 @@ export class OutageMeter {
   constructor(watched: MeasuredSubjects, startMs: number) {
     this.#watched = watched;
     this.#startMs = startMs;
-    const { services, application } = watched;
+    const { application } = watched;
     this.#balancers = new Balancers((ingress) => 1000 * (application?.endpointDelays.get(ingress)?.value ?? 0));
-    this.#paths = new RequestPaths(services, application);
-    this.#causes = services.map(() => new Map());
-    this.#services = watched.services.map(() => new Series(1));
-    this.#servicesAtPods = watched.services.map(() => new Series(1));
+    this.#requests = new RequestMeter(watched, false);
+    this.#guessedRequests = new RequestMeter(watched, true);
     this.#workloads = watched.workloads.map(({ wanted }) => new Series(wanted));
   }
 
@@ -172,36 +244,13 @@ export class OutageMeter {
     if (isSame) for (const series of this.#workloads) series.add(at);
     else this.#sampleWorkloads(trial, reach, at);
     const own = this.#watched.services.map((service) => reach.answeredShare(service, this.#balancers));
-    this.#sampleAtPods(trial, reach, own, at);
-    this.#chargeUntil(at);
-    this.#blamed = [];
-    for (const [i, { share, causes }] of this.#paths.outcomes(own, this.#outvoted).entries()) {
-      this.#services[i]!.add(at, share);
-      if (share >= 1) continue;
-      for (const cause of causes) {
-        const blame = this.#causes[i]!.get(cause) ?? { downSeconds: 0, lostSeconds: 0 };
-        this.#causes[i]!.set(cause, blame);
-        this.#blamed.push([blame, share]);
-      }
-    }
-  }
-
-  #sampleAtPods({ lost }: Trial, reach: Reachability, own: readonly number[], at: number): void {
-    const shares = this.#balancers.without(lost, () =>
+    const { lost } = trial;
+    const atPods = this.#balancers.without(lost, () =>
       own.map((share, i) =>
         share === 1 || lost.size === 0 ? share : reach.answeredShare(this.#watched.services[i]!, this.#balancers),
       ),
     );
-    for (const [i, { share }] of this.#paths.outcomes(shares, this.#outvoted).entries())
-      this.#servicesAtPods[i]!.add(at, share);
-  }
-
-  #chargeUntil(at: number): void {
-    for (const [blame, share] of this.#blamed) {
-      blame.lostSeconds += (at - this.#blamedAt) * (1 - share);
-      if (share === 0) blame.downSeconds += at - this.#blamedAt;
-    }
-    this.#blamedAt = at;
+    for (const meter of [this.#requests, this.#guessedRequests]) meter.sample(at, own, atPods, this.#outvoted);
   }
 
   #sampleWorkloads(trial: Trial, reach: Reachability, at: number): void {
@@ -246,38 +295,26 @@ export class OutageMeter {
   /** Extends the last sample up to `nowMs`. Call it when nothing has changed since that sample. */
   goOn(nowMs: number): void {
     const at = (nowMs - this.#startMs) / 1000;
-    this.#chargeUntil(at);
-    for (const series of [...this.#services, ...this.#servicesAtPods, ...this.#workloads]) series.add(at);
+    for (const meter of [this.#requests, this.#guessedRequests]) meter.goOn(at);
+    for (const series of this.#workloads) series.add(at);
   }
 
   /** Whether all services and workloads are at their full values, as before the incident. */
   get isWhole(): boolean {
-    return [...this.#services, ...this.#workloads].every(({ isFull }) => isFull);
+    return this.shares.every((share) => share >= 1) && this.#workloads.every(({ isFull }) => isFull);
   }
 
   /** The share of requests to each service that were answered at the last sample. */
   get shares(): readonly number[] {
-    return this.#services.map(({ value }) => value);
+    return this.#requests.shares;
   }
 
   get services(): readonly ServiceFigures[] {
-    return this.#watched.services.map((service, i) => {
-      const { namespace, name } = objectNameOf(service);
-      const { secondsAtZero, secondsBelow, lowest, missingShare, recoveredAfterSeconds, value } = this.#services[i]!;
-      const podFailingSeconds = rounded(this.#servicesAtPods[i]!.secondsBelow);
-      return {
-        ...(hasBackends(service) ? { kind: service.kind } : {}),
-        namespace,
-        name,
-        outageSeconds: rounded(secondsAtZero),
-        failedShare: missingShare,
-        failingSeconds: rounded(secondsBelow),
-        ...(podFailingSeconds < rounded(secondsBelow) ? { podFailingSeconds } : {}),
-        failedShareMax: missingShare === 0 ? 0 : Math.round((1 - lowest) * 1000) / 1000,
-        recoveredAfterSeconds,
-        ...(recoveredAfterSeconds === null ? { failedShareAtEnd: Math.round((1 - value) * 1000) / 1000 } : {}),
-        ...(missingShare === 0 ? {} : { causedBy: worstFirst(this.#causes[i]!) }),
-      };
+    const guessed = this.#guessedRequests.figures;
+    return this.#requests.figures.map((figures, i) => {
+      const known = figures.causedBy?.map(displayName) ?? [];
+      const perhapsCausedBy = guessed[i]!.causedBy?.filter((one) => !known.includes(displayName(one))) ?? [];
+      return perhapsCausedBy.length === 0 ? figures : { ...figures, perhapsCausedBy };
     });
   }
 

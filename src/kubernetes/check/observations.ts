@@ -4,7 +4,7 @@ import { isDeleting } from "../../../models/machinery/meta.ts";
 import { matchesLabels, selectorOf } from "../../../models/machinery/selectors.ts";
 import { displayName } from "../cluster/driver/names.ts";
 import type { Application } from "./application/index.ts";
-import { containersOf, podLabelsOf } from "./application/selection.ts";
+import { podLabelsOf, servingIndexOf } from "./application/selection.ts";
 import type { Observations } from "./deciding-fields.ts";
 import type { MeasuredSubjects, OutageMeter } from "./meter.ts";
 import type { ServiceFigures } from "./result.ts";
@@ -59,6 +59,9 @@ export class WorkloadObserver {
       serving: servingContainerOf(object, application),
       hasBudget: hasBudget(trial, object),
       unschedulable: findCondition(pending?.status?.conditions, "PodScheduled")?.message,
+      hasLostControlPlane: !trial.world.processes.some(
+        ({ config, status }) => config.kind === "apiServer" && status === "up",
+      ),
       isTolerating: pods.some((pod) => lost.has(pod.spec.nodeName ?? "") && !isDeleting(pod)),
     };
   }
@@ -81,11 +84,5 @@ export function budgetOf(trial: Trial, workload: KubeObject): PodDisruptionBudge
 /** The index of the container that declares the first port of the workload's first Service, or else 0. */
 function servingContainerOf(workload: KubeObject, application: Application | undefined): number {
   const provider = [...(application?.providers.values() ?? [])].find(({ workloads }) => workloads.includes(workload));
-  const { port, targetPort = port } = provider?.service.spec.ports?.[0] ?? {};
-  const index = containersOf(workload).findIndex(({ ports = [] }) =>
-    ports.some(
-      ({ name, containerPort }) => targetPort === containerPort || (name !== undefined && targetPort === name),
-    ),
-  );
-  return Math.max(0, index);
+  return servingIndexOf(workload, provider?.service);
 }

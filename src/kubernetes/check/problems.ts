@@ -1,5 +1,12 @@
 import { displayName } from "../cluster/driver/names.ts";
-import { blockedIn, type Expectation, expectationFor, isPlanned, type LimitedFigure } from "./expectations.ts";
+import {
+  blockedIn,
+  type Expectation,
+  expectationFor,
+  includesIncident,
+  isPlanned,
+  type LimitedFigure,
+} from "./expectations.ts";
 import { findingsOf, isKnownTo, isSilentService, noveltyOf } from "./report/findings.ts";
 import type { CheckProblem, CheckResult, Finding, IncidentResult } from "./result.ts";
 import { type PeakFigures, peaksOf, subjectName } from "./worst.ts";
@@ -28,7 +35,13 @@ export function problemsIn(
   expectations: readonly Expectation[],
   baseline: CheckResult | null,
 ): readonly CheckProblem[] {
-  const { loaded, incidents } = facts;
+  const { loaded } = facts;
+  // Earlier releases did not try the loss of the only control plane node, so its figures are no change for the worse.
+  const isJudged = ({ incident }: IncidentResult) =>
+    baseline === null ||
+    !includesIncident(["master-lost"], incident) ||
+    baseline.incidents.some((one) => one.incident === incident);
+  const incidents = facts.incidents.filter(isJudged);
   const before = new Set((baseline?.loaded ?? []).map((object) => `${displayName(object)} ${object.state}`));
   const idle = loaded
     .filter(({ state }) => state === "refused" || state === "not started")

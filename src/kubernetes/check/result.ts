@@ -104,6 +104,8 @@ export interface Guess extends ObjectName, Partial<SourceLocation> {
   readonly field?: string;
   /** The statement to write in `seatrial.expect` if the guess is wrong. */
   readonly override: string;
+  /** Set for a possible dependency that the figures leave out, because the evidence for it is weak. */
+  readonly isWeak?: true;
 }
 
 /** An incident that has no target in this cluster. */
@@ -216,6 +218,8 @@ export interface ServiceFigures {
    * workloads that it depends on.
    */
   readonly causedBy?: readonly ObjectName[];
+  /** The further workloads that would make requests fail if the weakly guessed dependencies were real. */
+  readonly perhapsCausedBy?: readonly ObjectName[];
 }
 
 export interface WorkloadFigures extends ObjectName {

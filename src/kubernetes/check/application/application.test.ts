@@ -131,6 +131,29 @@ test.each([
   expect(needs.map(({ value }) => value)).toEqual(isNeeded ? [["shop/db"]] : []);
 });
 
+test.each([
+  ["a monitoring program", env("URL", "http://dash:3000"), []],
+  ["a proxy of a monitoring program", { image: "nginx", ...env("URL", "http://dash:3000") }, ["strong"]],
+  ["a scrape target", { image: "prom/prometheus", ...MOUNTED[0] }, []],
+  ["a database in a file", MOUNTED[0], ["strong"]],
+  ["the database of a monitoring program", { image: "grafana/grafana", ...MOUNTED[0] }, ["strong"]],
+  ["a backend", env("API_URL", "http://search"), ["strong"]],
+  ["another program", { args: ["--search-url=http://search", "--search-enabled=true"] }, ["weak"]],
+  ["a feature that is not enabled", { args: ["--search-url=http://search", "--search-enabled=false"] }, []],
+  ["a feature that is disabled", { args: ["--search-url=http://search"], ...env("DISABLE_SEARCH", "1") }, []],
+])("the need for %s", (_, container, expected) => {
+  const others = [
+    ...[workload("dash", { image: "grafana/grafana:12" }), service("dash", 3000)],
+    ...[
+      workload("search", {}, {}, { containers: [{ image: "search" }, { image: "filebeat" }] }),
+      service("search", 80),
+      file("ConfigMap", { "a.yaml": "target: db:5432" }),
+    ],
+  ];
+  const { needs } = programIn([workload("web", container, {}, MOUNTED[2]), ...others, ...PEERS]);
+  expect(needs.map(({ isWeak }) => (isWeak ? "weak" : "strong"))).toEqual(expected);
+});
+
 test("files and Secrets name dependencies, and no value is quoted", () => {
   const secret = file("Secret", { DSN: btoa("postgres://me:hunter2@db:5432") });
   const { needs } = programIn([workload("web", { envFrom: [{ secretRef: { name: "config" } }] }), secret, ...PEERS]);

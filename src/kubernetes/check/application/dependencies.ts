@@ -3,8 +3,8 @@ import type { Container, KubeObject, Service } from "../../../../models/machiner
 import { groupBy } from "../../../engine/simulator/collections.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
-import { imageNameOf, knownProgramOf, STORE_PORTS } from "./known-programs.ts";
-import { containersOf, isForMetrics, selects, serviceKey } from "./selection.ts";
+import { imageNameOf, isMonitoring, isScraper, knownProgramOf, STORE_PORTS } from "./known-programs.ts";
+import { containersOf, isForMetrics, selects, serviceKey, servingIndexOf } from "./selection.ts";
 import { type Configured, lineOf, type Setting } from "./settings.ts";
 import type { Dependency, Fact, Provider } from "./types.ts";
 
@@ -53,12 +53,17 @@ export function inferNeeds(
   const found = containers.flatMap(({ container, settings }) => {
     if (container !== containers[0]!.container && OPTIONAL.test(`${container.name} ${imageNameOf(container)}`))
       return [];
-    return settings.flatMap((setting) =>
+    // The files of a scraper list its targets.
+    const used = settings.filter(
+      (setting) => !isTurnedOff(setting, settings) && !(setting.kind === "file" && isScraper(container)),
+    );
+    return used.flatMap((setting) =>
       providersNamedIn(setting, namespace, providers)
         .filter(({ service, workloads }) => !workloads.includes(workload) && !isOptional(service, setting))
         // Files name all sorts of peers.
         .filter((provider) => setting.kind !== "file" || isProxy(container) || isStore(provider))
-        .map((provider) => ({ provider, setting })),
+        .filter((provider) => !isOnlyMonitoring(provider, container))
+        .map((provider) => ({ provider, setting, isStrong: isStrong(provider, setting, container) })),
     );
   });
   const byPods = groupBy(found, ({ provider }) => provider.workloads.map(displayNameOf).join());
@@ -66,6 +71,7 @@ export function inferNeeds(
     value: [...new Set(group.map(({ provider }) => serviceKey(provider.service)))],
     evidence: group[0]!.setting.evidence,
     field: group[0]!.setting.field,
+    ...(!group.some((one) => one.isStrong) && { isWeak: true as const }),
   }));
   return [...needs, ...(needs.length > 0 ? needOfDns(workload, providers) : [])];
 }
@@ -82,6 +88,35 @@ function isOptional(service: Service, { kind, name }: Setting): boolean {
   );
 }
 
+/** Whether a Service leads to a monitoring program, of which the client is neither a part nor a proxy. */
+function isOnlyMonitoring({ service, workloads }: Provider, client: Container): boolean {
+  const servers = workloads.map((workload) => containersOf(workload)[servingIndexOf(workload, service)]!);
+  const isOwn = servers.some((server) => imageNameOf(server) === imageNameOf(client));
+  const isOfStore = (service.spec.ports ?? []).some(({ port }) => STORE_PORTS.includes(port));
+  return servers.every(isMonitoring) && !isOfStore && !isOwn && !isProxy(client);
+}
+
+/** Matches the name of a setting for the server to which a program passes its requests on. */
+const UPSTREAM = /(^|[-_.])(api|backend|upstream)([-_.]|$)/i;
+
+/** Whether few programs could answer without a Service. Many programs share the settings of one `envFrom`. */
+function isStrong(provider: Provider, { name, field }: Setting, client: Container): boolean {
+  return isProxy(client) || isStore(provider) || (UPSTREAM.test(name) && !field.includes(".envFrom["));
+}
+
+/** Matches the name of a switch, and captures its feature and its verb: `SEARCH_ENABLED`, `--disable-search`. */
+const SWITCH = /^(?:(use|enable|disable)_(\w+)|(\w+)_(enabled?|disabled?))$/;
+
+/** Whether a switch turns off the feature that a setting belongs to, as `SEARCH_ENABLED=false` does for `SEARCH_URL`. */
+function isTurnedOff(setting: Setting, settings: readonly Setting[]): boolean {
+  const wordsOf = ({ name }: Setting) => name.toLowerCase().replace(/^-+/, "").replace(/[-.]/g, "_");
+  return settings.some((other) => {
+    const [, before, first, feature = first, verb = before] = SWITCH.exec(wordsOf(other)) ?? [];
+    const off = verb?.startsWith("dis") ? /^(true|1|yes)$/i : /^(false|0|no|off)$/i;
+    return feature !== undefined && off.test(other.text) && wordsOf(setting).startsWith(`${feature}_`);
+  });
+}
+
 function isStore({ service, workloads }: Provider): boolean {
   return (
     (service.spec.ports ?? []).some(({ port }) => STORE_PORTS.includes(port)) ||
@@ -93,7 +128,7 @@ function isStore({ service, workloads }: Provider): boolean {
  * Returns the Services that a setting names as hosts. A word counts as a host if it is in a URL, has a port or a
  * namespace, or is the value of an address setting.
  */
-function providersNamedIn(
+export function providersNamedIn(
   setting: Setting,
   namespace: string,
   providers: ReadonlyMap<string, Provider>,
@@ -121,7 +156,7 @@ export function wrongPortsIn(
   setting: Setting,
   namespace: string,
   providers: ReadonlyMap<string, Provider>,
-): readonly Service[] {
+): readonly { readonly service: Service; readonly port: number }[] {
   if (setting.kind === "file") return [];
   return [...setting.text.matchAll(HOST)].flatMap(({ 1: lead, 2: host = "", 3: digits, 0: all, index }) => {
     const { service } = resolve(host, namespace, providers) ?? {};
@@ -132,7 +167,9 @@ export function wrongPortsIn(
       !/[@.]/.test(setting.text.charAt(index + all.length));
     if (service === undefined || digits === undefined || !isAddress || isOptional(service, setting)) return [];
     const port = Number(digits);
-    return service.spec.clusterIP === "None" || service.spec.ports?.some((one) => one.port === port) ? [] : service;
+    return service.spec.clusterIP === "None" || service.spec.ports?.some((one) => one.port === port)
+      ? []
+      : { service, port };
   });
 }
 

@@ -91,12 +91,11 @@ function guessesAbout(
     ...(single === null || fewest > 0 ? [] : about(single, "cannot have more replicas", "single: false")),
     ...needs.flatMap((fact) => {
       if (!fact.value.every((key) => failed.has(`Service ${key}`))) return [];
-      const others = needs.filter((one) => one !== fact).map(({ value }) => value[0]);
-      return about(
-        fact,
-        `needs ${fact.value.length > 1 ? "one of the Services" : "Service"} ${joinNames(fact.value, 2)}`,
-        `needs: [${others.join(", ")}]`,
-      );
+      const others = needs.filter((one) => one !== fact && !one.isWeak).map(({ value }) => value[0]);
+      const needed = `${fact.value.length > 1 ? "one of the Services" : "Service"} ${joinNames(fact.value, 2)}`;
+      if (!fact.isWeak) return about(fact, `needs ${needed}`, `needs: [${others.join(", ")}]`);
+      const statement = `needs: [${[...others, fact.value[0]].join(", ")}]`;
+      return about(fact, `can do without ${needed}`, statement).map((one) => ({ ...one, isWeak: true as const }));
     }),
   ];
 }

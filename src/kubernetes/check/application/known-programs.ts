@@ -74,6 +74,21 @@ export function checksOtherMembers(container: Container, { httpGet, exec, tcpSoc
   return CLUSTER_CHECKS.some(([image, check]) => image.test(imageNameOf(container)) && check.test(text));
 }
 
+/** The programs that collect metrics or logs from others, by the last part of their image name. */
+const SCRAPERS =
+  /^(prometheus|vmagent|alloy|telegraf|(file|metric|heart)beat|opentelemetry-collector.*|.*[-_]exporter)$/;
+/** The programs that store or show metrics, logs and traces. */
+const MONITORING =
+  /^(grafana(-oss|-enterprise)?|thanos|(grafana-)?(mimir|loki|tempo)|cortex|pyroscope|kibana|opensearch-dashboards|victoria-(metrics|logs)|vm(alert|select|insert))$/;
+
+export function isScraper(container: Container): boolean {
+  return SCRAPERS.test(imageNameOf(container));
+}
+
+export function isMonitoring(container: Container): boolean {
+  return isScraper(container) || MONITORING.test(imageNameOf(container));
+}
+
 /** The usual ports of databases and queues. */
 export const STORE_PORTS: readonly number[] = [
   1433, 2181, 2379, 3306, 4222, 5432, 5672, 6379, 9042, 9092, 9200, 26_257, 26_379, 27_017,

@@ -143,13 +143,19 @@ function writtenFolderOf(workload: KubeObject): string | null {
 
 /** Returns the name of a PersistentVolumeClaim of the workload that only one node can use at a time, or null. */
 export function singleNodeClaimOf(workload: KubeObject, objects: readonly KubeObject[]): string | null {
+  return singleNodeClaimsOf(workload, objects)[0]?.metadata.name ?? null;
+}
+
+export function singleNodeClaimsOf(
+  workload: KubeObject,
+  objects: readonly KubeObject[],
+): readonly PersistentVolumeClaim[] {
   const names = volumesOf(workload).map(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName);
-  const claim = objects.find(
-    (one) =>
+  return objects.filter(
+    (one): one is PersistentVolumeClaim =>
       one.kind === "PersistentVolumeClaim" &&
       one.metadata.namespace === workload.metadata.namespace &&
       names.includes(one.metadata.name) &&
       !((one as PersistentVolumeClaim).spec.accessModes ?? []).some((mode) => mode.endsWith("Many")),
   );
-  return claim?.metadata.name ?? null;
 }

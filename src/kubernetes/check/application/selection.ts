@@ -57,3 +57,14 @@ export function containersOf(workload: KubeObject): readonly Container[] {
 export function fieldOfContainer(workload: KubeObject, container: Container): string {
   return `${POD_SPEC_PATHS[workload.kind]!.join(".")}.containers[${containersOf(workload).indexOf(container)}]`;
 }
+
+/** Returns the index of the container that declares the first port of a Service, or else 0. */
+export function servingIndexOf(workload: KubeObject, service: Service | undefined): number {
+  const { port, targetPort = port } = service?.spec.ports?.[0] ?? {};
+  const index = containersOf(workload).findIndex(({ ports = [] }) =>
+    ports.some(
+      ({ name, containerPort }) => targetPort === containerPort || (name !== undefined && targetPort === name),
+    ),
+  );
+  return Math.max(0, index);
+}

@@ -13,6 +13,8 @@ export interface Fact<T> {
   readonly field?: string;
   /** Set if `seatrial.expect` states the fact. Otherwise the fact is a guess. */
   readonly isStated?: true;
+  /** Set for a guessed dependency that many programs can do without. The figures leave it out. */
+  readonly isWeak?: true;
 }
 
 /** The time that one container needs for a phase of its life, such as starting or shutting down. */

@@ -5,7 +5,7 @@ import { hasBackends, ingressFindings } from "../../cluster/driver/ingress.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
 import { podSpecFieldOf } from "../../cluster/manifests/pod-specs.ts";
-import { wrongPortsIn } from "../application/dependencies.ts";
+import { providersNamedIn, wrongPortsIn } from "../application/dependencies.ts";
 import { containersOf } from "../application/selection.ts";
 import { settingsOf } from "../application/settings.ts";
 import { referencesIn } from "../references.ts";
@@ -129,20 +129,25 @@ export const serviceAccounts: Rule = (context) => {
 
 export const addresses: Rule = ({ workloads, objects, application }) =>
   workloads.flatMap((workload) => {
-    const found = containersOf(workload)
-      .flatMap((container) => settingsOf(workload, container, objects))
-      .flatMap((setting) =>
-        wrongPortsIn(setting, workload.metadata.namespace ?? "default", application?.providers ?? new Map()).map(
-          (service) =>
-            finding(workload, "wrong-address", "warning", {
-              field: setting.field,
-              key: displayNameOf(service),
-              text: `calls ${displayNameOf(service)} on a port that it lacks (${setting.evidence})`,
-              fix: `use a port of the Service: ${service.spec.ports?.map(({ port }) => port).join(", ")}`,
-            }),
-        ),
+    const [namespace, providers] = [workload.metadata.namespace ?? "default", application?.providers ?? new Map()];
+    const found = containersOf(workload).flatMap((container) => {
+      const settings = settingsOf(workload, container, objects);
+      return settings.flatMap((setting) =>
+        wrongPortsIn(setting, namespace, providers).map(({ service, port }) => {
+          // A command that also has a right address may never use the other one, such as that for TLS.
+          const isSpare = (setting.kind === "argument" ? settings.filter(({ kind }) => kind === "argument") : [])
+            .flatMap((one) => providersNamedIn(one, namespace, providers))
+            .some((provider) => provider.service === service);
+          return finding(workload, "wrong-address", isSpare ? "note" : "warning", {
+            field: setting.field,
+            key: displayNameOf(service),
+            text: `names the port ${port} of ${displayNameOf(service)}, which it lacks (${setting.evidence})`,
+            fix: `use a port of the Service: ${service.spec.ports?.map((one) => one.port).join(", ")}`,
+          });
+        }),
       );
-    return oncePerKey(found);
+    });
+    return oncePerKey(found.toSorted((a, b) => Number(a.severity === "warning") - Number(b.severity === "warning")));
   });
 
 function oncePerKey(findings: readonly Finding[]): readonly Finding[] {

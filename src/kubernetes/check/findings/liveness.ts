@@ -111,8 +111,8 @@ function needsOthers(probed: Probed): ReturnType<Check> {
 }
 
 /**
- * A probe that gives its container at least this long to start is assumed to leave time for database migrations, and is
- * not reported. A default probe with a one-minute delay allows this much, which shows that its authors have considered
+ * A probe that gives its container at least this long to start is assumed to leave time for most database migrations, and
+ * gets only a note. A default probe with a one-minute delay allows this much, which shows that its authors have considered
  * slow starts.
  */
 const MIGRATION_SECONDS = 80;
@@ -136,14 +136,19 @@ function killsStart(probed: Probed, context: Context): ReturnType<Check> {
     return { text, fix, probeField: `${kind}Probe`, isOfProgram: true };
   }
   if (kind === "startup" || server === undefined || start?.isStated || usual >= allowed) return null;
-  if (allowed >= MIGRATION_SECONDS || probe.exec !== undefined) return null;
-  const evidence =
-    findSetting(
-      settings.filter(({ kind }) => kind !== "file"),
-      MIGRATES,
-    )?.evidence ?? (isMigratedByOthers(workload, context) ? undefined : databaseOf(probed));
+  if (probe.exec !== undefined) return null;
+  const migration = findSetting(withoutFiles(settings), MIGRATES)?.evidence;
+  if (allowed >= MIGRATION_SECONDS) {
+    const text = `never starts if a migration of its database (${migration}) is slow: ${limit}`;
+    return migration === undefined ? null : { text, fix, severity: "note" };
+  }
+  const evidence = migration ?? (isMigratedByOthers(workload, context) ? undefined : databaseOf(probed));
   if (evidence === undefined) return null;
   return { text: `never starts if it is slow to reach or migrate its database (${evidence}): ${limit}`, fix };
+}
+
+function withoutFiles(settings: readonly Setting[]): readonly Setting[] {
+  return settings.filter(({ kind }) => kind !== "file");
 }
 
 function isMigratedByOthers(workload: KubeObject, { workloads, laterHooks = [] }: Context): boolean {
@@ -161,12 +166,17 @@ const SLOW_COMMAND =
 /** Matches servers with one event loop or few workers, in which a probe has to queue behind requests. */
 const QUEUES_PROBES =
   /\b(gunicorn|uvicorn|uwsgi|puma)|^(NODE_(ENV|OPTIONS)|RAILS_ENV|DJANGO_SETTINGS_MODULE|WEB_CONCURRENCY)=/i;
+/** Matches the settings of further frameworks that build a page for each request. */
+const RENDERS_PAGES = /^(ASPNETCORE|PHP|WORDPRESS|SPRING|NEXT|NUXT|PHX|FLASK)_\w*=/i;
 const BUSY_SECONDS = 30;
 
 function killsBusyPod(probed: Probed): ReturnType<Check> {
-  const why = (probed.probe.timeoutSeconds ?? 1) > 1 ? null : whyOneSecondIsShort(probed);
+  if ((probed.probe.timeoutSeconds ?? 1) > 1) return null;
+  const likely = whyOneSecondIsShort(probed);
+  const why = likely ?? whyHomePageIsSlow(probed);
   if (why === null) return null;
   return {
+    severity: likely === null ? "note" : "warning",
     text: `may be restarted under load: the liveness probe of container ${probed.container.name} times out after 1 s, and ${why}`,
     fix: "raise timeoutSeconds and failureThreshold of the liveness probe",
   };
@@ -182,9 +192,13 @@ function whyOneSecondIsShort({ container: { readinessProbe }, probe, settings, s
   const patience = readinessProbe?.timeoutSeconds ?? 1;
   if (patience >= 5 && readinessProbe?.httpGet?.path === httpGet.path)
     return `the readiness probe allows ${patience} s for the same check`;
-  const runtime = findSetting(
-    settings.filter(({ kind }) => kind !== "file"),
-    QUEUES_PROBES,
-  );
+  const runtime = findSetting(withoutFiles(settings), QUEUES_PROBES);
   return runtime === undefined ? null : `such a server (${runtime.evidence}) lets it wait behind requests`;
+}
+
+/** Under sustained load every retry fails too, so the period and the threshold do not matter here. */
+function whyHomePageIsSlow({ probe, settings, server }: Probed): string | null {
+  if (server === undefined || probe.httpGet === undefined || (probe.httpGet.path ?? "/") !== "/") return null;
+  const [framework] = [RENDERS_PAGES, QUEUES_PROBES].flatMap((one) => findSetting(withoutFiles(settings), one) ?? []);
+  return framework === undefined ? null : `it asks for the home page, which the server (${framework.evidence}) renders`;
 }

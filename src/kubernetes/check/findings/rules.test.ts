@@ -184,9 +184,47 @@ test.each([
     }),
   ]),
 ])("$id finds $wrong, and accepts its fix", ({ id, before, after }) => {
-  const found = ([before, after] as (readonly KubeObject[])[]).map((objects) => {
-    const application = applicationOf({ objects: objects.map((one) => ({ object: one, file: "", line: 1 })) });
-    return RULES.flatMap((rule) => rule({ ...contextOf(objects), application }));
-  });
-  expect(found).toMatchObject([[{ id, severity: "warning" }], []]);
+  expect([before, after].map(findingsIn)).toMatchObject([[{ id, severity: "warning" }], []]);
+});
+
+function findingsIn(given: readonly object[]) {
+  const objects = given as readonly KubeObject[];
+  const application = applicationOf({ objects: objects.map((one) => ({ object: one, file: "", line: 1 })) });
+  return RULES.flatMap((rule) => rule({ ...contextOf(objects), application }));
+}
+
+test.each([
+  pair("wrong-address", 8443, 80, (port) => [
+    ...server({}),
+    workload("client", { container: { args: ["--url=http://web:80", `--url-tls=https://web:${port}`] } }),
+  ]),
+  pair("probe-kills-start", "migrate", "check", (task) =>
+    server({ args: ["-c", `manage.py ${task} && serve`], livenessProbe: asking("/", { periodSeconds: 45 }) }),
+  ),
+  pair("probe-kills-busy-pod", "/", "/alive", (path) =>
+    server({ env: [{ name: "ASPNETCORE_URLS", value: "" }], livenessProbe: asking(path, { failureThreshold: 12 }) }),
+  ),
+])("$id notes $wrong, and accepts its fix", ({ id, before, after }) => {
+  expect([before, after].map(findingsIn)).toMatchObject([[{ id, severity: "note" }], []]);
+});
+
+test("a wrong address is named with its port and its flag", () => {
+  const client = workload("client", { container: { args: ["--url=https://web:8443"] } });
+  expect(findingsIn([...server({}), client])[0]!.text).toMatch(/port 8443 .*flag --url/);
+});
+
+test("workloads may share a disk if one follows the other, or if all nodes can use it", () => {
+  const sharing = (mode: string, affinity = {}) => {
+    const volumes = [{ persistentVolumeClaim: { claimName: "media" } }];
+    const claim = object("v1", "PersistentVolumeClaim", "media", { accessModes: [mode] });
+    return findingsIn([claim, workload("web", { pod: { volumes } }), workload("job", { pod: { volumes, affinity } })]);
+  };
+  expect(sharing("ReadWriteOnce")).toMatchObject([
+    { text: expect.stringContaining("shop/job") },
+    { id: "shared-disk" },
+  ]);
+  expect(sharing("ReadWriteMany")).toEqual([]);
+  expect(
+    sharing("ReadWriteOnce", { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [APART] } }),
+  ).toEqual([]);
 });

@@ -1,5 +1,6 @@
 import type { Service } from "../../../../models/machinery/kinds/index.ts";
 import { EXCLUDE_FROM_LOAD_BALANCERS } from "../../../../models/machinery/well-known.ts";
+import { joinNames } from "../../../engine/narration/text.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
 import { entryPointName } from "../../cluster/driver/ingress.ts";
 import { displayName, displayNameOf, type ObjectName } from "../../cluster/driver/names.ts";
@@ -7,6 +8,7 @@ import { SAYS_RECREATE } from "../application/replication.ts";
 import { isForMetrics, isForOnePod } from "../application/selection.ts";
 import { AND_A_PROBE } from "../deciding-fields.ts";
 import { includesIncident, isPlanned } from "../expectations.ts";
+import { declaredPortsOf } from "../findings/ports.ts";
 import type { ServedWorkload } from "../fix/unit.ts";
 import type { IncidentResult, Risk, ServiceFigures, WorkloadFigures } from "../result.ts";
 import { subjectName } from "../worst.ts";
@@ -65,7 +67,7 @@ export function downtimeRisks(
   const isOwn = (loss: Loss) => Number(serviceOf(loss) !== undefined);
   const order = (a: Loss, b: Loss) =>
     Number(isTolerable(a)) - Number(isTolerable(b)) || sizeOf(b) - sizeOf(a) || isOwn(b) - isOwn(a);
-  return [...groups.values()].map((group) => draftOf(group.toSorted(order)));
+  return [...groups.values()].map((group) => draftOf(group.toSorted(order), incidents));
 }
 
 function lossesIn(result: IncidentResult, workloads: readonly ServedWorkload[]): readonly Loss[] {
@@ -187,7 +189,7 @@ function fieldOf({ figures }: Loss): string | undefined {
  *
  * @param losses the losses of one workload and cause, the largest first
  */
-function draftOf(losses: readonly Loss[]): RiskDraft {
+function draftOf(losses: readonly Loss[], results: readonly IncidentResult[]): RiskDraft {
   const worst = losses[0]!;
   const id = ruleOf(worst);
   const seconds = secondsOf(worst);
@@ -201,7 +203,7 @@ function draftOf(losses: readonly Loss[]): RiskDraft {
     id,
     ...(key === "" ? {} : { key }),
     severity: isExpected ? "note" : "warning",
-    text: effectOf(losses, services, incidents),
+    text: effectOf(losses, services, incidents) + guessedEffectOf(worst.culprit, services, incidents, results),
     incidents,
     services,
     seconds: Number.isFinite(seconds) ? seconds : null,
@@ -225,10 +227,17 @@ function draftOf(losses: readonly Loss[]): RiskDraft {
 function isTolerable(loss: Loss): boolean {
   const service = serviceOf(loss);
   if (ruleOf(loss) === "unready-endpoints" && service?.spec.clusterIP === "None") return true;
+  if (isOnlyForNames(loss)) return true;
   if (isEndless(loss)) return false;
   if (isOfMetrics(loss)) return true;
   const isAgent = loss.culprit.kind === "DaemonSet" && service?.spec.type !== "LoadBalancer";
   return ruleOf(loss) === "dropped-requests" && (isAgent || service?.spec.clusterIP === "None");
+}
+
+/** Whether nothing suggests that a Service gets requests, as for one that only gives a StatefulSet its `serviceName`. */
+function isOnlyForNames(loss: Loss): boolean {
+  const { clusterIP, ports = [] } = serviceOf(loss)?.spec ?? {};
+  return clusterIP === "None" && ports.length === 0 && declaredPortsOf(loss.workload!.object).length === 0;
 }
 
 function isOfMetrics(loss: Loss): boolean {
@@ -255,6 +264,21 @@ function effectOf(losses: readonly Loss[], services: readonly string[], incident
       ? ""
       : `; also in ${incidents.length === 2 ? incidents[1] : `${incidents.length - 1} more incidents`}`;
   return `${what} ${time} in ${worst.incident}${others}`;
+}
+
+/** Names the further services that a workload's losses would affect if weakly guessed dependencies were real. */
+function guessedEffectOf(
+  culprit: ObjectName,
+  measured: readonly string[],
+  incidents: readonly string[],
+  results: readonly IncidentResult[],
+): string {
+  const guessed = results
+    .flatMap(({ incident, services }) => (incidents.includes(incident) ? services : []))
+    .filter(({ perhapsCausedBy = [] }) => perhapsCausedBy.some((one) => displayName(one) === displayName(culprit)))
+    .map(entryPointName);
+  const further = [...new Set(guessed)].filter((name) => !measured.includes(name));
+  return further.length === 0 ? "" : `; ${joinNames(further, 2)} may need it too`;
 }
 
 type Advice = Pick<Risk, "cause" | "field" | "fix">;
@@ -323,6 +347,8 @@ function withOtherCauses(advice: Advice, losses: readonly Loss[]): Advice {
 function remedyFor(field: string, { workload, figures }: Loss): string | undefined {
   const { single = "", pauseSeconds } = workload ?? {};
   const isAlone = figures?.wanted === 1 && single !== "";
+  if (field.endsWith("preStop") && isAlone && workload?.object.kind !== "DaemonSet")
+    return "accept the short gap, because a delay before SIGTERM would run two instances side by side";
   if (field.endsWith("preStop") && pauseSeconds !== undefined) {
     const probe = figures?.remedy?.endsWith(AND_A_PROBE) ? AND_A_PROBE : "";
     return `let a preStop hook sleep for ${pauseSeconds} s or more, within terminationGracePeriodSeconds${probe}`;

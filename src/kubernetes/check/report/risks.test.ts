@@ -114,6 +114,8 @@ describe("a baseline", () => {
       blocking("rollout-broken", "rollout", "Deployment shop/new"),
       "holds",
     ],
+    ["it has not tried the loss of the only master", losing("rollout", 0), losing("master-lost", null), "holds"],
+    ["it has tried that", losing("master-lost", 0), losing("master-lost", null), "violated"],
     ["a Service has no figures any more", losing("rollout", 0), { ...losing("rollout", 0), services: [] }, "violated"],
   ])("%s", (_, before, after, verdict) => {
     expect(assess({ incidents: [after] }, assess({ incidents: [before] })).verdict).toBe(verdict);
@@ -153,6 +155,11 @@ test("a silent Service exceeds any limit", () => {
   expect(assess({ findings: [SILENT] }, null, limit(Number.POSITIVE_INFINITY)).verdict).toBe("holds");
 });
 
+test("the last line names the dependencies that the figures leave out", () => {
+  const guesses = [{ ...named("Deployment"), assumed: "", evidence: "", override: "", isWeak: true as const }];
+  expect(renderVerdict({ ...assess({}), guesses })).toContain("the possible dependencies of Deployment shop/web");
+});
+
 test("the last line names what was not checked", () => {
   const skipped = [{ incident: "master-lost", reason: "one master", isAskedFor: true }];
   const facts = { loaded: [...LOADED, DATABASE], incidents: [losing("rollout", 0)], skipped };
@@ -182,7 +189,7 @@ test.each([
   ["", "warning"],
 ])("a Service with the address '%s' that keeps unready pods is one %s", (clusterIP, severity) => {
   const metadata = { namespace: "shop", name: "web" };
-  const services = [{ metadata, spec: { clusterIP, publishNotReadyAddresses: true } }];
+  const services = [{ metadata, spec: { clusterIP, ports: [{ port: 80 }], publishNotReadyAddresses: true } }];
   const workloads = [{ object: { kind: "Deployment", metadata }, services, subjects: [] } as unknown as ServedWorkload];
   const risksOf = (...incidents: IncidentResult[]) =>
     risksIn({ loaded: [], findings: [], incidents }, { workloads, locate: () => undefined });

@@ -1,5 +1,6 @@
 import { joinNames } from "../../../engine/narration/text.ts";
 import { displayName, displayNameOf, type ObjectName } from "../../cluster/driver/names.ts";
+import { SHARED_DISK } from "../findings/disks.ts";
 import type { ServedWorkload } from "../fix/unit.ts";
 import type { CheckProblem, CheckResult, LoadedObject, Risk, Severity, SourceLocation } from "../result.ts";
 import { blockedRisks } from "./blocked.ts";
@@ -118,8 +119,15 @@ function withoutConsequences(drafts: readonly RiskDraft[], workloads: readonly S
   const find = (name: string, isIt: (risk: Risk) => boolean) =>
     drafts.find(({ risk }) => displayName(risk) === name && isIt(risk));
   const isIdle = ({ id }: Risk) => id === "not-started" || id === "refused";
+  const sharingOf = (risk: Risk) => find(displayName(risk), ({ id }) => id === SHARED_DISK)?.risk;
+  const waitsForDisk = ({ text, cause = text }: Risk) => cause.includes("waits for the disk");
   const causeOf = ({ risk }: RiskDraft): RiskDraft | undefined => {
     const name = displayName(risk);
+    if (risk.id === SHARED_DISK) {
+      const ofDisk = drafts.filter((one) => sharingOf(one.risk)?.key === risk.key);
+      const first = ofDisk.find((one) => waitsForDisk(one.risk)) ?? ofDisk.find((one) => one.risk.id === SHARED_DISK);
+      return first?.risk === risk ? undefined : first;
+    }
     if (OF_BUDGETS.includes(risk.id)) return find(name, ({ id }) => id === "blocked-drain");
     if (risk.id === "rollout-needs-spare-node") return find(name, ({ id }) => id === "blocked-rollout");
     if (risk.id === STRAY_PODS) {
@@ -146,10 +154,13 @@ function withoutConsequences(drafts: readonly RiskDraft[], workloads: readonly S
       const text = `${draft.risk.text}; ${joinNames(services, 3)} ${services.length === 1 ? "answers" : "answer"} nothing`;
       // The rule knows better than the drain what is wrong with a budget.
       const { fix } = joined.find(({ risk }) => OF_BUDGETS.includes(risk.id) && risk.id !== "no-drain")?.risk ?? {};
+      // Recreate does not release a disk that another workload holds.
+      const sharing = waitsForDisk(draft.risk) ? sharingOf(draft.risk) : undefined;
       return {
         ...draft,
         risk: {
           ...draft.risk,
+          ...(sharing === undefined ? {} : { cause: `it ${sharing.text}`, fix: sharing.fix! }),
           ...(silent.length === 0 ? {} : { services, text }),
           ...(draft.risk.id === STRAY_PODS ? { text: joined.map(({ risk }) => risk.text).join("; it ") } : {}),
           ...(fix === undefined ? {} : { fix }),

@@ -1,0 +1,41 @@
+/** The rule for a disk that several workloads mount, although only one node can use it at a time. */
+
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { HOSTNAME_LABEL } from "../../../../models/machinery/well-known.ts";
+import { joinNames } from "../../../engine/narration/text.ts";
+import { groupBy } from "../../../engine/simulator/collections.ts";
+import { displayNameOf } from "../../cluster/driver/names.ts";
+import { podSpecFieldOf, podSpecOf } from "../../cluster/manifests/pod-specs.ts";
+import { singleNodeClaimsOf } from "../application/replication.ts";
+import { finding, type Rule } from "./context.ts";
+
+export const SHARED_DISK = "shared-disk";
+
+/** This is only a note, because a local volume or a single node also keeps the pods together. */
+export const sharedDisks: Rule = ({ workloads, objects }) => {
+  const mounting = workloads.flatMap((workload) =>
+    singleNodeClaimsOf(workload, objects)
+      .filter(({ spec }) => spec.accessModes?.includes("ReadWriteOnce"))
+      .map(({ metadata }) => ({ workload, claim: metadata.name })),
+  );
+  const groups = groupBy(mounting, ({ workload, claim }) => `${workload.metadata.namespace}/${claim}`);
+  return [...groups].flatMap(([key, group]) => {
+    // One workload may run anywhere, if the others follow it.
+    if (group.filter(({ workload }) => !staysWithOthers(workload)).length < 2) return [];
+    return group.map(({ workload, claim }) => {
+      const others = group.filter((one) => one.workload !== workload).map((one) => displayNameOf(one.workload));
+      return finding(workload, SHARED_DISK, "note", {
+        field: `${podSpecFieldOf(workload)}.volumes`,
+        key,
+        text: `shares the ReadWriteOnce claim ${claim} with ${joinNames(others, 3)}, and nothing keeps their pods on one node`,
+        fix: "use a ReadWriteMany claim, or keep the pods on one node with a required podAffinity",
+      });
+    });
+  });
+};
+
+function staysWithOthers(workload: KubeObject): boolean {
+  const { affinity, nodeName, nodeSelector = {} } = podSpecOf(workload) ?? {};
+  const terms = affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+  return Boolean(nodeName) || HOSTNAME_LABEL in nodeSelector || terms.some((one) => one.topologyKey === HOSTNAME_LABEL);
+}
