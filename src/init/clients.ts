@@ -44,7 +44,9 @@ function chooseRoutes(routes: readonly Route[]): readonly Route[] {
   const usable = routes.filter(({ path, method }) => !NEEDS_MORE.test(path) && method !== "DELETE");
   const plain = usable.filter(({ path }) => !path.includes(":"));
   const sure = plain.filter(({ method, body }) => method !== "GET" && body);
-  const writes = (sure.length > 0 ? sure : usable.filter(({ method }) => method !== "GET").slice(0, 2))
+  // Without a known body, a route that creates a row is more likely to succeed than one that needs a row.
+  const unsure = [...new Set([...plain, ...usable])].filter(({ method }) => method !== "GET");
+  const writes = (sure.length > 0 ? sure : unsure.slice(0, 2))
     .toSorted((a, b) => referencesOf(a) - referencesOf(b))
     .slice(0, REQUESTS_MAX / 2);
   const reads = plain
@@ -91,6 +93,21 @@ function renderLogin(login: Login, visited: readonly Route[], routes: readonly R
   ];
 }
 
+/** Returns a client that updates the rows that it has created, or nothing if no route updates a row by its ID. */
+function renderUpdates(open: readonly Route[], routes: readonly Route[]): readonly string[] {
+  const reachable = routes.filter(({ needsLogin }) => !needsLogin);
+  const visits = open
+    .map((route) => renderVisit(route, reachable))
+    .filter((lines) => lines.some((line) => /^if \(id\).*method: "(PUT|PATCH)"/.test(line)));
+  if (visits.length === 0) return [];
+  return [
+    "// Each client creates a row, and then reads and updates it by its id.",
+    "client: async (client) => {",
+    ...indent(["const n = 1000 + client.n;", "let id;", ...visits.flat()]),
+    "},",
+  ];
+}
+
 export function renderClients(routes: readonly Route[], login: Login | null, isTyped: boolean): readonly string[] {
   const open = chooseRoutes(
     routes
@@ -128,7 +145,7 @@ export function renderClients(routes: readonly Route[], login: Login | null, isT
     "  ];",
     `  return requests[n % requests.length]${isTyped ? "!" : ""};`,
     "},",
-    ...(login === null ? [] : renderLogin(login, visited, routes)),
+    ...(login === null ? renderUpdates(open, routes) : renderLogin(login, visited, routes)),
     "// Every host gets this request when the faults are over. The answer is in `state.seen`.",
     `probe: { path: ${quote(probed?.path ?? "/")} },`,
   ];

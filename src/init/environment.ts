@@ -2,6 +2,7 @@
 import { basename } from "node:path";
 import { parseEnv } from "node:util";
 import type { Databases } from "./databases.ts";
+import { madeUpKeys } from "./keys.ts";
 import type { Project } from "./project.ts";
 import type { Variable } from "./variables.ts";
 
@@ -128,12 +129,14 @@ export interface Environment {
  * Chooses the environment variables with which the program runs in the simulation.
  *
  * @param fixed the variables that take precedence over the example file, such as those that the start script sets
+ * @param code the text of the program's files
  */
 export function chooseEnvironment(
   project: Project,
   read: ReadonlyMap<string, Variable>,
   databases: Databases,
   fixed: ReadonlyMap<string, string>,
+  code: string,
 ): Environment {
   const ofContainers = project.compose.flatMap(({ image, environment }) =>
     [...environment].filter(([name]) => image === "" || read.has(name)),
@@ -141,7 +144,9 @@ export function chooseEnvironment(
   const given = new Map([...ofContainers, ...readExample(project), ...fixed]);
   const values = new Map<string, string>();
   const unset: string[] = [];
-  for (const name of new Set([...given.keys(), ...read.keys()])) {
+  const names = [...new Set([...given.keys(), ...read.keys()])];
+  const keys = madeUpKeys(new Map(names.map((name) => [name, given.get(name) ?? ""])), code);
+  for (const name of names) {
     if (PROVIDED.test(name) || name === "NODE_OPTIONS") continue;
     const expanded = (given.get(name) ?? "").replace(
       /\$\{(\w+)(?::?-([^}]*))?\}/g,
@@ -149,7 +154,7 @@ export function chooseEnvironment(
     );
     const variable = read.get(name) ?? { need: "optional", schema: "" };
     const usable = /^(<.*>)?$/.test(expanded) ? "" : forSources(project, withoutSecrets(name, expanded));
-    let value = databaseValue(name, expanded, databases) ?? (usable || inventValue(name, variable));
+    let value = keys.get(name) ?? databaseValue(name, expanded, databases) ?? (usable || inventValue(name, variable));
     if (value === "" && variable.need === "required") value = "false";
     if (ACCESS_SWITCH.test(name) && /^(true|false)$/.test(usable)) value = String(!name.startsWith("DIS"));
     // Under "test", many programs do not listen.

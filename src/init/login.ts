@@ -28,11 +28,25 @@ const IDENTITY = /^(e-?mail|user_?name|login|identifier|user_?name_?or_?email|em
 const hasPassword = (body: Body | null | undefined) => [...(body ?? [])].some((field) => /password/i.test(`${field}`));
 const samplesOf = (...names: readonly string[]): Body => new Map(names.map((name) => [name, sampleOf(name)]));
 
+/** Returns the only field of a body if that is an object, such as `user` in `{ user: { … } }`. */
+function envelopeOf(body: Body | null | undefined): readonly [name: string, source: string] | null {
+  const [only, other] = body ?? [];
+  return other === undefined && only?.[1].startsWith("{ ") ? only : null;
+}
+
+/** Adds a password to a body that lacks one, inside its envelope if it has one. */
+function withPassword(body: Body): Body {
+  if (hasPassword(body)) return body;
+  const envelope = envelopeOf(body);
+  if (envelope === null) return new Map([...body, ...samplesOf("password")]);
+  return new Map([[envelope[0], `${envelope[1].slice(0, -2)}, password: ${sampleOf("password")} }`]]);
+}
+
 /** Returns the body of a login request, filled with the values that the account was registered with. */
 function credentialsOf(account: Body, asked: Body | null | undefined): Body {
   const known = [...account].filter(([name]) => IDENTITY.test(name));
   // Passport reads the fields itself. A nested body, such as `{ user: { … } }`, has the same samples in both routes.
-  if (!hasPassword(asked)) return new Map([...known, ...samplesOf("password")]);
+  if (!hasPassword(asked)) return envelopeOf(account) === null ? withPassword(new Map(known)) : account;
   const identity = account.get("email") ?? known[0]?.[1];
   return new Map(
     [...asked!].map(([name, sample]) => [
@@ -53,9 +67,7 @@ export function findLogin(routes: readonly Route[], code: string): Login | null 
   const [logIn] = LOG_IN.flatMap(matching);
   const register = matching(REGISTER[0]!)[0] ?? matching(REGISTER[1]!).find(({ needsLogin }) => logIn && !needsLogin);
   if (register === undefined || (logIn === undefined && !routes.some(({ needsLogin }) => needsLogin))) return null;
-  const account = hasPassword(register.body)
-    ? register.body!
-    : new Map([...(register.body ?? logIn?.body ?? samplesOf("name", "email")), ...samplesOf("password")]);
+  const account = withPassword(register.body ?? logIn?.body ?? samplesOf("name", "email"));
   const header = /["'](x-(?:access|auth)-token|auth-token)["']/i.exec(code)?.[1]?.toLowerCase();
   const scheme = /(?:fromAuthHeaderWithScheme\(|===? )["'](Token|JWT|jwt)["']/.exec(code)?.[1] ?? "Bearer";
   return {

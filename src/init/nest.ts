@@ -1,6 +1,6 @@
 // The routes of NestJS controllers, with the global prefix and versions in the path.
 import type { Class, ClassMethod, Node } from "@babel/types";
-import { type Body, bodyOfClass, decoratorsOf } from "./bodies.ts";
+import { type Body, bodyOfClass, decoratorsOf, renderBody, sampleOf } from "./bodies.ts";
 import type { ExternalCall, Interpreter } from "./interpreter.ts";
 import type { Route } from "./route.ts";
 import { nameIn, type Sources, textOf } from "./sources.ts";
@@ -83,8 +83,16 @@ export class NestRoutes {
   }
 }
 
+/** Returns the body of the parameter with `@Body()`, or one with a field for each `@Body("name")`. */
 function bodyOf(parameters: readonly Node[], scope: Scope): Body | null {
-  const body = parameters.find((one) => /@Body\((?!["'])/.test(decoratorsOf(scope.source, one)));
-  if (body?.type !== "Identifier") return null;
-  return bodyOfClass(lookUp(scope, textOf(scope.source, body.typeAnnotation).replace(/^:\s*/, "")));
+  const fields = new Map<string, string>();
+  for (const parameter of parameters) {
+    const [decorator, name] = /@Body\((?:["']([^"']+))?/.exec(decoratorsOf(scope.source, parameter)) ?? [];
+    if (decorator === undefined || parameter.type !== "Identifier") continue;
+    const type = textOf(scope.source, parameter.typeAnnotation).replace(/^:\s*/, "");
+    const body = bodyOfClass(lookUp(scope, type));
+    if (name === undefined) return body;
+    fields.set(name, body === null ? sampleOf(name, type) : renderBody(body));
+  }
+  return fields.size === 0 ? null : fields;
 }

@@ -1,8 +1,10 @@
+import { createPublicKey } from "node:crypto";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { renderBody } from "./bodies.ts";
+import { renderClients } from "./clients.ts";
 import { detectServices, type PackageJson } from "./service.ts";
 
 type Files = Readonly<Record<string, string>>;
@@ -209,6 +211,72 @@ test("a body comes from checks, types, and the functions that get it", async () 
       app.listen(80);`,
   });
   expect(routes).toEqual(["POST /a {email}", "POST /b {text}", "POST /c {name,size}"]);
+});
+
+test("a body keeps its envelope, and so does the password of an account", async () => {
+  const { routes, login } = await detect({
+    "app.js": `const enrol = (input) => input.email.trim() && input.nickname.length;
+      require("express")()
+        .post("/register", (request) => enrol(request.body.member))
+        .post("/login", passport.authenticate("local"))
+        .post("/notes", (request) => { const { note: { text }, pinned = false } = request.body; })
+        .listen(80);`,
+  });
+  const shapeOf = (route: (typeof routes)[0]) => renderBody(route.body!).replace(/: (`.*?`|".*?")/g, "");
+  expect([routes[0]!, routes[2]!, login!.register, login!.logIn!].map(shapeOf)).toEqual([
+    "{ member: { email, nickname } }",
+    "{ note: { text }, pinned }",
+    "{ member: { email, nickname, password } }",
+    "{ member: { email, nickname, password } }",
+  ]);
+});
+
+test("Nest: a parameter may be one field of the body", async () => {
+  const { routes } = await detect({
+    "main.ts": `class Cat { lives: number } app.listen(80);
+      @Controller("cats") class Cats { @Post() add(@Body("cat") cat: Cat, @Body("isTame") isTame: boolean) {} }`,
+  });
+  expect(renderBody(routes[0]!.body!)).toBe("{ cat: { lives: n + 1 }, isTame: true }");
+});
+
+test("a client creates a row before it updates it", async () => {
+  const { routes } = await detect({
+    "app.js": `const save = (request) => request.body.text;
+      require("express")().put("/notes/:id", save).post("/notes", save).listen(80);`,
+  });
+  expect(renderClients(routes, null, false).join("\n")).toMatch(/id = .*"POST".*\n *if \(id\) .*"PUT".*\{id\}/);
+});
+
+test("variables are found through the program's own functions", async () => {
+  const { environment } = await detect(
+    {
+      "app.js": `function need(key) { if (!process.env[key]) throw new Error(key); return process.env[key]; }
+      const numberOf = (key) => Number(need(key));
+      class Settings { text(key, fallback) { return this.env[key] ?? fallback; } }
+      numberOf("HTTP_PORT"); new Settings().text("DB_HOST", "localhost"); translate("SITE_URL");
+      function flag(key) { const text = process.env[key]; if (!text) return false; if (text !== "1") throw new Error(); }
+      flag("USE_TLS"); cache.text("USER_LIST"); ${LISTENS}`,
+    },
+    { dependencies: { pg: "8" } },
+  );
+  expect([[...environment.values].join(" "), environment.unset]).toEqual(["HTTP_PORT,3000 DB_HOST,db", ["USE_TLS"]]);
+});
+
+const pem = (kind: string) => `-----BEGIN ${kind} KEY-----\\n(yours)`;
+
+test.each([
+  [`"${pem("PRIVATE")}"`, `"${pem("PUBLIC")}"`, (text: string) => text],
+  [pem("EC PRIVATE"), pem("PUBLIC"), (text: string) => JSON.parse(`"${text}"`)],
+  [btoa(pem("RSA PRIVATE")), btoa(pem("PUBLIC")), atob],
+  ["", "", (text: string) => text],
+])("the keys %s and %s become a pair in the same form", async (own, other, decode) => {
+  const { environment } = await detect({
+    "app.js": `const algorithm = "ES256"; ${LISTENS}`,
+    ".env.example": `JWT_PUBLIC_KEY=${other}\nJWT_PRIVATE_KEY=${own}\nVAPID_PUBLIC_KEY=`,
+  });
+  const [one, two] = ["PUBLIC", "PRIVATE"].map((part) => decode(environment.values.get(`JWT_${part}_KEY`)!));
+  expect(environment.values.has("VAPID_PUBLIC_KEY")).toBe(false);
+  expect(createPublicKey(two).equals(createPublicKey(one))).toBe(true);
 });
 
 test("if the code shows no body, it comes from the table that the path names", async () => {

@@ -122,7 +122,7 @@ async function inspect(project: Project, file: string, launches: readonly Launch
   const hasSettings = (name: string) => project.find(new RegExp(`^config/${name}\\.\\w+$`)).length > 0;
   if (sources.packages.has("config") && hasSettings("production") && !hasSettings("(default|development)"))
     fixed.set("NODE_ENV", "production");
-  let environment = chooseEnvironment(project, variables, databases, fixed);
+  let environment = chooseEnvironment(project, variables, databases, fixed, texts.join("\n"));
   const synchronize = [...environment.values.keys(), ...variables.keys()].find((name) => SYNCHRONIZE.test(name));
   if (synchronize !== undefined && migrations !== null) {
     // Either the ORM or the migrations create the tables: the second one would find them there.

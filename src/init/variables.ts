@@ -1,5 +1,5 @@
 // The environment variables that a program reads.
-import type { Node } from "@babel/types";
+import type { CallExpression, Node } from "@babel/types";
 import { decoratorsOf } from "./bodies.ts";
 import { nameIn, type Source, textOf, walk } from "./sources.ts";
 
@@ -40,11 +40,53 @@ function needOfRead(source: Source, above: readonly Node[]): Need {
     : "unsure";
 }
 
+/** The program's own functions that read the variable whose name they get first, with the need that each implies. */
+type Readers = ReadonlyMap<string, Need>;
+
+/** Matches a check that ends the program if a value is missing: `if (!value) throw`, or a test for `undefined`. */
+const REFUSES_ABSENCE = /if\s*\((!|[^)]*==\s*(undefined|null))[^;{]*\)\s*\{?[^;}]*?(;\s*)?(throw\b|process\.exit\()/;
+/** Matches the objects whose methods may read settings. `get` is also a method of every cache and request. */
+const OF_SETTINGS = /^this$|conf|env|setting|util|helper/i;
+
+function calleeNameOf(source: Source, { callee }: CallExpression): string {
+  if (callee.type !== "MemberExpression") return nameIn(callee);
+  return OF_SETTINGS.test(textOf(source, callee.object)) ? nameIn(callee.property) : "";
+}
+
+/** Finds the functions that look up their first parameter in the environment, or pass it to one that does. */
+function findReaders(sources: readonly Source[]): Readers {
+  const readers = new Map<string, Need>();
+  const candidates: { name: string; callees: string[]; need: Need }[] = [];
+  for (const source of sources)
+    walk(source.tree, (node, [parent]) => {
+      if (!("params" in node && "body" in node)) return;
+      const [first] = node.params as readonly Node[];
+      const holder = ("id" in node && node.id) || "key" in node ? node : parent;
+      const name = holder && "key" in holder ? nameIn(holder.key) : holder && "id" in holder ? nameIn(holder.id) : "";
+      if (name === "" || first?.type !== "Identifier") return;
+      const need = REFUSES_ABSENCE.test(textOf(source, node)) ? "required" : "unsure";
+      const callees: string[] = [];
+      walk(node.body as Node, (inner) => {
+        if (inner.type === "CallExpression" && nameIn(inner.arguments[0]) === first.name)
+          callees.push(calleeNameOf(source, inner));
+        const isLookUp = inner.type === "MemberExpression" && inner.computed && nameIn(inner.property) === first.name;
+        if (isLookUp && /\benv$/i.test(textOf(source, inner.object))) readers.set(name, need);
+      });
+      candidates.push({ name, callees, need });
+    });
+  for (const [reader, inherited] of readers)
+    for (const { name, callees, need } of candidates)
+      if (!readers.has(name) && callees.includes(reader))
+        readers.set(name, inherited === "required" ? inherited : need);
+  return readers;
+}
+
 /** Returns the environment variable that a syntax node reads or declares in a schema, or null. */
 function variableAt(
   source: Source,
   node: Node,
   above: readonly Node[],
+  readers: Readers,
 ): readonly [string, Need, schema?: string] | null {
   const text = (part: Node | null | undefined) => textOf(source, part);
   switch (node.type) {
@@ -56,7 +98,10 @@ function variableAt(
     case "CallExpression": {
       const [key, fallback] = node.arguments;
       const callee = text(node.callee);
-      if (key?.type !== "StringLiteral" || !/env\w*(\.\w+)?$|config\w*\.get\w*$/i.test(callee)) return null;
+      const own = readers.get(calleeNameOf(source, node));
+      if (key?.type !== "StringLiteral" || !(own || /env\w*(\.\w+)?$|config\w*\.get\w*$/i.test(callee))) return null;
+      if (own === "required" && fallback === undefined && needOfRead(source, above) !== "optional")
+        return [key.value, "required"];
       if (/OrThrow|require/i.test(callee) || text(above[1]).includes(".required(")) return [key.value, "required"];
       return [
         key.value,
@@ -94,13 +139,15 @@ function variableAt(
 
 /**
  * Finds the environment variables that a program uses, by name. Looks at `process.env`, at getters such as Nest's
- * `ConfigService`, and at environment schemas.
+ * `ConfigService` or the program's own, and at environment schemas.
  */
-export function findVariables(sources: Iterable<Source>): Map<string, Variable> {
+export function findVariables(given: Iterable<Source>): Map<string, Variable> {
   const found = new Map<string, Variable>();
+  const sources = [...given];
+  const readers = findReaders(sources);
   for (const source of sources)
     walk(source.tree, (node, above) => {
-      const [name = "", need = "optional", schema = ""] = variableAt(source, node, above) ?? [];
+      const [name = "", need = "optional", schema = ""] = variableAt(source, node, above, readers) ?? [];
       if (!NAME.test(name)) return;
       const known = found.get(name);
       // A schema knows better than a single read.

@@ -56,6 +56,13 @@ test("a route that has succeeded in no part of a campaign is named beside the ve
   expect(caveatsOf(merged)).toContainEqual(expect.stringMatching(/: POST \/a \(400 × 3\) never succeeded\.$/));
 });
 
+test("a campaign in which only reads have succeeded is undecided", () => {
+  const withWrites = (counts: Record<string, number>) =>
+    mergeShards([part(0, { answers: { 200: 9 }, routes: { "GET /a": { 200: 9 }, "PUT /a": counts } }), part(1, {})]);
+  expect(withWrites({ 422: 5 }).reasons).toEqual([expect.stringContaining("no write succeeded (422 × 5)")]);
+  expect(withWrites({ 422: 5, 201: 1 }).verdict).toBe("holds");
+});
+
 test("a campaign that has tried no fault point is undecided", () => {
   const withTries = (index: number, count: number) => ({
     ...part(index, {}),

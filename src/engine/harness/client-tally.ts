@@ -141,7 +141,7 @@ export function serverErrorCaveat({ answers = {}, beforeFaults }: ClientTally): 
  * Returns the reasons why the runs with this tally have tested nothing, such as that no request succeeded. Empty if
  * there are none.
  */
-export function untestedReasons({ answers, probes, clients }: ClientTally): readonly string[] {
+export function untestedReasons({ answers, probes, clients, routes }: ClientTally): readonly string[] {
   const reasons: string[] = [];
   const isSilent = (counts: object) =>
     "not listening" in counts && Object.keys(counts).every((label) => /^\D/.test(label));
@@ -149,8 +149,22 @@ export function untestedReasons({ answers, probes, clients }: ClientTally): read
     const what = isSilent(answers) ? "the program never listened on a port" : "no request succeeded";
     reasons.push(Object.keys(answers).length === 0 ? "no request was made" : `${what} (${describeCounts(answers)})`);
   } else if (hasOnlyFailures(clients)) reasons.push(`no client ran to its end (${describeCounts(clients!)})`);
+  else reasons.push(...failedWritesIn(routes));
   // Count any status below 500 as a success, because a probe for data that no run has written may legitimately get 404.
   if (probes !== undefined && !Object.keys(probes).some((label) => Number(label) < 500))
     reasons.push(`no probe succeeded (${describeCounts(probes)})`);
   return reasons;
+}
+
+/** Matches the routes that change data. Logging in does not count. */
+const WRITE = /^(POST|PUT|PATCH|DELETE) (?!.*\/(log|sign)-?(in|out)$)/i;
+
+/** Returns a reason if only reads have succeeded, because the properties have then seen no data that could be lost. */
+function failedWritesIn(routes: ClientTally["routes"] = {}): readonly string[] {
+  // A full table may lack the writes that have succeeded.
+  if (Object.keys(routes).length >= ROUTES_MAX) return [];
+  const writes = Object.entries(routes).filter(([route]) => WRITE.test(route));
+  const counts = writes.reduce<CountsOf>((sum, [, one]) => addCounts(sum, one), {});
+  const total = Object.values(counts).reduce((sum, count) => sum + count, 0);
+  return total >= RESPONSES_MIN && hasOnlyFailures(counts) ? [`no write succeeded (${describeCounts(counts)})`] : [];
 }
