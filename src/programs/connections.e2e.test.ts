@@ -2,12 +2,17 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { hasPostgres } from "../../test/postgres.ts";
+import { startBeside } from "../../test/services.ts";
 import { campaign } from "../api/invariants/testdata/campaign.ts";
 import { always, eventually } from "../api/properties.ts";
 import { runScenario } from "../engine/harness/run.ts";
 import { decode } from "../engine/harness/schema.ts";
 import type { AnySuite } from "../engine/harness/suite.ts";
+import { FaultInjector } from "../engine/simulator/faults.ts";
 import { programSuite } from "./index.ts";
+import type { ProgramView } from "./sandbox/node/machine.ts";
+import { postgres } from "./sandbox/postgres/index.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seatrial-connections-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -96,7 +101,10 @@ const BOOKINGS = fileWith(`
 
 test("a default campaign finds a client that continues a transaction on a new connection", () => {
   const problemsWith = (env: Record<string, string>) => {
-    const balances = always("the books balance", (_nodes, { ledger }) => !ledger?.state.exports?.balance);
+    const balances = always(
+      "the books balance",
+      (_nodes, { ledger }) => !(ledger?.state as ProgramView | undefined)?.exports?.balance,
+    );
     const suite = programSuite("bookings", {
       ...{ program: BOOKINGS, nodes: 1, env, request: () => ({ method: "POST", path: "/" }) },
       services: { ledger: { program: LEDGER, mayFail: false } },
@@ -106,4 +114,20 @@ test("a default campaign finds a client that continues a transaction on a new co
   };
   expect(problemsWith({ BUG: "1" })).toEqual([expect.stringMatching(/^the-books-balance in run/)]);
   expect(problemsWith({})).toEqual([]);
+});
+
+test.skipIf(!hasPostgres)("a reset rolls back a transaction of Postgres, and releases its locks", () => {
+  const { world, printed } = startBeside(
+    postgres(),
+    `import pg from "pg";
+     const [one, other] = [1, 2].map(() => new pg.Client("postgres://postgres@db/postgres"));
+     one.on("error", (error) => error.code && console.log(error.code));
+     await Promise.all([one.connect(), other.connect()]);
+     await one.query("create table seats (id int primary key)");
+     await one.query("begin; insert into seats values (1)");
+     setTimeout(async () => console.log((await other.query("insert into seats values (1)")).rowCount), 2000);`,
+  );
+  new FaultInjector(world).schedule([{ kind: "reset", target: "n1", atMs: 1000, connection: 0 }]);
+  world.run(3_000_000);
+  expect(printed).toEqual(["n1: ECONNRESET", "n1: 1"]);
 });

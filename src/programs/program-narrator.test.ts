@@ -23,6 +23,11 @@ test("a log entry or a panic has one line, and its raw lines are kept", () => {
   expect(lines.flatMap(({ output }) => output ?? [])).toEqual(printed);
 });
 
+test("the colours of a program's output are left out", () => {
+  const lines = new ProgramNarrator().tell(step({ kind: "timer" }, ["\u001b[31mERROR\u001b[39m no stock"]));
+  expect(lines).toMatchObject([{ what: "prints ERROR no stock", output: "ERROR no stock" }]);
+});
+
 test("a binary message shows its size and its words, and only the first between two hosts is no plumbing", () => {
   const narrator = new ProgramNarrator();
   const told = ["\u0000\u0086¥Index\u0001", "\u0000", "POST /raft HTTP/1.1\r\nHost: n1\r\n\r\n\u0008\u0001"]

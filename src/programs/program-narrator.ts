@@ -4,7 +4,7 @@ import { type NarratedLine, type Narrator, WEIGHT, type Weight } from "../engine
 import { pluralize } from "../engine/narration/numbers.ts";
 import { HIDDEN } from "../engine/narration/redactor.ts";
 import { StateNarrator } from "../engine/narration/state-changes.ts";
-import { truncate, truncateMiddle } from "../engine/narration/text.ts";
+import { truncate, truncateMiddle, withoutColors } from "../engine/narration/text.ts";
 import type { ProcessView } from "../engine/simulator/system.ts";
 import type { TraceEntry } from "../engine/simulator/trace.ts";
 import { FileNarrator } from "./file-narrator.ts";
@@ -156,7 +156,7 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
 }
 
 function printedBy({ id, state }: ProcessView<ProgramTypes>): readonly NarratedLine[] {
-  return readOutput(state.printed).flatMap((item) => {
+  return readOutput(state.printed.map(withoutColors)).flatMap((item) => {
     const what = `${item.kind === "log" ? "logs" : "prints"} ${describeItem(item)}`;
     const alike = item.kind === "log" && { alike: `${id} ${item.entry.message.replace(/\d+/g, "0")}` };
     const [first, ...rest] = item.lines.map((output) => ({

@@ -417,7 +417,7 @@ function addRows(to: Record<string, number[]>, from: Readonly<Record<string, rea
   for (const [row, counts] of Object.entries(from)) {
     to[row] ??= counts.map(() => 0);
     const sum = to[row];
-    for (let column = 0; column < counts.length; column++) sum[column]! += counts[column]!;
+    for (let column = 0; column < counts.length; column++) sum[column] = (sum[column] ?? 0) + counts[column]!;
   }
 }
 

@@ -112,6 +112,10 @@ function mergeSuite(parts: readonly SuiteResult[], isLacking: boolean): SuiteRes
     firstReached: sortedByKey(firstReached),
     coverage: {
       ...first.coverage,
+      // A shard of an earlier release lacks the newer kinds of fault, which come last.
+      columns: parts
+        .map((part) => part.coverage.columns)
+        .reduce((one, other) => (other.length > one.length ? other : one)),
       rows: sortedByKey(coverage),
       neverTaken: first.coverage.neverTaken.filter((rule) => coverage[rule] === undefined),
       firstRuns: sortedByKey(firstRuns),

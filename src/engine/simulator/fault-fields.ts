@@ -61,7 +61,7 @@ export const connectionFields = {
   connection: withDefault(
     integer(0, 1000),
     0,
-    "Which of the target's connections it is. 0 is the one that was used last. After the oldest, the count begins again.",
+    "The index of the connection among those of the target, the most recently used first. It wraps around.",
   ),
 };
 export const linkFields = {

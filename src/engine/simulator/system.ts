@@ -107,7 +107,7 @@ export interface System<T extends MachineTypes> {
   survives(lost: ReadonlySet<ProcessId>, processes: readonly ProcessView<T>[]): boolean;
 }
 
-/** One end of a connection, with the messages by which a fault breaks it. A process gets its own ones from itself. */
+/** One end of a connection, with the messages by which a fault breaks it. Only `resetOfPeer` uses the network. */
 export interface OpenConnection<T extends MachineTypes> {
   readonly peer: ProcessId;
   /** The message that resets this end. */

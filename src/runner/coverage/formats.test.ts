@@ -46,7 +46,7 @@ test("lcov has no line that ran without any of its branches", () => {
 test("Cobertura names a file outside the root from a source above it", () => {
   const xml = renderCobertura([FILE, { ...FILE, path: "../lib/l.go" }], "/project/app", 0);
   expect(xml).toContain("<sources><source>/project</source></sources>");
-  expect(xml).toContain(`filename="app/${FILE.path}"`);
+  expect(xml).toContain('filename="app/src/a&amp;b.ts"');
   expect(xml).toContain('filename="lib/l.go"');
 });
 

@@ -5,7 +5,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import type { ProcessId } from "../../../../models/kernel/index.ts";
 import { HAS_GO } from "../../../../test/go.ts";
 import { createSuite } from "../../../api/simulate.ts";
-import { FAULT_KINDS } from "../../../engine/simulator/faults.ts";
+import { FAULT_KINDS, FaultInjector } from "../../../engine/simulator/faults.ts";
 import { EVEN_NETWORK } from "../../../engine/simulator/testing.ts";
 import { World } from "../../../engine/simulator/world.ts";
 import { type ProgramSimulation, programSuiteDefinition } from "../../program.ts";
@@ -163,6 +163,15 @@ describe.skipIf(!HAS_GO)("a Go program", () => {
     ask({ look: {} });
     expect(state().seen).toEqual({ status: 200, body: '{"a":"ä"}' });
     expect(run("signals").ask({})).toEqual({ error: "the program listens on no port" });
+  });
+
+  test.each(["reset", "halfOpen"] as const)("opens a new connection after a fault %s", (kind) => {
+    const { world, effects, runFor } = run("server", { nodes: 2 });
+    const connects = () => effects.filter((one) => /"n1",\{"kind":"connect".*"n2:/.test(JSON.stringify(one))).length;
+    const before = connects();
+    new FaultInjector(world).schedule([{ kind, target: "n2", atMs: 3700, connection: 0, durationMs: 500 }]);
+    runFor(3 * SECOND);
+    expect(connects() - before).toBe(1);
   });
 
   test("takes requests only on the port of its option", () => {

@@ -374,7 +374,8 @@ export function createTcp(
     if (end === undefined) return;
     const isNoticed = how === "answers" && (halfOpen.get(end) === "retransmits" || keptAlive.has(end));
     if (how === "reset" || isNoticed) end.fail(UV.UV_ECONNRESET);
-    else halfOpen.set(end, how);
+    // A paused process may have written between the fault and this message.
+    else halfOpen.set(end, how === "silent" && end.isWaiting ? "retransmits" : how);
   }
 
   return {
