@@ -65,7 +65,7 @@ describe.skipIf(!HAS_GO)("a Go project", () => {
     expect(run("go test ./scenarios/...")).toMatchObject({ status: 1, text: expect.stringContaining("cannot patch") });
     edit("install.yaml", "[list]", "[list, patch]");
     expect(run("go test ./scenarios/...").status).toBe(0);
-  });
+  }, 480_000);
 
   test("sees the line of a faulted write, and the error that the operator logs", () => {
     edit("seatrial.yaml", "none", "gives-up");

@@ -3,7 +3,7 @@ import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { normalizeMessage } from "../../../engine/harness/cause.ts";
 import { differenceInObjects, type Outcome, surplusIn, unreplacedIn, unsteadyObjects } from "./comparison.ts";
 import { parseIgnore } from "./ignore.ts";
-import { type Content, contentOf, idOf, startsRollout } from "./objects.ts";
+import { type Content, contentOf, idOf, isBookkeeping, startsRollout } from "./objects.ts";
 
 const RESOURCE = "widgets.example.com";
 
@@ -112,6 +112,22 @@ test("an object that the references replace must be replaced", () => {
   const replaced = { ...named("a"), recentlyDeleted: new Set([`${RESOURCE} a`]) };
   expect(unreplacedIn(named("a"), [replaced, replaced])).toMatch("a is replaced without faults");
   expect(unreplacedIn(named("a"), [replaced, named("a")])).toBeNull();
+});
+
+test("the taints of a node count, except those of Kubernetes, and its status does not", () => {
+  const node = (status: string, ...keys: string[]) =>
+    outcome(
+      [{ spec: { taints: keys.map((key) => ({ key, effect: "NoSchedule" })) }, status: { phase: status } }],
+      "nodes",
+    );
+  expect(differenceInObjects(node("a", "x", "y", "node.kubernetes.io/not-ready"), [node("b", "y", "x")])).toBeNull();
+  expect(differenceInObjects(node("a", "x"), [node("a", "x", "y")])).toMatch("has spec.taints");
+  expect(isBookkeeping("nodes", { metadata: {} } as KubeObject)).toBe(false);
+});
+
+test("an elapsed time in a status may differ, unlike one in a spec", () => {
+  expect(difference({ status: { duration: "38s" } }, { status: { duration: "2s" } })).toBeNull();
+  expect(difference({ spec: { duration: "38s" } }, { spec: { duration: "2s" } })).toMatch("spec.duration");
 });
 
 test("the values of Secrets are compared, and never shown", () => {

@@ -6,7 +6,7 @@
 import { PROGRAM_ANNOTATION } from "../../../../models/apiserver/admission/dynamic/services.ts";
 import { isObject } from "../../../../models/kernel/index.ts";
 import type { ResourceName } from "../../../../models/machinery/api.ts";
-import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import type { KubeObject, Node } from "../../../../models/machinery/kinds/index.ts";
 import { annotationOf, controllerOf, keyFor, labelOf, valueAt } from "../../../../models/machinery/meta.ts";
 import { DEFINITIONS, STORED_RESOURCES } from "../../../../models/machinery/resources.ts";
 import {
@@ -31,7 +31,7 @@ export type Content = string | ReadonlyMap<string, Content>;
 
 /** The resources that the cluster maintains for its own bookkeeping. Their history depends on timing. */
 const BOOKKEEPING = new Set(
-  "controllerrevisions csinodes endpoints endpointslices ipaddresses leases nodes persistentvolumes volumeattachments".split(
+  "controllerrevisions csinodes endpoints endpointslices ipaddresses leases persistentvolumes volumeattachments".split(
     " ",
   ),
 );
@@ -116,6 +116,8 @@ const VOLATILE: readonly (readonly [RegExp, string])[] = [
   [/\bkube-api-access-\w{5}/g, "kube-api-access"],
 ];
 const VOLATILE_KEY = /^(resourceVersion|nodePort|healthCheckNodePort)$|[gG]eneration$/;
+/** Matches the paths in a status that say how long something took, which includes the operator's downtime. */
+const ELAPSED_TIME = /^status\.(.*\.)?\w*(duration|elapsed)\w*$/i;
 const VOLATILE_ANNOTATION = /last-applied|^(deployment|pv|volume|volume\.beta)\.kubernetes\.io\/|^seatrial\.io\//;
 
 /**
@@ -134,6 +136,7 @@ export function contentOf(resource: ResourceName, object: KubeObject, ignores: I
   } = object as KubeObject & { status?: unknown };
   const fields = {
     ...(resource === DEFINITIONS ? {} : rest),
+    ...(resource === "nodes" && { spec: ownSpecOf(object as Node) }),
     ...(resource === "secrets" && { data: hidden(valueAt(object, ".data")) }),
     metadata: {
       labels: metadata.labels,
@@ -144,9 +147,19 @@ export function contentOf(resource: ResourceName, object: KubeObject, ignores: I
       deletionTimestamp: metadata.deletionTimestamp,
       ownerReferences: metadata.ownerReferences?.map(({ kind, name }) => `${kind} ${name}`),
     },
-    status: isObject(status) ? statusOf(resource, status, metadata.generation) : status,
+    status:
+      resource === "nodes" ? undefined : isObject(status) ? statusOf(resource, status, metadata.generation) : status,
   };
   return treeOf(fields, "", ignores) ?? new Map();
+}
+
+/** Returns the part of a node's spec that Kubernetes itself does not change. */
+function ownSpecOf({ spec }: Node): object {
+  const taints = (spec?.taints ?? []).filter(({ key }) => !key.startsWith("node.kubernetes.io/"));
+  return {
+    unschedulable: spec?.unschedulable,
+    taints: taints.map(({ key, value = "", effect }) => `${key}=${value}:${effect}`),
+  };
 }
 
 /** Replaces each value of a Secret by a short hash, because reports must not show the values. */
@@ -183,6 +196,7 @@ function statusOf(resource: ResourceName, status: Readonly<Record<string, unknow
  */
 function treeOf(value: unknown, path: string, ignores: Ignores): Content | undefined {
   if (!value || (path !== "" && ignores(path))) return undefined;
+  if (typeof value !== "object" && ELAPSED_TIME.test(path)) return '"<time>"';
   if (typeof value !== "object") return masked(JSON.stringify(value));
   const tree = new Map<string, Content>();
   const add = (key: string, child: Content | undefined) => child !== undefined && tree.set(key, child);

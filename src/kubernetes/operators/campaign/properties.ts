@@ -210,7 +210,7 @@ function comparing(
       const isScheduled = lastDifferenceFrom(all) === null;
       const difference = isScheduled ? null : lastDifferenceFrom([...all, ...references.withoutMissedSteps(scenario)]);
       if (difference === null) {
-        remarks.push(isScheduled ? SCHEDULED_WORK : MISSED_STEP);
+        remarks.push(isScheduled ? `${SCHEDULED_WORK}: ${differenceFrom(all)}` : MISSED_STEP);
         return;
       }
       violate(difference, evidenceOn(difference, recorder));
