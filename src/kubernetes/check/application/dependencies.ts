@@ -96,12 +96,12 @@ function isOnlyMonitoring({ service, workloads }: Provider, client: Container): 
   return servers.every(isMonitoring) && !isOfStore && !isOwn && !isProxy(client);
 }
 
-/** Matches the name of a setting for the server to which a program passes its requests on. */
-const UPSTREAM = /(^|[-_.])(api|backend|upstream)([-_.]|$)/i;
+/** Matches the name of a setting for a database, or for the server to which a program passes its requests on. */
+const ESSENTIAL = /(^|[-_.])(db|database|api|backend|upstream)([-_.]|$)/i;
 
 /** Whether few programs could answer without a Service. Many programs share the settings of one `envFrom`. */
 function isStrong(provider: Provider, { name, field }: Setting, client: Container): boolean {
-  return isProxy(client) || isStore(provider) || (UPSTREAM.test(name) && !field.includes(".envFrom["));
+  return isProxy(client) || isStore(provider) || (ESSENTIAL.test(name) && !field.includes(".envFrom["));
 }
 
 /** Matches the name of a switch, and captures its feature and its verb: `SEARCH_ENABLED`, `--disable-search`. */
