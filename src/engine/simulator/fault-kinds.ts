@@ -1,7 +1,7 @@
 /**
  * Defines every kind of fault: its schema and how it is injected. To add a kind, append it to {@link FaultSchema}. The
  * compiler then asks for its injection here, its text in `narration/faults.ts` and its generator in
- * `suites/shared/fault-arbitrary.ts`. A fault that affects a whole host also belongs in {@link HOST_FAULTS}.
+ * `generators/fault-arbitrary.ts`. A fault that affects a whole host also belongs in {@link HOST_FAULTS}.
  */
 import * as Schema from "effect/Schema";
 import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
