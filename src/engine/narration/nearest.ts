@@ -20,7 +20,7 @@ export function didYouMean(given: string, known: readonly string[]): string {
 }
 
 /** The number of insertions, deletions, substitutions and adjacent swaps that turn one text into the other. */
-function editDistance(a: string, b: string): number {
+export function editDistance(a: string, b: string): number {
   let before: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, j) => j);
   for (let i = 1; i <= a.length; i++) {

@@ -439,3 +439,16 @@ test("a disk that two workloads mount is the cause of the one that waits for it"
     { name: "worker", cause: expect.stringContaining("default/web"), fix: expect.stringContaining("ReadWriteMany") },
   ]);
 });
+
+test("the outage of a dependency does not hide that of a Service's only pod", () => {
+  const web = app("web", 1, { container: { ...PROBED, args: ["--db=http://db"] } });
+  const { risks } = checked(
+    [...web, ...app("db", 1, { container: { ...PROBED, image: "cassandra" } })],
+    "a",
+    "node-restarted",
+  );
+  expect(risks().map(({ name, cause }) => `${name}: ${cause}`)).toEqual([
+    "db: spec.replicas: 1",
+    "web: spec.replicas: 1",
+  ]);
+});

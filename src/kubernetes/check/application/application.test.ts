@@ -98,6 +98,12 @@ test("a program with data of its own is a single instance", () => {
   expect(programIn([workload("web", { image: "postgres:17" })]).single?.evidence).toBe("image postgres");
   expect(programIn([workload("web", env("coordinator", "true"))]).single?.value).toContain("only leader");
   expect(programIn([workload("web", env("DISABLE_LEADER_ELECTION", "false"))]).single).toBeNull();
+  const scratch = (name: string) =>
+    workload("web", { volumeMounts: [{ name, mountPath: "/a" }] }, {}, { volumes: [{ name, emptyDir: {} }] });
+  expect(["web-storage", "tmp-data"].map((name) => programIn([scratch(name)]).single?.evidence)).toEqual([
+    "emptyDir",
+    undefined,
+  ]);
   expect(programIn([workload("web", {})]).single).toBeNull();
 });
 
@@ -137,6 +143,7 @@ test.each([
   ["a scrape target", { image: "prom/prometheus", ...MOUNTED[0] }, []],
   ["a database in a file", MOUNTED[0], ["strong"]],
   ["the database of a monitoring program", { image: "grafana/grafana", ...MOUNTED[0] }, ["strong"]],
+  ["a store by its URL", env("URI", "mongodb://me:secret@search/a"), ["strong"]],
   ["a backend", env("API_URL", "http://search"), ["strong"]],
   ["another program", { args: ["--search-url=http://search", "--search-enabled=true"] }, ["weak"]],
   ["a feature that is not enabled", { args: ["--search-url=http://search", "--search-enabled=false"] }, []],

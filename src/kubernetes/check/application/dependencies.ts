@@ -99,9 +99,13 @@ function isOnlyMonitoring({ service, workloads }: Provider, client: Container): 
 /** Matches the name of a setting for a database, or for the server to which a program passes its requests on. */
 const ESSENTIAL = /(^|[-_.])(db|database|api|backend|upstream)([-_.]|$)/i;
 
+/** Matches the URL of a database or a queue, and captures the first label of its host. */
+const STORE_URL = /\b(?:postgres(?:ql)?|mysql|mongodb|rediss?|amqps?|nats)(?:\+\w+)?:\/\/(?:\S*@)?([\w-]+)/;
+
 /** Whether few programs could answer without a Service. Many programs share the settings of one `envFrom`. */
-function isStrong(provider: Provider, { name, field }: Setting, client: Container): boolean {
-  return isProxy(client) || isStore(provider) || (ESSENTIAL.test(name) && !field.includes(".envFrom["));
+function isStrong(provider: Provider, { name, text, field }: Setting, client: Container): boolean {
+  const isUrlOfStore = STORE_URL.exec(text)?.[1] === provider.service.metadata.name;
+  return isProxy(client) || isStore(provider) || isUrlOfStore || (ESSENTIAL.test(name) && !field.includes(".envFrom["));
 }
 
 /** Matches the name of a switch, and captures its feature and its verb: `SEARCH_ENABLED`, `--disable-search`. */

@@ -40,7 +40,7 @@ const PROGRAMS: readonly (readonly [names: string, KnownProgram])[] = [
   ["mysql|mysql-server|mariadb|percona-server|clickhouse|clickhouse-server", { ...data, startSeconds: 10 }],
   ["cassandra|scylla", { ...data, startSeconds: 60 }],
   ["neo4j|solr|activemq|activemq-artemis", { ...data, startSeconds: 20 }],
-  ["influxdb|couchdb|prometheus|victoria-metrics|meilisearch|qdrant|redis-photon", data],
+  ["influxdb|couchdb|prometheus|victoria-metrics|meilisearch|qdrant|redis-photon|all-in-one", data],
   ["jenkins|nexus3|sonarqube|artifactory-oss|artifactory-pro|nifi", { ...data, startSeconds: 60 }],
   ["gitlab-ce|gitlab-ee|jira-software|confluence|bitbucket", { ...data, startSeconds: 120 }],
   ["keycloak|logstash|kibana|opensearch-dashboards|metabase|trino|wildfly", { startSeconds: 30 }],

@@ -65,6 +65,7 @@ const OF_THE_SYSTEM =
   /^\/($|(proc|sys|dev|etc|run|lib|usr|tmp|boot|opt\/cni|var\/(run|log|lib\/(kubelet|docker|containerd)))\b)/;
 /** Matches workload names that suggest a data store. Used for programs whose image is not known. */
 const STORE_NAME = /(^|-)(db|database|redis|valkey|postgres|postgresql|mysql|mariadb|mongo|mongodb)$/;
+const DATA_VOLUME = /^(?!.*(tmp|temp|cache|shared|static))(.*-)?(data|storage|db)$/;
 const EMBEDDED_DATABASE = /sqlite|jdbc:h2:|DB_(TYPE|VENDOR)=h2$/i;
 /**
  * Matches settings that make a pod the only leader: the coordinator of Trino or Presto, or a controller with leader
@@ -116,6 +117,9 @@ export function inferSingle(
     if (role !== undefined)
       return { value: "each pod would act as the only leader", evidence: role.evidence, field: role.field };
   }
+  const scratch = dataInEmptyDirOf(workload);
+  if (scratch !== undefined)
+    return { value: `it keeps its data in ${scratch} of its pod, so ${own}`, evidence: "emptyDir", field: volumes };
   const { name } = workload.metadata;
   if (STORE_NAME.test(name))
     return { value: `it looks like a store (${name}), and ${own}`, evidence: "its name", field: "metadata.name" };
@@ -127,11 +131,23 @@ export function volumesOf(workload: KubeObject): readonly Volume[] {
   return (podSpecOf(workload)?.volumes ?? []) as readonly Volume[];
 }
 
-function writtenFolderOf(workload: KubeObject): string | null {
-  const mounts = containersOf(workload).flatMap(({ volumeMounts = [] }) => volumeMounts) as readonly {
+function mountsOf(workload: KubeObject) {
+  return containersOf(workload).flatMap(({ volumeMounts = [] }) => volumeMounts) as readonly {
     readonly name?: string;
+    readonly mountPath?: string;
     readonly readOnly?: boolean;
   }[];
+}
+
+/** Returns the path at which an emptyDir is mounted whose name says that it holds data, as a chart's without persistence does. */
+function dataInEmptyDirOf(workload: KubeObject): string | undefined {
+  const volumes = volumesOf(workload).filter((one) => "emptyDir" in one && DATA_VOLUME.test(one.name ?? ""));
+  return mountsOf(workload).find(({ name }) => volumes.some((one) => one.name === name))?.mountPath;
+}
+
+/** Returns a folder of its node to which a workload writes its own data, or null. */
+export function writtenFolderOf(workload: KubeObject): string | null {
+  const mounts = mountsOf(workload);
   const found = volumesOf(workload).find(
     ({ name, hostPath }) =>
       hostPath?.path !== undefined &&

@@ -1,4 +1,4 @@
-/** The rule for a disk that several workloads mount, although only one node can use it at a time. */
+/** Rules for data that only one node has. */
 
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { HOSTNAME_LABEL } from "../../../../models/machinery/well-known.ts";
@@ -6,7 +6,9 @@ import { joinNames } from "../../../engine/narration/text.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { podSpecFieldOf, podSpecOf } from "../../cluster/manifests/pod-specs.ts";
-import { singleNodeClaimsOf } from "../application/replication.ts";
+import { knownProgramOf } from "../application/known-programs.ts";
+import { singleNodeClaimsOf, writtenFolderOf } from "../application/replication.ts";
+import { containersOf } from "../application/selection.ts";
 import { finding, type Rule } from "./context.ts";
 
 export const SHARED_DISK = "shared-disk";
@@ -34,8 +36,33 @@ export const sharedDisks: Rule = ({ workloads, objects }) => {
   });
 };
 
-function staysWithOthers(workload: KubeObject): boolean {
+/**
+ * Reports a store that keeps its data in a folder of its node, although its next pod may get another node. This is only
+ * a note, because such manifests are often meant for a single node.
+ */
+export const dataOnNodes: Rule = ({ workloads }) =>
+  workloads.flatMap((workload) => {
+    const folder = workload.kind === "DaemonSet" || workload.kind === "Pod" ? null : writtenFolderOf(workload);
+    const isStore = containersOf(workload).some((one) => knownProgramOf(one).keepsData);
+    if (folder === null || !isStore || isPinned(workload)) return [];
+    return finding(workload, "data-on-one-node", "note", {
+      field: `${podSpecFieldOf(workload)}.volumes`,
+      text: `starts without its data if its pod gets another node: it keeps them in the hostPath ${folder}`,
+      fix: "keep the data in a PersistentVolumeClaim",
+    });
+  });
+
+function isPinned(workload: KubeObject): boolean {
   const { affinity, nodeName, nodeSelector = {} } = podSpecOf(workload) ?? {};
-  const terms = affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
-  return Boolean(nodeName) || HOSTNAME_LABEL in nodeSelector || terms.some((one) => one.topologyKey === HOSTNAME_LABEL);
+  const hasOwnLabel = Object.keys(nodeSelector).some((key) => !/\/(os|arch)$/.test(key));
+  return (
+    Boolean(nodeName) ||
+    hasOwnLabel ||
+    affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution !== undefined
+  );
+}
+
+function staysWithOthers(workload: KubeObject): boolean {
+  const terms = podSpecOf(workload)?.affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+  return isPinned(workload) || terms.some((one) => one.topologyKey === HOSTNAME_LABEL);
 }

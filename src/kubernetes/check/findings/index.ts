@@ -8,7 +8,7 @@ import { autoscalers } from "./autoscalers.ts";
 import { addresses, backends, boundAccounts, calledServices, misnamedReferences, serviceAccounts } from "./backends.ts";
 import { blockingBudget, budgets } from "./budgets.ts";
 import type { Context, Rule } from "./context.ts";
-import { sharedDisks } from "./disks.ts";
+import { dataOnNodes, sharedDisks } from "./disks.ts";
 import { earlyHooks, lastingHooks } from "./hooks.ts";
 import { frequentJobs, gracePeriods, memoryLimits } from "./limits.ts";
 import { livenessProbes } from "./liveness.ts";
@@ -50,6 +50,7 @@ export const RULES: readonly Rule[] = [
   lastingHooks,
   surges,
   sharedDisks,
+  dataOnNodes,
 ];
 
 /** Returns the findings about the manifests that show without injecting any fault. */

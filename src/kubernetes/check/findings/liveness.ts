@@ -153,7 +153,8 @@ function withoutFiles(settings: readonly Setting[]): readonly Setting[] {
 
 function isMigratedByOthers(workload: KubeObject, { workloads, laterHooks = [] }: Context): boolean {
   const jobs = besides(workload, [...workloads, ...laterHooks]).filter(({ kind }) => kind === "Job");
-  const tasks = [...(podSpecOf(workload)?.initContainers ?? []), ...jobs.flatMap(containersOf)];
+  const inits = besides(workload, workloads).flatMap((one) => podSpecOf(one)?.initContainers ?? []);
+  const tasks = [...inits, ...jobs.flatMap(containersOf)];
   return [
     ...jobs.map(({ metadata }) => metadata.name),
     ...tasks.map(({ name, command = [], args = [] }) => [name, ...command, ...args].join(" ")),

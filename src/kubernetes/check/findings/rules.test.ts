@@ -58,6 +58,13 @@ test("a Service may select the cluster's own pods", () => {
   expect(["kube-dns", "other"].map(idOf)).toEqual(["not-measured", "no-pods-behind"]);
 });
 
+test("a workload with its own Service is proposed only for a slip in a selector", () => {
+  const context = contextOf([workload("shopping-nginx"), service("shopping-nginx")]);
+  const fixOf = (app: string) => silentService(service(app), false, context).fix;
+  expect(fixOf("shopping-ngnix")).toBe("select app=shopping-nginx");
+  expect(fixOf("shopping-etcd")).toContain("remove the Service");
+});
+
 test("only a rule that selects the pods keeps them apart", () => {
   const spread = (app: string) =>
     workload("web", { pod: { topologySpreadConstraints: [{ labelSelector: { matchLabels: { app } } }] } });
@@ -173,6 +180,10 @@ test.each([
       pod: { hostNetwork },
     }),
   ]),
+  pair("probe-kills-start", "chown", "migrate", (name) => [
+    ...server(WITH_DATABASE),
+    workload("worker", { pod: { initContainers: [{ name }] } }),
+  ]),
   pair("shutdown-beyond-grace", "1m", "25_000", (time) => server({ args: [`--shutdown-timeout=${time}`] })),
   pair("recreated-by-upgrade", "post-install,post-upgrade", "post-install", (hook) => [
     workload("web", { metadata: { annotations: { "helm.sh/hook": hook } } }),
@@ -204,6 +215,12 @@ test.each([
   pair("probe-kills-busy-pod", "/", "/alive", (path) =>
     server({ env: [{ name: "ASPNETCORE_URLS", value: "" }], livenessProbe: asking(path, { failureThreshold: 12 }) }),
   ),
+  pair("data-on-one-node", {}, { disk: "fast" }, (nodeSelector) => [
+    workload("db", {
+      container: { image: "postgres", volumeMounts: [{ name: "data" }] },
+      pod: { nodeSelector, volumes: [{ name: "data", hostPath: { path: "/srv/db" } }] },
+    }),
+  ]),
 ])("$id notes $wrong, and accepts its fix", ({ id, before, after }) => {
   expect([before, after].map(findingsIn)).toMatchObject([[{ id, severity: "note" }], []]);
 });

@@ -1,7 +1,7 @@
 import type { Deployment, KubeObject, Service, StringMap } from "../../../../models/machinery/kinds/index.ts";
 import { matchesLabels, selectorOfLabels } from "../../../../models/machinery/selectors.ts";
 import { APP_VERSION } from "../../../../models/machinery/well-known.ts";
-import { nearestName } from "../../../engine/narration/nearest.ts";
+import { editDistance, nearestName } from "../../../engine/narration/nearest.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
 import { desiredPodCount } from "../../cluster/manifests/index.ts";
@@ -52,7 +52,9 @@ export function silentService(service: Service, hasEndpoints: boolean, context: 
     if (typo === null) continue;
     // Names that differ in one letter may be meant: a workload that has a Service of its own is no evidence.
     const isServed = services.some((other) => selectedBy(other, context).includes(workload));
-    if (isServed && besides(service, context.unseen).length > 0) continue;
+    // Then the names must also differ only as much as a slip does: `shop-etcd` is no typo of `shop-nginx`.
+    const isSlip = editDistance(`${typo.key}=${selector[typo.key]}`, typo.meant) <= 2;
+    if (isServed && (!isSlip || besides(service, context.unseen).length > 0)) continue;
     return finding(service, "no-pods-behind", isServed ? "warning" : "failure", {
       field: `${FIELD}[${typo.key}]`,
       text: `${silent}, but ${displayNameOf(workload)} has ${typo.meant}`,

@@ -4,8 +4,8 @@ import { joinNames } from "../../../engine/narration/text.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
 import { entryPointName } from "../../cluster/driver/ingress.ts";
 import { displayName, displayNameOf, type ObjectName } from "../../cluster/driver/names.ts";
-import { SAYS_RECREATE } from "../application/replication.ts";
-import { isForMetrics, isForOnePod } from "../application/selection.ts";
+import { SAYS_RECREATE, writtenFolderOf } from "../application/replication.ts";
+import { isForDiagnostics, isForMetrics, isForOnePod } from "../application/selection.ts";
 import { AND_A_PROBE } from "../deciding-fields.ts";
 import { includesIncident, isPlanned } from "../expectations.ts";
 import { declaredPortsOf } from "../findings/ports.ts";
@@ -89,13 +89,18 @@ function lossesIn(result: IncidentResult, workloads: readonly ServedWorkload[]):
       // Of several workloads, the one that was away longest explains the figure.
       const away = (name: string) => figuresOf(name)?.belowWantedSeconds ?? 0;
       const [name] = names.toSorted((a, b) => away(b) - away(a)) as [string];
-      return {
+      const lossBy = (culprit: string, figures = service): Loss => ({
         incident: result.incident,
-        service,
-        culprit: parseDisplayName(name),
-        figures: figuresOf(name),
-        workload: workloadOf(name),
-      };
+        service: figures,
+        culprit: parseDisplayName(culprit),
+        figures: figuresOf(culprit),
+        workload: workloadOf(culprit),
+      });
+      // A longer outage of a dependency must not hide that the Service's only pod was gone too.
+      const only = own.length === 1 && own[0] !== name && service.kind === undefined ? figuresOf(own[0]!) : undefined;
+      if (only?.wanted !== 1 || only.readyMin > 0) return [lossBy(name)];
+      const { belowWantedSeconds: outageSeconds, recoveredAfterSeconds } = only;
+      return [lossBy(name), lossBy(own[0]!, { ...service, outageSeconds, recoveredAfterSeconds })];
     });
 }
 
@@ -230,6 +235,7 @@ function isTolerable(loss: Loss): boolean {
   if (isOnlyForNames(loss)) return true;
   if (isEndless(loss)) return false;
   if (isOfMetrics(loss)) return true;
+  if (service !== undefined && isForDiagnostics(service)) return true;
   const isAgent = loss.culprit.kind === "DaemonSet" && service?.spec.type !== "LoadBalancer";
   return ruleOf(loss) === "dropped-requests" && (isAgent || service?.spec.clusterIP === "None");
 }
@@ -359,6 +365,8 @@ function remedyFor(field: string, { workload, figures }: Loss): string | undefin
     return `replicate it by the program's own means, or accept the downtime; just adding replicas does harm: ${single}`;
   if (field === "spec.replicas" && figures?.wanted === 1 && workload?.autoscaler)
     return `set minReplicas: 2 in autoscaler ${workload.autoscaler.metadata.name}, spread the pods over nodes, and add a PodDisruptionBudget`;
+  if (field === "kind" && workload !== undefined && writtenFolderOf(workload.object) !== null)
+    return "move its data from the hostPath to a PersistentVolumeClaim first, because a pod on another node would lack them";
   if (field === "kind" && figures?.wanted === 1 && figures.kind === "StatefulSet")
     return `run more members if the program can replicate, or accept the downtime; ${figures.remedy}`;
   // Any other strategy would run two pods at a time.

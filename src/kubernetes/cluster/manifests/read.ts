@@ -291,9 +291,11 @@ function shapeErrors(candidate: Candidate): readonly ManifestDiagnostic[] {
     return [error("", `expected a Kubernetes object (a mapping with apiVersion, kind and metadata), not ${what}`)];
   }
   const { apiVersion, kind, metadata } = value;
+  const isOfValues = apiVersion === undefined && /values[^/\\]*$/.test(candidate.file.path);
+  const hint = isOfValues ? " (if these are Helm values, name only the files or folders with manifests)" : "";
   const missing = [
     ...(typeof apiVersion === "string" && apiVersion !== "" ? [] : [error("apiVersion", "apiVersion not set")]),
-    ...(typeof kind === "string" && kind !== "" ? [] : [error("kind", "kind not set")]),
+    ...(typeof kind === "string" && kind !== "" ? [] : [error("kind", `kind not set${hint}`)]),
   ];
   if (missing.length > 0) return missing;
   const unknown = unknownKindError(apiVersion as string, kind as string);
