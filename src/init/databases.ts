@@ -157,7 +157,7 @@ function ownScriptOf(project: Project): Migrations | null {
  */
 function sqlOf(project: Project): Migrations | null {
   const creating = project
-    .find(/\.sql$/)
+    .find(/\.sql$|(^|\/)sql\/[^./]+$/)
     .filter((path) => /\bcreate\s+table\b/i.test(project.text(path)) && !/down/i.test(basename(path)));
   const inFolder = (path: string) => /^(.*(?:^|\/)(?:migrations?|drizzle|[\w.-]*initdb[\w.-]*))\//i.exec(path)?.[1];
   const file = creating.find(inFolder) ?? creating[0];

@@ -364,6 +364,7 @@ test.each<[string, Files, object]>([
   ],
   ["kysely", { "migrate.ts": "" }, running("migrate.ts", "up")],
   ["sequelize", { "app.js": `db.sequelize.sync(); ${LISTENS}`, "migrations/1.js": "" }, { kind: "self" }],
+  ["pg", { "src/sql/create": TABLE }, { kind: "sql", paths: ["src/sql/create"] }],
   ["drizzle-orm", {}, { kind: "none" }],
 ])("migrations with %s in %j", async (name, files, migrations) => {
   const scripts = name === "kysely" ? { "db:migrate": "tsx migrate.ts up" } : {};

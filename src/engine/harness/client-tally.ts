@@ -146,7 +146,7 @@ export function untestedReasons({ answers, probes, clients, routes }: ClientTall
   const isSilent = (counts: object) =>
     "not listening" in counts && Object.keys(counts).every((label) => /^\D/.test(label));
   if (answers !== undefined && !Object.keys(answers).some(isSuccess)) {
-    const what = isSilent(answers) ? "the program never listened on a port" : "no request succeeded";
+    const what = isSilent({ ...answers, ...probes }) ? "the program never listened on a port" : "no request succeeded";
     reasons.push(Object.keys(answers).length === 0 ? "no request was made" : `${what} (${describeCounts(answers)})`);
   } else if (hasOnlyFailures(clients)) reasons.push(`no client ran to its end (${describeCounts(clients!)})`);
   else reasons.push(...failedWritesIn(routes));

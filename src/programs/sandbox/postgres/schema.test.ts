@@ -37,6 +37,11 @@ test("Drizzle's journal says which migrations run", () => {
   expect(() => textsOf(folder)).toThrow(`_journal.json: it lists ${folder}/a.sql, and there is no such file`);
 });
 
+test("a script for psql may create its own database, and keeps its line numbers", () => {
+  const folder = folderWith({ "a.sql": "begin;\nCREATE DATABASE shop;\n\\c shop;\ncommit;" });
+  expect(textsOf(folder)).toEqual(["begin;\n\n\ncommit;"]);
+});
+
 test("a schema without SQL is refused", () => {
   expect(() => textsOf("nowhere.sql")).toThrow("nowhere.sql: there is no such schema");
   expect(() => textsOf(folderWith({ "1.js": "" }))).toThrow("this folder has no migrations in SQL");

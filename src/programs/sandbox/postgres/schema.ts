@@ -8,8 +8,8 @@ export type SchemaSource = string | URL;
 export interface SchemaFile {
   readonly path: string;
   /**
-   * The SQL to run: the file's text without its down migration, and without psql's `\restrict` and `\unrestrict`
-   * commands. Its line numbers match those of the file.
+   * The SQL to run: the file's text without its down migration, and without the commands that only psql
+   * understands. Its line numbers match those of the file.
    */
   readonly sql: string;
 }
@@ -22,6 +22,8 @@ const DOWN_FILE = /(^|[._-])down\.sql$|\.undo\.|^U[\d._]+__/;
 const DOWN_PART = /^\s*--[\s-]*(down migration|migrate:down|\+goose down|\+migrate down)\b/im;
 /** Matches the psql commands `\restrict` and `\unrestrict`, which pg_dump writes. */
 const RESTRICTION = /^\\(un)?restrict \w+/gm;
+/** Matches the lines with which a script for psql creates a database and connects to it. The service has only one. */
+const OWN_DATABASE = /^(\\c(onnect)? .*|[ \t]*(create|drop) database [^;\n]*;)/gim;
 
 /**
  * Reads the SQL files of a schema, given as files or folders of migrations, and returns them in the order in which they
@@ -39,7 +41,8 @@ export function readSchema(schema: SchemaSource | readonly SchemaSource[] = []):
 
 function readSchemaFile(path: string): SchemaFile {
   const text = readFileSync(path, "utf8").replace(/^\ufeff/, "");
-  return { path, sql: text.slice(0, DOWN_PART.exec(text)?.index).replace(RESTRICTION, "") };
+  const sql = text.slice(0, DOWN_PART.exec(text)?.index).replace(RESTRICTION, "");
+  return { path, sql: /^\\c(onnect)? /m.test(sql) ? sql.replace(OWN_DATABASE, "") : sql };
 }
 
 function migrationsIn(folder: string): readonly string[] {
