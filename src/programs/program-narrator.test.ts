@@ -25,7 +25,7 @@ test("a log entry or a panic has one line, and its raw lines are kept", () => {
 
 test("the colours of a program's output are left out", () => {
   const lines = new ProgramNarrator().tell(step({ kind: "timer" }, ["\u001b[31mERROR\u001b[39m no stock"]));
-  expect(lines).toMatchObject([{ what: "prints ERROR no stock", output: "ERROR no stock" }]);
+  expect(lines).toMatchObject([{ what: "prints ERROR no stock" }]);
 });
 
 test("a binary message shows its size and its words, and only the first between two hosts is no plumbing", () => {

@@ -156,12 +156,12 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
 }
 
 function printedBy({ id, state }: ProcessView<ProgramTypes>): readonly NarratedLine[] {
-  return readOutput(state.printed.map(withoutColors)).flatMap((item) => {
-    const what = `${item.kind === "log" ? "logs" : "prints"} ${describeItem(item)}`;
+  return readOutput(state.printed).flatMap((item) => {
+    const what = `${item.kind === "log" ? "logs" : "prints"} ${withoutColors(describeItem(item))}`;
     const alike = item.kind === "log" && { alike: `${id} ${item.entry.message.replace(/\d+/g, "0")}` };
     const [first, ...rest] = item.lines.map((output) => ({
       who: id,
-      what: `prints ${output}`,
+      what: `prints ${withoutColors(output)}`,
       weight: WEIGHT.plumbing,
       about: [],
       output,

@@ -52,7 +52,7 @@ export function unmetEngine(needs: Engines, own: Engines): string | null {
  * run depends on.
  */
 export const UNHASHED_FILES =
-  /(\.test|testing|\.d)\.[mc]?ts$|(^|[\\/])(testdata|golden|schedule[\\/]tables|node_modules)[\\/]|^packages[\\/]/;
+  /(\.test|testing|\.d)\.[mc]?ts$|(^|[\\/])(testdata|golden|schedule[\\/]tables|node_modules)[\\/]|^(packages|go)[\\/]/;
 
 let hash: string | null = null;
 

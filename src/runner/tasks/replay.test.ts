@@ -98,7 +98,7 @@ describe("a program of the user", () => {
 
   test("has all its output in the trace, at each start, escaped and uncut", () => {
     const text = replayWith(suite, parts).tail.join("\n");
-    expect(text.split("prints printed at the start \\u001b[31m\\u009b")).toHaveLength(3);
+    expect(text.split("prints printed at the start \\u009b")).toHaveLength(3);
     expect(text.replace(/\n +(?=[a-z])/g, " ")).toContain(long);
     const events = replayWith(suite, parts, true).tail;
     expect(events.join("")).not.toContain("\x9b");

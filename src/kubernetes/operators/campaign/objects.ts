@@ -12,6 +12,7 @@ import { DEFINITIONS, STORED_RESOURCES } from "../../../../models/machinery/reso
 import {
   BOOTSTRAPPING_LABEL,
   LEADER_ANNOTATION,
+  NODE_TAINT_PREFIX,
   POD_NAME_LABEL,
   POD_TEMPLATE_HASH_LABEL,
 } from "../../../../models/machinery/well-known.ts";
@@ -155,7 +156,7 @@ export function contentOf(resource: ResourceName, object: KubeObject, ignores: I
 
 /** Returns the part of a node's spec that Kubernetes itself does not change. */
 function ownSpecOf({ spec }: Node): object {
-  const taints = (spec?.taints ?? []).filter(({ key }) => !key.startsWith("node.kubernetes.io/"));
+  const taints = (spec?.taints ?? []).filter(({ key }) => !key.startsWith(NODE_TAINT_PREFIX));
   return {
     unschedulable: spec?.unschedulable,
     taints: taints.map(({ key, value = "", effect }) => `${key}=${value}:${effect}`),
