@@ -8,6 +8,8 @@ import { isThing, type Scope, type Value } from "./values.ts";
 type Evaluate = (node: Node, scope: Scope) => Value;
 
 const DEPTH_MAX = 3;
+/** Matches the usual names of a request that a handler passes on to another function. */
+const REQUEST = /^(req|request|ctx)$/;
 const IS_BODY =
   /^\(?(await )?((\w+\.)*body|(req|request)\.payload|(\w+\.)?req\.(json(<.*>)?\(\)|valid\(.json.\)))( as [^)]*)?\)?$/s;
 
@@ -79,6 +81,8 @@ function follow(handler: Value, position: number | null, found: Findings, evalua
     else if (node.type === "TSAsExpression") addType(partAt(node.expression), node.typeAnnotation);
     else if (node.type === "CallExpression") {
       addType(partAt(node), node.typeParameters?.params[0]);
+      if (position === null && node.arguments.some((one) => REQUEST.test(nameIn(one))))
+        follow(evaluate(node.callee, scope), null, found, evaluate, depth + 1);
       for (const [at, part] of node.arguments.map(partAt).entries()) if (part !== undefined) followCall(node, at, part);
     } else if (node.type.endsWith("MemberExpression") && !(parent && "callee" in parent && parent.callee === node))
       partAt(node);

@@ -208,9 +208,11 @@ test("a body comes from checks, types, and the functions that get it", async () 
       app.post("/a", [body("email").isEmail(), body("age").optional()], add);
       app.post("/b", (request) => { const note: Note = request.body; });
       app.post("/c", (request) => save(null, request.body));
+      const rename = (server, request) => request.body.title;
+      app.post("/d", (request) => rename(app, request));
       app.listen(80);`,
   });
-  expect(routes).toEqual(["POST /a {email}", "POST /b {text}", "POST /c {name,size}"]);
+  expect(routes).toEqual(["POST /a {email}", "POST /b {text}", "POST /c {name,size}", "POST /d {title}"]);
 });
 
 test("a body keeps its envelope, and so does the password of an account", async () => {
