@@ -2,4 +2,4 @@
 export { type AssertionHit, parseAssertionLine } from "./assertion-line.ts";
 export { describeEntry, describeHit, describeItem, describePanic } from "./describe.ts";
 export { type LogEntry, parseLogLine } from "./log-line.ts";
-export { findPanic, type GoPanic, type OutputItem, readOutput } from "./read.ts";
+export { findPanic, type OutputItem, readOutput } from "./read.ts";
