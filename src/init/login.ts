@@ -18,9 +18,9 @@ export interface Login {
 }
 
 /** Patterns for the paths of registration routes and of login routes, the most reliable first. */
-const REGISTER = [/\/(register|sign-?up|registration)(\/(local|email))?$/i, /\/(users?|accounts?)(\/create)?$/i];
+const REGISTER = [/\/(register|sign[-/]?up|registration)(\/(local|email))?$/i, /\/(users?|accounts?)(\/create)?$/i];
 const LOG_IN = [
-  /\/(log-?in|sign-?in)(\/(local|email))?$/i,
+  /\/(log-?in|sign[-/]?in)(\/(local|email))?$/i,
   /\/(sessions?|auth|authenticate|authentications?|tokens?)$/i,
 ];
 const IDENTITY = /^(e-?mail|user_?name|login|identifier|user_?name_?or_?email|email_?or_?user_?name)$/i;

@@ -30,7 +30,9 @@ export async function writeFirstSimulation(given: string | undefined) {
   const name = nameOf(given === undefined ? manifest : {}, service);
   const packages = { ...manifest.dependencies, ...manifest.devDependencies };
   const isTest = packages["vitest"] !== undefined;
-  const isTyped = /\.[cm]?ts$/.test(service.file) || packages["typescript"] !== undefined;
+  // A build that compiles every TypeScript file of the project would take the simulation too, and fail.
+  const buildsAll = existsSync("tsconfig.json") && !/"(include|files)"\s*:/.test(readFileSync("tsconfig.json", "utf8"));
+  const isTyped = !buildsAll && (/\.[cm]?ts$/.test(service.file) || packages["typescript"] !== undefined);
   const folder = isTest ? (["test", "tests"].find((path) => existsSync(path)) ?? "") : "";
   // The generated simulation is an ES module, even in a CommonJS project.
   const extension = `${manifest.type === "module" ? "" : "m"}${isTyped ? "ts" : "js"}`;

@@ -25,6 +25,11 @@ async function initIn(files: Readonly<Record<string, string>>, ...args: readonly
 
 const LISTENS = 'import { createServer } from "node:http";\ncreateServer().listen(80);\n';
 
+test("a project that compiles all its TypeScript files gets a simulation in JavaScript", async () => {
+  const { written } = await initIn({ "package.json": "{}", "tsconfig.json": "{}", "main.ts": LISTENS });
+  expect(written).toBe("main.simulation.mjs");
+});
+
 test("what a build makes is found by its source, with routes and variables of all its files", async () => {
   const { written, text } = await initIn({
     "package.json":

@@ -246,6 +246,9 @@ test("a program with a service account may do only what its Role allows, and shr
   expect(() => suiteAs("manager")).toThrow("no ServiceAccount default/manager; they have operators/manager");
   const suite = suiteAs("operators/manager");
   expect(run(suite, { system: { nodes: 0, objects }, phases: { chaosMs: 5000 } }).verdict).toEqual({ kind: "holds" });
-  const drawn = sampleArbitrary(suite.arbitrary(suite.profiles["smoke"]!), 1, 1);
-  expect(Math.min(...[...suite.simplify(drawn)].map(({ system }) => system.objects.length))).toBe(objects.length - 1);
+  const draw = (given?: typeof objects) => sampleArbitrary(suite.arbitrary(suite.profiles["smoke"]!, given), 1, 1);
+  expect(new Set([...suite.simplify(draw())].map(({ usesManifests }) => usesManifests))).toEqual(new Set([true]));
+  expect(Math.min(...[...suite.simplify(draw(objects))].map(({ system }) => system.objects.length))).toBe(
+    objects.length - 1,
+  );
 });
