@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { sampleArbitrary } from "../../../engine/harness/fast-check.ts";
 import { runScenario } from "../../../engine/harness/run.ts";
 import { decode } from "../../../engine/harness/schema.ts";
 import { always, type Cluster, type ClusterSimulation, eventually } from "../../../entries/api.ts";
@@ -114,11 +113,11 @@ function run(options: Partial<ClusterSimulation>) {
     deployment: "manager",
     ...options,
   });
-  const { system } = sampleArbitrary(suite.arbitrary(suite.profiles["smoke"]!), 1, 0);
   const goose = named("example.com/v2", "Goose", "a", { count: 3 });
   const scenario = {
     suite: "installed",
-    system: { nodes: 1, objects: system.objects },
+    system: { nodes: 1 },
+    usesManifests: true,
     workload: [{ kind: "apply", objects: [goose] }],
     phases: { chaosMs: 10_000, settleMs: 15_000 },
   };
