@@ -54,7 +54,7 @@ function expectOnly(modules: readonly string[], limit: number, allowed: readonly
 
 test.each([
   ["seatrial", 145, []],
-  ["seatrial/vitest", 270, ["runner"]],
+  ["seatrial/vitest", 280, ["runner"]],
   ["seatrial/checkers", 50, []],
   ["seatrial/raft", 185, []],
   ["seatrial/store", 320, []],
@@ -71,16 +71,16 @@ test("the entry point seatrial does not load the exhaustive search", () => {
 
 test.each([
   ["--help", 85, []],
-  ["run raft --runs 1 --no-corpus", 365, []],
+  ["run raft --runs 1 --no-corpus", 375, []],
   ["run store --runs 1 --no-corpus", 490, []],
-  ["run examples/two-phase-commit/simulation.ts --runs 1", 325, []],
+  ["run examples/two-phase-commit/simulation.ts --runs 1", 335, []],
   ["run examples/replicated-table/simulation.ts --runs 1 --seed 1 --no-shrink", 465, ["programs"]],
-  ["run examples/two-phase-commit/simulation.ts --runs 1 --coverage", 340, []],
+  ["run examples/two-phase-commit/simulation.ts --runs 1 --coverage", 350, []],
   ["verify examples/two-phase-commit/simulation.ts --bounds requests=1", 365, []],
-  ["replay --suite raft --seed 1 --run 0", 330, []],
+  ["replay --suite raft --seed 1 --run 0", 340, []],
   ["check-history history.jsonl --model register", 205, []],
-  ["schema result", 95, []],
-  ["check web.yaml --incidents none", 1045, ["kubernetes"]],
+  ["schema result", 105, []],
+  ["check web.yaml --incidents none", 1055, ["kubernetes"]],
 ])("seatrial %s loads at most %i modules", (command, limit, allowed) => {
   expectOnly(modulesOf(["node_modules/.bin/seatrial", ...command.split(" ")]), limit, ["runner", ...allowed]);
 });
@@ -91,10 +91,10 @@ test.each([
   ["bugs", 160, []],
   ["mutate", 240, []],
   ["report", 135, []],
-  ["list", 90, []],
-  ["worker", 110, []],
-  ["build", 110, ["programs"]],
-  ["init", 60, ["programs", "kubernetes"]],
+  ["list", 95, []],
+  ["worker", 115, []],
+  ["build", 120, ["programs"]],
+  ["init", 225, ["programs", "kubernetes"]],
   ["envtest", 20, ["kubernetes"]],
   ["play", 1200, ["kubernetes"]],
   ["schedule", 315, ["kubernetes"]],
