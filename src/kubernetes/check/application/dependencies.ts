@@ -124,7 +124,9 @@ function isTurnedOff(setting: Setting, settings: readonly Setting[]): boolean {
 function isStore({ service, workloads }: Provider): boolean {
   return (
     (service.spec.ports ?? []).some(({ port }) => STORE_PORTS.includes(port)) ||
-    workloads.flatMap(containersOf).some((one) => knownProgramOf(one).keepsData && imageNameOf(one) !== "prometheus")
+    workloads
+      .flatMap(containersOf)
+      .some((one) => knownProgramOf(one).keepsData && !["prometheus", "all-in-one"].includes(imageNameOf(one)))
   );
 }
 

@@ -79,7 +79,7 @@ const SCRAPERS =
   /^(prometheus|vmagent|alloy|telegraf|(file|metric|heart)beat|opentelemetry-collector.*|.*[-_]exporter)$/;
 /** The programs that store or show metrics, logs and traces. */
 const MONITORING =
-  /^(grafana(-oss|-enterprise)?|thanos|(grafana-)?(mimir|loki|tempo)|cortex|pyroscope|kibana|opensearch-dashboards|victoria-(metrics|logs)|vm(alert|select|insert))$/;
+  /^(grafana(-oss|-enterprise)?|thanos|(grafana-)?(mimir|loki|tempo)|cortex|all-in-one|pyroscope|kibana|opensearch-dashboards|victoria-(metrics|logs)|vm(alert|select|insert))$/;
 
 export function isScraper(container: Container): boolean {
   return SCRAPERS.test(imageNameOf(container));

@@ -49,9 +49,11 @@ export function isForMetrics({ metadata, spec: { ports = [] } }: Service): boole
   return SCRAPED_NAME.test(metadata.name) || (names.length > 0 && names.every((name) => MONITORING.test(name)));
 }
 
+const DIAGNOSTIC_PORT = /^(https?-)?(healthz?|health-?check|probes?|pprof|profiling)(-port)?$/;
+
 /** Returns whether a Service has only ports for health checks or profiling. */
 export function isForDiagnostics({ spec: { ports = [] } }: Service): boolean {
-  return ports.length > 0 && ports.every(({ name, targetPort }) => DIAGNOSTICS.test(name || String(targetPort)));
+  return ports.length > 0 && ports.every(({ name, targetPort }) => DIAGNOSTIC_PORT.test(name || String(targetPort)));
 }
 
 export function containersOf(workload: KubeObject): readonly Container[] {

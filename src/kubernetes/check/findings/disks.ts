@@ -63,6 +63,7 @@ function isPinned(workload: KubeObject): boolean {
 }
 
 function staysWithOthers(workload: KubeObject): boolean {
-  const terms = podSpecOf(workload)?.affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
-  return isPinned(workload) || terms.some((one) => one.topologyKey === HOSTNAME_LABEL);
+  const { affinity, nodeName, nodeSelector = {} } = podSpecOf(workload) ?? {};
+  const terms = affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+  return Boolean(nodeName) || HOSTNAME_LABEL in nodeSelector || terms.some((one) => one.topologyKey === HOSTNAME_LABEL);
 }

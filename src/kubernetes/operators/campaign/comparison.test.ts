@@ -127,6 +127,7 @@ test("the taints of a node count, except those of Kubernetes, and its status doe
 
 test("an elapsed time in a status may differ, unlike one in a spec", () => {
   expect(difference({ status: { duration: "38s" } }, { status: { duration: "2s" } })).toBeNull();
+  expect(difference(conditions({ Elapsed: "False" }), conditions({ Elapsed: "True" }))).toMatch("Elapsed False");
   expect(difference({ spec: { duration: "38s" } }, { spec: { duration: "2s" } })).toMatch("spec.duration");
 });
 

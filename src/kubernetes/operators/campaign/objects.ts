@@ -118,7 +118,7 @@ const VOLATILE: readonly (readonly [RegExp, string])[] = [
 ];
 const VOLATILE_KEY = /^(resourceVersion|nodePort|healthCheckNodePort)$|[gG]eneration$/;
 /** Matches the paths in a status that say how long something took, which includes the operator's downtime. */
-const ELAPSED_TIME = /^status\.(.*\.)?\w*(duration|elapsed)\w*$/i;
+const ELAPSED_TIME = /^status\.(?!conditions\.)(.*\.)?(duration|elapsed(Time)?)(Seconds|Ms)?$/;
 const VOLATILE_ANNOTATION = /last-applied|^(deployment|pv|volume|volume\.beta)\.kubernetes\.io\/|^seatrial\.io\//;
 
 /**

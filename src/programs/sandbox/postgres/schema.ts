@@ -42,7 +42,9 @@ export function readSchema(schema: SchemaSource | readonly SchemaSource[] = []):
 function readSchemaFile(path: string): SchemaFile {
   const text = readFileSync(path, "utf8").replace(/^\ufeff/, "");
   const sql = text.slice(0, DOWN_PART.exec(text)?.index).replace(RESTRICTION, "");
-  return { path, sql: /^\\c(onnect)? /m.test(sql) ? sql.replace(OWN_DATABASE, "") : sql };
+  // Several databases cannot become one, so such a script keeps its commands, and is refused at the first of them.
+  const databases = new Set(sql.match(/(?<=^\\c(onnect)? +)[^\s;]+/gm));
+  return { path, sql: databases.size === 1 ? sql.replace(OWN_DATABASE, "") : sql };
 }
 
 function migrationsIn(folder: string): readonly string[] {
