@@ -21,7 +21,8 @@ async function command(args: string) {
 }
 
 test("each suite gets its own verdict, and a saved failure file stays as it is", async () => {
-  const { status, text } = await command("toggles ends throws hangs broken --run-timeout 5s");
+  // Each suite ends by itself. The default of 30 s would cut `toggles` short on a slow machine.
+  const { status, text } = await command("toggles ends throws hangs broken --run-timeout 5s --time 10m");
   const { suites, violations } = reports.json<CampaignResult>("last-run.json");
   expect(
     suites.map(({ verdict }) => verdict),
