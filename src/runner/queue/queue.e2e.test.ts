@@ -12,6 +12,7 @@ import { runUntilIdle } from "../../programs/sandbox/node/standalone.ts";
 import { LocalBatchRunner } from "../campaign/batch-runner.ts";
 import { localBackend } from "../campaign/batches.ts";
 import { collectCoverage } from "../campaign/coverage.ts";
+import { VERSION } from "../loader/project.ts";
 import { loadSuites, suiteNamed, suitesIn } from "../loader/suites.ts";
 import { WorkerPool } from "../workers/pool.ts";
 import { packBundle, unpackBundle } from "./bundle.ts";
@@ -228,7 +229,7 @@ describe.skipIf(!HAS_REDIS)("a queue", () => {
     clearInterval(call);
     channel.close();
     connection.redis.disconnect();
-    const why = "the campaign needs seatrial 9.0.0, and this is 0.1.0: install the same version";
+    const why = `the campaign needs seatrial 9.0.0, and this is ${VERSION}: install the same version`;
     expect(stderr).toContain(`This worker cannot help: ${why}`);
     expect(refusals).toEqual([why]);
     expect(status).toBe(2);
