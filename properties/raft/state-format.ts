@@ -32,7 +32,7 @@ const FIELD_NAMES = Object.keys(FIELDS);
 export const ROLE_AND_TERM: StateFormat = {
   owner: "a member of the Raft model",
   advice:
-    "For a Raft of your own, give simulate the option raft: (node) => ({ term, role, log, commitIndex }); see docs/invariants.md",
+    "For a Raft of your own, give simulate the option raft: (node) => ({ term, role, log, commitIndex }); see docs/guides/invariants.md",
   matches: ({ state }) => isObject(state) && ROLES.includes(state["role"]) && Number.isInteger(state["currentTerm"]),
 };
 

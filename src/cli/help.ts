@@ -9,21 +9,23 @@ Exit status:
 export const HELP = {
   seatrial: `
 Examples:
-  seatrial init                       a first simulation for the service in this directory
   seatrial run                        every suite, with a new seed
   seatrial run raft --time 10m        as many runs as fit into ten minutes
   seatrial replay reports/failures/raft-….json
                                       what led to a violation
+  seatrial report                     the last result, and its gaps in coverage
   seatrial verify my-protocol.ts      all states of your state machine, within bounds
   seatrial bugs                       seeds known bugs in the models, and checks that they are found
   seatrial mutate my-protocol.ts      would the properties notice a mistake in the machine?
-  seatrial report                     the last result, and its gaps in coverage
+  seatrial init                       a first simulation for the service in this directory
   seatrial check-history ops.log --model cas-register
   seatrial check k8s/                 the downtime of your services under faults
   seatrial serve                      a whole cluster for tests, behind the real API
   seatrial envtest                    the same API for unchanged envtest suites
   seatrial play k8s/                  a page with a running cluster, in which you inject faults
   seatrial schedule --nodes nodes.yaml --pods pods.yaml --explain
+
+Tutorials and guides: docs/README.md, in the folder of the package.
 ${EXIT_STATUS}`,
 
   run: `

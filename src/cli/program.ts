@@ -22,30 +22,43 @@ import { addRealOptions } from "./real-options.ts";
 /** The handler of a command. It receives the command's arguments, followed by its options. */
 type Action = (...args: never[]) => Promise<ExitStatus>;
 
+/** A function that registers a command, and a function that loads its handler. */
+type CommandEntry = readonly [add: (root: Command) => Command, load: () => Promise<Action>];
+
 /**
- * The commands, each as a function that registers it and a function that loads its handler. Handlers are imported on
- * demand, so that running one command does not load the others.
+ * The commands, by their heading in `--help`. Handlers are imported on demand, so that running one command does not
+ * load the others.
  */
-const COMMANDS: readonly (readonly [add: (root: Command) => Command, load: () => Promise<Action>])[] = [
-  [addInit, async () => (await import("./commands/init.ts")).initCommand],
-  [addRun, async () => (await import("./commands/run.ts")).runCommand],
-  [addVerify, async () => (await import("./commands/verify.ts")).verifyCommand],
-  [addBuild, async () => (await import("./commands/build.ts")).buildCommand],
-  [addWorker, async () => (await import("./commands/worker.ts")).workerCommand],
-  [addCheck, async () => (await import("./commands/check.ts")).checkCommand],
-  [addServe, async () => (await import("./commands/serve.ts")).serveCommand],
-  [addEnvtest, async () => (await import("./commands/envtest.ts")).envtestCommand],
-  [addPlay, async () => (await import("./commands/play.ts")).playCommand],
-  [addReplay, async () => (await import("./commands/replay.ts")).replayCommand],
-  [addBisect, async () => (await import("./commands/bisect.ts")).bisectCommand],
-  [addBugs, async () => (await import("./commands/bugs.ts")).bugsCommand],
-  [addMutate, async () => (await import("./commands/mutate.ts")).mutateCommand],
-  [addCheckHistory, async () => (await import("./commands/check-history.ts")).checkHistoryCommand],
-  [addSchedule, async () => (await import("./commands/schedule.ts")).scheduleCommand],
-  [addList, async () => (await import("./commands/list.ts")).listCommand],
-  [addReport, async () => (await import("./commands/report.ts")).reportCommand],
-  [addSchema, async () => (await import("./commands/schema.ts")).schemaCommand],
-];
+const COMMANDS: Readonly<Record<string, readonly CommandEntry[]>> = {
+  "Run suites, replay failures and report coverage:": [
+    [addRun, async () => (await import("./commands/run.ts")).runCommand],
+    [addReplay, async () => (await import("./commands/replay.ts")).replayCommand],
+    [addReport, async () => (await import("./commands/report.ts")).reportCommand],
+    [addBisect, async () => (await import("./commands/bisect.ts")).bisectCommand],
+    [addWorker, async () => (await import("./commands/worker.ts")).workerCommand],
+  ],
+  "Your own protocol, or a change of the built-in models:": [
+    [addVerify, async () => (await import("./commands/verify.ts")).verifyCommand],
+    [addMutate, async () => (await import("./commands/mutate.ts")).mutateCommand],
+    [addBugs, async () => (await import("./commands/bugs.ts")).bugsCommand],
+  ],
+  "Your Node service or Go operator:": [
+    [addInit, async () => (await import("./commands/init.ts")).initCommand],
+    [addBuild, async () => (await import("./commands/build.ts")).buildCommand],
+    [addServe, async () => (await import("./commands/serve.ts")).serveCommand],
+    [addEnvtest, async () => (await import("./commands/envtest.ts")).envtestCommand],
+    [addCheckHistory, async () => (await import("./commands/check-history.ts")).checkHistoryCommand],
+  ],
+  "Your manifests:": [
+    [addCheck, async () => (await import("./commands/check.ts")).checkCommand],
+    [addPlay, async () => (await import("./commands/play.ts")).playCommand],
+    [addSchedule, async () => (await import("./commands/schedule.ts")).scheduleCommand],
+  ],
+  "Reference:": [
+    [addList, async () => (await import("./commands/list.ts")).listCommand],
+    [addSchema, async () => (await import("./commands/schema.ts")).schemaCommand],
+  ],
+};
 
 /**
  * Creates the command line with all commands, options and help texts. Runs nothing until it parses arguments.
@@ -55,16 +68,19 @@ const COMMANDS: readonly (readonly [add: (root: Command) => Command, load: () =>
 export function createProgram(onExit: (status: ExitStatus) => void = () => {}): Command {
   const root = new Command("seatrial")
     .description(
-      "Property-based verification and chaos testing. Runs Raft, an etcd-like store, Kubernetes or your own programs in a deterministic simulator, injects faults (crashes, partitions, lost messages), and checks safety invariants at every step and liveness after the faults end. The same seed gives the same runs on every machine.",
+      "Property-based verification and chaos testing. Runs Raft, an etcd-like store, Kubernetes or your own programs in a deterministic simulator, injects faults (crashes, partitions, lost messages), and checks safety invariants at every step and liveness after the faults end. The same seed gives the same runs on every machine; for your programs, that needs the same versions of Node, Go and Postgres.",
     )
     .version(VERSION, "-V, --version")
     .exitOverride()
     .showHelpAfterError("(--help lists all commands and options)")
     .configureHelp({ sortSubcommands: false })
     .addHelpText("after", HELP.seatrial);
-  for (const [add, load] of COMMANDS)
-    add(root).action(async (...args) => onExit(await (await load())(...(args.slice(0, -1) as never[]))));
-  return root;
+  for (const [heading, commands] of Object.entries(COMMANDS)) {
+    root.commandsGroup(heading);
+    for (const [add, load] of commands)
+      add(root).action(async (...args) => onExit(await (await load())(...(args.slice(0, -1) as never[]))));
+  }
+  return root.helpCommand(true);
 }
 
 const suitesOption = () =>
@@ -552,6 +568,7 @@ function addSchedule(root: Command): Command {
 function addList(root: Command): Command {
   return root
     .command("list")
+    .summary("list suites, properties, scenarios, known findings, seeded bugs and faults")
     .description(
       "list suites with their safety and liveness properties, profiles and scenarios, known findings, seeded bugs, and kinds of fault",
     )

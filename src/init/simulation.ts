@@ -25,7 +25,7 @@ export async function writeFirstSimulation(given: string | undefined) {
     throw new UsageError(
       "No file of this project seems to start a server.",
       "  If one does, or if a program runs without: npx seatrial init FILE",
-      "  For a protocol that you write as a pure machine: node_modules/seatrial/docs/simulate.md",
+      "  For a protocol that you write as a pure machine: node_modules/seatrial/docs/guides/simulate.md",
     );
   const name = nameOf(given === undefined ? manifest : {}, service);
   const packages = { ...manifest.dependencies, ...manifest.devDependencies };

@@ -1,4 +1,4 @@
-/** Generates docs/api.md from the named entry points of the package. */
+/** Generates docs/reference/api.md from the named entry points of the package. */
 import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import type * as t from "@babel/types";
@@ -87,7 +87,7 @@ function renderEntry(entry: string, all: readonly Export[], describedIn: Map<unk
 }
 
 function sourceLink({ path }: Module, root: string): string {
-  return `[\`${relative(root, path)}\`](../${relative(root, path)})`;
+  return `[\`${relative(root, path)}\`](../../${relative(root, path)})`;
 }
 
 function renderExport(name: string, declarations: readonly Declaration[]): string[] {

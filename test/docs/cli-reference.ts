@@ -1,4 +1,4 @@
-/** Generates docs/cli.md from the commander program. */
+/** Generates docs/reference/cli.md from the commander program. */
 import type { Argument, Command, Option } from "commander";
 import { EXIT } from "../../src/cli/exit.ts";
 import { renderBlock, renderCode, renderTable } from "./markdown.ts";
@@ -8,7 +8,7 @@ const EXIT_MEANINGS: Readonly<Record<(typeof EXIT)[keyof typeof EXIT], string>> 
   0: "The command succeeded, and every checked property holds.",
   1: "A property is violated.",
   2: "Wrong usage or invalid input. This includes a condition of yours that throws or returns a promise.",
-  3: "Nothing is violated, but the result is [undecided](running.md#verdicts).",
+  3: "Nothing is violated, but the result is [undecided](../guides/running.md#verdicts).",
   4: "Internal error: a bug in seatrial or in a model.",
   125: "Only of `bisect`: Git should skip this commit.",
   128: "Only of `bisect`: wrong usage or an internal error, which ends the bisection.",
@@ -19,13 +19,14 @@ export function renderCliReference(program: Command): string {
   const overview = program.commands.map((command) => [
     `[\`${command.name()}\`](#seatrial-${command.name()})`,
     command.summary() || command.description(),
+    command.helpGroup().replace(/:$/, ""),
   ]);
   const sections = [
     "# CLI reference",
     "<!-- Generated from src/cli. To rewrite it: UPDATE=1 npx vitest run test/docs/references.test.ts -->",
-    "Run `npx seatrial COMMAND` in the checkout, or in a project that has [installed the package](package.md). " +
+    "Run `npx seatrial COMMAND` in the checkout, or in a project that has [installed the package](../guides/package.md). " +
       "Every command accepts `--help`, and `npx seatrial --version` prints the version.",
-    renderTable(["command", "purpose"], overview),
+    renderTable(["command", "purpose", "group"], overview),
     "## Exit status",
     "These apply to every command, unless its section says more.",
     renderTable(

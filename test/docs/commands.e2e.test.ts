@@ -1,4 +1,4 @@
-/** Runs the commands of the documentation as typed. docs/testing.md describes the conventions. */
+/** Runs the commands of the documentation as typed. docs/internals/testing.md describes the conventions. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, existsSync } from "node:fs";
@@ -14,7 +14,7 @@ import { commandsOf, fileNameOf, missingOutput, type ShellCommand } from "./shel
 const pages = readPages(PROJECT_ROOT).filter(({ path }) => !path.startsWith("upstream/"));
 const pageAt = (path: string) => pages.find((page) => page.path === path)!;
 
-const NOT_RUN = tableBelow(pageAt("docs/testing.md"), "Commands that are not run").flatMap(([commands]) =>
+const NOT_RUN = tableBelow(pageAt("docs/internals/testing.md"), "Commands that are not run").flatMap(([commands]) =>
   [...commands!.matchAll(/`(.+?)`/g)].map(([, start]) => start!),
 );
 const startsWith = ({ text }: ShellCommand, start: string) => `${text} `.startsWith(`${start} `);
@@ -63,7 +63,7 @@ class Job {
 async function createProject(): Promise<InstalledProject> {
   const project = await InstalledProject.create(PACKAGES);
   cpSync(project.at("node_modules", "seatrial", "examples"), project.at("examples"), { recursive: true });
-  const shared = pageAt("docs/manifests.md").blocks.find((block) => fileNameOf(block) === "k8s/web.yaml")!;
+  const shared = pageAt("docs/guides/manifests.md").blocks.find((block) => fileNameOf(block) === "k8s/web.yaml")!;
   project.write("k8s/web.yaml", shared.text);
   return project;
 }
@@ -108,6 +108,6 @@ test("each entry in the list of commands that are not run is still needed", () =
 test("the installed package has no dead link", async () => {
   const root = (await InstalledProject.create()).at("node_modules", "seatrial");
   const paths = listPaths(root);
-  expect(paths).toContain("docs/api.md");
+  expect(paths).toContain("docs/reference/api.md");
   expect(deadLinks(readPages(root, paths), paths)).toEqual([]);
 });

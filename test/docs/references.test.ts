@@ -9,8 +9,8 @@ import { renderCliReference } from "./cli-reference.ts";
 import { listExports, loadModule } from "./declarations.ts";
 
 test.each([
-  ["docs/cli.md", () => renderCliReference(createProgram())],
-  ["docs/api.md", () => renderApiReference(PROJECT_ROOT)],
+  ["docs/reference/cli.md", () => renderCliReference(createProgram())],
+  ["docs/reference/api.md", () => renderApiReference(PROJECT_ROOT)],
 ])("%s is up to date (UPDATE=1 rewrites it)", (file, render) => {
   const path = join(PROJECT_ROOT, file);
   if (process.env["UPDATE"] === "1") writeFileSync(path, render());

@@ -1,4 +1,4 @@
-/** Extracts the commands and files from the code blocks of a page. docs/testing.md describes the conventions. */
+/** Extracts the commands and files from the code blocks of a page. docs/internals/testing.md describes the conventions. */
 import type { CodeBlock } from "./markdown.ts";
 
 export interface ShellCommand {

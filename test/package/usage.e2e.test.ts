@@ -32,8 +32,8 @@ beforeAll(async () => {
 });
 
 test("the example of its page prints what the page says", () => {
-  const [code] = blocksOf("docs/package.md", "js");
-  const [output] = blocksOf("docs/package.md", "");
+  const [code] = blocksOf("docs/guides/package.md", "js");
+  const [output] = blocksOf("docs/guides/package.md", "");
   project.write("cluster.mjs", code!);
   expect(node("cluster.mjs")).toBe(output);
 });

@@ -44,7 +44,7 @@ function initGo(detected: DetectedGoProgram): readonly string[] {
     ...section("What next:", [
       ...steps,
       `Run it: ${command} run ${file} --time 2m. The first build may take several minutes.`,
-      `All options: ${displayPath(join(PROJECT_ROOT, "docs/simulation-file.md"))}`,
+      `All options: ${displayPath(join(PROJECT_ROOT, "docs/reference/simulation-file.md"))}`,
     ]),
   ];
 }
@@ -102,7 +102,7 @@ async function initService(given: string | undefined): Promise<readonly string[]
     ...service.missingSteps.map((step) => `  ${step}`),
     `  Run it: npx seatrial run ${file} --runs 100${isTest ? ", or npx vitest" : ""}`,
     "  Then change the clients' requests in it, and add the invariants of your service.",
-    "  All options: node_modules/seatrial/docs/programs.md",
+    "  All options: node_modules/seatrial/docs/guides/programs.md",
   ];
 }
 

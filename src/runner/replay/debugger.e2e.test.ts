@@ -7,7 +7,7 @@ import { Debuggee, type Place } from "../../../test/inspector.ts";
 import { InstalledProject } from "../../../test/package.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
 
-/** The `skipFiles` of docs/debugging.md, as regular expressions. */
+/** The `skipFiles` of docs/guides/debugging.md, as regular expressions. */
 const SKIPPED = ["^node:", "/src/engine/", "/src/api/"];
 const WAITING = "waiting for a debugger";
 
