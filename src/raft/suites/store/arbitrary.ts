@@ -15,7 +15,6 @@ import {
 } from "../../../engine/generators/fault-arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { Profile } from "../../../engine/harness/suite.ts";
-import { CONNECTION_FAULTS } from "../../../engine/simulator/connection-faults.ts";
 import { FAULT_KINDS, type Fault } from "../../../engine/simulator/faults.ts";
 import { hashPair } from "../../etcd/raft-members.ts";
 import { paced, type RaftSwarm, scenarioOnRaft, sometimesAt } from "../shared/raft-scenario.ts";
@@ -25,10 +24,10 @@ import { initialBalances, OperationMaker, type WorkloadScope, withUniqueValues }
 import { clientIdsOf, memberIdsOf, type StoreOperation, type StoreScenario, type StoreSystemSpec } from "./scenario.ts";
 
 /**
- * The kinds of fault in the store suite. `terminate` and `rollingRestart` are omitted: for a process that cannot handle
- * SIGTERM, they are the same as `kill`. The models have no TCP connections that could break.
+ * The kinds of fault in the store suite. The kinds from `terminate` on are for programs, which handle SIGTERM and have
+ * TCP connections. New kinds are appended, so they do not change this suite's runs.
  */
-const KINDS = FAULT_KINDS.filter((kind) => !["terminate", "rollingRestart", ...CONNECTION_FAULTS].includes(kind));
+const KINDS = FAULT_KINDS.slice(0, FAULT_KINDS.indexOf("terminate"));
 
 /** The subset of features that one run uses (swarm testing), so that runs differ in kind and not only in detail. */
 interface Swarm extends RaftSwarm<StoreSystemSpec> {
