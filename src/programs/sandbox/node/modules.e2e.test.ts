@@ -326,6 +326,19 @@ describe.each(["commonjs", "esnext"])("TypeScript for the module format %s", (mo
     expect(lines).toEqual(["true true"]);
   });
 
+  test("may name a class in decorator metadata before a cycle of imports has defined it", () => {
+    const model = (name, other) => `import { ${other} } from "./${other}";
+      const mark = (..._all: unknown[]) => {};
+      export class ${name} { @mark other!: ${other}; static partner = () => ${other}.name; }`;
+    const lines = linesOf({
+      "main.ts": 'import { A } from "./A"; import { B } from "./B"; console.log(A.partner(), B.partner());',
+      "A.ts": model("A", "B"),
+      "B.ts": model("B", "A"),
+      ...tsconfig({ module: "commonjs", experimentalDecorators: true, emitDecoratorMetadata: true }),
+    });
+    expect(lines).toEqual(["B A"]);
+  });
+
   test.each([
     ["es2021", "db,early"],
     ["es2022", "db,unset,early"],

@@ -80,6 +80,14 @@ export function transpile(
   return { code, mappings: [...mappings, ...lowered.mappings] };
 }
 
+/**
+ * In a cycle of CommonJS modules, an export that is not initialized yet is undefined if tsc compiled it, but esbuild's
+ * getter throws. Decorator metadata reads such exports. The replacement stays on its line, so the source map is valid.
+ */
+const EXPORT_GETTER = "{ get: all[name], enumerable: true }";
+const LENIENT_EXPORT_GETTER =
+  "{ get: ((read) => () => { try { return read(); } catch {} })(all[name]), enumerable: true }";
+
 function withEsbuild(source: string, loader: string, format: Format, options: Options): Transpiled {
   const esbuild = require("esbuild") as typeof import("esbuild");
   try {
@@ -97,7 +105,8 @@ function withEsbuild(source: string, loader: string, format: Format, options: Op
     });
     const errors = warnings.filter(({ id }) => id === "empty-import-meta");
     if (errors.length > 0) throw { errors };
-    return { code, mappings: [JSON.parse(map).mappings] };
+    const exported = format === "commonjs" ? code.replace(EXPORT_GETTER, LENIENT_EXPORT_GETTER) : code;
+    return { code: exported, mappings: [JSON.parse(map).mappings] };
   } catch (error) {
     const first = (error as Partial<import("esbuild").TransformFailure>).errors?.[0];
     throw first === undefined
