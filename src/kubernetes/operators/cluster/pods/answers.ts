@@ -73,13 +73,25 @@ export type PortAnswer = ((request: PortRequest) => PortResponse | undefined) | 
 
 /** The options of a simulation that stand in for the programs in pods. */
 export interface PodAnswers {
-  /** Answers the commands that the program runs in containers. Return undefined if there is no answer for a command. */
+  /**
+   * Answers the commands that the program runs in running containers. The function gets `pod`, `container`, `command`
+   * and the whole `stdin`, so a command cannot be interactive. It returns the output of a successful command,
+   * `{ stdout, stderr, exitCode }`, or undefined if there is no answer. Like `logs` and `ports`, it also gets `cluster`,
+   * with `get` and `list`, and `state`, an object that is empty at the start of each run.
+   */
   readonly exec?: (call: ExecCall) => ExecAnswer | undefined;
-  /** Returns the container logs that the program reads. Return undefined if there is no answer for a request. */
+  /**
+   * Returns the whole log of a `container` of a `pod`, whatever part the program asks for. Return undefined if there is
+   * no answer for a request.
+   */
   readonly logs?: (call: LogCall) => string | undefined;
   /**
    * Answers the program's connections to pods and Services, by the port of the pod. A host outside the cluster has
-   * the key `host:port`.
+   * the key `host:port`, and its `pod` is null. A function gets the `pod`, `method`, `path`, `headers` and `body` of an
+   * HTTP/1.1 request, and returns `{ status, headers, body }`; a body that is not a string is sent as JSON. `{ tcp }`
+   * gets `pod`, `connection` and `data`, first empty and then for each packet, and calls `write` and `close`. A
+   * connection is refused if the answer is null, or if no ready pod is behind the address, even where DNS would not
+   * know the name. An API server carries these connections, so its faults affect them too.
    */
   readonly ports?: Readonly<Record<number | string, PortAnswer>>;
 }
