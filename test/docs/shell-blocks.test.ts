@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { commandsOf, missingOutput } from "./shell-blocks.ts";
+import { applyDiff, commandsOf, missingOutput } from "./shell-blocks.ts";
 
 test("a console block has commands with their status and output", () => {
   const text = "$ cat > a <<EOF\n$ b\nEOF\n$ c && d    # exit status 3\nresult\n";
@@ -18,4 +18,11 @@ test("a command counts even if its block has no language", () => {
 test("shown output must appear in order", () => {
   expect(missingOutput("a  b …\nd", "a\nb c d")).toBeUndefined();
   expect(missingOutput("d\na", "a b c d")).toBe("a");
+});
+
+test("a diff changes the one place that it fits", () => {
+  const diff = { language: "diff", text: "# a.txt\n b\n-c\n+d\n" };
+  expect(applyDiff(diff, "a\nb\nc\nc\n")).toBe("a\nb\nd\nc\n");
+  expect(() => applyDiff(diff, "a\nb\ncc\n")).toThrow("fits 0 places");
+  expect(() => applyDiff(diff, "a\nb\nc\na\nb\nc\n")).toThrow("fits 2 places");
 });

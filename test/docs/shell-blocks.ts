@@ -31,7 +31,17 @@ export function commandsOf({ language, text }: CodeBlock): ShellCommand[] {
 
 /** The name in the first line of a block, if that is a comment with only a file name. */
 export function fileNameOf({ text }: CodeBlock): string | undefined {
-  return /^(?:\/\/|#) ([\w./-]+\.\w+)\n/.exec(text)?.[1];
+  return /^(?:\/\/|#|--) ([\w./-]+\.\w+)\n/.exec(text)?.[1];
+}
+
+/** Applies a `diff` block, whose first line names the file. Throws unless its old lines are in `source` exactly once. */
+export function applyDiff({ text }: CodeBlock, source: string): string {
+  const [header, ...lines] = text.trimEnd().split("\n");
+  const without = (sign: string) =>
+    lines.flatMap((line) => (line.startsWith(sign) ? [] : [`\n${line.slice(1)}`])).join("");
+  const parts = source.split(`${without("+")}\n`);
+  if (parts.length !== 2) throw new Error(`the diff "${header}" fits ${parts.length - 1} places of its file`);
+  return parts.join(`${without("-")}\n`);
 }
 
 /** The first part of `shown` that does not follow the earlier parts in `output`, ignoring white space. */

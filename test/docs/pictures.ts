@@ -1,0 +1,78 @@
+/** Remakes docs/pictures, with Chromium, pngquant and Go. `npm run pictures -- -t NAME` remakes one picture. */
+import { execFileSync } from "node:child_process";
+import { readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { chromium } from "playwright-core";
+import { test } from "vitest";
+import { PROJECT_ROOT } from "../../src/runner/loader/project.ts";
+import { CHROMIUM, QUIET } from "../browser.ts";
+import { type Page, parsePage, readPages } from "./markdown.ts";
+import { runBlocks } from "./run-page.ts";
+import { commandsOf } from "./shell-blocks.ts";
+import { startTutorial } from "./tutorials.ts";
+
+interface Picture {
+  readonly name: string;
+  /** Its commands write the report. */
+  readonly page: Page;
+  /** The folder that then has one HTML file. */
+  readonly folder: string;
+  /** The selector of an element that appears when the report is complete. */
+  readonly shows: string;
+  /** The selector of an element to click before the picture is taken. */
+  readonly click?: string;
+  readonly height: number;
+}
+
+const WIDTH = 1100;
+
+/** A picture of the first failure of the tutorial with this name. */
+function ofTutorial(name: string, height: number): Picture {
+  const [page] = readPages(PROJECT_ROOT, [`docs/tutorials/${name}.md`]) as [Page];
+  const failure = page.blocks.findIndex((block) => commandsOf(block).some(({ status }) => status === 1));
+  return {
+    name,
+    page: { ...page, blocks: page.blocks.slice(0, failure + 1) },
+    folder: "reports/failures",
+    shows: ".row",
+    height,
+  };
+}
+
+const PICTURES: readonly Picture[] = [
+  ofTutorial("protocol", 980),
+  ofTutorial("built-in-models", 860),
+  ofTutorial("node-service", 700),
+  ofTutorial("go-operator", 700),
+  { ...ofTutorial("manifests", 960), folder: ".", shows: ".incident", click: ".table button" },
+  {
+    name: "campaign",
+    page: parsePage("README.md", "```sh\nnpm ci && npm start\n```"),
+    folder: "reports",
+    shows: "table",
+    height: 760,
+  },
+];
+
+test.for(PICTURES)("$name", async ({ name, page, folder, shows, click, height }, { expect, signal }) => {
+  const workspace = await startTutorial(page);
+  await runBlocks(page.blocks, workspace, { expect, signal });
+  const reports = readdirSync(join(workspace.path, folder)).filter((file) => file.endsWith(".html"));
+  expect(reports).toHaveLength(1);
+  // Text without coloured edges compresses better.
+  const browser = await chromium.launch({ executablePath: CHROMIUM, args: [...QUIET, "--disable-lcd-text"] });
+  try {
+    const tab = await browser.newPage({ viewport: { width: WIDTH, height } });
+    await tab.goto(pathToFileURL(join(workspace.path, folder, reports[0]!)).href);
+    await tab.waitForSelector(shows, { timeout: 120_000 });
+    if (click !== undefined) await tab.locator(click).first().click();
+    expect(await tab.innerText("body")).not.toContain(workspace.path);
+    // A palette makes the file much smaller.
+    const input = await tab.screenshot();
+    const small = execFileSync("pngquant", ["--nofs", "--strip", "128", "-"], { input });
+    writeFileSync(join(PROJECT_ROOT, "docs/pictures", `${name}.png`), small);
+  } finally {
+    await browser.close();
+  }
+});
