@@ -38,7 +38,7 @@ export default {
   compilers: { json: compileCompatMap },
   // The first two are loaded with `require`, the third by programs that tests write.
   ignoreDependencies: ["test-exclude", "ws", "postgres"],
-  ignoreBinaries: ["kubectl", "helm", "go", "taskset", "unshare", "redis-server"],
+  ignoreBinaries: ["kubectl", "helm", "go", "taskset", "unshare", "redis-server", "pngquant"],
   // Only the build writes imports of `#products`.
   exclude: ["subpaths"],
   ignoreExportsUsedInFile: { interface: true, type: true },
