@@ -51,7 +51,7 @@ const PICTURES: readonly Picture[] = [
     page: parsePage("README.md", "```sh\nnpm ci && npm start\n```"),
     folder: "reports",
     shows: "table",
-    height: 760,
+    height: 1040,
   },
 ];
 
