@@ -181,10 +181,14 @@ function addRun(root: Command): Command {
       "the default search, after the scenarios that an earlier release kept in this directory; nothing is written there",
     )
     .option("--scenario <path...>", "run only these scenario or failure files, or directories of them")
-    .addOption(scheduleOption("how every generated run chooses its next event: by time, by PCT, or at random"))
+    .addOption(
+      scheduleOption(
+        "how every generated run chooses its next event: by time, by random priorities (probabilistic concurrency testing), or at random",
+      ),
+    )
     .option(
       "--manifests <path>",
-      "start every generated cluster with these Kubernetes manifests: a file, or a directory with .yaml, .yml and .json files at any depth",
+      "start every generated cluster with these Kubernetes manifests: a file, a directory with .yaml, .yml and .json files at any depth, a Helm chart or a kustomization",
     )
     .addOption(findingsOption())
     .option("--no-corpus", "skip earlier failures and named scenarios")
@@ -316,7 +320,7 @@ function addServe(root: Command): Command {
       "--service-account <namespace/name=file...>",
       "also write a kubeconfig for this service account, which may do only what its roles allow",
     )
-    .option("--manifests <path...>", "its initial objects: files, or directories of files")
+    .option("--manifests <path...>", "its initial objects: files, directories of files, Helm charts or kustomizations")
     .addOption(nodesOption())
     .addOption(
       new Option(

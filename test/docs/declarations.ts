@@ -114,8 +114,9 @@ export function sourceOf({ text }: Module, node: t.Node, end = node.end!): strin
 
 /** The text of the doc comment directly before a node, without its stars. */
 export function docOf(node: t.Node): string {
-  const comment = node.leadingComments?.at(-1);
+  const comments = node.leadingComments ?? [];
+  const comment = comments.findLast(({ value }) => !value.startsWith(" biome-ignore"));
   if (comment?.type !== "CommentBlock" || !comment.value.startsWith("*")) return "";
-  if (node.loc!.start.line - comment.loc!.end.line > 1) return "";
+  if (node.loc!.start.line - comments.at(-1)!.loc!.end.line > 1) return "";
   return comment.value.replace(/^ *\* ?/gm, "").trim();
 }

@@ -18,7 +18,7 @@ test("a recording of the release replays as it was, by the rules of the release"
 
 test("one that cannot is undecided, names the likely cause, and runs to its end", () => {
   const { verdict, virtualUs } = runScenario(servedSuite, whole);
-  const reason = expect.stringMatching(/release 366bd7d made this recording.*Pod "refused-today" is invalid/);
+  const reason = expect.stringMatching(/an early 0\.1\.0 release made this recording.*Pod "refused-today" is invalid/);
   expect(verdict).toEqual({ kind: "unknown", reason });
   expect(virtualUs).toBeGreaterThanOrEqual(whole.phases.chaosMs * 1000);
 });

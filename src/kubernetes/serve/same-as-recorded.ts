@@ -48,5 +48,5 @@ function whyReleaseDiffers(fromUs: Micros, toUs: Micros, refusals: readonly stri
     refusals.length === 0
       ? "The API server and the controllers have been corrected since that release"
       : `The API server refuses more than that release did. In that time, it has refused: ${refusals.join("; ")}`;
-  return `release 366bd7d made this recording, and the run begins to differ from it between ${from} and ${to}. ${cause}. All recorded requests are still replayed; only that release repeats the run exactly`;
+  return `an early 0.1.0 release made this recording, and the run begins to differ from it between ${from} and ${to}. ${cause}. All recorded requests are still replayed; only that release repeats the run exactly`;
 }
