@@ -11,7 +11,7 @@ import type { Program } from "./application/index.ts";
 import { containersOf, podLabelsOf } from "./application/selection.ts";
 import type { Incident } from "./incidents.ts";
 import { SILENT_NODES } from "./phases.ts";
-import type { WorkloadFigures } from "./result.ts";
+import type { ChangeKind, WorkloadFigures } from "./result.ts";
 
 const TEMPLATE = "spec.template.spec";
 
@@ -38,14 +38,17 @@ export interface Observations {
   readonly refusal?: string | undefined;
 }
 
-type Cause = Pick<WorkloadFigures, "decidedBy" | "remedy">;
+type Cause = Pick<WorkloadFigures, "decidedBy" | "remedy" | "remedyChanges">;
 type Figures = Omit<WorkloadFigures, "decidedBy">;
 
 const NONE: Cause = { decidedBy: "" };
 
-function cause(decidedBy: string, remedy: string): Cause {
-  return { decidedBy, remedy };
+function cause(decidedBy: string, remedy: string, ...remedyChanges: readonly ChangeKind[]): Cause {
+  return { decidedBy, remedy, ...(remedyChanges.length === 0 ? {} : { remedyChanges }) };
 }
+
+/** The remedy for a pod or a disk that stays bound to a lost node. It is an action of an operator, not a patch. */
+export const RELEASE_LOST_NODES = `have lost nodes deleted, or tainted with ${OUT_OF_SERVICE_TAINT}, once off`;
 
 /**
  * Returns the field of a workload that determines how an incident affected it, or an empty string if the incident had
@@ -101,18 +104,21 @@ export function causeOf(incident: Incident, object: KubeObject, figures: Figures
     return cause(
       "spec.selector (no PodDisruptionBudget selects its pods)",
       "add a PodDisruptionBudget with maxUnavailable: 1",
+      "budget",
     );
   if (isDown && !isPlanned) {
     const [place, what] = [parts.includes("zone-lost") ? "zone" : "node", readyMin === 0 ? "all" : "most"];
     return cause(
       `${TEMPLATE}.topologySpreadConstraints (${what} of its pods are in one ${place})`,
       `spread its pods over ${readyMin === 0 ? "" : "at least three "}${place}s`,
+      "spread",
     );
   }
   if (!isSilent || belowWantedSeconds <= 60 || object.kind === "StatefulSet") return ofRequests;
   return cause(
     `${TEMPLATE}.tolerations (${UNREACHABLE_TAINT}: ${tolerated(object)} s)`,
     `tolerate ${UNREACHABLE_TAINT} for a shorter time`,
+    "toleration",
   );
 }
 
@@ -167,10 +173,7 @@ function whyNotReplaced(object: KubeObject, figures: Figures, isSilent: boolean,
       "raise the quota by one pod",
     );
   if (isSilent && object.kind === "StatefulSet")
-    return cause(
-      "kind: StatefulSet (its pods are not replaced while the Node object is there)",
-      `have lost nodes deleted, or tainted with ${OUT_OF_SERVICE_TAINT}`,
-    );
+    return cause("kind: StatefulSet (its pods are not replaced while the Node object is there)", RELEASE_LOST_NODES);
   const [, field, remedy] = UNSCHEDULABLE.find(([pattern]) => pattern.test(seen.unschedulable ?? "")) ?? [];
   if (field !== undefined) return cause(`${TEMPLATE}.${field}`, remedy!);
   if (seen.isTolerating === true && object.kind !== "DaemonSet")
@@ -181,16 +184,10 @@ function whyNotReplaced(object: KubeObject, figures: Figures, isSilent: boolean,
   if (isSilent && podSpecOf(object)?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim))
     return cause(
       `${TEMPLATE}.volumes (the lost node keeps the disk until its Node object is deleted, or has the taint ${OUT_OF_SERVICE_TAINT})`,
-      `have lost nodes deleted, or tainted with ${OUT_OF_SERVICE_TAINT}`,
+      RELEASE_LOST_NODES,
     );
   return null;
 }
-
-/**
- * The text that is appended to a suggested fix for failing requests, such as a preStop hook, if the container also
- * lacks a readiness probe.
- */
-export const AND_A_PROBE = ", and add a readiness probe";
 
 /**
  * Returns the container field that makes requests fail although other pods are ready, with a suggested fix. It is
@@ -203,11 +200,18 @@ function whyRequestsFail(object: KubeObject, isRolled: boolean, { program, servi
   const pauses =
     lifecycle?.preStop !== undefined || program?.shutdown.some(({ value }) => value.container === name) === true;
   if (isUnprobed && ((program?.start?.value.seconds ?? 0) > 1 || (isRolled && pauses)))
-    return cause(`${field}.readinessProbe (a pod gets requests before its program listens)`, "add a readiness probe");
+    return cause(
+      `${field}.readinessProbe (a pod gets requests before its program listens)`,
+      "add a readiness probe",
+      "readiness",
+    );
   const stopped = `${field}.lifecycle.preStop (a pod still gets requests after its program has stopped)`;
-  if (pauses) return cause(stopped, "let it sleep longer before SIGTERM, within terminationGracePeriodSeconds");
+  if (pauses)
+    return cause(stopped, "let it sleep longer before SIGTERM, within terminationGracePeriodSeconds", "preStop");
   const remedy = "add a preStop hook that sleeps for some seconds";
-  return isUnprobed ? cause(`${stopped}, and no readinessProbe`, remedy + AND_A_PROBE) : cause(stopped, remedy);
+  return isUnprobed
+    ? cause(`${stopped}, and no readinessProbe`, `${remedy}, and add a readiness probe`, "preStop", "readiness")
+    : cause(stopped, remedy, "preStop");
 }
 
 /** The field that lets a rollout remove pods before their successors are ready. */
@@ -229,6 +233,7 @@ function decidingRollout(object: KubeObject, wanted: number): Cause {
   return cause(
     `spec.strategy.rollingUpdate.maxUnavailable: ${rollingUpdate?.maxUnavailable ?? "25%"}`,
     "set maxUnavailable: 0",
+    "strategy",
   );
 }
 

@@ -12,6 +12,7 @@ import { installManifests } from "./apply-manifests.ts";
 import { type ModelledState, runExperiment, subjectsToMeasure } from "./experiment.ts";
 import { type Incident, type IncidentTarget, targetsOf } from "./incidents.ts";
 import type { CheckManifests } from "./input/types.ts";
+import type { MeasuredSubjects } from "./meter.ts";
 import { PHASES_MS, SILENT_NODES, untilHeartbeatMs, worstOfPhases } from "./phases.ts";
 import type { IncidentResult, LoadedObject } from "./result.ts";
 import { reachSteadyState, type SteadyState } from "./steady-state.ts";
@@ -79,13 +80,23 @@ export function planExperiments(
     targetsOf(incident, steady.trial, workloads).map((target) => ({
       incident: incident.name,
       target: target.name,
-      tryOut: () =>
-        worstOfPhases(
-          phasesFor(incident, target, steady.trial).map((phaseMs) =>
-            runExperiment(steady.trial, incident, target, watched, { phaseMs, isFilmed: recordsHistory }),
-          ),
-        ),
+      tryOut: () => runAtWorstPhase(steady.trial, incident, target, watched, recordsHistory),
     })),
+  );
+}
+
+/** Runs an incident at each offset from the node heartbeat that matters for it, and returns the worst figures. */
+export function runAtWorstPhase(
+  steady: Trial,
+  incident: Incident,
+  target: IncidentTarget,
+  watched: MeasuredSubjects,
+  isFilmed = false,
+): IncidentResult {
+  return worstOfPhases(
+    phasesFor(incident, target, steady).map((phaseMs) =>
+      runExperiment(steady, incident, target, watched, { phaseMs, isFilmed }),
+    ),
   );
 }
 

@@ -6,10 +6,11 @@ import type { ObjectName } from "../cluster/driver/names.ts";
 import { displayName, objectNameOf } from "../cluster/driver/names.ts";
 import { type EntryPoint, Reachability, type RoutedCluster } from "../cluster/driver/reachability.ts";
 import { podsByWorkload } from "../cluster/driver/workloads.ts";
-import type { Application } from "./application/index.ts";
+import { type Application, withoutNeeds } from "./application/index.ts";
 import { RequestPaths } from "./application/request-paths.ts";
 import type { ServiceFigures, WorkloadFigures } from "./result.ts";
 import type { Trial } from "./trial.ts";
+import { failuresOf } from "./worst.ts";
 
 /** The services that answered, and the workloads that had all their pods, before an incident. */
 export interface MeasuredSubjects {
@@ -209,6 +210,9 @@ export class OutageMeter {
   readonly #requests: RequestMeter;
   /** The same with the dependencies that are only weak guesses. */
   readonly #guessedRequests: RequestMeter;
+  /** The same without any dependency. */
+  readonly #ownRequests: RequestMeter;
+  readonly #meters: readonly RequestMeter[];
   readonly #workloads: readonly Series[];
   readonly #startMs: number;
   readonly #balancers: Balancers;
@@ -225,7 +229,12 @@ export class OutageMeter {
     const { application } = watched;
     this.#balancers = new Balancers((ingress) => 1000 * (application?.endpointDelays.get(ingress)?.value ?? 0));
     this.#requests = new RequestMeter(watched, false);
-    this.#guessedRequests = new RequestMeter(watched, true);
+    const needs = [...(application?.programs.values() ?? [])].flatMap((program) => program.needs);
+    this.#guessedRequests = needs.some(({ isWeak }) => isWeak) ? new RequestMeter(watched, true) : this.#requests;
+    this.#ownRequests = needs.some(({ isWeak }) => !isWeak)
+      ? new RequestMeter({ ...watched, application: withoutNeeds(application!) }, false)
+      : this.#requests;
+    this.#meters = [...new Set([this.#requests, this.#guessedRequests, this.#ownRequests])];
     this.#workloads = watched.workloads.map(({ wanted }) => new Series(wanted));
   }
 
@@ -250,7 +259,7 @@ export class OutageMeter {
         share === 1 || lost.size === 0 ? share : reach.answeredShare(this.#watched.services[i]!, this.#balancers),
       ),
     );
-    for (const meter of [this.#requests, this.#guessedRequests]) meter.sample(at, own, atPods, this.#outvoted);
+    for (const meter of this.#meters) meter.sample(at, own, atPods, this.#outvoted);
   }
 
   #sampleWorkloads(trial: Trial, reach: Reachability, at: number): void {
@@ -295,7 +304,7 @@ export class OutageMeter {
   /** Extends the last sample up to `nowMs`. Call it when nothing has changed since that sample. */
   goOn(nowMs: number): void {
     const at = (nowMs - this.#startMs) / 1000;
-    for (const meter of [this.#requests, this.#guessedRequests]) meter.goOn(at);
+    for (const meter of this.#meters) meter.goOn(at);
     for (const series of this.#workloads) series.add(at);
   }
 
@@ -310,11 +319,16 @@ export class OutageMeter {
   }
 
   get services(): readonly ServiceFigures[] {
-    const guessed = this.#guessedRequests.figures;
+    const [guessed, alone] = [this.#guessedRequests.figures, this.#ownRequests.figures];
     return this.#requests.figures.map((figures, i) => {
       const known = figures.causedBy?.map(displayName) ?? [];
       const perhapsCausedBy = guessed[i]!.causedBy?.filter((one) => !known.includes(displayName(one))) ?? [];
-      return perhapsCausedBy.length === 0 ? figures : { ...figures, perhapsCausedBy };
+      const own = failuresOf(alone[i]!);
+      return {
+        ...figures,
+        ...(perhapsCausedBy.length === 0 ? {} : { perhapsCausedBy }),
+        ...(JSON.stringify(own) === JSON.stringify(failuresOf(figures)) ? {} : { own }),
+      };
     });
   }
 

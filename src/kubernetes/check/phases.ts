@@ -2,7 +2,7 @@ import type { Lease } from "../../../models/machinery/kinds/index.ts";
 import { displayName } from "../cluster/driver/names.ts";
 import type { IncidentResult, ServiceFigures, WorkloadFigures } from "./result.ts";
 import type { Trial } from "./trial.ts";
-import { totalDowntime } from "./worst.ts";
+import { failuresOf, ownFiguresOf, totalDowntime, worseFirst } from "./worst.ts";
 
 /** The incidents in which the cluster learns only from missing heartbeats that a node is gone. */
 export const SILENT_NODES: readonly string[] = ["node-lost", "node-cut-off", "zone-lost"];
@@ -90,6 +90,7 @@ export function worstOfPhases(results: readonly IncidentResult[]): IncidentResul
         failedShareMax: Math.max(...all.map(({ failedShareMax = 0 }) => failedShareMax)),
         ...recoveryOf(all),
         ...all.reduce(endOf, {}),
+        ...(all.some(({ own }) => own) ? { own: failuresOf(all.map(ownFiguresOf).toSorted(worseFirst)[0]!) } : {}),
       };
     }),
     workloads: worst.workloads.map((figures, i) => {

@@ -12,7 +12,7 @@ import { zoneOf } from "../cluster/driver/nodes.ts";
 import { podsByWorkload } from "../cluster/driver/workloads.ts";
 import { podSpecOf } from "../cluster/manifests/index.ts";
 import type { KubectlCommand } from "../cluster/system/requests.ts";
-import type { Application } from "./application/index.ts";
+import { type Application, withoutNeeds } from "./application/index.ts";
 import { isForOnePod, podLabelsOf } from "./application/selection.ts";
 import { isKeptApart } from "./deciding-fields.ts";
 import { includesIncident } from "./expectations.ts";
@@ -37,11 +37,14 @@ interface Domain {
   readonly of: (node: Node) => string;
 }
 
+/** The incidents that take down one node. The worst placement is tried with the first of them that the check runs. */
+export const OF_ONE_NODE: readonly string[] = ["node-lost", "node-cut-off", "node-restarted"];
+
 const DOMAINS: readonly Domain[] = [
   {
     name: "node",
     label: HOSTNAME_LABEL,
-    incidents: ["node-lost", "node-cut-off", "node-restarted"],
+    incidents: OF_ONE_NODE,
     of: ({ metadata }) => metadata.name,
   },
   { name: "zone", label: ZONE_LABEL, incidents: ["zone-lost"], of: zoneOf },
@@ -62,9 +65,7 @@ export function placementFindings(
   results: readonly IncidentResult[],
 ): readonly Finding[] {
   const { application } = watched;
-  // Remove the dependencies, so that each workload is judged by its own pods only.
-  const programs = new Map([...application.programs].map(([name, program]) => [name, { ...program, needs: [] }]));
-  const measured = { ...watched, application: { ...application, programs } };
+  const measured = { ...watched, application: withoutNeeds(application) };
   const isPlaced = ({ name }: Workload) => steady.placed.some((one) => displayName(one) === displayName(name));
   const findings = new Map<Workload, Finding>();
   for (const domain of DOMAINS) {
@@ -184,7 +185,7 @@ function podsIn(trial: Trial, { name }: Workload): readonly Pod[] {
  * Returns a copy of the cluster in which the pods of `workloads` have been moved onto `nodes`, as far as their
  * scheduling rules allow.
  */
-function packed(
+export function packed(
   steady: Trial,
   workloads: readonly Workload[],
   nodes: readonly string[],

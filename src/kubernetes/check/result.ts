@@ -61,6 +61,8 @@ export interface Finding extends CheckFinding, Partial<SourceLocation> {
   readonly key?: string;
   /** The suggested change, phrased as an imperative. */
   readonly fix?: string;
+  /** Set if nothing in the manifests uses the object, so that it is probably left over. */
+  readonly isUnused?: true;
 }
 
 /**
@@ -78,7 +80,53 @@ export interface Risk extends Finding {
   readonly seconds?: number | null;
   /** Descriptions of the ways in which this risk exceeds the limits or is worse than the baseline. */
   readonly violations?: readonly string[];
+  /**
+   * The parts of the advice, each with the result of its simulation. `fix` joins those that are not `no-help`. Omitted
+   * for a finding whose `fix` cannot be simulated.
+   */
+  readonly advice?: readonly Advice[];
 }
+
+/** One piece of advice for a risk. */
+export interface Advice {
+  /** The suggested change, phrased as an imperative. */
+  readonly text: string;
+  /** What must be true of the program for the change to be safe, if the manifests do not show it. */
+  readonly condition?: string;
+  /** The evidence from the manifests that calls for this advice rather than the usual one. */
+  readonly reason?: string;
+  readonly outcome: "helps" | "no-help" | "not-simulated";
+  /** The result of the simulation. Omitted if there was none. */
+  readonly effect?: AdviceEffect;
+}
+
+/** The failures that a workload still causes when an incident is repeated with the advice applied. */
+export interface AdviceEffect {
+  readonly incident: string;
+  /** The longest time for which requests still fail, or null if they fail forever. */
+  readonly seconds: number | null;
+  /** The share of requests that fail during that time. It is 1 for downtime. */
+  readonly failedShare: number;
+  /** Why requests still fail. */
+  readonly cause?: string;
+  /** Whether a drain or rollout ends that was blocked without the advice. */
+  readonly isUnblocked?: true;
+  /** Why the changed manifests are no use: their pods do not start, or a drain or rollout is blocked. */
+  readonly obstacle?: string;
+  /** The other workloads that took the same service down in this incident. The advice does not concern them. */
+  readonly otherCauses?: readonly ObjectName[];
+}
+
+/** The kinds of change to manifests that `check` can write as a patch. */
+export type ChangeKind =
+  | "replicas"
+  | "spread"
+  | "budget"
+  | "strategy"
+  | "readiness"
+  | "preStop"
+  | "toleration"
+  | "deadline";
 
 /** The limits and the baseline against which the verdict was decided. */
 export interface Gate {
@@ -220,7 +268,15 @@ export interface ServiceFigures {
   readonly causedBy?: readonly ObjectName[];
   /** The further workloads that would make requests fail if the weakly guessed dependencies were real. */
   readonly perhapsCausedBy?: readonly ObjectName[];
+  /** The figures without the failures that dependencies caused. Omitted if dependencies added none. */
+  readonly own?: FailureFigures;
 }
+
+/** The figures that say how many requests failed, and for how long. */
+export type FailureFigures = Omit<
+  ServiceFigures,
+  "kind" | "namespace" | "name" | "causedBy" | "perhapsCausedBy" | "own"
+>;
 
 export interface WorkloadFigures extends ObjectName {
   readonly wanted: number;
@@ -236,6 +292,8 @@ export interface WorkloadFigures extends ObjectName {
   readonly decidedBy: string;
   /** The suggested change to the field in `decidedBy`, phrased as an imperative. */
   readonly remedy?: string;
+  /** The kinds of patch that carry out `remedy`, the essential one first. Omitted if no patch can. */
+  readonly remedyChanges?: readonly ChangeKind[];
 }
 
 export interface BlockedOperation {

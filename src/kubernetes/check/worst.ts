@@ -1,6 +1,6 @@
 import type { ObjectName } from "../cluster/driver/names.ts";
 import { displayName } from "../cluster/driver/names.ts";
-import type { IncidentResult, ServiceFigures, WorkloadFigures } from "./result.ts";
+import type { FailureFigures, IncidentResult, ServiceFigures, WorkloadFigures } from "./result.ts";
 
 /** The figures of one service or workload in each incident, taken from that incident's worst target. */
 export interface WorstFigures<F> {
@@ -33,6 +33,23 @@ export function worstFiguresOf<K extends keyof Figures>(
  */
 export function subjectName(figures: ServiceFigures | WorkloadFigures): string {
   return figures.kind === undefined ? `${figures.namespace}/${figures.name}` : displayName(figures as ObjectName);
+}
+
+/** Returns a service's figures without its name and causes. */
+export function failuresOf(figures: ServiceFigures): FailureFigures {
+  const { kind: _k, namespace: _s, name: _n, causedBy: _c, perhapsCausedBy: _p, own: _o, ...failures } = figures;
+  return failures;
+}
+
+/** Returns the figures that a service would have if its dependencies had answered all the time. */
+export function ownFiguresOf(figures: ServiceFigures): ServiceFigures {
+  const { kind, namespace, name, own } = figures;
+  return own === undefined ? figures : { ...(kind === undefined ? {} : { kind }), namespace, name, ...own };
+}
+
+/** Compares the figures of services for sorting, the worst first. */
+export function worseFirst(one: ServiceFigures, other: ServiceFigures): number {
+  return Number(isWorse(badness(other), badness(one))) - Number(isWorse(badness(one), badness(other)));
 }
 
 /** Whether a service still answered nothing when the run ended. */

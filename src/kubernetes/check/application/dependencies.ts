@@ -48,6 +48,7 @@ export function inferNeeds(
   workload: KubeObject,
   containers: readonly Configured[],
   providers: ReadonlyMap<string, Provider>,
+  awaitedHosts: readonly Fact<string>[] = [],
 ): readonly Fact<Dependency>[] {
   const { namespace = "default" } = workload.metadata;
   const found = containers.flatMap(({ container, settings }) => {
@@ -66,13 +67,26 @@ export function inferNeeds(
         .map((provider) => ({ provider, setting, isStrong: isStrong(provider, setting, container) })),
     );
   });
-  const byPods = groupBy(found, ({ provider }) => provider.workloads.map(displayNameOf).join());
-  const needs = [...byPods.values()].map((group) => ({
-    value: [...new Set(group.map(({ provider }) => serviceKey(provider.service)))],
-    evidence: group[0]!.setting.evidence,
-    field: group[0]!.setting.field,
-    ...(!group.some((one) => one.isStrong) && { isWeak: true as const }),
-  }));
+  const awaited = awaitedHosts.flatMap((wait) => {
+    const provider = resolve(wait.value, namespace, providers);
+    if (provider === undefined || provider.workloads.includes(workload)) return [];
+    return [{ provider, setting: wait, isStrong: isStore(provider) }];
+  });
+  const byPods = groupBy([...found, ...awaited], ({ provider }) => provider.workloads.map(displayNameOf).join());
+  const needs = [...byPods.values()].map((group): Fact<Dependency> => {
+    const wait = awaited.find((one) => group.includes(one));
+    // A pod may wait only for another one to set something up. If its program has the address too, it uses it.
+    const isConfirmed = wait !== undefined && found.some((one) => group.includes(one));
+    const { evidence, field } = group[0]!.setting;
+    const isWeak = !isConfirmed && !group.some((one) => one.isStrong);
+    return {
+      value: [...new Set(group.map(({ provider }) => serviceKey(provider.service)))],
+      evidence: isConfirmed ? `${evidence}, and ${wait.setting.evidence}` : evidence,
+      field: field!,
+      ...(isWeak && { isWeak }),
+      ...(isWeak && wait !== undefined && { isAwaited: true }),
+    };
+  });
   return [...needs, ...(needs.length > 0 ? needOfDns(workload, providers) : [])];
 }
 

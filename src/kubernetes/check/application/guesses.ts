@@ -95,7 +95,8 @@ function guessesAbout(
       const needed = `${fact.value.length > 1 ? "one of the Services" : "Service"} ${joinNames(fact.value, 2)}`;
       if (!fact.isWeak) return about(fact, `needs ${needed}`, `needs: [${others.join(", ")}]`);
       const statement = `needs: [${[...others, fact.value[0]].join(", ")}]`;
-      return about(fact, `can do without ${needed}`, statement).map((one) => ({ ...one, isWeak: true as const }));
+      const assumed = fact.isAwaited ? `needs ${needed} only to start` : `can do without ${needed}`;
+      return about(fact, assumed, statement).map((one) => ({ ...one, isWeak: true as const }));
     }),
   ];
 }

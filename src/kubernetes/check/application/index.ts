@@ -4,7 +4,7 @@ import { displayNameOf } from "../../cluster/driver/names.ts";
 import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
 import { inferNeeds, providersIn } from "./dependencies.ts";
 import { inferEndpointDelay } from "./endpoint-delay.ts";
-import { inferQuorum, inferSingle, quorumOf } from "./replication.ts";
+import { inferQuorum, inferScalable, inferSingle, quorumOf } from "./replication.ts";
 import { containersOf, fieldOfContainer, isForMetrics } from "./selection.ts";
 import { type Configured, settingsOf } from "./settings.ts";
 import { inferPreStop, inferShutdown, inferStart } from "./timing.ts";
@@ -18,6 +18,7 @@ import type {
   StatedValues,
   Statement,
 } from "./types.ts";
+import { awaitedHosts } from "./waits.ts";
 
 export type * from "./types.ts";
 
@@ -49,6 +50,12 @@ export function applicationOf({
         ]),
     ),
   };
+}
+
+/** Returns the application without its dependencies, so that each workload is judged by its own pods only. */
+export function withoutNeeds(application: Application): Application {
+  const programs = new Map([...application.programs].map(([name, program]) => [name, { ...program, needs: [] }]));
+  return { ...application, programs };
 }
 
 type Stated = <Key extends keyof StatedValues>(key: Key) => Fact<StatedValues[Key]> | null;
@@ -99,7 +106,15 @@ function programOf(
     preStop: durations("preStop", inferPreStop),
     quorum,
     single,
-    needs: needs?.value.map((service) => ({ ...needs, value: [service] })) ?? inferNeeds(object, containers, providers),
+    scalable:
+      isSingle?.value === false
+        ? { ...isSingle, value: true }
+        : single === null
+          ? inferScalable(object, containers, objects)
+          : null,
+    needs:
+      needs?.value.map((service) => ({ ...needs, value: [service] })) ??
+      inferNeeds(object, containers, providers, awaitedHosts(object, objects)),
   };
 }
 

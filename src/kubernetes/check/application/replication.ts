@@ -1,5 +1,10 @@
 /** Infers whether the pods of a workload form a quorum, or cannot work together at all. */
-import type { Deployment, KubeObject, PersistentVolumeClaim } from "../../../../models/machinery/kinds/index.ts";
+import type {
+  Deployment,
+  HorizontalPodAutoscaler,
+  KubeObject,
+  PersistentVolumeClaim,
+} from "../../../../models/machinery/kinds/index.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { desiredPodCount, podSpecOf } from "../../cluster/manifests/index.ts";
 import { imageNameOf, knownProgramOf } from "./known-programs.ts";
@@ -125,6 +130,41 @@ export function inferSingle(
     return { value: `it looks like a store (${name}), and ${own}`, evidence: "its name", field: "metadata.name" };
   if ((workload as Deployment).spec.strategy?.type !== "Recreate") return null;
   return { value: SAYS_RECREATE, evidence: "strategy Recreate", field: "spec.strategy.type" };
+}
+
+/** Matches the images of web servers and proxies that keep no state of their own. */
+const STATELESS = /^(nginx|nginx-unprivileged|haproxy|envoy)$/;
+/** Matches a setting that turns leader election on. A flag without a value has an empty text. */
+const ELECTS_LEADER = /^(?!.*disable)(--[\w-]*leader-elect(ion)?=(true)?|\w*leader_elect(ion)?(_enabled)?=true)$/i;
+
+/** Returns the evidence that several pods of a workload work as one service, or null if the manifests have none. */
+export function inferScalable(
+  workload: KubeObject,
+  containers: readonly Configured[],
+  objects: readonly KubeObject[],
+): Fact<true> | null {
+  if (desiredPodCount(workload) > 1) return { value: true, evidence: "its replicas", field: "spec.replicas" };
+  const autoscaler = autoscalerOf(workload, objects);
+  if (autoscaler !== null && autoscaler.spec.maxReplicas > 1)
+    return { value: true, evidence: `autoscaler ${autoscaler.metadata.name}` };
+  const settings = containers.flatMap((one) => one.settings.filter(({ kind }) => kind !== "file"));
+  const election = findSetting(settings, ELECTS_LEADER);
+  if (election !== undefined) return { value: true, evidence: election.evidence, field: election.field };
+  const images = containers.map(({ container }) => imageNameOf(container));
+  const hasClaim = volumesOf(workload).some(({ persistentVolumeClaim }) => persistentVolumeClaim);
+  const isStateless = images.length > 0 && images.every((name) => STATELESS.test(name)) && !hasClaim;
+  return isStateless ? { value: true, evidence: `image ${images[0]}` } : null;
+}
+
+export function autoscalerOf(
+  { kind, metadata }: KubeObject,
+  objects: readonly KubeObject[],
+): HorizontalPodAutoscaler | null {
+  const found = objects
+    .filter((one): one is HorizontalPodAutoscaler => one.kind === "HorizontalPodAutoscaler")
+    .filter((one) => one.metadata.namespace === metadata.namespace)
+    .find(({ spec }) => spec.scaleTargetRef.kind === kind && spec.scaleTargetRef.name === metadata.name);
+  return found ?? null;
 }
 
 export function volumesOf(workload: KubeObject): readonly Volume[] {

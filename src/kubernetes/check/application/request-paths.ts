@@ -23,6 +23,8 @@ interface Need {
 
 interface Path {
   readonly workloads: readonly KubeObject[];
+  /** The Services behind the entry point, each with its index among the entry points and its workloads. */
+  readonly backends: readonly { readonly index: number | undefined; readonly workloads: readonly KubeObject[] }[];
   /**
    * The workloads behind an entry point that must have their quorum for a request to succeed. Excludes those that are
    * reached only through a Service for metrics.
@@ -57,6 +59,7 @@ export class RequestPaths {
         }));
       return {
         workloads: providers.flatMap(({ workloads }) => workloads),
+        backends: providers.map(({ service, workloads }) => ({ index: indexes.get(serviceKey(service)), workloads })),
         working,
         needs: needs.filter(({ choices }) => choices.length > 0),
       };
@@ -71,9 +74,14 @@ export class RequestPaths {
    * @param outvoted the workloads that have lost their quorum
    */
   outcomes(own: readonly number[], outvoted: readonly KubeObject[]): readonly Outcome[] {
-    const outcomes = this.#paths.map(({ workloads, working }, i): Outcome => {
+    const outcomes = this.#paths.map(({ workloads, backends, working }, i): Outcome => {
       const causes = working.filter((workload) => outvoted.includes(workload));
-      return causes.length > 0 ? { share: 0, causes } : { share: own[i]!, causes: workloads };
+      if (causes.length > 0) return { share: 0, causes };
+      if (backends.length < 2 || own[i] === 1) return { share: own[i]!, causes: workloads };
+      // An Ingress has the share of its worst backend, so the other backends are no cause.
+      const shares = backends.map(({ index }) => (index === undefined ? 1 : own[index]!));
+      const worst = backends.filter((_, at) => shares[at] === Math.min(...shares));
+      return { share: own[i]!, causes: worst.flatMap((backend) => backend.workloads) };
     });
     for (let isSettled = outcomes.every(({ share }) => share === 1); !isSettled; ) {
       isSettled = true;

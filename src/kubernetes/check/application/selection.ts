@@ -62,7 +62,9 @@ export function containersOf(workload: KubeObject): readonly Container[] {
 
 /** Returns the field path of a container in its workload, such as `spec.template.spec.containers[0]`. */
 export function fieldOfContainer(workload: KubeObject, container: Container): string {
-  return `${POD_SPEC_PATHS[workload.kind]!.join(".")}.containers[${containersOf(workload).indexOf(container)}]`;
+  const init = podSpecOf(workload)?.initContainers?.indexOf(container) ?? -1;
+  const place = init < 0 ? `containers[${containersOf(workload).indexOf(container)}]` : `initContainers[${init}]`;
+  return `${POD_SPEC_PATHS[workload.kind]!.join(".")}.${place}`;
 }
 
 /** Returns the index of the container that declares the first port of a Service, or else 0. */

@@ -15,6 +15,8 @@ export interface Fact<T> {
   readonly isStated?: true;
   /** Set for a guessed dependency that many programs can do without. The figures leave it out. */
   readonly isWeak?: true;
+  /** Set for a weak dependency for which an init container waits, so that a pod needs it at least to start. */
+  readonly isAwaited?: true;
 }
 
 /** The time that one container needs for a phase of its life, such as starting or shutting down. */
@@ -59,6 +61,8 @@ export interface Program {
   readonly quorum: Fact<Quorum> | null;
   /** The reason why the workload must run as a single instance: why two of its pods would not work as one service. */
   readonly single: Fact<string> | null;
+  /** The evidence that several pods of the workload work as one service. Without it, more replicas may do harm. */
+  readonly scalable?: Fact<true> | null;
   readonly needs: readonly Fact<Dependency>[];
 }
 

@@ -5,6 +5,7 @@ import { assess } from "../assessment.ts";
 import type { Expectation } from "../expectations.ts";
 import { loadExpectations, loadStatements } from "../expectations-file.ts";
 import { immutableFieldsOf, refusedChanges } from "../findings/changes.ts";
+import { AdviceSimulator } from "../fix/advice.ts";
 import { summarizeFix } from "../fix/report.ts";
 import { type FixSearchInput, searchForFix } from "../fix/search.ts";
 import { asWritten, servedWorkloads } from "../fix/unit.ts";
@@ -79,10 +80,13 @@ export async function checkManifests(
   const facts = { ...measured, problems: problemsIn(measured, expectations, baseline) };
   const limited = limitedServices(results, expectations);
   const { verdict, gate } = decideCheck(facts, { limited, baseline, hasWorkloads: hasWorkloads(steady, objects) });
-  const risks = risksIn(facts, { workloads: servedWorkloads(objects, statements), locate });
+  const checked = { manifests, calm: steady, nodes, incidents, results, expectations, tell };
+  const workloads = servedWorkloads(objects, statements);
+  const advice = new AdviceSimulator(checked, workloads);
+  const risks = risksIn(facts, { workloads, locate, simulate: (tests) => advice.simulate(tests) });
   const looksForFix = options.fix === true || options.patches !== undefined;
   const fix = looksForFix
-    ? await findAndWriteFix({ manifests, calm: steady, nodes, incidents, results, expectations, tell }, options, paths)
+    ? await findAndWriteFix({ ...checked, advised: advice.helpfulChanges }, options, paths)
     : undefined;
   const result: CheckResult = {
     ...input.withOwnKinds({ verdict, ...facts, risks, gate, ...(fix === undefined ? {} : { fix }) }),

@@ -103,7 +103,9 @@ function needsOthers(probed: Probed): ReturnType<Check> {
   const isShared = path === container.readinessProbe?.httpGet?.path && !SHALLOW_PATH.test(path);
   if (database === undefined || !(isShared || READINESS_PATH.test(path))) return null;
   return {
-    text: `may be restarted while its database (${database}) is down: its liveness probe asks the readiness check ${path}`,
+    text: READINESS_PATH.test(path)
+      ? `may be restarted while its database (${database}) is down: its liveness probe asks the readiness check ${path}`
+      : `uses ${path} for both liveness and readiness: if that check asks its database (${database}), it is restarted while the database is down`,
     fix,
     // Many programs have only one check, which asks nobody else.
     severity: READINESS_PATH.test(path) ? "warning" : "note",

@@ -6,7 +6,8 @@ import { displayNameOf } from "../../cluster/driver/names.ts";
 import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
 import { desiredPodCount } from "../../cluster/manifests/index.ts";
 import { podMetadataOf } from "../../cluster/manifests/pod-specs.ts";
-import { isForMetrics, selects } from "../application/selection.ts";
+import { containersOf, isForMetrics, selects } from "../application/selection.ts";
+import { settingsOf } from "../application/settings.ts";
 import { roleRulesIn, rulesAllowing } from "../references.ts";
 import type { Finding } from "../result.ts";
 import { besides, type Context, finding, ofKind, type Rule } from "./context.ts";
@@ -79,11 +80,44 @@ export function silentService(service: Service, hasEndpoints: boolean, context: 
   );
   if (labelled !== undefined && rulesAllowing(context.objects, ["patch", "update"], ["pods"]).length > 0)
     return unmeasured(`the pods of ${displayNameOf(labelled)} are taken to get their other labels as they run`);
+  if (isLeftOver(service, context))
+    return finding(service, "no-pods-behind", "warning", {
+      field: FIELD,
+      text: `${silent}; nothing in the manifests uses it`,
+      fix: "remove the Service if it is left over, or select the labels of a pod template",
+      isUnused: true,
+    });
   return finding(service, "no-pods-behind", "warning", {
     field: FIELD,
     text: silent,
     fix: "select the labels of a pod template, or remove the Service",
   });
+}
+
+/** Returns whether a Service has no sign of a client, and no workload that it could have been meant for. */
+function isLeftOver(service: Service, context: Context): boolean {
+  const { objects, workloads } = context;
+  if ((service.spec.type ?? "ClusterIP") !== "ClusterIP") return false;
+  const texts = [
+    ...objects
+      .filter(({ kind }) => !["Service", "ConfigMap", "Secret"].includes(kind))
+      .map((one) => JSON.stringify(one)),
+    ...workloads.flatMap((workload) =>
+      containersOf(workload).flatMap((container) => settingsOf(workload, container, objects).map(({ text }) => text)),
+    ),
+  ];
+  const services = ofKind<Service>(context, "Service");
+  const lacksService = (workload: KubeObject) =>
+    SERVING_KINDS.includes(workload.kind) && !services.some((other) => selects(other, workload));
+  const ports = (service.spec.ports ?? []).map(({ port, targetPort = port }) => targetPort);
+  const fits = (workload: KubeObject) =>
+    containersOf(workload).some((one) =>
+      one.ports?.some(({ name = "", containerPort }) => ports.includes(name) || ports.includes(containerPort)),
+    );
+  return (
+    !texts.some((text) => text.includes(service.metadata.name)) &&
+    !besides(service, workloads).some((workload) => lacksService(workload) && fits(workload))
+  );
 }
 
 /**

@@ -7,16 +7,18 @@ import {
   UNREACHABLE_TAINT,
   ZONE_LABEL,
 } from "../../../../models/machinery/well-known.ts";
+import { groupBy } from "../../../engine/simulator/collections.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
 import { includesIncident, PLANNED } from "../expectations.ts";
 import { isStandIn } from "../input/rollouts.ts";
 import { SILENT_NODES } from "../phases.ts";
+import type { ChangeKind } from "../result.ts";
 import type { Shortfall } from "./needs.ts";
 import { type FixTarget, selectorOfPods, servingContainers, singleNodeClaimOf } from "./unit.ts";
 
 /** A change to one object: a strategic merge patch, or a new object. */
 export interface ManifestChange {
-  readonly kind: "replicas" | "spread" | "budget" | "strategy" | "readiness" | "preStop" | "toleration" | "deadline";
+  readonly kind: ChangeKind;
   /** A short description of the change's effect. */
   readonly text: string;
   /** A warning for the author of the manifests, or empty. */
@@ -24,6 +26,8 @@ export interface ManifestChange {
   /** The patch, or the new object. It includes the object's apiVersion, kind, name and namespace. */
   readonly patch: KubeObject;
   readonly isNew: boolean;
+  /** Set for a spread rule that the scheduler must keep. */
+  readonly isStrict?: true;
 }
 
 const DRAINS: readonly string[] = ["node-drained", "nodes-upgraded"];
@@ -55,22 +59,43 @@ export function candidateChanges(
   objects: readonly KubeObject[],
   isStrong: boolean,
 ): readonly ManifestChange[] {
-  const wanted = unit.single === "" ? Math.max(unit.wanted, isStrong ? 3 : 2) : unit.wanted;
+  return possibleChanges(unit, objects, isStrong ? 3 : 2, isStrong).filter((one) =>
+    unit.needs.some((need) => addressesShortfall(one, need)),
+  );
+}
+
+/**
+ * Returns the changes that can be written as a patch for a workload, and are not known to harm it. Both the advice of
+ * the report and `--fix` choose from these.
+ *
+ * @param podsMin the number of pods that the workload gets at least, if it may get more
+ * @param isStrict whether its pods must run on different nodes, rather than prefer to
+ */
+export function possibleChanges(
+  unit: FixTarget,
+  objects: readonly KubeObject[],
+  podsMin: number,
+  isStrict: boolean,
+): readonly ManifestChange[] {
+  const wanted = unit.single === "" ? Math.max(unit.wanted, podsMin) : unit.wanted;
   // A patch would replace the lists of a Rollout's pod template, because kustomize has no schema to merge them.
   const isPatchable = ({ kind }: ManifestChange) => !isStandIn(unit.object) || kind === "replicas" || kind === "budget";
   return [
     replicas(unit, wanted),
-    wanted < 2 ? null : spread(unit, isStrong),
+    wanted < 2 ? null : spread(unit, isStrict),
     budget(unit, wanted, objects),
     strategy(unit, wanted, objects),
     toleration(unit),
     preStop(unit, wanted),
     readiness(unit),
     deadline(unit),
-  ].filter(
-    (one): one is ManifestChange =>
-      one !== null && isPatchable(one) && unit.needs.some((need) => addressesShortfall(one, need)),
-  );
+  ].filter((one): one is ManifestChange => one !== null && isPatchable(one));
+}
+
+/** Merges changes to one workload. Of two changes of a kind, it keeps the first, unless only the second is strict. */
+export function mergeChanges(...lists: readonly (readonly ManifestChange[])[]): readonly ManifestChange[] {
+  const ofKinds = groupBy(lists.flat(), ({ kind }) => kind);
+  return [...ofKinds.values()].map((alike) => alike.find(({ isStrict }) => isStrict) ?? alike[0]!);
 }
 
 const TEMPLATE_KINDS: readonly string[] = ["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"];
@@ -93,9 +118,12 @@ function ofPods({ object }: FixTarget, spec: unknown): KubeObject {
   return patchOf(object, { template: { spec } });
 }
 
-function replicas({ object, wanted, autoscaler }: FixTarget, next: number): ManifestChange | null {
+/** The condition on more replicas for a workload whose manifests do not show that they are safe. */
+export const MAY_RUN_TWICE = "the program can run as several instances, which the manifests do not show";
+
+function replicas({ object, wanted, autoscaler, isScalable }: FixTarget, next: number): ManifestChange | null {
   if (next <= wanted) return null;
-  const caution = "Only for a program that can run more than once at a time.";
+  const caution = isScalable ? "" : `More replicas only if ${MAY_RUN_TWICE}.`;
   if (autoscaler === null)
     return change("replicas", `${next} replicas instead of ${wanted}`, patchOf(object, { replicas: next }), caution);
   const patch = patchOf(autoscaler, { minReplicas: next, maxReplicas: Math.max(next, autoscaler.spec.maxReplicas) });
@@ -123,7 +151,8 @@ function spread(unit: FixTarget, isStrict: boolean): ManifestChange | null {
     ...(object.kind === "Deployment" ? { matchLabelKeys: [POD_TEMPLATE_HASH_LABEL] } : {}),
   }));
   const patch = ofPods(unit, { topologySpreadConstraints: constraints });
-  return change("spread", "its pods on different nodes and in different zones", patch);
+  const spreading = change("spread", "its pods on different nodes and in different zones", patch);
+  return isStrict ? { ...spreading, isStrict } : spreading;
 }
 
 /**

@@ -96,8 +96,8 @@ export function renderFix(
   ];
   for (const [changes, names] of alike(helped))
     lines.push(hangingIndent(`${printable(joinNames(names, 8))}: ${printable(changes)}`));
-  const cautions = new Set(helped.flatMap((one) => one.cautions));
-  if (cautions.size > 0) lines.push("", ...[...cautions].map((text) => hangingIndent(printable(text))));
+  const cautions = cautionLines(helped);
+  if (cautions.length > 0) lines.push("", ...cautions.map((text) => hangingIndent(printable(text))));
   if (!isSmallest) lines.push("", "The time was up before each change had been left out once; some may not be needed.");
   lines.push(...comparison(before, incidents));
   const unblocked = new Set(helped.flatMap((one) => one.unblocked));
@@ -130,6 +130,14 @@ export function renderFix(
  */
 function printedYaml(objects: Parameters<typeof yamlOf>[0]): string {
   return printableLines(yamlOf(objects).trimEnd());
+}
+
+/** Returns each caution once. A caution that is not for all workloads names every one that it is for. */
+function cautionLines(workloads: readonly FixedWorkload[]): readonly string[] {
+  return [...new Set(workloads.flatMap(({ cautions }) => cautions))].map((text) => {
+    const names = workloads.filter(({ cautions }) => cautions.includes(text)).map(({ name }) => name);
+    return names.length === workloads.length ? text : `For ${joinNames(names, names.length)}: ${text}`;
+  });
 }
 
 /** Groups the names of workloads by the changes that they need. */
@@ -169,14 +177,13 @@ export function fixAsMarkdown({ workloads, patches, resources }: Fix): string {
   const lines = [...alike(helped)].map(
     ([changes, names]) => `- ${markdownCell(joinNames(names, 30))}: ${markdownCell(changes)}`,
   );
-  const cautions = new Set(helped.flatMap((one) => one.cautions));
   return [
     "",
     "What helps, as tried in the same incidents:",
     "",
     ...lines,
     "",
-    ...[...cautions].map(printable),
+    ...cautionLines(helped).map(printable),
     "",
     "```yaml",
     printedYaml(objects),

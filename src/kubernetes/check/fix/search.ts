@@ -10,7 +10,7 @@ import { applyManifests } from "../index.ts";
 import type { IncidentResult } from "../result.ts";
 import type { SteadyState } from "../steady-state.ts";
 import { subjectName } from "../worst.ts";
-import { addressesShortfall, candidateChanges, type ManifestChange } from "./changes.ts";
+import { addressesShortfall, candidateChanges, type ManifestChange, mergeChanges } from "./changes.ts";
 import {
   causedBy,
   findShortfalls,
@@ -52,6 +52,11 @@ export interface FixSearchInput {
   readonly results: readonly IncidentResult[];
   readonly expectations: readonly Expectation[];
   /**
+   * The changes that the report advises, by the display name of the workload. Without expectations, the fix includes
+   * them all. With expectations, it has only what they require.
+   */
+  readonly advised?: ReadonlyMap<string, readonly ManifestChange[]>;
+  /**
    * Runs all incidents against the given manifests, starting from their fault-free steady state. The search uses this
    * to verify a fix.
    */
@@ -78,12 +83,14 @@ export async function searchForFix(given: FixSearchInput): Promise<FixSearchResu
   const experiments = new FixExperiments(given);
   const objects = given.manifests.objects.map(({ object }) => object);
   const results = [startupAsIncident(given.calm), ...given.results];
+  const advisedFor = ({ object }: ServedWorkload) =>
+    (given.expectations.length === 0 ? given.advised?.get(displayNameOf(object)) : undefined) ?? [];
   const units: readonly FixTarget[] = servedWorkloads(objects, given.manifests.statements ?? [])
     .map((unit) => ({
       ...unit,
       needs: shortfallsOf(unit, results, given.expectations).filter((need) => experiments.isForSearch(need)),
     }))
-    .filter(({ needs }) => needs.length > 0);
+    .filter((unit) => unit.needs.length > 0 || advisedFor(unit).length > 0);
   let selection: Selection = new Map(units.map((unit) => [unit, candidateChanges(unit, objects, false)]));
   let levels = experiments.levelsWith(selection);
   const others = new Map(
@@ -105,7 +112,9 @@ export async function searchForFix(given: FixSearchInput): Promise<FixSearchResu
   );
   const smallest = experiments.smallest(selection, levels);
   const wasCut = given.isTimeUp();
-  const { incidents, outcomes } = await experiments.proven(smallest, selection, levels);
+  const withAdvised = (some: Selection): Selection =>
+    new Map(units.map((unit) => [unit, mergeChanges(some.get(unit) ?? [], advisedFor(unit))]));
+  const { incidents, outcomes } = await experiments.proven(withAdvised(smallest), withAdvised(selection), levels);
   return {
     incidents,
     wasCut,
@@ -154,7 +163,8 @@ function shortfallsOf(
     .map((need) => ({ ...need, workload }));
 }
 
-const MUCH = 0.8;
+/** A change helps if it brings a figure below this share of its value. */
+export const MUCH = 0.8;
 /**
  * A worst-possible value that the search for a fix records in place of each measurement, such as the outage, if a
  * workload's pods do not all come up with the proposed changes.
@@ -170,6 +180,19 @@ function lossAt({ needs }: FixTarget, levels: readonly number[]): number {
  * prove necessary in them.
  */
 const BY_LENGTH = ["pod-killed", "node-drained", "rollout", "rollout-broken", "node-restarted", "nodes-upgraded"];
+
+type Cluster = Pick<FixSearchInput, "manifests" | "nodes" | "calm">;
+
+/** Returns the nodes for changed manifests: the same each time, however large the changes would have the cluster. */
+function nodesOf({ nodes, calm }: Cluster): readonly Node[] {
+  return nodes.length > 0 ? nodes : calm.trial.nodes;
+}
+
+/** Applies changes to a copy of the manifests, and brings that copy to its steady state. */
+export function startChanged(given: Cluster, changes: readonly ManifestChange[]) {
+  const manifests = applyChanges(given.manifests, changes);
+  return { manifests, calm: applyManifests(manifests, nodesOf(given)) };
+}
 
 class FixExperiments {
   readonly #given: FixSearchInput;
@@ -190,8 +213,7 @@ class FixExperiments {
     this.#incidents = given.incidents
       .filter(({ name }) => name !== this.#later)
       .toSorted((one, other) => rank(one) - rank(other));
-    // The same cluster each time, however large the changed manifests would have it.
-    this.#nodes = given.nodes.length > 0 ? given.nodes : given.calm.trial.nodes;
+    this.#nodes = nodesOf(given);
   }
 
   isForSearch({ incident }: Shortfall): boolean {
@@ -293,7 +315,7 @@ class FixExperiments {
     let incidents = units.length === 0 ? [] : await run(smallest);
     const isMissing = (unit: FixTarget) =>
       unit.needs.some((need) => isWorse(need, worstFigure(need, incidents), levels.get(unit)!, unit));
-    const short = units.filter((unit) => smallest.get(unit) !== selection.get(unit) && isMissing(unit));
+    const short = units.filter((unit) => smallest.get(unit)!.length < selection.get(unit)!.length && isMissing(unit));
     const last = new Map([...smallest].map(([unit, few]) => [unit, short.includes(unit) ? selection.get(unit)! : few]));
     if (short.length > 0) incidents = await run(last);
     const { expectations, results } = this.#given;
@@ -312,8 +334,7 @@ class FixExperiments {
 
   #start(selection: Selection) {
     this.#given.tell("--fix", "starting the changed manifests");
-    const manifests = applyChanges(this.#given.manifests, [...selection.values()].flat());
-    return { manifests, calm: applyManifests(manifests, this.#nodes) };
+    return startChanged(this.#given, [...selection.values()].flat());
   }
 
   readonly #tell = (incident: string, target: string): void => this.#given.tell(`--fix: ${incident}`, target);

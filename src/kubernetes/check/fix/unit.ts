@@ -13,6 +13,7 @@ import { backendService, backendsOf, hasBackends } from "../../cluster/driver/in
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { desiredPodCount, podSpecOf } from "../../cluster/manifests/index.ts";
 import { applicationOf, type Program, type Statement } from "../application/index.ts";
+import { autoscalerOf } from "../application/replication.ts";
 import { selects } from "../application/selection.ts";
 import { isStandIn } from "../input/rollouts.ts";
 import type { Shortfall } from "./needs.ts";
@@ -33,6 +34,8 @@ export interface ServedWorkload {
   readonly subjects: readonly string[];
   /** The reason why the workload should not get more pods. Empty if there is no such reason. */
   readonly single: string;
+  /** Whether the manifests show that several pods of the workload work as one service. */
+  readonly isScalable?: boolean;
   /** The number of pods that the workload needs for its quorum, or 0 if it has no quorum. */
   readonly majority: number;
   /** The time after which no proxy or ingress controller sends requests to a deleted pod. */
@@ -74,11 +77,7 @@ export function servedWorkloads(
     const budget = near
       .filter((one): one is PodDisruptionBudget => one.kind === "PodDisruptionBudget")
       .find(({ spec }) => matchesLabels(selectorOf(spec.selector), labels));
-    const autoscaler = near
-      .filter((one): one is HorizontalPodAutoscaler => one.kind === "HorizontalPodAutoscaler")
-      .find(
-        ({ spec }) => spec.scaleTargetRef.kind === object.kind && spec.scaleTargetRef.name === object.metadata.name,
-      );
+    const autoscaler = autoscalerOf(object, objects);
     const ingresses = objects.filter(
       (one) =>
         hasBackends(one) && backendsOf(one).some((backend) => backendService(one, backend, services) !== undefined),
@@ -92,13 +91,14 @@ export function servedWorkloads(
       wanted: Math.max(desiredPodCount(object), autoscaler?.spec.minReplicas ?? 0),
       services,
       budget: budget ?? null,
-      autoscaler: autoscaler ?? null,
+      autoscaler,
       subjects,
       pauseSeconds: Math.max(
         PAUSE_SECONDS,
         ...ingresses.map((one) => Math.ceil(endpointDelays.get(displayNameOf(one))?.value ?? 0) + MARGIN_SECONDS),
       ),
       single: whyNotMore(program),
+      isScalable: Boolean(program.scalable),
       majority: quorum === null ? 0 : quorum.value.majority - (quorum.value.members - desiredPodCount(object)),
     };
   });

@@ -2,57 +2,78 @@ import { groupBy } from "../../../engine/simulator/collections.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { blockedIn, isDrain } from "../expectations.ts";
 import type { ServedWorkload } from "../fix/unit.ts";
-import type { BlockedOperation, IncidentResult, Risk } from "../result.ts";
-import { parseDisplayName, type RiskDraft, WEIGHTS } from "./draft.ts";
+import type { BlockedOperation, ChangeKind, IncidentResult, Risk } from "../result.ts";
+import { parseDisplayName, type Remedy, type RiskDraft, WEIGHTS } from "./draft.ts";
 
 /** A risk for each object that blocks drains, and for each whose rollout does not end. */
 export function blockedRisks(
   incidents: readonly IncidentResult[],
   workloads: readonly ServedWorkload[],
 ): readonly RiskDraft[] {
-  const all = incidents.flatMap((result) => blockedIn(result).map((one) => ({ ...one, incident: result.incident })));
+  const all = incidents.flatMap((result) =>
+    blockedIn(result).map((one) => ({ ...one, incident: result.incident, target: result.target })),
+  );
   return [...groupBy(all, (one) => `${isDrain(one)} ${one.by}`).values()].map((group) => {
     const first = group[0]!;
     const names = [...new Set(group.map(({ incident }) => incident))];
+    const { field, remedy } = isDrain(first) ? drainAdvice(first, workloads) : rolloutAdvice(first);
     const risk: Risk = {
       ...parseDisplayName(first.by),
       severity: "warning",
       cause: first.reason,
       incidents: names,
+      ...(field === undefined ? {} : { field }),
       ...(isDrain(first)
-        ? { id: "blocked-drain", text: `blocks the ${first.what}`, ...drainAdvice(first, workloads) }
-        : { id: "blocked-rollout", text: "has a blocked rollout: it never ends", ...rolloutAdvice(first) }),
+        ? { id: "blocked-drain", text: `blocks the ${first.what}` }
+        : { id: "blocked-rollout", text: "has a blocked rollout: it never ends" }),
     };
     return {
       risk,
+      remedies: remedy === undefined ? [] : [remedy],
       weight: WEIGHTS.blocked,
       explains: ({ subject, incident }) => Number(subject === first.by && names.includes(incident)),
     };
   });
 }
 
-type Advice = Pick<Risk, "field" | "fix">;
+type Blocked = BlockedOperation & Pick<IncidentResult, "incident" | "target">;
 
-function drainAdvice({ by }: BlockedOperation, workloads: readonly ServedWorkload[]): Advice {
-  const { kind } = parseDisplayName(by);
-  if (kind === "Pod") return { fix: "let a Deployment or a Job create the pod" };
-  if (kind !== "PodDisruptionBudget") return {};
-  const guarded = workloads.find(({ budget }) => budget !== null && displayNameOf(budget) === by);
-  const field = guarded?.budget?.spec.maxUnavailable === undefined ? "spec.minAvailable" : "spec.maxUnavailable";
-  if (guarded !== undefined && guarded.majority >= guarded.wanted)
-    return { field, fix: "run at least three members, so that a majority is left while one is evicted" };
-  if (guarded?.wanted === 1 && guarded.single !== "")
-    return { field, fix: "remove the budget or set maxUnavailable: 1, and accept that a drain stops the only pod" };
-  return { field, fix: "let the budget allow one eviction, and leave room for the evicted pod on another node" };
+interface Explanation {
+  readonly field?: string;
+  readonly remedy?: Remedy;
 }
 
-function rolloutAdvice({ by, reason }: BlockedOperation): Advice {
+function tested(text: string, { by, incident, target }: Blocked, workload: string, change: ChangeKind): Remedy {
+  return { text, test: { workload, changes: [change], incident, target, problem: { kind: "blocked", by } } };
+}
+
+function drainAdvice(blocked: Blocked, workloads: readonly ServedWorkload[]): Explanation {
+  const { kind } = parseDisplayName(blocked.by);
+  if (kind === "Pod") return { remedy: { text: "let a Deployment or a Job create the pod" } };
+  if (kind !== "PodDisruptionBudget") return {};
+  const guarded = workloads.find(({ budget }) => budget !== null && displayNameOf(budget) === blocked.by);
+  const field = guarded?.budget?.spec.maxUnavailable === undefined ? "spec.minAvailable" : "spec.maxUnavailable";
+  const general = "let the budget allow one eviction, and leave room for the evicted pod on another node";
+  if (guarded === undefined) return { field, remedy: { text: general } };
+  if (guarded.majority >= guarded.wanted)
+    return { field, remedy: { text: "run at least three members, so that a majority is left while one is evicted" } };
+  const text =
+    guarded.wanted === 1
+      ? "remove the budget or set maxUnavailable: 1, and accept that a drain stops the only pod"
+      : general;
+  return { field, remedy: tested(text, blocked, displayNameOf(guarded.object), "budget") };
+}
+
+function rolloutAdvice(blocked: Blocked): Explanation {
+  const { by, reason } = blocked;
   const isDeployment = parseDisplayName(by).kind === "Deployment";
   const field = isDeployment ? "spec.strategy" : "spec.updateStrategy";
-  if (reason.includes("OnDelete")) return { field, fix: "delete the pods one by one, or use type: RollingUpdate" };
+  const ofStrategy = (text: string) => ({ field, remedy: tested(text, blocked, by, "strategy") });
+  if (reason.includes("OnDelete"))
+    return { field, remedy: { text: "delete the pods one by one, or use type: RollingUpdate" } };
   if (isDeployment && reason.includes("waits for the disk"))
-    return { field, fix: "set spec.strategy.type: Recreate, so that the old pod releases the disk first" };
+    return ofStrategy("set spec.strategy.type: Recreate, so that the old pod releases the disk first");
   if (isDeployment && reason.includes("nodes are available"))
-    return { field, fix: "set maxUnavailable: 1, so that an old pod makes room for the new one, or add a node" };
-  return { field, fix: "remove what keeps the new pod from becoming ready" };
+    return ofStrategy("set maxUnavailable: 1 and maxSurge: 0, so that an old pod makes room for the new one");
+  return { field, remedy: { text: "remove what keeps the new pod from becoming ready" } };
 }

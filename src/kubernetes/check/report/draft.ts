@@ -1,9 +1,11 @@
 import type { ObjectName } from "../../cluster/driver/names.ts";
-import type { CheckProblem, Risk } from "../result.ts";
+import type { Advice, ChangeKind, CheckProblem, Risk } from "../result.ts";
 
 /** A risk under construction, before its problems and its source line have been attached. */
 export interface RiskDraft {
   readonly risk: Risk;
+  /** The advice for the risk. If omitted, the risk has only its `fix`, which cannot be simulated. */
+  readonly remedies?: readonly Remedy[];
   /** The weight by which risks are sorted, highest first. See {@link WEIGHTS}. */
   readonly weight: number;
   /**
@@ -12,6 +14,36 @@ export interface RiskDraft {
    */
   readonly explains: (problem: CheckProblem) => number;
 }
+
+/** A piece of advice before its simulation. */
+export interface Remedy extends Pick<Advice, "text" | "condition" | "reason"> {
+  /** The experiment that shows whether the advice helps. Omitted if it cannot be simulated. */
+  readonly test?: RemedyTest;
+}
+
+export interface RemedyTest {
+  /** The display name of the workload that the advice is for. */
+  readonly workload: string;
+  /**
+   * The kinds of patch that carry out the advice, the essential one first. `release-nodes` is no patch: an operator
+   * taints the lost nodes during the incident.
+   */
+  readonly changes: readonly ChangeKind[] | "release-nodes";
+  /** The experiment behind the risk. For `packed`, the test chooses its own. */
+  readonly incident: string;
+  readonly target: string;
+  /**
+   * The problem that the advice has to reduce: failed requests, a blocked drain or rollout, or the downtime when the
+   * workload's pods are packed onto one node.
+   */
+  readonly problem:
+    | { readonly kind: "failures"; readonly seconds: number; readonly share: number; readonly service: string }
+    | { readonly kind: "blocked"; readonly by: string }
+    | { readonly kind: "packed" };
+}
+
+/** The result of a remedy's test. */
+export type RemedyOutcome = Pick<Advice, "outcome" | "effect">;
 
 /**
  * The weights by which risks are sorted. Downtime that ends has its duration in seconds as its weight, up to
@@ -35,6 +67,8 @@ export const WEIGHTS = {
   restart: 30,
   /** The highest weight for a workload whose Services are only scraped for metrics, because no client waits for it. */
   metrics: 60,
+  /** The weight of a broken object that nothing uses. */
+  unused: 1,
 } as const;
 
 /** Parses a name such as `Deployment shop/web`. This is the inverse of `displayName`. */

@@ -2,16 +2,35 @@ import { joinNames } from "../../../engine/narration/text.ts";
 import { displayName, displayNameOf, type ObjectName } from "../../cluster/driver/names.ts";
 import { SHARED_DISK } from "../findings/disks.ts";
 import type { ServedWorkload } from "../fix/unit.ts";
-import type { CheckProblem, CheckResult, LoadedObject, Risk, Severity, SourceLocation } from "../result.ts";
+import type {
+  Advice,
+  ChangeKind,
+  CheckProblem,
+  CheckResult,
+  LoadedObject,
+  Risk,
+  Severity,
+  SourceLocation,
+} from "../result.ts";
 import { blockedRisks } from "./blocked.ts";
 import { downtimeRisks } from "./downtime.ts";
-import { parseDisplayName, type RiskDraft, WEIGHTS } from "./draft.ts";
+import {
+  parseDisplayName,
+  type Remedy,
+  type RemedyOutcome,
+  type RemedyTest,
+  type RiskDraft,
+  WEIGHTS,
+} from "./draft.ts";
 import { findingsOf, isSilentService, NOT_SIMULATED, type RatedFinding } from "./findings.ts";
+import { adviceInWords } from "./wording.ts";
 
 /** The information about the manifests that deriving risks needs, and that a result does not contain. */
 export interface RiskContext {
   readonly workloads: readonly ServedWorkload[];
   readonly locate: (object: ObjectName, field?: string) => SourceLocation | undefined;
+  /** Runs the tests of advice. A test that it leaves out, or every test if it is omitted, counts as not simulated. */
+  readonly simulate?: (tests: readonly RemedyTest[]) => ReadonlyMap<RemedyTest, RemedyOutcome>;
 }
 
 const NO_CONTEXT: RiskContext = { workloads: [], locate: () => undefined };
@@ -24,12 +43,12 @@ const ORDER: readonly Severity[] = ["failure", "warning", "note"];
  */
 export function risksIn(
   result: Pick<CheckResult, "loaded" | "findings" | "incidents" | "problems">,
-  { workloads, locate }: RiskContext = NO_CONTEXT,
+  { workloads, locate, simulate }: RiskContext = NO_CONTEXT,
 ): readonly Risk[] {
   const drafts = withoutConsequences(
     [
       ...result.loaded.flatMap(idleRisk),
-      ...findingsOf(result).map(findingRisk),
+      ...findingsOf(result).map((finding) => findingRisk(finding, workloads)),
       ...blockedRisks(result.incidents, workloads),
       ...downtimeRisks(result.incidents, workloads),
     ],
@@ -42,13 +61,34 @@ export function risksIn(
     if (best === 0) problemsOf.set(problemRisk(problem), [problem]);
     else problemsOf.get(drafts[scores.indexOf(best)]!)!.push(problem);
   }
-  return [...problemsOf]
-    .map(([{ risk, weight }, problems]) => ({
-      weight,
-      risk: { ...locate(risk, risk.field), ...withSeverity(risk, problems) },
-    }))
-    .sort((a, b) => ORDER.indexOf(a.risk.severity) - ORDER.indexOf(b.risk.severity) || b.weight - a.weight)
-    .map(({ risk }) => risk);
+  const rated = [...problemsOf]
+    .map(([draft, problems]) => ({ ...draft, risk: withSeverity(draft.risk, problems) }))
+    .sort(
+      (a, b) =>
+        ORDER.indexOf(a.risk.severity) - ORDER.indexOf(b.risk.severity) ||
+        b.weight - a.weight ||
+        (b.risk.services?.length ?? 0) - (a.risk.services?.length ?? 0),
+    );
+  const tests = rated
+    .filter(({ risk }) => risk.severity !== "note")
+    .flatMap(({ remedies = [] }) => remedies.flatMap(({ test }) => test ?? []));
+  const outcomes = simulate?.(tests) ?? new Map();
+  return rated.map(({ risk, remedies }) => ({ ...locate(risk, risk.field), ...withAdvice(risk, remedies, outcomes) }));
+}
+
+/** Gives a risk its advice, and as its `fix` the part of that advice which the simulation has not refuted. */
+function withAdvice(
+  risk: Risk,
+  remedies: readonly Remedy[] | undefined,
+  outcomes: ReadonlyMap<RemedyTest, RemedyOutcome>,
+): Risk {
+  if (remedies === undefined || remedies.length === 0) return risk;
+  const advice = remedies.map(
+    ({ test, ...words }): Advice => ({ ...words, ...((test && outcomes.get(test)) ?? { outcome: "not-simulated" }) }),
+  );
+  const kept = advice.filter(({ outcome }) => outcome !== "no-help");
+  const { fix: _, ...rest } = risk;
+  return { ...rest, ...(kept.length === 0 ? {} : { fix: kept.map(adviceInWords).join("; ") }), advice };
 }
 
 function withSeverity(risk: Risk, problems: readonly CheckProblem[]): Risk {
@@ -83,7 +123,7 @@ function idleRisk({ kind, namespace, name, state, reason, field }: LoadedObject)
   return [{ risk, weight: WEIGHTS.broken + 1, explains: isAbout(object, `${state}: `) }];
 }
 
-function findingRisk(finding: RatedFinding): RiskDraft {
+function findingRisk(finding: RatedFinding, workloads: readonly ServedWorkload[]): RiskDraft {
   const isBroken = finding.severity === "failure" || isSilentService(finding);
   const weights: Readonly<Record<string, number>> = {
     [NOT_SIMULATED]: WEIGHTS.unsimulated,
@@ -92,8 +132,18 @@ function findingRisk(finding: RatedFinding): RiskDraft {
     "probe-kills-busy-pod": WEIGHTS.restart,
     "shutdown-beyond-grace": WEIGHTS.restart,
   };
-  const weight = isBroken ? WEIGHTS.broken : (weights[finding.id] ?? WEIGHTS.finding);
-  return { risk: finding, weight, explains: isAbout(finding, finding.text) };
+  const weight = finding.isUnused
+    ? WEIGHTS.unused
+    : isBroken
+      ? WEIGHTS.broken
+      : (weights[finding.id] ?? WEIGHTS.finding);
+  const draft = { risk: finding, weight, explains: isAbout(finding, finding.text) };
+  const workload = displayName(finding);
+  const unit = workloads.find(({ object }) => displayNameOf(object) === workload);
+  if (finding.id !== "may-share-a-node" || unit === undefined) return draft;
+  const changes: readonly ChangeKind[] = unit.budget === null ? ["spread", "budget"] : ["spread"];
+  const test: RemedyTest = { workload, changes, incident: "", target: "", problem: { kind: "packed" } };
+  return { ...draft, remedies: [{ text: finding.fix!, test }] };
 }
 
 function problemRisk({ subject, incident, text }: CheckProblem): RiskDraft {
@@ -135,6 +185,8 @@ function withoutConsequences(drafts: readonly RiskDraft[], workloads: readonly S
       return first?.risk === risk ? undefined : first;
     }
     if (risk.id === "no-budget") return find(name, ({ id, field }) => id === "downtime" && field === "spec.selector");
+    // A workload that does not start has no figures that could explain the failures of its Service.
+    if (risk.seconds !== undefined) return find(name, isIdle);
     if (risk.id === "not-started") return find(name, (one) => one.severity === "failure" && !isIdle(one));
     if (!isSilentService(risk)) return undefined;
     const behind = workloads.filter(({ services }) => services.some((service) => displayNameOf(service) === name));
@@ -158,6 +210,7 @@ function withoutConsequences(drafts: readonly RiskDraft[], workloads: readonly S
       const sharing = waitsForDisk(draft.risk) ? sharingOf(draft.risk) : undefined;
       return {
         ...draft,
+        ...(sharing === undefined && fix === undefined ? {} : { remedies: [] }),
         risk: {
           ...draft.risk,
           ...(sharing === undefined ? {} : { cause: `it ${sharing.text}`, fix: sharing.fix! }),

@@ -1,5 +1,5 @@
 import { pluralize } from "../../../engine/narration/numbers.ts";
-import { joinNames, printable, truncate, truncateMiddle } from "../../../engine/narration/text.ts";
+import { joinNames, printable, truncateMiddle } from "../../../engine/narration/text.ts";
 import { wrapText } from "../../../engine/reporters/format.ts";
 import { type Colors, NO_COLORS } from "../../../engine/reporters/text.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
@@ -32,7 +32,7 @@ import {
 const SCREEN_LINES = 37;
 const RISKS_MAX = 5;
 /** The number of the summary's lines that risks may take if there is anything else to show. */
-const RISK_LINES = 26;
+const RISK_LINES = 28;
 const TEXT_LENGTH_MAX = 3 * WIDTH;
 
 /**
@@ -115,29 +115,38 @@ const OF_ONE_CAUSE: readonly string[] = [
   "probe-kills-start",
 ];
 
-/** Renders the worst risks. Objects with the same cause and fix share a paragraph. */
+/** The number of further objects that the paragraph of a risk names. Any others count as risks that are not shown. */
+const ALIKE_MAX = 8;
+
+/** Returns a key that is the same for risks whose paragraphs would differ only in names, figures and evidence. */
+function paragraphKeyOf({ severity, id, cause, fix, text, advice }: Risk): string {
+  const parts = advice?.map((one) => [one.text, one.condition, one.outcome, one.effect?.failedShare === 1]);
+  return JSON.stringify([severity, id, parts ?? fix, OF_ONE_CAUSE.includes(id) ? "" : (cause ?? text)]);
+}
+
+/** Renders the worst risks. Objects share a paragraph only if each would get the same cause and advice alone. */
 function worstRiskLines(risks: readonly Risk[], paint: Colors): readonly string[] {
-  const groups = groupBy(risks, ({ severity, id, cause, fix, text }) =>
-    JSON.stringify([severity, id, fix?.split(":")[0], OF_ONE_CAUSE.includes(id) ? "" : (cause ?? text)]),
-  );
+  const groups = groupBy(risks, paragraphKeyOf);
+  const unnamed: Risk[] = [];
   const lines: string[] = [];
   const left: Risk[] = [];
   let heading = "";
   for (const [i, [first, ...alike]] of [...groups.values()].entries()) {
     const title = first!.severity === "failure" ? "Not as expected:" : "Risks, the worst first:";
-    const same = alike.map(inShort);
     const paragraph = [
       ...(title === heading ? [] : ["", title]),
       ...riskLines(first!, paint, 1),
-      ...(same.length === 0 ? [] : [indented(`also: ${joinNames(same, 2)}`)]),
+      ...(alike.length === 0 ? [] : [indented(alsoLine(first!, alike.slice(0, ALIKE_MAX)))]),
     ];
     if (i > 0 && (left.length > 0 || i >= RISKS_MAX || heightOf([...lines, ...paragraph]) > RISK_LINES - 2))
       left.push(first!, ...alike);
     else {
       lines.push(...paragraph);
+      unnamed.push(...alike.slice(ALIKE_MAX));
       heading = title;
     }
   }
+  left.unshift(...unnamed);
   const rules = [...groupBy(left, labelOf)].map(
     ([id, group]) =>
       `${id} (${joinNames(
@@ -145,7 +154,7 @@ function worstRiskLines(risks: readonly Risk[], paint: Colors): readonly string[
         3,
       )})`,
   );
-  const rest = truncate(`… and ${left.length} more: ${rules.join(", ")}`, 2 * WIDTH - 40);
+  const rest = truncateWords(`… and ${left.length} more: ${rules.join(", ")}`, 2 * WIDTH - 40);
   return left.length === 0 ? lines : [...lines, hangingIndent(printable(rest))];
 }
 
@@ -163,27 +172,50 @@ function labelOf({ id, seconds, field }: Risk): string {
         .replace("selector", "no budget")}`;
 }
 
-/** Formats a risk in brief, such as `Deployment shop/web (351 s, k8s/web.yaml:7)`. */
-function inShort(risk: Risk): string {
-  const time = risk.seconds === undefined ? "" : durationInWords(risk.seconds);
-  const facts = [time, placeOf(risk)].filter((text) => text !== "");
-  return facts.length === 0 ? displayName(risk) : `${displayName(risk)} (${facts.join(", ")})`;
+/** Names the further objects of a paragraph, such as `also: Deployment shop/web (351 s, k8s/web.yaml:7)`. */
+function alsoLine(first: Risk, risks: readonly Risk[]): string {
+  const names = risks.map((risk) => {
+    const time = risk.seconds === undefined ? "" : durationInWords(risk.seconds);
+    const facts = [time, risks.length === 1 ? placeOf(risk) : ""].filter((text) => text !== "");
+    const isBeside = risks.length > 1 && risk.kind === first.kind && risk.namespace === first.namespace;
+    const name = isBeside ? risk.name : displayName(risk);
+    return facts.length === 0 ? name : `${name} (${facts.join(", ")})`;
+  });
+  const hasCondition = first.advice?.some(({ condition, outcome }) => condition && outcome !== "no-help");
+  return `also${hasCondition ? `, ${risks.length > 1 ? "each " : ""}on the same condition` : ""}: ${joinNames(names, ALIKE_MAX)}`;
+}
+
+/** Shortens a text at the end of a word. */
+function truncateWords(text: string, length: number): string {
+  return text.length <= length ? text : `${text.slice(0, length - 1).replace(/,? \S*$/, "")} …`;
+}
+
+/** Removes the middle of a long text, and with it the words that the cut would split. */
+function shorten(text: string): string {
+  if (text.length <= TEXT_LENGTH_MAX) return text;
+  const cut = truncateMiddle(text, TEXT_LENGTH_MAX - 2);
+  return cut.replace(/ \S{0,40}…\S{0,40} /, " … ");
 }
 
 function riskLines(risk: Risk, paint: Colors, violationsMax: number): readonly string[] {
-  const cut = (text: string) => (Number.isFinite(violationsMax) ? truncateMiddle(text, TEXT_LENGTH_MAX) : text);
+  const cut = (text: string) => (Number.isFinite(violationsMax) ? shorten(text) : text);
   const mark = { failure: paint.bad("✗"), warning: paint.doubtful("!"), note: paint.faint("·") }[risk.severity];
   const place = placeOf(risk);
   const headline = `${place === "" ? "" : `${cut(place)}: `}${cut(headlineOf(risk))}`;
   return [
     `  ${mark} ${indented(headline).trimStart()}`,
-    ...detailsOf(risk, violationsMax).map((text) => indented(cut(text))),
+    ...detailsOf(risk, violationsMax).map((text) =>
+      indented(text.startsWith("fix: ") && risk.advice ? text : cut(text)),
+    ),
   ];
 }
 
 function indented(text: string): string {
   return wrapText(printable(text), WIDTH, "    ");
 }
+
+const NEEDS = /^needs Service (\S+)$/;
+const CAN_DO_WITHOUT = /^can do without Service (\S+)$/;
 
 /**
  * Returns alternative texts for the guesses, longest first, so that the caller can pick one that fits: the guesses with
@@ -194,8 +226,12 @@ function guessChoices(guesses: readonly Guess[]): readonly string[] {
   const clauses = [...groupBy(guesses, displayName).values()].map((group) => {
     const [name, namespace] = [shortNameOf(group[0]!), group[0]!.namespace];
     const parts = group.map(({ assumed }) => assumed.replaceAll(`${namespace}/`, ""));
-    const needed = parts.flatMap((part) => /^needs Service (.*)/.exec(part)?.[1] ?? []);
-    const others = parts.filter((part) => !part.startsWith("needs Service "));
+    const needed = parts.flatMap((part) => NEEDS.exec(part)?.[1] ?? []);
+    const spared = parts.flatMap((part) => CAN_DO_WITHOUT.exec(part)?.[1] ?? []);
+    const others = [
+      ...parts.filter((part) => !NEEDS.test(part) && !CAN_DO_WITHOUT.test(part)),
+      ...(spared.length === 0 ? [] : [`can do without ${joinNames(spared)}`]),
+    ];
     return `${name} ${[...others, ...(needed.length === 0 ? [] : [`needs ${joinNames(needed)}`])].join(", ")}`;
   });
   const first = (most: number) =>
@@ -223,9 +259,7 @@ function noteLines(risks: readonly Risk[]): readonly string[] {
   const notes = risks
     .filter((risk) => risk.severity === "note" && !isTakenToExist(risk))
     .filter(({ id, incidents }) => incidents === undefined || id === "downtime");
-  return notes.map((note) =>
-    wrapText(printable(`Note: ${truncateMiddle(headlineOf(note), TEXT_LENGTH_MAX)}`), WIDTH, "  ").trimStart(),
-  );
+  return notes.map((note) => wrapText(printable(`Note: ${shorten(headlineOf(note))}`), WIDTH, "  ").trimStart());
 }
 
 function isTakenToExist({ id }: Finding): boolean {

@@ -1,7 +1,7 @@
 import { pluralize } from "../../../engine/narration/numbers.ts";
 import { joinNames } from "../../../engine/narration/text.ts";
 import { displayName } from "../../cluster/driver/names.ts";
-import type { CheckResult, Guess, Risk, SourceLocation } from "../result.ts";
+import type { Advice, AdviceEffect, CheckResult, Guess, Risk, SourceLocation } from "../result.ts";
 import { subjectName } from "../worst.ts";
 import { hasUnsimulatedPods, isSilentService } from "./findings.ts";
 
@@ -26,16 +26,52 @@ export function durationInWords(seconds: number | null): string {
   return seconds < 1 ? "< 1 s" : `${Math.round(seconds)} s`;
 }
 
-/** Returns the lines that follow a risk's headline: its violations, and its labelled cause and fix. */
-export function detailsOf({ violations = [], cause, fix }: Risk, violationsMax = Number.POSITIVE_INFINITY): string[] {
+/** Returns the lines that follow a risk's headline: its violations, and its labelled cause and fix, and the effect of that fix. */
+export function detailsOf(risk: Risk, violationsMax = Number.POSITIVE_INFINITY): string[] {
+  const { violations = [], cause } = risk;
   const more = violations.length - violationsMax;
   return [
     ...(violations.length === 0
       ? []
       : [violations.slice(0, violationsMax).join("; ") + (more > 0 ? `, and ${more} more` : "")]),
     ...(cause === undefined ? [] : [`cause: ${cause}`]),
-    ...(fix === undefined ? [] : [`fix: ${fix}`]),
+    ...adviceLines(risk),
   ];
+}
+
+function adviceLines({ fix, advice = [] }: Risk): readonly string[] {
+  const having = (outcome: Advice["outcome"]) => advice.filter((one) => one.outcome === outcome);
+  const [helping, untested, refuted] = [having("helps"), having("not-simulated"), having("no-help")];
+  const effects = (some: readonly Advice[]) =>
+    [...new Set(some.map(({ effect }) => effectInWords(effect!)))].join("; ");
+  const remains = refuted.length === 0 ? [] : [`no fix found: even with the usual change, ${effects(refuted)}`];
+  if (helping.length === 0) return [...(fix === undefined ? [] : [`fix: ${fix} (not simulated)`]), ...remains];
+  const others = [...new Set(helping.flatMap(({ effect }) => effect?.otherCauses ?? []).map(({ name }) => name))];
+  return [
+    `fix: ${helping.map(adviceInWords).join("; ")}`,
+    `with it: ${effects(helping)}${others.length === 0 ? "" : `; it still goes down with ${joinNames(others, 3)}`}`,
+    ...(untested.length === 0 ? [] : [`not simulated: ${untested.map(adviceInWords).join("; ")}`]),
+    ...remains,
+  ];
+}
+
+export function adviceInWords({ text, condition, reason }: Omit<Advice, "outcome">): string {
+  return `${condition === undefined ? "" : `if ${condition}, `}${text}${reason === undefined ? "" : `: ${reason}`}`;
+}
+
+/** Describes the result of simulating advice, such as `0 s in rollout`, with the cause of any failures that remain. */
+function effectInWords(effect: AdviceEffect): string {
+  const { incident, seconds, failedShare, cause, isUnblocked, obstacle } = effect;
+  if (obstacle !== undefined) return obstacle;
+  const time = seconds === null ? "forever" : `for ${durationInWords(seconds)}`;
+  const share = `${Math.max(1, Math.round(100 * failedShare))} %`;
+  const figure =
+    seconds === 0
+      ? `0 s in ${incident}`
+      : failedShare === 1
+        ? `down ${time} in ${incident}`
+        : `0 s down in ${incident}, but ${share} of the requests fail ${time}`;
+  return `${isUnblocked ? "no longer blocked; " : ""}${figure}${cause === undefined ? "" : ` (${cause})`}`;
 }
 
 export function guessInWords(guess: Guess): string {

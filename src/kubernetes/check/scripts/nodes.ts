@@ -3,6 +3,7 @@ import type { Pod, PodDisruptionBudget } from "../../../../models/machinery/kind
 import { controllerOf, isDeleting } from "../../../../models/machinery/meta.ts";
 import { isPodTerminal } from "../../../../models/machinery/pods.ts";
 import { matchesLabels, selectorOf } from "../../../../models/machinery/selectors.ts";
+import { OUT_OF_SERVICE_TAINT } from "../../../../models/machinery/well-known.ts";
 import { displayName, displayNameOf, objectNameOf } from "../../cluster/driver/names.ts";
 import { isNodeReady } from "../../cluster/driver/nodes.ts";
 import { podsByWorkload } from "../../cluster/driver/workloads.ts";
@@ -16,6 +17,14 @@ const NO_ANSWER = "the API gives no answer";
 
 export function* lose(trial: Trial, { nodes }: IncidentTarget): IncidentScript {
   for (const node of nodes) trial.losePower(node);
+  yield after(trial, SECOND_MS);
+}
+
+/** Taints the target's nodes as out of service as soon as Kubernetes has marked them as not ready, as an operator may. */
+export function* release(trial: Trial, { nodes }: IncidentTarget): IncidentScript {
+  yield () => trial.nodes.every((node) => !nodes.includes(node.metadata.name) || !isNodeReady(node));
+  const taint = { key: OUT_OF_SERVICE_TAINT, value: "nodeshutdown", effect: "NoExecute" } as const;
+  for (const node of nodes) trial.kubectl({ kind: "taint", node, ...taint });
   yield after(trial, SECOND_MS);
 }
 

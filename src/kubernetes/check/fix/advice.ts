@@ -1,0 +1,238 @@
+/** Simulates the advice of the report: applies it to a copy of the manifests, and repeats the experiment behind each risk. */
+
+import { groupBy } from "../../../engine/simulator/collections.ts";
+import { displayName, displayNameOf } from "../../cluster/driver/names.ts";
+import { podsOf } from "../../cluster/driver/workloads.ts";
+import { blockedIn } from "../expectations.ts";
+import { type ModelledState, subjectsToMeasure } from "../experiment.ts";
+import { type Incident, type IncidentTarget, targetsOf } from "../incidents.ts";
+import { runAtWorstPhase } from "../index.ts";
+import type { MeasuredSubjects } from "../meter.ts";
+import { OF_ONE_NODE, packed } from "../placement.ts";
+import { parseDisplayName, type RemedyOutcome, type RemedyTest } from "../report/draft.ts";
+import { isTolerable, type Loss, largestFirst, lossesOf, ruleOf, secondsOf, shareOf } from "../report/losses.ts";
+import { explain } from "../report/remedies.ts";
+import type { AdviceEffect, IncidentResult } from "../result.ts";
+import { release } from "../scripts/nodes.ts";
+import type { Trial } from "../trial.ts";
+import { subjectName } from "../worst.ts";
+import { type ManifestChange, mergeChanges, possibleChanges } from "./changes.ts";
+import { type FixSearchInput, MUCH, startChanged } from "./search.ts";
+import { type ServedWorkload, servedWorkloads } from "./unit.ts";
+
+type Checked = Pick<FixSearchInput, "manifests" | "nodes" | "calm" | "incidents" | "results" | "tell">;
+type Outcomes = ReadonlyMap<RemedyTest, RemedyOutcome>;
+
+/** A cluster in its steady state, with what is measured in it. */
+interface Bench {
+  readonly trial: Trial;
+  readonly watched: MeasuredSubjects;
+  readonly workloads: readonly ServedWorkload[];
+}
+
+export class AdviceSimulator {
+  readonly #checked: Checked;
+  readonly #workloads: readonly ServedWorkload[];
+  /** The changes that have helped in their tests, by the display name of the workload. */
+  readonly helpfulChanges = new Map<string, readonly ManifestChange[]>();
+
+  constructor(checked: Checked, workloads: readonly ServedWorkload[]) {
+    this.#checked = checked;
+    this.#workloads = workloads;
+  }
+
+  /** Runs the tests, and returns their outcomes. A test is left out if no patch can carry out its advice. */
+  simulate(tests: readonly RemedyTest[]): Outcomes {
+    const changes = new Map(tests.map((test) => [test, this.#changesFor(test)]));
+    const patchable = tests.filter((test) => changes.get(test)!.length > 0);
+    const outcomes = new Map(this.#withChanges(patchable, changes));
+    // The added pods of other workloads may have taken the room that a workload needs, so it gets a second attempt.
+    const refuted = patchable.filter((test) => outcomes.get(test)?.effect?.obstacle !== undefined);
+    for (const name of new Set(refuted.map(({ workload }) => workload).slice(0, RETRIES_MAX))) {
+      const own = patchable.filter(({ workload }) => workload === name);
+      if (own.length < patchable.length) for (const entry of this.#withChanges(own, changes)) outcomes.set(...entry);
+    }
+    for (const test of patchable.filter((one) => outcomes.get(one)?.outcome === "helps"))
+      this.helpfulChanges.set(
+        test.workload,
+        mergeChanges(this.helpfulChanges.get(test.workload) ?? [], changes.get(test)!),
+      );
+    const releasing = tests.filter((test) => test.changes === "release-nodes");
+    const { calm, manifests } = this.#checked;
+    return releasing.length === 0
+      ? outcomes
+      : new Map([...outcomes, ...this.#rerun(releasing, benchOf(calm, manifests))]);
+  }
+
+  #changesFor({ workload, changes: kinds, incident, problem }: RemedyTest): readonly ManifestChange[] {
+    const unit = this.#workloads.find(({ object }) => displayNameOf(object) === workload);
+    if (unit === undefined || kinds === "release-nodes") return [];
+    const objects = this.#checked.manifests.objects.map(({ object }) => object);
+    const needs =
+      problem.kind === "blocked" ? [{ subject: problem.by, incident, figure: "blocked", aim: 0 } as const] : [];
+    // A budget that blocks a drain has to fit the pods that there are.
+    const podsMin = problem.kind === "blocked" ? 1 : 2;
+    const possible = possibleChanges({ ...unit, needs }, objects, podsMin, problem.kind === "packed");
+    return possible.some(({ kind }) => kind === kinds[0]) ? possible.filter(({ kind }) => kinds.includes(kind)) : [];
+  }
+
+  /**
+   * Applies the changes of all tests together, and runs the tests. That is sound because each workload is judged only
+   * by the failures of its own pods.
+   */
+  #withChanges(tests: readonly RemedyTest[], changes: ReadonlyMap<RemedyTest, readonly ManifestChange[]>): Outcomes {
+    if (tests.length === 0) return new Map();
+    this.#checked.tell("advice", "starting the changed manifests");
+    const byWorkload = [...groupBy(tests, ({ workload }) => workload).values()];
+    const { calm, manifests } = startChanged(
+      this.#checked,
+      byWorkload.flatMap((own) => mergeChanges(...own.map((test) => changes.get(test)!))),
+    );
+    const idle = new Map(calm.loaded.filter(({ state }) => state !== "running").map((one) => [displayName(one), one]));
+    const stopped = tests.flatMap((test): (readonly [RemedyTest, RemedyOutcome])[] => {
+      const object = idle.get(test.workload);
+      return object === undefined ? [] : [[test, obstructed(test.incident, `it is ${object.state}: ${object.reason}`)]];
+    });
+    const running = tests.filter(({ workload }) => !idle.has(workload));
+    const bench = benchOf(calm, manifests);
+    const ofPlacement = running.filter(({ problem }) => problem.kind === "packed");
+    const others = running.filter((test) => !ofPlacement.includes(test));
+    return new Map([...stopped, ...this.#rerun(others, bench), ...this.#rerunPacked(ofPlacement, bench)]);
+  }
+
+  /** Repeats the incident of each test on the target that is worst for its workload. Tests share runs where they can. */
+  #rerun(tests: readonly RemedyTest[], bench: Bench): Outcomes {
+    const outcomes = new Map<RemedyTest, RemedyOutcome>();
+    for (const [name, group] of groupBy(tests, ({ incident }) => incident)) {
+      const incident = this.#checked.incidents.find((one) => one.name === name)!;
+      const targets = targetsOf(
+        incident,
+        bench.trial,
+        bench.watched.workloads.map((one) => one.name),
+      );
+      const choices = new Map(group.map((test) => [test, worstTargets(test, targets, bench.trial)]));
+      for (let open = group.filter((test) => choices.get(test)!.length > 0); open.length > 0; ) {
+        const servedBy = (target: IncidentTarget) => open.filter((test) => choices.get(test)!.includes(target));
+        const target = targets.toSorted((a, b) => servedBy(b).length - servedBy(a).length)[0]!;
+        const result = this.#run(
+          open[0]!.changes === "release-nodes" ? withRelease(incident) : incident,
+          target,
+          bench,
+        );
+        for (const test of servedBy(target)) outcomes.set(test, this.#judge(test, result, bench));
+        open = open.filter((test) => !outcomes.has(test));
+      }
+    }
+    return outcomes;
+  }
+
+  /** Moves the pods of the workloads onto one node as far as their rules allow, and then takes down their worst nodes. */
+  #rerunPacked(tests: readonly RemedyTest[], bench: Bench): Outcomes {
+    const incident = this.#checked.incidents.find(({ name }) => OF_ONE_NODE.includes(name));
+    const moved = bench.watched.workloads.filter(({ name }) => tests.some((one) => one.workload === displayName(name)));
+    if (incident === undefined || moved.length === 0) return new Map();
+    const home = podsOf(bench.trial, moved[0]!.name)[0]!.spec.nodeName!;
+    const trial = packed(bench.trial, moved, [home], bench.watched.application!);
+    const named = tests.map((test) => ({ ...test, incident: incident.name }));
+    const outcomes = this.#rerun(named, { ...bench, trial });
+    return new Map(named.flatMap((test, i) => (outcomes.has(test) ? [[tests[i]!, outcomes.get(test)!] as const] : [])));
+  }
+
+  #run(incident: Incident, target: IncidentTarget, { trial, watched }: Bench): IncidentResult {
+    this.#checked.tell(`advice: ${incident.name}`, target.name);
+    return runAtWorstPhase(trial, incident, target, watched);
+  }
+
+  #judge(test: RemedyTest, result: IncidentResult, { workloads }: Bench): RemedyOutcome {
+    const { workload, problem, incident } = test;
+    const { subjects } = workloads.find(({ object }) => displayNameOf(object) === workload)!;
+    const before = this.#checked.results.filter((one) => one.incident === incident);
+    const wasBlocking = (name: string) => before.some((one) => blockedIn(one).some(({ by }) => by === name));
+    const blocked = blockedIn(result).find(({ by }) =>
+      problem.kind === "blocked" ? by === problem.by : subjects.includes(by) && !wasBlocking(by),
+    );
+    if (blocked !== undefined) return obstructed(incident, `the ${blocked.what} is blocked: ${blocked.reason}`);
+    const [left] = lossesOf(result, workloads)
+      .filter((loss) => displayName(loss.culprit) === workload && (!isTolerable(loss) || isAbout(test, loss)))
+      // No manifest prevents the losses at a load balancer, and they are a risk of their own.
+      .toSorted((a, b) => Number(a.isOfBalancer ?? false) - Number(b.isOfBalancer ?? false) || largestFirst(a, b));
+    const seconds = left === undefined ? 0 : secondsOf(left);
+    const otherCauses = problem.kind === "failures" ? this.#otherCauses(workload, problem.service, before) : [];
+    const effect: AdviceEffect = {
+      incident,
+      seconds: Number.isFinite(seconds) ? seconds : null,
+      failedShare: left === undefined ? 0 : shareOf(left),
+      ...(left === undefined ? {} : { cause: remainingCause(test, left) }),
+      ...(problem.kind === "blocked" ? { isUnblocked: true } : {}),
+      ...(otherCauses.length === 0 ? {} : { otherCauses }),
+    };
+    return { outcome: isHelp(test, left) ? "helps" : "no-help", effect };
+  }
+
+  /** Returns the dependencies that took a service down in the original experiments. */
+  #otherCauses(workload: string, service: string, results: readonly IncidentResult[]) {
+    const names = results
+      .flatMap((result) => lossesOf(result, this.#workloads))
+      .filter((loss) => subjectName(loss.service) === service && shareOf(loss) === 1)
+      .filter((loss) => loss.workload?.subjects.includes(service) === false)
+      .map(({ culprit }) => displayName(culprit));
+    return [...new Set(names)].filter((name) => name !== workload).map(parseDisplayName);
+  }
+}
+
+/** The number of workloads whose advice is tried again without that of the others. Each attempt starts a cluster. */
+const RETRIES_MAX = 2;
+
+function benchOf(calm: ModelledState, { objects: read, statements = [] }: Checked["manifests"]): Bench {
+  const objects = read.map(({ object }) => object);
+  return {
+    trial: calm.trial,
+    watched: subjectsToMeasure(calm, objects),
+    workloads: servedWorkloads(objects, statements),
+  };
+}
+
+function obstructed(incident: string, obstacle: string): RemedyOutcome {
+  return { outcome: "no-help", effect: { incident, seconds: null, failedShare: 0, obstacle } };
+}
+
+function withRelease(incident: Incident): Incident {
+  return {
+    ...incident,
+    *course(trial, target, blocked) {
+      yield* incident.course(trial, target, blocked);
+      yield* release(trial, target);
+    },
+  };
+}
+
+/**
+ * Returns the targets that correspond to the original one of a test. Changes move pods, so these are the nodes or zones
+ * that now have most of the workload's pods.
+ */
+function worstTargets(test: RemedyTest, targets: readonly IncidentTarget[], trial: Trial): readonly IncidentTarget[] {
+  const places = podsOf(trial, parseDisplayName(test.workload)).map(({ spec }) => spec.nodeName ?? "");
+  const struck = ({ nodes }: IncidentTarget) => places.filter((node) => nodes.includes(node)).length;
+  const parts = test.target.split(", ");
+  const alike = targets.filter(({ workload }) => workload === null || parts.includes(displayName(workload)));
+  const most = Math.max(...alike.map(struck));
+  return alike.filter((target) => struck(target) === most);
+}
+
+function isAbout({ problem }: RemedyTest, { service }: Loss): boolean {
+  return problem.kind === "failures" && problem.service === subjectName(service);
+}
+
+/** Returns whether the loss that is left with the advice is clearly smaller than the problem without it. */
+function isHelp({ problem }: RemedyTest, left: Loss | undefined): boolean {
+  if (left === undefined || left.isOfBalancer || problem.kind === "blocked") return true;
+  const [seconds, share] = [secondsOf(left), shareOf(left)];
+  if (problem.kind === "packed") return share < 1;
+  return share < 1 === problem.share < 1 ? seconds < MUCH * problem.seconds : share < 1;
+}
+
+function remainingCause({ changes }: RemedyTest, left: Loss): string {
+  if (changes === "release-nodes" && Number.isFinite(secondsOf(left)))
+    return `if done once the node is not ready; ${left.figures?.wanted === 1 ? "it has only one pod" : explain(left).cause}`;
+  return ruleOf(left) === "unnoticed-node" ? "until Kubernetes notices the node" : explain(left).cause;
+}

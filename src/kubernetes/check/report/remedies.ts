@@ -1,0 +1,152 @@
+/** Words the cause of failed requests, and chooses the advice for it. */
+
+import { EXCLUDE_FROM_LOAD_BALANCERS } from "../../../../models/machinery/well-known.ts";
+import { displayName } from "../../cluster/driver/names.ts";
+import { SAYS_RECREATE, writtenFolderOf } from "../application/replication.ts";
+import { RELEASE_LOST_NODES } from "../deciding-fields.ts";
+import { MAY_RUN_TWICE } from "../fix/changes.ts";
+import type { ChangeKind, Risk } from "../result.ts";
+import { subjectName } from "../worst.ts";
+import type { Remedy, RemedyTest } from "./draft.ts";
+import { fieldOf, HANDOVER_SECONDS, type Loss, type Rule, ruleOf, secondsOf, shareOf } from "./losses.ts";
+import { durationInWords } from "./wording.ts";
+
+interface Explanation extends Pick<Risk, "field"> {
+  readonly cause: string;
+  readonly remedies: readonly Remedy[];
+}
+
+/** The rules whose cause is the same for every workload, with advice that no patch can carry out. */
+const OF_RULES: Partial<Record<Rule, readonly [cause: string, advice: string]>> = {
+  "single-pod-service": ["the Service selects one pod of the StatefulSet", "let clients use a Service of all pods"],
+  "unready-endpoints": [
+    "publishNotReadyAddresses: true (the Service keeps pods that are not ready)",
+    "set it only on the headless Service with which the members find each other, and give clients another one",
+  ],
+  "restarted-node": [
+    "requests from outside go to each restarting node until the load balancer's health checks fail",
+    `take a node out of the load balancer before it restarts, as with the label ${EXCLUDE_FROM_LOAD_BALANCERS}`,
+  ],
+  "unnoticed-node": [
+    "Kubernetes sends requests to the pods of a silent node until it marks the node, after about 50 s",
+    "let clients retry; more replicas lower the share that fails",
+  ],
+};
+
+/**
+ * Returns the causes of a workload's losses, and the advice for them. A single risk covers all losses of a single-pod
+ * workload, and adding a second pod may not fix every cause.
+ *
+ * @param losses the losses of one risk, the largest first
+ */
+export function remediesFor(losses: readonly Loss[]): Explanation {
+  const worst = losses[0]!;
+  const first = explain(worst);
+  if (ruleOf(worst) !== "downtime") return first;
+  const others = losses.filter((loss) => ![undefined, "kind", "spec.replicas", fieldOf(worst)].includes(fieldOf(loss)));
+  const long = others.find((loss) => secondsOf(loss) > HANDOVER_SECONDS);
+  // Even a short loss counts if each release has it.
+  const routine = others.find(
+    (loss) => loss.incident === "rollout" && (long === undefined || fieldOf(loss) !== fieldOf(long)),
+  );
+  // A cause that each release has must not look like one of broken releases only.
+  const incidentOf = (loss: Loss) =>
+    others.some((one) => one.incident === "rollout" && fieldOf(one) === fieldOf(loss)) ? "rollout" : loss.incident;
+  const more = [long, routine].flatMap((loss) =>
+    loss === undefined ? [] : { ...explain(loss), incident: incidentOf(loss) },
+  );
+  const remedies = [first, ...more].flatMap((one) => one.remedies);
+  return {
+    ...first,
+    cause: [first.cause, ...more.map(({ incident, cause }) => `in ${incident}, ${cause}`)].join("; "),
+    remedies: remedies.filter(({ text }, i) => remedies.findIndex((one) => one.text === text) === i),
+  };
+}
+
+/** Returns the cause of one loss, and the advice for it. */
+export function explain(loss: Loss): Explanation {
+  const [cause, text] = OF_RULES[ruleOf(loss)] ?? [];
+  if (cause !== undefined) return { cause, remedies: [{ text: text! }] };
+  const { wanted, decidedBy = "" } = loss.figures ?? {};
+  const field = fieldOf(loss);
+  if (field === undefined) return { cause: observedCause(loss), remedies: [] };
+  // `kind` would lead to the top of the object, and the number of pods is what people can change.
+  const isAlone = wanted === 1 && field === "kind" && loss.culprit.kind !== "Pod";
+  return {
+    cause:
+      (isAlone || (wanted === 1 && field.endsWith(".volumes")) ? "one pod, and " : "") +
+      decidedBy.replace("spec.template.spec.", ""),
+    field: isAlone ? "spec.replicas" : field,
+    remedies: remediesOf(field, loss),
+  };
+}
+
+/** Says what happened to the pods, for a loss that no field of the manifests decides. */
+function observedCause({ figures, culprit }: Loss): string {
+  if (figures === undefined) return "the pods behind it stop answering, and belong to no workload that was measured";
+  const { wanted, readyMin, belowWantedSeconds, recoveredAfterSeconds } = figures;
+  if (belowWantedSeconds === 0)
+    return culprit.kind === "DaemonSet"
+      ? "requests still go to its pod on a node that is down"
+      : "its pods stay ready, but the requests do not reach them";
+  const time = recoveredAfterSeconds === null ? "forever" : `for ${durationInWords(belowWantedSeconds)}`;
+  return `it lacks pods ${time}; at worst, ${readyMin} of its ${wanted} are ready`;
+}
+
+function tested(text: string, loss: Loss, changes: RemedyTest["changes"] | undefined): Remedy {
+  if (changes === undefined) return { text };
+  const { incident, target, culprit } = loss;
+  const [seconds, share, service] = [secondsOf(loss), shareOf(loss), subjectName(loss.service)];
+  const problem = { kind: "failures", seconds, share, service } as const;
+  return { text, test: { workload: displayName(culprit), changes, incident, target, problem } };
+}
+
+function remediesOf(field: string, loss: Loss): readonly Remedy[] {
+  const { workload, figures } = loss;
+  const { single = "", pauseSeconds, majority = 0 } = workload ?? {};
+  const { wanted, remedy, remedyChanges } = figures!;
+  const isAlone = wanted === 1 && single !== "";
+  if (field.endsWith("preStop") && isAlone && workload?.object.kind !== "DaemonSet")
+    return [{ text: "accept the short gap, because a delay before SIGTERM would run two instances side by side" }];
+  if (field.endsWith("preStop") && pauseSeconds !== undefined) {
+    // Members that are not ready cannot find each other through a headless Service.
+    const probe: readonly ChangeKind[] = remedyChanges?.includes("readiness") && majority === 0 ? ["readiness"] : [];
+    const text = `let a preStop hook sleep for ${pauseSeconds} s or more, within terminationGracePeriodSeconds`;
+    return [tested(probe.length === 0 ? text : `${text}, and add a readiness probe`, loss, ["preStop", ...probe])];
+  }
+  if (field.endsWith("readinessProbe") && majority > 0)
+    return [{ text: remedy!, condition: "its members can find each other before they are ready" }];
+  if (field === "spec.replicas" && wanted === 1 && workload !== undefined) return [moreReplicas(loss)];
+  if (remedy === RELEASE_LOST_NODES) {
+    if (workload !== undefined && writtenFolderOf(workload.object) !== null)
+      return [
+        {
+          text: "move its data from the hostPath to a PersistentVolumeClaim first, because a pod on another node would lack it; only then have lost nodes deleted",
+        },
+      ];
+    return [tested(remedy, loss, "release-nodes")];
+  }
+  // Any other strategy would run two pods at a time.
+  if (isAlone && field.startsWith("spec.strategy") && single !== SAYS_RECREATE) return [];
+  if (remedy !== undefined) return [tested(remedy, loss, remedyChanges)];
+  if (field === "spec.strategy.type")
+    return [{ text: "use RollingUpdate if two of its pods may run at a time, or accept the downtime" }];
+  return /strategy/i.test(field) ? [{ text: "run enough pods that the others answer while one is replaced" }] : [];
+}
+
+/** Returns the advice for a workload with one pod. It has no reservation only if the manifests show that it is safe. */
+function moreReplicas(loss: Loss): Remedy {
+  const { single, autoscaler, budget, isScalable } = loss.workload!;
+  if (single === SAYS_RECREATE)
+    return { text: "run more replicas only if the program allows it, which Recreate speaks against" };
+  if (single !== "")
+    return {
+      text: "replicate it by the program's own means, or accept the downtime; just adding replicas does harm",
+      reason: single,
+    };
+  const how = autoscaler
+    ? "set minReplicas: 2 in its autoscaler, and spread the pods over nodes and zones"
+    : "run two replicas, spread over nodes and zones";
+  const remedy = tested(budget ? how : `${how}, with a PodDisruptionBudget`, loss, ["replicas", "spread", "budget"]);
+  return isScalable ? remedy : { ...remedy, condition: MAY_RUN_TWICE };
+}
