@@ -47,7 +47,7 @@ function commandsOf(workload: KubeObject, container: Container, objects: readonl
 
 function hostsProbedBy(command: string): readonly string[] {
   const probe = PROBE.exec(command);
-  if (probe === null || /\b(echo|printf)\s/.test(command.slice(0, probe.index + 1))) return [];
+  if (probe === null || /\b(echo|printf)\s[^>]*$/.test(command.slice(0, probe.index + 1))) return [];
   const words = ` ${command.slice(probe.index + probe[0].length)}`.replace(OTHER_VALUE, "").replace(/["'`)]/g, "");
   return words.split(/\s+/).flatMap((word) => ADDRESS.exec(word)?.[1] ?? []);
 }

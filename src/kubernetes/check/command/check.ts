@@ -1,11 +1,11 @@
 import { ROUTE_KINDS } from "../../cluster/driver/ingress.ts";
 import { type ObjectName, objectNameOf } from "../../cluster/driver/names.ts";
 import type { Manifests } from "../../cluster/manifests/index.ts";
+import { AdviceSimulator } from "../advice/simulator.ts";
 import { assess } from "../assessment.ts";
 import type { Expectation } from "../expectations.ts";
 import { loadExpectations, loadStatements } from "../expectations-file.ts";
 import { immutableFieldsOf, refusedChanges } from "../findings/changes.ts";
-import { AdviceSimulator } from "../fix/advice.ts";
 import { summarizeFix } from "../fix/report.ts";
 import { type FixSearchInput, searchForFix } from "../fix/search.ts";
 import { asWritten, servedWorkloads } from "../fix/unit.ts";

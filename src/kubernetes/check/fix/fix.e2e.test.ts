@@ -146,6 +146,10 @@ spec: {minAvailable: ${least}, selector: {matchLabels: {app: web}}}
     expect(kindsFor(mounted)).toEqual(["readiness"]);
   });
 
+  test("add no pods that would bypass the scheduler", () => {
+    expect(kindsFor(deployment("web", "", ", nodeName: a"))).not.toContain("replicas");
+  });
+
   test("never let a drain take the majority of a quorum", () => {
     expect(kindsFor(etcd(2) + budget(2))).toEqual(["spread", "preStop"]);
     const { patches } = patchesOf(changesIn(objectsOf(etcd(3) + budget(3)), "node-drained"));

@@ -118,6 +118,9 @@ function whyNotMore({ object, single, quorum }: Program): string {
   if (object.kind === "DaemonSet") return "a DaemonSet has one pod on each node";
   if (quorum !== null) return "its pods vote, so its program would have to know of more members";
   if (single !== null) return single.value;
+  // Such pods bypass the scheduler. If the kubelet rejects one, its controller creates new ones without end.
+  const { nodeName = "" } = podSpecOf(object) ?? {};
+  if (nodeName !== "") return `nodeName puts all its pods on ${nodeName}, whether they fit or not`;
   if (object.kind !== "StatefulSet") return "";
   return ((object as StatefulSet).spec.volumeClaimTemplates ?? []).length > 0
     ? "each pod of it has a volume of its own, so its program would have to copy the data"

@@ -1,12 +1,10 @@
-import { relative } from "node:path";
 import type { KubeObject, Node } from "../../../../models/machinery/kinds/index.ts";
 import { KNOWN_RESOURCES } from "../../../../models/machinery/resources.ts";
-import { isDirectory } from "../../../os/files.ts";
 import { UsageError } from "../../../runner/loader/usage-error.ts";
 import { warn } from "../../../runner/loader/writing.ts";
 import { displayName, displayNameOf, type ObjectName, objectNameOf } from "../../cluster/driver/names.ts";
 import { fromAutoscalerV1 } from "../../cluster/http/autoscalers.ts";
-import { hasChart, listManifestFiles } from "../../cluster/manifests/files.ts";
+import { hasChart, isHelmValuesIn, listManifestFiles } from "../../cluster/manifests/files.ts";
 import { hooksOf, isInstalled } from "../../cluster/manifests/hooks.ts";
 import {
   formatDiagnostics,
@@ -83,15 +81,9 @@ export function loadCheckInput(paths: readonly string[], options: InputOptions =
   return { ...input, nodes, files: paths.flatMap(listManifestFiles) };
 }
 
-/** Matches the path of a file with values for a Helm chart, such as `values-prod.yaml` or `helm-values/db.yaml`. */
-const VALUES_PATH = /values[^/\\]*([/\\][^/\\]+)?$/;
-/** Matches a top-level field that every manifest has, so that one with a mistake in the others is still reported. */
-const OF_A_MANIFEST = /^(apiVersion|kind|metadata)\s*:|["']apiVersion["']\s*:/m;
-
 /** Leaves out the Helm values among the files of a folder, with a warning for each. */
 function withoutHelmValues(path: string, files: readonly ManifestFile[]): readonly ManifestFile[] {
-  if (!isDirectory(path)) return files;
-  const values = files.filter((file) => VALUES_PATH.test(relative(path, file.path)) && !OF_A_MANIFEST.test(file.text));
+  const values = files.filter((file) => isHelmValuesIn(path, file));
   for (const file of values)
     warn(
       `warning: ${file.path}: skipped, because it looks like Helm values; the chart that they are for is not checked`,

@@ -310,3 +310,62 @@ test("a selector that matches several Jobs is one risk, and a further Job is new
     { severity: "failure" },
   ]);
 });
+
+describe("advice for single pods", () => {
+  const summaryOf = (scalable: Readonly<Record<string, boolean>>) => {
+    const workloads = Object.entries(scalable).map(([name, isScalable]) => {
+      const object = { kind: "Deployment", metadata: named("Deployment", name) };
+      return { object, single: "", services: [], subjects: [], isScalable } as unknown as ServedWorkload;
+    });
+    const incidents = Object.keys(scalable).map((name) => losing("node-lost", 350, 1, name));
+    const risks = risksIn({ loaded: [], findings: [], incidents }, { workloads, locate: () => undefined });
+    return renderSummary({ ...assess({}), risks }).replace(/\s+/g, " ");
+  };
+
+  test("has a condition unless the manifests show that replicas are safe, and groups keep the two apart", () => {
+    const [, conditional, safe] = summaryOf({ a: false, b: true, c: false, d: false, e: false }).split(" ! ");
+    expect(conditional).toMatch(
+      /fix: if the program can .* \(not simulated\) also, each on the same condition: c \(350 s\), d \(350 s\) and e \(350 s\)$/,
+    );
+    expect(safe).toMatch(/^Deployment shop\/b .* fix: run two replicas/);
+  });
+
+  test("is never extended to workloads that the paragraph does not name", () => {
+    const summary = summaryOf(Object.fromEntries([..."abcdefghijk"].map((name) => [name, false])));
+    expect(summary).toContain("h (350 s) and i (350 s) … and 2 more: downtime from replicas (j and k)");
+  });
+});
+
+test("a backend that an incident spared is not blamed for an Ingress", () => {
+  const [web, api] = [losing("node-lost", 350), losing("node-lost", 0, 1, "api")];
+  const causedBy = [named("Deployment", "api"), named("Deployment")];
+  const services = [{ ...web.services[0]!, kind: "Ingress", causedBy }];
+  const workloads = causedBy.map((metadata) => {
+    const object = { kind: "Deployment", metadata };
+    return { object, single: "", services: [], subjects: ["Ingress shop/web"] } as unknown as ServedWorkload;
+  });
+  const incidents = [{ ...web, services, workloads: [...web.workloads, ...api.workloads] }];
+  expect(risksIn({ loaded: [], findings: [], incidents }, { workloads, locate: () => undefined })).toMatchObject([
+    { name: "web", cause: "spec.replicas: 1" },
+  ]);
+});
+
+test("a loss that no field decides still has a cause, and one of a workload that does not start is no further risk", () => {
+  const incidents = [losing("node-lost", 300, 0.5)];
+  expect(assess({ incidents }).risks).toMatchObject([
+    { cause: "it lacks pods for 300 s; at worst, 1 of its 2 are ready" },
+  ]);
+  const loaded = [{ ...running("Deployment"), state: "not started" as const }];
+  expect(assess({ loaded, incidents }).risks).toMatchObject([{ id: "not-started" }]);
+});
+
+test("the summary cuts long texts between words", () => {
+  const findings = Array.from({ length: 30 }, (_, i) => ({
+    ...PORT,
+    id: `unbroken${i}`,
+    text: "unbroken ".repeat(60),
+  }));
+  const cuts = renderSummary(assess({ findings })).match(/\S*…\S*/g)!;
+  expect(cuts.length).toBeGreaterThan(2);
+  expect(new Set(cuts)).toEqual(new Set(["…"]));
+});

@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from "node:fs";
-import { basename, dirname, resolve, sep } from "node:path";
+import { basename, dirname, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { decodeFileText, describeFsError, displayPath, filesIn, isDirectory } from "../../../os/files.ts";
 import { readManifests } from "./read.ts";
@@ -101,6 +101,16 @@ export function hasChart(path: string): boolean {
   return (
     isChart(path) || (isDirectory(path) && kustomizationIn(path) === null && chartsAmong(filesIn(path)).length > 0)
   );
+}
+
+/** Matches the path of a file with values for a Helm chart, such as `values-prod.yaml` or `helm-values/db.yaml`. */
+const VALUES_PATH = /values[^/\\]*([/\\][^/\\]+)?$/;
+/** Matches a top-level field that every manifest has, so that one with a mistake in the others is still reported. */
+const OF_A_MANIFEST = /^(apiVersion|kind|metadata)\s*:|["']apiVersion["']\s*:/m;
+
+/** Whether a file that was found in a folder holds values for a Helm chart rather than manifests. */
+export function isHelmValuesIn(folder: string, { path, text }: ManifestFile): boolean {
+  return isDirectory(folder) && VALUES_PATH.test(relative(folder, path)) && !OF_A_MANIFEST.test(text);
 }
 
 function isBelow(folder: string, path: string): boolean {

@@ -1,0 +1,148 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { type CheckCommandOptions, checkManifests } from "../command/check.ts";
+import { renderFix } from "../fix/report.ts";
+import { renderSummary } from "../report/summary.ts";
+import { detailsOf } from "../report/wording.ts";
+
+interface Parts {
+  readonly kind?: string;
+  readonly spec?: object;
+  readonly pod?: object;
+  readonly container?: object;
+  readonly service?: object;
+}
+
+/** A workload and its Service. */
+function app(name: string, { kind = "Deployment", spec, pod, container, service }: Parts = {}) {
+  const labels = { app: name };
+  const containers = [{ name: "main", image: "example.com/app:1", ports: [{ containerPort: 80 }], ...container }];
+  const template = { metadata: { labels }, spec: { containers, ...pod } };
+  const metadata = { name };
+  return [
+    { apiVersion: "apps/v1", kind, metadata, spec: { selector: { matchLabels: labels }, template, ...spec } },
+    { apiVersion: "v1", kind: "Service", metadata, spec: { selector: labels, ports: [{ port: 80 }], ...service } },
+  ];
+}
+
+/** One node for each letter, which names its zone. */
+const nodesIn = (zones: string) =>
+  [...zones].map((zone, i) => ({
+    apiVersion: "v1",
+    kind: "Node",
+    metadata: { name: `n${i + 1}`, labels: { "topology.kubernetes.io/zone": zone } },
+    status: { allocatable: { cpu: "4", memory: "16Gi", pods: "110" } },
+  }));
+
+const DISK = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+const PAUSED = { lifecycle: { preStop: { sleep: { seconds: 5 } } } };
+const ignore = () => {};
+
+async function check(objects: readonly object[], options: CheckCommandOptions, values?: string) {
+  const folder = mkdtempSync(join(tmpdir(), "seatrial-advice-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, "app.json"), JSON.stringify({ apiVersion: "v1", kind: "List", items: objects }));
+  if (values !== undefined) writeFileSync(join(folder, "db-values.yaml"), values);
+  const result = await checkManifests([folder], { workers: 1, ...options }, ignore, ignore);
+  const riskOf = (name: string, id = "downtime") => result.risks!.find((one) => one.name === name && one.id === id)!;
+  return { result, riskOf, linesOf: (name: string, id?: string) => detailsOf(riskOf(name, id)).join("\n") };
+}
+
+test("advice comes with its measured effect and with what remains, and --fix has the same changes", async () => {
+  const client = app("web", { container: { env: [{ name: "DB_URL", value: "postgres://db:80" }] } });
+  const store = app("db", { kind: "StatefulSet", container: { image: "postgres:17" } });
+  const proxy = app("proxy", { container: { image: "nginx:1" } });
+  const { result, riskOf, linesOf } = await check([...nodesIn("abc"), ...client, ...store, ...proxy], {
+    incidents: ["node-lost", "rollout"],
+    fix: true,
+  });
+  expect(linesOf("web")).toMatch(
+    /fix: if the program can run as several instances.*\nwith it: 0 s down in node-lost, but 50 % of the requests fail for 5\d s \(until .*\); 0 s in rollout; it still goes down with db$/,
+  );
+  expect(linesOf("proxy")).toContain("fix: run two replicas");
+  expect(riskOf("db").seconds).toBeNull();
+  expect(linesOf("db")).toMatch(/out-of-service.*\nwith it: down for \d\d s in node-lost/);
+  const changes = result.fix!.workloads.find(({ name }) => name === "web")!.changes.join();
+  for (const change of ["2 replicas", "different nodes", "PodDisruptionBudget", "SIGTERM"])
+    expect(changes).toContain(change);
+  expect(renderFix(result.fix!, result.incidents, undefined)).toContain("For web: More replicas only if");
+});
+
+test("advice that does not help is dropped", async () => {
+  const large = app("web", {
+    container: { resources: { requests: { cpu: "3" } } },
+    pod: { nodeSelector: { "kubernetes.io/hostname": "n1" } },
+  });
+  const spec = { volumeClaimTemplates: [{ metadata: { name: "data" }, spec: DISK }] };
+  const pinned = app("db", { kind: "StatefulSet", spec, pod: { nodeSelector: { "kubernetes.io/hostname": "n2" } } });
+  const lost = await check([...nodesIn("ab"), ...pinned], { incidents: ["node-lost"] });
+  expect(lost.riskOf("db").advice).toMatchObject([{ outcome: "no-help", effect: { seconds: null } }]);
+  expect(lost.linesOf("db")).toMatch(/^cause: .*\nno fix found: .*down forever in node-lost \(.*\)$/);
+  const killed = await check([...nodesIn("ab"), ...large], { incidents: ["node-restarted"] });
+  expect(killed.riskOf("web").fix).toBeUndefined();
+  expect(killed.linesOf("web")).toContain("it is not started");
+});
+
+test("the advice for a blocked rollout and a blocked drain is simulated, with the downtime that it brings", async () => {
+  const claim = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data" }, spec: DISK };
+  const budget = {
+    apiVersion: "policy/v1",
+    kind: "PodDisruptionBudget",
+    metadata: { name: "web" },
+    spec: { minAvailable: 1, selector: { matchLabels: { app: "web" } } },
+  };
+  const web = app("web", { pod: { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] } });
+  const { linesOf } = await check([...nodesIn("aa"), claim, budget, ...web], {
+    incidents: ["node-drained", "rollout"],
+  });
+  expect(linesOf("web", "blocked-rollout")).toMatch(/with it: no longer blocked; down for \d+ s in rollout/);
+  expect(linesOf("web", "blocked-drain")).toMatch(/with it: no longer blocked; down for \d+ s in node-drained/);
+});
+
+test("a spread rule is tried in the worst placement, and --fix proposes it too", async () => {
+  const { result, linesOf } = await check([...nodesIn("aa"), ...app("web", { spec: { replicas: 2 } })], {
+    incidents: ["node-lost"],
+    fix: true,
+  });
+  expect(linesOf("web", "may-share-a-node")).toContain("with it: 0 s down in node-lost, but 50 %");
+  expect(JSON.stringify(result.fix!.patches)).toContain("DoNotSchedule");
+});
+
+test("each workload is blamed only for its own part of a figure", async () => {
+  const slow = { readinessProbe: { tcpSocket: { port: 80 }, initialDelaySeconds: 20 }, ...PAUSED };
+  const on = (node: string) => ({ nodeSelector: { "kubernetes.io/hostname": node } });
+  const paths = ["web", "db"].map((name) => ({
+    path: `/${name}`,
+    pathType: "Prefix",
+    backend: { service: { name, port: { number: 80 } } },
+  }));
+  const ingress = {
+    apiVersion: "networking.k8s.io/v1",
+    kind: "Ingress",
+    metadata: { name: "shop" },
+    spec: { rules: [{ http: { paths } }] },
+  };
+  const web = app("web", { pod: on("n1"), container: { env: [{ name: "DB_URL", value: "postgres://db:80" }] } });
+  const db = app("db", { pod: on("n2"), container: slow });
+  const { result, riskOf } = await check([...nodesIn("ab"), ingress, ...web, ...db], { incidents: ["nodes-upgraded"] });
+  const figures = result.incidents[0]!.services;
+  const [ofWeb, ofDb] = ["web", "db"].map((name) => figures.find((one) => one.name === name)!);
+  expect(ofWeb!.outageSeconds).toBeGreaterThan(ofDb!.outageSeconds + 60);
+  expect(riskOf("db").seconds).toBe(ofDb!.outageSeconds);
+  expect(riskOf("web").seconds).toBe(ofWeb!.own!.outageSeconds);
+});
+
+test("Helm values in a folder are skipped, and a Service that nothing uses comes last", async () => {
+  const [, leftOver] = app("etcd", { service: { ports: [{ port: 2379 }] } });
+  const options = { incidents: ["pod-killed"] };
+  const idsWith = async (container: object) => {
+    const { result } = await check([...nodesIn("a"), leftOver!, ...app("web", { container })], options, "auth: {}\n");
+    expect(renderSummary(result)).toMatch(/pod template \(not\s+simulated\)/);
+    return result.risks!.filter(({ severity }) => severity === "warning").map(({ id }) => id);
+  };
+  expect(await idsWith({})).toEqual(["downtime", "no-pods-behind"]);
+  expect(await idsWith({ args: ["--store=etcd:2379"] })).toEqual(["no-pods-behind", "downtime"]);
+  await expect(check(app("web"), options, "metadata: {name: web}\n")).rejects.toThrow("apiVersion not set");
+});

@@ -1,0 +1,71 @@
+import { describe, expect, test } from "vitest";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { applicationOf } from "./index.ts";
+
+function app(name: string, container: object = {}, pod: object = {}) {
+  const [metadata, labels] = [{ name, namespace: "shop" }, { app: name }];
+  const spec = { containers: [{ name, image: `${name}:1`, ...container }], ...pod };
+  return [
+    { apiVersion: "apps/v1", kind: "Deployment", metadata, spec: { template: { metadata: { labels }, spec } } },
+    { apiVersion: "v1", kind: "Service", metadata, spec: { selector: labels, ports: [{ port: 7233 }] } },
+  ];
+}
+
+function programOf(container: object, pod: object = {}, others: readonly object[] = []) {
+  const all = [...app("web", container, pod), ...app("temporal"), ...app("postgres"), ...others];
+  const objects = all.map((object) => ({ object: object as KubeObject, file: "", line: 0 }));
+  return applicationOf({ objects }).programs.get("Deployment shop/web")!;
+}
+
+describe("an init container", () => {
+  const needsWith = (script: string, container: object = {}) => {
+    const env = [{ name: "HOST", value: "temporal" }];
+    const initContainers = [{ name: "wait", image: "busybox", env, command: ["sh", "-c", script] }];
+    return programOf(container, { initContainers }).needs;
+  };
+
+  test.each([
+    "until nc -z temporal.shop.svc.cluster.local 7233; do sleep 1; done",
+    'while ! wget -qO- "http://$HOST:7233/postgres"; do echo waiting for postgres; done',
+    "until pg_isready -U postgres -h $(HOST); do sleep 1; done",
+    "until nslookup temporal.$(cat /namespace).svc; do sleep 1; done",
+    "/scripts/wait-for-it.sh temporal:7233",
+    "until (echo > /dev/tcp/temporal/7233); do sleep 1; done",
+  ])("waits for a Service with %s", (script) => {
+    expect(needsWith(script)).toMatchObject([
+      { value: ["shop/temporal"], isAwaited: true, field: "spec.template.spec.initContainers[0]" },
+    ]);
+  });
+
+  test.each(["echo curl temporal", "curl temporal:7233 || true", "chown postgres /data"])(
+    "does not wait with %s",
+    (script) => expect(needsWith(script)).toEqual([]),
+  );
+
+  test("makes a dependency strong if the program has the address too, or if it is a store", () => {
+    const container = { env: [{ name: "TEMPORAL_ADDRESS", value: "temporal:7233" }] };
+    const needs = [needsWith("true", container), needsWith("nc -z temporal 1", container), needsWith("nc postgres 1")];
+    expect(needs.map(([need]) => need!.isWeak)).toEqual([true, undefined, undefined]);
+  });
+});
+
+test("only the manifests' own evidence shows that replicas are safe", () => {
+  const autoscaler = (maxReplicas: number) => ({
+    apiVersion: "autoscaling/v2",
+    kind: "HorizontalPodAutoscaler",
+    metadata: { name: "web", namespace: "shop" },
+    spec: { scaleTargetRef: { kind: "Deployment", name: "web" }, maxReplicas },
+  });
+  const safe = [
+    programOf({ image: "nginx:1" }),
+    programOf({ args: ["--leader-elect"] }),
+    programOf({}, {}, [autoscaler(3)]),
+  ];
+  const unknown = [programOf({}), programOf({ image: "nginx-proxy-manager" }), programOf({}, {}, [autoscaler(1)])];
+  expect(safe.map(({ scalable }) => scalable?.evidence)).toEqual([
+    "image nginx",
+    "flag --leader-elect",
+    "autoscaler web",
+  ]);
+  expect(unknown.map(({ scalable }) => scalable)).toEqual([null, null, null]);
+});
