@@ -139,7 +139,7 @@ test("Helm values in a folder are skipped, and a Service that nothing uses comes
   const options = { incidents: ["pod-killed"] };
   const idsWith = async (container: object) => {
     const { result } = await check([...nodesIn("a"), leftOver!, ...app("web", { container })], options, "auth: {}\n");
-    expect(renderSummary(result)).toMatch(/pod template \(not\s+simulated\)/);
+    expect(renderSummary(result)).toMatch(/fix: .*pod template.* \(not\s+simulated\)/);
     return result.risks!.filter(({ severity }) => severity === "warning").map(({ id }) => id);
   };
   expect(await idsWith({})).toEqual(["downtime", "no-pods-behind"]);
