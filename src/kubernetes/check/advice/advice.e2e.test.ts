@@ -136,9 +136,14 @@ test("each workload is blamed only for its own part of a figure", async () => {
 
 test("Helm values in a folder are skipped, and a Service that nothing uses comes last", async () => {
   const [, leftOver] = app("etcd", { service: { ports: [{ port: 2379 }] } });
+  const [worker] = app("worker", { container: { ports: undefined } });
   const options = { incidents: ["pod-killed"] };
   const idsWith = async (container: object) => {
-    const { result } = await check([...nodesIn("a"), leftOver!, ...app("web", { container })], options, "auth: {}\n");
+    const { result } = await check(
+      [...nodesIn("a"), leftOver!, worker!, ...app("web", { container })],
+      options,
+      "auth: {}\n",
+    );
     expect(renderSummary(result)).toMatch(/fix: .*pod template.* \(not\s+simulated\)/);
     return result.risks!.filter(({ severity }) => severity === "warning").map(({ id }) => id);
   };

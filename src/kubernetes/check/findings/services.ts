@@ -111,7 +111,7 @@ function isLeftOver(service: Service, context: Context): boolean {
     SERVING_KINDS.includes(workload.kind) && !services.some((other) => selects(other, workload));
   const ports = (service.spec.ports ?? []).map(({ port, targetPort = port }) => targetPort);
   const fits = (workload: KubeObject) =>
-    containersOf(workload).every((one) => one.ports === undefined) ||
+    service.metadata.name.includes(workload.metadata.name) ||
     containersOf(workload).some((one) =>
       one.ports?.some(({ name = "", containerPort }) => ports.includes(name) || ports.includes(containerPort)),
     );
