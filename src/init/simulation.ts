@@ -1,17 +1,11 @@
-import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { basename, join } from "node:path";
 import process from "node:process";
 import { displayPath } from "../os/files.ts";
-import { foldersUpFrom } from "../os/packages.ts";
-import { commandName } from "../runner/command-name.ts";
-import { DEFAULT_SIMULATION_FILE } from "../runner/loader/simulation-file.ts";
 import { UsageError } from "../runner/loader/usage-error.ts";
-import type { DetectedGoProgram } from "./go/project.ts";
-import { REGRESSION_TEST, renderSimulationFile } from "./go/render.ts";
-import { Project } from "./project.ts";
 import { renderSimulation } from "./render.ts";
 import { type DetectedService, detectServices, inspectProgram, type PackageJson } from "./service.ts";
+import { writeNew } from "./write-new.ts";
 
 /**
  * Writes a first simulation for the project in the current directory.
@@ -44,43 +38,6 @@ export async function writeFirstSimulation(given: string | undefined) {
 /** Whether `package.json` of the current directory starts something that looks like a server. */
 export async function hasNodeService(): Promise<boolean> {
   return existsSync("package.json") && (await servicesOf(readPackageJson())).length > 0;
-}
-
-/**
- * Writes the simulation of a Go program, and a Go test for its regressions, into the current directory. The test is null
- * if that is in no Go module.
- */
-export function writeGoSimulation(detected: DetectedGoProgram): { file: string; test: string | null; note?: string } {
-  const { program } = new Project(".", {}).data<{ program: string }>(DEFAULT_SIMULATION_FILE);
-  const isTaken = typeof program === "string" && resolve(program) !== resolve(detected.program);
-  const file = isTaken ? `${detected.name}.${DEFAULT_SIMULATION_FILE}` : DEFAULT_SIMULATION_FILE;
-  writeNew(file, renderSimulationFile(detected));
-  if (!foldersUpFrom(process.cwd()).some((folder) => existsSync(join(folder, "go.mod")))) return { file, test: null };
-  const test = join("scenarios", detected.name, "regressions_test.go");
-  if (!existsSync(test)) writeNew(test, REGRESSION_TEST);
-  // Many projects ignore their binary by its bare name, which is also that of the folder.
-  const isIgnored = () => spawnSync("git", ["check-ignore", "--quiet", test]).status === 0;
-  if (!isIgnored()) return { file, test };
-  if (!existsSync(EXCEPTIONS)) {
-    writeNew(EXCEPTIONS, `!/${detected.name}/\n`);
-    if (!isIgnored()) return { file, test, note: `Wrote ${EXCEPTIONS}, because Git would ignore ${dirname(test)}.` };
-    rmSync(EXCEPTIONS);
-  }
-  return { file, test, note: `Git ignores ${test}: change your .gitignore, so that CI runs it.` };
-}
-
-const EXCEPTIONS = join("scenarios", ".gitignore");
-
-function writeNew(file: string, text: string): void {
-  try {
-    mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, text, { flag: "wx" });
-  } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    throw new UsageError(
-      code === "EEXIST" ? `${file} exists, and is left as it is: ${commandName()} run ${file}` : message,
-    );
-  }
 }
 
 function servicesOf(manifest: PackageJson): Promise<readonly DetectedService[]> {

@@ -2,17 +2,11 @@ import { join } from "node:path";
 import process from "node:process";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { printableLines } from "../../engine/narration/text.ts";
-import {
-  type DetectedGoProgram,
-  type DetectedOperator,
-  type DetectedServer,
-  detectGoProgram,
-  isGoPath,
-  isGoProject,
-} from "../../init/go/project.ts";
+import { isGoPath, isGoProject } from "../../init/go/language.ts";
+import type { DetectedGoProgram, DetectedOperator, DetectedServer } from "../../init/go/project.ts";
 import { hostsFor } from "../../init/render.ts";
 import type { DetectedService } from "../../init/service.ts";
-import { hasNodeService, writeFirstSimulation, writeGoSimulation } from "../../init/simulation.ts";
+import { hasNodeService, writeFirstSimulation } from "../../init/simulation.ts";
 import { displayPath } from "../../os/files.ts";
 import { commandName } from "../../runner/command-name.ts";
 import { PROJECT_ROOT } from "../../runner/loader/project.ts";
@@ -22,15 +16,16 @@ import { EXIT, type ExitStatus } from "../exit.ts";
 /** Writes a starter simulation for the project in the current directory. */
 export async function initCommand(given: string | undefined): Promise<ExitStatus> {
   const isGo = given === undefined ? isGoProject(".") || !(await hasNodeService()) : isGoPath(given);
-  const detected = isGo ? detectGoProgram(".", given) : null;
+  const detected = isGo ? (await import("../../init/go/project.ts")).detectGoProgram(".", given) : null;
   if (detected === null && given === undefined && isGoProject("."))
     throw new UsageError("This project has no main package.");
-  const lines = detected === null ? await initService(given) : initGo(detected);
+  const lines = await (detected === null ? initService(given) : initGo(detected));
   process.stdout.write(`${printableLines(lines.join("\n"))}\n`);
   return EXIT.holds;
 }
 
-function initGo(detected: DetectedGoProgram): readonly string[] {
+async function initGo(detected: DetectedGoProgram): Promise<readonly string[]> {
+  const { writeGoSimulation } = await import("../../init/go/simulation.ts");
   const { kind, program, others } = detected;
   const { file, test, note } = writeGoSimulation(detected);
   const command = commandName();

@@ -6,7 +6,8 @@ import { expect, onTestFinished, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { validate } from "../../engine/harness/schema.ts";
 import { simulationFileSchema } from "../../entries/simulation-file.ts";
-import { detectGoProgram, isGoProject } from "./project.ts";
+import { isGoProject } from "./language.ts";
+import { detectGoProgram } from "./project.ts";
 import { renderSimulationFile } from "./render.ts";
 
 const EXAMPLE = fileURLToPath(new URL("../../../examples/go/operator", import.meta.url));

@@ -1,5 +1,3 @@
-// What `init` finds in a Go project.
-import { existsSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { toKebabCase } from "../../api/names.ts";
 import { isDirectory } from "../../os/files.ts";
@@ -38,20 +36,6 @@ export type DetectedGoProgram = (DetectedOperator | DetectedServer) & {
 
 /** The folders of `scenarios` that seatrial has itself. Their files would run with a simulation of the same name. */
 const TAKEN_NAMES = [...BUILT_IN_NAMES, "bugs", "findings", "real"];
-
-/** Whether the argument of `init` means a Go program. */
-export function isGoPath(path: string): boolean {
-  return path.endsWith(".go") || isDirectory(path) || (!existsSync(path) && isGoProject("."));
-}
-
-/** Whether a project is about its Go code even if it has a package.json, which may be there only for tools. */
-export function isGoProject(root: string): boolean {
-  const project = new Project(root, {});
-  return (
-    project.has("go.mod") &&
-    (!project.has("package.json") || project.text("go.mod").includes("sigs.k8s.io/controller-runtime"))
-  );
-}
 
 /**
  * Returns null if the project has no main package.

@@ -1,0 +1,35 @@
+import { spawnSync } from "node:child_process";
+import { existsSync, rmSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import process from "node:process";
+import { foldersUpFrom } from "../../os/packages.ts";
+import { DEFAULT_SIMULATION_FILE } from "../../runner/loader/simulation-file.ts";
+import { Project } from "../project.ts";
+import { writeNew } from "../write-new.ts";
+import type { DetectedGoProgram } from "./project.ts";
+import { REGRESSION_TEST, renderSimulationFile } from "./render.ts";
+
+/**
+ * Writes the simulation of a Go program, and a Go test for its regressions, into the current directory. The test is null
+ * if that is in no Go module.
+ */
+export function writeGoSimulation(detected: DetectedGoProgram): { file: string; test: string | null; note?: string } {
+  const { program } = new Project(".", {}).data<{ program: string }>(DEFAULT_SIMULATION_FILE);
+  const isTaken = typeof program === "string" && resolve(program) !== resolve(detected.program);
+  const file = isTaken ? `${detected.name}.${DEFAULT_SIMULATION_FILE}` : DEFAULT_SIMULATION_FILE;
+  writeNew(file, renderSimulationFile(detected));
+  if (!foldersUpFrom(process.cwd()).some((folder) => existsSync(join(folder, "go.mod")))) return { file, test: null };
+  const test = join("scenarios", detected.name, "regressions_test.go");
+  if (!existsSync(test)) writeNew(test, REGRESSION_TEST);
+  // Many projects ignore their binary by its bare name, which is also that of the folder.
+  const isIgnored = () => spawnSync("git", ["check-ignore", "--quiet", test]).status === 0;
+  if (!isIgnored()) return { file, test };
+  if (!existsSync(EXCEPTIONS)) {
+    writeNew(EXCEPTIONS, `!/${detected.name}/\n`);
+    if (!isIgnored()) return { file, test, note: `Wrote ${EXCEPTIONS}, because Git would ignore ${dirname(test)}.` };
+    rmSync(EXCEPTIONS);
+  }
+  return { file, test, note: `Git ignores ${test}: change your .gitignore, so that CI runs it.` };
+}
+
+const EXCEPTIONS = join("scenarios", ".gitignore");
