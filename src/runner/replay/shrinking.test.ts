@@ -1,6 +1,8 @@
-import { describe, expect, test } from "vitest";
+import { performance } from "node:perf_hooks";
+import { afterEach, describe, expect, test, vi } from "vitest";
 import { runScenario } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
+import type { Trial } from "../../engine/harness/shrink-trial.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { neverAllOf, type ToyScenario, toyPuts, toyScenario, toySuite } from "../../engine/harness/testing.ts";
 import { ViolationAttributor } from "../tasks/attribution.ts";
@@ -15,9 +17,13 @@ interface Setup extends Partial<ShrinkControl> {
   readonly workers?: number;
   /** The suite with the fix of a known finding. */
   readonly fixed?: AnySuite;
+  /** Is awaited before each task. */
+  readonly before?: (task: Partial<Trial> & { readonly cancelled?: SharedArrayBuffer }) => unknown;
 }
 
-async function shrunk({ workers = 1, fixed, ...control }: Setup = {}) {
+afterEach(() => vi.restoreAllMocks());
+
+async function shrunk({ workers = 1, fixed, before, ...control }: Setup = {}) {
   const finding = {
     id: "known",
     suites: [suite.name],
@@ -34,6 +40,7 @@ async function shrunk({ workers = 1, fixed, ...control }: Setup = {}) {
     async run(kind, input) {
       count.most = Math.max(count.most, ++count.running);
       await new Promise(setImmediate);
+      await before?.(input as Trial);
       const attributor = new ViolationAttributor(patched, suite.name, fixed ? [finding] : [], null);
       return performTask(kind, attributor, input).finally(() => count.running--);
     },
@@ -63,6 +70,36 @@ describe("shrinking that ends early", () => {
   test("says that the time was up", async () => {
     const { scenario: left, shrinking } = await shrunk({ secondsMax: -1 });
     expect([left, shrinking]).toMatchObject([scenario, { exhausted: true, stoppedBy: "time" }]);
+  });
+
+  /** Stops the clock, and returns a function that advances it. */
+  function manualClock(): (seconds: number) => void {
+    let nowMs = 0;
+    vi.spyOn(performance, "now").mockImplementation(() => nowMs);
+    return (seconds) => {
+      nowMs += 1000 * seconds;
+    };
+  }
+
+  test("leaves time for the final runs, if runs are slow", async () => {
+    const advance = manualClock();
+    const { scenario: left, shrinking } = await shrunk({ secondsMax: 60, before: () => advance(10) });
+    expect(shrinking!.seconds).toBeLessThanOrEqual(60);
+    expect(left.workload.length).toBeLessThan(24);
+  });
+
+  test.each([
+    ["trial", (task: Partial<Trial>) => task.otherCauses !== undefined],
+    ["verification", (task: Partial<Trial>) => task.otherCauses === "all"],
+  ])("cancels a %s that outlasts the limit, and keeps what was verified", async (_, isSlow) => {
+    const advance = manualClock();
+    const before: Setup["before"] = async (task) => {
+      if (!isSlow(task)) return;
+      advance(100);
+      await vi.waitUntil(() => new Int32Array(task.cancelled!)[0] === 1, 5000);
+    };
+    const { scenario: left, shrinking } = await shrunk({ secondsMax: 60, before });
+    expect([left, shrinking]).toMatchObject([scenario, { seconds: 100, exhausted: true, stoppedBy: "time" }]);
   });
 
   function interruptedAt(text: RegExp): Setup {

@@ -19,6 +19,15 @@ const SHRINK_SECONDS = 120;
 /** Shrinking that ends sooner does not repay the start of more workers. */
 const WIDEN_SECONDS = 2;
 
+/** The number of whole runs that may follow the search. They verify the result, audit it, and record it for its file. */
+const FINAL_RUNS = 3;
+
+/** How long the verification may go on after the time limit: a share of that limit, but at least some seconds. */
+const OVERTIME = { share: 0.5, secondsMin: 5 };
+
+/** How often a running trial is checked against the time limit. */
+const CHECK_MS = 200;
+
 export interface ShrinkControl {
   /** The suite as this thread has loaded it. It proposes simpler scenarios, and runs none. */
   readonly suite: AnySuite;
@@ -44,18 +53,28 @@ export async function finishViolation(
   const found = await unredacted(pool, task, control.found);
   const shrinker = new Shrinker(suite, found, task.budget ?? SHRINK_BUDGET, true);
   let stoppedBy = null as "time" | "interrupt" | null;
+  const isOver = () => secondsSince(started) > secondsMax + Math.max(OVERTIME.secondsMin, OVERTIME.share * secondsMax);
   const goesOn = ({ isVerifying }: Search) => {
     const seconds = secondsSince(started);
-    if (!shrinker.exhausted && (signal.aborted || seconds > secondsMax)) {
+    // The final runs are part of the time, but the search gets at least half of it.
+    const finalSeconds = (FINAL_RUNS * found.events * seconds) / Math.max(1, shrinker.events);
+    const isLate = seconds > secondsMax - Math.min(finalSeconds, secondsMax / 2);
+    if (!shrinker.exhausted && (signal.aborted || isLate)) {
       stoppedBy = signal.aborted ? "interrupt" : "time";
       shrinker.stop();
     }
     progress.update(describe(shrinker, found, isVerifying ? null : secondsMax - seconds));
-    return isVerifying || !shrinker.exhausted;
+    return isVerifying ? !isOver() : !shrinker.exhausted;
   };
   const run = (trial: Trial, cancelled: SharedArrayBuffer) => runOnWorker(pool, task, trial, cancelled, control);
   const width = () => (secondsSince(started) > WIDEN_SECONDS ? pool.widen?.() : undefined) ?? pool.workers;
-  for (const search of shrinker.searches()) await runSearch(suite, search, { run, width, goesOn });
+  for (const search of shrinker.searches()) {
+    const isDone = await runSearch(suite, search, { run, width, goesOn });
+    if (isDone || !search.isVerifying) continue;
+    // The result is the last scenario that was verified.
+    stoppedBy ??= "time";
+    break;
+  }
   const { proven, executions, events, exhausted } = shrinker;
   const finished = await pool.run("finish", {
     ...task,
@@ -83,12 +102,14 @@ interface Lanes {
 
 /**
  * Runs several trials at once, but takes their outcomes in order, and cancels those after the first that fails. So the
- * number of workers changes only the time.
+ * number of workers changes only the time. Returns false if the search was ended early, with its running trials.
  */
-async function runSearch(suite: AnySuite, search: Search, { run, width, goesOn }: Lanes): Promise<void> {
+async function runSearch(suite: AnySuite, search: Search, { run, width, goesOn }: Lanes): Promise<boolean> {
   const trials = search.trials[Symbol.iterator]();
   const cancelled = new SharedArrayBuffer(4);
   const running: { readonly trial: Trial; readonly outcome: Promise<TrialOutcome> }[] = [];
+  const cancel = () => Atomics.store(new Int32Array(cancelled), 0, 1);
+  const timer = setInterval(() => goesOn(search) || cancel(), CHECK_MS);
   try {
     while (goesOn(search)) {
       while (running.length < width()) {
@@ -100,10 +121,15 @@ async function runSearch(suite: AnySuite, search: Search, { run, width, goesOn }
         running.push({ trial, outcome });
       }
       const next = running.shift();
-      if (next === undefined || search.take(next.trial, await next.outcome)) return;
+      if (next === undefined) return true;
+      const outcome = await next.outcome;
+      if (outcome.result === null && !goesOn(search)) break;
+      if (search.take(next.trial, outcome)) return true;
     }
+    return false;
   } finally {
-    Atomics.store(new Int32Array(cancelled), 0, 1);
+    clearInterval(timer);
+    cancel();
   }
 }
 
