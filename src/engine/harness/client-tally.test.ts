@@ -63,6 +63,14 @@ test("a campaign in which only reads have succeeded is undecided", () => {
   expect(withWrites({ 422: 5, 201: 1 }).verdict).toBe("holds");
 });
 
+test("a campaign whose fault-free runs use up its time says how much time it needs", () => {
+  const suites = [{ ...SAMPLE_HOLDS.suites[0]!, wallSeconds: 86, faultPoints: { "kill a": 0 } }];
+  expect(decideVerdict({ ...SAMPLE_HOLDS, suites, stoppedBy: "time" }).reasons).toEqual([
+    expect.stringMatching(/fault-free runs took 86 s and used up the time.* --time 6m/),
+  ]);
+  expect(decideVerdict({ ...SAMPLE_HOLDS, suites }).reasons).toEqual([expect.stringMatching(/was tried$/)]);
+});
+
 test("a campaign that has tried no fault point is undecided", () => {
   const withTries = (index: number, count: number) => ({
     ...part(index, {}),

@@ -43,6 +43,11 @@ export interface Problem {
 /** The maximum number of remarks that reports show per suite, most frequent first. The result file has all of them. */
 const REMARKS_MAX = 5;
 
+/** A campaign should last this many times as long as its first fault-free runs. */
+const TIME_FACTOR = 4;
+
+type Stop = Partial<Pick<CampaignResult, "stoppedBy">>;
+
 const RECORDED = "the result was recorded as undecided";
 
 /** Returns the result with its verdicts (overall and per suite) and their reasons recomputed from the recorded data. */
@@ -57,7 +62,7 @@ export function decideVerdict(result: CampaignResult): CampaignResult {
 /** The verdict of one suite of a campaign. */
 export function suiteVerdictOf(
   suite: SuiteResult,
-  campaign: Pick<CampaignResult, "faults" | "shard" | "missingParts">,
+  campaign: Pick<CampaignResult, "faults" | "shard" | "missingParts"> & Stop,
 ): SuiteResult["verdict"] {
   const isUndecided = suiteProblems(suite, campaign).length + (campaign.missingParts?.length ?? 0) > 0;
   return verdictOf(suite.violations.length > 0, isUndecided);
@@ -87,7 +92,10 @@ export function problemsOf(result: CampaignResult): readonly Problem[] {
   return problems;
 }
 
-function suiteProblems(suite: SuiteResult, { faults, shard }: Pick<CampaignResult, "faults" | "shard">): Problem[] {
+function suiteProblems(
+  suite: SuiteResult,
+  { faults, shard, stoppedBy }: Pick<CampaignResult, "faults" | "shard"> & Stop,
+): Problem[] {
   const problems: Problem[] = [];
   const add = (kind: Problem["kind"], message: string) => problems.push({ kind, suite: suite.suite, message });
   const errors = faults.filter((fault) => fault.suite === suite.suite).length;
@@ -114,12 +122,21 @@ function suiteProblems(suite: SuiteResult, { faults, shard }: Pick<CampaignResul
     for (const id of unreachedOf(suite, false)) add("unreached", `${id} had nothing to check in any of ${runs}`);
   }
   const tries = Object.values(suite.faultPoints ?? {});
-  if (shard.of === 1 && tries.length > 0 && tries.every((count) => count === 0))
-    add("no-runs", `none of ${pluralize(tries.length, "fault point")} was tried`);
+  if (shard.of === 1 && tries.length > 0 && tries.every((count) => count === 0)) {
+    // More time does not help an operator that fails even without faults.
+    const why = stoppedBy === "time" && suite.unknown.length === 0 ? `, ${adviceOnTime(suite)}` : "";
+    add("no-runs", `none of ${pluralize(tries.length, "fault point")} was tried${why}`);
+  }
   // Check this only if there were generated runs, because a corpus file may deliberately contain only failing requests.
   if (shard.of === 1 && suite.runs > 0)
     for (const reason of untestedReasons(suite.clients ?? {})) add("untested", reason);
   return problems;
+}
+
+function adviceOnTime({ wallSeconds }: SuiteResult): string {
+  const minutes = Math.ceil((TIME_FACTOR * wallSeconds) / 60);
+  const advice = `Later runs reuse them: give --time ${minutes}m or more, or --runs without --time`;
+  return `because the fault-free runs took ${Math.ceil(wallSeconds)} s and used up the time. ${advice}`;
 }
 
 /** Returns the caveats of a verdict: limitations that do not change it, but that reports print beside it. */
