@@ -28,10 +28,15 @@ export function placeOf({ evidence }: Explained): string | undefined {
   return textIn(evidence, "cause") ?? textIn(evidence, "faultSite");
 }
 
+/** The start of the note that names the faults of one run. */
+export const INJECTED = "Injected: ";
+
 /** Returns the sentences that reports show below the explanation of a violation. */
 export function notesOn({ evidence }: Explained): readonly string[] {
   const [site, other] = [textIn(evidence, "faultSite"), textIn(evidence, "alsoViolates")];
+  const faults = textIn(evidence, "injectedFaults");
   return [
+    ...(faults === undefined ? [] : [INJECTED + faults]),
     ...(site === undefined ? [] : [`The fault was injected at ${site}`]),
     ...(other === undefined ? [] : [`The run also violates ${other}`]),
   ];

@@ -489,7 +489,8 @@ class Run<T extends MachineTypes> {
     if (this.#violation !== null) return;
     const world = this.#world;
     const faultSite = this.#clients?.faultSite?.() ?? null;
-    const evidence = faultSite === null ? given : { ...given, faultSite };
+    const injectedFaults = this.#clients?.injectedFaults?.() ?? null;
+    const evidence = { ...given, ...(faultSite && { faultSite }), ...(injectedFaults && { injectedFaults }) };
     this.#violation = { property, explanation, evidence, event: world.events, atUs: world.now };
     world.tell(() => `violated ${property}: ${explanation}`, noticeEvent({ kind: "violation", property, explanation }));
     world.stopped = true;

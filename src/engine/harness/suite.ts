@@ -100,6 +100,8 @@ export interface RunClients<T extends MachineTypes> extends Observer<T> {
    * known. Violations of one property with the same places are reported as one.
    */
   faultSite?(): string | null;
+  /** Describes the faults that have been injected so far, for the entry of a violation. Null if there are none. */
+  injectedFaults?(): string | null;
   /** Returns sentences to show beside the verdict. Called once, at the end of the run. */
   remarks?(): readonly string[];
 }

@@ -17,3 +17,10 @@ test("joined rows keep each explanation that differs by more than names and numb
     "Before shrinking: n1 has no phase; n1 is lost",
   ]);
 });
+
+test("a joined row with another explanation keeps the name of its failure file", () => {
+  const rows = [row(1, "n1 has no phase"), { ...row(2, "n1 is behind"), scenarioFile: "b.json" }];
+  expect(joinRows([...rows, { ...row(3, "n2 is behind"), scenarioFile: "c.json" }]).notes).toEqual([
+    "Also in run 2 (b.json): n1 is behind",
+  ]);
+});

@@ -134,8 +134,11 @@ export class ViolationCollector {
       else {
         // A generated run replaces a corpus file that fails for the same cause.
         const [kept, other] = same.row.run === null ? [one, same] : [same, one];
-        finished[i] = { ...kept, causes: [...same.causes, ...one.causes], row: joinRows([kept.row, other.row]) };
-        if (kept === same && one.row.run !== null && one.row.scenarioFile !== null) output.remove(one.row.scenarioFile);
+        const row = joinRows([kept.row, other.row]);
+        finished[i] = { ...kept, causes: [...same.causes, ...one.causes], row };
+        // A run with another explanation may have another cause, so a note names its failure file, and that file stays.
+        const file = kept === same && one.row.run !== null ? one.row.scenarioFile : null;
+        if (file !== null && !row.notes?.some((note) => note.includes(file))) output.remove(file);
       }
     }
     for (const { file } of this.#early.values()) if (!this.#written.has(file)) output.remove(file);
