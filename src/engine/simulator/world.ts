@@ -262,6 +262,13 @@ export class World<T extends MachineTypes> {
     this.process(id).status = "dead";
   }
 
+  /** Starts a process that {@link retire} has kept from running, such as that of a host which joins later. */
+  reinstate(id: ProcessId): void {
+    const process = this.process(id);
+    if (process.status === "dead") process.status = "down";
+    this.boot(id);
+  }
+
   /** Cuts the power of a process's host. All processes on the host die, and unsynced writes may be lost. */
   losePower(id: ProcessId, torn: boolean, byFile = false): void {
     const { host } = this.process(id);

@@ -37,6 +37,11 @@ test("a field that all references agree on must be the same", () => {
   expect(difference({ spec: { x: 1 } }, {}, {})).toMatch("spec.x 1, but unset");
 });
 
+test("a value that only the run has is shown before times and missing fields", () => {
+  const own = { status: { at: "2026-01-01T00:00:00Z", error: "Job not found" } };
+  expect(difference(own, { status: { a: 1, b: 2, c: 3 } })).toMatch(/^\S+ a has status.error "Job not found"/);
+});
+
 test("an observed generation differs only by being behind", () => {
   const observing = (observedGeneration: number, generation: number) => ({
     metadata: { name: "a", generation },

@@ -62,7 +62,9 @@ export function differenceInObjects(
         ofFields.push(...differences(content, atRest, afterwards, "").map((text) => group + text));
     }
   }
-  const all = [...new Set([...ofExistence, ...ofFields])];
+  // Only a few differences are shown. A value that the run has, such as an error, says more than a time or a missing one.
+  const isVague = (text: string) => Number(/ (unset|"<time>"), but /.test(text));
+  const all = [...new Set([...ofExistence, ...ofFields.toSorted((a, b) => isVague(a) - isVague(b))])];
   const more = all.length > DIFFERENCES_SHOWN ? [pluralize(all.length - DIFFERENCES_SHOWN, "more difference")] : [];
   return all.length === 0 ? null : [...all.slice(0, DIFFERENCES_SHOWN), ...more].join("; ");
 }

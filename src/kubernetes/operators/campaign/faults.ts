@@ -37,6 +37,7 @@ function fault<const Kind extends string, Fields extends Schema.Struct.Fields>(
 const WriteFaultSchema = Schema.Union([
   fault("crashAfterWrite", durationFields, "The write takes effect, and the operator is killed before the answer."),
   fault("lostAnswer", {}, "The write takes effect, and the operator gets a timeout."),
+  fault("slowAnswer", durationFields, "The write takes effect, and the operator gets the answer late."),
   fault("conflict", {}, "Somebody else changes the object's resource version right before the write."),
   fault("failedWrite", {}, "The write has no effect, and the operator gets an internal error."),
   fault("laggingCache", durationFields, "From the write on, the operator's watches of its resource are late."),

@@ -46,6 +46,7 @@ export interface Surroundings {
  */
 const SELF = "interceptor";
 const LAG_TIMER = "lagging cache ";
+const ANSWER_TIMER = "slow answer ";
 
 /** The interceptor's state for one API server, from the server's last start. */
 class ServerMemory {
@@ -54,6 +55,8 @@ class ServerMemory {
   readonly watches = new Map<string, Message<"apiWatch">["request"]>();
   /** The watch messages that are held back from the operator, by the resource whose cache is made to lag. */
   readonly held = new Map<ResourceName, Send[]>();
+  /** The answers that are held back from the operator, by the name of the timer that sends each. */
+  readonly slowAnswers = new Map<string, Send>();
 }
 
 /** Intercepts the operator's requests in one run. It is not pure and, like the programs, cannot be copied. */
@@ -104,7 +107,12 @@ export class Interceptor {
   }
 
   #take(input: Input<ApiServerTypes>, turn: WriteTurn): void {
-    const { held, watches } = turn.memory;
+    const { held, slowAnswers, watches } = turn.memory;
+    if (input.kind === "timer" && slowAnswers.has(input.name)) {
+      turn.effects.push(slowAnswers.get(input.name)!);
+      slowAnswers.delete(input.name);
+      return;
+    }
     if (input.kind === "timer" && input.name.startsWith(LAG_TIMER)) {
       const resource = input.name.slice(LAG_TIMER.length);
       turn.effects.push(...(held.get(resource) ?? []));
@@ -163,6 +171,19 @@ export class Interceptor {
           inject();
           if (fault.kind === "crashAfterWrite") return null;
           return fault.kind === "lostAnswer" ? statusResponse(timeout("request did not complete in time")) : response;
+        });
+        break;
+      case "slowAnswer":
+        pass(turn, (response, later) => {
+          inject();
+          const [name, us] = [ANSWER_TIMER + call.id, around.lastsUs(fault)!];
+          later.memory.slowAnswers.set(name, {
+            kind: "send",
+            to: from,
+            message: { kind: "apiAnswer", id: call.id, response },
+          });
+          later.effects.push({ kind: "setTimer", name, minUs: us, maxUs: us });
+          return null;
         });
         break;
       case "failedWrite": {

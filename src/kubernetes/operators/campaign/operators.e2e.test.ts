@@ -28,6 +28,14 @@ function suiteWith(bug: string, options: Partial<ClusterSimulation> = {}): AnySu
   });
 }
 
+/** Returns the suite of one of the operators in `agent.ts`. */
+function agentWith(MODE: string, BUG: string, options: Partial<ClusterSimulation> = {}): AnySuite {
+  return suiteWith(BUG, { program: new URL("./testdata/agent.ts", import.meta.url), env: { MODE, BUG }, ...options });
+}
+
+/** The options for workloads that seatrial derives from a sample. */
+const generated = { samples: [widget], resources: undefined as never };
+
 function definitionOf(kind: string, openAPIV3Schema: object) {
   const plural = `${kind.toLowerCase()}s`;
   const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema } }];
@@ -43,8 +51,9 @@ function campaignOf(suite: AnySuite) {
   return { suite: suite.name, seed: 1, profile: suite.profiles["smoke"]!, runs: 30, shard: { index: 0, of: 1 } };
 }
 
-function pointOf(suite: AnySuite, start: string) {
-  return suite.planFaults!(1, campaignOf(suite).profile).points.find(({ name }) => name.startsWith(start))!;
+function pointOf(suite: AnySuite, start: string, part = "") {
+  const { points } = suite.planFaults!(1, campaignOf(suite).profile);
+  return points.find(({ name }) => name.startsWith(start) && name.includes(part))!;
 }
 
 function verdictOf(suite: AnySuite, scenario = scenarioOf(suite, campaignOf(suite), 0)): string {
@@ -200,6 +209,63 @@ test("scheduled work that a fault ends, or that is forbidden, is a violation", (
   expect(verdictOf(withBackups("forbidden-backup"))).toMatch(/^no-forbidden-request: .* cannot create resource "pods"/);
 });
 
+test("a Job that finishes while the operator is down may stay, unless the crash is the reason", () => {
+  const correct = agentWith("job", "none");
+  const { scenario } = pointOf(correct, 'crashAfterWrite at "create jobs');
+  const workload = scenario.workload.map((one: object) => ("write" in one ? { ...one, durationMs: 15_000 } : one));
+  const crash = { ...scenario, workload, phases: { ...scenario.phases, chaosMs: scenario.phases.chaosMs + 15_000 } };
+  expect(runScenario(correct, crash)).toMatchObject({
+    verdict: { kind: "holds" },
+    remarks: expect.arrayContaining([expect.stringMatching(/before the operator looks: jobs default\/a exists/)]),
+  });
+  expect(verdictOf(agentWith("job", "forgets-job"), crash)).toMatch("jobs default/a exists, but not without faults");
+  expect(verdictOf(agentWith("job", "fails-late"), crash)).toMatch("status.phase Failed, but Done");
+});
+
+test("an operator that watches Nodes sees one join and leave, and must keep the taints of others", () => {
+  const correct = agentWith("nodes", "none", { samples: [{ ...widget, spec: {} }], resources: undefined as never });
+  const atJoin = pointOf(correct, 'failedWrite at "patch nodes node-99"').scenario;
+  const atTaint = pointOf(correct, "watchGap of only nodes until the operator writes").scenario;
+  const atLeave = pointOf(correct, "kill", 'step 3 of "Widget a: create, a node joins and leaves').scenario;
+  for (const scenario of [atJoin, atTaint, atLeave]) {
+    const { verdict, exemptObjects = [] } = runScenario(correct, scenario);
+    expect([verdict.kind, exemptObjects]).toEqual(["holds", []]);
+  }
+  expect(String(correct.planFaults!(1, campaignOf(correct).profile, undefined, 0).remarks)).not.toContain("nodes");
+  expect(verdictOf(agentWith("nodes", "no-retry"), atJoin)).toMatch("nodes node-99 has spec.taints unset");
+  expect(runScenario(agentWith("nodes", "no-lock"), atTaint).verdict).toMatchObject({
+    violation: {
+      explanation: expect.stringMatching(/^nodes node-1 has spec.taints .* but .*maintenance/),
+      evidence: { injectedFaults: expect.stringMatching(/^watchGap of nodes at \S+ s for/) },
+    },
+  });
+});
+
+test("a write that is refused until the next tick is a violation, and an edit is followed by a wait", () => {
+  const [correct, faulty] = [agentWith("tick", "none", generated), agentWith("tick", "exists")];
+  const at = 'lostAnswer at "create configmaps default/a-1"';
+  expect(verdictOf(faulty, pointOf(faulty, at).scenario)).toMatch(
+    /^no-lasting-error: after the fault, "create configmaps default\/a-1" is refused \d+ times in .* already exists/,
+  );
+  expect(verdictOf(correct, pointOf(correct, at, "set spec.replicas to 2, wait").scenario)).toBe("holds");
+});
+
+test("each kind of fault gets a share of the first runs", () => {
+  const suite = suiteWith("none", { resources: { w: [create, remove, create] } });
+  const { points, runAt } = suite.planFaults!(1, campaignOf(suite).profile);
+  const first = Array.from({ length: 27 }, (_, run) => points.find((point) => point === runAt(run)) ?? []).flat();
+  const kindsOf = (some: typeof points) => new Set(some.map(({ kinds }) => kinds[0]));
+  expect(kindsOf(first)).toEqual(kindsOf(points));
+});
+
+test("a sample that the cluster refuses ends all its workloads at once", () => {
+  const samples = [{ ...widget, spec: { replicas: 1, text: "x".repeat(270_000) } }];
+  const suite = suiteWith("none", { ...generated, samples });
+  expect(suite.planFaults!(1, campaignOf(suite).profile).remarks).toEqual([
+    expect.stringMatching(/^nothing is tested in step 1 of .* is refused/),
+  ]);
+});
+
 test("a scenario follows the manifests, unless it has its own copy, and a fault that finds no write is named", () => {
   const gadget = (description: string) => ({
     manifests,
@@ -224,10 +290,10 @@ test("a scenario follows the manifests, unless it has its own copy, and a fault 
 
 test("a correct operator holds, and the totals say which points were tried", () => {
   const suite = suiteWith("none");
-  const { points } = suite.planFaults!(1, campaignOf(suite).profile);
+  const { points, runAt } = suite.planFaults!(1, campaignOf(suite).profile);
   const runs = ["crashAfterWrite", "conflict", "failedWrite"].map((kind) => {
-    const at = points.findIndex(({ kinds }) => kinds[0] === kind);
-    return 1 + at + Math.floor(at / 7);
+    const point = points.find(({ kinds }) => kinds[0] === kind);
+    return Array.from({ length: 30 }, (_, run) => runAt(run)).indexOf(point!);
   });
   const { sums, violations, unknown, faults } = runBatch(suite, campaignOf(suite), [...runs, 8]);
   expect([...violations, ...unknown, ...faults]).toEqual([]);

@@ -4,11 +4,14 @@
  */
 import { fc, sampleArbitrary } from "../../../engine/harness/fast-check.ts";
 import type { FaultPlan, Profile } from "../../../engine/harness/suite.ts";
+import { sumBy } from "../../../engine/simulator/collections.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
+import { topologyOf } from "../../cluster/system/process-ids.ts";
 import { NEEDED_KIND, type Operator, pointsOf, type RankedPoint } from "./points.ts";
 import { randomFaults } from "./random.ts";
 import { REFERENCE_SEED, type Reference, type References, refusalIn } from "./references.ts";
 import type { ResourceWorkload, ResourceWorkloads } from "./resources/index.ts";
+import { nodeWorkloads } from "./resources/nodes.ts";
 import type { Scenario } from "./scenario.ts";
 import { LATER_WORK, leadingCreations, waitForWork, waitsLong } from "./scheduled-work.ts";
 import { remarksOnUnchanged, type Stage, stagesOf } from "./stages.ts";
@@ -43,6 +46,8 @@ const GENERATED_MAX = 50;
  * same step and differs only in the preceding steps.
  */
 const REPEAT_RANK = 4;
+/** Whatever the rank of its points, each kind of fault gets this part of an equal share of the points that are tried. */
+const FAIR_SHARE = 0.5;
 
 /**
  * An operator campaign's plan as far as it follows from the workloads added so far, without the function that gives
@@ -61,11 +66,11 @@ export class Planner {
   readonly #plan: Plan;
   readonly #additions: Iterator<void>;
   readonly #runs: { readonly run: ReturnType<FaultPlan<Scenario>["runAt"]>; readonly known: Known }[] = [];
-  /**
-   * The names of the workloads that have been added to the plan so far, among those that the user listed or that
-   * seatrial lists by default.
-   */
-  readonly #begun = new Set<string>();
+  /** For each workload that the user or seatrial has listed, by name: 1 once it is added to the plan, otherwise 0. */
+  readonly #listed = new Map<string, number>();
+  /** The number of assigned fault points, by their first kind of fault. */
+  readonly #takenOfKind = new Map<string, number>();
+  #hasNodeWorkloads = false;
   /** The fault points and fault-free scenarios that are already assigned to a run. */
   readonly #taken = new Set<RankedPoint | Scenario>();
   #pending: RankedPoint[] = [];
@@ -102,9 +107,26 @@ export class Planner {
       this.#taken.add(scenario);
       return { scenario: { ...scenario, seed: REFERENCE_SEED } };
     }
-    const point = ++this.#faultyRuns % RANDOM_EVERY === 0 ? undefined : this.#pending.shift();
-    if (point !== undefined) this.#taken.add(point);
-    return point ?? null;
+    return ++this.#faultyRuns % RANDOM_EVERY === 0 ? null : this.#takePoint();
+  }
+
+  /** Takes the first pending point of a kind that has had less than its share, or else the first pending point. */
+  #takePoint(): RankedPoint | null {
+    const kindOf = ({ kinds }: RankedPoint) => kinds[0]!;
+    const countOf = (point: RankedPoint) => this.#takenOfKind.get(kindOf(point)) ?? 0;
+    const total = sumBy([...this.#takenOfKind.values()], (count) => count);
+    const share = Math.floor((FAIR_SHARE * total) / new Set(this.#plan.points.map(kindOf)).size);
+    const [point] = this.#pending.splice(
+      Math.max(
+        0,
+        this.#pending.findIndex((one) => countOf(one) < share),
+      ),
+      1,
+    );
+    if (point === undefined) return null;
+    this.#taken.add(point);
+    this.#takenOfKind.set(kindOf(point), countOf(point) + 1);
+    return point;
   }
 
   get #faultFree(): readonly Scenario[] {
@@ -118,11 +140,22 @@ export class Planner {
   *#addWorkloads(seed: number): Generator<void> {
     const plan = this.#plan;
     const { listed = [], generated = null } = this.#setup.workloads ?? {};
-    const first = listed.length > 0 ? listed : [{ name: "", steps: [] }];
-    for (const workload of first) {
+    const { areOwn, bases } = this.#setup;
+    const queue: ResourceWorkload[] = listed.length > 0 ? [...listed] : [{ name: "", steps: [] }];
+    for (const { name } of listed) this.#listed.set(name, 0);
+    for (let workload = queue.shift(); workload !== undefined; workload = queue.shift()) {
       for (const one of plan.withScheduledWork(workload)) plan.add(one);
-      this.#begun.add(workload.name);
-      if (!this.#setup.areOwn || workload === first.at(-1)) yield;
+      if (this.#listed.has(workload.name)) this.#listed.set(workload.name, 1);
+      const creations = leadingCreations(workload);
+      if (!areOwn && !this.#hasNodeWorkloads && plan.watchesNodesAfter(creations)) {
+        this.#hasNodeWorkloads = true;
+        // Alternate them with the other workloads, because many operators that watch Nodes hardly react to them.
+        for (const [i, one] of nodeWorkloads(creations, topologyOf(bases[0]!.system).nodes[0]!).entries()) {
+          queue.splice(2 * i, 0, one);
+          this.#listed.set(one.name, 0);
+        }
+      }
+      if (!areOwn || queue.length === 0) yield;
     }
     for (let i = 0; generated !== null && plan.points.length > 0 && i < GENERATED_MAX; i++) {
       const room = POINT_SHARE * this.#profile.runs - plan.points.length - plan.faultFree.length;
@@ -132,15 +165,18 @@ export class Planner {
   }
 
   #takeAddition(): void {
-    const { ids, kinds, workloads } = this.#setup;
+    const { ids, kinds } = this.#setup;
     const points = this.#plan.points.toSorted((a, b) => a.rank - b.rank);
     const random = this.#plan.stages.map((stage) => randomFaults(stage, this.#profile, ids, kinds));
     this.#lastAddition = this.#runs.length;
     this.#pending = points.filter((point) => !this.#taken.has(point));
     this.#known = {
       points,
-      remarks: [...this.#plan.remarks, ...remarksOnUnchanged(this.#plan.stages)],
-      workloads: Object.fromEntries((workloads?.listed ?? []).map(({ name }) => [name, this.#begun.has(name) ? 1 : 0])),
+      remarks: [
+        ...this.#plan.remarks,
+        ...remarksOnUnchanged(this.#plan.stages, this.#hasNodeWorkloads ? ["nodes"] : []),
+      ],
+      workloads: Object.fromEntries(this.#listed),
       random: fc.noBias(random.length > 0 ? fc.oneof(...random) : fc.constantFrom(...this.#faultFree)),
     };
   }
@@ -159,6 +195,8 @@ class Plan {
   readonly remarks = new Set<string>();
   readonly #setup: PlanSetup;
   readonly #known = new Set<string>();
+  /** The keys of the scenarios that only create objects, and after which the operator does scheduled work. */
+  readonly #scheduling = new Set<string>();
 
   constructor(setup: PlanSetup) {
     this.#setup = setup;
@@ -191,7 +229,8 @@ class Plan {
     else {
       // The operator may be right to refuse a workload that seatrial has generated.
       this.failing.push(last.scenario);
-      if (workload.steps.length > 0) this.remarks.add(`nothing is tested ${last.label} or later, because ${obstacle}`);
+      if (workload.steps.length > 0 && this.#isNew(`obstacle ${keyOf(last.scenario)}`))
+        this.remarks.add(`nothing is tested ${last.label} or later, because ${obstacle}`);
       if (failure !== null && working.length > 1 && active.includes(working.at(-1)!))
         this.#addFaultFree(working.at(-1)!);
     }
@@ -199,18 +238,48 @@ class Plan {
   }
 
   /**
-   * Returns a workload, and another one that waits after its first creations if the operator then does scheduled work.
-   * That one replaces a workload which only creates objects.
+   * Returns a workload and, if the operator does scheduled work, further ones that wait for it: after the first
+   * creations, and after the first edit. They replace a workload that only creates objects, or whose edits show only
+   * in that work.
    */
   withScheduledWork(workload: ResourceWorkload): readonly ResourceWorkload[] {
     if (waitsLong(workload)) return [workload];
-    const steps = leadingCreations(workload.steps);
-    const last = this.#stagesOf({ ...workload, steps }).at(-1)!;
-    if (this.#setup.failureOf(last.reference) !== null || !this.#isNew(`wait ${keyOf(last.scenario)}`))
-      return [workload];
+    const { untilEdit, steps } = workload;
+    const creations = leadingCreations(workload);
+    const key = keyOf(this.#lastStageOf(creations).scenario);
+    const first = this.#waitingAfter(creations);
+    if (first.length > 0) this.#scheduling.add(key);
+    const edited = untilEdit !== undefined && this.#scheduling.has(key) ? this.#waitingAfter(untilEdit) : [];
+    const isIdle = ({ reference }: Stage) => reference.idleness !== null && !this.#isLast(reference);
+    const isReplaced =
+      (first.length > 0 && creations.steps.length === steps.length) ||
+      (edited.length > 0 && isIdle(this.#lastStageOf(workload)));
+    return [...(isReplaced ? [] : [workload]), ...first, ...edited];
+  }
+
+  watchesNodesAfter(workload: ResourceWorkload): boolean {
+    const { reference } = this.#lastStageOf(workload);
+    return !this.#isLast(reference) && reference.watched.has("nodes");
+  }
+
+  /** Returns the workload with a wait for scheduled work. Returns none if there is no such work, or was asked before. */
+  #waitingAfter(workload: ResourceWorkload): readonly ResourceWorkload[] {
+    const last = this.#lastStageOf(workload);
+    if (this.#isLast(last.reference) || !this.#isNew(`wait ${keyOf(last.scenario)}`)) return [];
     this.remarks.add(LATER_WORK);
-    const waiting = waitForWork({ ...workload, steps }, last, this.#setup.references);
-    return waiting === null ? [workload] : steps.length === workload.steps.length ? [waiting] : [workload, waiting];
+    const waiting = waitForWork(workload, last, this.#setup.references);
+    return waiting === null ? [] : [waiting];
+  }
+
+  #lastStageOf(workload: ResourceWorkload): Stage {
+    return this.#stagesOf(workload).at(-1)!;
+  }
+
+  /** Whether further steps are pointless: the operator fails, or a sample is refused before the operator has acted. */
+  #isLast(reference: Reference): boolean {
+    const { areOwn, failureOf } = this.#setup;
+    const isRefused = !areOwn && reference.idleness !== null && refusalIn(reference.answers) !== null;
+    return isRefused || failureOf(reference) !== null;
   }
 
   #addFaultFree({ scenario }: Stage): void {
@@ -232,8 +301,8 @@ class Plan {
    * cluster that has enough nodes for the workload's pods.
    */
   #stagesOf(workload: ResourceWorkload): readonly Stage[] {
-    const { bases, references, failureOf } = this.#setup;
-    const stagesIn = (base: Scenario) => stagesOf(base, workload, references, failureOf);
+    const { bases, references } = this.#setup;
+    const stagesIn = (base: Scenario) => stagesOf(base, workload, references, (one) => this.#isLast(one));
     const fits = (base: Scenario) => !stagesIn(base).some(({ reference }) => reference.lacksNodes);
     return stagesIn(bases.find(fits) ?? bases[0]!);
   }

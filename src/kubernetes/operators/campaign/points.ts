@@ -8,7 +8,8 @@ import { describeWrite, type WriteFault } from "./faults.ts";
 import { isCustom, resourceOfId } from "./objects.ts";
 import type { RecordedWrite } from "./recorder.ts";
 import { REFERENCE_SEED } from "./references.ts";
-import { LEAD_MS, type Operation, type Scenario } from "./scenario.ts";
+import { changesNode } from "./resources/nodes.ts";
+import { isStep, LEAD_MS, type Operation, type Scenario } from "./scenario.ts";
 import type { Stage } from "./stages.ts";
 
 export interface RankedPoint extends FaultPoint<Scenario> {
@@ -43,7 +44,7 @@ export const NEEDED_KIND = {
   staleFromWrite: "clog",
   watchGap: "clog",
   kill: "kill",
-} as const satisfies Record<WriteFault["kind"] | "watchGap" | "kill", Fault["kind"]>;
+} as const satisfies Record<Exclude<WriteFault["kind"], "slowAnswer"> | "watchGap" | "kill", Fault["kind"]>;
 
 /** The maximum number of writes with the same verb and object that become fault points in one step. */
 const REPEATS_MAX = 8;
@@ -78,10 +79,16 @@ export function pointsOf(stages: readonly Stage[], operator: Operator): readonly
       return nth <= REPEATS_MAX || all.slice(0, at).filter((one) => describeWrite(one) === name).length < REPEATS_MAX;
     });
     return [
-      ...writes.flatMap((write, at) => atWrite(stage, write, writes[at + 1])),
+      ...writes.flatMap((write, at) => atWrite(stage, write, writes.slice(at + 1))),
       ...shortLags(stage, writes),
       ...staleRestarts(stage, writes, later, ids),
-      ...(i === 0 ? [] : [...missedStates(stage, later[0], operator), ...missedObjects(stage, later)]),
+      ...(i === 0
+        ? []
+        : [
+            ...missedStates(stage, later[0], operator),
+            ...missedObjects(stage, later),
+            ...missedNodeChange(stage, later[0]),
+          ]),
     ];
   });
 }
@@ -155,11 +162,21 @@ function shortLags(stage: Stage, writes: readonly RecordedWrite[]): readonly Ran
   });
 }
 
-function atWrite(stage: Stage, write: RecordedWrite, next: RecordedWrite | undefined): readonly RankedPoint[] {
+function atWrite(stage: Stage, write: RecordedWrite, later: readonly RecordedWrite[]): readonly RankedPoint[] {
+  const [next] = later;
   const trigger = triggerOf(stage, write);
   // A repeated create is harmful only with a generated name: the API server refuses a second object with the same name.
   const mayBeRepeated = write.verb === "create" && write.key.endsWith("*");
   const isRoutine = write.resource.endsWith("/status") || !write.isVisible;
+  // A later write without a resource version undoes this one if it is computed from a cache that lacks it.
+  const mayBeUndone =
+    !isRoutine &&
+    write.nth === 1 &&
+    later.some((one) => !one.isConditional && describeWrite(one) === describeWrite(write));
+  // An operator that ignores the error of a write retries only at the next event. None follows the last write, and
+  // Nodes rarely change.
+  const step = stage.scenario.workload.findLast(isStep);
+  const isLastChance = next === undefined || (!isRoutine && step !== undefined && changesNode(step));
   // Scheduled work is often the whole purpose of an operator, so its points come early.
   const of = (rank: number, fault: WriteFault, longerMs = 0) =>
     point(nameOf(write), rank + (isRoutine ? 1 : isWait(stage) && write.nth === 1 ? -2 : 0), stage, stage, {
@@ -172,11 +189,14 @@ function atWrite(stage: Stage, write: RecordedWrite, next: RecordedWrite | undef
   const isPauseHarmful = stage.reference.leaseSeconds !== null && next !== undefined && !next.isConditional;
   return [
     of(next === undefined ? 2 : 0, { kind: "crashAfterWrite", ...trigger, durationMs: DOWN_MS }),
-    of(mayBeRepeated ? -1 : changesExistence(write) ? 0 : 2, { kind: "laggingCache", ...trigger, durationMs: LAG_MS }),
+    of(mayBeRepeated || mayBeUndone ? -1 : changesExistence(write) ? 0 : 2, {
+      kind: "laggingCache",
+      ...trigger,
+      durationMs: LAG_MS,
+    }),
     ...(mayBeRepeated && next !== undefined ? [retryWithLaggingCache(stage, write, next)] : []),
     of(2, { kind: "lostAnswer", ...trigger }),
-    // Failing the last write ranks first: an operator that ignores its error gets no event that would make it retry.
-    of(next === undefined ? -1 : changesExistence(write) ? 0 : 2, { kind: "failedWrite", ...trigger }),
+    of(isLastChance ? -1 : changesExistence(write) ? 0 : 2, { kind: "failedWrite", ...trigger }),
     ...(write.isConditional ? [of(2, { kind: "conflict", ...trigger })] : []),
     ...(isPauseHarmful ? [of(3, { kind: "pausedLeader", ...trigger, durationMs }, durationMs + WORK_MS)] : []),
   ];
@@ -295,6 +315,19 @@ function missedObjects(stage: Stage, later: readonly Stage[]): readonly RankedPo
     const isNeeded = next.scenario.workload.at(-1)!.kind === "apply" && [...next.reference.created].some(isOther);
     return isCustom(resource) && isNeeded ? [of("until after the next command", 0, next, next.atMs + REACTION_MS)] : [];
   });
+}
+
+/**
+ * Creates a point at which the cache misses the change of a Node, while the next command makes the operator write to
+ * one. Nodes have many writers, and an operator that writes without a resource version may undo that change.
+ */
+function missedNodeChange(stage: Stage, next: Stage | undefined): readonly RankedPoint[] {
+  const isOfNode = ({ scenario }: Stage) => changesNode(scenario.workload.findLast(isStep)!);
+  if (next === undefined || !isOfNode(stage) || isOfNode(next)) return [];
+  const write = next.reference.writes.find(({ resource }) => resource === "nodes");
+  if (write === undefined) return [];
+  const gap = { ...gapFrom(stage, Math.ceil(write.atUs / 1_000_000) * 1000 + 1000), resource: "nodes" };
+  return [point("of only nodes until the operator writes one", -1, stage, next, { workload: [gap] })];
 }
 
 /** Returns a fault in which the watches get no events, from just before the stage's step until `untilMs`. */

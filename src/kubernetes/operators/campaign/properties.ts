@@ -11,6 +11,7 @@ import { differenceInObjects, type Outcome, surplusIn, unreplacedIn, unsteadyObj
 import { allowedCountIn } from "./ranges.ts";
 import type { Recorder } from "./recorder.ts";
 import { answersIn, type Reference, type References } from "./references.ts";
+import { LASTING_US, spanOf } from "./repeated-errors.ts";
 import { hotLoopIn, unrestOf } from "./rest.ts";
 import { isCommand, isStep, overtakenSteps, type Scenario } from "./scenario.ts";
 
@@ -40,6 +41,8 @@ type BuiltIn = Pick<Property<OperatorTypes>, "kind" | "source" | "needsNoConverg
 const SIEVE = "Sun et al., Automatic Reliability Testing for Cluster Management Controllers (OSDI 2022)";
 const MISSED_STEP =
   "a difference is accepted, because a fault may have hidden a state that the user's next command replaced";
+const FINISHED_UNSEEN =
+  "a difference is accepted, because it also arises without faults if a Job or pod finishes before the operator looks";
 const RUNAWAY_MIN = 12;
 const SCHEDULED_WORK = "a difference is accepted, because the operator's scheduled work also makes it without faults";
 /** How much earlier than in the fault-free run scheduled work may happen, through jitter and the skew of clocks. */
@@ -77,7 +80,7 @@ export const BUILT_IN = {
     kind: "always",
     source: "an operator's roles allow all its requests, also those after a fault",
     monitor({ scenario, recorder, first }, { violate }) {
-      const hasFaults = scenario.faults.length > 0 || !scenario.workload.every(isStep);
+      const isFaulty = hasFaults(scenario);
       const always = first[0]!.forbidden;
       const describe = (denial: string) => (always.has(denial) ? `${denial}, even without faults` : denial);
       return {
@@ -85,9 +88,9 @@ export const BUILT_IN = {
         // In a run with faults, skip denials that also occur without faults. The fault-free run reports them, and here
         // they would end the run before its fault.
         onSend() {
-          for (const denial of recorder.forbidden) if (!hasFaults || !always.has(denial)) violate(describe(denial));
+          for (const denial of recorder.forbidden) if (!isFaulty || !always.has(denial)) violate(describe(denial));
         },
-        remarks: () => (hasFaults ? [...always].map(describe) : []),
+        remarks: () => (isFaulty ? [...always].map(describe) : []),
       };
     },
   },
@@ -157,9 +160,39 @@ export const BUILT_IN = {
       return { ...monitor, concerns: { messages: ["data"] }, onSend };
     },
   },
+  "no-lasting-error": {
+    kind: "eventually",
+    source: "Kubernetes, Controllers: a reconcile must be safe to repeat, whichever of its writes have taken effect",
+    monitor({ scenario, recorder: { repeatedErrors }, references, obstacle }, { now, violate }) {
+      if (obstacle !== null || !hasFaults(scenario)) return {};
+      const remarks: string[] = [];
+      // After a crash or a partition of the masters, a cache may rightly be stale until its watch reconnects.
+      const isChecked = scenario.faults.length === 0;
+      if (!isChecked) repeatedErrors.onFault(scenario.phases.chaosMs * 1000);
+      return {
+        remarks: () => remarks,
+        isWaiting: () => isChecked && repeatedErrors.isUndecided(now()),
+        atEnd() {
+          for (const error of repeatedErrors.lasting(LASTING_US)) {
+            if (references.until(scenario, now() + EARLY_US).repeatedErrors.has(error.cause)) continue;
+            const often = `${error.timesUs.length} times in ${Math.round(spanOf(error) / 1_000_000)} s`;
+            // Any other error may only say that the operator waits, for example until a lock expires.
+            if (error.write === null || !isChecked)
+              remarks.push(`after a fault, the operator logs an error for over a minute: ${error.text}`);
+            else
+              violate(`after the fault, "${error.write}" is refused ${often}, and each reconcile fails: ${error.text}`);
+          }
+        },
+      };
+    },
+  },
 } as const satisfies Record<string, BuiltIn>;
 
 export type BuiltInName = keyof typeof BUILT_IN;
+
+function hasFaults({ faults, workload }: Scenario): boolean {
+  return faults.length > 0 || !workload.every(isStep);
+}
 
 function outcomesOf(references: readonly { readonly outcome: Outcome }[]): readonly Outcome[] {
   return references.map(({ outcome }) => outcome);
@@ -193,8 +226,17 @@ function comparing(
         remarks.push(allowed.reason);
         return;
       }
-      const all = references.all(scenario);
-      if (differenceFrom(all) === null) return;
+      const prompt = references.all(scenario);
+      if (differenceFrom(prompt) === null) return;
+      const isKept = (id: string, { objects }: Outcome) => objects.has(id);
+      const finished = [...recorder.finished].filter(
+        ([id]) => isKept(id, recorder.outcome) !== isKept(id, first[0]!.outcome),
+      );
+      const all = [...prompt, ...references.withSlowAnswers(scenario, new Map(finished))];
+      if (differenceFrom(all) === null) {
+        remarks.push(`${FINISHED_UNSEEN}: ${differenceFrom(prompt)}`);
+        return;
+      }
       const { history } = references.until(scenario, now() + EARLY_US);
       const later = history.filter(({ atUs }) => atUs > all[0]!.restMs * 1000);
       const moments = [

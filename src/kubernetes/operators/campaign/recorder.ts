@@ -31,6 +31,7 @@ import {
   isSameContent,
   startsRollout,
 } from "./objects.ts";
+import { RepeatedErrors } from "./repeated-errors.ts";
 import type { Call } from "./requests.ts";
 import { probeDelayUs } from "./rest.ts";
 
@@ -48,6 +49,12 @@ export interface RecordedWrite extends Write {
 export interface Snapshot {
   readonly atUs: Micros;
   readonly outcome: Outcome;
+}
+
+/** The times between which a Job or a pod has run. */
+export interface Execution {
+  readonly createdUs: Micros;
+  readonly finishedUs: Micros;
 }
 
 /** An error that the operator has printed or received, or an exit of the operator. */
@@ -97,6 +104,11 @@ export class Recorder {
   lastPrinted: readonly string[] = [];
   readonly forbidden = new Set<string>();
   hasNodeFailed = false;
+  /** The Jobs and pods that have run to their end, by id. Those of built-in controllers are left out. */
+  readonly finished = new Map<string, Execution>();
+  readonly repeatedErrors = new RepeatedErrors();
+  readonly #addedNodes: readonly string[];
+  readonly #createdUs = new Map<string | undefined, Micros>();
   readonly #world: World<OperatorTypes>;
   readonly #ignored: IgnoreRules;
   readonly #created = new Map<string, number>();
@@ -113,8 +125,12 @@ export class Recorder {
   #endedUs: Micros = 0;
   #leadingUs: Micros = 0;
 
-  /** @param hasObjects whether the cluster begins with objects */
-  constructor(world: World<OperatorTypes>, ignored: IgnoreRules, hasObjects: boolean) {
+  /**
+   * @param hasObjects whether the cluster begins with objects
+   * @param addedNodes the nodes that the workload adds. It is no failure if they leave again
+   */
+  constructor(world: World<OperatorTypes>, ignored: IgnoreRules, hasObjects: boolean, addedNodes: readonly string[]) {
+    this.#addedNodes = addedNodes;
     this.#world = world;
     this.#ignored = ignored;
     this.#rolesKnownUs = hasObjects ? Number.POSITIVE_INFINITY : 0;
@@ -192,6 +208,11 @@ export class Recorder {
     for (const since of [this.#requests, this.errors, ...Object.values(this.recent)]) since.clear();
   }
 
+  /** Records a fault that begins now. */
+  onFault(lastsUs: Micros): void {
+    this.repeatedErrors.onFault(this.#world.now + lastsUs);
+  }
+
   onInterruption(): void {
     this.#endedUs = this.#world.now;
   }
@@ -219,6 +240,7 @@ export class Recorder {
     return (response) => {
       const failure = failureOf(response);
       if (failure !== null) {
+        this.repeatedErrors.onRefusal(name, failure.message);
         if (failure.code !== 404 && failure.code !== 409)
           this.#onError(`${name} fails: ${failure.message}`, "reconcile");
         return;
@@ -244,9 +266,10 @@ export class Recorder {
 
   #onChange(change: Change): void {
     const { resource, before, after } = change;
-    if (resource === "nodes" && before !== null && isReady(before) && (after === null || !isReady(after)))
-      this.hasNodeFailed = true;
     const object = (after ?? before)!;
+    if (resource === "nodes" && before !== null && isReady(before))
+      this.hasNodeFailed ||= after === null ? !this.#addedNodes.includes(object.metadata.name) : !isReady(after);
+    if ((resource === "jobs" || resource === "pods") && !isDerived(resource, object)) this.#onExecution(change);
     if (!this.#isVisible(change)) return;
     this.#outcome = null;
     this.activeUs = change.atUs;
@@ -267,6 +290,16 @@ export class Recorder {
     const counts = before === null ? this.#created : this.#deleted;
     counts.set(id, (counts.get(id) ?? 0) + 1);
     if (before === null && counts.get(id)! > this.#mostCreated[1]) this.#mostCreated = [id, counts.get(id)!];
+  }
+
+  #onExecution({ resource, before, after, atUs }: Change): void {
+    if (after === null) return;
+    if (before === null) this.#createdUs.set(after.metadata.uid, atUs);
+    else if (hasFinished(after) && !hasFinished(before))
+      this.finished.set(idOf(resource, after), {
+        createdUs: this.#createdUs.get(after.metadata.uid)!,
+        finishedUs: atUs,
+      });
   }
 
   /**
@@ -305,8 +338,10 @@ export class Recorder {
     if (printed.length > 0) this.lastPrinted = printed;
     const panic = panicIn(printed, exitCode !== null);
     if (panic !== null) this.panic ??= { explanation: `${id}: ${panic}`, evidence: evidenceOfPanic(printed) };
-    for (const { text, mayBeOfReconcile } of errorsIn(printed))
+    for (const { text, mayBeOfReconcile } of errorsIn(printed)) {
       this.#onError(text, mayBeOfReconcile ? "reconcile" : "other");
+      if (mayBeOfReconcile) this.repeatedErrors.onLogged(text, this.#world.now);
+    }
     // Record each exit only once: a program that has exited keeps its exit code, but loses its last lines at the next
     // input.
     if (exitCode === null || state.restarts === this.#restarts.get(id)) return;
@@ -337,6 +372,12 @@ export class Recorder {
       );
     if (denial !== null) this.forbidden.add(denial[0]);
   }
+}
+
+function hasFinished(jobOrPod: KubeObject): boolean {
+  const { phase = "", conditions = [] } = (jobOrPod as Pod).status ?? {};
+  const isFinal = (name: string) => /^(Succeeded|Complete|Failed)$/.test(name);
+  return isFinal(phase) || conditions.some(({ type, status }) => isFinal(type) && status === "True");
 }
 
 function isReady(nodeOrPod: KubeObject): boolean {

@@ -4,20 +4,22 @@ import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { Micros, ProcessId } from "../../../../models/kernel/index.ts";
 import type { Suite } from "../../../engine/harness/suite.ts";
 import { FAULT_LABEL } from "../../../engine/narration/faults.ts";
-import { formatMicros } from "../../../engine/narration/text.ts";
+import { formatMicros, joinNames } from "../../../engine/narration/text.ts";
 import { noticeEvent } from "../../../engine/simulator/trace.ts";
 import type { World } from "../../../engine/simulator/world.ts";
 import { type GoFrame, shortNameOf } from "../../../programs/sandbox/go/output/stack.ts";
 import { commandApiServers } from "../../cluster/api-faults/inject.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
+import { topologyOf } from "../../cluster/system/process-ids.ts";
+import { isApiFault } from "../cluster/api-faults.ts";
 import type { clusterParts, OperatorScenario } from "../cluster/suite.ts";
 import type { OperatorTypes } from "../cluster/system.ts";
 import { describeWrite, isWriteFault, type Write, type WriteFault, writeFaultOf } from "./faults.ts";
 import type { IgnoreRules } from "./ignore.ts";
 import { Interceptor } from "./interceptor.ts";
 import { Recorder } from "./recorder.ts";
-import { isCommand, isStep, type Operation, type Scenario } from "./scenario.ts";
-import { Senders } from "./senders.ts";
+import { addedNodesOf, isCommand, isStep, type Operation, type Scenario } from "./scenario.ts";
+import { describeSite, Senders } from "./senders.ts";
 
 export type ClusterParts = ReturnType<typeof clusterParts>;
 export type RecordingSuite = Suite<OperatorTypes, ClusterSpec, Operation, Scenario>;
@@ -42,12 +44,20 @@ export function recordingSuite(
   const base = parts.suite;
   const interceptors = new WeakMap<object, Interceptor>();
   const recorders = new WeakMap<object, Recorder>();
+  /** For each run, the kubelet of each node that joins later. */
+  const addedKubelets = new WeakMap<object, ReadonlyMap<string, ProcessId>>();
   const hasStandby = ({ workload }: Scenario) =>
     parts.ids.length === 1 && workload.some(({ kind }) => kind === "pausedLeader");
   return {
     ...(base as unknown as RecordingSuite),
-    contradiction({ workload, ...rest }) {
-      const others = workload.filter((operation) => !isWriteFault(operation) && operation.kind !== "wait");
+    contradiction(scenario) {
+      const { workload, ...rest } = withAddedNodes(scenario);
+      const taken = topologyOf(scenario.system).nodes;
+      const again = workload.findIndex((operation) => operation.kind === "addNode" && taken.includes(operation.node));
+      if (again >= 0) return { path: ["workload", again, "node"], message: "the cluster has this node from the start" };
+      const others = workload.filter((operation) =>
+        isStep(operation) ? isCommand(operation) : !isWriteFault(operation),
+      );
       const found = base.contradiction({ ...rest, workload: others } as OperatorScenario);
       if (found?.path[0] !== "workload") return found;
       const operation = workload.filter(isCommand)[Number(found.path[1])]!;
@@ -56,15 +66,19 @@ export function recordingSuite(
     system(scenario) {
       const ids = hasStandby(scenario) ? [...parts.ids, STANDBY] : parts.ids;
       const interceptor = new Interceptor(ids);
-      const system = parts.systemOf(scenario as OperatorScenario, ids, (server) => interceptor.wrap(server));
+      const system = parts.systemOf(withAddedNodes(scenario) as OperatorScenario, ids, (server) =>
+        interceptor.wrap(server),
+      );
       interceptors.set(system, interceptor);
       return system;
     },
     clients(world, scenario) {
-      const recorder = new Recorder(world, ignored, parts.followed.resolve(scenario).system.objects.length > 0);
+      const hasObjects = parts.followed.resolve(scenario).system.objects.length > 0;
+      const recorder = new Recorder(world, ignored, hasObjects, addedNodesOf(scenario));
       const interceptor = interceptors.get(world.system)!;
       const senders = new Senders(world.processes);
       const sites = new Set<string>();
+      const injected: string[] = [];
       const healUs = Math.round(scenario.phases.chaosMs * 1000);
       const lastsUs = (fault: WriteFault) =>
         world.now >= healUs
@@ -79,18 +93,26 @@ export function recordingSuite(
         inject(fault, write, program) {
           const us = lastsUs(fault);
           if (us === null) return;
+          injected.push(`${fault.kind} at "${describeWrite(write)}"`);
+          recorder.onFault(us);
           const stack = senders.of(program, write);
           if (stack.length > 0) sites.add(describeSite(write, stack));
           world.schedule(world.now, () => inject(world, { fault, write, program, us, stack }, recorder));
         },
       });
       recorders.set(world, recorder);
+      const { kubelets, nodes } = topologyOf(withAddedNodes(scenario).system);
+      const added = new Map(addedNodesOf(scenario).map((node) => [node, kubelets[nodes.indexOf(node)]!]));
+      addedKubelets.set(world, added);
+      for (const kubelet of added.values()) world.retire(kubelet);
       if (hasStandby(scenario)) world.schedule(0, () => world.kill(STANDBY, "waits as a standby"));
       return {
         ...recorder.observer,
         isBusy: onRun(recorder, scenario, world),
         tally: () => undefined,
         faultSite: () => (sites.size === 0 ? null : [...sites].join(", and at ")),
+        injectedFaults: () =>
+          joinNames([...injected, ...describeTimedFaults(scenario, world.now)], FAULTS_SHOWN) || null,
         remarks: () => interceptor.waiting.flatMap(remarksOnMissed),
       };
     },
@@ -100,10 +122,33 @@ export function recordingSuite(
     },
     perform(world, operation, index, self) {
       if (isStep(operation)) recorders.get(world)!.onOperation();
+      if (isApiFault(operation)) recorders.get(world)!.onFault(operation.durationMs * 1000);
       if (isWriteFault(operation)) interceptors.get(world.system)!.arm(writeFaultOf(operation));
+      else if (operation.kind === "addNode") world.reinstate(addedKubelets.get(world)!.get(operation.node)!);
       else if (operation.kind !== "wait") base.perform(world, operation, index, self);
     },
   };
+}
+
+/** Returns a scenario whose cluster also has the hosts of the nodes that join later. */
+function withAddedNodes(scenario: Scenario): Scenario {
+  const added = addedNodesOf(scenario);
+  if (added.length === 0) return scenario;
+  const nodeNames = [...topologyOf(scenario.system).nodes, ...added];
+  return { ...scenario, system: { ...scenario.system, nodes: nodeNames.length, nodeNames } };
+}
+
+const FAULTS_SHOWN = 4;
+
+/** Describes the faults that begin at a time rather than at a write, as far as that time has come. */
+function describeTimedFaults({ workload, faults }: Scenario, nowUs: Micros): readonly string[] {
+  return [...workload.filter(isApiFault), ...faults]
+    .filter((fault) => fault.atMs * 1000 <= nowUs && !("on" in fault))
+    .map((fault) => {
+      const subject = "resource" in fault ? fault.resource : "target" in fault ? fault.target : undefined;
+      const length = "durationMs" in fault ? ` for ${formatMicros(fault.durationMs * 1000)}` : "";
+      return `${fault.kind}${subject === undefined ? "" : ` of ${subject}`} at ${formatMicros(fault.atMs * 1000)}${length}`;
+    });
 }
 
 interface Injection {
@@ -116,16 +161,7 @@ interface Injection {
   readonly stack: readonly GoFrame[];
 }
 
-/** The number of frames that identify the place of a write. The innermost one is often in a helper for all writes. */
-const SITE_FRAMES = 2;
 const SHOWN_FRAMES = 6;
-
-function describeSite(write: Write, stack: readonly GoFrame[]): string {
-  // A function that passes its own closure to a helper, as for retries, is one place.
-  const places = stack.filter((frame, i) => !stack[i - 1]?.function.startsWith(`${frame.function}.func`));
-  const lines = places.slice(0, SITE_FRAMES).map(({ file, line }) => `${file}:${line}`);
-  return `"${write.verb} ${write.resource}" in ${lines.join(", called from ")}`;
-}
 
 /** Returns a remark on a fault that was meant for one particular write, as those of failure files are. */
 function remarksOnMissed({ kind, write: { verb, resource, key } }: WriteFault): readonly string[] {
@@ -164,6 +200,8 @@ function describeInjection({ fault, write, program, us }: Injection): string {
       return `${program} is killed for ${time} right after ${request}`;
     case "lostAnswer":
       return `${request} takes effect, but ${program} gets a timeout`;
+    case "slowAnswer":
+      return `${request} takes effect, but ${program} gets the answer only after ${time}`;
     case "conflict":
       return `somebody else changes the object right before ${request} of ${program}`;
     case "failedWrite":

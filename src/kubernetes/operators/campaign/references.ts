@@ -10,7 +10,7 @@ import { resourceAmong } from "../../../../models/machinery/resources.ts";
 import type { Property } from "../../../engine/checkers/property.ts";
 import { requestId, runScenario } from "../../../engine/harness/run.ts";
 import { decode } from "../../../engine/harness/schema.ts";
-import { groupBy } from "../../../engine/simulator/collections.ts";
+import { groupBy, sumBy } from "../../../engine/simulator/collections.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import { hashTexts } from "../../../engine/simulator/hash.ts";
 import { ClockProfileSchema, DiskProfileSchema, NetworkProfileSchema } from "../../../engine/simulator/profiles.ts";
@@ -19,13 +19,15 @@ import { objectsStoredBy } from "../../cluster/scenario/operations.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";
 import { unansweredIn } from "../cluster/pods/unanswered.ts";
 import type { OperatorTypes } from "../cluster/system.ts";
-import type { Outcome } from "./comparison.ts";
+import { differenceInObjects, type Outcome } from "./comparison.ts";
 import { lastMessageIn } from "./errors.ts";
+import type { WriteFault } from "./faults.ts";
 import type { IgnoreRules } from "./ignore.ts";
 import { seenVariantsOf } from "./missed-steps.ts";
-import { idOf, isCustom, isSameContent, resourceOfId } from "./objects.ts";
-import type { RecordedWrite, Recorder, Snapshot } from "./recorder.ts";
+import { idOf, isCustom, isSameContent, keyOfId, resourceOfId } from "./objects.ts";
+import type { Execution, RecordedWrite, Recorder, Snapshot } from "./recorder.ts";
 import { type ClusterParts, recordingSuite } from "./recording.ts";
+import { LASTING_US } from "./repeated-errors.ts";
 import { hotLoopIn, patternOf } from "./rest.ts";
 import { endMsOf, isCommand, isStep, type Scenario, type Step } from "./scenario.ts";
 
@@ -53,6 +55,8 @@ export interface Reference {
   readonly hasDefect: boolean;
   /** The error messages for the requests that the operator's roles did not allow. */
   readonly forbidden: ReadonlySet<string>;
+  /** The causes of the reconcile errors that the operator has logged again and again. */
+  readonly repeatedErrors: ReadonlySet<string>;
   readonly leaseSeconds: number | null;
   readonly lacksNodes: boolean;
 }
@@ -79,10 +83,14 @@ const FIRST_VARIANTS = 2;
 const ALL_VARIANTS = 6;
 /** The lengths of long reference runs are multiples of this, so that runs of similar lengths share one. */
 const LENGTH_STEP_US = 90_000_000;
+/** How long after a step the creation of a Job or pod can still get a slow answer. */
+const CREATION_MS = 30_000;
 const CACHED_MAX = 400;
 /** The number of failures, with no progress after the last one, at which a reconcile is assumed never to succeed. */
 const FAILURES_MIN = 5;
 const SLOW_PODS = "the probes of pods begin too late for the time limit: raise `settleMs`";
+
+type SlowAnswer = Extract<WriteFault, { readonly kind: "slowAnswer" }>;
 
 export const CALM = {
   schedule: { kind: "timed" },
@@ -142,19 +150,55 @@ export class References {
       .filter((other) => other.failure === null && hasSameSpecs(other.outcome, main.outcome, scenario));
   }
 
+  /**
+   * Returns a reference run in which the operator gets the answer to the creation of a Job or pod only after that has
+   * finished. An operator may rightly treat an object that it first sees finished differently, and keep it, for example.
+   * It loses neither its memory nor a write in this run, so the run does not explain the damage of a crash. Returns none
+   * if the run differs from the others in more than these objects.
+   *
+   * @param finished the Jobs and pods that have finished, and that exist at the end only with or only without faults
+   */
+  withSlowAnswers(scenario: Scenario, finished: ReadonlyMap<string, Execution>): readonly Reference[] {
+    if (finished.size === 0) return [];
+    const steps = scenario.workload.filter(isStep);
+    const delays = [...finished].map(
+      ([id, { createdUs, finishedUs }]): SlowAnswer => ({
+        kind: "slowAnswer",
+        atMs: steps.findLast(({ atMs }) => atMs * 1000 <= createdUs)?.atMs ?? 0,
+        write: { verb: "create", resource: resourceOfId(id), key: keyOfId(id), nth: 1 },
+        durationMs: Math.ceil((finishedUs - createdUs) / 1_000_000) * 1000 + 1000,
+      }),
+    );
+    const slow = this.#of(scenario, steps, 0, 0, delays);
+    const othersOf = ({ outcome }: Reference): Outcome => ({
+      ...outcome,
+      objects: new Map([...outcome.objects].filter(([id]) => !finished.has(id))),
+    });
+    const isAlike = differenceInObjects(othersOf(slow), this.all(scenario).map(othersOf)) === null;
+    return slow.failure === null && isAlike ? [slow] : [];
+  }
+
   #variants(scenario: Scenario, count: number): readonly Reference[] {
     const steps = scenario.workload.filter(isStep);
     return Array.from({ length: count }, (_, variant) => this.#of(scenario, steps, variant));
   }
 
-  #of(scenario: Scenario, steps: readonly Step[], variant: number, untilUs = 0): Reference {
+  #of(
+    scenario: Scenario,
+    steps: readonly Step[],
+    variant: number,
+    untilUs = 0,
+    delays: readonly SlowAnswer[] = [],
+  ): Reference {
     const { system, calendarStartMs, usesManifests } = scenario;
     if (!this.#digests.has(system)) this.#digests.set(system, hashTexts([JSON.stringify(system)]));
     const key = hashTexts([
       this.#digests.get(system)!,
-      JSON.stringify([steps, calendarStartMs, usesManifests, variant, untilUs]),
+      JSON.stringify([steps, calendarStartMs, usesManifests, variant, untilUs, delays]),
     ]);
-    const reference = this.#cache.get(key) ?? this.#run(this.#faultFree(scenario, steps, variant, untilUs), untilUs);
+    const reference =
+      this.#cache.get(key) ??
+      this.#run(withDelays(this.#faultFree(scenario, steps, variant, untilUs), delays), untilUs);
     this.#cache.delete(key);
     this.#cache.set(key, reference);
     if (this.#cache.size > CACHED_MAX) this.#cache.delete(this.#cache.keys().next().value!);
@@ -244,10 +288,19 @@ export class References {
       idleness: explained(idlenessIn(recorder, steps, answers)),
       hasDefect: recorder.panic !== null || recorder.forbidden.size > 0,
       forbidden: recorder.forbidden,
+      repeatedErrors: new Set(recorder.repeatedErrors.lasting(LASTING_US / 2).map(({ cause }) => cause)),
       leaseSeconds: recorder.leaseSeconds,
       lacksNodes: recorder.lacksNodes,
     };
   }
+}
+
+/** Adds slow answers to a fault-free scenario, and makes its fault phase long enough for all of them. */
+function withDelays(calm: Scenario, delays: readonly SlowAnswer[]): Scenario {
+  if (delays.length === 0) return calm;
+  const chaosMs = calm.phases.chaosMs + sumBy(delays, ({ durationMs }) => durationMs + CREATION_MS);
+  const workload = [...delays, ...calm.workload].sort((a, b) => a.atMs - b.atMs);
+  return { ...calm, workload, phases: { ...calm.phases, chaosMs } };
 }
 
 /** The answer to each of the user's commands. */
@@ -311,6 +364,7 @@ function hasSameSpecs(one: Outcome, other: Outcome, { workload }: Scenario): boo
     .filter(isCommand)
     .flatMap((command) => [
       ...(command.kind === "patch" ? [`${command.resource} ${keyFor(command.namespace, command.name)}`] : []),
+      ...(command.kind === "taint" ? [`nodes ${command.node}`] : []),
       ...(objectsStoredBy(command) as unknown as KubeObject[]).map((object) => idOf(resourceAmong(object, []), object)),
     ]);
   const ids = [...one.objects.keys(), ...other.objects.keys()].filter(

@@ -11,8 +11,17 @@ export const WaitSchema = described(
   "The user waits. The operator's scheduled work in this time is compared with that of the fault-free runs.",
 );
 
-/** A step of a user: a command, or a wait. */
-export type Step = ClusterOperation | typeof WaitSchema.Type;
+export const AddNodeSchema = described(
+  Schema.Struct({
+    kind: Schema.Literal("addNode"),
+    atMs: startFields.atMs,
+    node: described(Schema.NonEmptyString, "The name of the new node."),
+  }),
+  "A further node starts, and its kubelet registers it.",
+);
+
+/** A step of a user: a command, a wait, or the start of a new node. */
+export type Step = ClusterOperation | typeof WaitSchema.Type | typeof AddNodeSchema.Type;
 
 export type Operation = OperatorOperation | StatedWriteFault | Step;
 
@@ -25,7 +34,12 @@ export function isStep(operation: Operation): operation is Step {
 }
 
 export function isCommand(operation: Operation): operation is ClusterOperation {
-  return isStep(operation) && operation.kind !== "wait";
+  return isStep(operation) && operation.kind !== "wait" && operation.kind !== "addNode";
+}
+
+/** Returns the names of the nodes that join during a scenario. */
+export function addedNodesOf({ workload }: Scenario): readonly string[] {
+  return [...new Set(workload.flatMap((operation) => (operation.kind === "addNode" ? operation.node : [])))];
 }
 
 /** Returns the time at which the user has finished a step. */
@@ -39,9 +53,9 @@ export function endMsOf(step: Step): number {
  */
 export const LEAD_MS = 1000;
 
-/** Returns the commands that a fault may have kept the operator from finishing before the next command arrived. */
-export function overtakenSteps({ faults, workload }: Scenario): readonly ClusterOperation[] {
+/** Returns the steps that a fault may have kept the operator from finishing before the next step came. */
+export function overtakenSteps({ faults, workload }: Scenario): readonly Step[] {
   const steps = workload.filter(isStep);
   const fromMs = Math.min(...[...faults, ...workload.filter((one) => !isStep(one))].map(({ atMs }) => atMs));
-  return steps.filter((_, i) => fromMs < (steps[i + 1]?.atMs ?? 0) - LEAD_MS).filter(isCommand);
+  return steps.filter((_, i) => fromMs < (steps[i + 1]?.atMs ?? 0) - LEAD_MS).filter(({ kind }) => kind !== "wait");
 }

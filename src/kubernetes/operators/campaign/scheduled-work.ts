@@ -5,6 +5,7 @@
 import { groupBy } from "../../../engine/simulator/collections.ts";
 import type { References } from "./references.ts";
 import type { ResourceWorkload } from "./resources/index.ts";
+import { changesNode } from "./resources/nodes.ts";
 import { patternOf } from "./rest.ts";
 import type { Step } from "./scenario.ts";
 import type { Stage } from "./stages.ts";
@@ -18,10 +19,11 @@ export const LATER_WORK =
   'work that is scheduled more than 5 min after a creation is not seen, unless `resources` has a step such as { wait: "1h" }';
 
 /** Returns the first steps of a workload, as far as they create objects and set their status. */
-export function leadingCreations(steps: readonly Step[]): readonly Step[] {
-  const isCreation = (step: Step) => step.kind === "apply" || (step.kind === "patch" && step.subresource === "status");
+export function leadingCreations({ name, steps }: ResourceWorkload): ResourceWorkload {
+  const isCreation = (step: Step) =>
+    step.kind === "apply" || (step.kind === "patch" && step.subresource === "status" && !changesNode(step));
   const end = steps.findIndex((step) => !isCreation(step));
-  return end < 0 ? steps : steps.slice(0, end);
+  return { name: name.replace(/: create, .*/, ": create"), steps: end < 0 ? steps : steps.slice(0, end) };
 }
 
 /** Whether a workload has a wait of its own that is at least as long as the search for scheduled work. */
@@ -54,7 +56,7 @@ export function waitForWork(workload: ResourceWorkload, last: Stage, references:
     failure !== null || forbidden.size > last.reference.forbidden.size || hasDefect !== last.reference.hasDefect;
   if (!fails && timesUs.length === 0) return null;
   const seconds = Math.max(1, Math.ceil(((fails ? untilMs : Math.max(...timesUs) / 1000) - fromMs) / 1000));
-  const name = workload.name.replace(/: create, .*/, ": create");
+  const { name } = workload;
   return {
     name: `${name}${name && ", "}wait ${seconds} s`,
     steps: [...workload.steps, { kind: "wait", atMs: 0, durationMs: seconds * 1000 }],

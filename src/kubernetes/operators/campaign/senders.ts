@@ -3,7 +3,7 @@ import type { ProcessId } from "../../../../models/kernel/index.ts";
 import { splitKey } from "../../../../models/machinery/meta.ts";
 import type { ProcessView } from "../../../engine/simulator/system.ts";
 import { observationsOf } from "../../../programs/sandbox/go/observations.ts";
-import { culpritsOf, type GoFrame, isOfDependency } from "../../../programs/sandbox/go/output/stack.ts";
+import { culpritsOf, type GoFrame, isOfDependency, shortNameOf } from "../../../programs/sandbox/go/output/stack.ts";
 import { isProgramConfig } from "../../../programs/sandbox/node/machine.ts";
 import type { OperatorTypes } from "../cluster/system.ts";
 import type { Write } from "./faults.ts";
@@ -42,6 +42,24 @@ export class Senders {
     const stack = this.#stacks.get(`${program} ${METHODS[verb]} ${path.filter(Boolean).join("/")}`) ?? [];
     return culpritsOf(stack).filter((frame) => !isOfDependency(frame) && !GENERATED.test(frame.file));
   }
+}
+
+/** The number of frames that identify the place of a write. The innermost one is often in a helper for all writes. */
+const SITE_FRAMES = 2;
+/** Matches the entry of a reconciler, as controller-runtime and client-go's sample controller name it. */
+const RECONCILER = /\.(Reconcile|syncHandler)$/;
+
+/** Describes the place of a write by its innermost lines, and by its reconciler, because several may share those. */
+export function describeSite({ verb, resource }: Write, stack: readonly GoFrame[]): string {
+  // A function that passes its own closure to a helper, as for retries, is one place. The name of an inlined
+  // function's closure begins with that of the caller.
+  const isOfClosure = (frame: GoFrame, inner: GoFrame | undefined) =>
+    inner?.file === frame.file && inner.function.includes(`.${frame.function.split(".").at(-1)}.func`);
+  const places = stack.filter((frame, i) => !isOfClosure(frame, stack[i - 1]));
+  const lines = places.slice(0, SITE_FRAMES).map(({ file, line }) => `${file}:${line}`);
+  const reconciler = stack.find((frame) => RECONCILER.test(frame.function));
+  const under = reconciler === undefined ? "" : `, in ${shortNameOf(reconciler)}`;
+  return `"${verb} ${resource}" in ${lines.join(", called from ")}${under}`;
 }
 
 function withoutGroup(path: string): string {

@@ -28,7 +28,7 @@ const MARGIN_MS = 3000;
 
 /**
  * Returns the timed prefixes (stages) of a workload, each with its fault-free run: one for the start of the operator,
- * and one ending at each step. Stops after the first stage in which the operator does not work.
+ * and one ending at each step. Stops after the first stage for which `isLast` holds.
  *
  * @param base a scenario with the cluster, and without a workload
  */
@@ -36,7 +36,7 @@ export function stagesOf(
   base: Scenario,
   { name, steps }: ResourceWorkload,
   references: References,
-  failureOf: (reference: Reference) => string | null,
+  isLast: (reference: Reference) => boolean,
 ): readonly Stage[] {
   const stageOf = (label: string, workload: readonly Step[], atMs: number): Stage => {
     const reference = references.main({ ...base, workload });
@@ -50,7 +50,7 @@ export function stagesOf(
   const stages = [stageOf("at the start", [], 0)];
   for (const [i, step] of steps.entries()) {
     const { scenario, reference } = stages.at(-1)!;
-    if (failureOf(reference) !== null) break;
+    if (isLast(reference)) break;
     const atMs = scenario.phases.chaosMs;
     stages.push(
       stageOf(`in step ${i + 1} of "${name}"`, [...scenario.workload.filter(isStep), { ...step, atMs }], atMs),
@@ -59,8 +59,12 @@ export function stagesOf(
   return stages;
 }
 
-/** Names the built-in resources that the operator watches, but of which no stage creates or patches an object. */
-export function remarksOnUnchanged(stages: readonly Stage[]): readonly string[] {
+/**
+ * Names the built-in resources that the operator watches, but of which no stage creates or patches an object.
+ *
+ * @param planned the resources that later workloads change
+ */
+export function remarksOnUnchanged(stages: readonly Stage[], planned: readonly string[]): readonly string[] {
   const changed = stages.flatMap(({ scenario, reference }) => {
     const step = scenario.workload.at(-1);
     if (step === undefined)
@@ -68,7 +72,7 @@ export function remarksOnUnchanged(stages: readonly Stage[]): readonly string[] 
     return [...[...reference.created].map(resourceOfId), ...(step.kind === "patch" ? [step.resource] : [])];
   });
   const watched = new Set(stages.flatMap(({ reference }) => [...reference.watched]));
-  const unchanged = [...watched].filter((one) => !isCustom(one) && !changed.includes(one)).sort();
+  const unchanged = [...watched].filter((one) => !isCustom(one) && ![...changed, ...planned].includes(one)).sort();
   const names = joinNames(unchanged);
   return unchanged.length === 0 ? [] : [`the operator watches ${names}, but no tested step creates or patches one`];
 }

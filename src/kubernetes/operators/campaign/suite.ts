@@ -16,7 +16,7 @@ import { BUILT_IN, type BuiltInName, type CheckedRun } from "./properties.ts";
 import { type ClusterParts, type RecordingSuite, recordingSuite } from "./recording.ts";
 import { type Reference, References } from "./references.ts";
 import { resourceWorkloads } from "./resources/index.ts";
-import { isStep, type Scenario, WaitSchema } from "./scenario.ts";
+import { AddNodeSchema, isStep, type Scenario, WaitSchema } from "./scenario.ts";
 
 /** The cluster sizes to try. A workload gets more nodes only if its pods need them. */
 const NODE_COUNTS = [1, 3, 5];
@@ -85,7 +85,7 @@ function operatorSuite(name: string, simulation: ClusterSimulation, parts: Clust
       monitor: (context) => BUILT_IN[id].monitor(runs.get(context.processes)!, context),
     }),
   );
-  const operations = Schema.Union([...parts.operations, ...StatedWriteFaultSchema.members, WaitSchema]);
+  const operations = Schema.Union([...parts.operations, ...StatedWriteFaultSchema.members, WaitSchema, AddNodeSchema]);
   const schema = Schema.Struct({ ...parts.fields, workload: withDefault(Schema.Array(operations), []) });
 
   const makePlan = (seed: number, profile: Profile, given?: readonly unknown[]) => {

@@ -23,6 +23,8 @@ import {
 export interface ResourceWorkload {
   readonly name: string;
   readonly steps: readonly Step[];
+  /** The same workload as far as the first step of its first edit, if its creations are followed by one. */
+  readonly untilEdit?: ResourceWorkload;
 }
 
 export interface ResourceWorkloads {
@@ -43,6 +45,7 @@ export interface ResourceWorkloads {
  */
 const LISTED_EDITS_MAX = 5;
 const GENERATED_ACTIONS_MAX = 3;
+const TOGETHER_MAX = 2;
 
 /**
  * Returns the workloads of a simulation, or null if it has neither custom resources nor other samples.
@@ -111,16 +114,36 @@ interface Action {
   readonly steps: readonly ClusterOperation[];
   /** The object after the action. */
   readonly after: Subject;
+  /** For an edit, the description of its first step. */
+  readonly firstText?: string;
 }
 
 function workloadOf(subject: Subject, all: readonly Subject[], actions: readonly Action[]): ResourceWorkload {
   // Create only the objects that do not exist yet. Applying one again would undo the defaults that a webhook has put
   // into its lists.
   const missing = [...referencesOf(subject, all), subject].filter(({ existsAtStart }) => !existsAtStart);
+  const steps = [...missing.map((one) => creation(one)), ...actions.flatMap(({ steps }) => steps)];
+  const nameWith = (...texts: readonly string[]) => `${labelOf(subject)}: ${["create", ...texts].join(", ")}`;
+  const edit = actions[0]?.firstText;
   return {
-    name: `${labelOf(subject)}: ${["create", ...actions.map(({ text }) => text)].join(", ")}`,
-    steps: [...missing.map(creation), ...actions.flatMap(({ steps }) => steps)],
+    name: nameWith(...actions.map(({ text }) => text)),
+    steps,
+    ...(edit !== undefined && { untilEdit: { name: nameWith(edit), steps: steps.slice(0, missing.length + 1) } }),
   };
+}
+
+/**
+ * Returns a workload that creates a sample and the next ones of its kind with one command, so that their reconciles
+ * compete for the objects that they share. Returns none unless the sample is the first of several.
+ */
+function createdTogether(subject: Subject, all: readonly Subject[]): readonly ResourceWorkload[] {
+  const alike = all.filter(({ resource, existsAtStart }) => resource === subject.resource && !existsAtStart);
+  if (alike[0] !== subject || alike.length < 2) return [];
+  const group = alike.slice(0, TOGETHER_MAX);
+  const named = new Set(group.flatMap((one) => referencesOf(one, all)));
+  const missing = [...named].filter((one) => !one.existsAtStart && !group.includes(one));
+  const name = `${subject.object.kind} ${joinNames(group.map(({ object }) => object.metadata.name))}: create together`;
+  return [{ name, steps: [...missing.map((one) => creation(one)), creation(...group)] }];
 }
 
 function recreation(subject: Subject): Action {
@@ -135,7 +158,7 @@ function recreationWithReferences(subject: Subject, all: readonly Subject[]): re
   const named = referencesOf(subject, all);
   if (!named.some(({ existsAtStart }) => existsAtStart)) return [];
   const both = [...named, subject];
-  const steps = [...both.toReversed().map(deletion), ...both.map(creation)];
+  const steps = [...both.toReversed().map(deletion), ...both.map((one) => creation(one))];
   return [{ text: `delete and re-create with ${joinNames(named.map(labelOf))}`, steps, after: subject }];
 }
 
@@ -143,8 +166,8 @@ function recreationWithReferences(subject: Subject, all: readonly Subject[]): re
 function firstValid(subject: Subject, edits: readonly Edit[]): Action | null {
   for (const edit of edits) {
     const { steps, after } = stepsOfEdit(subject, edit);
-    if (steps.length > 0)
-      return { text: describeEdit({ ...edit, values: edit.values.slice(0, steps.length) }), steps, after };
+    const textOf = (count: number) => describeEdit({ ...edit, values: edit.values.slice(0, count) });
+    if (steps.length > 0) return { text: textOf(steps.length), firstText: textOf(1), steps, after };
   }
   return null;
 }
@@ -165,7 +188,10 @@ function listedWorkloads(subjects: readonly Subject[]): readonly ResourceWorkloa
     const alike = subjects.filter(({ resource }) => resource === subject.resource).indexOf(subject);
     // A chart may install custom resources of many kinds. The samples say which ones the user cares about.
     const first = 2 * alike + (subject.existsAtStart && hasSamples ? LISTED_EDITS_MAX : 0);
-    return actions.map((action, i) => ({ rank: first + i, workload: workloadOf(subject, subjects, [action]) }));
+    return [
+      ...actions.map((action, i) => ({ rank: first + i, workload: workloadOf(subject, subjects, [action]) })),
+      ...createdTogether(subject, subjects).map((workload) => ({ rank: first + 1, workload })),
+    ];
   });
   return ranked.toSorted((a, b) => a.rank - b.rank).map(({ workload }) => workload);
 }

@@ -3,6 +3,8 @@ import { sampleArbitrary } from "../../../../engine/harness/fast-check.ts";
 import type { ResourceStep } from "../../cluster/resource-steps.ts";
 import { editsOf } from "./edits.ts";
 import { resourceWorkloads } from "./index.ts";
+import { nodeWorkloads } from "./nodes.ts";
+import { creation } from "./steps.ts";
 
 function definition(kind: string, plural: string, properties: object) {
   const openAPIV3Schema = { type: "object", properties: { spec: { type: "object", properties } } };
@@ -57,6 +59,29 @@ describe("workloads from samples", () => {
   test("samples come before the custom resources that the manifests install", () => {
     const { listed } = resourceWorkloads(undefined, [...DEFINITIONS, resource("Backup", "daily", {})], [STORE])!;
     expect(listed.findIndex(({ name }) => name.startsWith("Backup daily"))).toBe(5);
+  });
+
+  test("samples of one kind are also created with one command, early", () => {
+    const other = resource("Store", "other", { replicas: 3 });
+    const { listed } = resourceWorkloads(undefined, DEFINITIONS, [STORE, other])!;
+    expect(listed[2]).toMatchObject({
+      name: "Store main and other: create together",
+      steps: [{ objects: [STORE, other] }],
+    });
+  });
+
+  test("a node gets the condition and the label that a sample names", () => {
+    const spec = {
+      conditions: [{ type: "Ready" }, { type: "CniReady" }],
+      nodeSelector: { matchLabels: { pool: "gpu" } },
+    };
+    const steps = [creation({ object: resource("Store", "main", spec) as never })];
+    expect(nodeWorkloads({ name: "", steps }, "node-1")[1]!.steps).toMatchObject([
+      { kind: "taint" },
+      { kind: "apply" },
+      { subresource: "status", patch: { status: { conditions: [{ type: "CniReady", status: "True" }] } } },
+      { patch: { metadata: { labels: { pool: "gpu" } } } },
+    ]);
   });
 
   test("generated workloads vary, and keep to limits, rules and ports", () => {

@@ -11,8 +11,9 @@ function target({ object: { metadata }, resource }: Subject) {
   return { ...AT_ONCE, resource, namespace: metadata.namespace ?? "", name: metadata.name };
 }
 
-export function creation({ object }: Pick<Subject, "object">): ClusterOperation {
-  return { kind: "apply", ...AT_ONCE, objects: [object as unknown as ManifestSpec], manifests: [] };
+export function creation(...subjects: readonly Pick<Subject, "object">[]): ClusterOperation {
+  const objects = subjects.map(({ object }) => object as unknown as ManifestSpec);
+  return { kind: "apply", ...AT_ONCE, objects, manifests: [] };
 }
 
 export function deletion(subject: Subject): ClusterOperation {
