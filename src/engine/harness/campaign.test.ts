@@ -163,6 +163,25 @@ describe("a campaign", () => {
     );
   });
 
+  test("keeps a run for each place of one explanation, as far as other explanations leave room", () => {
+    const [found] = whole.violations;
+    const cases = ["lost a", "lost a", "lost b", "lost c", "lost d", "late a", "torn a", "lost b"];
+    const violations = cases.map((text, run) => {
+      const [explanation, faultSite] = text.split(" ");
+      return { ...found!, run, violation: { ...found!.violation, explanation: explanation!, evidence: { faultSite } } };
+    });
+    for (const order of [violations, violations.toReversed()]) {
+      const causes = tallyOf([{ ...runBatch(suite, PLAN, []), violations: order }]).causes();
+      expect(causes.map(({ first, occurrences }) => `${first.run}: ${occurrences}`)).toEqual([
+        "0: 4",
+        "2: 1",
+        "3: 1",
+        "5: 1",
+        "6: 1",
+      ]);
+    }
+  });
+
   test("separates up to five causes of a property, and counts further ones with the first", () => {
     const [found] = whole.violations;
     const reasons = ["lost", "late", "early", "twice", "torn", "odd", "late", "worn"];

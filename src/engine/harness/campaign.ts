@@ -1,7 +1,7 @@
 import type { Search, WorldSearch } from "../explorer/types.ts";
 import { sumBy } from "../simulator/collections.ts";
 import { mergeScenarioPart } from "./bugs.ts";
-import { causeKeyOf, normalizeMessage } from "./cause.ts";
+import { causeKeyOf, normalizeMessage, placeOf } from "./cause.ts";
 import { addTallies, type ClientTally } from "./client-tally.ts";
 import type { RunError } from "./condition-error.ts";
 import { runSeedOf, sampleArbitrary } from "./fast-check.ts";
@@ -232,7 +232,7 @@ export interface KnownRuns {
 /** Collects the results of batches, which may come in any order. */
 export class BatchCollector {
   readonly sums: RunTotals = emptyTotals();
-  /** The first violating run for each cause, in run order. Keeps up to {@link CAUSES_MAX} causes per property. */
+  /** The first violating run for each cause and place, in run order. Keeps up to {@link CAUSES_MAX} per property. */
   readonly #firsts: FoundViolation[] = [];
   /** The violations found so far, in run order. */
   readonly violations: FoundViolation[];
@@ -277,11 +277,16 @@ export class BatchCollector {
     const counts = this.#occurrences.get(property) ?? new Map<string, number>();
     this.#occurrences.set(property, counts.set(cause, (counts.get(cause) ?? 0) + 1));
     this.violationCount++;
-    const same = violations.findIndex(({ violation }) => causeKeyOf(violation) === cause);
+    const same = violations.findIndex(
+      (other) => isAlike(other, found) && placeOf(other.violation) === placeOf(found.violation),
+    );
     if (same < 0) violations.push(found);
     else if (found.run < violations[same]!.run) violations[same] = found;
     violations.sort(byRun);
-    const surplus = violations.filter(({ violation }) => violation.property === property)[CAUSES_MAX];
+    const own = violations.filter(({ violation }) => violation.property === property);
+    // A further explanation is worth more than a further place.
+    const isRepeat = (one: FoundViolation) => Number(own.find((other) => isAlike(other, one)) !== one);
+    const surplus = own.toSorted((a, b) => isRepeat(a) - isRepeat(b))[CAUSES_MAX];
     if (surplus !== undefined) violations.splice(violations.indexOf(surplus), 1);
   }
 
@@ -307,18 +312,26 @@ export class BatchCollector {
 
   /**
    * Groups the violations by their probable cause, in the order of their first runs. If a property has more than
-   * {@link CAUSES_MAX} causes, the violations of the extra causes are counted under its first cause.
+   * {@link CAUSES_MAX} causes, the violations of the extra causes are counted under its first cause. A violation with
+   * the explanation of an earlier one, but another place, may have another cause. It gets a group that counts only itself.
    */
   causes(): readonly ViolationGroup[] {
     return this.#firsts.map((first) => {
       const { property } = first.violation;
       const counts = this.#occurrences.get(property)!;
-      const countOf = ({ violation }: FoundViolation) => counts.get(causeKeyOf(violation))!;
+      const countOf = (one: FoundViolation) => {
+        const alike = this.#firsts.filter((other) => isAlike(other, one));
+        return one === alike[0] ? counts.get(causeKeyOf(one.violation))! - (alike.length - 1) : 1;
+      };
       const [lowest, ...others] = this.#firsts.filter(({ violation }) => violation.property === property);
       if (first !== lowest) return { first, occurrences: countOf(first) };
       return { first, occurrences: sumBy([...counts.values()], (count) => count) - sumBy(others, countOf) };
     });
   }
+}
+
+function isAlike(one: FoundViolation, other: FoundViolation): boolean {
+  return causeKeyOf(one.violation) === causeKeyOf(other.violation);
 }
 
 /** The maximum number of distinct causes that are reported for the violations of one property. */

@@ -24,3 +24,16 @@ test("a joined row with another explanation keeps the name of its failure file",
     "Also in run 2 (b.json): n1 is behind",
   ]);
 });
+
+test("a joined row with another place keeps that place and its failure file", () => {
+  const at = (run: number, place: string) => ({
+    ...row(run, "it fails"),
+    place,
+    scenarioFile: `${run}.json`,
+    notes: [place],
+  });
+  expect(joinRows([at(1, "a.go:1"), at(2, "b.go:2")]).notes).toEqual([
+    "a.go:1",
+    "Also in run 2 (2.json), with a fault at b.go:2",
+  ]);
+});

@@ -136,7 +136,7 @@ export class ViolationCollector {
         const [kept, other] = same.row.run === null ? [one, same] : [same, one];
         const row = joinRows([kept.row, other.row]);
         finished[i] = { ...kept, causes: [...same.causes, ...one.causes], row };
-        // A run with another explanation may have another cause, so a note names its failure file, and that file stays.
+        // A run with another explanation or place may have another cause, so a note names its failure file, and that file stays.
         const file = kept === same && one.row.run !== null ? one.row.scenarioFile : null;
         if (file !== null && !row.notes?.some((note) => note.includes(file))) output.remove(file);
       }
