@@ -94,7 +94,7 @@ test.each([
   ["list", 95, []],
   ["worker", 115, []],
   ["build", 120, ["programs"]],
-  ["init", 225, ["programs", "kubernetes"]],
+  ["init", 60, ["programs"]],
   ["envtest", 20, ["kubernetes"]],
   ["play", 1200, ["kubernetes"]],
   ["schedule", 315, ["kubernetes"]],
