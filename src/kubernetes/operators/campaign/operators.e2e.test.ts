@@ -258,6 +258,13 @@ test("each kind of fault gets a share of the first runs", () => {
   expect(kindsOf(first)).toEqual(kindsOf(points));
 });
 
+test("workloads without promising points leave most runs to faults", () => {
+  // Without the faults that need `clog`, the single write of each step has only a crash of low rank.
+  const suite = agentWith("nodes", "none", { ...generated, faults: ["kill"] });
+  const { points, runAt } = suite.planFaults!(1, campaignOf(suite).profile, undefined, 3);
+  expect([1, 2].map((run) => points.some((point) => point === runAt(run)))).toEqual([true, true]);
+});
+
 test("a sample that the cluster refuses ends all its workloads at once", () => {
   const samples = [{ ...widget, spec: { replicas: 1, text: "x".repeat(270_000) } }];
   const suite = suiteWith("none", { ...generated, samples });

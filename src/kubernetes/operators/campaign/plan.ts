@@ -40,6 +40,11 @@ const POINT_SHARE = 0.75;
  * workloads are still untried.
  */
 const WORKLOAD_EVERY = 24;
+/**
+ * The fewest runs between the additions of two workloads, while fault points remain. Otherwise an operator with few
+ * promising points would spend a short campaign on fault-free runs.
+ */
+const WORKLOAD_RUNS_MIN = 4;
 const GENERATED_MAX = 50;
 /**
  * The amount added to a fault point's rank, so that it runs later, if an earlier point injects the same fault into the
@@ -97,7 +102,11 @@ export class Planner {
 
   #nextRun() {
     const waiting = () => this.#faultFree.find((scenario) => !this.#taken.has(scenario));
-    const isDue = () => (this.#pending[0]?.rank ?? 1) > 0 || this.#runs.length - this.#lastAddition >= WORKLOAD_EVERY;
+    const isDue = () => {
+      const [next] = this.#pending;
+      const runsMin = next === undefined ? 0 : next.rank > 0 ? WORKLOAD_RUNS_MIN : WORKLOAD_EVERY;
+      return this.#runs.length - this.#lastAddition >= runsMin;
+    };
     while (this.#plan.faultFree.length === 0 || (waiting() === undefined && isDue())) {
       if (this.#additions.next().done === true) break;
       this.#takeAddition();
