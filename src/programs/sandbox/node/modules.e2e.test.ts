@@ -327,7 +327,7 @@ describe.each(["commonjs", "esnext"])("TypeScript for the module format %s", (mo
   });
 
   test("may name a class in decorator metadata before a cycle of imports has defined it", () => {
-    const model = (name, other) => `import { ${other} } from "./${other}";
+    const model = (name: string, other: string) => `import { ${other} } from "./${other}";
       const mark = (..._all: unknown[]) => {};
       export class ${name} { @mark other!: ${other}; static partner = () => ${other}.name; }`;
     const lines = linesOf({
