@@ -35,7 +35,7 @@ Examples:
   seatrial run raft --shard 2/4 --seed 7       the second quarter of the runs with this seed
   seatrial run --scenario scenarios/raft       named scenarios only; each must end as its file expects
   seatrial run my-protocol.ts                  the simulations that a file defines
-  seatrial run control-plane --manifests k8s/  your own workloads on a cluster with faults
+  seatrial run control-plane --manifests k8s/  your own manifests on a cluster with faults
   seatrial run --base origin/main              fail only for violations that this revision does not have
   seatrial run --bail --no-corpus --json out.json
   seatrial run raft --coverage                 and which situations, rules, lines and branches no run reached
@@ -73,7 +73,7 @@ Exit status:
   0  nothing fails; without --max-outage, seatrial.expect or --baseline, downtime is only reported
   1  an object does not work, is refused by the API, or is worse than its limit or the baseline
   2  wrong usage, or a file that cannot be read
-  3  no object or incident can be simulated, or an old baseline cannot tell whether a finding is new`,
+  3  no object or incident can be simulated, or an old baseline cannot tell whether a risk is new`,
 
   play: `
 Examples:

@@ -143,9 +143,9 @@ function whatHolds({ incidents, gate }: CheckResult): string {
     return "Nothing is new since the baseline; no incident was run.";
   if (gate?.hasBaseline === true)
     return `Nothing is worse than the baseline${limited === 0 ? "" : " and its limit"} in ${where}.`;
-  if (names.length === 0) return "The simulated workloads start; no incident was run.";
-  if (measured === 0) return "The simulated workloads start; no Service was measured.";
-  if (limited === 0) return "The simulated workloads start; downtime has no limit (--max-outage).";
+  if (names.length === 0) return "The simulated pods start; no incident was run.";
+  if (measured === 0) return "The simulated pods start; no Service was measured.";
+  if (limited === 0) return "The simulated pods start; downtime has no limit (--max-outage).";
   const rest =
     measured === limited ? "" : `; ${measured - limited} more ${measured - limited === 1 ? "has" : "have"} none`;
   return `${pluralize(limited, "Service")} ${limited === 1 ? "keeps its" : "keep their"} limits in ${where}${rest}.`;
