@@ -73,6 +73,11 @@ export function causeOf(incident: Incident, object: KubeObject, figures: Figures
       `run three control plane nodes${object.kind === "DaemonSet" ? "" : ", or keep its pods off that node"}`,
     );
   if (object.kind === "Pod") return cause("kind: Pod (nothing replaces it)", "run it as a Deployment");
+  if (!isRolled && !isPlanned && podSpecOf(object)?.nodeName)
+    return cause(
+      `${TEMPLATE}.nodeName (its pods can run on only one node)`,
+      "let the scheduler choose among several nodes",
+    );
   if (seen.wasPreempted === true)
     return cause(
       `${TEMPLATE}.priorityClassName (preempted by a pod of higher priority)`,

@@ -20,6 +20,7 @@ import type { Incident, IncidentTarget } from "./incidents.ts";
 import { type MeasuredSubjects, OutageMeter } from "./meter.ts";
 import { WorkloadObserver } from "./observations.ts";
 import { HEARTBEAT_MS, SILENT_NODES, withBestPhase } from "./phases.ts";
+import { RejectedPods } from "./rejected-pods.ts";
 import type { BlockedOperation, IncidentResult, ServiceFigures } from "./result.ts";
 import { CUT_OFF_MS } from "./scripts/nodes.ts";
 import { creationFailureOf } from "./scripts/workloads.ts";
@@ -107,6 +108,7 @@ export function runExperiment(
   const course = incident.course(trial, target, blocked);
   const limitMs = LIMIT_MS + LIMIT_A_NODE_MS * target.nodes.length + 1000 * replacementSeconds(watched);
   const observer = new WorkloadObserver(watched, meter);
+  const rejectedPods = new RejectedPods();
   let waiting = course.next();
   let [recoveredSince, changedAt, before, seen] = [start, start, "", -1];
   let timersMs: number | undefined;
@@ -136,6 +138,7 @@ export function runExperiment(
       if (state !== before) changedAt = nowMs;
       before = state;
       [seen, timersMs] = [changes, undefined];
+      if (watched.workloads.some(({ object }) => rejectedPods.whyEndless(trial, object) !== null)) break;
     }
     if (nowMs - start >= HEARTBEAT_MS) early ??= meter.services;
     if (!meter.isWhole || waiting.done !== true) recoveredSince = nowMs;

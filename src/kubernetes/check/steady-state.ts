@@ -24,6 +24,7 @@ import { probeThatNeverPasses } from "./findings/ports.ts";
 import { misplaced, placePods, validPlacements } from "./input/placing.ts";
 import type { Placement } from "./input/types.ts";
 import { ASSUMED_TO_EXIST, externalReferences, missingReferenceIn } from "./references.ts";
+import { RejectedPods } from "./rejected-pods.ts";
 import type { Finding, LoadedObject } from "./result.ts";
 import { startTimerSeconds, TIMER_SECONDS_MAX } from "./timers.ts";
 import { Trial } from "./trial.ts";
@@ -101,7 +102,7 @@ export function reachSteadyState(
     podSpecOf(object) === null ? object : keptAfterItsEnd(programs.prepare(object));
   for (const [object, reason] of applyObjects(trial, [...workloads, ...late], prepare)) refusals.set(object, reason);
   const deadlines = new ProgressDeadlines(trial.nowMs);
-  settle(
+  const stopped = settle(
     trial,
     workloads.filter((object) => !refusals.has(object)),
     quietMs,
@@ -113,7 +114,7 @@ export function reachSteadyState(
     if (refusal !== undefined) return { ...name, state: "refused", reason: refusal };
     const obstacle = obstacles.get(object) ?? null;
     if (obstacle !== null) return { ...name, state: "not started", ...obstacle };
-    const reason = podSpecOf(object) === null ? null : whyNotStarted(trial, object);
+    const reason = podSpecOf(object) === null ? null : (stopped.get(object) ?? whyNotStarted(trial, object));
     return { ...name, state: reason === null ? "running" : "not started", reason: reason ?? "" };
   });
   removeFinished(trial, workloads);
@@ -216,14 +217,30 @@ export function applyObjects(
   return refused;
 }
 
-/** Waits until all pods are ready, or nothing has changed for a while. */
-function settle(trial: Trial, workloads: readonly KubeObject[], quietMs: number, deadlines: ProgressDeadlines): void {
+/**
+ * Waits until all pods are ready, or nothing has changed for a while. Returns the workloads that had to be stopped, each
+ * with the reason.
+ */
+function settle(
+  trial: Trial,
+  workloads: readonly KubeObject[],
+  quietMs: number,
+  deadlines: ProgressDeadlines,
+): ReadonlyMap<KubeObject, string> {
+  const stopped = new Map<KubeObject, string>();
+  const rejectedPods = new RejectedPods();
   const end = trial.nowMs + START_MS + quietMs;
   let before = "";
   let changedAt = trial.nowMs;
   while (trial.nowMs < end && trial.nowMs - changedAt < quietMs) {
     trial.run(STEP_MS);
     deadlines.observe(trial);
+    for (const object of workloads) {
+      const reason = stopped.has(object) ? null : rejectedPods.whyEndless(trial, object);
+      if (reason === null) continue;
+      stopped.set(object, reason);
+      applyObjects(trial, [object], (one) => withSpec(one, { replicas: 0 }));
+    }
     const state = trial.pods.map((pod) => `${pod.metadata.uid} ${pod.status?.phase} ${isPodReady(pod)}`).join();
     if (state !== before) changedAt = trial.nowMs;
     before = state;
@@ -233,6 +250,7 @@ function settle(trial: Trial, workloads: readonly KubeObject[], quietMs: number,
   // Proxies collect changes for a second, and a rollout counts pods that have been ready for a while.
   const minReadySeconds = workloads.map((object) => (object as Deployment).spec?.minReadySeconds ?? 0);
   trial.run(AFTERWARDS_MS + 1000 * Math.min(TIMER_SECONDS_MAX, Math.max(0, ...minReadySeconds)));
+  return stopped;
 }
 
 /** Whether the autoscalers have set the numbers of pods that they want. */

@@ -151,3 +151,17 @@ test("Helm values in a folder are skipped, and a Service that nothing uses comes
   expect(await idsWith({ args: ["--store=etcd:2379"] })).toEqual(["no-pods-behind", "downtime"]);
   await expect(check(app("web"), options, "metadata: {name: web}\n")).rejects.toThrow("apiVersion not set");
 });
+
+test("ends if the node that a Deployment names rejects its pods for ever", async () => {
+  const pinned = (name: string, nodeName: string, replicas: number) =>
+    app(name, { spec: { replicas }, pod: { nodeName }, container: { resources: { requests: { cpu: "3" } } } });
+  const { result, riskOf } = await check([...nodesIn("ab"), ...pinned("one", "n1", 1), ...pinned("two", "n2", 2)], {
+    incidents: ["rollout", "node-restarted"],
+  });
+  expect(result.loaded.find(({ name, kind }) => name === "two" && kind === "Deployment")).toMatchObject({
+    state: "not started",
+    reason: expect.stringContaining("nodeName n2 rejects its pods (OutOfcpu)"),
+  });
+  expect(riskOf("one", "blocked-rollout")).toBeDefined();
+  expect(riskOf("one").cause).toContain("nodeName");
+});
