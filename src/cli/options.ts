@@ -1,4 +1,4 @@
-import { InvalidArgumentError } from "commander";
+import { type Command, InvalidArgumentError, Option } from "commander";
 import { parseSeconds } from "../../models/kernel/duration.ts";
 import type { Bounds } from "../engine/explorer/types.ts";
 import type { ReplayCheck } from "../runner/replay/command.ts";
@@ -109,4 +109,55 @@ export function speedOption(text: string): "ahead" | number {
 /** Parses the number of an event. It may have commas, as in a report. */
 export function eventOption(text: string): number {
   return integerOption(1, 1e9)(/^\d{1,3}(,\d{3})+$/.test(text) ? text.replaceAll(",", "") : text);
+}
+
+// The options that several commands share.
+
+export const suitesOption = () =>
+  new Option("--suites <module>", "also load the suites that this module exports as SUITES (repeatable)").argParser(
+    repeatedOption,
+  );
+export const workersOption = () =>
+  new Option("--workers <n>", "worker threads (default: one per core)").argParser(integerOption(1, 512));
+export const findingsOption = () =>
+  new Option(
+    "--findings <path...>",
+    "your own known findings, beside those in scenarios/findings: files, or directories of files. A violation that a known finding explains does not count as one",
+  );
+export const nodesOption = () =>
+  new Option(
+    "--nodes <file...>",
+    "the nodes, from kubectl get nodes -o yaml (default: a plain cluster with enough room)",
+  );
+export const reportsOption = () =>
+  new Option("--reports <dir>", "directory for results and failure files").default("reports");
+
+export const scheduleOption = (description: string) =>
+  new Option("--schedule <kind>", description).choices(["timed", "pct", "random"]);
+export const shrinkTimeOption = () =>
+  new Option(
+    "--shrink-time <duration>",
+    "stop shrinking after this time, and keep the best result (default: 2m)",
+  ).argParser(durationOption);
+export const runTimeoutOption = () =>
+  new Option("--run-timeout <duration>", "abort a run after this time, and report an internal error")
+    .argParser(durationOption)
+    .default(300, "5m");
+
+/** The options that `run` and `report` share. */
+export function addReportingOptions(command: Command): Command {
+  return command
+    .option(
+      "--min-coverage <percents>",
+      "do not pass below these percentages: 80 for lines, or lines=80,branches=70,functions=90,rules=95,situations=100",
+    )
+    .option(
+      "--baseline <file>",
+      "an earlier result of --json: mark what is new, and do not pass if coverage has dropped",
+    )
+    .option("--verbose", "print every suite in detail, with all known findings and gaps");
+}
+
+export function guidedOption(): Option {
+  return new Option("--guided", "select the default search; accepted for the scripts of earlier releases");
 }

@@ -4,18 +4,28 @@ import { VERSION } from "../runner/loader/project.ts";
 import type { ExitStatus } from "./exit.ts";
 import { HELP } from "./help.ts";
 import {
+  addReportingOptions,
   boundsOption,
   checkOption,
   durationOption,
   eventOption,
+  findingsOption,
+  guidedOption,
   integerOption,
   limitOption,
+  nodesOption,
   percentOption,
   repeatedOption,
+  reportsOption,
+  runTimeoutOption,
+  scheduleOption,
   seedOption,
   shardOption,
+  shrinkTimeOption,
   sizeOption,
   speedOption,
+  suitesOption,
+  workersOption,
 } from "./options.ts";
 import { addRealOptions } from "./real-options.ts";
 
@@ -81,50 +91,6 @@ export function createProgram(onExit: (status: ExitStatus) => void = () => {}): 
       add(root).action(async (...args) => onExit(await (await load())(...(args.slice(0, -1) as never[]))));
   }
   return root.helpCommand(true);
-}
-
-const suitesOption = () =>
-  new Option("--suites <module>", "also load the suites that this module exports as SUITES (repeatable)").argParser(
-    repeatedOption,
-  );
-const workersOption = () =>
-  new Option("--workers <n>", "worker threads (default: one per core)").argParser(integerOption(1, 512));
-const findingsOption = () =>
-  new Option(
-    "--findings <path...>",
-    "your own known findings, beside those in scenarios/findings: files, or directories of files. A violation that a known finding explains does not count as one",
-  );
-const nodesOption = () =>
-  new Option(
-    "--nodes <file...>",
-    "the nodes, from kubectl get nodes -o yaml (default: a plain cluster with enough room)",
-  );
-const reportsOption = () => new Option("--reports <dir>", "directory for results and failure files").default("reports");
-
-const scheduleOption = (description: string) =>
-  new Option("--schedule <kind>", description).choices(["timed", "pct", "random"]);
-const shrinkTimeOption = () =>
-  new Option(
-    "--shrink-time <duration>",
-    "stop shrinking after this time, and keep the best result (default: 2m)",
-  ).argParser(durationOption);
-const runTimeoutOption = () =>
-  new Option("--run-timeout <duration>", "abort a run after this time, and report an internal error")
-    .argParser(durationOption)
-    .default(300, "5m");
-
-/** The options that `run` and `report` share. */
-function addReportingOptions(command: Command): Command {
-  return command
-    .option(
-      "--min-coverage <percents>",
-      "do not pass below these percentages: 80 for lines, or lines=80,branches=70,functions=90,rules=95,situations=100",
-    )
-    .option(
-      "--baseline <file>",
-      "an earlier result of --json: mark what is new, and do not pass if coverage has dropped",
-    )
-    .option("--verbose", "print every suite in detail, with all known findings and gaps");
 }
 
 function addInit(root: Command): Command {
@@ -613,8 +579,4 @@ function addSchema(root: Command): Command {
     .argument("<format>", "simulation, scenario, failure, result, bugs, histories or bug")
     .option("--suite <name>", "for scenario: the suite", "raft")
     .addOption(suitesOption());
-}
-
-function guidedOption(): Option {
-  return new Option("--guided", "select the default search; accepted for the scripts of earlier releases");
 }
