@@ -63,6 +63,8 @@ export interface Finding extends CheckFinding, Partial<SourceLocation> {
   readonly fix?: string;
   /** Set if nothing in the manifests uses the object, so that it is probably left over. */
   readonly isUnused?: true;
+  /** Set if the harm depends on behaviour of the program for which the manifests have no evidence. */
+  readonly isGuessed?: true;
 }
 
 /**

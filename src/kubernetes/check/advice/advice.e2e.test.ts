@@ -165,3 +165,18 @@ test("ends if the node that a Deployment names rejects its pods for ever", async
   expect(riskOf("one", "blocked-rollout")).toBeDefined();
   expect(riskOf("one").cause).toContain("nodeName");
 });
+
+test("a single instance gets no probe that would run it twice, and a guessed slow start ranks last", async () => {
+  const store = app("db", { container: { image: "mongo:8" } });
+  const env = [{ name: "DATABASE_URL", value: "postgres://outside.example.com/app" }];
+  const web = app("web", { container: { env, livenessProbe: { httpGet: { path: "/alive", port: 80 } } } });
+  const { result, riskOf } = await check([...nodesIn("ab"), ...store, ...web], {
+    incidents: ["rollout", "node-restarted"],
+  });
+  expect(riskOf("db").fix).toContain("Recreate");
+  expect(riskOf("db").fix).not.toContain("readiness probe");
+  expect(result.risks!.findLast(({ severity }) => severity === "warning")).toMatchObject({
+    id: "probe-kills-start",
+    isGuessed: true,
+  });
+});

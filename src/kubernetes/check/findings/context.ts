@@ -63,7 +63,7 @@ export function finding(
   object: KubeObject,
   id: string,
   severity: Severity,
-  details: Pick<Finding, "text" | "field" | "key" | "fix" | "isUnused">,
+  details: Pick<Finding, "text" | "field" | "key" | "fix" | "isUnused" | "isGuessed">,
 ): Finding {
   return { ...objectNameOf(object), id, severity, ...details };
 }

@@ -36,6 +36,7 @@ type Check = (
   readonly probeField?: "startupProbe" | "livenessProbe";
   /** Whether the finding concerns the whole program, so that baselines identify it without the container's name. */
   readonly isOfProgram?: boolean;
+  readonly isGuessed?: true;
 } | null;
 
 const CHECKS: readonly (readonly [id: string, Check])[] = [
@@ -144,9 +145,15 @@ function killsStart(probed: Probed, context: Context): ReturnType<Check> {
     const text = `never starts if a migration of its database (${migration}) is slow: ${limit}`;
     return migration === undefined ? null : { text, fix, severity: "note" };
   }
-  const evidence = migration ?? (isMigratedByOthers(workload, context) ? undefined : databaseOf(probed));
-  if (evidence === undefined) return null;
-  return { text: `never starts if it is slow to reach or migrate its database (${evidence}): ${limit}`, fix };
+  if (migration !== undefined)
+    return { text: `never starts if it is slow to reach or migrate its database (${migration}): ${limit}`, fix };
+  const database = isMigratedByOthers(workload, context) ? undefined : databaseOf(probed);
+  if (database === undefined) return null;
+  return {
+    text: `has little time to start, in case it waits for or migrates its database (${database}) before it listens: ${limit}`,
+    fix: `if it does, ${fix}`,
+    isGuessed: true,
+  };
 }
 
 function withoutFiles(settings: readonly Setting[]): readonly Setting[] {

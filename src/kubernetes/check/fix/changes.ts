@@ -259,10 +259,24 @@ function preStop(unit: FixTarget, wanted: number): ManifestChange | null {
   return change("preStop", text, ofPods(unit, { ...longer, containers }), "Needs Kubernetes 1.30 or later.");
 }
 
+/**
+ * Whether a rollout starts the successor of a single instance beside it. A readiness probe then helps only in the
+ * simulation: the real successor cannot use the data while the old pod has it, and never becomes ready.
+ */
+export function overlapsInRollouts({
+  object,
+  single,
+  wanted,
+}: Pick<FixTarget, "object" | "single" | "wanted">): boolean {
+  if (single === "" || wanted > 1 || object.kind !== "Deployment") return false;
+  const { type, rollingUpdate } = (object as Deployment).spec.strategy ?? {};
+  return type !== "Recreate" && scaledValue(rollingUpdate?.maxSurge ?? "25%", wanted, true) > 0;
+}
+
 /** Proposes readiness probes, so that a pod gets requests only once its program answers. */
 function readiness(unit: FixTarget): ManifestChange | null {
   // Members that are not ready cannot find each other through a headless Service.
-  if (unit.majority > 0) return null;
+  if (unit.majority > 0 || overlapsInRollouts(unit)) return null;
   const containers = servingContainers(unit).flatMap(([{ name, readinessProbe, livenessProbe }, port]) =>
     readinessProbe === undefined ? [{ name, readinessProbe: probeLike(livenessProbe, port) }] : [],
   );

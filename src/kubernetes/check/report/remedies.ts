@@ -4,7 +4,7 @@ import { EXCLUDE_FROM_LOAD_BALANCERS } from "../../../../models/machinery/well-k
 import { displayName } from "../../cluster/driver/names.ts";
 import { SAYS_RECREATE, writtenFolderOf } from "../application/replication.ts";
 import { RELEASE_LOST_NODES } from "../deciding-fields.ts";
-import { MAY_RUN_TWICE } from "../fix/changes.ts";
+import { MAY_RUN_TWICE, overlapsInRollouts } from "../fix/changes.ts";
 import type { ChangeKind, Risk } from "../result.ts";
 import { subjectName } from "../worst.ts";
 import type { Remedy, RemedyTest } from "./draft.ts";
@@ -114,6 +114,10 @@ function remediesOf(field: string, loss: Loss): readonly Remedy[] {
     const text = `let a preStop hook sleep for ${pauseSeconds} s or more, within terminationGracePeriodSeconds`;
     return [tested(probe.length === 0 ? text : `${text}, and add a readiness probe`, loss, ["preStop", ...probe])];
   }
+  if (field.endsWith("readinessProbe") && workload !== undefined && overlapsInRollouts(workload))
+    return [
+      { text: "set strategy.type: Recreate and accept the gap, because two instances must not run side by side" },
+    ];
   if (field.endsWith("readinessProbe") && majority > 0)
     return [{ text: remedy!, condition: "its members can find each other before they are ready" }];
   if (field === "spec.replicas" && wanted === 1 && workload !== undefined) return [moreReplicas(loss)];

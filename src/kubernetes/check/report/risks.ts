@@ -132,11 +132,12 @@ function findingRisk(finding: RatedFinding, workloads: readonly ServedWorkload[]
     "probe-kills-busy-pod": WEIGHTS.restart,
     "shutdown-beyond-grace": WEIGHTS.restart,
   };
-  const weight = finding.isUnused
-    ? WEIGHTS.unused
-    : isBroken
-      ? WEIGHTS.broken
-      : (weights[finding.id] ?? WEIGHTS.finding);
+  const weight =
+    finding.isUnused || finding.isGuessed
+      ? WEIGHTS.doubtful
+      : isBroken
+        ? WEIGHTS.broken
+        : (weights[finding.id] ?? WEIGHTS.finding);
   const draft = { risk: finding, weight, explains: isAbout(finding, finding.text) };
   const workload = displayName(finding);
   const unit = workloads.find(({ object }) => displayNameOf(object) === workload);
