@@ -18,6 +18,7 @@ import type { CheckResult, Finding, Guess, Risk } from "../result.ts";
 import { worstFiguresOf } from "../worst.ts";
 import { NOT_SIMULATED } from "./findings.ts";
 import {
+  adviceLines,
   detailsOf,
   durationInWords,
   guessInWords,
@@ -205,7 +206,7 @@ function riskLines(risk: Risk, paint: Colors, violationsMax: number): readonly s
   return [
     `  ${mark} ${indented(headline).trimStart()}`,
     ...detailsOf(risk, violationsMax).map((text) =>
-      indented(text.startsWith("fix: ") && risk.advice ? text : cut(text)),
+      indented(risk.advice && adviceLines(risk).includes(text) ? text : cut(text)),
     ),
   ];
 }

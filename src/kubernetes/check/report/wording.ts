@@ -39,7 +39,8 @@ export function detailsOf(risk: Risk, violationsMax = Number.POSITIVE_INFINITY):
   ];
 }
 
-function adviceLines({ fix, advice = [] }: Risk): readonly string[] {
+/** Returns the lines with a risk's advice and its measured effect. */
+export function adviceLines({ fix, advice = [] }: Risk): readonly string[] {
   const having = (outcome: Advice["outcome"]) => advice.filter((one) => one.outcome === outcome);
   const [helping, untested, refuted] = [having("helps"), having("not-simulated"), having("no-help")];
   const effects = (some: readonly Advice[]) =>
