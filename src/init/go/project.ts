@@ -1,3 +1,4 @@
+// Detects the program, manifests and samples of a Go project for `init`.
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { toKebabCase } from "../../api/names.ts";
 import { isDirectory } from "../../os/files.ts";

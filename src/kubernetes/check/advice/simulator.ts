@@ -6,7 +6,7 @@ import { podsOf } from "../../cluster/driver/workloads.ts";
 import { blockedIn } from "../expectations.ts";
 import { type ModelledState, subjectsToMeasure } from "../experiment.ts";
 import { type ManifestChange, mergeChanges, possibleChanges } from "../fix/changes.ts";
-import { type FixSearchInput, MUCH, startChanged } from "../fix/search.ts";
+import { type FixSearchInput, HELPFUL_SHARE, startChanged } from "../fix/search.ts";
 import { type ServedWorkload, servedWorkloads } from "../fix/unit.ts";
 import { type Incident, type IncidentTarget, targetsOf } from "../incidents.ts";
 import { runAtWorstPhase } from "../index.ts";
@@ -24,7 +24,7 @@ type Checked = Pick<FixSearchInput, "manifests" | "nodes" | "calm" | "incidents"
 type Outcomes = ReadonlyMap<RemedyTest, RemedyOutcome>;
 
 /** A cluster in its steady state, with what is measured in it. */
-interface Bench {
+interface MeasuredCluster {
   readonly trial: Trial;
   readonly watched: MeasuredSubjects;
   readonly workloads: readonly ServedWorkload[];
@@ -61,7 +61,7 @@ export class AdviceSimulator {
     const { calm, manifests } = this.#checked;
     return releasing.length === 0
       ? outcomes
-      : new Map([...outcomes, ...this.#rerun(releasing, benchOf(calm, manifests))]);
+      : new Map([...outcomes, ...this.#rerun(releasing, measuredClusterOf(calm, manifests))]);
   }
 
   #changesFor({ workload, changes: kinds, incident, problem }: RemedyTest): readonly ManifestChange[] {
@@ -94,32 +94,32 @@ export class AdviceSimulator {
       return object === undefined ? [] : [[test, obstructed(test.incident, `it is ${object.state}: ${object.reason}`)]];
     });
     const running = tests.filter(({ workload }) => !idle.has(workload));
-    const bench = benchOf(calm, manifests);
+    const cluster = measuredClusterOf(calm, manifests);
     const ofPlacement = running.filter(({ problem }) => problem.kind === "packed");
     const others = running.filter((test) => !ofPlacement.includes(test));
-    return new Map([...stopped, ...this.#rerun(others, bench), ...this.#rerunPacked(ofPlacement, bench)]);
+    return new Map([...stopped, ...this.#rerun(others, cluster), ...this.#rerunPacked(ofPlacement, cluster)]);
   }
 
   /** Repeats the incident of each test on the target that is worst for its workload. Tests share runs where they can. */
-  #rerun(tests: readonly RemedyTest[], bench: Bench): Outcomes {
+  #rerun(tests: readonly RemedyTest[], cluster: MeasuredCluster): Outcomes {
     const outcomes = new Map<RemedyTest, RemedyOutcome>();
     for (const [name, group] of groupBy(tests, ({ incident }) => incident)) {
       const incident = this.#checked.incidents.find((one) => one.name === name)!;
       const targets = targetsOf(
         incident,
-        bench.trial,
-        bench.watched.workloads.map((one) => one.name),
+        cluster.trial,
+        cluster.watched.workloads.map((one) => one.name),
       );
-      const choices = new Map(group.map((test) => [test, worstTargets(test, targets, bench.trial)]));
+      const choices = new Map(group.map((test) => [test, worstTargets(test, targets, cluster.trial)]));
       for (let open = group.filter((test) => choices.get(test)!.length > 0); open.length > 0; ) {
         const servedBy = (target: IncidentTarget) => open.filter((test) => choices.get(test)!.includes(target));
         const target = targets.toSorted((a, b) => servedBy(b).length - servedBy(a).length)[0]!;
         const result = this.#run(
           open[0]!.changes === "release-nodes" ? withRelease(incident) : incident,
           target,
-          bench,
+          cluster,
         );
-        for (const test of servedBy(target)) outcomes.set(test, this.#judge(test, result, bench));
+        for (const test of servedBy(target)) outcomes.set(test, this.#judge(test, result, cluster));
         open = open.filter((test) => !outcomes.has(test));
       }
     }
@@ -127,23 +127,25 @@ export class AdviceSimulator {
   }
 
   /** Moves the pods of the workloads onto one node as far as their rules allow, and then takes down their worst nodes. */
-  #rerunPacked(tests: readonly RemedyTest[], bench: Bench): Outcomes {
+  #rerunPacked(tests: readonly RemedyTest[], cluster: MeasuredCluster): Outcomes {
     const incident = this.#checked.incidents.find(({ name }) => OF_ONE_NODE.includes(name));
-    const moved = bench.watched.workloads.filter(({ name }) => tests.some((one) => one.workload === displayName(name)));
+    const moved = cluster.watched.workloads.filter(({ name }) =>
+      tests.some((one) => one.workload === displayName(name)),
+    );
     if (incident === undefined || moved.length === 0) return new Map();
-    const home = podsOf(bench.trial, moved[0]!.name)[0]!.spec.nodeName!;
-    const trial = packed(bench.trial, moved, [home], bench.watched.application!);
+    const home = podsOf(cluster.trial, moved[0]!.name)[0]!.spec.nodeName!;
+    const trial = packed(cluster.trial, moved, [home], cluster.watched.application!);
     const named = tests.map((test) => ({ ...test, incident: incident.name }));
-    const outcomes = this.#rerun(named, { ...bench, trial });
+    const outcomes = this.#rerun(named, { ...cluster, trial });
     return new Map(named.flatMap((test, i) => (outcomes.has(test) ? [[tests[i]!, outcomes.get(test)!] as const] : [])));
   }
 
-  #run(incident: Incident, target: IncidentTarget, { trial, watched }: Bench): IncidentResult {
+  #run(incident: Incident, target: IncidentTarget, { trial, watched }: MeasuredCluster): IncidentResult {
     this.#checked.tell(`advice: ${incident.name}`, target.name);
     return runAtWorstPhase(trial, incident, target, watched);
   }
 
-  #judge(test: RemedyTest, result: IncidentResult, { workloads }: Bench): RemedyOutcome {
+  #judge(test: RemedyTest, result: IncidentResult, { workloads }: MeasuredCluster): RemedyOutcome {
     const { workload, problem, incident } = test;
     const { subjects } = workloads.find(({ object }) => displayNameOf(object) === workload)!;
     const before = this.#checked.results.filter((one) => one.incident === incident);
@@ -183,7 +185,10 @@ export class AdviceSimulator {
 /** The number of workloads whose advice is tried again without that of the others. Each attempt starts a cluster. */
 const RETRIES_MAX = 2;
 
-function benchOf(calm: ModelledState, { objects: read, statements = [] }: Checked["manifests"]): Bench {
+function measuredClusterOf(
+  calm: ModelledState,
+  { objects: read, statements = [] }: Checked["manifests"],
+): MeasuredCluster {
   const objects = read.map(({ object }) => object);
   return {
     trial: calm.trial,
@@ -212,11 +217,11 @@ function withRelease(incident: Incident): Incident {
  */
 function worstTargets(test: RemedyTest, targets: readonly IncidentTarget[], trial: Trial): readonly IncidentTarget[] {
   const places = podsOf(trial, parseDisplayName(test.workload)).map(({ spec }) => spec.nodeName ?? "");
-  const struck = ({ nodes }: IncidentTarget) => places.filter((node) => nodes.includes(node)).length;
+  const podCountOn = ({ nodes }: IncidentTarget) => places.filter((node) => nodes.includes(node)).length;
   const parts = test.target.split(", ");
   const alike = targets.filter(({ workload }) => workload === null || parts.includes(displayName(workload)));
-  const most = Math.max(...alike.map(struck));
-  return alike.filter((target) => struck(target) === most);
+  const most = Math.max(...alike.map(podCountOn));
+  return alike.filter((target) => podCountOn(target) === most);
 }
 
 function isAbout({ problem }: RemedyTest, { service }: Loss): boolean {
@@ -228,7 +233,7 @@ function isHelp({ problem }: RemedyTest, left: Loss | undefined): boolean {
   if (left === undefined || left.isOfBalancer || problem.kind === "blocked") return true;
   const [seconds, share] = [secondsOf(left), shareOf(left)];
   if (problem.kind === "packed") return share < 1;
-  return share < 1 === problem.share < 1 ? seconds < MUCH * problem.seconds : share < 1;
+  return share < 1 === problem.share < 1 ? seconds < HELPFUL_SHARE * problem.seconds : share < 1;
 }
 
 function remainingCause({ changes }: RemedyTest, left: Loss): string {

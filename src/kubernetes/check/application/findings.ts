@@ -1,10 +1,10 @@
-import { scaledValue } from "../../../../models/machinery/int-or-string.ts";
-import type { Container, Deployment, PodDisruptionBudget } from "../../../../models/machinery/kinds/index.ts";
+import type { Container, PodDisruptionBudget } from "../../../../models/machinery/kinds/index.ts";
 import { matchesLabels, selectorOf } from "../../../../models/machinery/selectors.ts";
 import { displayNameOf, objectNameOf } from "../../cluster/driver/names.ts";
 import { desiredPodCount } from "../../cluster/manifests/index.ts";
 import type { Finding } from "../result.ts";
 import { knownProgramOf } from "./known-programs.ts";
+import { surgesInRollouts } from "./replication.ts";
 import { containersOf, fieldOfContainer, podLabelsOf } from "./selection.ts";
 import { allowedStartSeconds } from "./timing.ts";
 import type { Program } from "./types.ts";
@@ -61,13 +61,7 @@ function twoInstances({ object, single }: Program): readonly Finding[] {
         fix: "set replicas: 1",
       },
     ];
-  const { type, rollingUpdate } = (object as Deployment).spec.strategy ?? {};
-  if (
-    object.kind !== "Deployment" ||
-    type === "Recreate" ||
-    scaledValue(rollingUpdate?.maxSurge ?? "25%", replicas, true) === 0
-  )
-    return [];
+  if (!surgesInRollouts(object, replicas)) return [];
   const text = `starts a second pod in each rollout, although its program must run once (${single.evidence})`;
   return [{ ...about, field: "spec.strategy", text, fix: "set strategy.type: Recreate" }];
 }

@@ -1,4 +1,5 @@
 /** Infers whether the pods of a workload form a quorum, or cannot work together at all. */
+import { scaledValue } from "../../../../models/machinery/int-or-string.ts";
 import type {
   Deployment,
   HorizontalPodAutoscaler,
@@ -214,4 +215,11 @@ export function singleNodeClaimsOf(
       names.includes(one.metadata.name) &&
       !((one as PersistentVolumeClaim).spec.accessModes ?? []).some((mode) => mode.endsWith("Many")),
   );
+}
+
+/** Whether a rollout of a Deployment with this number of replicas starts a new pod before it stops an old one. */
+export function surgesInRollouts(workload: KubeObject, replicas: number): boolean {
+  if (workload.kind !== "Deployment") return false;
+  const { type, rollingUpdate } = (workload as Deployment).spec.strategy ?? {};
+  return type !== "Recreate" && scaledValue(rollingUpdate?.maxSurge ?? "25%", replicas, true) > 0;
 }

@@ -8,7 +8,7 @@ import { settingsOf } from "./settings.ts";
 import type { Fact } from "./types.ts";
 
 /** Matches a program that fails or blocks until a host answers, or the network redirection of bash. */
-const PROBE =
+const WAIT_COMMAND =
   /(?:^|[\s/("'`])(?:nc|ncat|netcat|wget|curl|nslookup|dig|getent|ping|telnet|pg_isready|psql|mysql(?:admin)?|mariadb(?:-admin)?|(?:redis|valkey)-cli|mongo(?:sh)?|grpc[-_]health[-_]probe|dockerize|wait4x|wait[-_]?for[\w.-]*)\s|\/dev\/tcp\//;
 /** Matches the flags whose value is a user, a database or a file, and may have the name of a Service by chance. */
 const OTHER_VALUE = /\s(?:-[UudOo]|--(?:user(?:name)?|dbname|output))[\s=]+\S+/g;
@@ -20,7 +20,7 @@ export function awaitedHosts(workload: KubeObject, objects: readonly KubeObject[
   const inits = (podSpecOf(workload)?.initContainers ?? []).filter((one) => !("restartPolicy" in one));
   return inits.flatMap((container) =>
     commandsOf(workload, container, objects)
-      .flatMap(hostsProbedBy)
+      .flatMap(hostsAwaitedBy)
       .map((value) => ({
         value,
         evidence: `init container ${container.name} waits for it`,
@@ -45,9 +45,9 @@ function commandsOf(workload: KubeObject, container: Container, objects: readonl
     .flatMap((line) => line.split("|"));
 }
 
-function hostsProbedBy(command: string): readonly string[] {
-  const probe = PROBE.exec(command);
-  if (probe === null || /\b(echo|printf)\s[^>]*$/.test(command.slice(0, probe.index + 1))) return [];
-  const words = ` ${command.slice(probe.index + probe[0].length)}`.replace(OTHER_VALUE, "").replace(/["'`)]/g, "");
+function hostsAwaitedBy(command: string): readonly string[] {
+  const wait = WAIT_COMMAND.exec(command);
+  if (wait === null || /\b(echo|printf)\s[^>]*$/.test(command.slice(0, wait.index + 1))) return [];
+  const words = ` ${command.slice(wait.index + wait[0].length)}`.replace(OTHER_VALUE, "").replace(/["'`)]/g, "");
   return words.split(/\s+/).flatMap((word) => ADDRESS.exec(word)?.[1] ?? []);
 }

@@ -9,6 +9,7 @@ import {
 } from "../../../../models/machinery/well-known.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
+import { surgesInRollouts } from "../application/replication.ts";
 import { includesIncident, PLANNED } from "../expectations.ts";
 import { isStandIn } from "../input/rollouts.ts";
 import { SILENT_NODES } from "../phases.ts";
@@ -268,9 +269,7 @@ export function overlapsInRollouts({
   single,
   wanted,
 }: Pick<FixTarget, "object" | "single" | "wanted">): boolean {
-  if (single === "" || wanted > 1 || object.kind !== "Deployment") return false;
-  const { type, rollingUpdate } = (object as Deployment).spec.strategy ?? {};
-  return type !== "Recreate" && scaledValue(rollingUpdate?.maxSurge ?? "25%", wanted, true) > 0;
+  return single !== "" && wanted <= 1 && surgesInRollouts(object, wanted);
 }
 
 /** Proposes readiness probes, so that a pod gets requests only once its program answers. */

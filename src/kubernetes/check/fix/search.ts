@@ -100,7 +100,8 @@ export async function searchForFix(given: FixSearchInput): Promise<FixSearchResu
   );
   if (others.size > 0 && !given.isTimeUp()) {
     const reached = experiments.levelsWith(others);
-    const isBetter = (unit: FixTarget) => lossAt(unit, reached.get(unit)!) < MUCH * lossAt(unit, levels.get(unit)!);
+    const isBetter = (unit: FixTarget) =>
+      lossAt(unit, reached.get(unit)!) < HELPFUL_SHARE * lossAt(unit, levels.get(unit)!);
     const better = [...others].filter(([unit]) => isBetter(unit));
     selection = new Map([...selection, ...better]);
     levels = new Map([...levels, ...better.map(([unit]) => [unit, reached.get(unit)!] as const)]);
@@ -108,7 +109,9 @@ export async function searchForFix(given: FixSearchInput): Promise<FixSearchResu
   const before = new Map(units.map((unit) => [unit, unit.needs.map((need) => worstFigure(need, results))]));
   // Drop the changes for workloads that they barely improve.
   selection = new Map(
-    [...selection].filter(([unit]) => lossAt(unit, levels.get(unit)!) < MUCH * lossAt(unit, before.get(unit)!)),
+    [...selection].filter(
+      ([unit]) => lossAt(unit, levels.get(unit)!) < HELPFUL_SHARE * lossAt(unit, before.get(unit)!),
+    ),
   );
   const smallest = experiments.smallest(selection, levels);
   const wasCut = given.isTimeUp();
@@ -164,7 +167,7 @@ function shortfallsOf(
 }
 
 /** A change helps if it brings a figure below this share of its value. */
-export const MUCH = 0.8;
+export const HELPFUL_SHARE = 0.8;
 /**
  * A worst-possible value that the search for a fix records in place of each measurement, such as the outage, if a
  * workload's pods do not all come up with the proposed changes.

@@ -1,12 +1,14 @@
 /** Records one run: the operator's requests and output, and the changes to the objects. */
 
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
+import { isFinished } from "../../../../models/controllers/job/status.ts";
 import type { Micros, RequestId } from "../../../../models/kernel/index.ts";
 import { FIRST_OBJECTS } from "../../../../models/kubectl/step.ts";
 import type { KubectlResponse } from "../../../../models/kubectl/types.ts";
 import type { ApiResponse, ResourceName } from "../../../../models/machinery/api.ts";
-import type { KubeObject, Node, Pod } from "../../../../models/machinery/kinds/index.ts";
+import type { Job, KubeObject, Node, Pod } from "../../../../models/machinery/kinds/index.ts";
 import { controllerOf, isDeleting, keyFor, keyOf, revisionOf } from "../../../../models/machinery/meta.ts";
+import { isPodTerminal } from "../../../../models/machinery/pods.ts";
 import { failureOf, objectOf } from "../../../../models/machinery/status.ts";
 import { type Change, type ClusterLedger, clusterLedgerOf } from "../../../../properties/cluster/ledger.ts";
 import type { Evidence, MonitorContext } from "../../../engine/checkers/property.ts";
@@ -295,7 +297,7 @@ export class Recorder {
   #onExecution({ resource, before, after, atUs }: Change): void {
     if (after === null) return;
     if (before === null) this.#createdUs.set(after.metadata.uid, atUs);
-    else if (hasFinished(after) && !hasFinished(before))
+    else if (hasFinished(resource, after) && !hasFinished(resource, before))
       this.finished.set(idOf(resource, after), {
         createdUs: this.#createdUs.get(after.metadata.uid)!,
         finishedUs: atUs,
@@ -374,10 +376,8 @@ export class Recorder {
   }
 }
 
-function hasFinished(jobOrPod: KubeObject): boolean {
-  const { phase = "", conditions = [] } = (jobOrPod as Pod).status ?? {};
-  const isFinal = (name: string) => /^(Succeeded|Complete|Failed)$/.test(name);
-  return isFinal(phase) || conditions.some(({ type, status }) => isFinal(type) && status === "True");
+function hasFinished(resource: ResourceName, object: KubeObject): boolean {
+  return resource === "jobs" ? isFinished(object as Job) : isPodTerminal(object as Pod);
 }
 
 function isReady(nodeOrPod: KubeObject): boolean {

@@ -23,10 +23,10 @@ export class RepeatedErrors {
   /** The writes of the latest refusals, by the message of the API server. */
   readonly #refusals = new Map<string, string>();
   readonly #errors = new Map<string, RepeatedError>();
-  #calmUs: Micros = 0;
+  #faultsEndUs: Micros = 0;
 
   onFault(endUs: Micros): void {
-    this.#calmUs = Math.max(this.#calmUs, endUs);
+    this.#faultsEndUs = Math.max(this.#faultsEndUs, endUs);
     this.#errors.clear();
   }
 
@@ -37,7 +37,7 @@ export class RepeatedErrors {
   }
 
   onLogged(text: string, atUs: Micros): void {
-    if (atUs < this.#calmUs) return;
+    if (atUs < this.#faultsEndUs) return;
     const plain = text.replaceAll('\\"', '"');
     const [message, write = null] = [...this.#refusals].find(([one]) => plain.includes(one)) ?? [];
     const cause = normalizeMessage(message ?? text);

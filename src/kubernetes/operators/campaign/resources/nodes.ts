@@ -4,6 +4,7 @@ import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { isCommand, type Step } from "../scenario.ts";
 import type { ResourceWorkload } from "./index.ts";
+import { AT_ONCE } from "./steps.ts";
 
 /** The node that joins. Its name has the form of the others, because comparisons mask such names in values. */
 const NEW_NODE = "node-99";
@@ -11,7 +12,6 @@ const OWN_KEY = "example.com/maintenance";
 /** A condition of the node problem detector. The kubelet would overwrite one of its own. */
 const DEFAULT_CONDITION = "KernelDeadlock";
 const KUBELET_CONDITION = /^(Ready|(Memory|Disk|PID)Pressure)$/;
-const AT_ONCE = { atMs: 0, session: 0 };
 
 /**
  * Returns two workloads. In one, a node joins and leaves. In the other, a node gets a taint that the operator must keep,

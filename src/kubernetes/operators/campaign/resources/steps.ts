@@ -5,7 +5,7 @@ import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { type Edit, withValueAt } from "./edits.ts";
 import { hasStatusSubresource, isInStoredVersion, refusalOf, type Subject, schemaOfSpec } from "./subjects.ts";
 
-const AT_ONCE = { atMs: 0, session: 0 };
+export const AT_ONCE = { atMs: 0, session: 0 };
 
 function target({ object: { metadata }, resource }: Subject) {
   return { ...AT_ONCE, resource, namespace: metadata.namespace ?? "", name: metadata.name };
