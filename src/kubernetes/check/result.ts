@@ -14,6 +14,8 @@ export interface CheckResult {
   readonly guesses?: readonly Guess[];
   readonly incidents: readonly IncidentResult[];
   readonly skipped?: readonly SkippedIncident[];
+  /** The files that were left out because they look like Helm values. */
+  readonly skippedFiles?: readonly string[];
   /**
    * The values of the fields that the API server does not allow to change, by object and field. A later run with
    * `--baseline` compares against them.

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { type CheckCommandOptions, checkManifests } from "../command/check.ts";
 import { renderFix } from "../fix/report.ts";
 import { renderSummary } from "../report/summary.ts";
-import { detailsOf } from "../report/wording.ts";
+import { detailsOf, scopeInWords } from "../report/wording.ts";
 
 interface Parts {
   readonly kind?: string;
@@ -145,6 +145,7 @@ test("Helm values in a folder are skipped, and a Service that nothing uses comes
       "auth: {}\n",
     );
     expect(renderSummary(result)).toMatch(/fix: .*pod template.* \(not\s+simulated\)/);
+    expect(scopeInWords(result)).toMatch(/Not checked: the Helm values in \S*db-values\.yaml/);
     return result.risks!.filter(({ severity }) => severity === "warning").map(({ id }) => id);
   };
   expect(await idsWith({})).toEqual(["downtime", "no-pods-behind"]);

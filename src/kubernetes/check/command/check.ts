@@ -46,7 +46,7 @@ export async function checkManifests(
   assertOutputsWritable(options);
   const earlier = options.baseline === undefined ? null : loadBaseline(options.baseline);
   const input = loadCheckInput(paths, options);
-  const { files, nodes } = input;
+  const { files, nodes, skippedFiles = [] } = input;
   const baseline = input.withStandIns(earlier);
   const names = input.withOwnKinds(input.manifests.objects.map(({ object }) => objectNameOf(object)));
   const statements = input.withStandIns(loadStatements(paths, files, options.expect, names));
@@ -90,6 +90,7 @@ export async function checkManifests(
     : undefined;
   const result: CheckResult = {
     ...input.withOwnKinds({ verdict, ...facts, risks, gate, ...(fix === undefined ? {} : { fix }) }),
+    ...(skippedFiles.length === 0 ? {} : { skippedFiles }),
     immutableFields: immutableFieldsOf(input.written),
   };
   await writeReports(result, options, paths, incidents);

@@ -40,6 +40,8 @@ export interface CheckInput {
   readonly nodes: readonly Node[];
   /** The manifest files found at the given paths, except the files of Helm charts. */
   readonly files: readonly string[];
+  /** The files that were left out because they look like Helm values. */
+  readonly skippedFiles?: readonly string[];
   /** The valid objects as they are written, before any is left out or replaced. */
   readonly written: readonly KubeObject[];
   /**
@@ -69,7 +71,14 @@ export function loadCheckInput(paths: readonly string[], options: InputOptions =
   const ofChart = (["values", "set", "release"] as const).find((name) => options[name] !== undefined);
   if (ofChart !== undefined && !paths.some(hasChart))
     throw new UsageError(`--${ofChart}: expected a Helm chart among the paths`);
-  const files = paths.flatMap((path) => withoutHelmValues(path, loadManifestPath(path, options)));
+  const files: ManifestFile[] = [];
+  const skippedFiles: string[] = [];
+  for (const path of paths)
+    for (const file of loadManifestPath(path, options))
+      if (isHelmValuesIn(path, file)) skippedFiles.push(file.path);
+      else files.push(file);
+  for (const path of skippedFiles)
+    warn(`warning: ${path}: skipped, because it looks like Helm values; the chart that they are for is not checked`);
   const input = checkInputOf(files, options.namespace);
   const { objects, flaws: errors, leftOut = [] } = input.manifests;
   printManifestWarnings(input.manifests);
@@ -78,17 +87,7 @@ export function loadCheckInput(paths: readonly string[], options: InputOptions =
   if (objects.length + errors.length + leftOut.length === 0)
     throw new UsageError(`${paths.join(", ")}: expected manifests, found no objects`);
   const nodes = options.nodes === undefined ? input.nodes : loadNodes(options.nodes);
-  return { ...input, nodes, files: paths.flatMap(listManifestFiles) };
-}
-
-/** Leaves out the Helm values among the files of a folder, with a warning for each. */
-function withoutHelmValues(path: string, files: readonly ManifestFile[]): readonly ManifestFile[] {
-  const values = files.filter((file) => isHelmValuesIn(path, file));
-  for (const file of values)
-    warn(
-      `warning: ${file.path}: skipped, because it looks like Helm values; the chart that they are for is not checked`,
-    );
-  return files.filter((file) => !values.includes(file));
+  return { ...input, nodes, files: paths.flatMap(listManifestFiles), skippedFiles };
 }
 
 /**

@@ -100,7 +100,8 @@ function countRisks(risks: readonly Risk[]): string {
 }
 
 /** Lists the things that the verdict does not cover, although a reader might assume that it does. */
-export function gapsIn({ loaded, findings, skipped = [], guesses = [], gate }: CheckResult): readonly string[] {
+export function gapsIn(result: CheckResult): readonly string[] {
+  const { loaded, findings, skipped = [], skippedFiles = [], guesses = [], gate } = result;
   const unsure = [...new Set(guesses.filter(({ isWeak }) => isWeak).map(displayName))];
   const unsimulated = loaded.filter(hasUnsimulatedPods).map(displayName);
   const unmeasured = findings.filter(({ id }) => id === "not-measured").map(displayName);
@@ -108,6 +109,7 @@ export function gapsIn({ loaded, findings, skipped = [], guesses = [], gate }: C
     ...(unmeasured.length === 0 ? [] : [`the downtime of ${joinNames(unmeasured, 2)}`]),
     ...(unsimulated.length === 0 ? [] : [`the pods of ${joinNames(unsimulated, 3)}`]),
     ...(unsure.length === 0 ? [] : [`the possible dependencies of ${joinNames(unsure, 2)}`]),
+    ...(skippedFiles.length === 0 ? [] : [`the Helm values in ${joinNames(skippedFiles, 2)}`]),
     ...skipped.filter(({ isAskedFor }) => isAskedFor).map(({ incident, reason }) => `${incident} (${reason})`),
     ...(gate?.unknownToBaseline ?? []),
   ];
