@@ -3,7 +3,7 @@ import { groupBy } from "../../../engine/simulator/collections.ts";
 import { entryPointName } from "../../cluster/driver/ingress.ts";
 import { displayName, type ObjectName } from "../../cluster/driver/names.ts";
 import type { ServedWorkload } from "../fix/unit.ts";
-import type { IncidentResult, Risk } from "../result.ts";
+import type { CheckProblem, IncidentResult, Risk } from "../result.ts";
 import { type RiskDraft, WEIGHTS } from "./draft.ts";
 import {
   fieldOf,
@@ -26,15 +26,49 @@ import { durationInWords } from "./wording.ts";
 export function downtimeRisks(
   incidents: readonly IncidentResult[],
   workloads: readonly ServedWorkload[],
+  problems: readonly CheckProblem[],
 ): readonly RiskDraft[] {
   const losses = incidents.flatMap((result) => lossesOf(result, workloads));
   const groups = groupBy(losses, (loss) => `${displayName(loss.culprit)} ${ruleOf(loss)} ${causeKeyOf(loss)}`);
-  return [...groups.values()].map((group) => draftOf(group.toSorted(largestFirst), incidents));
+  const sorted = [...groups.values()].map((group) => group.toSorted(largestFirst));
+  const blamed = new Map(problems.map((problem) => [problem, lossBehind(problem, sorted)]));
+  const failing = new Set(blamed.values());
+  return sorted.flatMap((group) => {
+    const failures = group.filter((loss) => failing.has(loss));
+    const parts = groupBy(group, (loss) => partOf(loss, failures));
+    return [...parts].map(([name, part], i) => ({
+      // The largest part keeps the key of the whole, and with it the fingerprint in SARIF.
+      ...draftOf(
+        part,
+        i === 0 ? "" : name,
+        part.filter((loss) => failing.has(loss)),
+        incidents,
+      ),
+      explains: (problem) => Number(part.some((loss) => loss === blamed.get(problem))),
+    }));
+  });
+}
+
+/** Returns the largest loss of a problem's service in its incident. */
+function lossBehind({ subject, incident }: CheckProblem, groups: readonly (readonly Loss[])[]): Loss | undefined {
+  return groups
+    .flatMap((group) => group.find((one) => one.incident === incident && entryPointName(one.service) === subject) ?? [])
+    .sort((a, b) => sizeOf(b) - sizeOf(a))[0];
 }
 
 /**
- * Returns the key by which a workload's losses are grouped into risks. All downtime of a single-pod workload is one
- * risk. With more pods, each responsible field gets its own risk.
+ * Names the part of its group to which a loss belongs. Each part becomes a risk. A loss in an incident that keeps its
+ * limits stays with a failure only if it adds nothing: it has the same cause, and is smaller.
+ */
+function partOf(loss: Loss, failures: readonly Loss[]): string {
+  const covers = (failure: Loss) =>
+    failure.incident === loss.incident || (fieldOf(failure) === fieldOf(loss) && largestFirst(failure, loss) <= 0);
+  return failures.some(covers) ? "failing" : "accepted";
+}
+
+/**
+ * Returns the key by which a workload's losses are grouped. All downtime of a single-pod workload is one
+ * group. With more pods, each responsible field gets its own.
  */
 function causeKeyOf(loss: Loss): string {
   return ruleOf(loss) === "downtime" && loss.figures?.wanted !== 1 ? (fieldOf(loss) ?? "") : "";
@@ -44,23 +78,33 @@ function causeKeyOf(loss: Loss): string {
  * Builds one risk from a group of losses.
  *
  * @param losses the losses of one workload and cause, the largest first
+ * @param part the suffix of the risk's key, if other risks have the same workload and cause
+ * @param failures the losses that fail the check. If there are any, the text names only their incidents
  */
-function draftOf(losses: readonly Loss[], results: readonly IncidentResult[]): RiskDraft {
-  const worst = losses[0]!;
+function draftOf(
+  losses: readonly Loss[],
+  part: string,
+  failures: readonly Loss[],
+  results: readonly IncidentResult[],
+): Omit<RiskDraft, "explains"> {
+  const named = losses.filter(
+    (loss) => failures.length === 0 || failures.some((one) => one.incident === loss.incident),
+  );
+  const worst = named[0]!;
   const id = ruleOf(worst);
   const seconds = secondsOf(worst);
-  const services = [...new Set(losses.map(({ service }) => entryPointName(service)))];
-  const incidents = [...new Set(losses.map(({ incident }) => incident))];
-  const key = causeKeyOf(worst);
+  const services = servicesOf(losses);
+  const incidents = incidentsOf(losses);
+  const key = `${causeKeyOf(worst)} ${part}`.trim();
   const isExpected =
     ["unnoticed-node", "restarted-node", "single-pod-service"].includes(id) || losses.every(isTolerable);
-  const { remedies, ...explanation } = remediesFor(losses);
+  const { remedies, ...explanation } = remediesFor(named);
   const risk: Risk = {
     ...worst.culprit,
     id,
     ...(key === "" ? {} : { key }),
     severity: isExpected ? "note" : "warning",
-    text: effectOf(losses, services, incidents) + guessedEffectOf(worst.culprit, services, incidents, results),
+    text: effectOf(named) + guessedEffectOf(worst.culprit, services, incidents, results),
     incidents,
     services,
     seconds: Number.isFinite(seconds) ? seconds : null,
@@ -71,17 +115,22 @@ function draftOf(losses: readonly Loss[], results: readonly IncidentResult[]): R
     remedies,
     dependants: new Set(losses.filter((loss) => !serviceOf(loss)).map(({ service }) => entryPointName(service))).size,
     weight: losses.every(isOfMetrics) ? Math.min(sizeOf(worst), WEIGHTS.metrics) : sizeOf(worst),
-    explains: ({ subject, incident }) => {
-      const loss = losses.find((one) => one.incident === incident && entryPointName(one.service) === subject);
-      return loss === undefined ? 0 : 1 + sizeOf(loss);
-    },
   };
+}
+
+function servicesOf(losses: readonly Loss[]): readonly string[] {
+  return [...new Set(losses.map(({ service }) => entryPointName(service)))];
+}
+
+function incidentsOf(losses: readonly Loss[]): readonly string[] {
+  return [...new Set(losses.map(({ incident }) => incident))];
 }
 
 /**
  * Describes the effect of a risk, such as `takes Service shop/web down for 351 s in node-lost; also in node-drained`.
  */
-function effectOf(losses: readonly Loss[], services: readonly string[], incidents: readonly string[]): string {
+function effectOf(losses: readonly Loss[]): string {
+  const [services, incidents] = [servicesOf(losses), incidentsOf(losses)];
   const worst = losses[0]!;
   const seconds = secondsOf(worst);
   const time = `${Number.isFinite(seconds) ? "for " : ""}${durationInWords(seconds)}`;

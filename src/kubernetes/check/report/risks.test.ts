@@ -463,3 +463,14 @@ test("a problem of an earlier release still belongs to the risk of its object", 
     { id: "refused", severity: "failure" },
   ]);
 });
+
+test("a failure names only the incidents that exceed a limit, and a longer accepted outage stays a risk", () => {
+  const incidents = [losing("node-lost", 351), losing("node-drained", 20), losing("pod-killed", 2)];
+  expect(assess({ incidents }, null, limit(60)).risks).toMatchObject([
+    { severity: "failure", text: "takes Service shop/web down for 351 s in node-lost" },
+  ]);
+  expect(assess({ incidents }, null, [{ ...limit(10)[0]!, incident: "node-drained" }]).risks).toMatchObject([
+    { severity: "failure", text: "takes Service shop/web down for 20 s in node-drained" },
+    { severity: "warning", text: "takes Service shop/web down for 351 s in node-lost" },
+  ]);
+});

@@ -37,7 +37,7 @@ export function risksIn(
   result: Pick<CheckResult, "loaded" | "findings" | "incidents" | "problems">,
   { workloads, locate, simulate }: RiskContext = NO_CONTEXT,
 ): readonly Risk[] {
-  const downtime = downtimeRisks(result.incidents, workloads);
+  const downtime = downtimeRisks(result.incidents, workloads, result.problems ?? []);
   const drafts = withoutConsequences(
     [
       ...result.loaded.flatMap(idleRisk),
