@@ -171,7 +171,7 @@ function explain(blocker: Blocker): string {
     case "gap":
       return (
         explainPostgresGap(host, blocker.name) ??
-        explainWithheld(host, blocker.name) ??
+        explainWithheld(host, blocker) ??
         `${host} uses ${blocker.name}${place}, which cannot be simulated. If the program can do without it, name it in allowUnsupported`
       );
   }

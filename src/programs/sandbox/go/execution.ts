@@ -1,6 +1,7 @@
 import type { ClockReading, Effect } from "../../../../models/kernel/index.ts";
 import { type BootDisk, type ProgramConfig, type ProgramTypes, reportUnsupported } from "../node/machine.ts";
 import { findShipped, Project } from "../node/modules/project.ts";
+import type { Gap } from "../node/modules/withheld.ts";
 import { Watchdog } from "../node/watchdog.ts";
 import { Counters } from "./imports/counters.ts";
 import { fileCalls } from "./imports/files.ts";
@@ -144,14 +145,15 @@ export class Execution implements Tenant {
     const config = this.#config;
     const { root, files = {} } = config;
     if (!projects.has(root)) projects.set(root, new Project(root));
-    const reportGap = (name: string) => {
-      if (config.allowUnsupported?.includes(name)) return;
+    const report = (gap: Gap) => {
+      if (config.allowUnsupported?.includes(gap.name)) return;
       this.#hasGap = true;
       // Without an instance, this is the replay of a journal. The program then starts again, and meets the gap itself.
       const stack = this.#instance === undefined ? null : describe(this.#instance.frames());
-      if (stack !== null) reportUnsupported(config, { kind: "gap", name, host: config.id, stack });
+      if (stack !== null) reportUnsupported(config, { kind: "gap", ...gap, host: config.id, stack });
     };
-    const shippedFile = (path: string) => findShipped(files, projects.get(root)!, path, reportGap);
+    const reportGap = (name: string) => report({ name });
+    const shippedFile = (path: string) => findShipped(files, projects.get(root)!, path, report);
     const frames = () => this.#instance.frames();
     const onRequest = (method: string, path: string) => this.#observations?.onRequest?.(method, path, frames);
     const onBusyLoop = () => this.#observations?.addBusyLoop(frames());

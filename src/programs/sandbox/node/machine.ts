@@ -9,7 +9,7 @@ import { CodeLog } from "./code-log.ts";
 import type { HttpAnswer, HttpRequest, HttpResponse } from "./http.ts";
 import { ModuleFunctions } from "./modules/program.ts";
 import { findShipped } from "./modules/project.ts";
-import { withheldGap } from "./modules/withheld.ts";
+import { type Gap, withheldGap } from "./modules/withheld.ts";
 import { HOST_SERVICES, NODE_LIBRARY } from "./platform.ts";
 import type { Duration } from "./realm/durations.ts";
 import type { Callback, Host } from "./realm/host.ts";
@@ -95,7 +95,7 @@ export type UnsupportedCallOrStall = {
   /** The program's own frames, innermost first. */
   readonly stack: readonly string[];
 } & (
-  | { readonly kind: "gap"; readonly name: string }
+  | ({ readonly kind: "gap" } & Gap)
   /**
    * A step that does not return. `busyWait` means that its loop reads the clock, so it might return in real Node.
    * `spinWait` means that its loop may be waiting for the clock or for another goroutine, so it might return in native
@@ -216,6 +216,10 @@ export class Realm {
     const watchdog = new Watchdog(file, captureCallSites, config.stepLimitMs);
     this.#config = config;
     this.#watchdog = watchdog;
+    const reportGap = (gap: Gap, sites?: readonly NodeJS.CallSite[]) => {
+      if (!config.allowUnsupported?.includes(gap.name))
+        this.#report({ kind: "gap", ...gap }, sites ?? captureCallSites());
+    };
     const host: Host = {
       ...HOST_SERVICES,
       ...{
@@ -232,11 +236,11 @@ export class Realm {
       },
       timerSlackMs: seedOfRun % 4 === 0 ? 16 : 1,
       drain: () => void evaluate(DRAIN),
-      shippedFile: (path) => findShipped(files, program.project, path, host.reportGap),
+      shippedFile: (path) => findShipped(files, program.project, path, reportGap),
       resolveModule(request, from, kind) {
         const found = program.resolve(request, from, kind);
         const withheld = found === null ? program.project.withheldModule(request, from) : null;
-        if (withheld !== null) host.reportGap(withheldGap(withheld));
+        if (withheld !== null) reportGap(withheldGap(withheld));
         return found;
       },
       loadModule: (path) => (program.isLoaded(path) ? program.load(path) : watchdog.without(() => program.load(path))),
@@ -245,9 +249,7 @@ export class Realm {
       locateFrame: (script, line, column) => locateStackLine(file, root, script, line, column),
       pollTicks: POLL_TICKS,
       poll: (tick, clockReads) => this.#watchdog.poll(tick, clockReads),
-      reportGap: (name, sites) => {
-        if (!config.allowUnsupported?.includes(name)) this.#report({ kind: "gap", name }, sites ?? captureCallSites());
-      },
+      reportGap: (name, sites) => reportGap({ name }, sites),
     };
     kernelScript ??= compileKernel();
     this.#kernel = evaluate<typeof createKernel>(kernelScript)(host);
@@ -322,7 +324,7 @@ export class Realm {
     return this.#standStill(JSON.parse(this.#kernel.printedBeforeStall()));
   }
 
-  #report(what: { kind: "gap"; name: string } | { kind: "stall" | "busyWait" }, sites: readonly NodeJS.CallSite[]) {
+  #report(what: ({ kind: "gap" } & Gap) | { kind: "stall" | "busyWait" }, sites: readonly NodeJS.CallSite[]) {
     const config = this.#config;
     if (blockers.has(config)) return;
     blockers.set(config, { ...what, host: config.id, stack: describeFrames(config.program, config.root, sites) });

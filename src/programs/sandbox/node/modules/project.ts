@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, posix, relative, sep } from "node:path";
 import { foldersUpFrom, packageNameOf } from "../../../../os/packages.ts";
-import { readWithheld, WITHHELD_FILE, type Withheld, withheldGap } from "./withheld.ts";
+import { type Gap, readWithheld, WITHHELD_FILE, type Withheld, withheldGap } from "./withheld.ts";
 
 /** A file or folder that exists on a simulated host from the start. Its content is read on demand. */
 export type ShippedFile =
@@ -202,7 +202,7 @@ export function findShipped(
   texts: Readonly<Record<string, string>>,
   project: Project,
   path: string,
-  reportGap: (name: string) => void,
+  reportGap: (gap: Gap) => void,
 ): ShippedFile | undefined {
   const file = findAmong(texts, path) ?? project.find(path);
   if (file === undefined && project.isWithheld(path)) reportGap(withheldGap(path));

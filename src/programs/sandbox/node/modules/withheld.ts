@@ -42,24 +42,27 @@ export function readWithheld(root: string): Withheld | null {
   };
 }
 
-const PREFIX = "withheld: ";
+/** An unsupported call. */
+export interface Gap {
+  /** The name that the option `allowUnsupported` takes. */
+  readonly name: string;
+  /** The path or package that the program looked for, if the call is unsupported only on a queue worker. */
+  readonly withheld?: string;
+}
 
-/**
- * Returns the name of the unsupported call that is reported when a program accesses a path or package that was left out
- * of a queue worker's copy of the project. The option `allowUnsupported` takes this name.
- */
-export function withheldGap(pathOrPackage: string): string {
-  return PREFIX + pathOrPackage;
+/** Returns the unsupported call for a path or package that was left out of a queue worker's copy of the project. */
+export function withheldGap(pathOrPackage: string): Gap {
+  return { name: `withheld: ${pathOrPackage}`, withheld: pathOrPackage };
 }
 
 /**
  * Explains why a run is undecided after a program looked for a file or package that queue workers do not get. Returns
- * null if `name` is a different kind of unsupported call.
+ * null for a different kind of unsupported call.
  */
-export function explainWithheld(host: string, name: string): string | null {
-  if (!name.startsWith(PREFIX)) return null;
+export function explainWithheld(host: string, { name, withheld }: Gap): string | null {
+  if (withheld === undefined) return null;
   return (
-    `${host} looks for ${name.slice(PREFIX.length)}, which the workers of a queue do not get. Use --shard instead, ` +
+    `${host} looks for ${withheld}, which the workers of a queue do not get. Use --shard instead, ` +
     `or add ${JSON.stringify(name)} to allowUnsupported if the program can do without it`
   );
 }
