@@ -232,7 +232,8 @@ function whyRequestsFail(object: KubeObject, isRolled: boolean, { program, servi
   const { readinessProbe, startupProbe, lifecycle, name } = containersOf(object)[serving]!;
   const isUnprobed = (readinessProbe ?? startupProbe) === undefined;
   const pauses =
-    lifecycle?.preStop !== undefined || program?.shutdown.some(({ value }) => value.container === name) === true;
+    lifecycle?.preStop !== undefined ||
+    program?.shutdown.some(({ value }) => value.container === name && value.seconds > 0) === true;
   if (isUnprobed && ((program?.start?.value.seconds ?? 0) > 1 || (isRolled && pauses)))
     return cause(
       `${field}.readinessProbe`,

@@ -6,6 +6,7 @@ import { displayName } from "../cluster/driver/names.ts";
 import { fixAsMarkdown } from "./fix/report.ts";
 import { matrixRows, SERVICE_CELLS } from "./render.ts";
 import { risksIn } from "./report/risks.ts";
+import { detailsInSection, HEADINGS, sectionsOf, suggestionsFor } from "./report/sections.ts";
 import {
   detailsOf,
   gapsIn,
@@ -65,7 +66,8 @@ export function checkAsJunit(result: CheckResult, problems: readonly CheckProble
       .filter(({ severity }) => severity === "warning")
       .map((risk) => {
         const name = [displayName(risk), risk.key ?? []].flat().join(": ");
-        return testCase(risk.id, name, `<skipped message="${xml(headlineOf(risk))}">${explained(risk)}</skipped>`);
+        const message = `${risk.unconfirmed === undefined ? "" : "Unconfirmed: "}${headlineOf(risk)}`;
+        return testCase(risk.id, name, `<skipped message="${xml(message)}">${explained(risk)}</skipped>`);
       }),
     ...gapsIn(result).map((gap) => testCase("not-checked", gap, `<skipped message="${xml(`Not checked: ${gap}`)}"/>`)),
   ];
@@ -94,19 +96,27 @@ export function checkAsMarkdown(result: CheckResult, problems: readonly CheckPro
   const line = (cells: readonly string[]) => `| ${cells.map(markdownCell).join(" | ")} |`;
   const item = (risk: Risk) => [
     `- **${markdownCell(displayName(risk))}** ${markdownCell(risk.text)}${risk.file === undefined ? "" : ` (${markdownCell(placeOf(risk))})`}`,
-    ...detailsOf(risk).map((text) => `  - ${markdownCell(text)}`),
+    ...detailsInSection(risk).map((text) => `  - ${markdownCell(text)}`),
   ];
-  const listOf = (severity: Risk["severity"]) => risks.filter((risk) => risk.severity === severity).flatMap(item);
+  const sections = sectionsOf(risks);
   const section = (title: string, lines: readonly string[]) => (lines.length === 0 ? [] : ["", title, "", ...lines]);
-  const notes = [...guesses.map((guess) => `- Guessed: ${markdownCell(guessInWords(guess))}`), ...listOf("note")];
+  const notes = [
+    ...guesses.map((guess) => `- Guessed: ${markdownCell(guessInWords(guess))}`),
+    ...sections.notes.flatMap(item),
+  ];
   const table =
     head === undefined || rows.length === 0 ? [] : [line(head), line(head.map(() => "---")), ...rows.map(line)];
   const scope = scopeInWords(result);
   return [
     `### seatrial check: ${verdictInWords(result, risks)}`,
     ...(scope === "" ? [] : ["", markdownCell(scope)]),
-    ...section("Not as expected:", listOf("failure")),
-    ...section("Risks, the worst first:", listOf("warning")),
+    ...section(HEADINGS.failures, sections.failures.flatMap(item)),
+    ...section(HEADINGS.ranked, sections.ranked.flatMap(item)),
+    ...section(
+      HEADINGS.suggestions,
+      suggestionsFor(risks).map((text) => `- ${markdownCell(text)}`),
+    ),
+    ...section(HEADINGS.observations, sections.observations.flatMap(item)),
     ...section(SERVICE_CELLS, table),
     ...section("<details><summary>Guesses and notes</summary>", notes.length === 0 ? [] : [...notes, "", "</details>"]),
     ...(result.fix === undefined ? [] : [fixAsMarkdown(result.fix)]),

@@ -24,8 +24,8 @@ export interface CheckResult {
   /** Why the verdict is `violated`. */
   readonly problems?: readonly CheckProblem[];
   /**
-   * All findings, problems and downtime merged into one list of risks, the worst first. Every report format shows this
-   * list.
+   * All findings, problems and downtime merged into one list of risks, the worst first, with unconfirmed warnings
+   * after the other warnings. Every report format shows this list.
    */
   readonly risks?: readonly Risk[];
   readonly gate?: Gate;
@@ -79,6 +79,11 @@ export interface Finding extends CheckFinding, Partial<SourceLocation> {
  */
 export interface Risk extends Finding {
   readonly severity: Severity;
+  /**
+   * Set if the harm was not measured, or only under an assumption about the program: says which, and how to confirm it.
+   * Reports list such a warning apart, as an observation. It counts for limits and baselines like any other.
+   */
+  readonly unconfirmed?: string;
   /** Why it happens, if `text` does not say so. */
   readonly cause?: string;
   readonly incidents?: readonly string[];

@@ -48,7 +48,8 @@ async function check(objects: readonly object[], options: CheckCommandOptions, v
   if (values !== undefined) writeFileSync(join(folder, "db-values.yaml"), values);
   const result = await checkManifests([folder], { workers: 1, ...options }, ignore, ignore);
   const riskOf = (name: string, id = "downtime") => result.risks!.find((one) => one.name === name && one.id === id)!;
-  return { result, riskOf, linesOf: (name: string, id?: string) => detailsOf(riskOf(name, id)).join("\n") };
+  const fixesOf = (name: string) => result.risks!.flatMap((one) => (one.name === name && one.fix) || []).join("; ");
+  return { result, riskOf, fixesOf, linesOf: (name: string, id?: string) => detailsOf(riskOf(name, id)).join("\n") };
 }
 
 test("advice comes with its measured effect and with what remains, and --fix has the same changes", async () => {
@@ -60,7 +61,10 @@ test("advice comes with its measured effect and with what remains, and --fix has
     fix: true,
   });
   expect(linesOf("web")).toMatch(
-    /fix: if the program can run as several instances.*\nwith it: 0 s down in node-lost, but 50 % of the requests fail for 5\d s \(until .*\); 0 s in rollout; it still goes down with db$/,
+    /fix: if the program can run as several instances.*\nwith it: 0 s down in node-lost, but 50 % of the requests fail for 5\d s \(until .*\); it still goes down with db$/,
+  );
+  expect(detailsOf(result.risks!.find((one) => one.name === "web" && one.unconfirmed)!).join()).toContain(
+    "with it: 0 s in rollout",
   );
   expect(linesOf("proxy")).toContain("fix: run two replicas");
   expect(riskOf("db").seconds).toBeNull();
@@ -145,7 +149,7 @@ test("Helm values in a folder are skipped, and a Service that nothing uses comes
       options,
       "auth: {}\n",
     );
-    expect(renderSummary(result)).toMatch(/fix: .*pod template.* \(not\s+simulated\)/);
+    expect(renderSummary(result)).toMatch(/not simulated\)?:.*pod\s+template/s);
     expect(scopeInWords(result)).toMatch(/Not checked: the Helm values in \S*db-values\.yaml/);
     return result.risks!.filter(({ severity }) => severity === "warning").map(({ id }) => id);
   };
@@ -192,11 +196,11 @@ test("a single instance gets no probe that would run it twice, and a guessed slo
   const store = app("db", { container: { image: "mongo:8" } });
   const env = [{ name: "DATABASE_URL", value: "postgres://outside.example.com/app" }];
   const web = app("web", { container: { env, livenessProbe: { httpGet: { path: "/alive", port: 80 } } } });
-  const { result, riskOf } = await check([...nodesIn("ab"), ...store, ...web], {
+  const { result, fixesOf } = await check([...nodesIn("ab"), ...store, ...web], {
     incidents: ["rollout", "node-restarted"],
   });
-  expect(riskOf("db").fix).toContain("Recreate");
-  expect(riskOf("db").fix).not.toContain("readiness probe");
+  expect(fixesOf("db")).toContain("Recreate");
+  expect(fixesOf("db")).not.toContain("readiness probe");
   expect(result.risks!.findLast(({ severity }) => severity === "warning")).toMatchObject({
     id: "probe-kills-start",
     isGuessed: true,
@@ -211,9 +215,9 @@ test("a nodeName does not make a program a single instance, and goes only after 
   });
   const objects = [...nodesIn("ab"), ...web, ...wiki];
   const planned = await check(objects, { incidents: ["rollout", "pod-killed"] });
-  expect(planned.riskOf("web").fix).toMatch(/remove nodeName, and run two replicas/);
-  expect(planned.riskOf("web").fix).toContain("add a readiness probe");
-  expect(planned.riskOf("web").fix).not.toMatch(/side by side|does harm/);
+  expect(planned.fixesOf("web")).toMatch(/remove nodeName, and run two replicas/);
+  expect(planned.fixesOf("web")).toContain("add a readiness probe");
+  expect(planned.fixesOf("web")).not.toMatch(/side by side|does harm/);
   const { riskOf } = await check(objects, { incidents: ["node-restarted"] });
   expect(riskOf("wiki").fix).toMatch(/^move its data .* only then let the scheduler choose/);
 });
@@ -255,10 +259,12 @@ test("releasing lost nodes brings back neither node-local data nor the disk of a
     }),
   ];
   const local = await check(store("local-path"), { incidents: ["node-lost"] });
-  expect(local.linesOf("db")).toMatch(/data stays on its node\)\nfix: move its data .*local-path.*\(not simulated\)$/);
+  expect(local.linesOf("db")).toMatch(
+    /data stays on its node\)\nsuggestion \(not simulated\): move its data .*local-path/,
+  );
   expect(scopeInWords(local.result)).toContain("node-local data on Deployment default/db");
   const zonal = await check(store("ssd"), { incidents: ["zone-lost"] });
-  expect(zonal.linesOf("db")).toMatch(/lost zone\)\nfix: replicate its data to another zone.*\(not simulated\)$/);
+  expect(zonal.linesOf("db")).toMatch(/lost zone\)\nsuggestion \(not simulated\): replicate its data to another zone/);
 });
 
 const inShop = <O extends { metadata: object }>(one: O) => ({
@@ -355,6 +361,6 @@ test("the advice of a rule for a webhook's replicas is simulated, and its altern
   };
   const { linesOf } = await check([...nodesIn("ab"), ...app("web"), configuration], { incidents: ["node-restarted"] });
   expect(linesOf("policy", "webhook-guards-all-pods")).toMatch(
-    /two replicas.*\nwith it: 0 s down.*\nnot simulated: .*objectSelector$/,
+    /two replicas.*\nwith it: 0 s down.*\nsuggestion \(not simulated\): .*objectSelector$/,
   );
 });

@@ -46,6 +46,8 @@ export interface ServedWorkload {
   readonly hasDisk?: boolean;
   /** Whether the manifests show that several pods of the workload work as one service. */
   readonly isScalable?: boolean;
+  /** Whether `seatrial.expect` states these timings of the program. */
+  readonly stated?: Readonly<Record<"start" | "shutdown", boolean>>;
   /** The number of pods that the workload needs for its quorum, or 0 if it has no quorum. */
   readonly majority: number;
   /** The time after which no proxy or ingress controller sends requests to a deleted pod. */
@@ -112,6 +114,7 @@ export function servedWorkloads(
       localData: localDataOf(object, objects)?.place,
       hasDisk: hasDisk(object, objects),
       isScalable: Boolean(program.scalable),
+      stated: { start: program.start?.isStated === true, shutdown: program.shutdown.some(({ isStated }) => isStated) },
       majority: quorum === null ? 0 : quorum.value.majority - (quorum.value.members - desiredPodCount(object)),
     };
   });

@@ -1,10 +1,10 @@
-import { joinNames } from "../../../engine/narration/text.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
 import { entryPointName } from "../../cluster/driver/ingress.ts";
-import { displayName, type ObjectName } from "../../cluster/driver/names.ts";
+import { displayName } from "../../cluster/driver/names.ts";
 import type { ServedWorkload } from "../fix/unit.ts";
 import type { CheckProblem, IncidentResult, Risk } from "../result.ts";
 import { type RiskDraft, WEIGHTS } from "./draft.ts";
+import { assumptionOf, doubtAboutLoss } from "./evidence.ts";
 import {
   fieldOf,
   isOfMetrics,
@@ -42,7 +42,6 @@ export function downtimeRisks(
         part,
         i === 0 ? "" : name,
         part.filter((loss) => failing.has(loss)),
-        incidents,
       ),
       explains: (problem) => Number(part.some((loss) => loss === blamed.get(problem))),
     }));
@@ -57,13 +56,16 @@ function lossBehind({ subject, incident }: CheckProblem, groups: readonly (reado
 }
 
 /**
- * Names the part of its group to which a loss belongs. Each part becomes a risk. A loss in an incident that keeps its
- * limits stays with a failure only if it adds nothing: it has the same cause, and is smaller.
+ * Names the part of its group to which a loss belongs. Each part becomes a risk. Losses that rest on an assumption are
+ * apart from the others. A loss in an incident that keeps its limits stays with a failure only if it adds nothing: it
+ * has the same cause, and is smaller.
  */
 function partOf(loss: Loss, failures: readonly Loss[]): string {
   const covers = (failure: Loss) =>
     failure.incident === loss.incident || (fieldOf(failure) === fieldOf(loss) && largestFirst(failure, loss) <= 0);
-  return failures.some(covers) ? "failing" : "accepted";
+  const assumption = assumptionOf(loss);
+  const isFailing = failures.some((failure) => assumptionOf(failure) === assumption && covers(failure));
+  return `${assumption?.key ?? "measured"}${isFailing ? " failing" : ""}`;
 }
 
 /**
@@ -81,12 +83,7 @@ function causeKeyOf(loss: Loss): string {
  * @param part the suffix of the risk's key, if other risks have the same workload and cause
  * @param failures the losses that fail the check. If there are any, the text names only their incidents
  */
-function draftOf(
-  losses: readonly Loss[],
-  part: string,
-  failures: readonly Loss[],
-  results: readonly IncidentResult[],
-): Omit<RiskDraft, "explains"> {
+function draftOf(losses: readonly Loss[], part: string, failures: readonly Loss[]): Omit<RiskDraft, "explains"> {
   const named = losses.filter(
     (loss) => failures.length === 0 || failures.some((one) => one.incident === loss.incident),
   );
@@ -104,7 +101,7 @@ function draftOf(
     id,
     ...(key === "" ? {} : { key }),
     severity: isExpected ? "note" : "warning",
-    text: effectOf(named) + guessedEffectOf(worst.culprit, services, incidents, results),
+    text: effectOf(named),
     incidents,
     services,
     seconds: Number.isFinite(seconds) ? seconds : null,
@@ -113,6 +110,7 @@ function draftOf(
   return {
     risk,
     remedies,
+    doubt: doubtAboutLoss(worst),
     dependants: new Set(losses.filter((loss) => !serviceOf(loss)).map(({ service }) => entryPointName(service))).size,
     weight: losses.every(isOfMetrics) ? Math.min(sizeOf(worst), WEIGHTS.metrics) : sizeOf(worst),
   };
@@ -148,19 +146,4 @@ function effectOf(losses: readonly Loss[]): string {
       ? ""
       : `; also in ${incidents.length === 2 ? incidents[1] : `${incidents.length - 1} more incidents`}`;
   return `${what} ${time} in ${worst.incident}${others}`;
-}
-
-/** Names the further services that a workload's losses would affect if weakly guessed dependencies were real. */
-function guessedEffectOf(
-  culprit: ObjectName,
-  measured: readonly string[],
-  incidents: readonly string[],
-  results: readonly IncidentResult[],
-): string {
-  const guessed = results
-    .flatMap(({ incident, services }) => (incidents.includes(incident) ? services : []))
-    .filter(({ perhapsCausedBy = [] }) => perhapsCausedBy.some((one) => displayName(one) === displayName(culprit)))
-    .map(entryPointName);
-  const further = [...new Set(guessed)].filter((name) => !measured.includes(name));
-  return further.length === 0 ? "" : `; ${joinNames(further, 2)} may need it too`;
 }

@@ -6,6 +6,8 @@ export interface RiskDraft {
   readonly risk: Risk;
   /** The advice for the risk. If omitted, the risk has only its `fix`, which cannot be simulated. */
   readonly remedies?: readonly Remedy[];
+  /** Why the risk is unconfirmed, and how to confirm it. Undefined for harm that facts alone have shown. */
+  readonly doubt?: string | undefined;
   /** The weight by which risks are sorted, highest first. See {@link WEIGHTS}. */
   readonly weight: number;
   /** The number of affected Services, Ingresses and routes, without the Services of the workload itself. */
@@ -72,7 +74,7 @@ export const WEIGHTS = {
   restart: 30,
   /** The highest weight for a workload whose Services are only scraped for metrics, because no client waits for it. */
   metrics: 60,
-  /** The weight of a broken object that nothing uses, or of a harm that is only a guess. Any measured loss has more. */
+  /** The weight of a broken object that nothing uses, or of a harm that is only a guess. */
   doubtful: 0,
 } as const;
 

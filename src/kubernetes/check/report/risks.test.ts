@@ -1,6 +1,10 @@
 import { describe, expect, test } from "vitest";
+import { applicationOf } from "../application/index.ts";
+import type { Statement } from "../application/types.ts";
+import { causeOf } from "../deciding-fields.ts";
 import type { Expectation } from "../expectations.ts";
-import type { ServedWorkload } from "../fix/unit.ts";
+import { type ServedWorkload, servedWorkloads } from "../fix/unit.ts";
+import { INCIDENTS } from "../incidents.ts";
 import { limitedServices, problemsIn } from "../problems.ts";
 import { renderSteadyState } from "../render.ts";
 import { checkAsJunit, checkAsMarkdown } from "../reports.ts";
@@ -95,7 +99,7 @@ describe.each(WRONG)("an object that %s", (text, facts) => {
       sarifOf(result),
     ])
       expect(report).toContain(text);
-    expect(renderVerdict(result)).toMatch(/^NO FAILURE, but 1 risk/);
+    expect(renderVerdict(result)).toMatch(/^NO FAILURE, but 1 (risk|observation)/);
   });
 
   test("fails a baseline that lacks it, and only that", () => {
@@ -168,7 +172,7 @@ test("the last line names what was not checked", () => {
   const skipped = [{ incident: "master-lost", reason: "one master", isAskedFor: true }];
   const facts = { loaded: [...LOADED, DATABASE], incidents: [losing("rollout", 0)], skipped };
   expect(renderVerdict(assess(facts, null, limit(0)))).toBe(
-    "NO FAILURE, but 1 risk. 1 Service keeps its limits in rollout. Not checked: the pods of Cluster shop/db; master-lost (one master).\n",
+    "NO FAILURE, but 1 observation. 1 Service keeps its limits in rollout. Not checked: the pods of Cluster shop/db; master-lost (one master).\n",
   );
   expect(renderVerdict(assess({ incidents: facts.incidents }))).toContain("downtime has no limit");
   expect(assess({ skipped }).verdict).toBe("unknown");
@@ -214,7 +218,8 @@ test("a single pod does not hide what fails in each rollout", () => {
   const rollout = losing("rollout", 1);
   const workloads = [{ ...rollout.workloads[0]!, decidedBy: "lifecycle.preStop", decidingField: "lifecycle.preStop" }];
   expect(assess({ incidents: [losing("node-lost", 351), { ...rollout, workloads }] }).risks).toMatchObject([
-    { cause: "spec.replicas: 1; in rollout, lifecycle.preStop" },
+    { cause: "spec.replicas: 1" },
+    { cause: "lifecycle.preStop", key: "shutdown" },
   ]);
 });
 
@@ -224,7 +229,7 @@ test("the summary of many risks fits a screen, and counts the rest", () => {
   const result = assess({ findings, incidents: names.map((name) => losing("node-lost", 351, 1, name)) });
   const summary = renderSummary(result);
   expect((summary + renderVerdict(result)).trimEnd().split("\n").length).toBeLessThanOrEqual(40);
-  expect(summary).toMatch(/… and 11\d more: port /);
+  expect(summary).toMatch(/… and 5\d more: port /);
 });
 
 test("only results of one rule at one line set GitHub's own fingerprint", () => {
@@ -326,14 +331,18 @@ describe("advice for single pods", () => {
       return { object, single: "", services: [], subjects: [], isScalable } as unknown as ServedWorkload;
     });
     const incidents = Object.keys(scalable).map((name) => losing("node-lost", 350, 1, name));
-    const risks = risksIn({ loaded: [], findings: [], incidents }, { workloads, locate: () => undefined });
+    const helps = { outcome: "helps", effect: { incident: "node-lost", seconds: 0, failedShare: 0 } } as const;
+    const risks = risksIn(
+      { loaded: [], findings: [], incidents },
+      { workloads, locate: () => undefined, simulate: (tests) => new Map(tests.map((one) => [one, helps])) },
+    );
     return renderSummary({ ...assess({}), risks }).replace(/\s+/g, " ");
   };
 
   test("has a condition unless the manifests show that replicas are safe, and groups keep the two apart", () => {
     const [, conditional, safe] = summaryOf({ a: false, b: true, c: false, d: false, e: false }).split(" ! ");
     expect(conditional).toMatch(
-      /fix: if the program can .* \(not simulated\) also, each on the same condition: c \(350 s\), d \(350 s\) and e \(350 s\)$/,
+      /fix: if the program can .* also, each on the same condition: c \(350 s\), d \(350 s\) and e \(350 s\)$/,
     );
     expect(safe).toMatch(/^Deployment shop\/b .* fix: run two replicas/);
   });
@@ -401,10 +410,10 @@ test("the summary lists the dependencies of a workload in one clause", () => {
   );
 });
 
-test("a warning that needs no incident comes before endless downtime, and one that stops all pods comes first", () => {
+test("measured downtime comes before the warnings of rules, of which one that stops all pods comes first", () => {
   const findings = ["port", "wrong-address", "pod-security"].map((id) => ({ ...PORT, id }));
   const result = assess({ findings, incidents: [losing("node-lost", null)] });
-  expect(result.risks!.map(({ id }) => id)).toEqual(["pod-security", "wrong-address", "downtime", "port"]);
+  expect(result.risks!.map(({ id }) => id)).toEqual(["downtime", "pod-security", "wrong-address", "port"]);
   expect(renderVerdict(result)).toContain("Not checked: the effect of Pod Security");
 });
 
@@ -473,4 +482,63 @@ test("a failure names only the incidents that exceed a limit, and a longer accep
     { severity: "failure", text: "takes Service shop/web down for 20 s in node-drained" },
     { severity: "warning", text: "takes Service shop/web down for 351 s in node-lost" },
   ]);
+});
+
+describe("what was not measured", () => {
+  const object = {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { namespace: "shop", name: "web" },
+    spec: { template: { spec: { containers: [{ name: "web", image: "web:1" }] } } },
+  };
+  const stating = (key: Statement["key"]): Statement[] => [{ subject: "*", key, value: 0, from: "a file" }];
+  const decidedBy = (decidingField: string, result: IncidentResult): IncidentResult => ({
+    ...result,
+    workloads: result.workloads.map((one) => ({ ...one, decidedBy: decidingField, decidingField, remedy: "try this" })),
+  });
+
+  test("stands apart from the ranked risks, or is marked", () => {
+    const result = assess({ findings: [PORT], incidents: [decidedBy("tolerations", losing("node-lost", 351))] });
+    for (const report of [renderSummary(result), renderRisks(result), checkAsMarkdown(result, [])]) {
+      const [ranked, suggested, observed] = report.split(/Suggestions, not simulated:|Observations, to be confirmed:/);
+      expect(ranked).toContain("351 s");
+      expect(ranked).not.toMatch(/try this|another port/);
+      expect(suggested).toContain("try this");
+      expect(observed).toMatch(/another port.*unconfirmed: /s);
+    }
+    expect(checkAsJunit(result, [])).toContain("Unconfirmed: Service shop/web");
+    expect(JSON.parse(sarifOf(result)).runs[0].results).toMatchObject([
+      { message: { text: expect.stringContaining("suggestion (not simulated): try this") } },
+      { level: "warning", properties: { tags: ["unconfirmed"] } },
+    ]);
+    expect(renderVerdict(result)).toMatch(/^NO FAILURE, but 1 risk and 1 observation\./);
+  });
+
+  test("is not pushed off the screen", () => {
+    const incidents = [..."abcdefgh"].map((name) =>
+      decidedBy(`${name} `.repeat(120), losing("node-lost", 351, 1, name)),
+    );
+    expect(renderSummary(assess({ findings: [PORT], incidents }))).toContain("has another port");
+  });
+
+  test.each([
+    ["preStop", "shutdown"],
+    ["readinessProbe", "start"],
+  ] as const)("includes a loss from %s until %s is stated, which still exceeds a limit", (field, key) => {
+    const incidents = [decidedBy(field, losing("rollout", 5))];
+    const riskWith = (statements: Statement[]) => riskOf(incidents, servedWorkloads([object], statements)[0]!)!;
+    expect(riskWith([]).unconfirmed).toContain(`Deployment shop/web: { ${key}: `);
+    expect(riskWith(stating(key)).unconfirmed).toBeUndefined();
+    expect(assess({ incidents }, null, limit(1))).toMatchObject({
+      verdict: "violated",
+      risks: [{ severity: "failure" }],
+    });
+  });
+
+  test("keeps its cause when the user confirms that the program stops at SIGTERM", () => {
+    const { programs } = applicationOf({ objects: [{ object, file: "", line: 0 }], statements: stating("shutdown") });
+    const seen = { program: programs.get("Deployment shop/web"), hasFailedRequests: true };
+    const rollout = INCIDENTS.find(({ name }) => name === "rollout")!;
+    expect(causeOf(rollout, object, losing("rollout", 0).workloads[0]!, seen).decidingField).toMatch(/preStop$/);
+  });
 });

@@ -2,7 +2,7 @@ import { joinNames } from "../../../engine/narration/text.ts";
 import { displayName, displayNameOf, type ObjectName } from "../../cluster/driver/names.ts";
 import { SHARED_DISK } from "../findings/disks.ts";
 import type { ServedWorkload } from "../fix/unit.ts";
-import type { Advice, CheckProblem, CheckResult, LoadedObject, Risk, Severity, SourceLocation } from "../result.ts";
+import type { Advice, CheckProblem, CheckResult, LoadedObject, Risk, SourceLocation } from "../result.ts";
 import { blockedRisks } from "./blocked.ts";
 import { downtimeRisks } from "./downtime.ts";
 import {
@@ -13,8 +13,10 @@ import {
   type RiskDraft,
   WEIGHTS,
 } from "./draft.ts";
+import { doubtAboutFinding } from "./evidence.ts";
 import { findingsOf, isSilentService, NO_FIGURES, NOT_SIMULATED, originOfIdle, type RatedFinding } from "./findings.ts";
 import { remediesOfRule } from "./rule-remedies.ts";
+import { sectionsOf } from "./sections.ts";
 import { adviceInWords } from "./wording.ts";
 
 /** The information about the manifests that deriving risks needs, and that a result does not contain. */
@@ -26,8 +28,6 @@ export interface RiskContext {
 }
 
 const NO_CONTEXT: RiskContext = { workloads: [], locate: () => undefined };
-
-const ORDER: readonly Severity[] = ["failure", "warning", "note"];
 
 /**
  * Returns the risks of a result, one for each cause, the worst first. Each problem belongs to exactly one risk, and
@@ -55,7 +55,10 @@ export function risksIn(
     else problemsOf.get(drafts[scores.indexOf(best)]!)!.push(problem);
   }
   const rated = worstFirst(
-    [...problemsOf].map(([draft, problems]) => ({ ...draft, risk: withSeverity(draft.risk, problems) })),
+    [...problemsOf].map(([draft, problems]) => ({
+      ...draft,
+      risk: withDoubt(withSeverity(draft.risk, problems), draft.doubt),
+    })),
   );
   const tests = rated
     .filter(({ risk }) => risk.severity !== "note")
@@ -68,14 +71,15 @@ export function risksIn(
 const TIE_SHARE = 0.1;
 const TIE_SECONDS = 5;
 
-/** Sorts risks by severity and weight. Of losses that are about equally long, the one with more dependants comes first. */
+/** Sorts risks by section and weight. Of losses that are about equally long, the one with more dependants comes first. */
 function worstFirst(drafts: readonly RiskDraft[]): readonly RiskDraft[] {
   const widerFirst = (a: RiskDraft, b: RiskDraft) =>
     (b.dependants ?? 0) - (a.dependants ?? 0) || (b.risk.services?.length ?? 0) - (a.risk.services?.length ?? 0);
-  return ORDER.flatMap((severity) => {
+  const { failures, ranked, observations, notes } = sectionsOf(drafts.map(({ risk }) => risk));
+  return [failures, ranked, observations, notes].flatMap((section) => {
     let longest = Number.POSITIVE_INFINITY;
     return drafts
-      .filter(({ risk }) => risk.severity === severity)
+      .filter(({ risk }) => section.includes(risk))
       .sort((a, b) => b.weight - a.weight)
       .map((draft) => {
         const { weight, risk } = draft;
@@ -101,6 +105,10 @@ function withAdvice(
   const kept = advice.filter(({ outcome }) => outcome !== "no-help");
   const { fix: _, ...rest } = risk;
   return { ...rest, ...(kept.length === 0 ? {} : { fix: kept.map(adviceInWords).join("; ") }), advice };
+}
+
+function withDoubt(risk: Risk, doubt: string | undefined): Risk {
+  return doubt === undefined || risk.severity === "note" ? risk : { ...risk, unconfirmed: doubt };
 }
 
 function withSeverity(risk: Risk, problems: readonly CheckProblem[]): Risk {
@@ -166,7 +174,7 @@ function findingRisk(finding: RatedFinding, remedies: readonly Remedy[]): RiskDr
       : isBroken
         ? WEIGHTS.broken
         : (WEIGHTS_OF_RULES[finding.id] ?? WEIGHTS.finding);
-  return { risk: finding, remedies, weight, explains: isAbout(finding) };
+  return { risk: finding, remedies, weight, doubt: doubtAboutFinding(finding), explains: isAbout(finding) };
 }
 
 function problemRisk({ subject, incident, text }: CheckProblem): RiskDraft {
@@ -246,6 +254,8 @@ function withoutConsequences(drafts: readonly RiskDraft[], workloads: readonly S
       const sharing = draft.waitsFor === "disk" ? sharingOf(draft.risk) : undefined;
       return {
         ...draft,
+        // A measured consequence confirms its cause.
+        doubt: joined.every(({ doubt }) => doubt !== undefined) ? draft.doubt : undefined,
         ...(sharing === undefined && fix === undefined ? {} : { remedies: [] }),
         risk: {
           ...draft.risk,

@@ -46,6 +46,7 @@ export function checkAsSarif(result: CheckResult, options: SarifOptions): string
       level: risk.severity === "failure" ? "error" : "warning",
       message: { text: [headlineOf(risk), ...detailsOf(risk)].map(messageOf).join("\n") },
       locations: [locationOf(risk, options)],
+      ...(risk.unconfirmed !== undefined && { properties: { tags: ["unconfirmed"] } }),
       partialFingerprints: fingerprintsOf(risk),
     })),
   };

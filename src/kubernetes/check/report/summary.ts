@@ -17,12 +17,14 @@ import {
 import type { CheckResult, Finding, Guess, Risk } from "../result.ts";
 import { worstFiguresOf } from "../worst.ts";
 import { NOT_SIMULATED } from "./findings.ts";
+import { detailsInSection, HEADINGS, sectionsOf, suggestionsFor } from "./sections.ts";
 import {
   adviceLines,
   detailsOf,
   durationInWords,
   guessInWords,
   headlineOf,
+  isRanked,
   placeOf,
   scopeInWords,
   toneOfVerdict,
@@ -33,7 +35,7 @@ import {
 const SCREEN_LINES = 37;
 const RISKS_MAX = 5;
 /** The number of the summary's lines that risks may take if there is anything else to show. */
-const RISK_LINES = 28;
+const RISK_LINES = 29;
 const TEXT_LENGTH_MAX = 3 * WIDTH;
 
 /**
@@ -75,21 +77,29 @@ export function renderRisks(
   { risks = [], guesses = [], skipped = [] }: CheckResult,
   paint: Colors = NO_COLORS,
 ): string {
-  const section = (title: string, lines: readonly string[]) => (lines.length === 0 ? [] : ["", title, ...lines]);
-  const paragraphs = (texts: readonly string[]) => texts.map((text) => hangingIndent(printable(text)));
-  const told = risks.filter((risk) => !isTakenToExist(risk));
+  const { failures, ranked, observations, notes } = sectionsOf(risks.filter((risk) => !isTakenToExist(risk)));
+  const list = (some: readonly Risk[]) =>
+    withIdenticalNotes(some).flatMap(([first, ...alike]) => [
+      ...riskLines(first!, paint, Number.POSITIVE_INFINITY),
+      ...(alike.length === 0 ? [] : [indented(alsoLine(first!, alike, Number.POSITIVE_INFINITY))]),
+    ]);
   const lines = [
     ...section("Guessed:", paragraphs(guesses.map(guessInWords))),
     ...section("Not run:", paragraphs(skipped.map(({ incident, reason }) => `${incident}: ${reason}`))),
-    ...section(
-      "All risks and notes, the worst first:",
-      withIdenticalNotes(told).flatMap(([first, ...alike]) => [
-        ...riskLines(first!, paint, Number.POSITIVE_INFINITY),
-        ...(alike.length === 0 ? [] : [indented(alsoLine(first!, alike, Number.POSITIVE_INFINITY))]),
-      ]),
-    ),
+    ...section(HEADINGS.ranked, list([...failures, ...ranked])),
+    ...section(HEADINGS.suggestions, paragraphs(suggestionsFor(ranked))),
+    ...section(HEADINGS.observations, list(observations)),
+    ...section("Notes:", list(notes)),
   ];
   return lines.map((line) => `${line}\n`).join("");
+}
+
+function section(title: string, lines: readonly string[]): readonly string[] {
+  return lines.length === 0 ? [] : ["", title, ...lines];
+}
+
+function paragraphs(texts: readonly string[]): readonly string[] {
+  return texts.map((text) => hangingIndent(printable(text)));
 }
 
 /**
@@ -123,34 +133,52 @@ const OF_ONE_CAUSE: readonly string[] = [
 const ALIKE_MAX = 8;
 
 /** Returns a key that is the same for risks whose paragraphs would differ only in names, figures and evidence. */
-function paragraphKeyOf({ severity, id, cause, fix, text, advice }: Risk): string {
+function paragraphKeyOf({ severity, id, cause, fix, text, advice, unconfirmed }: Risk): string {
   const parts = advice?.map((one) => [one.text, one.condition, one.outcome, one.effect?.failedShare === 1]);
-  return JSON.stringify([severity, id, parts ?? fix, OF_ONE_CAUSE.includes(id) ? "" : (cause ?? text)]);
+  return JSON.stringify([severity, id, !unconfirmed, parts ?? fix, OF_ONE_CAUSE.includes(id) ? "" : (cause ?? text)]);
 }
 
-/** Renders the worst risks. Objects share a paragraph only if each would get the same cause and advice alone. */
+/**
+ * Renders the worst risks and observations. An observation may mean that nothing works, so the headline of the first one
+ * always has room.
+ */
 function worstRiskLines(risks: readonly Risk[], paint: Colors): readonly string[] {
-  const groups = groupBy(risks, paragraphKeyOf);
-  const unnamed: Risk[] = [];
-  const lines: string[] = [];
-  const left: Risk[] = [];
-  let heading = "";
-  for (const [i, [first, ...alike]] of [...groups.values()].entries()) {
-    const title = first!.severity === "failure" ? "Not as expected:" : "Risks, the worst first:";
-    const paragraph = [
-      ...(title === heading ? [] : ["", title]),
-      ...riskLines(first!, paint, 1),
-      ...(alike.length === 0 ? [] : [indented(alsoLine(first!, alike.slice(0, ALIKE_MAX)))]),
+  const { failures, ranked, observations } = sectionsOf(risks);
+  const brief = section(HEADINGS.observations, [
+    ...observations.slice(0, 1).map((risk) => riskLines(risk, paint, 1)[0]!),
+    ...restLines(observations.slice(1)),
+  ]);
+  const layouts = layoutsOf([...failures, ...ranked], paint);
+  const worst = layouts.findLast((lines) => heightOf([...lines, ...brief]) <= RISK_LINES) ?? layouts[0] ?? [];
+  const observed = layoutsOf(observations, paint).findLast((lines) => heightOf([...worst, ...lines]) <= RISK_LINES);
+  return [...worst, ...(observed ?? brief)];
+}
+
+/**
+ * Renders risks with one paragraph, with two, and so on. Objects share a paragraph only if each would get the same cause
+ * and advice alone.
+ */
+function layoutsOf(risks: readonly Risk[], paint: Colors): readonly (readonly string[])[] {
+  const groups = [...groupBy(risks, paragraphKeyOf).values()].map((group) => group.slice(0, 1 + ALIKE_MAX));
+  const paragraphOf = ([first, ...alike]: readonly Risk[]) => [
+    ...riskLines(first!, paint, 1),
+    ...(alike.length === 0 ? [] : [indented(alsoLine(first!, alike))]),
+  ];
+  return groups.slice(0, RISKS_MAX).map((_, i) => {
+    const shown = groups.slice(0, i + 1).flat();
+    const sections = sectionsOf(shown);
+    return [
+      ...(["failures", "ranked", "observations"] as const).flatMap((name) =>
+        section(HEADINGS[name], [...groupBy(sections[name], paragraphKeyOf).values()].flatMap(paragraphOf)),
+      ),
+      ...restLines(risks.filter((risk) => !shown.includes(risk))),
+      ...section(HEADINGS.suggestions, paragraphs(suggestionsFor(shown))),
     ];
-    if (i > 0 && (left.length > 0 || i >= RISKS_MAX || heightOf([...lines, ...paragraph]) > RISK_LINES - 2))
-      left.push(first!, ...alike);
-    else {
-      lines.push(...paragraph);
-      unnamed.push(...alike.slice(ALIKE_MAX));
-      heading = title;
-    }
-  }
-  left.unshift(...unnamed);
+  });
+}
+
+/** Counts the risks that have no paragraph, and names their rules. */
+function restLines(left: readonly Risk[]): readonly string[] {
   const rules = [...groupBy(left, labelOf)].map(
     ([id, group]) =>
       `${id} (${joinNames(
@@ -159,7 +187,7 @@ function worstRiskLines(risks: readonly Risk[], paint: Colors): readonly string[
       )})`,
   );
   const rest = truncateWords(`… and ${left.length} more: ${rules.join(", ")}`, 2 * WIDTH - 40);
-  return left.length === 0 ? lines : [...lines, hangingIndent(printable(rest))];
+  return left.length === 0 ? [] : paragraphs([rest]);
 }
 
 /**
@@ -185,7 +213,7 @@ function alsoLine(first: Risk, risks: readonly Risk[], namesMax = ALIKE_MAX): st
     const name = isBeside ? risk.name : displayName(risk);
     return facts.length === 0 ? name : `${name} (${facts.join(", ")})`;
   });
-  const hasCondition = first.advice?.some(({ condition, outcome }) => condition && outcome !== "no-help");
+  const hasCondition = first.advice?.some(({ condition, outcome }) => condition && outcome === "helps");
   return `also${hasCondition ? `, ${risks.length > 1 ? "each " : ""}on the same condition` : ""}: ${joinNames(names, namesMax)}`;
 }
 
@@ -203,12 +231,14 @@ function shorten(text: string): string {
 
 function riskLines(risk: Risk, paint: Colors, violationsMax: number): readonly string[] {
   const cut = (text: string) => (Number.isFinite(violationsMax) ? shorten(text) : text);
-  const mark = { failure: paint.bad("✗"), warning: paint.doubtful("!"), note: paint.faint("·") }[risk.severity];
+  const mark = { failure: paint.bad("✗"), warning: paint.doubtful(isRanked(risk) ? "!" : "?"), note: paint.faint("·") }[
+    risk.severity
+  ];
   const place = placeOf(risk);
   const headline = `${place === "" ? "" : `${cut(place)}: `}${cut(headlineOf(risk))}`;
   return [
     `  ${mark} ${indented(headline).trimStart()}`,
-    ...detailsOf(risk, violationsMax).map((text) =>
+    ...detailsInSection(risk, violationsMax).map((text) =>
       indented(risk.advice && adviceLines(risk).includes(text) ? text : cut(text)),
     ),
   ];

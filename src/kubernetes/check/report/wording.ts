@@ -28,32 +28,48 @@ export function durationInWords(seconds: number | null): string {
   return seconds < 1 ? "< 1 s" : `${Math.round(seconds)} s`;
 }
 
-/** Returns the lines that follow a risk's headline: its violations, and its labelled cause and fix, and the effect of that fix. */
-export function detailsOf(risk: Risk, violationsMax = Number.POSITIVE_INFINITY): string[] {
-  const { violations = [], cause } = risk;
+/** Whether a risk is a warning that needs no confirmation. The other warnings are called observations. */
+export function isRanked({ severity, unconfirmed }: Risk): boolean {
+  return severity === "warning" && unconfirmed === undefined;
+}
+
+/** Returns the lines that follow a risk's headline: its violations, its cause, how to confirm it, and its advice. */
+export function detailsOf(risk: Risk, violationsMax = Number.POSITIVE_INFINITY, hasSuggestions = true): string[] {
+  const { violations = [], cause, unconfirmed } = risk;
   const more = violations.length - violationsMax;
   return [
     ...(violations.length === 0
       ? []
       : [violations.slice(0, violationsMax).join("; ") + (more > 0 ? `, and ${more} more` : "")]),
     ...(cause === undefined ? [] : [`cause: ${cause}`]),
-    ...adviceLines(risk),
+    ...(unconfirmed === undefined ? [] : [`unconfirmed: ${unconfirmed}`]),
+    ...adviceLines(risk, hasSuggestions),
   ];
 }
 
-/** Returns the lines with a risk's advice and its measured effect. */
-export function adviceLines({ fix, advice = [] }: Risk): readonly string[] {
+/** Returns the parts of a risk's advice that were not simulated. */
+export function suggestionsOf({ fix, advice }: Risk): readonly string[] {
+  if (advice === undefined) return fix === undefined ? [] : [fix];
+  return advice.filter(({ outcome }) => outcome === "not-simulated").map(adviceInWords);
+}
+
+/** Returns the lines with a risk's advice. Only advice that has helped in a simulation is called a fix. */
+export function adviceLines(risk: Risk, hasSuggestions = true): readonly string[] {
+  const { advice = [] } = risk;
   const having = (outcome: Advice["outcome"]) => advice.filter((one) => one.outcome === outcome);
-  const [helping, untested, refuted] = [having("helps"), having("not-simulated"), having("no-help")];
+  const [helping, refuted] = [having("helps"), having("no-help")];
   const effects = (some: readonly Advice[]) =>
     [...new Set(some.map(({ effect }) => effectInWords(effect!)))].join("; ");
-  const remains = refuted.length === 0 ? [] : [`no fix found: even with the usual change, ${effects(refuted)}`];
-  if (helping.length === 0) return [...(fix === undefined ? [] : [`fix: ${fix} (not simulated)`]), ...remains];
+  const untested = hasSuggestions ? suggestionsOf(risk) : [];
+  const remains = [
+    ...(refuted.length === 0 ? [] : [`no fix found: even with the usual change, ${effects(refuted)}`]),
+    ...(untested.length === 0 ? [] : [`suggestion (not simulated): ${untested.join("; ")}`]),
+  ];
+  if (helping.length === 0) return remains;
   const others = [...new Set(helping.flatMap(({ effect }) => effect?.otherCauses ?? []).map(({ name }) => name))];
   return [
     `fix: ${helping.map(adviceInWords).join("; ")}`,
     `with it: ${effects(helping)}${others.length === 0 ? "" : `; it still goes down with ${joinNames(others, 3)}`}`,
-    ...(untested.length === 0 ? [] : [`not simulated: ${untested.map(adviceInWords).join("; ")}`]),
     ...remains,
   ];
 }
@@ -87,19 +103,23 @@ export function guessInWords(guess: Guess): string {
  * are none.
  */
 function countRisks(risks: readonly Risk[]): string {
-  const open = risks.filter(({ severity }) => severity !== "note");
+  const open = risks.filter((risk) => risk.severity === "failure" || isRanked(risk));
   const counted = (kinds: readonly (readonly [string, (risk: Risk) => boolean])[]) =>
     kinds.flatMap(([noun, isIt]) => (open.some(isIt) ? [pluralize(open.filter(isIt).length, noun)] : []));
   const total = counted([
     ["failure", ({ severity }) => severity === "failure"],
-    ["risk", ({ severity }) => severity === "warning"],
+    ["risk", isRanked],
   ]);
   const kinds = counted([
     ["blocked rollout", ({ id }) => id === "blocked-rollout"],
     ["blocked drain", ({ id }) => id === "blocked-drain" || id === "no-drain"],
     ["silent Service", isSilentService],
   ]);
-  return total.join(" and ") + (kinds.length === 0 ? "" : ` (${kinds.join(", ")})`);
+  const unconfirmed = risks.filter((risk) => risk.severity === "warning" && !isRanked(risk)).length;
+  const observed = unconfirmed === 0 ? [] : [pluralize(unconfirmed, "observation")];
+  const confirmed =
+    total.join(observed.length === 0 ? " and " : ", ") + (kinds.length === 0 ? "" : ` (${kinds.join(", ")})`);
+  return [...(total.length === 0 ? [] : [confirmed]), ...observed].join(" and ");
 }
 
 /** Names the incidents whose runs were cut short, once for each cause. */
