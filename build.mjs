@@ -53,3 +53,7 @@ for (const path of RELEASED.keys()) {
   for (const language of /** @type {const} */ (["js", "d.ts"]))
     writeFileSync(`${top}dist/${module}.${language}`, renderReleasedModule(path, specifierOf, language));
 }
+
+// With these digests, the package notices an edit of a source that it would ignore.
+if (status === 0)
+  (await import(new URL("dist/src/runner/loader/edited-sources.js", import.meta.url).href)).recordSources(top);

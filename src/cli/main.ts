@@ -11,6 +11,9 @@ import { createProgram } from "./program.ts";
 /** The commands that wait for requests. Their silence is no phase of work. */
 const SERVERS = ["serve", "worker"];
 
+/** The commands that run models without `runSuites`, which looks for ignored edits itself. */
+const OUTSIDE_CAMPAIGNS = ["replay", "bisect", "worker", "bugs", "serve", "check", "play", "schedule"];
+
 /**
  * Runs the command line.
  *
@@ -38,6 +41,10 @@ async function runCommandLine(args: readonly string[], ownsProcess: boolean): Pr
         debug || breakAt !== undefined || process.execArgv.some((flag) => flag.startsWith("--inspect"));
       if (!isDebugged && !SERVERS.includes(command.name())) startHeartbeat(`seatrial ${command.name()} is working`);
     });
+  program.hook("preAction", async (_root, command) => {
+    if (OUTSIDE_CAMPAIGNS.includes(command.name()))
+      (await import("../runner/loader/edited-sources.ts")).refuseIgnoredEdits();
+  });
   try {
     await program.parseAsync(args, { from: "user" });
     return status;

@@ -11,6 +11,7 @@ import { NO_COLORS } from "../engine/reporters/text.ts";
 import { campaignResultOf } from "./campaign/run-suites.ts";
 import { failureFileName, failureOf, fileReplayCommand, foundRunOf, OutputFiles } from "./failure-files.ts";
 import { mismatchOf, scenarioOfEntry } from "./loader/corpus.ts";
+import { refuseIgnoredEdits } from "./loader/edited-sources.ts";
 import { withMissedActions } from "./loader/missed-actions.ts";
 import { verdictLines } from "./replay/report.ts";
 import { redactBatch } from "./tasks/redaction.ts";
@@ -25,6 +26,7 @@ import { assertHolds, planTest, reportError, type TestRun } from "./test-run.ts"
  * @deprecated Use `simulate` of `seatrial/vitest`.
  */
 export function mustHold(suite: AnySuite, test: TestRun): void {
+  refuseIgnoredEdits();
   const planned = planTest(suite, test);
   const { plan } = planned;
   const modules = [test.module];

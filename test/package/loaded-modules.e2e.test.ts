@@ -89,7 +89,7 @@ test.each([
 test.each([
   ["bisect", 115, []],
   ["bugs", 160, []],
-  ["mutate", 240, []],
+  ["mutate", 245, []],
   ["report", 135, []],
   ["list", 95, []],
   ["worker", 115, []],

@@ -7,6 +7,7 @@ import { decideVerdict } from "../../engine/harness/verdict.ts";
 import { unlessAborted } from "../abort.ts";
 import { projectPath } from "../failure-files.ts";
 import type { CorpusEntry } from "../loader/corpus.ts";
+import { refuseIgnoredEdits } from "../loader/edited-sources.ts";
 import { RESULT_HEADER } from "../loader/project.ts";
 import { type RunContext, runSuite, type SuiteOutcome } from "./suite-run.ts";
 
@@ -23,6 +24,8 @@ export interface SuitePlan {
 
 /** Runs suites one after the other: their corpus on `context.pool`, and their generated runs on `context.work`. */
 export async function runSuites(plans: readonly SuitePlan[], context: RunContext): Promise<CampaignResult> {
+  // The workers start meanwhile.
+  refuseIgnoredEdits();
   const { pool, work, signal, coverage, replay } = context;
   const outcomes: SuiteOutcome[] = [];
   for (const { suite, plan, corpus, unreadable, secondsMax = context.secondsMax } of plans) {

@@ -6,7 +6,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 /**
  * Whether seatrial runs from the published package, which has its compiled modules in `dist`, next to their sources.
  */
-const IS_COMPILED = import.meta.url.endsWith(".js");
+export const IS_COMPILED = import.meta.url.endsWith(".js");
 
 /** The directory of seatrial itself. */
 export const PROJECT_ROOT = fileURLToPath(new URL(IS_COMPILED ? "../../../../" : "../../../", import.meta.url)).replace(
