@@ -128,13 +128,13 @@ function remember(map: Map<string, StoryLine[]>, key: string, line: StoryLine): 
   if (map.size > KEYS_MAX) map.delete(map.keys().next().value!);
 }
 
-/** Returns the verb of a narrated line, such as `commits` or `answers`, which serves as the kind of the line. */
-function kindOf({ what }: StoryLine): string {
-  return what.split(" ", 1)[0]!;
+/** Returns the kind of a line with facts. A user's narrator gives none, so its verb, such as `commits`, serves as one. */
+function kindOf({ eventKind, what }: StoryLine): string {
+  return eventKind ?? what.split(" ", 1)[0]!;
 }
 
 /**
- * Selects which lines about a fact to cite. For each verb, takes the lines of the processes that the explanation names,
+ * Selects which lines about a fact to cite. For each kind, takes the lines of the processes that the explanation names,
  * or else the first line. For a numbered fact such as `index 5`, always includes the first line.
  */
 function firstOfEach(fact: string, lines: readonly StoryLine[], text: string): readonly StoryLine[] {

@@ -38,6 +38,16 @@ export interface NarratedLine {
    * such a fact, the summary of the events that led to it (its story) includes the first line with that fact.
    */
   readonly facts?: readonly string[];
+  /**
+   * @internal The kind of event, for a line with `facts`. A story cites each kind of event that has a fact. For users'
+   * narrators, it is the first word of the line.
+   */
+  readonly eventKind?: string;
+  /**
+   * @internal For a line with the outcome of a request: the text of that request. For users' narrators and programs'
+   * messages, it is the text before a colon.
+   */
+  readonly outcomeOf?: string;
   /** The text that a program printed, if this line reports program output. Traces never truncate such a line. */
   readonly output?: string;
   /**

@@ -8,6 +8,14 @@ export function repeatKeyOf({ who, whom = "", what, same }: StoryLine): string {
   return `${who} ${whom} ${same ?? what}`;
 }
 
+/**
+ * Returns the texts of the requests whose outcome a line may show. Users' narrators do not name the request, so each
+ * prefix that ends just before a colon may be one.
+ */
+export function requestsAnsweredBy({ outcomeOf, what }: StoryLine): readonly string[] {
+  return outcomeOf === undefined ? [...what.matchAll(/: /g)].map(({ index }) => what.slice(0, index)) : [outcomeOf];
+}
+
 /** Counts how often each narrated line is repeated in a run, so that a story can fold the repeats into one line. */
 export class RepeatCounter {
   readonly #lines: readonly StoryLine[];
@@ -24,14 +32,13 @@ export class RepeatCounter {
    * had a different outcome. Returns null if there is none.
    */
   firstDifferent(line: StoryLine): StoryLine | null {
-    const end = line.what.indexOf(": ");
-    if (end < 0 || line.same === undefined || this.#repeatsOf(line).length < 2) return null;
-    const request = line.what.slice(0, end + 2);
+    const [request] = requestsAnsweredBy(line);
+    if (request === undefined || line.same === undefined || this.#repeatsOf(line).length < 2) return null;
     const isOther = (other: StoryLine) =>
       other.who === line.who &&
       other.weight > WEIGHT.plumbing &&
       other.same !== line.same &&
-      other.what.startsWith(request);
+      requestsAnsweredBy(other)[0] === request;
     return this.#lines.find(isOther) ?? null;
   }
 

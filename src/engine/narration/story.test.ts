@@ -177,6 +177,31 @@ test("a story folds repeats, and keeps the first outcome that differs", () => {
   ]);
 });
 
+describe("whatever the wording of its lines, a story", () => {
+  const storyOf = (explanation: string, ...lines: readonly Partial<NarratedLine>[]) =>
+    lines.reduce((run, line, i) => run.happens(i + 1, "m1", EVENT_WORDS, line), new Run()).of(explanation, 20);
+
+  test("cites each kind of event that has a fact", () => {
+    const lines = ["committed", "applied"].map((eventKind) => ({
+      what: `has ${eventKind} 5`,
+      eventKind,
+      facts: ["index 5"],
+      weight: WEIGHT.plumbing,
+    }));
+    expect(storyOf("index 5 is lost", ...lines)).toEqual(["has committed 5", "has applied 5"]);
+  });
+
+  test("omits a request if it has the outcome", () => {
+    expect(storyOf("they differ", { what: "put" }, { what: "stored", outcomeOf: "put" })).toEqual(["stored"]);
+  });
+
+  test("keeps the first outcome that differs", () => {
+    const first = { what: "timeout", outcomeOf: "create", weight: WEIGHT.detail };
+    const repeated = { what: "over quota", outcomeOf: "create", same: "quota", about: ["k/1"] };
+    expect(storyOf("k/1 is short", first, repeated, repeated)).toEqual(["timeout", "over quota"]);
+  });
+});
+
 test("a line of a story continues on further rows, and loses no word", () => {
   const what = `${"refused because ".repeat(20)}${"x".repeat(70)} used: pods=6`;
   const rows = new ColumnFormatter(60)

@@ -8,7 +8,7 @@ import { CitationFinder } from "./citations.ts";
 import { FaultLines } from "./fault-lines.ts";
 import { type NarratedLine, WEIGHT } from "./narrator.ts";
 import { isNetworkFault, RelevanceScorer } from "./relevance.ts";
-import { RepeatCounter, repeatKeyOf } from "./repeats.ts";
+import { RepeatCounter, repeatKeyOf, requestsAnsweredBy } from "./repeats.ts";
 import type { FieldRead } from "./state-changes.ts";
 
 /**
@@ -313,10 +313,9 @@ function textOf({ who, whom = "", what }: StoryLine): string {
   return `${who} ${whom} ${what}`;
 }
 
-/** Returns each prefix of a line's text that ends just before a colon. */
+/** Returns the {@link textOf} of each request whose outcome a line may show. */
 function openingsOf(line: StoryLine): string[] {
-  const text = textOf(line);
-  return [...text.matchAll(/: /g)].map(({ index }) => text.slice(0, index));
+  return requestsAnsweredBy(line).map((what) => textOf({ ...line, what }));
 }
 
 /** Drops the oldest lines to bound memory, except for turning points such as faults and new leaders. */

@@ -13,7 +13,7 @@ import { type NarratedLine, WEIGHT, type Weight } from "../../engine/narration/n
 import { joinNames, quoteValue } from "../../engine/narration/text.ts";
 
 /** A line of the narrated trace that describes a message, without its sender and receiver. */
-export interface MessageText {
+export interface MessageText extends Pick<NarratedLine, "eventKind" | "outcomeOf"> {
   readonly what: string;
   readonly weight: Weight;
   readonly about: readonly string[];
@@ -73,7 +73,11 @@ export function describeRaftMessage(message: RaftMessage<unknown>, commands = QU
       );
     case "requestVoteReply":
       return message.voteGranted
-        ? { ...say(`grants its vote in term ${message.term}`, change), facts: [`vote in term ${message.term}`] }
+        ? {
+            ...say(`grants its vote in term ${message.term}`, change),
+            eventKind: "vote",
+            facts: [`vote in term ${message.term}`],
+          }
         : say(`refuses its vote in term ${message.term}`, detail);
     case "appendEntries": {
       const { length } = message.entries;
@@ -90,6 +94,7 @@ export function describeRaftMessage(message: RaftMessage<unknown>, commands = QU
             ...say(`acknowledges the log up to entry ${message.matchIndex} (round ${message.round})`, plumbing, [
               `index ${message.matchIndex}`,
             ]),
+            eventKind: "acknowledge",
             facts: [`acknowledged index ${message.matchIndex}`],
           }
         : say(`refuses the append: its log differs at entry ${message.matchIndex}`, detail);
@@ -120,7 +125,7 @@ function changesOf(
     weight: Weight,
     what: string,
     about: readonly string[] = [],
-    more: Pick<NarratedLine, "alike" | "facts"> = {},
+    more: Pick<NarratedLine, "alike" | "eventKind" | "facts"> = {},
   ) => lines.push({ who: id, what, weight, about: [`term ${after.currentTerm}`, ...about], ...more });
   const dropped = droppedFrom(before, after);
   if (dropped !== null)
@@ -141,7 +146,7 @@ function changesOf(
       isLeader ? WEIGHT.change : WEIGHT.detail,
       committed,
       indexes(first, after.commitIndex),
-      isLeader ? { facts: indexes(first, after.commitIndex) } : { alike: `follower ${committed}` },
+      isLeader ? { eventKind: "commit", facts: indexes(first, after.commitIndex) } : { alike: `follower ${committed}` },
     );
   }
   return lines;
@@ -151,7 +156,12 @@ function roleChange(
   input: Input<RaftTypes<unknown>>,
   before: RaftState<unknown>,
   after: RaftState<unknown>,
-  say: (weight: Weight, what: string, about?: readonly string[], more?: Pick<NarratedLine, "facts">) => void,
+  say: (
+    weight: Weight,
+    what: string,
+    about?: readonly string[],
+    more?: Pick<NarratedLine, "eventKind" | "facts">,
+  ) => void,
 ): void {
   const term = after.currentTerm;
   if (after.role === "leader" && (before.role !== "leader" || term !== before.currentTerm)) {
@@ -161,7 +171,7 @@ function roleChange(
       WEIGHT.turn,
       `becomes leader of term ${term}${votes.length === 0 ? "" : ` with the votes of ${joinNames(votes)}`}`,
       [],
-      { facts: [`term ${term}`] },
+      { eventKind: "elect", facts: [`term ${term}`] },
     );
   } else if (after.role === "candidate" && (before.role !== "candidate" || term !== before.currentTerm))
     say(WEIGHT.change, `becomes a candidate in term ${term}`);

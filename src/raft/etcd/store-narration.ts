@@ -294,6 +294,7 @@ export class StoreCallNarrator {
         what: `commits revision ${revision}: ${joinNames(what)}`,
         weight: WEIGHT.detail,
         about,
+        eventKind: "commit",
         facts: [`revision ${revision}`],
       });
     }
@@ -309,6 +310,7 @@ export class StoreCallNarrator {
           what: `ends lease ${lease}${keysToo}`,
           weight: WEIGHT.change,
           about: [`lease ${lease}`, ...keys],
+          eventKind: "endLease",
           facts: [`lease ${lease}`],
         });
       });
@@ -321,6 +323,7 @@ export class StoreCallNarrator {
         what: `applies entry ${consistentIndex}: compacts revisions before ${compactRevision}`,
         weight: isFirst ? WEIGHT.change : WEIGHT.detail,
         about: [`revision ${compactRevision}`, `index ${consistentIndex}`, `entry ${consistentIndex}`],
+        eventKind: "apply",
         facts: [
           `compacted up to revision ${compactRevision}`,
           `before revision ${compactRevision}`,
@@ -337,13 +340,16 @@ export class StoreCallNarrator {
     if (call === undefined)
       return { what: `answers ${id}: ${responseText(response)}`, weight: WEIGHT.detail, about: [id] };
     const { request } = call;
+    const asked = requestText(request);
     const waited = atUs - call.atUs;
     const late = waited < 1e6 ? "" : `, after ${formatMicros(waited)}`;
     const isRenewal = request.kind === "leaseKeepAlive" && response.kind !== "error";
     return {
-      what: `${requestText(request)}: ${responseText(response)}${late}`,
+      what: `${asked}: ${responseText(response)}${late}`,
       weight: isRenewal ? WEIGHT.plumbing : WEIGHT.change,
       about: [id, ...keysAndLeasesOf(request)],
+      outcomeOf: asked,
+      eventKind: request.kind,
       facts: [
         id,
         ...("revision" in response ? ANSWERED.map((word) => `${word} at revision ${response.revision}`) : []),

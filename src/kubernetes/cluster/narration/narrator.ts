@@ -178,7 +178,7 @@ export class ClusterNarrator implements Narrator<ClusterTypes> {
     if (message === null) return [];
     if (isRaftMessage(message)) {
       const phrase = weightedForCluster(describeRaftMessage(message, logEntryText));
-      return [{ who: id, whom: to, ...phrase, what: `(lost) ${phrase.what}` }];
+      return [{ who: id, whom: to, ...phrase, what: `(lost) ${phrase.what}`, eventKind: "lose" }];
     }
     const actors = { who: id, whom: to };
     if (message.kind === "apiCall") {
@@ -222,7 +222,7 @@ function refusal(id: string, { client, request }: PendingRequest, response: ApiR
     prefix === undefined
       ? text
       : text.replace(/"[^"]*"/g, (name) => (name.startsWith(`"${prefix.slice(0, 50)}`) ? "" : name));
-  return [{ who: client, whom: id, what: text, weight, about, same }];
+  return [{ who: client, whom: id, what: text, weight, about, same, outcomeOf: what }];
 }
 
 function isWrite({ verb }: ApiRequest): boolean {

@@ -124,7 +124,14 @@ export class WriteNarrator {
     const how = isUnconditional ? " without a check of its version" : "";
     const change = changeText(before, after, flight?.request ?? null, how, late);
     const facts = [`version ${kv.modRevision}`, `revision ${kv.modRevision}`];
-    const line = { ...actors, ...change, about: relatedNames(object), facts, ...(flight && { call: flight.id }) };
+    const line = {
+      ...actors,
+      ...change,
+      about: relatedNames(object),
+      eventKind: "write",
+      facts,
+      ...(flight && { call: flight.id }),
+    };
     // The slices of a service change with each of its pods.
     const isOneOfMany = object.kind === "EndpointSlice" && before !== null && after !== null;
     return [isOneOfMany ? { ...line, alike: `update ${objectLabel(object)}` } : line];
@@ -163,23 +170,25 @@ function changeText(
   request: ApiRequest | null,
   how: string,
   late: string,
-): Pick<NarratedLine, "what" | "weight"> {
+): Pick<NarratedLine, "what" | "weight" | "outcomeOf"> {
   const object = (after ?? before)!;
   const name = objectLabel(object);
   if (object.kind === "Event") return { what: eventText(object) + late, weight: WEIGHT.detail };
   if (object.kind === "Lease") return leaseText(before as Lease | null, after as Lease | null);
   if (before === null) return { what: `create ${name}${describeNewObject(object)}${late}`, weight: WEIGHT.change };
-  if (after === null) return { what: `delete ${name}: removed${late}`, weight: WEIGHT.change };
+  if (after === null)
+    return { what: `delete ${name}: removed${late}`, weight: WEIGHT.change, outcomeOf: `delete ${name}` };
   if (request !== null && "subresource" in request && request.subresource === "binding")
     return { what: `bind ${name} to ${(after as Pod).spec.nodeName}${how}${late}`, weight: WEIGHT.change };
   const changes = describeObjectChanges(before, after);
   const more = changes.length > 5 ? `, and ${changes.length - 5} more changes` : "";
-  const what = `${verbOf(request)} ${name}${how}${changes.length === 0 ? "" : `: ${changes.slice(0, 5).join(", ")}${more}`}${late}`;
+  const outcomeOf = `${verbOf(request)} ${name}${how}`;
+  const what = `${outcomeOf}${changes.length === 0 ? "" : `: ${changes.slice(0, 5).join(", ")}${more}`}${late}`;
   if (changes.length === 0) return { what, weight: WEIGHT.plumbing };
   // A status matters less than a spec, except for the phase of a pod and the status of a node.
   const isStatus = request !== null && "subresource" in request && request.subresource === "status";
   const isReport = isStatus && object.kind !== "Node" && !changes.some((change) => change.startsWith("phase "));
-  return { what, weight: isReport ? WEIGHT.detail : WEIGHT.change };
+  return { what, weight: isReport ? WEIGHT.detail : WEIGHT.change, outcomeOf };
 }
 
 function verbOf(request: ApiRequest | null): string {

@@ -24,7 +24,7 @@ export class RaftNarrator implements Narrator<RaftSuiteTypes> {
     if (what.kind === "lost") {
       if (this.#sent === null) return [];
       const phrase = describeRaftMessage(this.#sent);
-      return [{ who: id, whom: what.to, ...phrase, what: `(lost) ${phrase.what}` }];
+      return [{ who: id, whom: what.to, ...phrase, what: `(lost) ${phrase.what}`, eventKind: "lose" }];
     }
     if (what.kind === "step") {
       const { input, before } = what;
@@ -40,7 +40,9 @@ export class RaftNarrator implements Narrator<RaftSuiteTypes> {
     if (effect.kind !== "reply") return narrateRaftEffect(id, effect, durable);
     const answered = `answers ${effect.id}: ${responseText(effect.response)}`;
     const facts = factsOf(effect.response);
-    return [{ who: id, whom: CLIENT, what: answered, weight: WEIGHT.change, about: [effect.id], facts }];
+    return [
+      { who: id, whom: CLIENT, what: answered, weight: WEIGHT.change, about: [effect.id], eventKind: "answer", facts },
+    ];
   }
 }
 

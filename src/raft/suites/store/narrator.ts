@@ -31,7 +31,7 @@ export class StoreNarrator implements Narrator<StoreWorldTypes> {
       case "lost": {
         if (this.#sent === null) return [];
         const phrase = this.#store.phrase(this.#sent, atUs);
-        return [{ who: id, whom: what.to, ...phrase, what: `(lost) ${phrase.what}` }];
+        return [{ who: id, whom: what.to, ...phrase, what: `(lost) ${phrase.what}`, eventKind: "lose" }];
       }
       case "step": {
         const { input, before } = what;
