@@ -2,9 +2,8 @@ import { availableParallelism } from "node:os";
 import process from "node:process";
 import { isConditionError } from "../../engine/harness/condition-error.ts";
 import { holdsSecrets } from "../../engine/harness/secrets.ts";
-import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
 import { printable } from "../../engine/narration/text.ts";
-import { SHRINKING_STOPPED } from "../../engine/reporters/format.ts";
+import { describeShrinking, SHRINKING_STOPPED } from "../../engine/reporters/format.ts";
 import { displayPath } from "../../os/files.ts";
 import { setStatus } from "../../os/heartbeat.ts";
 import { loadFindings } from "../../runner/bugs/known-findings.ts";
@@ -82,9 +81,13 @@ export async function replayCommand(what: string | undefined, options: ReplayCom
     const { replayed, print } = await replayAndPrint(replayer, source, options, debugging?.retell(modules));
     const { retold: replay, known, scenario, failure, paint } = replayed;
     if (shrunk !== null) {
-      const actions = pluralize(report.countActions(scenario), "fault or operation", "faults and operations");
-      const events = `${formatCount(shrunk.before.events)} to ${pluralize(shrunk.after.events, "event")}`;
-      print(`  Shrunk from ${report.countActions(given.scenario)} to ${actions}, ${events}.`);
+      const sizes = {
+        actionsBefore: report.countActions(given.scenario),
+        actionsAfter: report.countActions(scenario),
+        eventsBefore: shrunk.before.events,
+        eventsAfter: shrunk.after.events,
+      };
+      print(`  ${describeShrinking(sizes)}.`);
       const { exhausted, stoppedBy = "budget" } = shrunk.after.shrinking!;
       if (exhausted) print(`  ${SHRINKING_STOPPED[stoppedBy]}`);
     }

@@ -1,3 +1,7 @@
+import type { SuiteResult, ViolationRow } from "../harness/result.ts";
+import { formatCount, pluralize } from "../narration/numbers.ts";
+import { groupBy } from "../simulator/collections.ts";
+
 /** A large number, short: `950`, `12.3 k`, `4.5 M`. */
 export function shortNumber(value: number): string {
   if (value < 1000) return value < 10 && !Number.isInteger(value) ? value.toFixed(1) : String(Math.round(value));
@@ -44,6 +48,31 @@ export function wrapText(text: string, width: number, indentation: string): stri
     } else line = line === "" ? word : `${line} ${word}`;
   }
   return [...lines, line].map((each) => indentation + each).join("\n");
+}
+
+/** Groups undecided runs by their reason. `where` names the runs of a group, and `replay` repeats the first of them. */
+export function groupUndecided(unknown: SuiteResult["unknown"]) {
+  return [...groupBy(unknown, ({ reason }) => reason).values()].map((runs) => {
+    const { run, reason, replay } = runs[0]!;
+    const first = run === null ? "a corpus file" : `run ${run}`;
+    const where = runs.length === 1 ? first : `${first} and ${formatCount(runs.length - 1)} more`;
+    return { where, count: runs.length, reason, replay };
+  });
+}
+
+type Sizes = Pick<ViolationRow, "actionsBefore" | "actionsAfter" | "eventsBefore" | "eventsAfter">;
+
+/** Says which sizes of a counterexample have changed by shrinking, without a full stop. */
+export function describeShrinking({ actionsBefore, actionsAfter, eventsBefore, eventsAfter }: Sizes): string {
+  const actions = pluralize(actionsAfter, "fault or operation", "faults and operations");
+  const events = pluralize(eventsAfter, "event");
+  if (actionsAfter >= actionsBefore && eventsAfter >= eventsBefore)
+    return `Shrinking did not shorten the run (${actions}, ${events})`;
+  const changes = [
+    ...(actionsAfter === actionsBefore ? [] : [`${formatCount(actionsBefore)} to ${actions}`]),
+    ...(eventsAfter === eventsBefore ? [] : [`${formatCount(eventsBefore)} to ${events}`]),
+  ];
+  return `Shrunk from ${changes.join(", ")}`;
 }
 
 /** The sentences that say why shrinking has ended early. */

@@ -8,7 +8,7 @@ import { sentencesOf } from "../harness/violation-rows.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
 import { printable, truncate } from "../narration/text.ts";
 import { describeClients, sampleOf } from "./clients.ts";
-import { formatSeconds, SHRINKING_STOPPED, shortNumber } from "./format.ts";
+import { describeShrinking, formatSeconds, groupUndecided, SHRINKING_STOPPED, shortNumber } from "./format.ts";
 import { describeOccurrences, nameOfFinding } from "./known-findings.ts";
 
 const MARKS = { holds: "✅ holds", violated: "❌ violated", unknown: "❓ undecided" } as const;
@@ -155,7 +155,7 @@ function clientsPart(suite: SuiteResult): string[] {
 }
 
 function violationPart(violation: ViolationRow, suite: SuiteResult, isPreexisting = false): string[] {
-  const { property, explanation, run, occurrences, actionsBefore, actionsAfter, replay, scenarioFile } = violation;
+  const { property, explanation, run, occurrences, replay, scenarioFile } = violation;
   const where = run === null ? "by a corpus file" : `in ${pluralize(occurrences, "run")}, first in run ${run}`;
   return [
     `### ${isPreexisting ? "⚠️ Pre-existing:" : "❌"} ${code(property)}`,
@@ -165,9 +165,7 @@ function violationPart(violation: ViolationRow, suite: SuiteResult, isPreexistin
     ...(violation.comparison === undefined
       ? []
       : ["", `${isPreexisting ? "" : "Counted as new. "}${text(violation.comparison)}`]),
-    ...(violation.shrinkExecutions > 0
-      ? ["", `Shrunk from ${actionsBefore} to ${actionsAfter} faults and operations.`]
-      : []),
+    ...(violation.shrinkExecutions > 0 ? ["", `${describeShrinking(violation)}.`] : []),
     ...(violation.shrinkStoppedBy === undefined ? [] : [SHRINKING_STOPPED[violation.shrinkStoppedBy]]),
     ...(scenarioFile === null ? [] : ["", `Counterexample: ${code(scenarioFile)}`]),
     ...(replay === null ? [] : ["", ...codeBlock([replay])]),
@@ -183,11 +181,11 @@ function storyPart({ story = [], property }: ViolationRow): string[] {
 }
 
 function undecidedPart({ suite, unknown }: SuiteResult): string[] {
-  return unknown
+  return groupUndecided(unknown)
     .slice(0, EXAMPLES_MAX)
-    .flatMap(({ run, reason, replay }) => [
+    .flatMap(({ where, count, reason, replay }) => [
       "",
-      `**${text(suite)}: ${run === null ? "a corpus file" : `run ${run}`} is undecided:** ${text(reason)}`,
+      `**${text(suite)}: ${where} ${count === 1 ? "is" : "are"} undecided:** ${text(reason)}`,
       ...(replay === undefined ? [] : ["", ...codeBlock([replay])]),
     ])
     .slice(1);

@@ -74,6 +74,27 @@ test("a blind spot of a property comes last, and any other remark stands beside 
   expect(markdown.renderMarkdown(result)).toMatch(/^## .*\n\n> .*a lock outlasts.*\n\nProfile[\s\S]*some writes.*\n$/);
 });
 
+describe.each([
+  ["text", text.renderText],
+  ["Markdown", markdown.renderMarkdown],
+])("a report as %s", (_name, render) => {
+  test.each([
+    [84, "Shrinking did not shorten the run (2 faults and operations, 84 events)"],
+    [90, "Shrunk from 90 to 84 events"],
+  ])("claims only what shrinking has changed in a run of %i events", (eventsBefore, sentence) => {
+    const violations = [{ ...SAMPLE_SUITE.violations[0]!, actionsBefore: 2, eventsBefore }];
+    expect(render({ ...SAMPLE, suites: [{ ...SAMPLE_SUITE, violations }] })).toContain(sentence);
+  });
+
+  test("gives each reason for undecided runs once", () => {
+    const unknown = Array.from({ length: 8 }, (_, run) => ({ run, reason: run < 7 ? "uses UDP" : "uses mmap" }));
+    const report = render({ ...SAMPLE, suites: [{ ...SAMPLE_SUITE, unknown }] });
+    expect(report.match(/uses (UDP|mmap)/g)).toEqual(["uses UDP", "uses mmap"]);
+    expect(report).toContain("run 0 and 6 more");
+    expect(report).not.toContain("more undecided");
+  });
+});
+
 test("JUnit XML replaces characters that XML forbids", () => {
   const [violation] = SAMPLE_SUITE.violations;
   const odd = { ...violation!, explanation: '\u0000 \u001b[31m \ud800 ]]> "quoted" é' };

@@ -8,7 +8,14 @@ import { formatCount, pluralize } from "../narration/numbers.ts";
 import { joinNames, printable, truncate } from "../narration/text.ts";
 import { compareText, sumBy } from "../simulator/collections.ts";
 import { describeClients, sampleOf } from "./clients.ts";
-import { formatSeconds, SHRINKING_STOPPED, shortNumber, wrapText } from "./format.ts";
+import {
+  describeShrinking,
+  formatSeconds,
+  groupUndecided,
+  SHRINKING_STOPPED,
+  shortNumber,
+  wrapText,
+} from "./format.ts";
 import { invariantsOf } from "./invariants.ts";
 import { describeFinding } from "./known-findings.ts";
 
@@ -39,7 +46,7 @@ export interface TextOptions {
 
 const WIDTH_MAX = 100;
 const EXPLANATION_LENGTH_MAX = 2000;
-/** The maximum number of undecided runs, and of errors, that are listed individually. */
+/** The maximum number of reasons for undecided runs, and of errors, that are listed individually. */
 const EXAMPLES_MAX = 5;
 /**
  * The maximum number of known findings to list. If there are more, a report that is not verbose shows only their count.
@@ -226,14 +233,15 @@ function fixedFailureLines(files: readonly string[], { paragraph }: Layout): str
 }
 
 function undecidedLines({ unknown }: SuiteResult, { paint, paragraph }: Layout, prefix: string): string[] {
-  const lines = unknown
+  const groups = groupUndecided(unknown);
+  const lines = groups
     .slice(0, EXAMPLES_MAX)
-    .flatMap(({ run, reason, replay }) => [
-      paint.doubtful(paragraph(`Undecided: ${prefix}${run === null ? "a corpus file" : `run ${run}`}: ${reason}.`)),
+    .flatMap(({ where, reason, replay }) => [
+      paint.doubtful(paragraph(`Undecided: ${prefix}${where}: ${reason}.`)),
       ...(replay === undefined ? [] : [`    Replay: ${printable(replay)}`]),
     ]);
-  const more = unknown.length - EXAMPLES_MAX;
-  return more > 0 ? [...lines, paragraph(`... and ${more} more undecided runs.`)] : lines;
+  const more = sumBy(groups.slice(EXAMPLES_MAX), ({ count }) => count);
+  return more > 0 ? [...lines, paragraph(`... and ${pluralize(more, "more undecided run")}.`)] : lines;
 }
 
 function describeSearches(suite: SuiteResult): string {
@@ -314,7 +322,7 @@ function violationPart(
   isPreexisting: boolean,
 ): string {
   const { paint, paragraph } = layout;
-  const { property, explanation, run, occurrences, actionsBefore, actionsAfter, story = [] } = violation;
+  const { property, explanation, run, occurrences, story = [] } = violation;
   const times = occurrences === 1 ? "once" : `in ${formatCount(occurrences)} runs`;
   const where = run === null ? "by a corpus file" : `first in run ${run}`;
   const when = describeViolatedBounds(suite, run) ?? `${times}, ${where}`;
@@ -329,10 +337,8 @@ function violationPart(
   const source = suite.properties.find(({ id }) => id === property)?.source;
   if (source !== undefined) lines.push(paint.faint(paragraph(`Source: ${source}`, "    ")));
   if (violation.shrinkExecutions > 0) {
-    const actions = `${actionsBefore} to ${pluralize(actionsAfter, "fault or operation", "faults and operations")}`;
-    const events = `${formatCount(violation.eventsBefore)} to ${pluralize(violation.eventsAfter, "event")}`;
     const cost = `${formatSeconds(violation.shrinkSeconds)} (${pluralize(violation.shrinkExecutions, "execution")})`;
-    lines.push(paragraph(`Shrunk from ${actions}, ${events}, in ${cost}.`, "    "));
+    lines.push(paragraph(`${describeShrinking(violation)}, in ${cost}.`, "    "));
     if (violation.shrinkStoppedBy !== undefined)
       lines.push(paragraph(SHRINKING_STOPPED[violation.shrinkStoppedBy], "    "));
   }

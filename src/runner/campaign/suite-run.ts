@@ -9,7 +9,7 @@ import type { AnySuite } from "../../engine/harness/suite.ts";
 import { suiteResultOf } from "../../engine/harness/suite-result.ts";
 import { suiteVerdictOf } from "../../engine/harness/verdict.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
-import { sumBy } from "../../engine/simulator/collections.ts";
+import { groupBy, sumBy } from "../../engine/simulator/collections.ts";
 import { displayPath } from "../../os/files.ts";
 import { unlessAborted } from "../abort.ts";
 import type { Base } from "../base/base.ts";
@@ -73,7 +73,7 @@ export interface RunContext extends Session {
   readonly base?: Base | undefined;
 }
 
-/** The maximum number of undecided runs and errors per suite that get a replay command. */
+/** The maximum number of undecided runs, of their reasons, and of errors per suite that get a replay command. */
 const COMMANDS_MAX = 5;
 
 type FaultRow = CampaignResult["faults"][number];
@@ -143,9 +143,11 @@ async function runPhases(
     ...(stoppedBy === "interrupt" && { interrupted: true }),
     ...(code !== undefined && { code }),
   });
+  // Reports show the first run of each reason.
+  const shown = [...groupBy(result.unknown, ({ reason }) => reason).values()].slice(0, COMMANDS_MAX);
   const unknown = await Promise.all(
     result.unknown.map(async (row, i) => {
-      if (row.run === null || i >= COMMANDS_MAX) return row;
+      if (row.run === null || (i >= COMMANDS_MAX && !shown.some(([first]) => first === row))) return row;
       const source = tally.unknown.find((one) => one.run === row.run && one.reason === row.reason);
       const replay = await replayCommandOf(run, row.run, source?.scenario);
       return replay === null ? row : { ...row, replay };

@@ -4,7 +4,7 @@ import { describeViolatedBounds, isVerification } from "../../../engine/harness/
 import { sentencesOf } from "../../../engine/harness/violation-rows.ts";
 import { formatCount, pluralize } from "../../../engine/narration/numbers.ts";
 import { findSuite } from "../../../engine/reporters/coverage/gaps.ts";
-import { groupBy } from "../../../engine/simulator/collections.ts";
+import { describeShrinking, groupUndecided } from "../../../engine/reporters/format.ts";
 import { type Content, html, type Markup } from "./html.ts";
 import { renderBadge, renderChange, renderCommand, renderFolded, type Section } from "./widgets.ts";
 
@@ -52,13 +52,11 @@ function describeOccurrence({ run, occurrences }: Failure): string {
 }
 
 function renderExplanation(failure: Failure, result: CampaignResult): Markup {
-  const { suite, property, explanation, shrinkExecutions, actionsBefore, actionsAfter } = failure;
+  const { suite, property, explanation, shrinkExecutions } = failure;
   const own = findSuite(result, suite);
   const where = (own && describeViolatedBounds(own, failure.run)) ?? describeOccurrence(failure);
   const source = own?.properties.find(({ id }) => id === property)?.source;
-  const shrunk =
-    shrinkExecutions > 0 &&
-    ` Shrunk from ${formatCount(actionsBefore)} to ${formatCount(actionsAfter)} faults and operations.`;
+  const shrunk = shrinkExecutions > 0 && ` ${describeShrinking(failure)}.`;
   return html`<p class="explanation">${explanation}</p>
 <p class="note">Suite ${suite}, violated ${where}.${shrunk}${sentencesOf(failure).map((note) => html`<br>${note}`)}${failure.comparison !== undefined && html`<br>${failure.comparison}`}${source ? html`<br>Source: ${source}` : null}</p>`;
 }
@@ -106,11 +104,10 @@ function whyUnchecked({ suite: name, property, run }: Failure, result: CampaignR
 
 export function undecidedSection({ suites }: CampaignResult): Section | null {
   const items = suites.flatMap(({ suite, unknown }) =>
-    [...groupBy(unknown, ({ reason }) => reason)].map(([reason, runs]) => {
-      const first = runs[0]!.run === null ? "a corpus file" : `run ${runs[0]!.run}`;
-      const where = runs.length === 1 ? first : `${first} and ${formatCount(runs.length - 1)} more`;
-      return html`<div class="item"><b>${suite}</b>, ${where}: ${reason}${renderCommand(runs[0]!.replay ?? null)}</div>`;
-    }),
+    groupUndecided(unknown).map(
+      ({ where, reason, replay }) =>
+        html`<div class="item"><b>${suite}</b>, ${where}: ${reason}${renderCommand(replay ?? null)}</div>`,
+    ),
   );
   if (items.length === 0) return null;
   return {
