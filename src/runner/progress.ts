@@ -13,15 +13,20 @@ export interface ProgressState {
   readonly events: number;
   readonly virtualSeconds: number;
   readonly violations: number;
+  readonly undecided?: number;
   readonly faults: number;
 }
 
-export function progressOf({ sums, violationCount, faults }: BatchCollector, total: number | null): ProgressState {
+export function progressOf(
+  { sums, violationCount, unknown, faults }: BatchCollector,
+  total: number | null,
+): ProgressState {
   const figures = { events: sums.events, virtualSeconds: sums.virtualUs / 1e6, violations: violationCount };
   return {
     done: endedRunCount({ sums, faults }),
     total,
     ...figures,
+    undecided: unknown.length,
     faults: faults.length,
   };
 }
@@ -110,12 +115,13 @@ export class Progress {
 
 /** @param left the remaining seconds; infinite if they are not known */
 function describe(state: ProgressState, seconds: number, left: number): string {
-  const { done, total, events, virtualSeconds, violations, faults } = state;
+  const { done, total, events, virtualSeconds, violations, undecided = 0, faults } = state;
   const perSecond = (number: number) => shortNumber(number / Math.max(seconds, 0.001));
   // The most important figures come first, because a narrow terminal cuts off the end.
   const standing = [
     total === null ? pluralize(done, "run") : `${formatCount(done)}/${formatCount(total)} runs`,
     pluralize(violations, "violation"),
+    ...(undecided > 0 ? [`${formatCount(undecided)} undecided`] : []),
     ...(faults > 0 ? [pluralize(faults, "internal error")] : []),
     ...(Number.isFinite(left) ? [`${formatSeconds(left)} left`] : []),
   ];

@@ -1,0 +1,21 @@
+import { performance } from "node:perf_hooks";
+import process from "node:process";
+import { afterEach, expect, test, vi } from "vitest";
+import { BatchCollector } from "../engine/harness/campaign.ts";
+import { Progress, progressOf } from "./progress.ts";
+
+afterEach(() => void vi.restoreAllMocks());
+
+test.each([
+  [0, "0 violations;"],
+  [2, "0 violations, 2 undecided;"],
+])("the progress line with %i undecided runs has %j", (count, text) => {
+  const tally = new BatchCollector();
+  tally.unknown.push(...Array(count).fill({ run: 0, reason: "uses UDP" }));
+  const progress = new Progress();
+  const later = performance.now() + 60_000;
+  vi.spyOn(performance, "now").mockReturnValue(later);
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  progress.update(progressOf(tally, 10));
+  expect(write).toHaveBeenCalledWith(expect.stringContaining(text));
+});
