@@ -6,6 +6,7 @@ import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { printable } from "../../engine/narration/text.ts";
 import { REPORTERS } from "../../engine/reporters/index.ts";
+import { isInCi } from "../../os/ci.ts";
 import { RUNS_UNBOUNDED } from "../../runner/campaign/batches.ts";
 import { CampaignReports } from "../../runner/campaign/reports.ts";
 import { hasCodeCoverage } from "../../runner/campaign/results.ts";
@@ -67,7 +68,7 @@ export function runAndReport(
 
 function chooseSeed({ seed, shard }: RunOptions): { readonly seed: number; readonly how: string } {
   if (seed !== undefined) return { seed, how: "from --seed" };
-  if (!["", "0", "false"].includes(process.env["CI"] ?? "")) return { seed: 1, how: "the default where CI is set" };
+  if (isInCi()) return { seed: 1, how: "the default where CI is set" };
   if ((shard?.of ?? 1) > 1) throw new UsageError("--shard needs --seed: all parts must use the same seed");
   const drawn = randomInt(2 ** 32);
   return { seed: drawn, how: `random; repeat these runs with --seed ${drawn}` };

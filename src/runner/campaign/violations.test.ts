@@ -1,6 +1,8 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { FoundViolation } from "../../engine/harness/campaign.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
 import type { FoundRun } from "../failure-files.ts";
+import { ReplayCommands } from "../replay/command.ts";
 import type { RunContext } from "./suite-run.ts";
 import { ViolationCollector } from "./violations.ts";
 
@@ -35,4 +37,28 @@ test("an announced violation is in the row of its cause, or else in the first ro
     { run: 1, otherRuns: [{ run: 9, explanation: "the lamp remains" }] },
     { run: 2, otherRuns: [{ run: 8, explanation: "the lamp is dim" }] },
   ]);
+});
+
+test.each([
+  ["names the failure file", "", true, /replay failures\/\S+\.json --findings known --shrink$/],
+  ["needs no file in CI", "true", true, /^portable$/],
+  ["needs no file if none could be saved", "", false, /^portable$/],
+])("after an interrupt, the replay command %s", async (_name, ci, isSaved, command) => {
+  vi.stubEnv("CI", ci);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const context = {
+    failures: "failures",
+    modules: [],
+    signal: AbortSignal.abort(),
+    progress: { begin: () => {} },
+    output: { writeFailure: () => isSaved },
+    work: { finish: async () => null },
+  };
+  const suite = { name: "lamps" } as AnySuite;
+  const commands = new ReplayCommands(suite, { modules: [], findings: ["known"] });
+  commands.forViolation = () => "portable";
+  const first = found(1, "the lamp is off", "patch");
+  const collector = new ViolationCollector(context as unknown as RunContext, suite, commands);
+  const [row] = await collector.finish([{ first, occurrences: 1 }], () => first);
+  expect(row!.replay).toMatch(command);
 });

@@ -7,6 +7,7 @@ import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { joinRows, withOtherRuns } from "../../engine/harness/violation-rows.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
+import { isInCi } from "../../os/ci.ts";
 import { displayPath } from "../../os/files.ts";
 import { unlessAborted } from "../abort.ts";
 import { type FoundRun, failureFileName, failureOf, fileReplayCommand } from "../failure-files.ts";
@@ -148,9 +149,18 @@ export class ViolationCollector {
     for (const { file } of this.#early.values()) if (!this.#written.has(file)) output.remove(file);
     if (finished.length > 0)
       progress.begin(`${this.#suite}: writing ${pluralize(finished.length, "story", "stories")}`);
-    return Promise.all(
+    const rows = await Promise.all(
       finished.map(async (one) => ({ ...this.#withAnnounced(one, finished), ...(await this.#storyOf(one.scenario)) })),
     );
+    // After Ctrl-C, the user has the files at hand. A cancelled CI job may leave only its log.
+    return this.#context.signal.aborted && !isInCi() ? rows.map((row) => this.#withFileCommand(row)) : rows;
+  }
+
+  /** Returns a row whose command replays its failure file, and goes on shrinking if the interrupt has stopped that. */
+  #withFileCommand(row: ViolationRow): ViolationRow {
+    if (row.scenarioFile === null || this.#commands === undefined) return row;
+    const shrink = row.shrinkStoppedBy === "interrupt" || (row.run !== null && row.shrinkExecutions === 0);
+    return { ...row, replay: this.#commands.forFailureFile(row.scenarioFile, shrink) };
   }
 
   /** Returns a row with the words of the announced violations that it counts, so that the user can find each of them. */

@@ -1,4 +1,4 @@
-/** The `seatrial replay` commands that reports print. None of them needs a file that the campaign wrote. */
+/** The `seatrial replay` commands that reports print. Only `forFailureFile` needs a file that the campaign wrote. */
 
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import { hasUnknownSecrets, holdsSecrets, scenarioRedactor } from "../../engine/harness/secrets.ts";
@@ -139,6 +139,11 @@ export class ReplayCommands {
     const inline = isNamedScenario(entry) ? null : this.forScenario(run, shrink);
     if (inline !== null || isInSearchCorpus(entry)) return inline;
     return this.#command(shellQuote(projectPath(entry.file)), run, shrink);
+  }
+
+  /** Returns the command that replays a failure file on this machine. */
+  forFailureFile(file: string, shrink: boolean): string {
+    return this.#command(shellQuote(file), null, shrink);
   }
 
   #command(subject: string, run: KnownRun | null, shrink: boolean): string {
