@@ -1,4 +1,4 @@
-import { BLIND_SPOTS } from "../../src/engine/narration/text.ts";
+import { blindSpot } from "../../src/engine/narration/text.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { same } from "../cluster/objects.ts";
@@ -43,7 +43,7 @@ export const policiesAreTypeChecked: ClusterProperty = {
       remarks() {
         const policies = isChecked() ? [...ledger.all(POLICIES).values()] : [];
         const hasUnknown = policies.some(({ object }: Value) => mistypedFieldsOf(object.spec) === undefined);
-        return hasUnknown ? [BLIND_SPOTS.typeWarnings] : [];
+        return hasUnknown ? [blindSpot("the type warnings of some admission policies")] : [];
       },
     });
   },

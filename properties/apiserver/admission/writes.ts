@@ -9,7 +9,7 @@ import { isAlreadyExists } from "../../../models/machinery/status.ts";
 import { type UserInfo, userInfoOf } from "../../../models/machinery/users.ts";
 import type { Revision } from "../../../models/store/types.ts";
 import type { Monitor } from "../../../src/engine/checkers/property.ts";
-import { BLIND_SPOTS } from "../../../src/engine/narration/text.ts";
+import { blindSpot } from "../../../src/engine/narration/text.ts";
 import { runsPlugins } from "../../cluster/admission.ts";
 import { type ApiCall, callLedgerOf, keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
@@ -73,6 +73,8 @@ export interface Check {
   differenceOf?(write: Write, known: Known): string | null;
 }
 
+const SKIPPED = blindSpot("the admission of some writes");
+
 /**
  * Returns the monitor that compares the API server's responses with a check. A server decides in one step, from its
  * caches or from a read of the store. So a response is correct if it fits any revision between that of the server's
@@ -102,7 +104,7 @@ export function monitorOf(check: Check): (context: ClusterContext) => Monitor<Cl
           context.violate(`${call.server} ${refusal === null ? "admits" : "refuses"} ${describe(call)}${why}`);
       },
     });
-    return calls.with({ remarks: () => (hasSkipped ? [BLIND_SPOTS.admission] : []) });
+    return calls.with({ remarks: () => (hasSkipped ? [SKIPPED] : []) });
   };
 }
 

@@ -65,15 +65,16 @@ export function formatMicros(us: number): string {
   return `${Number((ms / 60_000).toFixed(1))} min`;
 }
 
+const BLIND_SPOT = "seatrial's own properties cannot check ";
+
 /**
- * The remarks for what built-in properties cannot check, whatever the user does. Reports put them below the results.
- * Result files have these texts as keys of `remarks`.
+ * Returns the remark for something that a built-in property cannot check, whatever the user does. Reports put such
+ * remarks below the results.
  */
-export const BLIND_SPOTS = {
-  admission: "seatrial's own properties cannot check the admission of some writes",
-  typeWarnings: "seatrial's own properties cannot check the type warnings of some admission policies",
-};
+export function blindSpot(subject: string): string {
+  return BLIND_SPOT + subject;
+}
 
 export function isBlindSpot(remark: string): boolean {
-  return Object.values(BLIND_SPOTS).includes(remark);
+  return remark.startsWith(BLIND_SPOT);
 }

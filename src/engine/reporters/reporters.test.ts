@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { CampaignResultSchema } from "../harness/result.ts";
 import { validate } from "../harness/schema.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
-import { BLIND_SPOTS } from "../narration/text.ts";
+import { blindSpot } from "../narration/text.ts";
 import { renderCoverage } from "./coverage.ts";
 import { formatSeconds, formatTable, shortNumber, wrapText } from "./format.ts";
 import { REPORTERS, renderJson } from "./index.ts";
@@ -65,10 +65,7 @@ test("JUnit passes a property that only a known finding violates, and gives the 
 });
 
 test("a blind spot of a property comes last, and any other remark stands beside the verdict", () => {
-  const remarks = {
-    [BLIND_SPOTS.admission]: 9,
-    "seatrial's own properties cannot check if a lock outlasts all faults": 1,
-  };
+  const remarks = { [blindSpot("some writes")]: 9, "a lock outlasts all faults": 1 };
   const result = { ...SAMPLE_HOLDS, suites: [{ ...SAMPLE_HOLDS.suites[0]!, remarks }] };
   expect(text.renderText(result)).toMatch(/Verdict: .*\n.*a lock outlasts[\s\S]*\nNote: .*some writes \(9 runs\)\.\n$/);
   expect(markdown.renderMarkdown(result)).toMatch(/^## .*\n\n> .*a lock outlasts.*\n\nProfile[\s\S]*some writes.*\n$/);
