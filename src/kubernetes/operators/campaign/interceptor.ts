@@ -29,7 +29,7 @@ export interface Surroundings {
   /** Called for every request of the operator, with the resource that the request watches, if any. */
   onRequest(watched: ResourceName | null): void;
   /** Called for each write. The returned function is called with the response. */
-  onWrite(write: Write, call: Call): (response: ApiResponse) => void;
+  onWrite(write: Write, call: Call, program: ProcessId): (response: ApiResponse) => void;
   /** Called when a replica has acquired or renewed its leader election lock. */
   onLease(seconds: number): void;
   /** Returns the controller owner of the object that a write targets, or null if there is none. */
@@ -156,7 +156,7 @@ export class Interceptor {
     const isStillFailing = around.now() < (this.#failingUntilUs.get(describeWrite(write)) ?? 0);
     const fault = isStillFailing ? null : this.#faultAt(write);
     const inject = () => around.inject(fault!, write, from);
-    const tell = around.onWrite(write, call);
+    const tell = around.onWrite(write, call, from);
     /**
      * Passes the write on to the API server.
      *

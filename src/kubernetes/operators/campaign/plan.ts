@@ -7,7 +7,7 @@ import type { FaultPlan, Profile } from "../../../engine/harness/suite.ts";
 import { sumBy } from "../../../engine/simulator/collections.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";
-import { NEEDED_KIND, type Operator, pointsOf, type RankedPoint } from "./points.ts";
+import { inOrderOfRuns, NEEDED_KIND, type Operator, pointsOf, type RankedPoint } from "./points.ts";
 import { randomFaults } from "./random.ts";
 import { REFERENCE_SEED, type Reference, type References, refusalIn } from "./references.ts";
 import type { ResourceWorkload, ResourceWorkloads } from "./resources/index.ts";
@@ -195,7 +195,7 @@ export class Planner {
 
   #takeAddition(): void {
     const { ids, kinds } = this.#setup;
-    const points = this.#plan.points.toSorted((a, b) => a.rank - b.rank);
+    const points = inOrderOfRuns(this.#plan.points);
     const random = this.#plan.stages.map((stage) => randomFaults(stage, this.#profile, ids, kinds));
     this.#lastAddition = this.#runs.length;
     this.#pending = points.filter((point) => !this.#taken.has(point));

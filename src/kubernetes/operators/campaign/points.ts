@@ -3,6 +3,7 @@
  */
 import type { ProcessId } from "../../../../models/kernel/index.ts";
 import type { FaultPoint } from "../../../engine/harness/suite.ts";
+import { groupBy } from "../../../engine/simulator/collections.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import { describeWrite, type WriteFault } from "./faults.ts";
 import { isCustom, resourceOfId } from "./objects.ts";
@@ -20,10 +21,12 @@ export interface RankedPoint extends FaultPoint<Scenario> {
    */
   readonly rank: number;
   /**
-   * A key made of the kinds of fault, their trigger and the workload step that they target. Fault points with the same
+   * A key made of the kinds of fault, their trigger and the steps from the targeted one on. Points with the same
    * key differ only in the preceding steps, so all but the first get a lower priority.
    */
   readonly theme: string;
+  /** The label of the workload step that the fault targets. */
+  readonly step: string;
 }
 
 /** The hosts of an operator, and whether its manifests register webhooks. */
@@ -49,6 +52,8 @@ export const NEEDED_KIND = {
 
 /** The maximum number of writes with the same verb and object that become fault points in one step. */
 const REPEATS_MAX = 8;
+/** The amount added to a point's rank if an earlier point of the step tests the same code with another object. */
+const SAME_CODE_RANK = 2;
 const DOWN_MS = 1000;
 const LAG_MS = 3000;
 /** How long a write keeps failing at most. An exponential backoff then waits about as long again. */
@@ -82,8 +87,8 @@ export function pointsOf(stages: readonly Stage[], operator: Operator): readonly
       return nth <= REPEATS_MAX || all.slice(0, at).filter((one) => describeWrite(one) === name).length < REPEATS_MAX;
     });
     return [
-      ...writes.flatMap((write, at) => atWrite(stage, write, writes.slice(at + 1))),
-      ...shortLags(stage, writes),
+      ...atEachWrite(writes, (write, at) => atWrite(stage, write, writes.slice(at + 1))),
+      ...atEachWrite(writes, (write, at) => shortLag(stage, write, writes[at - 1])),
       ...staleRestarts(stage, writes, later, ids),
       ...(i === 0
         ? []
@@ -94,6 +99,43 @@ export function pointsOf(stages: readonly Stage[], operator: Operator): readonly
           ]),
     ];
   });
+}
+
+/**
+ * Sorts points by rank. Within a rank, the steps take turns, because a large operator's first step alone has more points
+ * than a short campaign has runs.
+ */
+export function inOrderOfRuns(points: readonly RankedPoint[]): readonly RankedPoint[] {
+  return [...groupBy(points, ({ rank, step }) => `${rank} ${step}`).values()]
+    .flatMap((own) => own.map((one, turn) => ({ one, turn })))
+    .sort((a, b) => a.one.rank - b.one.rank || a.turn - b.turn)
+    .map(({ one }) => one);
+}
+
+/**
+ * Returns the points at the writes of one step, and postpones those that repeat a fault at the same Go call stack, as
+ * in a loop that creates ten pods. Successive updates of one object are no repeats, because a single line often stores
+ * every phase of a state machine.
+ */
+function atEachWrite(
+  writes: readonly RecordedWrite[],
+  pointsAt: (write: RecordedWrite, at: number) => readonly RankedPoint[],
+): readonly RankedPoint[] {
+  const known = new Set<string>();
+  return writes.flatMap((write, at) =>
+    pointsAt(write, at).map((one) => {
+      const { verb, resource, nth, stackKey } = write;
+      if (stackKey === null) return one;
+      const lasts = one.scenario.workload.some((fault) => !isStep(fault) && "durationMs" in fault);
+      // A second fault hits the next write, which may belong to a concurrent reconcile. So each object gets a try.
+      const object = one.kinds.length > 1 ? write.key : null;
+      const code = [verb, resource, stackKey, verb === "create" || nth];
+      const key = JSON.stringify([one.kinds, one.rank, lasts, object, code]);
+      if (known.has(key)) return { ...one, rank: one.rank + SAME_CODE_RANK };
+      known.add(key);
+      return one;
+    }),
+  );
 }
 
 function isWait({ scenario }: Stage): boolean {
@@ -117,12 +159,13 @@ function point(what: string, rank: number, stage: Stage, last: Stage, chaos: Cha
   const { workload = [], faults = [], longerMs = 0 } = chaos;
   const { scenario } = last;
   const kinds = [...new Set([...workload, ...faults].map(({ kind }) => kind))];
-  const { atMs: _, ...step } = stage.scenario.workload.at(-1) ?? {};
+  const steps = scenario.workload.filter(({ atMs }) => atMs >= stage.atMs).map(({ atMs: _, ...step }) => step);
   return {
     name: `${kinds[0]} ${what} ${stage.label}`,
     kinds,
     rank,
-    theme: JSON.stringify([kinds, what, step]),
+    step: stage.label,
+    theme: JSON.stringify([kinds, what, steps]),
     scenario: {
       ...scenario,
       seed: REFERENCE_SEED,
@@ -152,17 +195,14 @@ function changesExistence({ verb }: RecordedWrite): boolean {
 }
 
 /**
- * Creates points with a short lag at each conditional write that follows a creation or a deletion. The event of that
+ * Creates a point with a short lag, if the write is conditional and follows a creation or a deletion. The event of that
  * object starts a reconcile, which does not yet see the write.
  */
-function shortLags(stage: Stage, writes: readonly RecordedWrite[]): readonly RankedPoint[] {
-  return writes.flatMap((write, at) => {
-    const before = writes[at - 1];
-    if (!write.isConditional || changesExistence(write) || before === undefined || !changesExistence(before)) return [];
-    const fault = { kind: "laggingCache", ...triggerOf(stage, write), durationMs: SHORT_LAG_MS } as const;
-    const rank = before.verb === "create" ? 1 : 0;
-    return point(`for a moment ${nameOf(write)}`, rank, stage, stage, { workload: [fault] });
-  });
+function shortLag(stage: Stage, write: RecordedWrite, before: RecordedWrite | undefined): readonly RankedPoint[] {
+  if (!write.isConditional || changesExistence(write) || before === undefined || !changesExistence(before)) return [];
+  const fault = { kind: "laggingCache", ...triggerOf(stage, write), durationMs: SHORT_LAG_MS } as const;
+  const rank = before.verb === "create" ? 1 : 0;
+  return [point(`for a moment ${nameOf(write)}`, rank, stage, stage, { workload: [fault] })];
 }
 
 function atWrite(stage: Stage, write: RecordedWrite, later: readonly RecordedWrite[]): readonly RankedPoint[] {

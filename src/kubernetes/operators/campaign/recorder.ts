@@ -46,6 +46,8 @@ export interface RecordedWrite extends Write {
   readonly isConditional: boolean;
   /** Whether the write has changed a field that is compared between runs. */
   readonly isVisible: boolean;
+  /** Equal for writes that the same Go call stack has sent. Null if the stack is unknown. */
+  readonly stackKey: string | null;
 }
 
 /** The outcome of a run from one time on. */
@@ -260,7 +262,7 @@ export class Recorder {
     this.#leadingUs = this.#world.now;
   }
 
-  onWrite(write: Write, { request }: Call): (response: ApiResponse) => void {
+  onWrite(write: Write, { request }: Call, stackKey: string | null): (response: ApiResponse) => void {
     const name = describeWrite(write);
     const nth = (this.#requests.get(name) ?? 0) + 1;
     this.#requests.set(name, nth);
@@ -280,7 +282,7 @@ export class Recorder {
       const change =
         isChange && object !== null ? this.ledger.changeOf(resource, write.key, revisionOf(object)) : undefined;
       const isVisible = change === undefined || this.#isVisible(change);
-      this.writes.push({ ...write, atUs, nth, isConditional: isConditional(request), isVisible });
+      this.writes.push({ ...write, atUs, nth, isConditional: isConditional(request), isVisible, stackKey });
     };
   }
 

@@ -19,7 +19,7 @@ import type { IgnoreRules } from "./ignore.ts";
 import { Interceptor } from "./interceptor.ts";
 import { Recorder } from "./recorder.ts";
 import { addedNodesOf, isCommand, isStep, type Operation, type Scenario } from "./scenario.ts";
-import { describeSite, Senders } from "./senders.ts";
+import { describeSite, keyOfStack, Senders } from "./senders.ts";
 
 export type ClusterParts = ReturnType<typeof clusterParts>;
 export type RecordingSuite = Suite<OperatorTypes, ClusterSpec, Operation, Scenario>;
@@ -86,7 +86,7 @@ export function recordingSuite(
           : Math.min(healUs - world.now, "durationMs" in fault ? Math.round((fault.durationMs ?? 0) * 1000) : 0);
       interceptor.connect({
         onRequest: (watched) => recorder.onRequest(watched),
-        onWrite: (write, call) => recorder.onWrite(write, call),
+        onWrite: (write, call, program) => recorder.onWrite(write, call, keyOfStack(senders.of(program, write))),
         onLease: (seconds) => recorder.onLease(seconds),
         ownerOf: (call) => recorder.ownerOf(call),
         lastsUs,

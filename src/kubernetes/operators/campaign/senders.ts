@@ -1,6 +1,7 @@
 /** Finds the Go code that has sent a write of the operator. */
 import type { ProcessId } from "../../../../models/kernel/index.ts";
 import { splitKey } from "../../../../models/machinery/meta.ts";
+import { hashTexts } from "../../../engine/simulator/hash.ts";
 import type { ProcessView } from "../../../engine/simulator/system.ts";
 import { observationsOf } from "../../../programs/sandbox/go/observations.ts";
 import { culpritsOf, type GoFrame, isOfDependency, shortNameOf } from "../../../programs/sandbox/go/output/stack.ts";
@@ -42,6 +43,11 @@ export class Senders {
     const stack = this.#stacks.get(`${program} ${METHODS[verb]} ${path.filter(Boolean).join("/")}`) ?? [];
     return culpritsOf(stack).filter((frame) => !isOfDependency(frame) && !GENERATED.test(frame.file));
   }
+}
+
+/** Returns a short text that is equal for equal stacks, or null for an empty stack. */
+export function keyOfStack(stack: readonly GoFrame[]): string | null {
+  return stack.length === 0 ? null : hashTexts(stack.map(({ file, line }) => `${file}:${line}`));
 }
 
 /** The number of frames that identify the place of a write. The innermost one is often in a helper for all writes. */

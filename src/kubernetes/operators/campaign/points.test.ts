@@ -1,0 +1,58 @@
+import { expect, test } from "vitest";
+import { inOrderOfRuns, pointsOf } from "./points.ts";
+import type { Stage } from "./stages.ts";
+
+const operator = { ids: ["operator-1"], hasWebhooks: false };
+
+function write(verb: string, key: string, stackKey: string | null, nth = 1) {
+  return { verb, resource: "pods", key, nth, stackKey, atUs: 0, isConditional: false, isVisible: true };
+}
+
+/** Returns the stages of a workload whose steps each patch one object, and lead to the given writes and a last one. */
+function stagesWith(writesByObject: Record<string, object[]>) {
+  const steps = Object.keys(writesByObject).map((name, i) => ({ kind: "patch", name, atMs: 10_000 * (i + 1) }));
+  return [[], ...Object.values(writesByObject)].map((writes, i) => ({
+    label: `in step ${i}`,
+    atMs: 10_000 * i,
+    scenario: { workload: steps.slice(0, i), phases: { chaosMs: 10_000 * (i + 1) } },
+    reference: { writes: [...writes, write("patch", "last", null)], leaseSeconds: null, terminating: [], created: [] },
+  })) as unknown as Stage[];
+}
+
+function crashesIn(writesByObject: Record<string, object[]>) {
+  return inOrderOfRuns(pointsOf(stagesWith(writesByObject), operator))
+    .filter(({ kinds, name }) => kinds[0] === "crashAfterWrite" && !name.includes("last"))
+    .map(({ name }) => /pods (\S+)"/.exec(name)![1]);
+}
+
+test("each call stack gets a fault before a loop gets its second, and no point is dropped", () => {
+  const inLoop = [write("create", "a*", "loop"), write("create", "a*", "loop", 2), write("create", "b", "loop")];
+  expect(crashesIn({ x: [...inLoop, write("create", "c", "other")] })).toEqual(["a*", "c", "a*", "b"]);
+});
+
+test("successive updates of one object, and writes without a stack, are no repeats", () => {
+  const other = write("create", "c", "other");
+  const phases = [1, 2].map((nth) => write("update", "a", "save", nth));
+  expect(crashesIn({ x: [...phases, other] })).toEqual(["a", "a", "c"]);
+  expect(crashesIn({ x: [write("create", "a", null), write("create", "b", null), other] })).toEqual(["a", "b", "c"]);
+});
+
+test("a lag with a failure of the next write stays promising once for each object", () => {
+  const x = [write("create", "a*", "loop"), write("create", "b*", "loop"), write("create", "a*", "loop", 2)];
+  const pairs = pointsOf(stagesWith({ x }), operator).filter(({ name }) => name.includes("failure of the next"));
+  expect(pairs.map(({ rank }) => rank <= 0)).toEqual([true, true, false]);
+});
+
+test("the steps take turns", () => {
+  const creating = (...keys: string[]) => keys.map((key) => write("create", key, key));
+  expect(crashesIn({ x: creating("a", "b", "c"), y: creating("d", "e") })).toEqual(["a", "d", "b", "e", "c"]);
+});
+
+test("a fault that lasts until the next command is new for each such command", () => {
+  const themeOf = (kind: string, next: string) =>
+    pointsOf(stagesWith({ x: [], [next]: [] }), operator).find(
+      ({ kinds, step }) => kinds[0] === kind && step === "in step 1",
+    )!.theme;
+  expect(themeOf("watchGap", "y")).not.toBe(themeOf("watchGap", "z"));
+  expect(themeOf("crashAfterWrite", "y")).toBe(themeOf("crashAfterWrite", "z"));
+});
