@@ -81,7 +81,7 @@ export interface Risk extends Finding {
   readonly severity: Severity;
   /**
    * Set if the harm was not measured, or only under an assumption about the program: says which, and how to confirm it.
-   * Reports list such a warning apart, as an observation. It counts for limits and baselines like any other.
+   * Reports list such a warning as an observation. A failure can have it too, because it does not affect the verdict.
    */
   readonly unconfirmed?: string;
   /** Why it happens, if `text` does not say so. */

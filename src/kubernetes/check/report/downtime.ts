@@ -22,6 +22,13 @@ import {
 import { remediesFor } from "./remedies.ts";
 import { durationInWords } from "./wording.ts";
 
+/**
+ * The parts into which the losses of one workload and cause are split, each of which becomes a risk. The first part that
+ * has losses keeps the key of the group, and the others append their name. The order is fixed, so that SARIF
+ * fingerprints and JUnit names do not depend on which loss is larger.
+ */
+const PARTS = ["failing", "accepted", "shutdown", "start"] as const;
+
 /** A risk for each workload and cause of failed requests, over all incidents and services. */
 export function downtimeRisks(
   incidents: readonly IncidentResult[],
@@ -35,16 +42,17 @@ export function downtimeRisks(
   const failing = new Set(blamed.values());
   return sorted.flatMap((group) => {
     const failures = group.filter((loss) => failing.has(loss));
-    const parts = groupBy(group, (loss) => partOf(loss, failures));
-    return [...parts].map(([name, part], i) => ({
-      // The largest part keeps the key of the whole, and with it the fingerprint in SARIF.
-      ...draftOf(
-        part,
-        i === 0 ? "" : name,
-        part.filter((loss) => failing.has(loss)),
-      ),
-      explains: (problem) => Number(part.some((loss) => loss === blamed.get(problem))),
-    }));
+    const named = group.filter((loss) =>
+      failures.some((one) => one.incident === loss.incident && assumptionOf(one) === assumptionOf(loss)),
+    );
+    const parts = groupBy(group, (loss) => partOf(loss, named));
+    return PARTS.filter((name) => parts.has(name)).map((name, i): RiskDraft => {
+      const part = parts.get(name)!;
+      return {
+        ...draftOf(part, i === 0 ? "" : name, name === "failing" ? named : part),
+        explains: (problem) => Number(part.some((loss) => loss === blamed.get(problem))),
+      };
+    });
   });
 }
 
@@ -56,16 +64,20 @@ function lossBehind({ subject, incident }: CheckProblem, groups: readonly (reado
 }
 
 /**
- * Names the part of its group to which a loss belongs. Each part becomes a risk. Losses that rest on an assumption are
- * apart from the others. A loss in an incident that keeps its limits stays with a failure only if it adds nothing: it
- * has the same cause, and is smaller.
+ * Returns the part of its group to which a loss belongs. An accepted loss joins the failure only if it adds nothing: the
+ * failure names a loss of the same service and cause that is at least as large. Otherwise, a loss that depends on an
+ * assumed timing goes to the part for that timing, so that it is not ranked as measured harm.
+ *
+ * @param named the losses that the group's failure names, if it has one
  */
-function partOf(loss: Loss, failures: readonly Loss[]): string {
-  const covers = (failure: Loss) =>
-    failure.incident === loss.incident || (fieldOf(failure) === fieldOf(loss) && largestFirst(failure, loss) <= 0);
+function partOf(loss: Loss, named: readonly Loss[]): (typeof PARTS)[number] {
   const assumption = assumptionOf(loss);
-  const isFailing = failures.some((failure) => assumptionOf(failure) === assumption && covers(failure));
-  return `${assumption?.key ?? "measured"}${isFailing ? " failing" : ""}`;
+  const covers = (other: Loss) =>
+    entryPointName(other.service) === entryPointName(loss.service) &&
+    fieldOf(other) === fieldOf(loss) &&
+    assumptionOf(other) === assumption &&
+    largestFirst(other, loss) <= 0;
+  return named.some(covers) ? "failing" : (assumption?.key ?? "accepted");
 }
 
 /**
@@ -81,12 +93,9 @@ function causeKeyOf(loss: Loss): string {
  *
  * @param losses the losses of one workload and cause, the largest first
  * @param part the suffix of the risk's key, if other risks have the same workload and cause
- * @param failures the losses that fail the check. If there are any, the text names only their incidents
+ * @param named the losses that the text describes. For a failure, only those in the incidents that fail the check
  */
-function draftOf(losses: readonly Loss[], part: string, failures: readonly Loss[]): Omit<RiskDraft, "explains"> {
-  const named = losses.filter(
-    (loss) => failures.length === 0 || failures.some((one) => one.incident === loss.incident),
-  );
+function draftOf(losses: readonly Loss[], part: string, named: readonly Loss[]): Omit<RiskDraft, "explains"> {
   const worst = named[0]!;
   const id = ruleOf(worst);
   const seconds = secondsOf(worst);
@@ -110,7 +119,8 @@ function draftOf(losses: readonly Loss[], part: string, failures: readonly Loss[
   return {
     risk,
     remedies,
-    doubt: doubtAboutLoss(worst),
+    // One measured loss confirms a failure.
+    doubt: named.every(assumptionOf) ? doubtAboutLoss(worst) : undefined,
     dependants: new Set(losses.filter((loss) => !serviceOf(loss)).map(({ service }) => entryPointName(service))).size,
     weight: losses.every(isOfMetrics) ? Math.min(sizeOf(worst), WEIGHTS.metrics) : sizeOf(worst),
   };

@@ -6,7 +6,10 @@ export interface RiskDraft {
   readonly risk: Risk;
   /** The advice for the risk. If omitted, the risk has only its `fix`, which cannot be simulated. */
   readonly remedies?: readonly Remedy[];
-  /** Why the risk is unconfirmed, and how to confirm it. Undefined for harm that facts alone have shown. */
+  /**
+   * Why the risk is unconfirmed, and how to confirm it. Undefined if the simulation has shown the harm, and that harm
+   * does not depend on an assumed timing or client.
+   */
   readonly doubt?: string | undefined;
   /** The weight by which risks are sorted, highest first. See {@link WEIGHTS}. */
   readonly weight: number;

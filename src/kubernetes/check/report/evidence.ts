@@ -6,10 +6,9 @@ import type { Finding } from "../result.ts";
 import { NOT_SIMULATED } from "./findings.ts";
 import { fieldOf, type Loss, ruleOf, secondsOf } from "./losses.ts";
 
-/** The findings whose harm the simulated cluster has shown. The warning of any other rule is unconfirmed. */
+/** The rules that report only harm which the simulated cluster has shown. */
 const MEASURED: readonly string[] = [
   "no-pods-behind",
-  "no-drain",
   SHORT_DEADLINE,
   "may-share-a-node",
   "may-share-a-zone",
@@ -18,11 +17,12 @@ const MEASURED: readonly string[] = [
   "webhook-guards-all-pods",
 ];
 
-/** Returns why a finding is unconfirmed, if it is. A rule gives a failure only for an error in the manifests themselves. */
-export function doubtAboutFinding({ id, severity, isUnused, isGuessed }: Finding): string | undefined {
-  if (severity === "failure") return undefined;
+/** Returns why a finding is unconfirmed, if it is. */
+export function doubtAboutFinding({ id, kind, isUnused, isGuessed }: Finding): string | undefined {
   if (isUnused) return "assumes a client outside the manifests; check whether there is one";
   if (MEASURED.includes(id)) return undefined;
+  // A budget has its status from the simulated cluster. An operator's resource is judged by its spec alone.
+  if (id === "no-drain" && kind === "PodDisruptionBudget") return undefined;
   if (id === NOT_SIMULATED) return "nothing is known about its downtime";
   return `${isGuessed ? "a guess about the program" : "read from the manifests"}, not measured; check whether it happens in a test cluster`;
 }

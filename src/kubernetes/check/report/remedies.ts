@@ -35,8 +35,8 @@ const OF_RULES: Partial<Record<Rule, readonly [cause: string, advice: string]>> 
 };
 
 /**
- * Returns the causes of a workload's losses, and the advice for them. A single risk covers all losses of a single-pod
- * workload, and adding a second pod may not fix every cause.
+ * Returns the causes of a workload's losses, and the advice for them. A risk of a single-pod workload can have
+ * several causes, and adding a second pod may not fix all of them.
  *
  * @param losses the losses of one risk, the largest first
  */

@@ -484,6 +484,20 @@ test("a failure names only the incidents that exceed a limit, and a longer accep
   ]);
 });
 
+test("a failure does not hide a shorter outage of another Service", () => {
+  const withApi = (one: IncidentResult) => ({
+    ...one,
+    services: [...one.services, { ...one.services[0]!, name: "api" }],
+  });
+  const [lost, drained] = [losing("node-lost", 351), withApi(losing("node-drained", 20))];
+  expect(assess({ incidents: [lost, drained] }, null, limit(60)).risks).toMatchObject([
+    { severity: "failure", text: "takes Service shop/web down for 351 s in node-lost" },
+    { severity: "warning", text: "takes Service shop/api down for 20 s in node-drained" },
+  ]);
+  const ofWeb = [{ ...limit(60)[0]!, service: "shop/web" }];
+  expect(assess({ incidents: [withApi(lost), drained] }, null, ofWeb).risks).toHaveLength(1);
+});
+
 describe("what was not measured", () => {
   const object = {
     apiVersion: "apps/v1",
@@ -512,6 +526,33 @@ describe("what was not measured", () => {
       { level: "warning", properties: { tags: ["unconfirmed"] } },
     ]);
     expect(renderVerdict(result)).toMatch(/^NO FAILURE, but 1 risk and 1 observation\./);
+  });
+
+  test.each([5, 50])("decides no key by its size (%i s), and a failure has the key without a suffix", (seconds) => {
+    const incidents = [losing("node-drained", 20), decidedBy("preStop", losing("rollout", seconds))];
+    const keysWith = (...limited: string[]) => {
+      const limits = limited.map((incident) => ({ ...limit(1)[0]!, incident }));
+      return assess({ incidents }, null, limits).risks!.map(
+        ({ severity, unconfirmed, key = "" }) => `${severity}${unconfirmed ? "?" : ""}:${key}`,
+      );
+    };
+    expect(keysWith()).toEqual(["warning:", "warning?:shutdown"]);
+    expect(keysWith("node-drained")).toEqual(["failure:", "warning?:shutdown"]);
+    expect(keysWith("rollout")).toEqual(["failure?:", "warning:accepted"]);
+    expect(keysWith("node-drained", "rollout")).toEqual(["failure:"]);
+  });
+
+  test("includes a drain that an operator would block", () => {
+    const doubtAbout = (kind: string) =>
+      assess({ findings: [{ ...named(kind), id: "no-drain", text: "lets nobody evict" }] }).risks![0]!.unconfirmed;
+    expect(doubtAbout("Cluster")).toMatch(/not measured/);
+    expect(doubtAbout("PodDisruptionBudget")).toBeUndefined();
+  });
+
+  test("includes a static failure that the baseline accepts", () => {
+    const facts: Facts = { findings: [{ ...PORT, severity: "failure" }] };
+    expect(assess(facts).risks![0]!.unconfirmed).toBeUndefined();
+    expect(renderVerdict(assess(facts, assess(facts)))).toMatch(/^NO FAILURE, but 1 observation\./);
   });
 
   test("is not pushed off the screen", () => {

@@ -57,7 +57,7 @@ export function risksIn(
   const rated = worstFirst(
     [...problemsOf].map(([draft, problems]) => ({
       ...draft,
-      risk: withDoubt(withSeverity(draft.risk, problems), draft.doubt),
+      risk: withDoubt(withSeverity(draft.risk, problems), draft),
     })),
   );
   const tests = rated
@@ -107,8 +107,11 @@ function withAdvice(
   return { ...rest, ...(kept.length === 0 ? {} : { fix: kept.map(adviceInWords).join("; ") }), advice };
 }
 
-function withDoubt(risk: Risk, doubt: string | undefined): Risk {
-  return doubt === undefined || risk.severity === "note" ? risk : { ...risk, unconfirmed: doubt };
+function withDoubt(risk: Risk, { doubt, risk: original }: RiskDraft): Risk {
+  // An error in the manifests needs no confirmation to fail the check. If a baseline accepts it, it is ranked only if
+  // its harm was measured.
+  const isError = original.severity === "failure" && risk.severity === "failure";
+  return doubt === undefined || isError || risk.severity === "note" ? risk : { ...risk, unconfirmed: doubt };
 }
 
 function withSeverity(risk: Risk, problems: readonly CheckProblem[]): Risk {
