@@ -270,6 +270,8 @@ test("an operator loses a pod. It may miss one that is replaced while it is down
   const [ofPod, ofSet] = [agentWith("pod", "tries-once"), agentWith("set", "tries-once")];
   expect(verdictOf(correct, lasting)).toBe("holds");
   expect(verdictOf(ofPod, lasting)).toMatch("has status.role leader, but follower");
+  const renaming = agentWith("pod", "", { env: { MODE: "pod", BUG: "tries-once", SERIAL: "1" } });
+  expect(verdictOf(renaming, lasting)).toMatch(/pods default\/a-[01]/);
   expect(verdictOf(ofSet, once)).toMatch("has status.role leader, but follower");
   const phases = { ...kill.phases, chaosMs: kill.phases.chaosMs + 40_000 };
   const workload = crash.workload.map((one: object) => ("write" in one ? { ...one, durationMs: 40_000 } : one));

@@ -30,7 +30,7 @@ test("each call stack gets a fault before a loop gets its second, and no point i
   expect(crashesIn({ x: [...inLoop, write("create", "c", "other")] })).toEqual(["a*", "c", "a*", "b"]);
 });
 
-test("successive updates of one object, and writes without a stack, are no repeats", () => {
+test("successive updates of one object, and writes without a stack, are not repeats", () => {
   const other = write("create", "c", "other");
   const phases = [1, 2].map((nth) => write("update", "a", "save", nth));
   expect(crashesIn({ x: [...phases, other] })).toEqual(["a", "a", "c"]);

@@ -114,7 +114,7 @@ export function inOrderOfRuns(points: readonly RankedPoint[]): readonly RankedPo
 
 /**
  * Returns the points at the writes of one step, and postpones those that repeat a fault at the same Go call stack, as
- * in a loop that creates ten pods. Successive updates of one object are no repeats, because a single line often stores
+ * in a loop that creates ten pods. Successive updates of one object are not repeats, because a single line often stores
  * every phase of a state machine.
  */
 function atEachWrite(
@@ -126,11 +126,12 @@ function atEachWrite(
     pointsAt(write, at).map((one) => {
       const { verb, resource, nth, stackKey } = write;
       if (stackKey === null) return one;
-      const lasts = one.scenario.workload.some((fault) => !isStep(fault) && "durationMs" in fault);
+      const hasDuration = one.scenario.workload.some((fault) => !isStep(fault) && "durationMs" in fault);
       // A second fault hits the next write, which may belong to a concurrent reconcile. So each object gets a try.
       const object = one.kinds.length > 1 ? write.key : null;
-      const code = [verb, resource, stackKey, verb === "create" || nth];
-      const key = JSON.stringify([one.kinds, one.rank, lasts, object, code]);
+      // Pods with a generated name share one key, so `nth` counts different objects for a creation.
+      const nthOfObject = verb === "create" ? 1 : nth;
+      const key = JSON.stringify([one.kinds, one.rank, hasDuration, object, verb, resource, stackKey, nthOfObject]);
       if (known.has(key)) return { ...one, rank: one.rank + SAME_CODE_RANK };
       known.add(key);
       return one;
@@ -227,8 +228,8 @@ function atWrite(stage: Stage, write: RecordedWrite, later: readonly RecordedWri
   const isCleanup = step?.kind === "delete" && !isRoutine;
   const lasting = isRepairable && { durationMs: Math.max(0, Math.min(FAILING_MS_MAX, restOfStepMs)) };
   // A lasting failure also hits later writes of the same object, and their retry may repair an ignored error of this one.
-  // It also excuses a missed failover, because the lost pod may have been replaced in the meantime.
   const isRepeated = later.some((one) => describeWrite(one) === describeWrite(write));
+  // After a lasting failure, an operator may rightly skip a failover, because the lost pod has been replaced by then.
   const hidesOwnError = isRepairable && (isRepeated || (step !== undefined && deletesPod(step)));
   // Scheduled work is often the whole purpose of an operator, so its points come early.
   const of = (rank: number, fault: WriteFault, longerMs = 0) =>

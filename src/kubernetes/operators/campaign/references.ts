@@ -24,7 +24,7 @@ import { lastMessageIn } from "./errors.ts";
 import type { WriteFault } from "./faults.ts";
 import type { IgnoreRules } from "./ignore.ts";
 import { seenVariantsOf } from "./missed-steps.ts";
-import { idOf, isCustom, isSameContent, keyOfId, resourceOfId } from "./objects.ts";
+import { idOf, isCustom, isDerived, isSameContent, keyOfId, resourceOfId } from "./objects.ts";
 import type { Execution, ManagedPod, RecordedWrite, Recorder, Snapshot } from "./recorder.ts";
 import { type ClusterParts, recordingSuite } from "./recording.ts";
 import { LASTING_US } from "./repeated-errors.ts";
@@ -44,6 +44,8 @@ export interface Reference {
   readonly watched: ReadonlySet<ResourceName>;
   /** The pods that the last command has led to, and whose loss the operator would notice. */
   readonly managedPods: readonly ManagedPod[];
+  /** Whether the first pod that was deleted after the last command belongs to a built-in controller. */
+  readonly losesDerivedPod: boolean;
   /** The time at which the run converged, after which nothing changed. */
   readonly restMs: number;
   /** The outcomes that the run has had after its fault phase. */
@@ -160,16 +162,11 @@ export class References {
    */
   withoutPodLoss(scenario: Scenario): readonly Reference[] {
     const steps = scenario.workload.filter(isStep);
-    const last = steps.at(-1);
-    if (last?.kind !== "delete" || !deletesPod(last)) return [];
-    const replacesPod = this.main(scenario).writes.some(
-      ({ verb, resource, key }) =>
-        verb === "create" && resource === "pods" && key === keyFor(last.namespace, last.name),
-    );
+    if (!steps.slice(-1).some(deletesPod) || !this.main(scenario).losesDerivedPod) return [];
     const isDelayed =
       scenario.faults.length > 0 ||
       scenario.workload.some((one) => !isStep(one) && ("durationMs" in one || one.kind === "lostAnswer"));
-    return isDelayed && !replacesPod ? this.first({ ...scenario, workload: steps.slice(0, -1) }) : [];
+    return isDelayed ? this.first({ ...scenario, workload: steps.slice(0, -1) }) : [];
   }
 
   /**
@@ -304,6 +301,7 @@ export class References {
       terminating: [...recorder.recent.terminating].filter((resource) => recorder.watched.has(resource)),
       watched: recorder.watched,
       managedPods: recorder.managedPods,
+      losesDerivedPod: recorder.firstLostPod !== null && isDerived("pods", recorder.firstLostPod),
       restMs: Math.ceil(restUs / 1000),
       history: recorder.history,
       regularWrites: isLooping || verdict.kind !== "violated" ? new Set() : regularWritesIn(recorder.writes, virtualUs),

@@ -65,9 +65,11 @@ async function tick(widget: Json): Promise<void> {
 /** Keeps a pod, itself or through a StatefulSet, and makes it a follower if it is seen to be lost. */
 async function failOver(widget: Json): Promise<void> {
   const { name } = widget.metadata;
-  const pod = await call("GET", `${PODS}/${name}-0`, undefined, 404);
-  const isRunning = pod?.status.phase === "Running" && !pod.metadata.deletionTimestamp;
   const role = widget.status?.role;
+  // Some operators give the replacement the next serial number.
+  const podName = `${name}-${process.env["SERIAL"] && role === "follower" ? 1 : 0}`;
+  const pod = await call("GET", `${PODS}/${podName}`, undefined, 404);
+  const isRunning = pod?.status.phase === "Running" && !pod.metadata.deletionTimestamp;
   if (isRunning) return role ?? setStatus(widget, { role: "leader" });
   // The pod stops slowly enough for a poll to notice.
   const spec = { containers: [{ name: "main", image: "store:1", lifecycle: { preStop: { sleep: { seconds: 6 } } } }] };
@@ -79,7 +81,7 @@ async function failOver(widget: Json): Promise<void> {
     await setStatus(widget, { role: "follower" });
   }
   if (MODE === "set") await call("POST", "apis/apps/v1/namespaces/default/statefulsets", set, 409);
-  else if (pod === null) await call("POST", PODS, { metadata: { name: `${name}-0` }, spec });
+  else if (pod === null) await call("POST", PODS, { metadata: { name: podName }, spec });
 }
 
 const nodes = new Map<string, Json>();
