@@ -5,6 +5,8 @@ test.each([
   ["kvctl --id a --port 1 get x\n./kv --port 1", ["--port 1"]],
   ["./kv bootstrap --port 1\n./kv join --port 2", ["bootstrap --port 1", "join --port 2"]],
   ["./kv\ngo run . --id a --port 1", ["--id a --port 1"]],
+  ["./kv\nkvctl --id a --port 1 get x", []],
+  ["kvctl --id a --port 1 get x\n./kv serve", ["serve"]],
 ])("the commands that start a server are told from those of its clients: %j", (readme, expected) => {
   expect(commandLinesIn(readme, ["kv"], ["id", "port"]).map((args) => args.join(" "))).toEqual(expected);
 });

@@ -46,10 +46,12 @@ export function commandLinesIn(
     const hasName =
       program.includes("/") && names.includes(basename(program)) && (given.length > 0 || program.startsWith("./"));
     const hasFlags = given.length > 1 && args[0]!.startsWith("-") && given.every((name) => flags.includes(name));
-    return (hasName || hasFlags) && !args.some((word) => NO_ARGUMENT.test(word)) ? { args, hasName } : [];
+    return (hasName || hasFlags) && !args.some((word) => NO_ARGUMENT.test(word))
+      ? { args, hasName: hasName || program === "." }
+      : [];
   });
   const named = matches.filter(({ hasName }) => hasName);
-  const commands = (named.some(({ args }) => optionsOf(args).size > 0) ? named : matches).map(({ args }) => args);
+  const commands = (named.length > 0 ? named : matches).map(({ args }) => args);
   // After a bare `./kv`, a subcommand such as `./kv get foo` is a client of that server.
   if (commands[0]?.length === 0) return commands.filter(([first]) => first?.startsWith("-"));
   return commands.filter((args, i) => i === 0 || optionsOf(args).size > 0);
