@@ -157,11 +157,10 @@ export class Build {
     const chain = importers.length > 0 ? [`imported by ${importers.join(", imported by ")}`] : [];
     if (withCgo === undefined) {
       const advice = `If a native build works, avoid ${blamed.ImportPath} with a build tag or a replace directive.`;
-      return new BuildRefusal(
-        folder,
-        `cannot compile ${names}`,
-        [...details.slice(0, DEPENDENCY_ERRORS_MAX), advice, ...chain].join("\n"),
-      );
+      const shown =
+        details.length > DEPENDENCY_ERRORS_MAX ? [...details.slice(0, DEPENDENCY_ERRORS_MAX), "…"] : details;
+      const lines = [...shown, advice, ...chain.map((text) => `It is ${text}`)];
+      return new BuildRefusal(folder, `cannot compile ${names}`, lines.join("\n"));
     }
     return new BuildRefusal(
       folder,
