@@ -9,7 +9,8 @@ import type { Suite } from "../../engine/harness/suite.ts";
 const NODE_20_FLAGS = [
   ["--ticks-before-optimization=3", "--ticks-before-optimization=8", null],
   ["--bytecode-size-allowance-per-tick=150", "--bytecode-size-allowance-per-tick=1200", null],
-  ["--max-inlined-bytecode-size=460", "--max-inlined-bytecode-size=60", "--max-inlined-bytecode-size=100"],
+  // Never change `--max-inlined-bytecode-size` here. The background compiler reads it twice for one call, and aborts the
+  // process if the function no longer fits.
   [
     "--max-inlined-bytecode-size-cumulative=920",
     "--max-inlined-bytecode-size-cumulative=120",
