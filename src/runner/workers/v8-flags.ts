@@ -34,14 +34,11 @@ const LATER_FLAGS = [
   ["--invocation-count-for-maglev=400", "--invocation-count-for-maglev=3000", null],
 ] as const;
 
+const IS_NODE_20 = process.versions.v8.startsWith("11.3.");
 const V8_MAJOR = Number.parseInt(process.versions.v8, 10);
 
 /** The flags of this V8. An unknown version gets none, because V8 prints an error for a flag that it lacks. */
-const FLAGS = process.versions.v8.startsWith("11.3.")
-  ? NODE_20_FLAGS
-  : V8_MAJOR >= 12 && V8_MAJOR <= 14
-    ? LATER_FLAGS
-    : [];
+const FLAGS = IS_NODE_20 ? NODE_20_FLAGS : V8_MAJOR >= 12 && V8_MAJOR <= 14 ? LATER_FLAGS : [];
 
 /** The columns of {@link FLAGS}. Null in a column stands for the default. */
 const COLUMN = { usual: 0, cluster: 1, protocol: 2 } as const;
@@ -96,4 +93,19 @@ const DELAYS = FLAGS.slice(0, 2);
 export function setOptimizationDelayed(delayed: boolean): void {
   // The flags belong to the process, so another thread may have changed them since the last call.
   for (const [usual, late] of DELAYS) setFlagsFromString(delayed || current === "cluster" ? late! : usual);
+  if (!delayed && IS_NODE_20) setFlagsFromString(BUDGET.usual);
+}
+
+/** A campaign of at most this many runs is too short to gain from early optimization. */
+export const FEW_RUNS = 20;
+
+/** How much bytecode a function executes before Node.js 20 considers optimizing it. */
+const BUDGET = { usual: "--interrupt-budget=67584", late: "--interrupt-budget=1000000" };
+
+/**
+ * Delays optimization from the start of a short campaign, until longer work such as shrinking begins. Node.js 20 would
+ * spend a tenth of such a campaign on optimizing code that is hardly needed again, like its module loader.
+ */
+export function tuneV8ForRuns(runs: number): void {
+  if (IS_NODE_20 && runs <= FEW_RUNS) setFlagsFromString(BUDGET.late);
 }

@@ -12,7 +12,7 @@ import {
   type Tasks,
 } from "../tasks/tasks.ts";
 import type { PoolOptions } from "./pool.ts";
-import { setOptimizationDelayed, tuneV8For } from "./v8-flags.ts";
+import { FEW_RUNS, setOptimizationDelayed, tuneV8For } from "./v8-flags.ts";
 
 export type WorkerData = Required<Pick<PoolOptions, "suites" | "findings">> & {
   readonly coverage?: CoverageSettings;
@@ -22,9 +22,6 @@ export type WorkerData = Required<Pick<PoolOptions, "suites" | "findings">> & {
 
 const { suites, findings } = workerData as WorkerData;
 const patchedSuites = new PatchedSuites(suites);
-
-/** A campaign of at most this many runs is too short to gain from early optimization. */
-const FEW_RUNS = 20;
 
 /** Performs a task. The first task with a suite loads it. */
 export async function performInWorker(kind: TaskKind, input: Tasks[TaskKind]["input"]): Promise<unknown> {
