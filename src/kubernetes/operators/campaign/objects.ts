@@ -62,9 +62,16 @@ export function isBookkeeping(resource: ResourceName, object: KubeObject): boole
  */
 export function isDerived(resource: ResourceName, object: KubeObject): boolean {
   if (resource === "persistentvolumeclaims") return false;
-  const isOfWorkload = /^(apps|batch)\//.test(controllerOf(object)?.apiVersion ?? "");
   const isPodOrSet = resource === "pods" || resource === "replicasets" || resource === "jobs";
-  return isPodOrSet && (isOfWorkload || isOfStatefulSet(object) || labelOf(object, POD_TEMPLATE_HASH_LABEL) !== null);
+  return (
+    isPodOrSet &&
+    (hasBuiltInController(object) || isOfStatefulSet(object) || labelOf(object, POD_TEMPLATE_HASH_LABEL) !== null)
+  );
+}
+
+/** Whether a built-in workload resource, such as a StatefulSet, owns an object. */
+export function hasBuiltInController(object: KubeObject): boolean {
+  return /^(apps|batch)\//.test(controllerOf(object)?.apiVersion ?? "");
 }
 
 /** Whether a change of a workload makes its controller replace pods. */

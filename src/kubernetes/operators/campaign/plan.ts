@@ -54,7 +54,7 @@ const GENERATED_MAX = 50;
 const REPEAT_RANK = 4;
 /** Whatever the rank of its points, each kind of fault gets this part of an equal share of the points that are tried. */
 const FAIR_SHARE = 0.5;
-const ONE_POD_LOSS = "only the loss of the first pod by name is tested, and not that of the other pods of a sample";
+const ONE_POD_LOSS = "a sample has several pods, and the loss of only one of them is tested";
 const NO_POD_LOSS =
   "the loss of some pods is not tested: they have no distinct, stable name, exist from the start, or come from scheduled work";
 
@@ -307,7 +307,7 @@ class Plan {
     const pods = creations.steps.length === 0 ? [] : reference.managedPods.map(({ key }) => key).filter(hasStableName);
     const { managedPods } = this.#lastStageOf(this.#scheduling.get(keyOf(scenario)) ?? creations).reference;
     if (pods.length < Math.max(reference.managedPods.length, managedPods.length)) this.remarks.add(NO_POD_LOSS);
-    if (new Set(pods).size > 1) this.remarks.add(ONE_POD_LOSS);
+    if (pods.length > 1) this.remarks.add(ONE_POD_LOSS);
     return podLossWorkloads(creations, pods);
   }
 

@@ -129,7 +129,7 @@ function atEachWrite(
       const hasDuration = one.scenario.workload.some((fault) => !isStep(fault) && "durationMs" in fault);
       // A second fault hits the next write, which may belong to a concurrent reconcile. So each object gets a try.
       const object = one.kinds.length > 1 ? write.key : null;
-      // Pods with a generated name share one key, so `nth` counts different objects for a creation.
+      // Ignore `nth` for creations: pods with generated names share one key, but are different objects.
       const nthOfObject = verb === "create" ? 1 : nth;
       const key = JSON.stringify([one.kinds, one.rank, hasDuration, object, verb, resource, stackKey, nthOfObject]);
       if (known.has(key)) return { ...one, rank: one.rank + SAME_CODE_RANK };
@@ -229,7 +229,7 @@ function atWrite(stage: Stage, write: RecordedWrite, later: readonly RecordedWri
   const lasting = isRepairable && { durationMs: Math.max(0, Math.min(FAILING_MS_MAX, restOfStepMs)) };
   // A lasting failure also hits later writes of the same object, and their retry may repair an ignored error of this one.
   const isRepeated = later.some((one) => describeWrite(one) === describeWrite(write));
-  // After a lasting failure, an operator may rightly skip a failover, because the lost pod has been replaced by then.
+  // A failover needs a single failure too: after a lasting one, the lost pod may have been replaced already.
   const hidesOwnError = isRepairable && (isRepeated || (step !== undefined && deletesPod(step)));
   // Scheduled work is often the whole purpose of an operator, so its points come early.
   const of = (rank: number, fault: WriteFault, longerMs = 0) =>

@@ -115,8 +115,8 @@ export class Recorder {
   panic: { readonly explanation: string; readonly evidence: Evidence } | null = null;
   /** The last lines that the operator has printed since the user's last operation. */
   lastPrinted: readonly string[] = [];
-  /** The first pod whose deletion has begun since the user's last operation. */
-  firstLostPod: KubeObject | null = null;
+  /** The pods whose deletion has begun since the user's last operation. */
+  lostPods: KubeObject[] = [];
   readonly forbidden = new Set<string>();
   hasNodeFailed = false;
   /** The Jobs and pods that have run to their end, by id. Those of built-in controllers are left out. */
@@ -236,7 +236,7 @@ export class Recorder {
   onOperation(): void {
     this.#outcome = null;
     this.lastPrinted = [];
-    this.firstLostPod = null;
+    this.lostPods = [];
     this.activeUs = this.#world.now;
     for (const since of [this.#requests, this.errors, ...Object.values(this.recent)]) since.clear();
   }
@@ -304,7 +304,7 @@ export class Recorder {
       this.hasNodeFailed ||= after === null ? !this.#addedNodes.includes(object.metadata.name) : !isReady(after);
     if ((resource === "jobs" || resource === "pods") && !isDerived(resource, object)) this.#onExecution(change);
     if (resource === "pods" && before !== null && !isDeleting(before) && (after === null || isDeleting(after)))
-      this.firstLostPod ??= before;
+      this.lostPods.push(before);
     if (!this.#isVisible(change)) return;
     this.#outcome = null;
     this.activeUs = change.atUs;

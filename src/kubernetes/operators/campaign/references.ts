@@ -24,11 +24,11 @@ import { lastMessageIn } from "./errors.ts";
 import type { WriteFault } from "./faults.ts";
 import type { IgnoreRules } from "./ignore.ts";
 import { seenVariantsOf } from "./missed-steps.ts";
-import { idOf, isCustom, isDerived, isSameContent, keyOfId, resourceOfId } from "./objects.ts";
+import { idOf, isCustom, isSameContent, keyOfId, resourceOfId } from "./objects.ts";
 import type { Execution, ManagedPod, RecordedWrite, Recorder, Snapshot } from "./recorder.ts";
 import { type ClusterParts, recordingSuite } from "./recording.ts";
 import { LASTING_US } from "./repeated-errors.ts";
-import { deletesPod } from "./resources/pods.ts";
+import { deletesDerivedPod, deletesPod } from "./resources/pods.ts";
 import { hotLoopIn, patternOf } from "./rest.ts";
 import { endMsOf, isCommand, isStep, type Scenario, type Step } from "./scenario.ts";
 
@@ -44,7 +44,7 @@ export interface Reference {
   readonly watched: ReadonlySet<ResourceName>;
   /** The pods that the last command has led to, and whose loss the operator would notice. */
   readonly managedPods: readonly ManagedPod[];
-  /** Whether the first pod that was deleted after the last command belongs to a built-in controller. */
+  /** Whether the last command has deleted a pod that a built-in controller owns. */
   readonly losesDerivedPod: boolean;
   /** The time at which the run converged, after which nothing changed. */
   readonly restMs: number;
@@ -301,7 +301,7 @@ export class References {
       terminating: [...recorder.recent.terminating].filter((resource) => recorder.watched.has(resource)),
       watched: recorder.watched,
       managedPods: recorder.managedPods,
-      losesDerivedPod: recorder.firstLostPod !== null && isDerived("pods", recorder.firstLostPod),
+      losesDerivedPod: steps.slice(-1).some((step) => deletesDerivedPod(step, recorder.lostPods)),
       restMs: Math.ceil(restUs / 1000),
       history: recorder.history,
       regularWrites: isLooping || verdict.kind !== "violated" ? new Set() : regularWritesIn(recorder.writes, virtualUs),

@@ -1,5 +1,7 @@
 /** A workload in which a pod is lost, for an operator that creates or watches pods. */
-import { splitKey } from "../../../../../models/machinery/meta.ts";
+import type { KubeObject } from "../../../../../models/machinery/kinds/index.ts";
+import { keyFor, keyOf, splitKey } from "../../../../../models/machinery/meta.ts";
+import { hasBuiltInController, idOf, keyOfId } from "../objects.ts";
 import type { Step } from "../scenario.ts";
 import type { ResourceWorkload } from "./index.ts";
 import { AT_ONCE } from "./steps.ts";
@@ -23,4 +25,16 @@ export function podLossWorkloads(
 
 export function deletesPod(step: Step): boolean {
   return step.kind === "delete" && step.resource === "pods";
+}
+
+/**
+ * Whether a step has deleted a pod that a built-in controller owns, and therefore replaces.
+ *
+ * @param lost the pods whose deletion has begun since the step, including those that the operator has deleted
+ */
+export function deletesDerivedPod(step: Step, lost: readonly KubeObject[]): boolean {
+  if (step.kind !== "delete" || !deletesPod(step)) return false;
+  const key = keyFor(step.namespace, step.name);
+  const pod = lost.find((one) => keyOf(one) === key || keyOfId(idOf("pods", one)) === key);
+  return pod !== undefined && hasBuiltInController(pod);
 }
