@@ -13,6 +13,8 @@ const LOCAL_URL = /^(?:http:\/\/)?(?:localhost|127\.0\.0\.1)(?::(\d+))?(\/.*)?$/
 const NAMED_VALUE = /\b(?:value|val|v)(?:=|" *: *"?)([\w-]+)/i;
 /** Matches a request for help, a placeholder, and anything that only a shell could expand. */
 const NO_ARGUMENT = /^--?(h|help|version)$|[$~<[]/;
+/** Matches the argument with which `go run` starts the current folder. */
+const OWN_PACKAGE = /^(\.\/?|(\.\/)?[^/]+\.go)$/;
 const WORD = /[\w-]+/g;
 
 /** Returns the first pair of examples in which the second reads the key that the first has written. */
@@ -32,7 +34,7 @@ export function portIn(readme: string): number | null {
 
 /**
  * Returns the arguments of each command in a README or Procfile that starts the program. A binary may have any name, so
- * a command also counts if it has several flags, all of them the program's.
+ * if no command names the program, a command counts if it has several flags, all of them the program's.
  */
 export function commandLinesIn(
   text: string,
@@ -47,7 +49,7 @@ export function commandLinesIn(
       program.includes("/") && names.includes(basename(program)) && (given.length > 0 || program.startsWith("./"));
     const hasFlags = given.length > 1 && args[0]!.startsWith("-") && given.every((name) => flags.includes(name));
     return (hasName || hasFlags) && !args.some((word) => NO_ARGUMENT.test(word))
-      ? { args, hasName: hasName || program === "." }
+      ? { args, hasName: hasName || names.includes(program) || OWN_PACKAGE.test(program) }
       : [];
   });
   const named = matches.filter(({ hasName }) => hasName);
