@@ -9,6 +9,7 @@ test.each([
   ["kvctl --id a --port 1 get x\n./kv serve", ["serve"]],
   ["go run main.go --id a --port 1\n./kv get foo", ["--id a --port 1"]],
   ["go run . --id a --port 1\nkv --id b --port 2\n./kv version", ["--id a --port 1", "--id b --port 2"]],
+  ["./kv\ngo run client.go --id a --port 1", []],
 ])("the commands that start a server are told from those of its clients: %j", (readme, expected) => {
   expect(commandLinesIn(readme, ["kv"], ["id", "port"]).map((args) => args.join(" "))).toEqual(expected);
 });

@@ -14,7 +14,7 @@ const NAMED_VALUE = /\b(?:value|val|v)(?:=|" *: *"?)([\w-]+)/i;
 /** Matches a request for help, a placeholder, and anything that only a shell could expand. */
 const NO_ARGUMENT = /^--?(h|help|version)$|[$~<[]/;
 /** Matches the argument with which `go run` starts the current folder. */
-const OWN_PACKAGE = /^(\.\/?|(\.\/)?[^/]+\.go)$/;
+const OWN_PACKAGE = /^(\.\/?|(\.\/)?main\.go)$/;
 const WORD = /[\w-]+/g;
 
 /** Returns the first pair of examples in which the second reads the key that the first has written. */
