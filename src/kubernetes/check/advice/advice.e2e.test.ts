@@ -149,7 +149,9 @@ test("Helm values in a folder are skipped, and a Service that nothing uses comes
       options,
       "auth: {}\n",
     );
-    expect(renderSummary(result)).toMatch(/not simulated\)?:.*pod\s+template/s);
+    expect(renderSummary(result)).toMatch(
+      /(suggestion \(not simulated\): |Suggestions, not simulated:\n).*(\n {4}.*)?pod\s+template/,
+    );
     expect(scopeInWords(result)).toMatch(/Not checked: the Helm values in \S*db-values\.yaml/);
     return result.risks!.filter(({ severity }) => severity === "warning").map(({ id }) => id);
   };
@@ -260,11 +262,13 @@ test("releasing lost nodes brings back neither node-local data nor the disk of a
   ];
   const local = await check(store("local-path"), { incidents: ["node-lost"] });
   expect(local.linesOf("db")).toMatch(
-    /data stays on its node\)\nsuggestion \(not simulated\): move its data .*local-path/,
+    /data stays on its node\)\nsuggestion \(not simulated\): move its data .*local-path.*$/,
   );
   expect(scopeInWords(local.result)).toContain("node-local data on Deployment default/db");
   const zonal = await check(store("ssd"), { incidents: ["zone-lost"] });
-  expect(zonal.linesOf("db")).toMatch(/lost zone\)\nsuggestion \(not simulated\): replicate its data to another zone/);
+  expect(zonal.linesOf("db")).toMatch(
+    /lost zone\)\nsuggestion \(not simulated\): replicate its data to another zone.*$/,
+  );
 });
 
 const inShop = <O extends { metadata: object }>(one: O) => ({
