@@ -28,7 +28,7 @@ import { idOf, isCustom, isSameContent, keyOfId, resourceOfId } from "./objects.
 import type { Execution, ManagedPod, RecordedWrite, Recorder, Snapshot } from "./recorder.ts";
 import { type ClusterParts, recordingSuite } from "./recording.ts";
 import { LASTING_US } from "./repeated-errors.ts";
-import { deletesDerivedPod, deletesPod } from "./resources/pods.ts";
+import { deletesDerivedPod } from "./resources/pods.ts";
 import { hotLoopIn, patternOf } from "./rest.ts";
 import { endMsOf, isCommand, isStep, type Scenario, type Step } from "./scenario.ts";
 
@@ -162,7 +162,7 @@ export class References {
    */
   withoutPodLoss(scenario: Scenario): readonly Reference[] {
     const steps = scenario.workload.filter(isStep);
-    if (!steps.slice(-1).some(deletesPod) || !this.main(scenario).losesDerivedPod) return [];
+    if (!this.main(scenario).losesDerivedPod) return [];
     const isDelayed =
       scenario.faults.length > 0 ||
       scenario.workload.some((one) => !isStep(one) && ("durationMs" in one || one.kind === "lostAnswer"));
