@@ -5,7 +5,7 @@ import { acceptOwnSources } from "../src/runner/loader/hooks/typescript.mjs";
 
 acceptOwnSources();
 const { scenarioOf } = await import("../src/engine/harness/campaign.ts");
-const { runSearch } = await import("../src/engine/harness/searches.ts");
+const { runSearch } = await import("../src/engine/searches/exhaustive-search.ts");
 const { planSearches } = await import("../src/engine/harness/search-plan.ts");
 const { suitesIn } = await import("../src/runner/loader/suites.ts");
 

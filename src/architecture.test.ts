@@ -166,7 +166,17 @@ describe("architecture", () => {
   });
 
   test("the folders of the engine import only earlier ones, and properties only the first three", () => {
-    const order = ["simulator", "narration", "checkers", "walks", "explorer", "harness", "generators", "reporters"];
+    const order = [
+      "simulator",
+      "narration",
+      "checkers",
+      "walks",
+      "explorer",
+      "harness",
+      "searches",
+      "generators",
+      "reporters",
+    ];
     const rankOf = (file: string) => order.indexOf(file.startsWith("properties/") ? "checkers" : file.split("/")[2]!);
     const upwards = OWN_IMPORTS.filter(({ file, target }) => {
       if (!isBelow(["src/engine/", "properties/"], file) || !target.startsWith("src/")) return false;

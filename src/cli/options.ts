@@ -1,6 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { parseSeconds } from "../../models/kernel/duration.ts";
 import type { Bounds } from "../engine/explorer/types.ts";
+import type { AttemptAddress } from "../engine/harness/search-rows.ts";
 import type { ReplayCheck } from "../runner/replay/command.ts";
 
 /** Parses an integer in a range. */
@@ -68,6 +69,28 @@ export function checkOption(text: string): ReplayCheck {
   if (match === null)
     throw new InvalidArgumentError("Expected the value that the report printed, such as 3f9a0c51d2e7.0b64c1aa.");
   return { scenario: match[1]!, trace: match[2] };
+}
+
+/** Parses the address of an attempt, such as `walks/94`. */
+export function attemptOption(text: string): AttemptAddress {
+  const [, search, index] = /^([\w-]+)\/(\d{1,9})$/.exec(text) ?? [];
+  if (search === undefined) throw new InvalidArgumentError("Expected an address from a report, such as walks/94.");
+  return { search, index: Number(index) };
+}
+
+/** Adds hidden options that another command has, so that this one can refuse each with its reason. */
+export function refuseOptions(command: Command, reasons: Readonly<Record<string, string>>): void {
+  for (const [flags, reason] of Object.entries(reasons)) {
+    const refuse = () => command.error(`error: ${command.name()} has no ${flags.split(" ")[0]}, because ${reason}`);
+    command.addOption(new Option(flags).hideHelp().argParser(refuse));
+  }
+}
+
+export function selfCheckOption(): Option {
+  return new Option(
+    "--self-check",
+    "check determinism: make every run and search twice, and report the first difference between the two",
+  );
 }
 
 /** Parses bounds such as `requests=2,timers=unlimited`, and adds them to those of earlier options. */

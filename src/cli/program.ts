@@ -1,10 +1,12 @@
-import { Argument, Command, Option } from "commander";
+import { Command, Option } from "commander";
 import { REPORTERS } from "../engine/reporters/index.ts";
 import { VERSION } from "../runner/loader/project.ts";
+import { addCheck, addEnvtest, addPlay, addSchedule, addServe } from "./cluster-commands.ts";
 import type { ExitStatus } from "./exit.ts";
 import { HELP } from "./help.ts";
 import {
   addReportingOptions,
+  attemptOption,
   boundsOption,
   checkOption,
   durationOption,
@@ -12,18 +14,16 @@ import {
   findingsOption,
   guidedOption,
   integerOption,
-  limitOption,
-  nodesOption,
   percentOption,
-  repeatedOption,
+  refuseOptions,
   reportsOption,
   runTimeoutOption,
   scheduleOption,
   seedOption,
+  selfCheckOption,
   shardOption,
   shrinkTimeOption,
   sizeOption,
-  speedOption,
   suitesOption,
   workersOption,
 } from "./options.ts";
@@ -42,7 +42,7 @@ type CommandEntry = readonly [add: (root: Command) => Command, load: () => Promi
 const COMMANDS: Readonly<Record<string, readonly CommandEntry[]>> = {
   "Run suites, replay failures and report coverage:": [
     [addRun, async () => (await import("./commands/run.ts")).runCommand],
-    [addReplay, async () => (await import("./commands/replay.ts")).replayCommand],
+    [addReplay, async () => (await import("./commands/replay.ts")).replayAllCommand],
     [addReport, async () => (await import("./commands/report.ts")).reportCommand],
     [addBisect, async () => (await import("./commands/bisect.ts")).bisectCommand],
     [addWorker, async () => (await import("./commands/worker.ts")).workerCommand],
@@ -111,7 +111,7 @@ function addRun(root: Command): Command {
     .command("run")
     .summary("run simulations, and save a small counterexample for each violation")
     .description(
-      "Runs the corpus of each suite first (earlier failures and named scenarios), then generated scenarios. Shrinks each counterexample, and saves it as a failure file. Seed, profile and run number determine everything that happens in a run; workers, shards and machines do not.",
+      "Runs the saved failures of each suite first, then its searches together with its named scenarios. Shrinks each counterexample, and saves it as a failure file. Seed, profile and run number determine everything that happens in a run; workers, shards and machines do not.",
     )
     .argument("[suite...]", "the suites to run, or files that define some with simulate (default: all)")
     .option(
@@ -161,10 +161,7 @@ function addRun(root: Command): Command {
     .option("--no-shrink", "save counterexamples without shrinking them")
     .addOption(shrinkTimeOption())
     .option("--html", "write a page beside each failure file: it shows the run, and runs it again with your changes")
-    .option(
-      "--self-check",
-      "check determinism: run each scenario twice; if the two runs differ, report the first event that does",
-    )
+    .addOption(selfCheckOption())
     .option("--coverage", "also measure lines and branches, print the gaps, and write lcov and Cobertura files")
     .addOption(runTimeoutOption())
     .addOption(reportsOption());
@@ -204,11 +201,17 @@ function addVerify(root: Command): Command {
     .option("--no-shrink", "save counterexamples without shrinking them")
     .addOption(shrinkTimeOption())
     .option("--html", "write a page beside each failure file")
+    .addOption(selfCheckOption())
     .option("--no-coverage", "do not measure which lines and branches the searches reach")
     .addOption(runTimeoutOption().hideHelp())
     .addOption(reportsOption());
   addReportingOptions(command);
   for (const { name, description } of REPORTERS) command.option(`--${name} <file>`, description);
+  refuseOptions(command, {
+    "--base <revision>": "a search ends at its first violation, so a pre-existing one would hide every new one",
+    "--shard <i/n>": "its searches depend on the results of earlier ones; --queue spreads them over machines",
+    "--schedule <kind>": "it tries every order of events",
+  });
   return command.addOption(suitesOption()).addHelpText("after", HELP.verify);
 }
 
@@ -237,117 +240,6 @@ function addWorker(root: Command): Command {
     .addHelpText("after", HELP.worker);
 }
 
-function addCheck(root: Command): Command {
-  return root
-    .command("check")
-    .summary("measure the downtime of your Kubernetes manifests under faults")
-    .description(
-      "Applies manifests to a simulated cluster, at Kubernetes' own durations. Reports whether each object becomes ready, and if not, why. Then injects failures of nodes, zones, pods and rollouts, and reports the downtime of each service.",
-    )
-    .argument("<path...>", "manifests: files, folders, Helm charts, kustomizations, or - for standard input")
-    .option("-n, --namespace <name>", "the namespace of objects that name none (default: default)")
-    .option("-f, --values <file>", "values for a Helm chart (repeatable)", repeatedOption)
-    .option("--set <key=value>", "a value for a Helm chart (repeatable)", repeatedOption)
-    .option("--release <name>", "the name of the Helm release (default: the name of the chart)")
-    .addOption(nodesOption())
-    .addOption(
-      new Option(
-        "--incidents <names>",
-        "only these incidents, with commas between them; none: only the steady state",
-      ).argParser((text) => (text === "none" ? [] : text.split(",").map((name) => name.trim()))),
-    )
-    .option("--max-outage <duration>", "fail if the downtime of a service is longer, such as 30s", limitOption)
-    .option("--expect <file>", "limits per service and incident (default: the seatrial.expect beside the manifests)")
-    .option("--baseline <file>", "an earlier result of --json: fail only for what is new or worse than there")
-    .option("--verbose", "print all risks, notes, guesses, tables and timelines")
-    .option("--html <file>", "write a page: what each incident did to services, nodes and pods, and when")
-    .option(
-      "--fix",
-      "look for the smallest change to the manifests that keeps the services up, and print it as patches",
-    )
-    .option("--patches <folder>", "write what --fix finds as a component of kustomize")
-    .option("--json <file>", "write the result as JSON")
-    .option("--junit <file>", "write JUnit XML for a CI server")
-    .option("--markdown <file>", "write Markdown for the comment of a pull request")
-    .option("--sarif <file>", "write SARIF, so that code scanning shows the risks on the lines of a pull request")
-    .addOption(workersOption())
-    .addHelpText("after", HELP.check);
-}
-
-function addServe(root: Command): Command {
-  return root
-    .command("serve")
-    .summary("serve a whole Kubernetes cluster for tests, behind the real API")
-    .description(
-      "Starts a simulated cluster (API server, controllers, scheduler, nodes) and serves its API on this machine, for kubectl, operators and their tests. Its clock is the real one, but it skips the waits of rollouts and evictions. Ends with Ctrl-C, and records what clients did.",
-    )
-    .option("--kubeconfig <file>", "where to write the kubeconfig for clients", "kubeconfig")
-    .option(
-      "--service-account <namespace/name=file...>",
-      "also write a kubeconfig for this service account, which may do only what its roles allow",
-    )
-    .option("--manifests <path...>", "its initial objects: files, directories of files, Helm charts or kustomizations")
-    .addOption(nodesOption())
-    .addOption(
-      new Option(
-        "--bare",
-        "only the API, as envtest has it, for tests that play the controllers themselves: no controllers, scheduler or nodes",
-      ).conflicts(["nodes", "assumeSecrets", "missingImages"]),
-    )
-    .option(
-      "--assume-secrets",
-      "start pods although a Secret or ConfigMap that they need is missing, for charts whose Jobs would create it",
-    )
-    .option(
-      "--missing-images <pattern...>",
-      "images that cannot be pulled; * at the beginning or end stands for any text",
-    )
-    .option("--port <n>", "the port to listen on (default: a free one)", integerOption(1, 65_535), 0)
-    .option(
-      "--speed <speed>",
-      "how fast its time passes: 1 for real time, 10 for ten times as fast, or ahead: real time that skips the waits of rollouts and evictions",
-      speedOption,
-      "ahead",
-    )
-    .option("--record <file>", "where to write what happens, for seatrial replay", "reports/served.json")
-    .option("--open", "open the page that shows the cluster in a browser")
-    .addHelpText("after", HELP.serve);
-}
-
-function addEnvtest(root: Command): Command {
-  return root
-    .command("envtest")
-    .summary("let unchanged envtest suites use the API of serve --bare")
-    .description(
-      "Writes programs named kube-apiserver, etcd and kubectl into a folder, and prints that folder for KUBEBUILDER_ASSETS. Each environment that a suite starts is then a cluster of its own, as with serve --bare.",
-    )
-    .addArgument(
-      new Argument("[program]", "run this program instead, as those in the folder do").choices([
-        "kube-apiserver",
-        "etcd",
-      ]),
-    )
-    .argument("[flags...]", "the flags of that program, after --")
-    .option("--dir <folder>", "where to write the programs (default: a folder in ~/.cache/seatrial)")
-    .addHelpText("after", HELP.envtest);
-}
-
-function addPlay(root: Command): Command {
-  return root
-    .command("play")
-    .summary("use a simulated Kubernetes cluster in a browser, and inject faults")
-    .description(
-      "Writes a page with a whole simulated cluster in it. Apply manifests, type commands of kubectl, take nodes away and cut links, at up to a thousand times real time, and save what you did as a scenario. The page needs no server and no network.",
-    )
-    .argument("[path...]", "manifests that the cluster begins with: files or folders (default: a small example)")
-    .addOption(nodesOption())
-    .option("--masters <n>", "how many hosts its control plane has", integerOption(1, 5), 1)
-    .option("--seed <n>", "seed of latencies and other random choices", seedOption, 1)
-    .option("--html <file>", "where to write the page", "reports/play.html")
-    .option("--open", "open the page")
-    .addHelpText("after", HELP.play);
-}
-
 function addReplay(root: Command): Command {
   const command = root
     .command("replay")
@@ -355,10 +247,24 @@ function addReplay(root: Command): Command {
     .description(
       "Runs a failure file, a scenario file or one run of a campaign again. Shows the verdict and what led to a violation, and for a failure file whether the run is still the recorded one. A failure file of a seeded bug runs with that bug.",
     )
-    .argument("[file|seed]", "a failure file, a scenario file, or (with --run) the seed of a campaign")
+    .argument("[file|seed...]", "failure files, scenario files, or (with --run) the seed of a campaign")
     .option("--suite <name>", "with --run: the suite")
     .option("--seed <n>", "with --run: the campaign's seed", seedOption)
     .option("--run <n>", "the number of a run in its campaign", integerOption(0, 1e9))
+    .option(
+      "--attempt <address>",
+      "with --run: one attempt, such as walks/94 (default: the first that fails)",
+      attemptOption,
+    )
+    .addOption(
+      new Option("--bug <id>", "with --run: the seeded bug whose search made the run").conflicts([
+        "schedule",
+        "manifests",
+        "real",
+        "edits",
+      ]),
+    )
+    .option("--no-hints", "with --bug: the search ignored the hints in the bug's file")
     .option("--profile <name>", "with --run: the campaign's profile", "quick")
     .addOption(scheduleOption("with --run: the campaign's schedule"))
     .option("--manifests <path>", "with --run: the campaign's manifests")
@@ -454,6 +360,11 @@ function addMutate(root: Command): Command {
       "runs of the campaign, and so the most for a mutant (default: set by the profile)",
       integerOption(1, 1e6),
     )
+    .addOption(
+      new Option("--bounds <limits>", "make this search of verify instead of a campaign (repeatable)")
+        .argParser(boundsOption)
+        .conflicts("runs"),
+    )
     .option("--seconds <n>", "give up on a mutant after this many seconds", durationOption, 30)
     .option("--seed <n>", "seed of all runs, and of the sample", seedOption, 1)
     .option("--profile <name>", "the number and size of the runs", "quick")
@@ -507,32 +418,6 @@ function addCheckHistory(root: Command): Command {
     .option("--html <file>", "write a page that shows the calls around each violation")
     .option("--json <file>", "write verdicts and evidence as JSON (seatrial schema histories describes it)")
     .addHelpText("after", HELP.checkHistory);
-}
-
-function addSchedule(root: Command): Command {
-  const files = (name: string, what: string) =>
-    new Option(`--${name} <file...>`, what).makeOptionMandatory().argParser(repeatedOption);
-  return root
-    .command("schedule")
-    .summary("say which node the Kubernetes scheduler gives each pod, and why")
-    .description(
-      "Decides for your manifests as the Kubernetes scheduler (1.36) would: which node each pod gets, why the other nodes are refused, and how each plugin scores them. Pods with spec.nodeName are already running. The others are placed one by one, highest priority first.",
-    )
-    .addOption(files("nodes", "the nodes, from kubectl get nodes -o yaml (or json)"))
-    .addOption(
-      files(
-        "pods",
-        "the pods, and everything else that matters to them: claims, volumes, classes, services, budgets, namespaces",
-      ),
-    )
-    .option("--explain", "also print the answer of every node, and its score from each plugin")
-    .option("--json <file>", "write all answers and scores as JSON")
-    .option("--config <file>", "a KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1)")
-    .option(
-      "--all-plugins",
-      "ask every filter about every node, even after one has refused it, and score every node that fits",
-    )
-    .addHelpText("after", HELP.schedule);
 }
 
 function addList(root: Command): Command {

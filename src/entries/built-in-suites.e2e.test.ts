@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { runBatch } from "../engine/harness/batch.ts";
 import { type CampaignPlan, type FoundViolation, runNumbersOf } from "../engine/harness/campaign.ts";
 import type { AnySuite } from "../engine/harness/suite.ts";
+import { runBatch } from "../engine/searches/batch.ts";
 import { findingsForWorkers, loadFindings } from "../runner/bugs/known-findings.ts";
 import { WorkerPool } from "../runner/workers/pool.ts";
 import { SUITES } from "./built-in-suites.ts";

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import process from "node:process";
-import { type CampaignPlan, type FoundViolation, isDerived } from "../engine/harness/campaign.ts";
+import type { CampaignPlan, FoundViolation, NumberedRun } from "../engine/harness/campaign.ts";
 import { FAILURE_FORMAT, type Failure } from "../engine/harness/failure.ts";
 import type { Scenario } from "../engine/harness/scenario.ts";
 import { describeFsError, displayPath } from "../os/files.ts";
@@ -21,13 +21,21 @@ export interface FoundRun extends Omit<FoundViolation, "run"> {
   readonly binaries?: Failure["binaries"];
 }
 
+/** Returns the values from which `replay` makes an attempt again, or null for `verify`, which has no seed. */
+export function originIn(
+  { seed, profile, verification }: CampaignPlan,
+  { run, attempt }: NumberedRun,
+): Failure["origin"] {
+  return verification === undefined ? { seed, profile: profile.name, run, ...(attempt && { attempt }) } : null;
+}
+
 /** Adds the origin (seed, profile and run number) to the counterexample of a generated run. */
 export function foundRunOf(
   campaign: { plan: CampaignPlan; modules: readonly string[]; suite?: Pick<Failure, "binaries"> },
   found: FoundViolation,
 ): FoundRun {
-  const { suite, seed, profile } = campaign.plan;
-  const origin = isDerived(found) ? null : { seed, profile: profile.name, run: found.run };
+  const { suite } = campaign.plan;
+  const origin = originIn(campaign.plan, found);
   return { suite, bug: null, origin, modules: campaign.modules, binaries: campaign.suite?.binaries, ...found };
 }
 

@@ -1,13 +1,13 @@
 import { join } from "node:path";
 import { runAudited } from "../engine/harness/audit.ts";
-import { runBatch } from "../engine/harness/batch.ts";
 import { addRun, BatchCollector, emptyTotals, runNumbersOf } from "../engine/harness/campaign.ts";
 import { runSeedOf } from "../engine/harness/fast-check.ts";
 import type { Scenario } from "../engine/harness/scenario.ts";
-import { withoutSideSearches } from "../engine/harness/side-searches.ts";
 import type { AnySuite } from "../engine/harness/suite.ts";
 import { suiteResultOf } from "../engine/harness/suite-result.ts";
 import { NO_COLORS } from "../engine/reporters/text.ts";
+import { runBatch } from "../engine/searches/batch.ts";
+import { searchesOf } from "../engine/searches/strategies.ts";
 import { campaignResultOf } from "./campaign/run-suites.ts";
 import { failureFileName, failureOf, fileReplayCommand, foundRunOf, OutputFiles } from "./failure-files.ts";
 import { mismatchOf, scenarioOfEntry } from "./loader/corpus.ts";
@@ -44,7 +44,13 @@ export function mustHold(suite: AnySuite, test: TestRun): void {
       fail(scenarioOfEntry(entry), entry.file, `${suite.summary}: ${entry.file} does not end as it should${why}`);
   }
   const tally = new BatchCollector();
-  const batch = runBatch(withoutSideSearches(suite), plan, runNumbersOf(plan), { stopAtViolation: true });
+  // The searches of single components would soon meet a known finding.
+  const omitted = "mustHold cannot apply known findings";
+  const searches = searchesOf(suite, plan).map(({ strategy, row }) => ({
+    strategy,
+    row: strategy.isPartial ? { ...row, omitted } : row,
+  }));
+  const batch = runBatch(suite, plan, runNumbersOf(plan), { stopAtViolation: true }, searches);
   tally.add(redactBatch(suite, plan, batch));
   if (tally.violations[0] !== undefined) {
     const found = foundRunOf({ plan, modules, suite }, tally.violations[0]);

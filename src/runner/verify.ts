@@ -1,10 +1,10 @@
 /** Turns the plan of a campaign into one of exhaustive searches. */
 import type { Bounds } from "../engine/explorer/types.ts";
 import { planSearches, searchCount } from "../engine/harness/search-plan.ts";
-import { sideSearchIn } from "../engine/harness/side-searches.ts";
 import type { SmallWorlds } from "../engine/harness/small-worlds.ts";
-import { walksOfSuite } from "../engine/harness/walk-budget.ts";
 import { pluralize } from "../engine/narration/numbers.ts";
+import { sideRoleOf } from "../engine/searches/side-searches.ts";
+import { walksOfSuite } from "../engine/searches/walk-budget.ts";
 import type { SuitePlan } from "./campaign/run-suites.ts";
 import { UsageError } from "./loader/usage-error.ts";
 
@@ -20,8 +20,8 @@ export function planVerification(
   bounds: readonly Partial<Bounds>[] | undefined,
   bytesMax: number,
 ): SuitePlan {
-  const smallWorlds = sideSearchIn(suite, plan, "smallWorlds");
-  if (smallWorlds !== undefined) {
+  const { smallWorlds } = suite;
+  if (smallWorlds !== undefined && sideRoleOf(smallWorlds.of, suite, plan) === "side") {
     if (bounds !== undefined)
       throw new UsageError(`${suite.name}: --bounds does not apply; each small world has its own`);
     return planWorlds({ suite, plan }, smallWorlds, bytesMax);

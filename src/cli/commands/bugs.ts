@@ -2,8 +2,10 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import type { BugResult, BugsResult } from "../../engine/harness/result.ts";
+import { describeRun } from "../../engine/harness/search-rows.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
-import { formatSeconds, formatTable } from "../../engine/reporters/format.ts";
+import { joinNames } from "../../engine/narration/text.ts";
+import { describeSideSearches, formatSeconds, formatTable } from "../../engine/reporters/format.ts";
 import { Counterexamples } from "../../runner/bug-search/counterexamples.ts";
 import * as search from "../../runner/bug-search/search.ts";
 import { RESULT_HEADER } from "../../runner/loader/project.ts";
@@ -43,17 +45,12 @@ export async function bugsCommand(ids: readonly string[], options: search.BugSea
   });
 }
 
-function describeResult({
-  row: { id, found, property, runs, componentRuns, seconds, recorded },
-  run,
-  sideSearch,
-}: search.BugSearchResult): string {
-  const side = sideSearch === undefined ? "" : `${sideSearch} ${sideSearch === "a small world" ? "after" : "before"} `;
-  const place = recorded ? "its recorded run" : `${side}run`;
-  const more = componentRuns === undefined ? "" : ` and ${pluralize(componentRuns, "component run")}`;
+function describeResult({ row, run = 0, attempt }: search.BugSearchResult): string {
+  const { id, found, property, runs, seconds, recorded } = row;
+  const place = `${recorded ? "its recorded " : ""}${describeRun({ run, attempt })}`;
   return found
-    ? `${id}: found by ${property} in ${place} ${run}, after ${formatSeconds(seconds)}`
-    : `${id}: NOT FOUND in ${pluralize(runs, "run")}${more}, ${formatSeconds(seconds)}`;
+    ? `${id}: found by ${property} in ${place}, after ${formatSeconds(seconds)}`
+    : `${id}: NOT FOUND in ${joinNames([pluralize(runs, "run"), ...describeSideSearches([row])])}, ${formatSeconds(seconds)}`;
 }
 
 /**
@@ -87,7 +84,8 @@ function render({ bugs: rows, seed, unbroken }: BugsResult): string {
   const found = rows.filter((row) => row.found).length;
   const isShrunk = rows.some(({ shrinkExecutions }) => shrinkExecutions !== null);
   const counts = isShrunk ? " Faults and operations are counted after shrinking." : "";
-  const side = rows.some(({ componentRuns }) => componentRuns) ? " The runs do not include component runs." : "";
+  const others = describeSideSearches(rows);
+  const side = others.length > 0 ? ` The runs do not include ${joinNames(others)}.` : "";
   const closing = `${found} of ${rows.length} bugs found, seed ${seed}.${counts}${side}`;
   const crashing = rows.filter((row) => !row.found && row.errors !== undefined).map(({ id }) => id);
   const missing = rows.filter((row) => !row.found && row.errors === undefined).map(({ id }) => id);

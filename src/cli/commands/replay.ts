@@ -2,14 +2,16 @@ import { availableParallelism } from "node:os";
 import process from "node:process";
 import { isConditionError } from "../../engine/harness/condition-error.ts";
 import { holdsSecrets } from "../../engine/harness/secrets.ts";
-import { printable } from "../../engine/narration/text.ts";
-import { describeShrinking, SHRINKING_STOPPED } from "../../engine/reporters/format.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { printable, printableLines } from "../../engine/narration/text.ts";
+import { describeShrinking, SHRINKING_STOPPED, wrapText } from "../../engine/reporters/format.ts";
 import { displayPath } from "../../os/files.ts";
 import { setStatus } from "../../os/heartbeat.ts";
-import { loadFindings } from "../../runner/bugs/known-findings.ts";
+import { type KnownFinding, loadFindings } from "../../runner/bugs/known-findings.ts";
 import { OutputFiles } from "../../runner/failure-files.ts";
 import { suiteNamedAtStart } from "../../runner/loader/document.ts";
 import { realOptionsOf } from "../../runner/loader/real-components.ts";
+import { UsageError } from "../../runner/loader/usage-error.ts";
 import { assertWritable, warn } from "../../runner/loader/writing.ts";
 import {
   isInCorpus,
@@ -51,6 +53,39 @@ export interface ReplayCommandOptions extends ReplaySourceOptions {
   readonly breakAt?: number;
 }
 
+/** The exit statuses of several replays, from the one that matters most. */
+const SEVERITY = [EXIT.violated, EXIT.fault, EXIT.usage, EXIT.undecided];
+
+/** Replays several files one after the other. A file that cannot be read does not keep the others from running. */
+export async function replayAllCommand(given: readonly string[], options: ReplayCommandOptions): Promise<ExitStatus> {
+  if (given.length <= 1) return replayCommand(given[0], options);
+  const { save, html, traceFile, check, edits } = options;
+  const single = {
+    "--save FILE": save === true ? undefined : save,
+    "--html": html,
+    "--trace-file": traceFile,
+    "--check": check,
+    "--edits": edits,
+  };
+  for (const [option, value] of Object.entries(single))
+    if (value !== undefined)
+      throw new UsageError(`${option} is about one scenario, but ${given.length} files are named`);
+  const statuses: ExitStatus[] = [];
+  const stream = options.json ? process.stderr : process.stdout;
+  for (const file of given) {
+    try {
+      statuses.push(await replayCommand(file, options));
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      warn(printableLines(error.message));
+      statuses.push(EXIT.usage);
+    }
+    stream.write("\n");
+  }
+  stream.write(`Passed: ${statuses.filter((status) => status === EXIT.holds).length} of ${given.length} files.\n`);
+  return SEVERITY.find((status) => statuses.includes(status)) ?? EXIT.holds;
+}
+
 /** Runs a scenario again, and prints the verdict and what led to it. */
 export async function replayCommand(what: string | undefined, options: ReplayCommandOptions): Promise<ExitStatus> {
   const { save, html, traceFile, workers = availableParallelism(), shrinkTime: secondsMax } = options;
@@ -67,10 +102,19 @@ export async function replayCommand(what: string | undefined, options: ReplayCom
   const { modules, name } = suitesToLoad(what, options, format);
   const replayer = new Replayer(modules, options.runTimeout, workers);
   const output = new OutputFiles();
+  let findings: readonly KnownFinding[] | undefined;
+  const applyFindings = (suites: readonly AnySuite[]) => {
+    findings ??= loadFindings(suites, options.findings);
+    replayer.setFindings(findings);
+  };
   try {
     if (name !== undefined && !isDebugged) replayer.preload(name);
-    const { source: given, suites } = await loadReplaySource(what, options, format, { modules, name });
-    replayer.setFindings(loadFindings(suites, options.findings));
+    const { source: given, suites } = await loadReplaySource(what, options, format, { modules, name }, (run, all) => {
+      applyFindings(all);
+      return replayer.attemptOf(run, options.attempt);
+    });
+    if (given.withoutScenario !== undefined) return reportAttempt(given.name, given.withoutScenario);
+    applyFindings(suites);
     const isShrunk = Boolean(given.failure?.shrinking) || options.edits !== undefined;
     const mustShrink = options.shrink ?? (savesRegression && !isShrunk && !isServed);
     const shrunk = mustShrink
@@ -93,7 +137,8 @@ export async function replayCommand(what: string | undefined, options: ReplayCom
     }
     if (replay.outcome.kind === "ended")
       print(...compareWithReport(options, (shrunk?.before ?? replay.outcome.result).hash));
-    const isNew = violationOf(replay.outcome) !== null && known.length === 0 && !failure?.bug;
+    print(...(given.otherAttempts ?? []).map((sentence) => wrapText(printable(sentence), replayed.width, "  ")));
+    const isNew = violationOf(replay.outcome) !== null && known.length === 0 && !(failure?.bug ?? given.bug);
     if (savesRegression)
       print(...saveRegression(await replayer.regressionOf(replayed, format?.module), saveFile, output));
     else if (isNew && save === undefined && scenario.expect === undefined)
@@ -143,6 +188,13 @@ async function replayAndPrint(
   }
   print(...report.runSummaryLines(replayed));
   return { replayed, print };
+}
+
+/** Prints the end of an attempt that no scenario repeats. */
+function reportAttempt(name: string, end: NonNullable<report.ReplaySource["withoutScenario"]>): ExitStatus {
+  const text = "reason" in end ? `UNDECIDED: ${end.reason}` : `ERROR: ${end.message}`;
+  process.stdout.write(`${printable(name)}\n  ${printableLines(text)}\n`);
+  return "reason" in end ? EXIT.undecided : isConditionError(end) ? EXIT.usage : EXIT.fault;
 }
 
 function statusOf(replayed: report.ReplayedRun, output: OutputFiles): ExitStatus {

@@ -1,7 +1,7 @@
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect } from "vitest";
+import { runBatch } from "../searches/batch.ts";
 import { hashText } from "../simulator/hash.ts";
-import { runBatch } from "./batch.ts";
 import {
   BatchCollector,
   type BatchResult,

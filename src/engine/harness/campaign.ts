@@ -10,6 +10,7 @@ import { RunHashes } from "./run-hashes.ts";
 import type { Scenario } from "./scenario.ts";
 import { decode } from "./schema.ts";
 import type { SearchPlan } from "./search-plan.ts";
+import { type AttemptAddress, addSearchRows, type SearchRow } from "./search-rows.ts";
 import type { AnySuite, Profile } from "./suite.ts";
 
 /**
@@ -31,33 +32,20 @@ export interface CampaignPlan {
   readonly stored?: Scenario;
   /** For `verify`: the exhaustive searches, which take the place of the generated runs. */
   readonly verification?: SearchPlan;
-  /** Set if the campaign explores no small worlds. */
-  readonly skipsSmallWorlds?: true;
-  /**
-   * Set if the component runs go before their generated run, and a violation ends both. Only a campaign that ends at
-   * that violation may set it.
-   */
-  readonly makesComponentsFirst?: true;
+  /** The names of the only searches to make. By default, all that the suite has. */
+  readonly searches?: readonly string[];
 }
 
 /** A run that violated a property. */
-export interface FoundViolation {
-  readonly run: number;
+export interface FoundViolation extends NumberedRun {
   readonly scenario: Scenario;
   readonly violation: Violation;
   readonly hash: string;
   readonly events: number;
-  /** Set if the scenario is a component run that belongs to the generated run with this number. */
-  readonly isOfComponent?: true;
-  /** Set if the scenario confirms a counterexample of a small world, which was explored after that run. */
-  readonly isOfWorld?: true;
+  /** Set if a search has derived the scenario from what the system did, so that other code may lead to another one. */
+  readonly isDerived?: true;
   /** In a campaign with a base revision: why the violation counts as new or as pre-existing. */
   readonly comparison?: string;
-}
-
-/** Whether a violation comes from a walk, a search or a component run, so that the run number does not give its scenario. */
-export function isDerived({ scenario, isOfComponent, isOfWorld }: FoundViolation): boolean {
-  return scenario.schedule.kind === "script" || isOfComponent === true || isOfWorld === true;
 }
 
 /** A run whose violation is explained by known findings. */
@@ -112,25 +100,23 @@ export interface RunTotals {
    * campaign did not get to it.
    */
   workloads?: Record<string, number> | undefined;
-  /** The number of walks that followed the runs. The other totals count them as parts of those runs. */
-  walks?: number | undefined;
-  /** The number of component runs. The other totals count their events and coverage, but not the runs themselves. */
-  componentRuns?: number | undefined;
+  /** The totals of each search. The other totals count the attempts of side searches as parts of their runs. */
+  bySearch?: readonly SearchRow[] | undefined;
 }
 
-/** A run of a campaign, or one of its component runs or searches. */
+/** A run of a campaign, or an attempt that a side search has made for it. */
 export interface NumberedRun {
   readonly run: number;
-  /** The scenario of a component run or of a small world, which the run number does not identify. */
+  /** The address of the attempt, unless the run itself is meant. */
+  readonly attempt?: AttemptAddress;
+  /** The scenario, if it is known and the run number does not generate it. */
   readonly scenario?: Scenario;
-  /** Set if the search of a small world is meant. */
-  readonly isOfWorld?: true;
 }
 
 /** The results of some runs of a campaign. */
 export interface BatchResult {
-  /** The trace hash of each run. `components` is a hash of those of its component runs. */
-  readonly hashes: readonly { readonly run: number; readonly hash: string; readonly components?: string }[];
+  /** The trace hash of each run. */
+  readonly hashes: readonly { readonly run: number; readonly hash: string }[];
   readonly sums: RunTotals;
   readonly violations: readonly FoundViolation[];
   /** Runs that violate a property only because of known findings. */
@@ -138,7 +124,7 @@ export interface BatchResult {
   readonly unknown: readonly (NumberedRun & { readonly reason: string })[];
   /**
    * Runs that ended with an error of a model, a property or the harness. They appear nowhere else, but a generated run
-   * is still counted if one of its component runs has an error.
+   * is still counted if one of its side searches has an error.
    */
   readonly faults: readonly (RunError & NumberedRun)[];
   /** For `verify`: the searches that were made. */
@@ -189,7 +175,7 @@ export function scenarioOf(
 
 /** Returns the number of generated runs that have ended, with a verdict or with an error. */
 export function endedRunCount({ sums, faults }: Pick<BatchResult, "sums" | "faults">): number {
-  return sums.runs + faults.filter(({ scenario, isOfWorld }) => scenario === undefined && !isOfWorld).length;
+  return sums.runs + faults.filter(({ attempt }) => attempt === undefined).length;
 }
 
 export function joinBatches(batches: readonly BatchResult[]): BatchResult {
@@ -226,7 +212,8 @@ export function describeError(error: unknown): string {
 /** The runs that show a known finding. */
 export interface KnownRuns {
   readonly runs: number;
-  readonly componentRuns?: number;
+  /** How many of them are attempts of each side search. */
+  readonly bySearch?: Readonly<Record<string, number>>;
   /** The ids of the properties that these runs violate. */
   readonly properties: readonly string[];
   readonly first: KnownRun;
@@ -305,9 +292,11 @@ export class BatchCollector {
 
   #addKnown(id: string, found: KnownRun): void {
     const before: KnownRuns = this.known.get(id) ?? { runs: 0, properties: [], first: found };
+    const bySearch = { ...before.bySearch };
+    if (found.attempt !== undefined) addCounts(bySearch, { [found.attempt.search]: 1 });
     this.known.set(id, {
-      ...before,
-      ...(found.isOfComponent ? { componentRuns: (before.componentRuns ?? 0) + 1 } : { runs: before.runs + 1 }),
+      runs: before.runs + 1,
+      ...(Object.keys(bySearch).length > 0 && { bySearch }),
       properties: [...new Set([...before.properties, found.violation.property])].sort(),
       first: found.run < before.first.run ? found : before.first,
     });
@@ -426,15 +415,14 @@ export function addTotals(
 }
 
 /**
- * Adds the optional tables of `from` to `to`: client responses, remarks, fault points and workloads. Most suites have
- * none of them, and their totals then omit the fields.
+ * Adds the optional tables of `from` to `to`: searches, client responses, remarks, fault points and workloads. Totals
+ * omit the tables that they do not have.
  */
 export function addNotes(
   to: RunTotals,
-  from: Pick<RunTotals, "clients" | "remarks" | "faultPoints" | "workloads" | "walks" | "componentRuns">,
+  from: Pick<RunTotals, "clients" | "remarks" | "faultPoints" | "workloads" | "bySearch">,
 ): void {
-  for (const count of ["walks", "componentRuns"] as const)
-    if (from[count] !== undefined) to[count] = (to[count] ?? 0) + from[count];
+  if (from.bySearch !== undefined) to.bySearch = addSearchRows(to.bySearch ?? [], from.bySearch);
   if (from.clients !== undefined) to.clients = addTallies(to.clients, from.clients);
   for (const table of ["remarks", "faultPoints", "workloads"] as const) {
     const counts = from[table];
@@ -453,7 +441,7 @@ function keepFirstRuns(firstRuns: Record<string, number[]>, row: string, runs: r
   }
 }
 
-function addCounts(to: Record<string, number>, from: Readonly<Record<string, number>>): void {
+export function addCounts(to: Record<string, number>, from: Readonly<Record<string, number>>): void {
   for (const [name, count] of Object.entries(from)) to[name] = (to[name] ?? 0) + count;
 }
 

@@ -3,6 +3,7 @@ import { described, integer, optional } from "../simulator/schema.ts";
 import { type TraceEntry, type TraceLine, type TraceSink, traceLineOf } from "../simulator/trace.ts";
 import { runScenario } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
+import { AttemptAddressSchema } from "./search-rows.ts";
 import type { AnySuite } from "./suite.ts";
 
 export const FAILURE_FORMAT = 1;
@@ -25,7 +26,14 @@ export const FailureSchema = Schema.Struct({
   explanation: Schema.String,
   evidence: Schema.Record(Schema.String, Schema.Unknown),
   origin: described(
-    Schema.NullOr(Schema.Struct({ seed: Schema.Number, profile: Schema.String, run: Count })),
+    Schema.NullOr(
+      Schema.Struct({
+        seed: Schema.Number,
+        profile: Schema.String,
+        run: Count,
+        attempt: Schema.optionalKey(AttemptAddressSchema),
+      }),
+    ),
     "The campaign's seed and profile, and the run that failed; null for a scenario file.",
   ),
   scenario: described(Schema.Unknown, "The counterexample: the scenario to replay, after shrinking."),

@@ -25,11 +25,11 @@ export function preexistingCaveat(
 ): string | null {
   if (preexisting.length === 0 || base === undefined) return null;
   const properties = joinNames([...new Set(preexisting.map(({ property }) => property))]);
-  const runs = pluralize(
+  const times = pluralize(
     preexisting.reduce((sum, { occurrences }) => sum + occurrences, 0),
-    "run",
+    "time",
   );
-  return `${suite}: the base ${describeBase(base)} also violates ${properties}. Nothing was checked after such a violation, in ${runs}.`;
+  return `${suite}: the base ${describeBase(base)} also violates ${properties}. Such a violation ends its run, which happened ${times}.`;
 }
 
 /** Returns why pre-existing violations leave a suite undecided, or null. A run ends at its first violation. */

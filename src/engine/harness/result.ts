@@ -4,6 +4,7 @@ import { described, optional, withDefault } from "../simulator/schema.ts";
 import { ClientTallySchema } from "./client-tally.ts";
 import { FileCoverageSchema } from "./code-coverage.ts";
 import { FindingEvidence } from "./known-findings.ts";
+import { AttemptAddressSchema, SearchRowSchema } from "./search-rows.ts";
 
 const Count = Schema.Int;
 const CountsByName = Schema.Record(Schema.String, Count);
@@ -11,6 +12,8 @@ const Texts = Schema.Array(Schema.String);
 const TextOrNull = Schema.NullOr(Schema.String);
 const VerdictSchema = Schema.Literals(["holds", "violated", "unknown"]);
 const ShardSchema = Schema.Struct({ index: Count, of: Count });
+const Attempt = optional(AttemptAddressSchema, "The attempt of a side search, unless the run itself is meant.");
+const Searches = optional(Schema.Array(SearchRowSchema), "One row for each search, including those that were omitted.");
 
 const OtherRunSchema = Schema.Struct({
   run: Schema.NullOr(Count),
@@ -28,7 +31,8 @@ export const ViolationSchema = Schema.Struct({
     "The failure file with the counterexample; null if it could not be written, or is the user's own file.",
   ),
   run: described(Schema.NullOr(Count), "The number of the run in the campaign; null for a corpus file."),
-  occurrences: described(Count, "How many runs violated the property for this cause."),
+  attempt: Attempt,
+  occurrences: described(Count, "How many runs and other attempts violated the property for this cause."),
   traceHash: Schema.String,
   eventsBefore: Count,
   eventsAfter: Count,
@@ -90,6 +94,7 @@ export const SuiteResultSchema = Schema.Struct({
   ),
   verdict: VerdictSchema,
   runs: Count,
+  searches: Searches,
   walks: optional(Count, "How many walks were made beside the runs. Events, faults and coverage include them."),
   componentRuns: optional(Count, "How many runs of single components were made. Events and coverage include them."),
   smallWorlds: optional(Schema.Array(WorldSearchSchema), "The exhaustive searches of the suite's small worlds."),
@@ -112,7 +117,7 @@ export const SuiteResultSchema = Schema.Struct({
   interrupted: optional(Schema.Boolean, "Whether an interrupt stopped this suite."),
   corpus: described(
     Count,
-    "How many scenarios ran before the generated runs: earlier failures, named scenarios and those of a search corpus.",
+    "How many scenarios ran beside the generated runs: earlier failures, named scenarios and those of a search corpus.",
   ),
   mended: described(Texts, "Files of earlier failures whose scenarios hold now."),
   events: Count,
@@ -129,6 +134,7 @@ export const SuiteResultSchema = Schema.Struct({
   unknown: Schema.Array(
     Schema.Struct({
       run: Schema.NullOr(Count),
+      attempt: Attempt,
       reason: Schema.String,
       replay: optional(Schema.String, "The command that replays the run. The first few have it."),
     }),
@@ -230,6 +236,10 @@ export const CampaignResultSchema = Schema.Struct({
   knownFindings: withDefault(Schema.Array(Schema.Struct({ ...KnownFindingSchema.fields, suite: Schema.String })), []),
   reached: CountsByName,
   hash: described(Schema.String, "A hash of the suites' hashes, in order; with one suite, its own hash."),
+  hashOfAllSearches: optional(
+    Schema.String,
+    "A hash that also covers the attempts of side searches. Reports print it.",
+  ),
   suites: Schema.Array(SuiteResultSchema),
   unusedCode: optional(
     Schema.Array(FileCoverageSchema),
@@ -241,6 +251,7 @@ export const CampaignResultSchema = Schema.Struct({
       Schema.Struct({
         suite: Schema.String,
         run: Schema.NullOr(Count),
+        attempt: Attempt,
         seed: Count,
         message: described(Schema.String, "What happened, followed by the stack."),
         errorName: optional(
@@ -262,6 +273,8 @@ export const BugResultSchema = Schema.Struct({
   found: Schema.Boolean,
   property: described(TextOrNull, "The property that found the bug; null if none did."),
   runs: Count,
+  searches: Searches,
+  walks: optional(Count, "How many walks were made in addition."),
   componentRuns: optional(Count, "How many component runs were made in addition."),
   errors: optional(Count, "The runs that ended with an error. They do not count as finding the bug."),
   seconds: Schema.Number,

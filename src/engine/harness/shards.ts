@@ -4,6 +4,7 @@ import { addTotals, byRun, emptyTotals } from "./campaign.ts";
 import { causeKeyOf } from "./cause.ts";
 import { type FileCoverage, keyOfFile, mergeCodeCoverage } from "./code-coverage.ts";
 import type { CampaignResult, KnownFindingRow, SuiteResult, ViolationRow } from "./result.ts";
+import { hashOfAllSearches, searchRowsOf } from "./search-results.ts";
 import { eventsPerSecond, notesOf } from "./suite-result.ts";
 import { decideVerdict, verdictOf } from "./verdict.ts";
 import { joinRows } from "./violation-rows.ts";
@@ -15,6 +16,7 @@ import { joinRows } from "./violation-rows.ts";
 export function totalsOf(suites: readonly SuiteResult[]) {
   const sum = (field: "runs" | "events" | "virtualSeconds" | "wallSeconds") => sumBy(suites, (suite) => suite[field]);
   const has = (verdict: SuiteResult["verdict"]) => suites.some((suite) => suite.verdict === verdict);
+  const hash = suites.length === 1 ? suites[0]!.hash : hashTexts(suites.map((suite) => suite.hash));
   return {
     verdict: verdictOf(has("violated"), has("unknown") || suites.length === 0),
     runs: sum("runs"),
@@ -28,7 +30,10 @@ export function totalsOf(suites: readonly SuiteResult[]) {
     }),
     knownFindings: suites.flatMap(({ suite, knownFindings }) => knownFindings.map((row) => ({ ...row, suite }))),
     reached: Object.assign({}, ...suites.map(({ reached }) => reached)) as CampaignResult["reached"],
-    hash: suites.length === 1 ? suites[0]!.hash : hashTexts(suites.map(({ hash }) => hash)),
+    hash,
+    ...(suites.some(({ searches }) => searches !== undefined) && {
+      hashOfAllSearches: hashOfAllSearches({ hash, suites }),
+    }),
   };
 }
 
@@ -77,7 +82,15 @@ function mergeSuite(parts: readonly SuiteResult[], isLacking: boolean): SuiteRes
   const totals = emptyTotals();
   for (const { faults, coverage, firstReached = {}, ...part } of parts) {
     const { rows, firstRuns = {} } = coverage;
-    addTotals(totals, { ...part, virtualUs: 0, struck: faults, coverage: rows, firstReached, firstRuns });
+    addTotals(totals, {
+      ...part,
+      bySearch: searchRowsOf(part),
+      virtualUs: 0,
+      struck: faults,
+      coverage: rows,
+      firstReached,
+      firstRuns,
+    });
   }
   const { runs, events, reached, excused, excuses, struck: faultCounts, coverage, firstReached, firstRuns } = totals;
   // Take the maximum, not the sum, because the shards ran in parallel.

@@ -2,13 +2,13 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { IDS, type Memory, persist, reacting, scripted, send, setTimer, suiteOf } from "../../../test/scripts.ts";
 import { always, eventually } from "../../api/properties.ts";
+import { walksOf } from "../searches/walks.ts";
 import { runScenario } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
 import { findScriptError } from "./script-errors.ts";
 import { shrink } from "./shrink.ts";
 import { linesOf, type ScriptedScenario, withLines } from "./shrink-script.ts";
 import type { AnySuite } from "./suite.ts";
-import { walksOf } from "./walks.ts";
 
 /** A request is written, and sent to all other processes once. */
 const machine = reacting((input, { id }) =>

@@ -2,10 +2,8 @@
 import type { Explored } from "../explorer/explore.ts";
 import type { Explorer } from "../explorer/transition-system.ts";
 import type { WorldSearch } from "../explorer/types.ts";
-import type { CampaignPlan } from "./campaign.ts";
 import type { Scenario } from "./scenario.ts";
-import { sideSearchIn } from "./side-searches.ts";
-import type { AnySuite, SideSearch } from "./suite.ts";
+import type { SideSearch } from "./suite.ts";
 
 export type { Explorer };
 
@@ -51,16 +49,4 @@ export interface SmallWorlds<S = Scenario> extends SideSearch {
   readonly worlds: readonly SmallWorld<S>[];
   /** How many states a campaign may explore for each of its generated runs. */
   readonly statesPerRun: number;
-}
-
-/** Returns the small worlds that a campaign explores after one of its runs. In `verify`, each run has one. */
-export function worldsAfter(suite: AnySuite, plan: CampaignPlan, run: number): readonly SmallWorld[] {
-  const settings = sideSearchIn(suite, plan, "smallWorlds");
-  if (settings === undefined) return [];
-  if (plan.verification !== undefined) return settings.worlds.slice(run, run + 1);
-  let states = 0;
-  return settings.worlds.filter(({ size }) => {
-    states += size;
-    return Math.floor(states / settings.statesPerRun) === run;
-  });
 }

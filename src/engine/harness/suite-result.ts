@@ -4,6 +4,7 @@ import { addTotals, type BatchCollector, type CampaignPlan, emptyTotals, type Ru
 import { withoutIdleSample } from "./client-tally.ts";
 import type { SuiteResult } from "./result.ts";
 import { plannedBounds, type SearchPlan } from "./search-plan.ts";
+import { searchFieldsOf } from "./search-results.ts";
 import type { AnySuite } from "./suite.ts";
 
 /** The raw results of one suite's runs, from which its `SuiteResult` is built. */
@@ -55,7 +56,7 @@ export function suiteResultOf(
     events,
     virtualSeconds: virtualUs / 1e6,
     eventsPerSecond: eventsPerSecond(events, facts.wallSeconds),
-    unknown: [...unknown, ...tally.unknown.map(({ run, reason }) => ({ run, reason }))],
+    unknown: [...unknown, ...tally.unknown.map(({ scenario: _scenario, ...row }) => row)],
     reached: Object.fromEntries(reachable.map(({ id }) => [id, reached[id] ?? 0])),
     firstReached: sortedByKey(firstReached),
     excused,
@@ -100,19 +101,17 @@ function verificationOf(
 
 /**
  * Returns the fields of a suite's result that only some suites have: the counts of client responses, remarks, fault
- * points, workloads, walks and component runs. Absent fields are omitted.
+ * points, workloads and searches. Absent fields are omitted.
  */
 export function notesOf({
   clients,
   remarks,
   faultPoints,
   workloads,
-  walks,
-  componentRuns,
-}: RunTotals): Pick<SuiteResult, "clients" | "remarks" | "faultPoints" | "workloads" | "walks" | "componentRuns"> {
+  bySearch,
+}: RunTotals): Pick<SuiteResult, "clients" | "remarks" | "faultPoints" | "workloads" | "searches"> {
   return {
-    ...(walks !== undefined && { walks }),
-    ...(componentRuns !== undefined && { componentRuns }),
+    ...searchFieldsOf(bySearch),
     ...(clients !== undefined && { clients: withoutIdleSample(clients) }),
     ...(remarks !== undefined && { remarks: sortedByKey(remarks) }),
     ...(faultPoints !== undefined && { faultPoints }),

@@ -153,6 +153,8 @@ export function caveatsOf(result: CampaignResult): readonly string[] {
     const preexisting = preexistingCaveat(suite, result);
     if (preexisting !== null) caveats.push(preexisting);
     if (suite.campaign !== undefined) caveats.push(`${suite.suite}: ${suite.campaign}.`);
+    for (const { noun, omitted } of suite.searches ?? [])
+      if (omitted !== undefined) caveats.push(`${suite.suite}: ${noun}s were left out, because ${omitted}.`);
     caveats.push(...worldCaveats(suite).map((sentence) => `${suite.suite}: ${sentence}.`));
     if (suite.verification !== undefined) {
       const isCutOff = suite.violations.length > 0 || suite.verification.hasErrors === true;

@@ -1,4 +1,7 @@
 import type { SuiteResult, ViolationRow } from "../harness/result.ts";
+import { sideSearchesOf } from "../harness/search-results.ts";
+import { describeRun } from "../harness/search-rows.ts";
+import { describeViolatedBounds } from "../harness/verification.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
 import { groupBy } from "../simulator/collections.ts";
 
@@ -50,11 +53,26 @@ export function wrapText(text: string, width: number, indentation: string): stri
   return [...lines, line].map((each) => indentation + each).join("\n");
 }
 
+/** Counts the attempts of each side search, as in `95 walks`. */
+export function describeSideSearches(results: Parameters<typeof sideSearchesOf>[0]): readonly string[] {
+  return sideSearchesOf(results).map(({ attempts, noun }) => pluralize(attempts, noun));
+}
+
+/** Says how often and where a property was violated, as in `3 times, first in run 9 (walks/94)`. */
+export function describeViolated(violation: ViolationRow, suite?: SuiteResult): string {
+  const { run, occurrences } = violation;
+  const times = occurrences === 1 ? "once" : `${formatCount(occurrences)} times`;
+  return (
+    (suite && describeViolatedBounds(suite, run)) ??
+    `${times}, ${run === null ? "by" : "first in"} ${describeRun(violation)}`
+  );
+}
+
 /** Groups undecided runs by their reason. `where` names the runs of a group, and `replay` repeats the first of them. */
 export function groupUndecided(unknown: SuiteResult["unknown"]) {
   return [...groupBy(unknown, ({ reason }) => reason).values()].map((runs) => {
-    const { run, reason, replay } = runs[0]!;
-    const first = run === null ? "a corpus file" : `run ${run}`;
+    const { reason, replay } = runs[0]!;
+    const first = describeRun(runs[0]!);
     const where = runs.length === 1 ? first : `${first} and ${formatCount(runs.length - 1)} more`;
     return { where, count: runs.length, reason, replay };
   });

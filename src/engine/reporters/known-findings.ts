@@ -1,5 +1,6 @@
 import { describeAffected } from "../harness/known-findings.ts";
 import type { KnownFindingRow } from "../harness/result.ts";
+import { findingCountsByNoun } from "../harness/search-results.ts";
 import { pluralize } from "../narration/numbers.ts";
 import { joinNames } from "../narration/text.ts";
 
@@ -10,14 +11,9 @@ export function nameOfFinding({ id, reference }: Pick<KnownFindingRow, "id" | "r
 
 /** Where a finding was seen: `3 runs`, `1 run and 2 files`. */
 export function describeOccurrences(
-  row: Pick<KnownFindingRow, "runs" | "componentRuns" | "counterexamples" | "files">,
+  row: Parameters<typeof findingCountsByNoun>[0] & Pick<KnownFindingRow, "files">,
 ): string {
-  const counts = {
-    run: row.runs,
-    "component run": row.componentRuns ?? 0,
-    "explored path": row.counterexamples ?? 0,
-    file: row.files,
-  };
+  const counts = { ...findingCountsByNoun(row), file: row.files };
   const parts = Object.entries(counts).flatMap(([noun, count]) => (count > 0 ? [pluralize(count, noun)] : []));
   return parts.length === 0 ? "" : joinNames(parts);
 }

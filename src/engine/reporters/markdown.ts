@@ -3,12 +3,20 @@ import { describeAffected } from "../harness/known-findings.ts";
 import { describeBase, preexistingSuffix } from "../harness/preexisting.ts";
 import type { CampaignResult, SuiteResult, ViolationRow } from "../harness/result.ts";
 import { caveatsOf, decideVerdict, footnotesOf } from "../harness/verdict.ts";
-import { describeViolatedBounds, isVerification, statesOf } from "../harness/verification.ts";
+import { isVerification, statesOf } from "../harness/verification.ts";
 import { sentencesOf } from "../harness/violation-rows.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
 import { printable, truncate } from "../narration/text.ts";
 import { describeClients, sampleOf } from "./clients.ts";
-import { describeShrinking, formatSeconds, groupUndecided, SHRINKING_STOPPED, shortNumber } from "./format.ts";
+import {
+  describeShrinking,
+  describeSideSearches,
+  describeViolated,
+  formatSeconds,
+  groupUndecided,
+  SHRINKING_STOPPED,
+  shortNumber,
+} from "./format.ts";
 import { describeOccurrences, nameOfFinding } from "./known-findings.ts";
 
 const MARKS = { holds: "✅ holds", violated: "❌ violated", unknown: "❓ undecided" } as const;
@@ -97,7 +105,9 @@ function describeSettings(result: CampaignResult): string {
     ...(result.base === undefined ? [] : [`base ${text(describeBase(result.base))}`]),
     ...(shard.of > 1 ? [`part ${shard.index + 1} of ${shard.of}`] : []),
     `${pluralize(workers, "worker")}, ${formatSeconds(wallSeconds)}`,
-    ...(!isVerification(result) && suites.some(({ runs }) => runs > 0) ? [`hash ${code(hash)}`] : []),
+    ...(!isVerification(result) && suites.some(({ runs }) => runs > 0)
+      ? [`hash ${code(result.hashOfAllSearches ?? hash)}`]
+      : []),
     `seatrial ${text(seatrial)}, Node.js ${text(node)}`,
   ].join("; ");
 }
@@ -128,10 +138,7 @@ function searchesRow(suite: SuiteResult): string {
 
 function suiteRow(suite: SuiteResult): string {
   const runs = suite.corpus > 0 ? `${formatCount(suite.runs)} + ${suite.corpus}` : formatCount(suite.runs);
-  const beside = [
-    ...(suite.walks ? [pluralize(suite.walks, "walk")] : []),
-    ...(suite.componentRuns ? [pluralize(suite.componentRuns, "component run")] : []),
-  ];
+  const beside = describeSideSearches([suite]).map(text);
   const cells = [
     text(suite.suite),
     MARKS[suite.verdict],
@@ -155,12 +162,11 @@ function clientsPart(suite: SuiteResult): string[] {
 }
 
 function violationPart(violation: ViolationRow, suite: SuiteResult, isPreexisting = false): string[] {
-  const { property, explanation, run, occurrences, replay, scenarioFile } = violation;
-  const where = run === null ? "by a corpus file" : `in ${pluralize(occurrences, "run")}, first in run ${run}`;
+  const { property, explanation, replay, scenarioFile } = violation;
   return [
     `### ${isPreexisting ? "⚠️ Pre-existing:" : "❌"} ${code(property)}`,
     "",
-    `Violated ${describeViolatedBounds(suite, run) ?? where}: ${text(explanation)}`,
+    `Violated ${text(describeViolated(violation, suite))}: ${text(explanation)}`,
     ...sentencesOf(violation).flatMap((note) => ["", text(note)]),
     ...(violation.comparison === undefined
       ? []

@@ -1,8 +1,10 @@
 import { isConditionError, isContractError } from "../harness/condition-error.ts";
 import { preexistingSuffix } from "../harness/preexisting.ts";
 import type { CampaignResult, SuiteResult } from "../harness/result.ts";
+import { sideSearchesOf } from "../harness/search-results.ts";
+import { describeRun } from "../harness/search-rows.ts";
 import { caveatsOf, countRuns, decideVerdict, footnotesOf } from "../harness/verdict.ts";
-import { describeViolatedBounds, isVerification, statesOf } from "../harness/verification.ts";
+import { isVerification, statesOf } from "../harness/verification.ts";
 import { sentencesOf } from "../harness/violation-rows.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
 import { joinNames, printable, truncate } from "../narration/text.ts";
@@ -10,6 +12,8 @@ import { compareText, sumBy } from "../simulator/collections.ts";
 import { describeClients, sampleOf } from "./clients.ts";
 import {
   describeShrinking,
+  describeSideSearches,
+  describeViolated,
   formatSeconds,
   groupUndecided,
   SHRINKING_STOPPED,
@@ -118,23 +122,20 @@ function overview(result: CampaignResult, layout: Layout): string[] {
 function suiteTable(suites: readonly SuiteResult[], paint: Colors): string {
   const situations = suites.map(situationsOf);
   const isOfSearches = isVerification({ suites });
-  const hasWalks = suites.some(({ walks = 0 }) => walks > 0);
-  const hasComponentRuns = suites.some(({ componentRuns = 0 }) => componentRuns > 0);
-  const rows = suites.map(
-    ({ runs, corpus, walks = 0, componentRuns = 0, properties, virtualSeconds, wallSeconds }, i) => [
-      formatCount(runs + corpus),
-      ...(hasWalks ? [formatCount(walks)] : []),
-      ...(hasComponentRuns ? [formatCount(componentRuns)] : []),
-      String(properties.filter(({ kind }) => kind !== "sometimes").length),
-      `${situations[i]!.filter(([, times]) => times > 0).length} of ${situations[i]!.length}`,
-      isOfSearches ? formatCount(statesOf([suites[i]!])) : formatSeconds(virtualSeconds),
-      formatSeconds(wallSeconds),
-    ],
-  );
+  const side = sideSearchesOf(suites);
+  const attemptsOf = (suite: SuiteResult, search: string) =>
+    sideSearchesOf([suite]).find(({ name }) => name === search)?.attempts ?? 0;
+  const rows = suites.map(({ runs, corpus, properties, virtualSeconds, wallSeconds }, i) => [
+    formatCount(runs + corpus),
+    ...side.map(({ name }) => formatCount(attemptsOf(suites[i]!, name))),
+    String(properties.filter(({ kind }) => kind !== "sometimes").length),
+    `${situations[i]!.filter(([, times]) => times > 0).length} of ${situations[i]!.length}`,
+    isOfSearches ? formatCount(statesOf([suites[i]!])) : formatSeconds(virtualSeconds),
+    formatSeconds(wallSeconds),
+  ]);
   const heads = [
     isOfSearches ? "searches" : "runs",
-    ...(hasWalks ? ["walks"] : []),
-    ...(hasComponentRuns ? ["component runs"] : []),
+    ...side.map(({ noun }) => printable(`${noun}s`)),
     "properties",
     "situations",
     isOfSearches ? "states" : "simulated",
@@ -248,20 +249,11 @@ function describeSearches(suite: SuiteResult): string {
   return `${countRuns(suite, suite.runs)} in ${formatSeconds(suite.wallSeconds)}, with ${pluralize(statesOf([suite]), "state")} in all.`;
 }
 
-function describeRuns({
-  runs,
-  walks = 0,
-  componentRuns = 0,
-  corpus,
-  wallSeconds,
-  virtualSeconds,
-  events,
-  eventsPerSecond,
-}: SuiteResult): string {
+function describeRuns(suite: SuiteResult): string {
+  const { runs, corpus, wallSeconds, virtualSeconds, events, eventsPerSecond } = suite;
   const made = [
     ...(runs > 0 || corpus === 0 ? [pluralize(runs, "generated run")] : []),
-    ...(walks > 0 ? [pluralize(walks, "walk")] : []),
-    ...(componentRuns > 0 ? [pluralize(componentRuns, "component run")] : []),
+    ...describeSideSearches([suite]),
     ...(corpus > 0 ? [pluralize(corpus, "corpus file")] : []),
   ];
   const speed = `${pluralize(events, "event")}, ${shortNumber(eventsPerSecond)} a second`;
@@ -322,10 +314,8 @@ function violationPart(
   isPreexisting: boolean,
 ): string {
   const { paint, paragraph } = layout;
-  const { property, explanation, run, occurrences, story = [] } = violation;
-  const times = occurrences === 1 ? "once" : `in ${formatCount(occurrences)} runs`;
-  const where = run === null ? "by a corpus file" : `first in run ${run}`;
-  const when = describeViolatedBounds(suite, run) ?? `${times}, ${where}`;
+  const { property, explanation, story = [] } = violation;
+  const when = printable(describeViolated(violation, suite));
   const lines = [
     `  ${isPreexisting ? paint.doubtful("! pre-existing:") : paint.bad("✗")} ${printable(property)}  ${paint.faint(`violated ${when}`)}`,
     ...[explanation, ...sentencesOf(violation)].map((text) =>
@@ -359,8 +349,8 @@ function errorParts({ faults, suites }: CampaignResult, { paint }: Layout): stri
   const internal = faults.filter((fault) => !isConditionError(fault));
   const part = (heading: string, errors: CampaignResult["faults"], most: number) => {
     if (errors.length === 0) return "";
-    const lines = errors.slice(0, most).flatMap(({ suite, run, seed, message, replay }) => {
-      const what = run === null ? "corpus file" : `run ${run}, scenario seed ${seed}`;
+    const lines = errors.slice(0, most).flatMap(({ suite, run, attempt, seed, message, replay }) => {
+      const what = run === null ? "corpus file" : `${describeRun({ run, attempt })}, scenario seed ${seed}`;
       const text = `${suite}${isVerification({ suites }) ? "" : `, ${what}`}: ${message}`.split("\n");
       return [...text, ...(replay === null ? [] : [`  Replay: ${replay}`])].map((line) => `  ${printable(line)}`);
     });
@@ -388,7 +378,7 @@ function verdictPart(
   const isOfSearches = isVerification(result);
   const generated = !isOfSearches && suites.some(({ runs }) => runs > 0);
   // Show the hash only if there were generated runs. It covers only those, and would otherwise always be the same.
-  const hashed = generated ? `  ${paint.faint(`hash of all runs ${printable(hash)}`)}` : "";
+  const hashed = generated ? `  ${paint.faint(`hash of all runs ${printable(result.hashOfAllSearches ?? hash)}`)}` : "";
   const lines = [
     ...(stoppedBy === "interrupt"
       ? [`Interrupted: this result covers the ${isOfSearches ? "searches" : "runs"} made until then.`]

@@ -15,6 +15,7 @@ import {
   scenarioOf,
 } from "../../engine/harness/campaign.ts";
 import type { BugResult } from "../../engine/harness/result.ts";
+import { searchFieldsOf } from "../../engine/harness/search-results.ts";
 import type { ShrinkBudget } from "../../engine/harness/shrink.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
@@ -55,14 +56,15 @@ export interface BugSearchOptions {
   readonly json?: string;
 }
 
+type PlanningOptions = Pick<BugSearchOptions, "suites" | "runs" | "seed" | "profile" | "hints">;
+
 export type BugSearch = ReturnType<typeof planSearch>;
 
 export interface BugSearchResult {
   readonly row: BugResult;
   /** The number of the run that found the bug. */
   readonly run: number | undefined;
-  /** The kind of search that found the bug, if the generated run with that number did not. */
-  readonly sideSearch?: "a component run" | "a small world";
+  readonly attempt?: FoundViolation["attempt"];
 }
 
 interface SearchContext extends Session {
@@ -81,7 +83,7 @@ interface SearchContext extends Session {
  * Plans the searches for the bugs with these ids, or for all bugs if `ids` is empty. All are planned first, so that an
  * edit that does not apply is reported at once.
  */
-export async function planSearches(ids: readonly string[], options: BugSearchOptions): Promise<readonly BugSearch[]> {
+export async function planSearches(ids: readonly string[], options: PlanningOptions): Promise<readonly BugSearch[]> {
   const catalogue = loadCatalogue();
   const picked = ids.length === 0 ? catalogue : [...new Set(ids.map((id) => bugNamed(catalogue, id)))];
   if (picked.length === 0) throw new UsageError("there are no seeded bugs in scenarios/bugs");
@@ -95,7 +97,7 @@ function withoutHints(entry: CataloguedBug): CataloguedBug {
   return { ...entry, bug };
 }
 
-function planSearch(entry: CataloguedBug, suites: readonly AnySuite[], options: BugSearchOptions) {
+function planSearch(entry: CataloguedBug, suites: readonly AnySuite[], options: PlanningOptions) {
   const { bug, document } = entry;
   const suite =
     suites.find(({ name }) => name === bug.suite) ??
@@ -108,7 +110,6 @@ function planSearch(entry: CataloguedBug, suites: readonly AnySuite[], options: 
     seed: options.seed,
     runs: options.runs ?? RUNS_UNBOUNDED,
     shard: { index: 0, of: 1 },
-    makesComponentsFirst: true,
     ...(bug.focus === undefined ? {} : { focus: bug.focus }),
   };
   const checked = validateScenario(suite, scenarioOf(suite, plan, 0));
@@ -209,15 +210,14 @@ async function searchBug(search: BugSearch, pool: WorkerPool, context: SearchCon
     title: bug.title,
     suite: bug.suite,
     runs: endedRunCount({ sums, faults }),
-    ...(sums.componentRuns !== undefined && { componentRuns: sums.componentRuns }),
+    ...searchFieldsOf(sums.bySearch),
     ...(faults.length > 0 && { errors: faults.length }),
     seconds: secondsSince(started),
     found: first !== undefined,
     ...(first === undefined ? NO_COUNTEREXAMPLE : await saveAndReplay(search, first, isRecorded, pool, context)),
     ...(isRecorded && { recorded: true }),
   };
-  const sideSearch = first?.isOfComponent ? "a component run" : first?.isOfWorld ? "a small world" : undefined;
-  return { row, run: first?.run, ...(sideSearch && { sideSearch }) };
+  return { row, run: first?.run, attempt: first?.attempt };
 }
 
 const NO_COUNTEREXAMPLE = {

@@ -21,6 +21,8 @@ export interface BatchOptions {
    * violation.
    */
   readonly bail: boolean;
+  /** Set if the campaign may still excuse a violation, so that none may cut its own run short. */
+  readonly completesRuns?: boolean | undefined;
   readonly selfCheck: boolean;
   /** Whether to measure which lines and branches are executed. */
   readonly coverage?: boolean;
@@ -28,7 +30,7 @@ export interface BatchOptions {
   readonly bug?: PatchedBug;
   /** The time limit for one run, in seconds. A run that takes longer is stopped, together with its worker. */
   readonly runSecondsMax: number;
-  /** The time at which walks and exhaustive searches stop, in milliseconds since 1970. */
+  /** The time at which long searches stop, in milliseconds since 1970. */
   readonly untilMs?: number | undefined;
   /** Called every second during an exhaustive search, with its run number and its number of states. */
   readonly onStates?: (run: number, states: number) => void;
@@ -58,7 +60,7 @@ export class LocalBatchRunner implements BatchRunner {
   /** Executes a batch of runs in a worker. If one run kills the worker, the other runs of the batch are repeated. */
   async make(runs: readonly number[], giveUp: AbortSignal): Promise<BatchResult | null> {
     if (runs.length === 0) return joinBatches([]);
-    const { bail, selfCheck, bug, untilMs } = this.#options;
+    const { bail, completesRuns, selfCheck, bug, untilMs } = this.#options;
     const progress = new SharedArrayBuffer(12);
     const current = new Int32Array(progress).fill(-1);
     const task = {
@@ -66,6 +68,7 @@ export class LocalBatchRunner implements BatchRunner {
       plan: this.#plan,
       runs,
       stopAtViolation: bail,
+      completesRuns,
       selfCheck,
       progress,
       bug,
@@ -104,7 +107,7 @@ function watchRuns(
   const check = () => {
     const run = Atomics.load(current, 0);
     const states = Atomics.load(current, 1);
-    // An exhaustive search may take any time, as long as it finds new states. Each walk has a limit of its own.
+    // A search may take any time, as long as it finds new states or reports another step.
     const progress = `${run} ${states} ${Atomics.load(current, 2)}`;
     if (progress !== seen) since = performance.now();
     seen = progress;

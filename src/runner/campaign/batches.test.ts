@@ -10,7 +10,7 @@ test("a campaign that stops at a violation keeps it, even if its batch has made 
   const violation = { property: "test", explanation: "wrong", evidence: {}, event: 0, atUs: 0 };
   const make = async ([run]: readonly number[]) => ({
     ...joinBatches([]),
-    violations: [{ run, violation, isOfComponent: true } as FoundViolation],
+    violations: [{ run, violation, attempt: { search: "component-runs", index: 0 } } as FoundViolation],
   });
   const { tally, stoppedBy } = await runCampaign({ places: 2, batchRuns: 1, make }, plan, options);
   expect([stoppedBy, tally.violations.map(({ run }) => run)]).toEqual(["bail", [0]]);

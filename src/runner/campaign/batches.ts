@@ -150,6 +150,6 @@ async function makeScreened(
 }
 
 function lowestRun({ hashes, faults, violations }: BatchResult): number {
-  // A violation in a component run may have ended the batch before its first generated run.
+  // A violation in a side search may have ended the batch before its first generated run.
   return Math.min(...[...hashes, ...faults, ...violations].map(({ run }) => run));
 }

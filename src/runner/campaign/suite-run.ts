@@ -1,20 +1,29 @@
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
-import { addRun, BatchCollector, type CampaignPlan, emptyTotals, runCount } from "../../engine/harness/campaign.ts";
-import { errorNameOf } from "../../engine/harness/condition-error.ts";
+import {
+  addRun,
+  BatchCollector,
+  type CampaignPlan,
+  emptyTotals,
+  type NumberedRun,
+  runCount,
+} from "../../engine/harness/campaign.ts";
+import { errorNameOf, type RunError } from "../../engine/harness/condition-error.ts";
 import { runSeedOf } from "../../engine/harness/fast-check.ts";
 import type { CampaignResult, SuiteResult } from "../../engine/harness/result.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
+import { findingCountsOf } from "../../engine/harness/search-results.ts";
+import { describeRun } from "../../engine/harness/search-rows.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { suiteResultOf } from "../../engine/harness/suite-result.ts";
 import { suiteVerdictOf } from "../../engine/harness/verdict.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
-import { groupBy, sumBy } from "../../engine/simulator/collections.ts";
+import { hasSideSearches } from "../../engine/searches/strategies.ts";
+import { groupBy } from "../../engine/simulator/collections.ts";
 import { displayPath } from "../../os/files.ts";
 import { unlessAborted } from "../abort.ts";
 import type { Base } from "../base/base.ts";
 import { findingRow, type KnownFinding } from "../bugs/known-findings.ts";
-import { failureOf, fileReplayCommand, foundRunOf, type OutputFiles } from "../failure-files.ts";
+import { failureOf, fileReplayCommand, foundRunOf, type OutputFiles, originIn } from "../failure-files.ts";
 import { type CorpusEntry, mismatchOf, scenarioOfEntry, violationToExplain } from "../loader/corpus.ts";
 import { withMissedActions } from "../loader/missed-actions.ts";
 import { type Progress, progressOf, secondsSince } from "../progress.ts";
@@ -120,9 +129,10 @@ async function runPhases(
       ? { tally: new BatchCollector(), stoppedBy: corpus.stoppedBy }
       : await runGenerated(run);
   const faults = [...corpus.faults];
-  for (const [i, { run: number, scenario, isOfWorld, ...error }] of tally.faults.entries()) {
-    const replay = i < COMMANDS_MAX && !isOfWorld ? await replayCommandOf(run, number, scenario) : null;
-    faults.push({ suite: suite.name, run: number, seed: runSeedOf(plan.seed, number) >>> 0, ...error, replay });
+  for (const [i, fault] of tally.faults.entries()) {
+    const { scenario: _scenario, ...error } = fault;
+    const replay = i < COMMANDS_MAX ? await replayCommandOf(run, fault) : null;
+    faults.push({ suite: suite.name, ...error, seed: runSeedOf(plan.seed, fault.run) >>> 0, replay });
   }
   const wallSeconds = secondsSince(started);
   // Take the coverage before shrinking, whose runs are not part of the campaign.
@@ -149,7 +159,7 @@ async function runPhases(
     result.unknown.map(async (row, i) => {
       if (row.run === null || (i >= COMMANDS_MAX && !shown.some(([first]) => first === row))) return row;
       const source = tally.unknown.find((one) => one.run === row.run && one.reason === row.reason);
-      const replay = await replayCommandOf(run, row.run, source?.scenario);
+      const replay = await replayCommandOf(run, source!);
       return replay === null ? row : { ...row, replay };
     }),
   );
@@ -249,10 +259,10 @@ function runGenerated(run: SuiteRun): Promise<CampaignOutcome> {
     if (searching) return searching.finish(batch);
     for (const found of batch.violations) run.collector.saveEarly(foundRunOf(run, found), found.run);
     // Print only the first few errors, because a single mistake can make every run end with one.
-    for (const { run: number, message } of batch.faults)
+    for (const { run: number, attempt, message } of batch.faults)
       if (errors++ < COMMANDS_MAX)
         progress.say(
-          `! error in run ${number}, scenario seed ${runSeedOf(plan.seed, number) >>> 0}: ${message.split("\n")[0]}`,
+          `! error in ${describeRun({ run: number, attempt })}, scenario seed ${runSeedOf(plan.seed, number) >>> 0}: ${message.split("\n")[0]}`,
         );
     progress.update(progressOf(tally, total));
   };
@@ -263,28 +273,28 @@ function runGenerated(run: SuiteRun): Promise<CampaignOutcome> {
   const ofSearches = searching && { onStates: (number: number, states: number) => searching.update(number, states) };
   const limits = { secondsMax, untilMs, runSecondsMax };
   const screen = run.triage?.screenBatch.bind(run.triage);
-  // With `--base`, the campaign goes on after a pre-existing violation, so no run may be cut short by one.
-  const endsAtViolation = bail && screen === undefined && plan.verification === undefined;
-  const ordered: CampaignPlan = endsAtViolation ? { ...plan, makesComponentsFirst: true } : plan;
-  return work.campaign(ordered, { bail, selfCheck, ...limits, signal, coverage, onBatch, screen, ...ofSearches });
+  const screening = screen && { screen, completesRuns: true };
+  return work.campaign(plan, { bail, selfCheck, ...limits, signal, coverage, onBatch, ...screening, ...ofSearches });
 }
 
 /**
- * Returns the command that replays a generated run. The scenario is generated in a worker task, because generating it
- * may be what fails.
- *
- * @param derived the scenario of a component run or of a small world, which is replayed instead
+ * Returns the command that replays an undecided attempt, or one with an error. The scenario of a run is generated in a
+ * worker task, because generating it may be what fails.
  */
 async function replayCommandOf(
-  { pool, plan, commands, runSecondsMax, signal }: SuiteRun,
-  run: number,
-  derived?: Scenario,
+  { pool, suite, plan, commands, runSecondsMax, signal }: SuiteRun,
+  failed: NumberedRun & Partial<RunError>,
 ): Promise<string | null> {
-  if (derived !== undefined) return commands.forScenario({ scenario: derived }, false);
-  if (plan.verification !== undefined) return null;
+  const { run, attempt, scenario } = failed;
+  const origin = originIn(plan, scenario === undefined ? { run } : failed);
+  if (origin === null) return scenario === undefined ? null : commands.forScenario({ scenario }, false);
+  if (scenario !== undefined) return commands.forRun(origin, { scenario });
+  // Without a scenario, the command repeats all attempts of the run. Any of them may have ended a worker.
+  if (attempt !== undefined || (failed.errorName === "WorkerDeath" && hasSideSearches(suite, plan)))
+    return commands.forRun(origin, null);
   const limit = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(Math.max(runSecondsMax, 30) * 1000))]);
-  const scenario = await pool.run("generate", { suite: plan.suite, plan, run }, limit).catch(() => null);
-  return commands.forRun({ seed: plan.seed, profile: plan.profile.name, run }, scenario && { scenario });
+  const generated = await pool.run("generate", { suite: plan.suite, plan, run }, limit).catch(() => null);
+  return commands.forRun(origin, generated && { scenario: generated });
 }
 
 /**
@@ -295,18 +305,12 @@ function findingRowOf(run: SuiteRun, finding: KnownFinding, tally: BatchCollecto
   const inRuns = tally.known.get(finding.id);
   const inFiles = files.filter(({ findings }) => findings.includes(finding.id)).map(({ property }) => property);
   const properties = [...new Set([...(inRuns?.properties ?? []), ...inFiles])].sort();
-  const { runs = 0, componentRuns } = inRuns ?? {};
-  const counterexamples = sumBy(tally.worlds, ({ known }) => known[finding.id] ?? 0);
-  const counts = {
-    properties,
-    runs,
-    ...(componentRuns !== undefined && { componentRuns }),
-    ...(counterexamples > 0 && { counterexamples }),
-    files: inFiles.length,
-    example: null,
-  };
+  const inSearches = findingCountsOf(tally, finding.id);
+  const counts = { properties, ...inSearches, files: inFiles.length, example: null };
   if (inRuns === undefined)
-    return inFiles.length + counterexamples === 0 ? null : findingRow(finding, counts, run.modules);
+    return [inFiles.length, ...Object.values(inSearches)].some(Boolean)
+      ? findingRow(finding, counts, run.modules)
+      : null;
   const found = foundRunOf(run, inRuns.first);
   // Do not save it in `failures`, where later campaigns would treat it as a failure.
   const file = join(run.reports, "findings", `${run.plan.suite}-${finding.id}.json`);

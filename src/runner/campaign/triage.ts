@@ -1,4 +1,5 @@
 /** Separates the pre-existing violations of a suite's campaign from the new ones. */
+
 import { join } from "node:path";
 import {
   BatchCollector,
@@ -6,23 +7,19 @@ import {
   CAUSES_MAX,
   type CampaignPlan,
   type FoundViolation,
-  isDerived,
   joinBatches,
 } from "../../engine/harness/campaign.ts";
 import { causeKeyOf } from "../../engine/harness/cause.ts";
 import { type ComparedRun, type Comparison, newBecause } from "../../engine/harness/comparison.ts";
-import { errorNameOf } from "../../engine/harness/condition-error.ts";
 import type { SuiteResult } from "../../engine/harness/result.ts";
 import type { RunResult } from "../../engine/harness/run.ts";
+import { describeRun } from "../../engine/harness/search-rows.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
-import { walkStepsAfter } from "../../engine/harness/walk-budget.ts";
-import { timeLimit, unlessAborted } from "../abort.ts";
 import type { Base } from "../base/base.ts";
 import { foundRunOf } from "../failure-files.ts";
 import { type CorpusEntry, isInSearchCorpus, type Mismatch, scenarioOfEntry } from "../loader/corpus.ts";
 import type { ReplayCommands } from "../replay/command.ts";
 import { BaseComparer } from "./base-comparer.ts";
-import { internalErrorResult } from "./batch-runner.ts";
 import type { RunContext } from "./suite-run.ts";
 import { ViolationCollector } from "./violations.ts";
 
@@ -37,7 +34,7 @@ export class Triage {
   readonly #comparer: BaseComparer;
   readonly #collector: ViolationCollector;
   readonly #tally = new BatchCollector({ causesOnly: true });
-  /** The number of generated runs that ended at a pre-existing violation. Walks do not count. */
+  /** The number of generated runs that ended at a pre-existing violation. Side searches do not count. */
   #endedRuns = 0;
   /** For each property, the lowest run with a new violation of each cause. */
   readonly #newRuns = new Map<string, Map<string, number>>();
@@ -55,16 +52,28 @@ export class Triage {
     this.#collector = new ViolationCollector({ ...context, failures }, suite, commands);
   }
 
-  /** Returns a batch with only its new violations. Makes up for the walks that a pre-existing one has cut off. */
+  /** Returns a batch with only its new violations. */
   async screenBatch(batch: BatchResult): Promise<BatchResult> {
-    const parts = [await this.#screen(batch)];
-    for (const { run } of batch.violations) {
-      if (walkStepsAfter(this.#suite, this.#plan, run) === 0 || parts[0]!.violations.some((found) => found.run === run))
+    const violations: FoundViolation[] = [];
+    for (const found of batch.violations) {
+      const { isPreexisting, reason } = this.#settled(found) ?? (await this.#compare(found));
+      const compared = { ...found, comparison: reason };
+      if (isPreexisting) {
+        this.#announce(found, describeRun(found));
+        this.#tally.add({ ...joinBatches([]), violations: [compared] });
+        if (found.attempt === undefined) this.#endedRuns++;
         continue;
-      if (this.#context.bail && parts.slice(1).some(({ violations }) => violations.length > 0)) break;
-      parts.push(await this.#screen(await this.#remainingWalks(run)));
+      }
+      violations.push(compared);
+      if (this.#context.bail) break;
+      const causes = this.#newRuns.get(found.violation.property) ?? new Map<string, number>();
+      const cause = causeKeyOf(found.violation);
+      this.#newRuns.set(
+        found.violation.property,
+        causes.set(cause, Math.min(causes.get(cause) ?? found.run, found.run)),
+      );
     }
-    return joinBatches(parts);
+    return { ...batch, violations };
   }
 
   /** Returns the mismatch of a corpus file with the reason why it is new, or null if it is pre-existing. */
@@ -96,29 +105,6 @@ export class Triage {
     return this.#comparer.close();
   }
 
-  async #screen(batch: BatchResult): Promise<BatchResult> {
-    const violations: FoundViolation[] = [];
-    for (const found of batch.violations) {
-      const { isPreexisting, reason } = this.#settled(found) ?? (await this.#compare(found));
-      const compared = { ...found, comparison: reason };
-      if (isPreexisting) {
-        this.#announce(found, `run ${found.run}`);
-        this.#tally.add({ ...joinBatches([]), violations: [compared] });
-        if (!isDerived(found)) this.#endedRuns++;
-        continue;
-      }
-      violations.push(compared);
-      if (this.#context.bail) break;
-      const causes = this.#newRuns.get(found.violation.property) ?? new Map<string, number>();
-      const cause = causeKeyOf(found.violation);
-      this.#newRuns.set(
-        found.violation.property,
-        causes.set(cause, Math.min(causes.get(cause) ?? found.run, found.run)),
-      );
-    }
-    return { ...batch, violations };
-  }
-
   /** Skips the comparison of a violation that could change neither the verdict nor the reported counterexamples. */
   #settled({ run, violation }: FoundViolation): Comparison | null {
     const earlier = [...(this.#newRuns.get(violation.property) ?? [])].filter(([, first]) => first <= run);
@@ -130,17 +116,6 @@ export class Triage {
     const comparison = this.#latest.then(() => this.#comparer.compare(found, file));
     this.#latest = comparison;
     return comparison;
-  }
-
-  async #remainingWalks(run: number): Promise<BatchResult> {
-    const { pool, signal, runSecondsMax } = this.#context;
-    const limit = timeLimit(runSecondsMax);
-    const walking = pool.run("remainingWalks", { suite: this.#suite.name, plan: this.#plan, run }, limit);
-    try {
-      return (await unlessAborted(walking, signal)) ?? joinBatches([]);
-    } catch (error) {
-      return internalErrorResult(run, (error as Error).message, errorNameOf(error));
-    }
   }
 
   #announce({ violation }: ComparedRun, where: string): void {

@@ -4,6 +4,7 @@ import { causeKeyOf, detailsOf } from "../../engine/harness/cause.ts";
 import type { ViolationRow } from "../../engine/harness/result.ts";
 import type { RunResult, Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
+import { describeRun } from "../../engine/harness/search-rows.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { joinRows, withOtherRuns } from "../../engine/harness/violation-rows.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
@@ -93,12 +94,12 @@ export class ViolationCollector {
     const { property, explanation } = found.violation;
     const cause = causeKeyOf(found.violation);
     const before = this.#early.get(cause);
-    if (before !== undefined && before.run < run) return;
+    if (before !== undefined && before.run <= run) return;
     const causes = [...this.#early.values()].filter((other) => other.property === property);
     if (before === undefined && causes.length >= CAUSES_MAX) return;
     const file = this.#fileOf(found);
     if (before === undefined) {
-      progress.say(`✗ ${property}, run ${run}: ${explanation}`);
+      progress.say(`✗ ${property}, ${describeRun({ run, attempt: found.attempt })}: ${explanation}`);
       this.#announced.push({ run, violation: found.violation });
     } else output.remove(before.file);
     this.#early.set(cause, { property, run, file });
@@ -228,6 +229,7 @@ export class ViolationCollector {
       explanation: violation.explanation,
       scenarioFile: saved,
       run,
+      ...(found.attempt !== undefined && { attempt: found.attempt }),
       occurrences,
       ...(found.comparison !== undefined && { comparison: found.comparison }),
       ...detailsOf(violation),

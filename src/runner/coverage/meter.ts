@@ -2,9 +2,7 @@ import { readFileSync } from "node:fs";
 import Module from "node:module";
 import { extname } from "node:path";
 import type { FileCoverage } from "../../engine/harness/code-coverage.ts";
-import { keepingSideSearches } from "../../engine/harness/side-searches.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
-import { walksOfSuite } from "../../engine/harness/walk-budget.ts";
 import { clearAllCaches } from "../../engine/simulator/lru-cache.ts";
 import { type FileHits, startCounting, takeHits } from "../../instrumentation/counters.ts";
 import { registerHooks } from "../loader/hooks/typescript.mjs";
@@ -63,31 +61,23 @@ export class ThreadCoverage {
     return this.#allLoading.hits;
   }
 
-  /** Wraps a suite so that the meter counts its runs, and ignores the code that runs while scenarios are generated. */
+  /** Runs `work` without counting its hits. Generators need that, because they execute fault-free runs in each worker. */
+  uncounted<T>(work: () => T): T {
+    this.#sum.add(this.#take());
+    const result = work();
+    this.#take();
+    return result;
+  }
+
+  /** Wraps a suite so that the meter counts its runs. */
   watch(suite: AnySuite): AnySuite {
-    // Do not count these methods: they execute fault-free runs in each worker.
-    const uncounted = <T>(work: () => T): T => {
-      this.#sum.add(this.#take());
-      const result = work();
-      this.#take();
-      return result;
-    };
-    const arbitrary: AnySuite["arbitrary"] = (...given) => uncounted(() => suite.arbitrary(...given));
-    const walks = walksOfSuite(suite);
     const system: AnySuite["system"] = (scenario) => {
       this.#runs++;
       // Clear the caches, or a run's hits would depend on the runs before it.
       clearAllCaches();
       return suite.system(scenario);
     };
-    return {
-      ...suite,
-      arbitrary,
-      system,
-      ...(walks && { walks: { ...walks, arbitrary, runEvents: () => uncounted(() => walks.runEvents()) } }),
-      ...keepingSideSearches(suite, { arbitrary, system }),
-      ...(suite.planFaults && { planFaults: (...given) => uncounted(() => suite.planFaults!(...given)) }),
-    };
+    return { ...suite, system };
   }
 
   /** Runs `work` without counting its hits. */

@@ -86,8 +86,8 @@ test("a machine makes the same walks with coverage as without", async () => {
   const sumsWith = async (coverage: boolean) =>
     (await measure(openPool({ suites, coverage }), tickets, { runs: 10 }, suites)).tally.sums;
   const [counted, plain] = [await sumsWith(true), await sumsWith(false)];
-  expect(counted.walks).toBeGreaterThan(100);
-  expect([counted.walks, counted.events]).toEqual([plain.walks, plain.events]);
+  expect(counted.bySearch!.at(-1)!.attempts).toBeGreaterThan(100);
+  expect([counted.bySearch!.at(-1)!.hash, counted.events]).toEqual([plain.bySearch!.at(-1)!.hash, plain.events]);
 });
 
 test("a built-in suite has the models that it imports, and all others have no hit", async () => {

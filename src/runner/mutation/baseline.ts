@@ -28,8 +28,7 @@ export async function runBaseline(planned: MutationPlan, options: MutateOptions,
   const sums = new Map(plans.map(({ suite }) => [suite.name, new HitSum()]));
   const campaign: CampaignBackend["campaign"] = async (plan, limits) => {
     const { suite } = plan;
-    // Mutants are not explored, so code that only a search reaches must not count as reached.
-    const local = new LocalBatchRunner(pool, { ...plan, skipsSmallWorlds: true }, limits);
+    const local = new LocalBatchRunner(pool, plan, limits);
     const make: BatchRunner["make"] = async (runs, giveUp) => {
       const { value: batch, hits } = await pool.measure(() => local.make(runs, giveUp));
       sums.get(suite)!.add(hits);
@@ -37,13 +36,11 @@ export async function runBaseline(planned: MutationPlan, options: MutateOptions,
       const holds =
         batch !== null &&
         batch.violations.length + batch.unknown.length + batch.faults.length === 0 &&
-        batch.known.every(({ isOfComponent }) => isOfComponent === true);
+        batch.known.every(({ attempt }) => attempt !== undefined);
       if (holds)
         for (const run of batch.hashes) {
-          const { events, reached, walks } = batch.sums;
-          reach
-            .get(suite)!
-            .addRun({ ...run, plan, events, hasWalks: walks !== undefined, reached: Object.keys(reached) }, hits);
+          const { events, reached, bySearch } = batch.sums;
+          reach.get(suite)!.addRun({ ...run, plan, events, searches: bySearch!, reached: Object.keys(reached) }, hits);
         }
       return batch;
     };

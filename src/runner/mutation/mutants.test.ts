@@ -119,7 +119,7 @@ describe("the runs that reach a mutant", () => {
     const reach = new Reach(mutants);
     reach.addLoading(hitsOf("atLoad(1)"));
     for (const [run, calls] of ["f(0)", "f(1)", "f(6)", "f(0); f(1)", ""].entries())
-      reach.addRun({ plan: {} as CampaignPlan, run, hash: "", events: 0, reached: [] }, hitsOf(calls));
+      reach.addRun({ plan: {} as CampaignPlan, run, hash: "", events: 0, searches: [], reached: [] }, hitsOf(calls));
     const mutant = mutants.find((each) => describeChange(each) === change)!;
     expect(reach.runsOf(mutant).map(({ run }) => run)).toEqual(runs);
   });

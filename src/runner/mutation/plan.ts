@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { isAbsolute, join, sep } from "node:path";
+import type { Bounds } from "../../engine/explorer/types.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { joinNames } from "../../engine/narration/text.ts";
 import { compareText } from "../../engine/simulator/collections.ts";
@@ -14,6 +15,7 @@ import { PROJECT_ROOT } from "../loader/project.ts";
 import { UsageError } from "../loader/usage-error.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
 import { planCampaign, type RunOptions } from "../run.ts";
+import { planVerification, SEARCH_BYTES_MAX } from "../verify.ts";
 import { idPrefixOf, mutantsOf, type PlannedMutant, sampleOf } from "./mutants.ts";
 import { PROPERTY_MAKERS } from "./mutators.ts";
 
@@ -24,6 +26,8 @@ export interface MutateOptions
     "suites" | "runs" | "profile" | "workers" | "findings" | "reports" | "shrink" | "runTimeout"
   > {
   readonly files?: readonly string[];
+  /** The bounds of the exhaustive searches that take the place of the campaign. */
+  readonly bounds?: readonly Partial<Bounds>[];
   readonly sample?: number;
   readonly mutant?: readonly string[];
   readonly seconds: number;
@@ -70,7 +74,9 @@ export async function planMutation(given: readonly string[], options: MutateOpti
     ? sampleOf(all, options.sample, options.seed)
     : all.filter(({ id }) => ids?.includes(id) ?? true);
   const suitesOf = ({ file }: PlannedMutant): readonly string[] => candidates.get(file.file)!.suites;
-  const plans = campaign.plans.filter(({ suite }) => mutants.some((mutant) => suitesOf(mutant).includes(suite.name)));
+  const plans = campaign.plans
+    .filter(({ suite }) => mutants.some((mutant) => suitesOf(mutant).includes(suite.name)))
+    .map((plan) => (options.bounds === undefined ? plan : planVerification(plan, options.bounds, SEARCH_BYTES_MAX)));
   return { ...campaign, plans, mutants, suitesOf, skipped, population: isSample ? all.length : null };
 }
 

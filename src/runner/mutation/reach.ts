@@ -1,5 +1,6 @@
 import type { CampaignPlan } from "../../engine/harness/campaign.ts";
 import { type FileCoverage, keyOfFile } from "../../engine/harness/code-coverage.ts";
+import type { SearchRow } from "../../engine/harness/search-rows.ts";
 import { groupBy } from "../../engine/simulator/collections.ts";
 import type { FileHits } from "../../instrumentation/counters.ts";
 import { hashSource } from "../coverage/sources.ts";
@@ -11,10 +12,9 @@ export interface BaselineRun {
   readonly plan: CampaignPlan;
   readonly run: number;
   readonly hash: string;
-  /** The hash of the component runs that have followed the run. */
-  readonly components?: string;
+  /** The totals of each search for this run. */
+  readonly searches: readonly SearchRow[];
   readonly events: number;
-  readonly hasWalks?: boolean;
   /** The ids of the `sometimes` properties that the run reaches. */
   readonly reached: readonly string[];
 }

@@ -11,6 +11,7 @@ import {
   type TestedMutant,
 } from "../../engine/harness/mutation.ts";
 import type { SuiteResult } from "../../engine/harness/result.ts";
+import { sumBy } from "../../engine/simulator/collections.ts";
 import { SHRINK_BUDGET } from "../bug-search/search.ts";
 import type { Session } from "../campaign/suite-run.ts";
 import { saveCounterexample } from "../campaign/violations.ts";
@@ -53,6 +54,8 @@ const COMPARED_RUNS_MAX = 5;
 const COMPARING_SHARE = 0.1;
 /** The minimum time limit for a task that loads modules or executes several runs. */
 const LONG_TASK_SECONDS = 300;
+/** The attempts of one run may always take this many times as long with a mutant as without it. */
+const SLOWDOWN_MAX = 5;
 
 export class Trial {
   readonly #mutant: PlannedMutant;
@@ -135,7 +138,12 @@ export class Trial {
       // A mutant that floods the network would take millions of events to reach the usual limit.
       const task = { ...this.#taskFor(baseline), eventsMax: Math.min(20 * baseline.events + 50_000, 2_000_000) };
       this.#tried.push(baseline);
-      const result = await worker.run("runMutant", task, baseline.hasWalks ? this.#longSeconds : options.runTimeout);
+      const usualSeconds = sumBy(baseline.searches, ({ wallSeconds }) => wallSeconds);
+      const result = await worker.run(
+        "runMutant",
+        task,
+        Math.max(options.runTimeout, Math.ceil(SLOWDOWN_MAX * usualSeconds)),
+      );
       this.#seconds += secondsSince(started);
       if (result.kind === "holds") this.#reached.set(baseline, result.reached);
       if (result.kind === "violated") {
@@ -143,9 +151,7 @@ export class Trial {
         if (await worker.run("isKill", kill, this.#longSeconds)) return this.#saveKill(baseline, result.found);
         changed.push(baseline);
       } else if (result.kind !== "holds") failures.push({ ...result, suite, run: baseline.run });
-      // The hash covers only the timed run. The events also count its walks.
-      else if ((["hash", "events", "components"] as const).some((field) => result[field] !== baseline[field]))
-        changed.push(baseline);
+      else if (result.searches.some(({ hash }, i) => hash !== baseline.searches[i]!.hash)) changed.push(baseline);
     }
     return failures[0] ?? this.#compare(changed);
   }

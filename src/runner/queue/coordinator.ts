@@ -97,11 +97,12 @@ export class Coordinator implements CampaignBackend {
 
   async #campaign(plan: CampaignPlan, options: CampaignOptions, giveUp: GiveUp): Promise<CampaignOutcome> {
     const { own, say } = this.#options;
-    const { bail, selfCheck, runSecondsMax, secondsMax, untilMs } = options;
+    const { bail, completesRuns, selfCheck, runSecondsMax, secondsMax, untilMs } = options;
     const coverage = options.coverage === true ? this.#coverageSpec() : undefined;
     const restoreLayouts = coverage && prepareLayouts();
     const making = {
       bail,
+      completesRuns,
       selfCheck,
       runSecondsMax,
       ...(untilMs !== undefined && plan.verification !== undefined && { untilMs }),

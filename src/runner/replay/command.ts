@@ -1,6 +1,7 @@
 /** The `seatrial replay` commands that reports print. Only `forFailureFile` needs a file that the campaign wrote. */
 
 import type { Scenario } from "../../engine/harness/scenario.ts";
+import { formatAddress } from "../../engine/harness/search-rows.ts";
 import { hasUnknownSecrets, holdsSecrets, scenarioRedactor } from "../../engine/harness/secrets.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { commandName } from "../command-name.ts";
@@ -57,7 +58,7 @@ export class ReplayCommands {
    * Returns the replay command for a violation: the shorter of the seed with the edits of shrinking, and the scenario
    * inline. It prefers the inline scenario for a user's simulation, whose faults depend on what the program does, so
    * that the same seed may give another scenario after a fix; and for manifests, which may have been rendered on the
-   * campaign's machine.
+   * campaign's machine. The same holds for a shrunk scenario that a search has derived from what the system did.
    *
    * @param finished the violation after shrinking; null if it was not shrunk
    * @returns null if the scenario has no seed and cannot be included inline
@@ -70,7 +71,8 @@ export class ReplayCommands {
     const isSeedEnough = origin !== null && modules.length === 0 && manifests === undefined;
     if (shrunk === null && isSeedEnough) return shrinksAgain;
     const inline = this.forScenario(shrunk ?? found, shrunk === null);
-    if (inline !== null && !isSeedEnough && inline.length <= INLINE_LENGTH_PREFERRED) return inline;
+    if (inline !== null && (!isSeedEnough || found.isDerived) && inline.length <= INLINE_LENGTH_PREFERRED)
+      return inline;
     const bySeed = origin && (shrunk === null ? shrinksAgain : this.#edited(this.#runWords(origin), found, shrunk));
     return shorter(inline, bySeed) ?? shrinksAgain;
   }
@@ -99,6 +101,7 @@ export class ReplayCommands {
     return [
       `--suite ${shellQuote(this.#suite.name)} --seed ${origin.seed}`,
       `--profile ${shellQuote(origin.profile)} --run ${origin.run}`,
+      ...(origin.attempt === undefined ? [] : [`--attempt ${shellQuote(formatAddress(origin.attempt))}`]),
       ...(schedule === undefined ? [] : [`--schedule ${schedule}`]),
       ...(manifests === undefined ? [] : [`--manifests ${shellQuote(projectPath(manifests))}`]),
     ].join(" ");

@@ -1,8 +1,10 @@
 /** The steps of `replay`. They run in a worker, so that the command can report a run that kills its thread. */
+
 import { EventEmitter, once } from "node:events";
 import { MessageChannel } from "node:worker_threads";
 import type { Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
+import type { AttemptAddress } from "../../engine/harness/search-rows.ts";
 import { printable } from "../../engine/narration/text.ts";
 import type { LineFormat } from "../../engine/narration/trace-lines.ts";
 import { setStatus } from "../../os/heartbeat.ts";
@@ -14,6 +16,7 @@ import type { Progress } from "../progress.ts";
 import { type ReplayResult, type ReplayTask, violationOf } from "../tasks/replay.ts";
 import type { ScenarioTask } from "../tasks/tasks.ts";
 import { WorkerDeath, WorkerPool } from "../workers/pool.ts";
+import type { CampaignRun } from "./attempts.ts";
 import { recordedRunOf, renderReplayPage } from "./page.ts";
 import type { Regression } from "./regression.ts";
 import type { ReplayedRun, ReplaySource } from "./report.ts";
@@ -47,6 +50,14 @@ export class Replayer {
   setFindings(findings: readonly KnownFinding[]): void {
     this.#findings = findings;
     this.#pool.setFindings(findingsForWorkers(findings));
+  }
+
+  /** Returns the attempt of a run that has this address, or else the first one that fails. */
+  async attemptOf(run: CampaignRun, address: AttemptAddress | undefined): Promise<ReplaySource> {
+    const { attemptAt, firstFailingAttempt } = await import("./attempts.ts");
+    return address === undefined
+      ? firstFailingAttempt(this.#pool, run, this.#runSecondsMax)
+      : attemptAt(this.#pool, run, address, this.#timeout());
   }
 
   /**
@@ -173,7 +184,7 @@ export class Replayer {
 }
 
 /** The task that runs a scenario, with the seeded bug of its failure file. */
-function taskOf({ name, suite, scenario, failure }: ReplaySource): ScenarioTask {
-  const bug = failure?.bug ? patchedBug(bugOfFailure(name, failure.bug)) : undefined;
+function taskOf({ name, suite, scenario, failure, bug: named }: ReplaySource): ScenarioTask {
+  const bug = failure?.bug ? patchedBug(bugOfFailure(name, failure.bug)) : named;
   return { suite: suite.name, scenario, bug };
 }

@@ -1,4 +1,4 @@
-import { isConditionError, isContractError } from "../../engine/harness/condition-error.ts";
+import { isConditionError, isContractError, type RunError } from "../../engine/harness/condition-error.ts";
 import type { Failure } from "../../engine/harness/failure.ts";
 import type { Finding } from "../../engine/harness/known-findings.ts";
 import { describeAffected } from "../../engine/harness/known-findings.ts";
@@ -17,6 +17,7 @@ import { mismatchOf } from "../loader/corpus.ts";
 import { NODE_VERSION, VERSION } from "../loader/project.ts";
 import type { LoadedScenario } from "../loader/scenarios.ts";
 import type { ComponentText } from "../story/components.ts";
+import type { PatchedBug } from "../tasks/attribution.ts";
 import { type ReplayResult, violationOf } from "../tasks/replay.ts";
 
 /** The scenario that is replayed, and where it comes from. */
@@ -28,6 +29,12 @@ export interface ReplaySource {
   readonly failure: Failure | null;
   /** The scenario file, if the scenario comes from one. It may specify an expected result. */
   readonly loaded: LoadedScenario | null;
+  /** The seeded bug of `--bug`. A failure file names its own. */
+  readonly bug?: PatchedBug;
+  /** For a run of a campaign: sentences about the other attempts that belong to its number. */
+  readonly otherAttempts?: readonly string[];
+  /** The end of an attempt that no scenario repeats. It is reported in place of the scenario. */
+  readonly withoutScenario?: RunError | { readonly reason: string };
 }
 
 export interface ReplayedRun extends ReplaySource {

@@ -1,8 +1,8 @@
 /** Finds the scenario that the arguments of `replay` name, and verifies it. */
 
 import { scenarioOf } from "../../engine/harness/campaign.ts";
+import type { AttemptAddress } from "../../engine/harness/search-rows.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
-import { walkStepsAfter } from "../../engine/harness/walk-budget.ts";
 import { SourceDocument } from "../loader/document.ts";
 import { type RealOptions, realModules, realSuitesOf } from "../loader/real-components.ts";
 import { readScenarioDocument } from "../loader/scenario-size.ts";
@@ -12,6 +12,7 @@ import { UsageError } from "../loader/usage-error.ts";
 import { warn } from "../loader/writing.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
 import { type PlanOptions, scenarioSettings } from "../plan.ts";
+import type { CampaignRun } from "./attempts.ts";
 import type { ReplayCheck } from "./command.ts";
 import { scenarioDigest } from "./compact.ts";
 import { CHANGED_HINT, withEdits } from "./edits.ts";
@@ -25,6 +26,10 @@ export interface ReplaySourceOptions extends PlanOptions, RealOptions {
   readonly suite?: string;
   readonly seed?: number;
   readonly run?: number;
+  readonly attempt?: AttemptAddress;
+  /** The id of a seeded bug, whose search made the run. */
+  readonly bug?: string;
+  readonly hints?: boolean;
   readonly inline?: string;
   readonly edits?: string;
   readonly check?: ReplayCheck;
@@ -41,6 +46,9 @@ export interface ScenarioFormat {
 
 type Suites = readonly AnySuite[];
 
+/** Chooses among the attempts that belong to a run of a campaign. */
+type ChooseAttempt = (run: CampaignRun, suites: Suites) => Promise<ReplaySource>;
+
 /**
  * Loads the scenario that the arguments name, and the suites that it needs.
  *
@@ -52,9 +60,10 @@ export async function loadReplaySource(
   options: ReplaySourceOptions,
   format?: ScenarioFormat,
   { modules, name } = suitesToLoad(what, options, format),
+  choose: ChooseAttempt = async (run) => run,
 ) {
   const suites = await loadSuites(modules, name === undefined ? [] : [name]);
-  const source = await outsidePromiseJobs(suites, () => resolveSource(what, suites, options, format));
+  const source = await outsidePromiseJobs(suites, () => resolveSource(what, suites, options, choose, format));
   return { source, suites, modules };
 }
 
@@ -81,18 +90,26 @@ function suiteNameOf(what: string | undefined, { suite, inline }: ReplaySourceOp
   return typeof name === "string" ? name : undefined;
 }
 
-function resolveSource(
+async function resolveSource(
   what: string | undefined,
   suites: Suites,
   options: ReplaySourceOptions,
+  choose: ChooseAttempt,
   format?: ScenarioFormat,
-): ReplaySource {
+): Promise<ReplaySource> {
   const isBySeed = options.run !== undefined || options.seed !== undefined || (what !== undefined && isSeed(what));
   if (options.inline !== undefined && (isBySeed || what !== undefined))
     throw new UsageError("--inline is the whole scenario: leave out the file, --seed and --run");
   if (!isBySeed && (options.schedule ?? options.manifests) !== undefined)
     throw new UsageError("--schedule and --manifests belong to a run of a campaign: use them with --seed and --run");
-  const given = isBySeed ? generatedRun(what, suites, options) : givenScenario(what, suites, options, format);
+  if (!isBySeed && (options.attempt ?? options.bug) !== undefined)
+    throw new UsageError("--attempt and --bug belong to a run of a campaign: use them with --seed and --run");
+  if (options.hints === false && options.bug === undefined) throw new UsageError("--no-hints needs --bug");
+  const run = isBySeed ? await generatedRun(what, suites, options) : null;
+  // A printed command without an address means the run itself.
+  const isRunItself = options.attempt === undefined && (options.check ?? options.edits) !== undefined;
+  const given =
+    run === null ? givenScenario(what, suites, options, format) : isRunItself ? run : await choose(run, suites);
   const source = options.edits === undefined ? given : shrunkForm(given, options.edits);
   if (options.suite !== undefined && source.suite.name !== options.suite)
     throw new UsageError(`${source.name}: is for the suite ${source.suite.name}, not ${options.suite}`);
@@ -143,7 +160,11 @@ function inlineScenario(inline: string, suites: Suites, options: ReplaySourceOpt
   return { name: `${suite.name}, scenario ${scenarioDigest(suite, scenario)}`, suite, scenario, failure: null, loaded };
 }
 
-function generatedRun(what: string | undefined, suites: Suites, options: ReplaySourceOptions): ReplaySource {
+async function generatedRun(
+  what: string | undefined,
+  suites: Suites,
+  options: ReplaySourceOptions,
+): Promise<CampaignRun> {
   if (what !== undefined && !isSeed(what))
     throw new UsageError(`${what}: give either a file, or --suite, --seed and --run`);
   const seed = what === undefined ? options.seed : Number(what);
@@ -153,15 +174,33 @@ function generatedRun(what: string | undefined, suites: Suites, options: ReplayS
     throw new UsageError(
       "expected the campaign's seed and the number of a run: seatrial replay SEED --suite SUITE --run N",
     );
+  const { run } = options;
+  const { suite, plan, ...seeded } = await campaignOf(seed, suites, options);
+  const scenario = await outsidePromiseJobs(suite, () => scenarioOf(suite, plan, run));
+  const bug = options.bug === undefined ? "" : ` with the seeded bug ${options.bug}`;
+  const schedule = options.schedule === undefined ? "" : `, schedule ${options.schedule}`;
+  const name = `${suite.name}${bug}, seed ${seed}, profile ${plan.profile.name}${schedule}, run ${run}`;
+  return { name, suite, scenario, failure: null, loaded: null, plan, run, ...seeded };
+}
+
+/** Plans the campaign that the options name, as `run` or `bugs` does. */
+async function campaignOf(
+  seed: number,
+  suites: Suites,
+  options: ReplaySourceOptions,
+): Promise<Pick<CampaignRun, "suite" | "plan" | "bug">> {
+  if (options.bug !== undefined) {
+    const { planSearches } = await import("../bug-search/search.ts");
+    const { suite, plan, patched } = (await planSearches([options.bug], { ...options, seed }))[0]!;
+    return { suite, plan, bug: patched };
+  }
   if (options.suite === undefined && suites.length > 1)
     throw new UsageError(`expected --suite with one of ${suites.map(({ name }) => name).join(", ")}`);
   const suite = suiteNamed(suites, options.suite ?? suites[0]!.name);
-  const settings = scenarioSettings(suite, options);
-  const scenario = scenarioOf(suite, { seed, ...settings }, options.run);
-  const schedule = options.schedule === undefined ? "" : `, schedule ${options.schedule}`;
-  const walks = walkStepsAfter(suite, settings, options.run) === 0 ? "" : " (without the walks that follow it)";
-  const name = `${suite.name}, seed ${seed}, profile ${settings.profile.name}${schedule}, run ${options.run}${walks}`;
-  return { name, suite, scenario, failure: null, loaded: null };
+  return {
+    suite,
+    plan: { suite: suite.name, seed, runs: 1, shard: { index: 0, of: 1 }, ...scenarioSettings(suite, options) },
+  };
 }
 
 function verify({ name, suite, scenario }: ReplaySource, check: ReplayCheck, isDerived: boolean): void {

@@ -14,6 +14,8 @@ import type { IsSameCause } from "../../engine/harness/shrink.ts";
 import type { OtherCause, Trial } from "../../engine/harness/shrink-trial.ts";
 import type { Counterexample, SmallWorld } from "../../engine/harness/small-worlds.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { Attribution, Attributor } from "../../engine/searches/attributor.ts";
+import type { Job } from "../../engine/searches/strategy.ts";
 import type { PatchedSuites } from "../loader/patched-suites.ts";
 import { withOnlyProperties } from "../loader/suites.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
@@ -36,14 +38,7 @@ export interface PatchedBug {
   readonly properties: readonly string[] | null;
 }
 
-/**
- * The origin of a violation: `new`, or explained by `known` findings. In a search for a seeded bug, `new` means that
- * the bug causes it, and `withoutBug` that the run also fails without the bug.
- */
-export type Attribution =
-  | { readonly kind: "new" }
-  | { readonly kind: "known"; readonly findings: readonly string[] }
-  | { readonly kind: "withoutBug" };
+export type { Attribution };
 
 /**
  * The minimum number of known findings that might explain a violation at which it pays to first determine which of
@@ -52,7 +47,7 @@ export type Attribution =
 const COMPARED_FIXES_MIN = 3;
 
 /** Finds the origin of a violation: runs its scenario again without the seeded bug, or with fixes of known findings. */
-export class ViolationAttributor {
+export class ViolationAttributor implements Attributor {
   /** The runs that it has made so far. */
   cost = { executions: 0, events: 0 };
   readonly #patched: Pick<PatchedSuites, "suite">;
@@ -75,6 +70,12 @@ export class ViolationAttributor {
   /** Returns the suite under test, with the seeded bug applied if there is one. */
   async suite(): Promise<AnySuite> {
     return this.#with(this.#bug === null ? [] : [this.#bug.patch]);
+  }
+
+  /** Returns the function through which searches generate their scenarios. */
+  async generator(): Promise<Job["generate"]> {
+    const suite = await this.suite();
+    return (work) => work(suite);
   }
 
   /** The suite without the seeded bug. */

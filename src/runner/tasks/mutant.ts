@@ -1,109 +1,95 @@
 /** The tasks of mutation testing. The mutant is the task's seeded bug. */
+
 import { createHash } from "node:crypto";
-import { withWalks } from "../../engine/harness/batch.ts";
 import type { Patch } from "../../engine/harness/bugs.ts";
-import { type CampaignPlan, describeError, type FoundViolation, scenarioOf } from "../../engine/harness/campaign.ts";
-import { componentScenariosAfter, componentsHash } from "../../engine/harness/component-runs.ts";
+import type { FoundViolation } from "../../engine/harness/campaign.ts";
 import { OUTPUTS, type OutputDifference } from "../../engine/harness/mutation.ts";
 import { type RunOptions, runScenario } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
+import type { SearchRow } from "../../engine/harness/search-rows.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
-import { walkStepsAfter } from "../../engine/harness/walk-budget.ts";
+import { ALL_NEW, type Attributor } from "../../engine/searches/attributor.ts";
+import { runAttributedBatch } from "../../engine/searches/batch.ts";
+import { jobOf } from "../../engine/searches/pipeline.ts";
+import { searchesOf } from "../../engine/searches/strategies.ts";
 import { clearAllCaches } from "../../engine/simulator/lru-cache.ts";
 import { renderLine, type TraceEntry, type TraceLine, traceLineOf } from "../../engine/simulator/trace.ts";
-import type { PatchedBug, ViolationAttributor } from "./attribution.ts";
-import { redactCounterexample, redactorFor } from "./redaction.ts";
+import type { ViolationAttributor } from "./attribution.ts";
+import { type PlanTask, resumerOf } from "./batch.ts";
+import { redactBatch, redactorFor } from "./redaction.ts";
 
-interface RunTask {
-  readonly suite: string;
-  readonly bug?: PatchedBug;
-  readonly plan: CampaignPlan;
+interface RunTask extends PlanTask {
   readonly run: number;
 }
 
 export type MutantRun =
   | {
       readonly kind: "holds";
-      readonly hash: string;
-      /** The hash of the component runs. */
-      readonly components?: string | undefined;
-      readonly events: number;
+      readonly searches: readonly SearchRow[];
       readonly reached: readonly string[];
     }
   | { readonly kind: "violated"; readonly found: FoundViolation }
   | { readonly kind: "crashed" | "timedOut"; readonly reason: string };
 
-/** Repeats a run of the campaign with the mutant, and the walks and component runs that follow it. */
+/** Repeats the attempts of a run number with the mutant, up to the first one that only the mutant violates. */
 export async function runMutant(
-  suite: AnySuite,
-  task: RunTask & { readonly eventsMax: number },
-  attributor: ViolationAttributor,
-): Promise<MutantRun> {
-  const { plan, run, eventsMax } = task;
-  // Generate the scenario with the original suite. A simulation derives its faults from its machine's behaviour, so the
-  // mutant would get different scenarios.
-  const original = await attributor.original();
-  const scenario = scenarioOf(original, plan, run);
-  const redact = (text: string) => redactorFor(original, scenario).text(text);
-  const crash = (reason: string): MutantRun => ({
-    kind: reason.includes(ENDLESS_LOOP) ? "timedOut" : "crashed",
-    reason,
-  });
-  try {
-    const timed = runAfresh(suite, scenario, { eventsMax });
-    const last = withWalks(
-      suite,
-      { scenario, result: timed },
-      { steps: walkStepsAfter(original, plan, run), ...plan.profile },
-    );
-    const { verdict, hash, events } = last.result;
-    const total = last.walks?.total ?? timed;
-    if (verdict.kind === "holds")
-      return await withComponentRuns(suite, task, attributor, { hash, events: total.events, reached: total.reached });
-    if (verdict.kind === "unknown") return { kind: "timedOut", reason: redact(verdict.reason) };
-    // An exception in a machine says nothing about the strength of the user's properties, so it is not a kill.
-    if (verdict.violation.evidence["isException"] === true) return crash(redact(verdict.violation.explanation));
-    const found = { run, scenario: last.scenario, violation: verdict.violation, hash, events };
-    return { kind: "violated", found: redactCounterexample(original, found) };
-  } catch (error) {
-    return crash(redact(describeError(error)));
-  }
-}
-
-/** Continues a run that holds with its component runs, up to the first one that only the mutant violates. */
-async function withComponentRuns(
   suite: AnySuite,
   { plan, run, eventsMax }: RunTask & { readonly eventsMax: number },
   attributor: ViolationAttributor,
-  held: Omit<Extract<MutantRun, { kind: "holds" }>, "kind">,
 ): Promise<MutantRun> {
   const original = await attributor.original();
-  const hashes: string[] = [];
-  let total = held.events;
-  for (const scenario of componentScenariosAfter(original, plan, run)) {
-    const { verdict, hash, events } = runAfresh(suite, scenario, { eventsMax });
-    hashes.push(hash);
-    total += events;
-    if (verdict.kind === "unknown") return { kind: "timedOut", reason: verdict.reason };
-    if (verdict.kind === "holds") continue;
+  const options = {
+    // A simulation derives its faults from its machine's behaviour, so the mutant would generate other scenarios.
+    generate: <T>(work: (suite: AnySuite) => T) => work(original),
+    execute: (scenario: Scenario) => runAfresh(suite, scenario, { eventsMax }),
+    attributor: withEmptyCaches(attributor),
+    resume: resumerOf(suite),
+    stopAtViolation: true,
+  };
+  clearAllCaches();
+  const batch = await runAttributedBatch(suite, plan, [run], options, searchesOf(original, plan));
+  const {
+    violations: [found],
+    faults: [error],
+    unknown: [undecided],
+    sums,
+  } = redactBatch(original, plan, batch);
+  // An exception in a machine says nothing about the strength of the user's properties, so it is not a kill.
+  if (found !== undefined && found.violation.evidence["isException"] !== true) return { kind: "violated", found };
+  const reason = found?.violation.explanation ?? error?.message;
+  if (reason !== undefined) return { kind: reason.includes(ENDLESS_LOOP) ? "timedOut" : "crashed", reason };
+  if (undecided !== undefined) return { kind: "timedOut", reason: undecided.reason };
+  return { kind: "holds", searches: sums.bySearch!, reached: Object.keys(sums.reached) };
+}
+
+/** Returns an attributor that shares no cached values with the mutant. It leaves known findings to {@link isKill}. */
+function withEmptyCaches(attributor: Attributor): Attributor {
+  const afresh = <T>(work: () => Promise<T>) => {
     clearAllCaches();
-    if ((await attributor.attribute(scenario, verdict.violation)).kind !== "new") continue;
-    const found: FoundViolation = { run, scenario, violation: verdict.violation, hash, events, isOfComponent: true };
-    return { kind: "violated", found: redactCounterexample(original, found) };
-  }
-  return { kind: "holds", ...held, events: total, components: componentsHash(hashes) };
+    return work().finally(clearAllCaches);
+  };
+  return {
+    attribute: (...found) => afresh(() => attributor.attribute(...found)),
+    attributeInWorld: (...found) => afresh(() => attributor.attributeInWorld(...found)),
+    hidesBug: async () => false,
+  };
 }
 
 /** The error message with which a mutant's loop throws instead of running forever. */
 export const ENDLESS_LOOP = "a loop of the mutant does not end";
 
 /** Repeats a run of the campaign without a mutant. Returns its trace hash, or null if it ends with an error. */
-export function runOriginal(suite: AnySuite, { plan, run }: RunTask): string | null {
-  try {
-    return runAfresh(suite, scenarioOf(suite, plan, run)).hash;
-  } catch {
-    return null;
-  }
+export async function runOriginal(suite: AnySuite, { plan, run }: RunTask): Promise<string | null> {
+  const main = searchesOf(suite, plan).filter(({ row }) => row.isMain);
+  clearAllCaches();
+  const { hashes } = await runAttributedBatch(
+    suite,
+    plan,
+    [run],
+    { attributor: ALL_NEW, resume: resumerOf(suite) },
+    main,
+  );
+  return hashes[0]?.hash ?? null;
 }
 
 /**
@@ -123,7 +109,7 @@ export async function isKill(
 }
 
 /**
- * Compares a run and its component runs with and without the mutant. Returns the difference in the most visible kind of
+ * Compares the scenarios of a run number with and without the mutant. Returns the difference in the most visible kind of
  * output of the first one that has any, or null. Times are not compared. The trace hash cannot be used for this: it
  * includes states, omits replies, and covers only part of some messages.
  */
@@ -133,10 +119,13 @@ export async function compareOutputs(
   attributor: ViolationAttributor,
 ): Promise<OutputDifference | null> {
   const original = await attributor.original();
-  for (const scenario of [scenarioOf(original, plan, run), ...componentScenariosAfter(original, plan, run)]) {
-    const difference = differenceIn(original, suite, scenario);
-    if (difference !== null) return difference;
-  }
+  const searches = searchesOf(original, plan).filter(({ row }) => row.omitted === undefined);
+  for (const { strategy } of searches.sort((a, b) => Number(!a.row.isMain) - Number(!b.row.isMain)))
+    for (const { scenario } of strategy.attempts(jobOf(original, plan, run, {}))) {
+      if (scenario === undefined) break;
+      const difference = differenceIn(original, suite, scenario);
+      if (difference !== null) return difference;
+    }
   return null;
 }
 

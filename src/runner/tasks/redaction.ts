@@ -1,4 +1,10 @@
-import { type BatchResult, type CampaignPlan, type FoundViolation, scenarioOf } from "../../engine/harness/campaign.ts";
+import {
+  type BatchResult,
+  type CampaignPlan,
+  type FoundViolation,
+  type NumberedRun,
+  scenarioOf,
+} from "../../engine/harness/campaign.ts";
 import { type RunResult, runScenario, type Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import { hideSecrets, scenarioRedactor, secretsOf } from "../../engine/harness/secrets.ts";
@@ -39,9 +45,9 @@ export function redactError(error: unknown, redactor: Redactor): unknown {
 }
 
 export function redactBatch(suite: AnySuite, plan: CampaignPlan, batch: BatchResult): BatchResult {
-  const redact = (run: number, text: string) => {
+  const redact = ({ run, scenario }: NumberedRun, text: string) => {
     try {
-      return redactorFor(suite, scenarioOf(suite, plan, run)).text(text);
+      return redactorFor(suite, scenario ?? scenarioOf(suite, plan, run)).text(text);
     } catch {
       // The scenario could not be generated, so the run has seen no Secret.
       return text;
@@ -49,8 +55,8 @@ export function redactBatch(suite: AnySuite, plan: CampaignPlan, batch: BatchRes
   };
   return {
     ...batch,
-    faults: batch.faults.map((fault) => ({ ...fault, message: redact(fault.run, fault.message) })),
-    unknown: batch.unknown.map((row) => ({ ...row, reason: redact(row.run, row.reason) })),
+    faults: batch.faults.map((fault) => ({ ...fault, message: redact(fault, fault.message) })),
+    unknown: batch.unknown.map((row) => ({ ...row, reason: redact(row, row.reason) })),
     violations: batch.violations.map((found) => redactCounterexample(suite, found)),
     known: batch.known.map((found) => redactCounterexample(suite, found)),
   };

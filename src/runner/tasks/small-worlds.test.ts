@@ -1,16 +1,16 @@
 import { describe, expect, it } from "vitest";
 import { exploreTransitions, type TransitionSystem } from "../../engine/explorer/transition-system.ts";
-import { runBatch } from "../../engine/harness/batch.ts";
 import { BatchCollector, type CampaignPlan, emptyTotals, scenarioOf } from "../../engine/harness/campaign.ts";
-import { withoutSideSearches } from "../../engine/harness/side-searches.ts";
-import { type SmallWorld, worldsAfter } from "../../engine/harness/small-worlds.ts";
+import type { SmallWorld } from "../../engine/harness/small-worlds.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { suiteResultOf } from "../../engine/harness/suite-result.ts";
 import { worldProblems } from "../../engine/harness/verification.ts";
+import { runBatch } from "../../engine/searches/batch.ts";
+import { worldsOfRun } from "../../engine/searches/small-worlds.ts";
 import { raftSuite } from "../../raft/suites/raft/suite.ts";
 import { planVerification } from "../verify.ts";
 import { type PatchedFinding, ViolationAttributor } from "./attribution.ts";
-import { exploreWorld } from "./small-worlds.ts";
+import { performBatch } from "./batch.ts";
 
 const plan: CampaignPlan = {
   suite: "raft",
@@ -51,16 +51,31 @@ function suiteWith(worlds: readonly SmallWorld[], own: Partial<AnySuite> = {}): 
   return { ...raftSuite, ...own, smallWorlds: { ...raftSuite.smallWorlds!, worlds, statesPerRun: 100 } };
 }
 
+/** Makes only the search of the suite's first world. */
+function exploreFirst(suite: AnySuite, attributor: ViolationAttributor, goesOn = () => true) {
+  const task = {
+    suite: "raft",
+    plan: { ...plan, searches: ["small-worlds"] },
+    runs: [0],
+    progress: new SharedArrayBuffer(12),
+  };
+  return performBatch(
+    suite,
+    { ...task, stopAtViolation: false, selfCheck: false, untilMs: goesOn() ? undefined : 0 },
+    attributor,
+  );
+}
+
 function explored(world: SmallWorld, own: Partial<AnySuite> = {}, goesOn = () => true) {
   const suite = suiteWith([world], own);
   const attributor = new ViolationAttributor({ suite: async () => suite }, "raft", [], null);
-  return exploreWorld({ suite, plan, run: 3, world, attributor, goesOn, onProgress() {} });
+  return exploreFirst(suite, attributor, goesOn);
 }
 
 describe("the search of a small world", () => {
   it("is complete without a counterexample", async () => {
     expect(await explored(counter(3, null))).toMatchObject({
-      worlds: [{ run: 3, end: "complete", states: 4 }],
+      worlds: [{ run: 0, end: "complete", states: 4 }],
       violations: [],
       unknown: [],
     });
@@ -82,7 +97,10 @@ describe("the search of a small world", () => {
       monitor: ({ violate }: { violate(text: string): void }) => ({ atEnd: () => violate("no") }),
     } as const;
     const { violations, unknown } = await explored(counter(1, 1), { properties: [failing] });
-    expect([violations, unknown]).toMatchObject([[{ run: 3, isOfWorld: true, violation: { property: "fails" } }], []]);
+    expect([violations, unknown]).toMatchObject([
+      [{ run: 0, attempt: { search: "small-worlds", index: 0 }, violation: { property: "fails" } }],
+      [],
+    ]);
   });
 
   it("is not complete if it is far larger than usual, or if the time is up", async () => {
@@ -100,7 +118,7 @@ describe("a counterexample that the fix of a known finding removes", () => {
       suite: async (_: string, patches = [] as readonly unknown[]) => (patches.length > 0 ? fixed : suite),
     };
     const attributor = new ViolationAttributor(patched, "raft", [finding], null);
-    return exploreWorld({ suite, plan, run: 3, world, attributor, goesOn: () => true, onProgress() {} });
+    return exploreFirst(suite, attributor);
   }
 
   it("counts under that finding if the world lists it", async () => {
@@ -108,7 +126,7 @@ describe("a counterexample that the fix of a known finding removes", () => {
   });
 
   it("otherwise needs a run that confirms the finding", async () => {
-    expect(await attributed([])).toMatchObject({ worlds: [{ end: "violated" }], unknown: [{ run: 3 }] });
+    expect(await attributed([])).toMatchObject({ worlds: [{ end: "violated" }], unknown: [{ run: 0 }] });
   });
 });
 
@@ -140,20 +158,18 @@ describe("a campaign", () => {
 
   it("explores each world once its runs have paid for the states so far", () => {
     const suite = suiteWith([counter(1, null, 30), counter(2, null, 60), counter(3, null, 250)]);
-    const after = (run: number) => worldsAfter(suite, plan, run).map(({ bounds }) => bounds["last"]);
+    const after = (run: number) => worldsOfRun(suite.smallWorlds!, plan, run).map(({ bounds }) => bounds["last"]);
     expect([0, 1, 2, 3, 4].map(after)).toEqual([[1, 2], [], [], [3], []]);
   });
 
   it.each([
-    ["only seatrial run makes such searches", withoutSideSearches(raftSuite), plan],
     [
       "the suite has a generator or processes of its own",
       { ...raftSuite, system: (one) => raftSuite.system(one) } as AnySuite,
       plan,
     ],
-    ["the campaign prescribes parts of its scenarios", raftSuite, { ...plan, focus: {} }],
+    ["the campaign prescribes parts of its scenarios", raftSuite, { ...plan, focus: { faults: [] } }],
   ])("says that it explores none because %s", (why, suite, own) => {
-    expect(Array.from({ length: 200 }, (_, run) => worldsAfter(suite, own, run)).flat()).toEqual([]);
-    expect(runBatch(suite, own, [0]).sums.remarks).toEqual({ [`no small worlds were explored, because ${why}`]: 1 });
+    expect(runBatch(suite, own, [0]).sums.bySearch!.at(-1)).toMatchObject({ name: "small-worlds", omitted: why });
   });
 });

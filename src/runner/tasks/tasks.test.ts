@@ -71,12 +71,15 @@ test("a campaign that stops at a violation makes component runs first, and goes 
     const attributor = new ViolationAttributor({ suite: load }, "raft", findings, BUG);
     return performTask("batch", attributor, {
       ...task,
-      plan: stopAtViolation ? { ...plan, makesComponentsFirst: true } : plan,
       stopAtViolation,
     });
   };
-  const stopped = { sums: { runs: 0, componentRuns: 1 }, violations: [{ run: 0, isOfComponent: true }] };
-  expect(await batchWith(true)).toMatchObject(stopped);
-  expect(await batchWith(true, finding("fix"))).toMatchObject({ sums: { runs: 1, componentRuns: 3 }, violations: [] });
-  expect((await batchWith(false)).sums).toMatchObject({ runs: 1, componentRuns: 3 });
+  const totals = (runs: number, attempts: number) => ({
+    runs,
+    bySearch: expect.arrayContaining([expect.objectContaining({ name: "component-runs", attempts })]),
+  });
+  const violations = [{ run: 0, attempt: { search: "component-runs", index: 0 } }];
+  expect(await batchWith(true)).toMatchObject({ sums: totals(0, 1), violations });
+  expect(await batchWith(true, finding("fix"))).toMatchObject({ sums: totals(1, 3), violations: [] });
+  expect((await batchWith(false)).sums).toMatchObject(totals(1, 3));
 });

@@ -47,11 +47,11 @@ let current: keyof typeof COLUMN = "usual";
 
 /** @param isExhaustive whether the suite is explored exhaustively. That search is a few hot loops, and needs the defaults */
 export function tuneV8For(
-  suite: Pick<Suite, "basedOn" | "manifests" | "binaries" | "walks">,
+  suite: Pick<Suite, "basedOn" | "manifests" | "binaries" | "isAudited">,
   isExhaustive = false,
 ): void {
-  const { basedOn, manifests, binaries, walks } = suite;
-  const isProtocol = basedOn === "raft" || basedOn === "store" || (walks !== undefined && !isExhaustive);
+  const { basedOn, manifests, binaries, isAudited } = suite;
+  const isProtocol = basedOn === "raft" || basedOn === "store" || (isAudited === true && !isExhaustive);
   // Cluster suites are the only ones that take manifests.
   setFlags(manifests !== undefined ? "cluster" : isProtocol ? "protocol" : "usual");
   if (binaries !== undefined) limitHeapGrowth(50);

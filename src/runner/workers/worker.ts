@@ -73,6 +73,11 @@ class MeasuringAttributor extends ViolationAttributor {
     return this.#meter.watch(await super.suite());
   }
 
+  override async generator(): ReturnType<ViolationAttributor["generator"]> {
+    const suite = await super.suite();
+    return (work) => this.#meter.uncounted(() => work(suite));
+  }
+
   override attribute(
     ...found: Parameters<ViolationAttributor["attribute"]>
   ): ReturnType<ViolationAttributor["attribute"]> {

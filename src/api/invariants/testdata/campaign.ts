@@ -1,6 +1,6 @@
-import { runBatch } from "../../../engine/harness/batch.ts";
 import { runNumbersOf } from "../../../engine/harness/campaign.ts";
 import type { AnySuite } from "../../../engine/harness/suite.ts";
+import { runBatch } from "../../../engine/searches/batch.ts";
 
 /** Runs a suite up to its first violation. Ids of properties come without the suite's name. */
 export function campaign(suite: AnySuite, runs: number) {

@@ -7,7 +7,7 @@ import type { Property } from "../../checkers/property.ts";
 import { runScenario } from "../../harness/run.ts";
 import type { Operation } from "../../harness/scenario.ts";
 import type { AnySuite } from "../../harness/suite.ts";
-import { walksOf, withScript } from "../../harness/walks.ts";
+import { walksOf, withScript } from "../../searches/walks.ts";
 import { explore } from "../explore.ts";
 import { limitOf } from "../types.ts";
 import { NaiveExplorer, TooLarge } from "./naive.ts";

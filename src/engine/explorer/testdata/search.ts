@@ -4,8 +4,8 @@ import { machineSuite, type Simulation } from "../../../api/simulate.ts";
 import type { Scenario } from "../../harness/scenario.ts";
 import { decode } from "../../harness/schema.ts";
 import { planSearches } from "../../harness/search-plan.ts";
-import { runSearch } from "../../harness/searches.ts";
 import type { AnySuite } from "../../harness/suite.ts";
+import { runSearch } from "../../searches/exhaustive-search.ts";
 import type { Bounds } from "../types.ts";
 
 export function suiteOf<T extends MachineTypes>(simulation: Simulation<T>): AnySuite {

@@ -17,7 +17,7 @@ import type { Scenario } from "../../harness/scenario.ts";
 import { decode } from "../../harness/schema.ts";
 import { findScriptError } from "../../harness/script-errors.ts";
 import type { AnySuite } from "../../harness/suite.ts";
-import { walksOf } from "../../harness/walks.ts";
+import { walksOf } from "../../searches/walks.ts";
 import type { Process } from "../process.ts";
 import { randomBits } from "../random.ts";
 import { noticeKindOf, type TraceEntry } from "../trace.ts";

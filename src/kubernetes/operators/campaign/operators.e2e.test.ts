@@ -1,11 +1,11 @@
 import { afterAll, expect, test } from "vitest";
-import { runBatch } from "../../../engine/harness/batch.ts";
 import { scenarioOf } from "../../../engine/harness/campaign.ts";
 import { describeTried, describeUnreached, describeUntried } from "../../../engine/harness/fault-plan.ts";
 import { takeSimulations } from "../../../engine/harness/registry.ts";
 import { runScenario } from "../../../engine/harness/run.ts";
 import { decode } from "../../../engine/harness/schema.ts";
 import type { AnySuite } from "../../../engine/harness/suite.ts";
+import { runBatch } from "../../../engine/searches/batch.ts";
 import { type Cluster, eventually, simulate } from "../../../entries/api.ts";
 import type { ClusterSimulation } from "../cluster/suite.ts";
 import { LATER_WORK } from "./scheduled-work.ts";

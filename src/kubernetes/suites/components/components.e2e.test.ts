@@ -2,10 +2,10 @@ import { describe, expect, test } from "vitest";
 import { type Controller, DONE } from "../../../../models/controllers/controller.ts";
 import { CONTROLLERS } from "../../../../models/controllers/controllers.ts";
 import { controllerManager } from "../../../../models/controllers/manager.ts";
-import { componentScenariosAfter } from "../../../engine/harness/component-runs.ts";
 import { runScenario } from "../../../engine/harness/run.ts";
 import { validate } from "../../../engine/harness/schema.ts";
 import type { AnySuite } from "../../../engine/harness/suite.ts";
+import { componentRuns, componentScenariosOf } from "../../../engine/searches/component-runs.ts";
 import { type ClusterScenario, scenarioWith } from "../../cluster/scenario/scenario.ts";
 import { controlPlaneSuite } from "../control-plane/suite.ts";
 import { networkSuite } from "../network/suite.ts";
@@ -13,10 +13,17 @@ import { schedulerSuite } from "../scheduler/suite.ts";
 import { deleting } from "./changes.ts";
 import { SLICE, zonedNode } from "./endpoints.ts";
 
-const planOf = (suite: AnySuite, more = {}) => ({ seed: 1, profile: suite.profiles["quick"]!, ...more });
+const planOf = (suite: AnySuite, more = {}) => ({
+  suite: suite.name,
+  runs: 1,
+  shard: { index: 0, of: 1 },
+  seed: 1,
+  profile: suite.profiles["quick"]!,
+  ...more,
+});
 
 describe.each([controlPlaneSuite, networkSuite, schedulerSuite] as AnySuite[])("$name", (suite) => {
-  const scenarios = componentScenariosAfter(suite, planOf(suite), 0).slice(0, 60);
+  const scenarios = componentScenariosOf(suite, planOf(suite), 0).slice(0, 60);
 
   test("component runs have valid scenarios, which name properties of the suite", () => {
     const ids = suite.properties.map(({ id }) => id);
@@ -46,7 +53,7 @@ describe.each([controlPlaneSuite, networkSuite, schedulerSuite] as AnySuite[])("
     };
     let missing = expected[suite.name]!;
     for (let run = 0; run < 10 && missing.length > 0; run++)
-      for (const scenario of componentScenariosAfter(suite, planOf(suite), run)) {
+      for (const scenario of componentScenariosOf(suite, planOf(suite), run)) {
         if (missing.length === 0) break;
         const rules = Object.entries(runScenario(suite, scenario).coverage).filter(([, [count]]) => count! > 0);
         missing = missing.filter((part) => !rules.some(([row]) => row.includes(part)));
@@ -55,14 +62,14 @@ describe.each([controlPlaneSuite, networkSuite, schedulerSuite] as AnySuite[])("
   });
 
   test("the seed and the run number determine them", () => {
-    expect(componentScenariosAfter(suite, planOf(suite), 0).slice(0, 60)).toEqual(scenarios);
-    expect(componentScenariosAfter(suite, planOf(suite), 1)[0]).not.toEqual(scenarios[0]);
+    expect(componentScenariosOf(suite, planOf(suite), 0).slice(0, 60)).toEqual(scenarios);
+    expect(componentScenariosOf(suite, planOf(suite), 1)[0]).not.toEqual(scenarios[0]);
   });
 
   test("a campaign that prescribes its objects, or a copy with another generator, has none", () => {
-    expect(componentScenariosAfter(suite, planOf(suite, { given: [] }), 0)).toEqual([]);
+    expect(componentRuns.roleIn(suite, planOf(suite, { given: [] }))).toHaveProperty("omitted");
     const copy: AnySuite = { ...suite, arbitrary: (profile) => suite.arbitrary(profile) };
-    expect(componentScenariosAfter(copy, planOf(suite), 0)).toEqual([]);
+    expect(componentRuns.roleIn(copy, planOf(suite))).toHaveProperty("omitted");
   });
 
   test("a scenario that leaves the component no decision is refused", () => {
@@ -90,7 +97,7 @@ describe.each([controlPlaneSuite, networkSuite, schedulerSuite] as AnySuite[])("
 test("a controller's requests may be delayed, but only until the checks begin", () => {
   const suite = controlPlaneSuite as AnySuite;
   const scenario = [0, 1, 2, 3]
-    .flatMap((run) => componentScenariosAfter(suite, planOf(suite), run))
+    .flatMap((run) => componentScenariosOf(suite, planOf(suite), run))
     .find((one) => one.faults.length > 0 && /set$|^job$/.test((one as { component?: string }).component!))!;
   expect(suite.contradiction(scenario)).toBeNull();
   const faults = scenario.faults.map((one) => ({ ...one, durationMs: 2000 }));
@@ -99,7 +106,7 @@ test("a controller's requests may be delayed, but only until the checks begin", 
 
 describe("a missing action", () => {
   const suite = controlPlaneSuite as AnySuite;
-  const scenarios = [0, 1, 2, 3].flatMap((run) => componentScenariosAfter(suite, planOf(suite), run));
+  const scenarios = [0, 1, 2, 3].flatMap((run) => componentScenariosOf(suite, planOf(suite), run));
 
   /** Returns the first violation in the runs of a controller of which some functions are replaced. */
   function violationWith(name: string, partOf: (controller: Controller) => Partial<Controller>) {

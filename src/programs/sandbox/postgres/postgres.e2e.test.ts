@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { suite } from "../../../../examples/stock/simulation.ts";
 import { hasPostgres, runClient, STOCK, startClient } from "../../../../test/postgres.ts";
-import { runBatch } from "../../../engine/harness/batch.ts";
 import { runNumbersOf, scenarioOf } from "../../../engine/harness/campaign.ts";
 import { runScenario } from "../../../engine/harness/run.ts";
+import { runBatch } from "../../../engine/searches/batch.ts";
 import { postgres } from "./index.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "seatrial-schemas-"));

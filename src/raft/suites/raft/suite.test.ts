@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { runBatch } from "../../../engine/harness/batch.ts";
 import { type CampaignPlan, runNumbersOf, scenarioOf } from "../../../engine/harness/campaign.ts";
 import { runScenario } from "../../../engine/harness/run.ts";
 import { renderPath, validate } from "../../../engine/harness/schema.ts";
+import { runBatch } from "../../../engine/searches/batch.ts";
 import { TraceRecorder } from "../../../engine/simulator/trace.ts";
 import { findSuite, SUITES } from "../../../entries/built-in-suites.ts";
 import { type RaftScenario, RaftScenarioSchema } from "./scenario.ts";

@@ -4,7 +4,7 @@ import { describeViolatedBounds, isVerification } from "../../../engine/harness/
 import { sentencesOf } from "../../../engine/harness/violation-rows.ts";
 import { formatCount, pluralize } from "../../../engine/narration/numbers.ts";
 import { findSuite } from "../../../engine/reporters/coverage/gaps.ts";
-import { describeShrinking, groupUndecided } from "../../../engine/reporters/format.ts";
+import { describeShrinking, describeViolated, groupUndecided } from "../../../engine/reporters/format.ts";
 import { type Content, html, type Markup } from "./html.ts";
 import { renderBadge, renderChange, renderCommand, renderFolded, type Section } from "./widgets.ts";
 
@@ -47,14 +47,10 @@ ${renderExplanation(failure, result)}${renderStory(failure, false)}${renderComma
   };
 }
 
-function describeOccurrence({ run, occurrences }: Failure): string {
-  return run === null ? "by a corpus file" : `in ${pluralize(occurrences, "run")}, first in run ${run}`;
-}
-
 function renderExplanation(failure: Failure, result: CampaignResult): Markup {
   const { suite, property, explanation, shrinkExecutions } = failure;
   const own = findSuite(result, suite);
-  const where = (own && describeViolatedBounds(own, failure.run)) ?? describeOccurrence(failure);
+  const where = (own && describeViolatedBounds(own, failure.run)) ?? describeViolated(failure);
   const source = own?.properties.find(({ id }) => id === property)?.source;
   const shrunk = shrinkExecutions > 0 && ` ${describeShrinking(failure)}.`;
   return html`<p class="explanation">${explanation}</p>
@@ -89,7 +85,7 @@ function renderEarlierFailure(failure: Failure, result: CampaignResult): Markup 
   const suite = findSuite(result, failure.suite);
   const now = reason ?? `Not seen in ${pluralize((suite?.runs ?? 0) + (suite?.corpus ?? 0), "run")} of this campaign.`;
   return html`<article class="card earlier"><h3>${failure.property}${reason === null ? renderChange("resolved") : html` ${renderBadge("not checked", "part")}`}</h3>
-<p>${failure.explanation}</p><p class="note">Violated in the baseline ${describeOccurrence(failure)}. ${now}</p>${renderCommand(failure.replay)}</article>`;
+<p>${failure.explanation}</p><p class="note">Violated in the baseline ${describeViolated(failure)}. ${now}</p>${renderCommand(failure.replay)}</article>`;
 }
 
 function whyUnchecked({ suite: name, property, run }: Failure, result: CampaignResult): string | null {

@@ -72,7 +72,7 @@ export function renderCampaignPage(
 <body><div class="top"><div><b>seatrial</b><span class="note">${describeSettings(result)}</span><nav>${links}</nav></div></div>
 <main>${renderHeader(result, totals, baseline)}
 ${first.map(renderSection)}<div class="columns">${sideBySide.map(renderSection)}</div>${last.map(renderSection)}</main>
-<footer class="note">Took ${formatSeconds(result.wallSeconds)} with ${pluralize(result.workers, "worker")} · seatrial ${result.seatrial} · Node.js ${result.node}${result.runs > 0 && !isVerification(result) && ` · hash of all runs ${result.hash}`}</footer>
+<footer class="note">Took ${formatSeconds(result.wallSeconds)} with ${pluralize(result.workers, "worker")} · seatrial ${result.seatrial} · Node.js ${result.node}${result.runs > 0 && !isVerification(result) && ` · hash of all runs ${result.hashOfAllSearches ?? result.hash}`}</footer>
 </body></html>
 `.text;
 }

@@ -1,4 +1,5 @@
 import type { CampaignResult, SuiteResult } from "../../../engine/harness/result.ts";
+import { sideSearchesOf } from "../../../engine/harness/search-results.ts";
 import { caveatsOf, footnotesOf } from "../../../engine/harness/verdict.ts";
 import { isVerification, statesOf, whyUnverified } from "../../../engine/harness/verification.ts";
 import { formatCount, pluralize } from "../../../engine/narration/numbers.ts";
@@ -60,14 +61,13 @@ function renderFigures({ virtualSeconds, suites }: CampaignResult, totals: Total
   const faults = suites.flatMap((suite) => Object.values(suite.faults)).reduce((sum, each) => sum + each, 0);
   const figure = (value: string, label: string): Markup => html`<div><dt>${label}</dt><dd>${value}</dd></div>`;
   const share = (value: Share, label: string): Content => value.total > 0 && figure(percent(value), label);
-  const walks = suites.reduce((sum, suite) => sum + (suite.walks ?? 0), 0);
-  const componentRuns = suites.reduce((sum, suite) => sum + (suite.componentRuns ?? 0), 0);
   const effort = isVerification({ suites })
     ? [figure(formatCount(runs), runs === 1 ? "search" : "searches"), figure(formatCount(statesOf(suites)), "states")]
     : [
         figure(formatCount(runs), runs === 1 ? "run" : "runs"),
-        walks > 0 && figure(formatCount(walks), walks === 1 ? "walk" : "walks"),
-        componentRuns > 0 && figure(formatCount(componentRuns), "component runs"),
+        ...sideSearchesOf(suites).map(({ attempts, noun }) =>
+          figure(formatCount(attempts), attempts === 1 ? noun : `${noun}s`),
+        ),
         figure(formatSeconds(virtualSeconds), "simulated"),
         figure(formatCount(faults), "faults injected"),
       ];

@@ -6,9 +6,9 @@ import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { hasPostgres } from "../../../../../test/postgres.ts";
-import { runBatch } from "../../../../engine/harness/batch.ts";
 import { runNumbersOf, scenarioOf } from "../../../../engine/harness/campaign.ts";
 import type { AnySuite } from "../../../../engine/harness/suite.ts";
+import { runBatch } from "../../../../engine/searches/batch.ts";
 
 const SIMULATION = new URL("../../../../../test/fixtures/postgres/simulation.ts", import.meta.url);
 const SEATRIAL = fileURLToPath(new URL("../../../../cli/seatrial.mjs", import.meta.url));

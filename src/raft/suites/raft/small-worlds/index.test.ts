@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { worldsAfter } from "../../../../engine/harness/small-worlds.ts";
+import { worldsOfRun } from "../../../../engine/searches/small-worlds.ts";
 import { raftSuite } from "../suite.ts";
 import { identityOf } from "./members.ts";
 import { searchWith } from "./testing.ts";
@@ -7,7 +7,7 @@ import { raftWorld } from "./world.ts";
 
 function worldsOf(profile: string, runs = raftSuite.profiles[profile]!.runs) {
   const plan = { suite: "raft", profile: raftSuite.profiles[profile]!, seed: 1, runs, shard: { index: 0, of: 1 } };
-  return Array.from({ length: runs }, (_, run) => worldsAfter(raftSuite, plan, run)).flat();
+  return Array.from({ length: runs }, (_, run) => worldsOfRun(raftSuite.smallWorlds!, plan, run)).flat();
 }
 
 test("a single run explores nothing, and a long campaign explores every world", () => {

@@ -1,33 +1,18 @@
 /** Explores a small world, and decides which of its counterexamples are violations. */
+
 import { type Explored, explore } from "../../engine/explorer/explore.ts";
 import type { WorldSearch } from "../../engine/explorer/types.ts";
-import {
-  type BatchResult,
-  type CampaignPlan,
-  describeError,
-  type FoundViolation,
-  joinBatches,
-  type KnownRun,
-} from "../../engine/harness/campaign.ts";
-import { errorNameOf } from "../../engine/harness/condition-error.ts";
-import { runScenario } from "../../engine/harness/run.ts";
-import { coverageOf } from "../../engine/harness/searches.ts";
+import type { FoundViolation, KnownRun } from "../../engine/harness/campaign.ts";
+import type { RunResult } from "../../engine/harness/run.ts";
 import type { Counterexample, SmallWorld } from "../../engine/harness/small-worlds.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
 import { describeWorld } from "../../engine/harness/verification.ts";
 import { groupBy } from "../../engine/simulator/collections.ts";
-import type { ViolationAttributor } from "./attribution.ts";
+import { originOf } from "./attributor.ts";
+import { coverageOf, resultOfExploration } from "./exhaustive-search.ts";
+import type { AttemptOutcome, Job } from "./strategy.ts";
 
-export interface WorldTask {
-  readonly suite: AnySuite;
-  readonly plan: CampaignPlan;
-  readonly run: number;
+export interface WorldTask extends Job {
   readonly world: SmallWorld;
-  readonly attributor: ViolationAttributor;
-  /** Called often, with the number of states so far. Returns false when the time is up. */
-  goesOn(this: void, states: number): boolean;
-  /** Called after each counterexample, so that the watchdog sees progress. */
-  onProgress(this: void): void;
 }
 
 const BYTES_MAX = 2 ** 31;
@@ -42,7 +27,7 @@ const CONFIRMATIONS_MAX = 4;
  * Explores a world. A counterexample that no known finding explains is a violation if a run of the whole system confirms
  * it, and otherwise leaves the campaign undecided. `verify` also confirms one counterexample of each known finding.
  */
-export async function exploreWorld(task: WorldTask): Promise<BatchResult> {
+export async function exploreWorld(task: WorldTask): Promise<AttemptOutcome> {
   const { suite, plan, run, world, goesOn } = task;
   const limits = {
     bytesMax: plan.verification?.bytesMax ?? BYTES_MAX,
@@ -52,7 +37,7 @@ export async function exploreWorld(task: WorldTask): Promise<BatchResult> {
   try {
     const { explored, counterexamples } = world.search((options) => explore({ ...options, ...limits }));
     const { unexplained, explained } = await sortOut(task, counterexamples);
-    const batch = await settle(task, unexplained);
+    const failure = await settle(task, unexplained);
     const known: KnownRun[] = [];
     if (plan.verification !== undefined)
       for (const [ids, same] of groupBy(explained, ({ findings }) => findings.join())) {
@@ -63,7 +48,7 @@ export async function exploreWorld(task: WorldTask): Promise<BatchResult> {
     const counts: Record<string, number> = {};
     for (const id of explained.flatMap(({ findings }) => findings)) counts[id] = (counts[id] ?? 0) + 1;
     const { states, transitions } = explored.search;
-    const end = batch.violations.length + batch.unknown.length > 0 ? "violated" : endOf(explored);
+    const end = failure === null ? endOf(explored) : "violated";
     const names = {
       subject: suite.smallWorlds!.subject,
       world: world.name,
@@ -71,11 +56,19 @@ export async function exploreWorld(task: WorldTask): Promise<BatchResult> {
       of: suite.smallWorlds!.worlds.length,
     };
     // In a campaign, the coverage of rules describes the runs and their faults.
-    const sums = plan.verification === undefined ? batch.sums : { ...batch.sums, coverage: coverageOf(explored) };
-    return { ...batch, sums, known, worlds: [{ ...names, run, end, states, transitions, known: counts }] };
+    const coverage = plan.verification === undefined ? {} : coverageOf(explored);
+    const result = { ...resultOfExploration([run, states, transitions]), coverage };
+    const details = { known, worlds: [{ ...names, run, end, states, transitions, known: counts }] };
+    if (failure === null) return { result, details };
+    const { scenario, ...confirmed } = failure;
+    const confirmedBy = { ...result, ...confirmed };
+    return { result: { ...result, verdict: failure.verdict }, details, scenario: () => scenario, confirmedBy };
   } catch (error) {
-    const message = `in ${describeWorld({ world: world.name, bounds: world.bounds })}: ${describeError(error)}`;
-    return { ...joinBatches([]), faults: [{ run, message, errorName: errorNameOf(error), isOfWorld: true }] };
+    if (error instanceof Error)
+      error.message = `in ${describeWorld({ world: world.name, bounds: world.bounds })}: ${error.message}`;
+    throw error;
+  } finally {
+    goesOn();
   }
 }
 
@@ -89,7 +82,7 @@ type Explained = Counterexample & Pick<KnownRun, "findings">;
 
 /** Separates the counterexamples that known findings explain. It stops once there are enough others to confirm. */
 async function sortOut(task: WorldTask, all: readonly Counterexample[]) {
-  const { world, attributor, onProgress } = task;
+  const { world, attributor, goesOn } = task;
   const unexplained: Counterexample[] = [];
   const explained: Explained[] = [];
   const accepted = new Set(world.findings);
@@ -108,19 +101,24 @@ async function sortOut(task: WorldTask, all: readonly Counterexample[]) {
       explained.push({ ...one, findings: origin.findings });
       for (const id of origin.findings) accepted.add(id);
     } else if (origin?.kind !== "withoutBug" && unexplained.push(one) === CONFIRMATIONS_MAX) break;
-    onProgress();
+    goesOn();
   }
   return { unexplained, explained };
 }
 
-/** Returns the violation that confirms one of the counterexamples, or else the first one as an undecided run. */
-async function settle(task: WorldTask, unexplained: readonly Counterexample[]): Promise<BatchResult> {
-  const { run, world } = task;
+type Failure = Pick<RunResult, "verdict"> & Partial<RunResult> & Pick<FoundViolation, "scenario">;
+
+/** Returns the run that confirms one of the counterexamples, or else the first one as undecided. Null if there is none. */
+async function settle(task: WorldTask, unexplained: readonly Counterexample[]): Promise<Failure | null> {
+  const { suite, world } = task;
   const [first] = unexplained;
-  if (first === undefined) return joinBatches([]);
+  if (first === undefined) return null;
   const confirmed = await confirm(task, unexplained, (found) => !("findings" in found));
-  const violations = confirmed.filter((found) => !("findings" in found));
-  if (violations.length > 0) return { ...joinBatches([]), violations };
+  const violated = confirmed.find((found) => !("findings" in found));
+  if (violated !== undefined) {
+    const { scenario, violation, hash, events } = violated;
+    return { scenario, verdict: { kind: "violated", violation }, hash, events };
+  }
   const [scenario] = first.scenarios();
   const findings = new Set(confirmed.flatMap((found) => ("findings" in found ? found.findings : [])));
   const outcome =
@@ -128,26 +126,26 @@ async function settle(task: WorldTask, unexplained: readonly Counterexample[]): 
       ? "that no run of the whole system confirms"
       : `whose runs of the whole system end at the known finding ${[...findings].join(" or ")}`;
   const reason = `${describeWorld({ world: world.name, bounds: world.bounds })} has a counterexample ${outcome}: ${first.explanation}, after these steps: ${first.steps.join("; ")}`;
-  return { ...joinBatches([]), unknown: [{ run, reason, scenario: scenario! }] };
+  return { scenario: { ...scenario!, suite: suite.name }, verdict: { kind: "unknown", reason } };
 }
 
 /** Runs the scenarios of some counterexamples, and returns their violations up to the first one that is wanted. */
 async function confirm(
-  { suite, run, attributor, onProgress }: WorldTask,
+  { suite, run, attributor, execute, goesOn }: WorldTask,
   counterexamples: readonly Counterexample[],
   isWanted: (found: FoundViolation | KnownRun) => boolean,
 ): Promise<readonly (FoundViolation | KnownRun)[]> {
   const confirmed: (FoundViolation | KnownRun)[] = [];
   for (const counterexample of counterexamples.slice(0, CONFIRMATIONS_MAX))
     for (const imitation of counterexample.scenarios()) {
-      onProgress();
+      goesOn();
       const scenario = { ...imitation, suite: suite.name };
-      const { verdict, hash, events } = runScenario(suite, scenario);
+      const { verdict, hash, events } = execute(scenario);
       if (verdict.kind !== "violated") continue;
       const { violation } = verdict;
-      const origin = await attributor.attribute(scenario, violation);
-      if (origin.kind === "withoutBug" || (await attributor.hidesBug(scenario, violation))) continue;
-      const found = { run, scenario, violation, hash, events, isOfWorld: true } as const;
+      const origin = await originOf(attributor, scenario, violation);
+      if (origin.kind === "withoutBug") continue;
+      const found = { run, scenario, violation, hash, events, isDerived: true } as const;
       confirmed.push(origin.kind === "known" ? { ...found, findings: origin.findings } : found);
       if (isWanted(confirmed.at(-1)!)) return confirmed;
     }

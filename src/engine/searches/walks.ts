@@ -1,7 +1,11 @@
 /** Short runs whose events are chosen at random, one by one. A campaign makes them beside its timed runs. */
+
 import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Property } from "../checkers/property.ts";
 import { withHooks } from "../checkers/shared-monitor.ts";
+import { type RunResult, runScenario } from "../harness/run.ts";
+import type { Operation, Scenario } from "../harness/scenario.ts";
+import type { AnySuite } from "../harness/suite.ts";
 import { randomBits, randomUniform } from "../simulator/random.ts";
 import type { Director } from "../simulator/script/agenda.ts";
 import { ScriptRecorder } from "../simulator/script/recorder.ts";
@@ -10,11 +14,10 @@ import { Frontier } from "../walks/frontier.ts";
 import { drawPrefix, NO_PREFIX } from "../walks/prefix.ts";
 import { SignatureReader } from "../walks/signatures.ts";
 import { Walker, type WalkScope } from "../walks/walker.ts";
-import { runAudited } from "./audit.ts";
-import { ContractError } from "./condition-error.ts";
-import { type RunResult, runScenario } from "./run.ts";
-import type { Operation, Scenario } from "./scenario.ts";
-import type { AnySuite } from "./suite.ts";
+import { sideRoleOf } from "./side-searches.ts";
+import type { Strategy } from "./strategy.ts";
+import { generatedScenario } from "./timed-runs.ts";
+import { runsOfGroupAt, walkStepsPerRun } from "./walk-budget.ts";
 
 /** The number of steps that the start and the end of a walk count as. */
 const WALK_OVERHEAD = 20;
@@ -32,14 +35,22 @@ export interface Walk {
   scenario(): Scenario;
 }
 
-/** Repeats a walk that does not hold as an ordinary scenario. */
-export function repeatWalk(suite: AnySuite, walk: Walk): { readonly scenario: Scenario; readonly result: RunResult } {
-  const scenario = walk.scenario();
-  const result = runAudited(suite, scenario);
-  if (result.verdict.kind !== "holds") return { scenario, result };
-  const cause = "the machine, a condition or the request function keeps data outside the state, or is random";
-  throw new ContractError(`a walk did not hold, but held when it was repeated: ${cause}`);
-}
+export const walks: Strategy = {
+  name: "walks",
+  noun: "walk",
+  isIncremental: true,
+  // Walks use the processes of the suite, so a copy may replace those.
+  roleIn: (suite, plan) => sideRoleOf(suite.walks && { ...suite.walks, system: suite.system }, suite, plan),
+  *attempts(job) {
+    const runs = runsOfGroupAt(job.run);
+    if (runs === 0) return;
+    const steps = runs * job.generate((suite) => walkStepsPerRun(suite.walks!));
+    for (const walk of walksOf(job.suite, generatedScenario(job), steps, job.plan.profile.operationsMax)) {
+      yield { make: () => walk };
+      if (!job.goesOn()) return;
+    }
+  },
+};
 
 /** Returns a scenario without timed faults and operations, in which a script decides what happens. */
 export function withScript(scenario: Scenario, script: Omit<Script, "kind">, workload: readonly Operation[]): Scenario {

@@ -3,13 +3,13 @@ import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Property } from "../checkers/property.ts";
 import { type Explored, explore } from "../explorer/explore.ts";
 import type { Search } from "../explorer/types.ts";
+import { confirmViolation, runAudited } from "../harness/audit.ts";
+import { type RunResult, runScenario } from "../harness/run.ts";
+import type { Scenario } from "../harness/scenario.ts";
+import { plannedSearch, type SearchPlan } from "../harness/search-plan.ts";
+import type { AnySuite } from "../harness/suite.ts";
 import { FAULT_KINDS } from "../simulator/faults.ts";
 import { hashTexts } from "../simulator/hash.ts";
-import { confirmViolation, runAudited } from "./audit.ts";
-import { type RunResult, runScenario } from "./run.ts";
-import type { Scenario } from "./scenario.ts";
-import { plannedSearch, type SearchPlan } from "./search-plan.ts";
-import type { AnySuite } from "./suite.ts";
 import { withScript } from "./walks.ts";
 
 /** The outcome of the search of one run. */
@@ -66,7 +66,11 @@ export function coverageOf({ rules }: Explored): Record<string, number[]> {
 }
 
 function resultOf(search: Search): RunResult {
-  const hash = hashTexts([JSON.stringify(search.bounds), String(search.states)]);
+  return { ...resultOfExploration([JSON.stringify(search.bounds), search.states]), events: search.transitions };
+}
+
+/** Returns the result of an exploration that holds. It has no trace, so its hash is that of its figures. */
+export function resultOfExploration(figures: readonly (string | number)[]): RunResult {
   const empty = { reached: [], faultCounts: {}, struck: {}, coverage: {}, excuse: null, choices: [] };
-  return { verdict: { kind: "holds" }, hash, events: search.transitions, virtualUs: 0, ...empty };
+  return { verdict: { kind: "holds" }, hash: hashTexts(figures.map(String)), events: 0, virtualUs: 0, ...empty };
 }

@@ -1,6 +1,4 @@
-/** Decides how many steps of walks a campaign makes, and after which of its runs. */
-import type { CampaignPlan } from "./campaign.ts";
-import type { AnySuite, Walks } from "./suite.ts";
+import type { AnySuite, Walks } from "../harness/suite.ts";
 
 /** The steps of walks for each generated run: a multiple of that run's events, within two limits. */
 const STEPS_PER_RUN = { factor: 4, min: 2000, max: 10_000 };
@@ -21,18 +19,13 @@ export function walksOfSuite({ walks, arbitrary }: AnySuite): Walks | undefined 
   return walks?.arbitrary === arbitrary ? walks : undefined;
 }
 
-/**
- * Returns the number of steps of the walks that follow a generated run. Most runs are followed by none, as are all runs
- * of a campaign that prescribes its scenarios or their schedule.
- */
-export function walkStepsAfter(suite: AnySuite, plan: Pick<CampaignPlan, "focus" | "stored">, run: number): number {
-  const walks = walksOfSuite(suite);
-  if (walks === undefined || (plan.focus ?? plan.stored) !== undefined) return 0;
+/** Returns the number of runs whose share of steps the walks of a run number take. For most run numbers, it is 0. */
+export function runsOfGroupAt(run: number): number {
   let left = run + 1;
   let group = 0;
   while (group < GROUP_RUNS.length - 1 && left > GROUP_RUNS[group]!) left -= GROUP_RUNS[group++]!;
   const runs = GROUP_RUNS[group]!;
   // Each group comes one run earlier than the one before it, and the last size is a prime. So the groups follow runs
   // with different remainders, and are spread over the shards of a campaign.
-  return (left + group) % runs === 0 ? runs * walkStepsPerRun(walks) : 0;
+  return (left + group) % runs === 0 ? runs : 0;
 }

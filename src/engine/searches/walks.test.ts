@@ -3,12 +3,12 @@ import { describe, expect, test } from "vitest";
 import { FIXTURES } from "../../../test/cli.ts";
 import { type Memory, reacting, setTimer, suiteOf } from "../../../test/scripts.ts";
 import { always, eventually } from "../../api/properties.ts";
+import { scenarioOf } from "../harness/campaign.ts";
+import { runScenario } from "../harness/run.ts";
+import type { AnySuite } from "../harness/suite.ts";
 import { runBatch } from "./batch.ts";
-import { scenarioOf } from "./campaign.ts";
-import { runScenario } from "./run.ts";
-import type { AnySuite } from "./suite.ts";
-import { walkStepsAfter, walkStepsPerRun } from "./walk-budget.ts";
-import { walksOf } from "./walks.ts";
+import { runsOfGroupAt } from "./walk-budget.ts";
+import { walks, walksOf } from "./walks.ts";
 
 const suite: AnySuite = (await import(join(FIXTURES, "protocols/lock.mjs"))).lock(true);
 const walksWith = (seed: number) =>
@@ -31,18 +31,22 @@ test("the scenario of a walk has the same events, faults and duration", () => {
 });
 
 test.each([10, 100, 300, 1000, 1251])("%i runs get their whole share of walks", (runs) => {
-  const steps = Array.from({ length: runs }, (_, run) => walkStepsAfter(suite, {}, run));
-  expect(steps.reduce((sum, one) => sum + one)).toBe(runs * walkStepsPerRun(suite.walks!));
+  const steps = Array.from({ length: runs }, (_, run) => runsOfGroupAt(run));
+  expect(steps.reduce((sum, one) => sum + one)).toBe(runs);
 });
 
 test.each([2, 4, 5])("each of %i shards gets walks", (shards) => {
-  const runs = Array.from({ length: 1000 }, (_, run) => run).filter((run) => walkStepsAfter(suite, {}, run) > 0);
+  const runs = Array.from({ length: 1000 }, (_, run) => run).filter((run) => runsOfGroupAt(run) > 0);
   expect(new Set(runs.map((run) => run % shards)).size).toBe(shards);
 });
 
+const plan = { suite: suite.name, profile: suite.profiles["quick"]!, seed: 1, runs: 10, shard: { index: 0, of: 1 } };
+
 test("the walks end when the time is up", () => {
-  const plan = { suite: suite.name, profile: suite.profiles["quick"]!, seed: 1, runs: 10, shard: { index: 0, of: 1 } };
-  expect(runBatch(suite, plan, [9], { afterWalk: () => false }).sums.walks).toBe(1);
+  expect(runBatch(suite, plan, [9], { goesOn: () => false }).sums.bySearch!.at(-1)).toMatchObject({
+    name: "walks",
+    attempts: 1,
+  });
 });
 
 describe("no false alarm", () => {
@@ -72,6 +76,9 @@ describe("no false alarm", () => {
 
   test("a suite with a generator of its own makes no walks", () => {
     const own: AnySuite = { ...suite, arbitrary: (profile) => suite.arbitrary(profile) };
-    expect([suite, own].map((one) => walkStepsAfter(one, {}, 9) > 0)).toEqual([true, false]);
+    expect([suite, own].map((one) => walks.roleIn(one, plan))).toEqual([
+      "side",
+      { omitted: expect.stringContaining("of its own") },
+    ]);
   });
 });

@@ -1,0 +1,34 @@
+/** The questions about the origin of a violation. The runner answers them, because they need other variants of the suite. */
+import type { Violation } from "../harness/run.ts";
+import type { Scenario } from "../harness/scenario.ts";
+import type { Counterexample, SmallWorld } from "../harness/small-worlds.ts";
+
+/**
+ * The origin of a violation: `new`, or explained by `known` findings. In a search for a seeded bug, `new` means that
+ * the bug causes it, and `withoutBug` that the run also fails without the bug.
+ */
+export type Attribution =
+  | { readonly kind: "new" }
+  | { readonly kind: "known"; readonly findings: readonly string[] }
+  | { readonly kind: "withoutBug" };
+
+export interface Attributor {
+  attribute(scenario: Scenario, violation: Violation): Promise<Attribution>;
+  /** Whether known findings explain a violation that occurs only with the seeded bug. */
+  hidesBug(scenario: Scenario, violation: Violation): Promise<boolean>;
+  /** @param likely the findings whose fixes are tried first */
+  attributeInWorld(world: SmallWorld, counterexample: Counterexample, likely: readonly string[]): Promise<Attribution>;
+}
+
+/** The attributor of a campaign without known findings and seeded bugs. */
+export const ALL_NEW: Attributor = {
+  attribute: async () => ({ kind: "new" }),
+  hidesBug: async () => false,
+  attributeInWorld: async () => ({ kind: "new" }),
+};
+
+/** Returns the origin of a violation. One that a campaign would not report does not count for a seeded bug. */
+export async function originOf(attributor: Attributor, scenario: Scenario, violation: Violation): Promise<Attribution> {
+  const origin = await attributor.attribute(scenario, violation);
+  return origin.kind === "new" && (await attributor.hidesBug(scenario, violation)) ? { kind: "withoutBug" } : origin;
+}

@@ -1,0 +1,79 @@
+import {
+  addCounts,
+  addCoverage,
+  addNotes,
+  addRun,
+  type BatchResult,
+  emptyTotals,
+  type FoundViolation,
+  joinBatches,
+  type KnownRun,
+} from "../harness/campaign.ts";
+import { hashTexts } from "../simulator/hash.ts";
+import type { ChosenSearch } from "./strategies.ts";
+import type { AttemptOutcome } from "./strategy.ts";
+
+/** Adds up the attempts of a batch while it is being made. */
+export class BatchBuilder {
+  readonly violations: FoundViolation[] = [];
+  readonly known: KnownRun[] = [];
+  readonly unknown: BatchResult["unknown"][number][] = [];
+  readonly faults: BatchResult["faults"][number][] = [];
+  readonly #sums = emptyTotals();
+  readonly #hashes: BatchResult["hashes"][number][] = [];
+  readonly #details: BatchResult[] = [];
+  #run = 0;
+  /** The situations and remarks of the current run. Each counts once for a run and all its attempts together. */
+  readonly #counted = new Set<string>();
+
+  constructor(searches: readonly ChosenSearch[]) {
+    addNotes(this.#sums, { bySearch: searches.map(({ row }) => row) });
+  }
+
+  beginRun(run: number): void {
+    this.#run = run;
+    this.#counted.clear();
+  }
+
+  addAttempt({ strategy, row }: ChosenSearch, { result, notes, details }: AttemptOutcome): void {
+    const sums = this.#sums;
+    const { remarks = [], ...figures } = result;
+    figures.reached = result.reached.filter((id) => this.#isFirst(id));
+    if (row.isMain) {
+      addRun(sums, figures, this.#run);
+      this.#hashes.push({ run: this.#run, hash: result.hash });
+    } else addCoverage(sums, figures, this.#run);
+    if (!row.isMain && !strategy.isPartial) {
+      sums.virtualUs += result.virtualUs;
+      addCounts(sums.struck, result.faultCounts);
+    }
+    if (!strategy.isPartial) for (const remark of remarks) this.addRemark(remark);
+    if (notes !== undefined) addNotes(sums, notes);
+    if (details !== undefined) this.#details.push({ ...joinBatches([]), ...details });
+  }
+
+  addRemark(remark: string): void {
+    if (this.#isFirst(remark)) addNotes(this.#sums, { remarks: { [remark]: 1 } });
+  }
+
+  /** Adds the attempts of one search for the current run to the row of that search. */
+  addJob({ row }: ChosenSearch, hashes: readonly string[], events: number, wallSeconds: number): void {
+    if (hashes.length === 0) return;
+    const hash = hashTexts([String(this.#run), ...hashes]);
+    addNotes(this.#sums, { bySearch: [{ ...row, attempts: hashes.length, events, wallSeconds, hash }] });
+  }
+
+  finish(): BatchResult {
+    const { violations, known, unknown, faults } = this;
+    return joinBatches([
+      { hashes: this.#hashes, sums: this.#sums, violations, known, unknown, faults },
+      ...this.#details,
+    ]);
+  }
+
+  #isFirst(text: string): boolean {
+    if (this.#counted.has(text)) return false;
+    this.#counted.add(text);
+    return true;
+  }
+}

@@ -1,0 +1,32 @@
+/** Runs of a single component on a small generated input. A campaign makes a group of them for each of its runs. */
+
+import type { CampaignPlan } from "../harness/campaign.ts";
+import { fc, runSeedOf } from "../harness/fast-check.ts";
+import { applicableProperties } from "../harness/run.ts";
+import type { Scenario } from "../harness/scenario.ts";
+import type { AnySuite } from "../harness/suite.ts";
+import { sideRoleOf } from "./side-searches.ts";
+import { attemptOf, type Strategy } from "./strategy.ts";
+
+export const componentRuns: Strategy = {
+  name: "component-runs",
+  noun: "component run",
+  isPartial: true,
+  roleIn: (suite, plan) => sideRoleOf(suite.componentRuns?.of, suite, plan),
+  attempts: (job) =>
+    job.generate((suite) => componentScenariosOf(suite, job.plan, job.run)).map((one) => attemptOf(job, one)),
+};
+
+/** Returns the scenarios of the component runs of a run number. Those for which the suite has no property are left out. */
+export function componentScenariosOf(
+  suite: AnySuite,
+  plan: Pick<CampaignPlan, "seed" | "profile">,
+  run: number,
+): readonly Scenario[] {
+  const settings = suite.componentRuns!;
+  const seed = runSeedOf(runSeedOf(plan.seed, run), 0);
+  return fc
+    .sample(settings.arbitrary, { seed, numRuns: settings.count(plan.profile), unbiased: true })
+    .map((scenario, i) => ({ ...scenario, suite: suite.name, seed: runSeedOf(seed, i) >>> 0 }))
+    .filter((scenario) => applicableProperties(suite, scenario).length > 0);
+}

@@ -1,0 +1,186 @@
+/** The steps that every attempt goes through, whichever search has made it. */
+import { AUDITED_RUNS, confirmViolation, runAudited } from "../harness/audit.ts";
+import { type BatchResult, type CampaignPlan, describeError, type NumberedRun } from "../harness/campaign.ts";
+import { ContractError, errorNameOf } from "../harness/condition-error.ts";
+import { type RunResult, runScenario } from "../harness/run.ts";
+import type { Scenario } from "../harness/scenario.ts";
+import { describeDifference } from "../harness/self-check.ts";
+import type { AnySuite } from "../harness/suite.ts";
+import { ALL_NEW, type Attribution, originOf } from "./attributor.ts";
+import { BatchBuilder } from "./batch-builder.ts";
+import type { ChosenSearch } from "./strategies.ts";
+import type { Attempt, AttemptOutcome, Job } from "./strategy.ts";
+
+export interface PipelineOptions
+  extends Partial<Pick<Job, "attributor" | "generate" | "execute" | "goesOn" | "resume">> {
+  /** Called before each run, so that the caller knows which run was executing if the worker dies. */
+  readonly onRun?: (run: number) => void;
+  /** Whether to stop at a violation. A known finding stops nothing. */
+  readonly stopAtViolation?: boolean;
+  /** Set if the caller may still excuse a violation, as with `--base`. No violation then cuts its own run short. */
+  readonly completesRuns?: boolean | undefined;
+  /** Whether to make each attempt twice, and to report an error if the two differ. */
+  readonly selfCheck?: boolean;
+  /** Reads a clock, for the time that each search takes. */
+  readonly nowMs?: () => number;
+}
+
+/**
+ * A computation that yields the promises which it must wait for. Unlike an async function, it also serves synchronous
+ * callers, and its caller can continue it outside a promise job.
+ */
+type Steps<T> = Generator<Promise<unknown>, T, unknown>;
+
+function* awaited<T>(value: T | Promise<T>): Steps<T> {
+  return value instanceof Promise ? ((yield value) as T) : value;
+}
+
+/** A job of an incremental search ends after this many violations that may not count, because each costs several runs. */
+const VIOLATIONS_MAX = 100;
+
+export function jobOf(suite: AnySuite, plan: CampaignPlan, run: number, options: PipelineOptions): Job {
+  const {
+    attributor = ALL_NEW,
+    generate = (work) => work(suite),
+    execute = (scenario) => (run < AUDITED_RUNS ? runAudited : runScenario)(suite, scenario),
+    goesOn = () => true,
+    resume = async (work) => work(),
+  } = options;
+  return { suite, plan, run, attributor, generate, execute, goesOn, resume };
+}
+
+/** Makes attempts, confirms their violations, applies known findings, and adds up the results. */
+export class Pipeline {
+  readonly #suite: AnySuite;
+  readonly #plan: CampaignPlan;
+  readonly #searches: readonly ChosenSearch[];
+  readonly #options: PipelineOptions;
+  readonly #batch: BatchBuilder;
+
+  constructor(suite: AnySuite, plan: CampaignPlan, searches: readonly ChosenSearch[], options: PipelineOptions) {
+    this.#suite = suite;
+    this.#plan = plan;
+    this.#searches = searches.filter(({ row }) => row.omitted === undefined);
+    this.#options = options;
+    this.#batch = new BatchBuilder(searches);
+  }
+
+  *make(runs: readonly number[]): Steps<BatchResult> {
+    for (const run of runs) {
+      this.#options.onRun?.(run);
+      this.#batch.beginRun(run);
+      const job = jobOf(this.#suite, this.#plan, run, this.#options);
+      for (const search of this.#searches) {
+        const hasError = yield* this.#makeJob(search, job);
+        // The other searches would only repeat an error of the main one.
+        if ((hasError && search.row.isMain) || (this.#isStopped() && !this.#options.completesRuns)) break;
+      }
+      if (this.#isStopped()) break;
+    }
+    return this.#batch.finish();
+  }
+
+  #isStopped(): boolean {
+    return this.#options.stopAtViolation === true && this.#batch.violations.length > 0;
+  }
+
+  /** Makes the attempts of one search for one run. Returns whether an error has ended them. */
+  *#makeJob(search: ChosenSearch, job: Job): Steps<boolean> {
+    const { nowMs = () => 0, selfCheck } = this.#options;
+    const startedMs = nowMs();
+    const hashes: string[] = [];
+    let [events, violations] = [0, 0];
+    let current: Attempt | undefined;
+    try {
+      for (current of search.strategy.attempts(job)) {
+        const outcome = yield* awaited(current.make());
+        const end = yield* this.#judge(current, outcome, placeOf(search, job, hashes.length));
+        this.#batch.addAttempt(search, outcome);
+        hashes.push(outcome.result.hash);
+        events += outcome.result.events;
+        current = undefined;
+        if (end !== "holds" && this.#endsJob(search, end, ++violations)) break;
+      }
+      if (selfCheck && hashes.length > 0) yield* this.#repeat(search, job, hashes);
+      return false;
+    } catch (error) {
+      const place = placeOf(search, job, hashes.length, current?.scenario);
+      this.#batch.faults.push({ ...place, message: describeError(error), errorName: errorNameOf(error) });
+      return true;
+    } finally {
+      this.#batch.addJob(search, hashes, events, (nowMs() - startedMs) / 1000);
+    }
+  }
+
+  /** Decides whether a job ends at an attempt that does not hold. */
+  #endsJob({ strategy }: ChosenSearch, end: Attribution["kind"] | "unknown", violations: number): boolean {
+    const { stopAtViolation, completesRuns } = this.#options;
+    if (end === "new" && !completesRuns) return stopAtViolation === true || strategy.isIncremental === true;
+    if (!strategy.isIncremental) return false;
+    if (violations < VIOLATIONS_MAX) return end === "unknown";
+    this.#batch.addRemark(`a group of ${strategy.noun}s ended early, after ${VIOLATIONS_MAX} violations`);
+    return true;
+  }
+
+  /** Records an attempt that does not hold as a violation, as a known finding or as undecided. */
+  *#judge(
+    attempt: Attempt,
+    outcome: AttemptOutcome,
+    place: NumberedRun,
+  ): Steps<Attribution["kind"] | "holds" | "unknown"> {
+    if (outcome.result.verdict.kind === "holds") return "holds";
+    const isDerived = attempt.scenario === undefined;
+    const scenario = attempt.scenario ?? outcome.scenario!();
+    const { verdict, hash, events } =
+      outcome.confirmedBy ??
+      (isDerived ? repeatDerived(this.#suite, scenario) : confirmViolation(this.#suite, scenario, outcome.result));
+    // A run of the scenario would hold if the search itself has left it undecided, so a replay must repeat the search.
+    const isShown = place.attempt === undefined ? isDerived : outcome.confirmedBy === undefined;
+    if (verdict.kind === "unknown")
+      this.#batch.unknown.push({ ...place, ...(isShown && { scenario }), reason: verdict.reason });
+    if (verdict.kind !== "violated") return verdict.kind;
+    const { violation } = verdict;
+    const { attributor } = this.#options;
+    const origin: Attribution =
+      attributor === undefined || outcome.confirmedBy !== undefined
+        ? { kind: "new" }
+        : yield* awaited(originOf(attributor, scenario, violation));
+    const found = { ...place, scenario, violation, hash, events, ...(isDerived && { isDerived }) };
+    if (origin.kind === "new") this.#batch.violations.push(found);
+    if (origin.kind === "known") this.#batch.known.push({ ...found, findings: origin.findings });
+    return origin.kind;
+  }
+
+  /** Makes the attempts of a job again, and records an error for the first one that has another hash. */
+  *#repeat(search: ChosenSearch, job: Job, hashes: readonly string[]): Steps<void> {
+    let index = 0;
+    let differing: Scenario | undefined;
+    for (const attempt of search.strategy.attempts(job)) {
+      if ((yield* awaited(attempt.make())).result.hash !== hashes[index]) {
+        differing = attempt.scenario;
+        break;
+      }
+      if (++index === hashes.length) return;
+    }
+    // The time limit may have cut either pass short.
+    if (differing === undefined && !job.goesOn()) return;
+    const message =
+      differing === undefined
+        ? `not deterministic: the same ${search.strategy.noun}, made twice, gave two hashes`
+        : describeDifference(this.#suite, differing);
+    this.#batch.faults.push({ ...placeOf(search, job, index, differing), message, errorName: "Error" });
+  }
+}
+
+/** The run number alone identifies an attempt of the main search, and its scenario. */
+function placeOf({ row }: ChosenSearch, { run }: Job, index: number, scenario?: Scenario): NumberedRun {
+  return row.isMain ? { run } : { run, attempt: { search: row.name, index }, ...(scenario && { scenario }) };
+}
+
+/** Runs the scenario that a search has derived from an attempt which does not hold. */
+function repeatDerived(suite: AnySuite, scenario: Scenario): RunResult {
+  const result = runAudited(suite, scenario);
+  if (result.verdict.kind !== "holds") return result;
+  const cause = "the machine, a condition or the request function keeps data outside the state, or is random";
+  throw new ContractError(`a sequence of events did not hold, but held when it was repeated: ${cause}`);
+}

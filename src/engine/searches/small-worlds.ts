@@ -1,0 +1,33 @@
+import type { CampaignPlan } from "../harness/campaign.ts";
+import type { SmallWorld, SmallWorlds } from "../harness/small-worlds.ts";
+import { sideRoleOf } from "./side-searches.ts";
+import type { Strategy } from "./strategy.ts";
+
+/** Explores the small worlds of a suite: some beside the runs of a campaign, or all of them in `verify`. */
+export const smallWorlds: Strategy = {
+  name: "small-worlds",
+  noun: "small world",
+  isPartial: true,
+  isAsync: true,
+  roleIn: (suite, plan) =>
+    plan.verification?.worlds === undefined ? sideRoleOf(suite.smallWorlds?.of, suite, plan) : "main",
+  attempts: (job) =>
+    worldsOfRun(job.suite.smallWorlds!, job.plan, job.run).map((world) => ({
+      // A short campaign does not load the explorer.
+      make: async () => (await import("./world-search.ts")).exploreWorld({ ...job, world }),
+    })),
+};
+
+/** Returns the small worlds that belong to a run number. In `verify`, each number has one. */
+export function worldsOfRun(
+  { worlds, statesPerRun }: SmallWorlds,
+  plan: CampaignPlan,
+  run: number,
+): readonly SmallWorld[] {
+  if (plan.verification !== undefined) return worlds.slice(run, run + 1);
+  let states = 0;
+  return worlds.filter(({ size }) => {
+    states += size;
+    return Math.floor(states / statesPerRun) === run;
+  });
+}

@@ -1,0 +1,36 @@
+/** The list of all searches, and the choice of those that a campaign makes. */
+import type { CampaignPlan } from "../harness/campaign.ts";
+import { NO_ATTEMPTS, type SearchRow } from "../harness/search-rows.ts";
+import type { AnySuite } from "../harness/suite.ts";
+import { componentRuns } from "./component-runs.ts";
+import { exhaustive } from "./exhaustive.ts";
+import { smallWorlds } from "./small-worlds.ts";
+import type { Strategy } from "./strategy.ts";
+import { faultPoints, timedRuns } from "./timed-runs.ts";
+import { walks } from "./walks.ts";
+
+/** The searches in the order in which they work for each run number. Component runs find bugs soonest, and so go first. */
+export const STRATEGIES: readonly Strategy[] = [componentRuns, timedRuns, faultPoints, exhaustive, walks, smallWorlds];
+
+/** A search of a campaign, and its row before any attempt. */
+export interface ChosenSearch {
+  readonly strategy: Strategy;
+  readonly row: SearchRow;
+}
+
+/** Returns the searches of a campaign, including those that it omits for a reason. */
+export function searchesOf(suite: AnySuite, plan: CampaignPlan): readonly ChosenSearch[] {
+  return STRATEGIES.flatMap((strategy) => {
+    const { name, noun } = strategy;
+    const role = plan.searches?.includes(name) === false ? null : strategy.roleIn(suite, plan);
+    // `verify` and the trial of a stored scenario make only their main search.
+    if (role === null || (role !== "main" && (plan.verification ?? plan.stored) !== undefined)) return [];
+    const part = role === "main" ? { isMain: true } : role === "side" ? {} : role;
+    return { strategy, row: { name, noun, ...part, ...NO_ATTEMPTS } };
+  });
+}
+
+/** Whether a campaign makes other attempts than its numbered runs. */
+export function hasSideSearches(suite: AnySuite, plan: CampaignPlan): boolean {
+  return searchesOf(suite, plan).some(({ row }) => !row.isMain && row.omitted === undefined);
+}

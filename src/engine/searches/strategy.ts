@@ -1,0 +1,70 @@
+/** The interface of a search. A campaign knows its searches only through it. */
+import type { BatchResult, CampaignPlan, RunTotals } from "../harness/campaign.ts";
+import type { RunResult } from "../harness/run.ts";
+import type { Scenario } from "../harness/scenario.ts";
+import type { AnySuite } from "../harness/suite.ts";
+import type { Attributor } from "./attributor.ts";
+
+/** One way of looking for violations, such as timed runs or walks. */
+export interface Strategy {
+  /** The name in results and in addresses, such as `walks`. */
+  readonly name: string;
+  /** The word for one attempt, such as `walk`. Reports append an "s" for several. */
+  readonly noun: string;
+  /**
+   * Says which part the search has in a campaign, or returns null if the suite has no such search. Exactly one search
+   * is the `main` one, and makes one attempt for each run number. A `side` search makes any number.
+   */
+  roleIn(suite: AnySuite, plan: CampaignPlan): "main" | "side" | { readonly omitted: string } | null;
+  /** Returns the attempts that belong to one run number. They may depend on nothing but the job. */
+  attempts(job: Job): Iterable<Attempt>;
+  /** Set if an attempt runs only a part of the system. Its faults, virtual time and remarks are then not counted. */
+  readonly isPartial?: true;
+  /** Set if attempts continue from earlier ones, so that a job would repeat its first violation many times. */
+  readonly isIncremental?: true;
+  /** Set if attempts return promises. */
+  readonly isAsync?: true;
+}
+
+/** The work of a search for one run number. */
+export interface Job {
+  /** The suite under test. */
+  readonly suite: AnySuite;
+  readonly plan: CampaignPlan;
+  readonly run: number;
+  readonly attributor: Attributor;
+  /**
+   * Calls a function that generates scenarios or decides their number. It gets the suite without a mutant, and does not
+   * count for code coverage.
+   */
+  generate<T>(this: void, work: (suite: AnySuite) => T): T;
+  /** Runs a scenario of the suite under test. */
+  execute(this: void, scenario: Scenario): RunResult;
+  /** Shows that a long attempt makes progress, with its number of states if it has any. Returns false when the time is up. */
+  goesOn(this: void, states?: number): boolean;
+  /** Calls a function that runs scenarios after an `await`; see `Suite.hasAsyncClients`. */
+  resume<T>(this: void, work: () => T): Promise<T>;
+}
+
+/** One execution that may show a violation: a run, a walk, or the exploration of a state space. */
+export interface Attempt {
+  /** The scenario, if it is known before the attempt is made. */
+  readonly scenario?: Scenario;
+  make(): AttemptOutcome | Promise<AttemptOutcome>;
+}
+
+export interface AttemptOutcome {
+  readonly result: RunResult;
+  /** For an attempt without a scenario: returns one that repeats it, or its counterexample. */
+  readonly scenario?: () => Scenario;
+  /** Set if the search has confirmed its verdict itself, and has ruled out known findings. It is the confirming run. */
+  readonly confirmedBy?: RunResult;
+  /** Further totals and results for reports. */
+  readonly notes?: Pick<RunTotals, "remarks" | "faultPoints" | "workloads">;
+  readonly details?: Partial<Pick<BatchResult, "known" | "searches" | "worlds" | "isFinal">>;
+}
+
+/** Returns the attempt that runs a scenario. */
+export function attemptOf({ execute }: Job, scenario: Scenario): Attempt {
+  return { scenario, make: () => ({ result: execute(scenario) }) };
+}

@@ -1,0 +1,40 @@
+/** The searches that run one whole scenario in virtual time for each run number. */
+
+import { scenarioOf } from "../harness/campaign.ts";
+import { notesOfPlan } from "../harness/fault-plan.ts";
+import type { Scenario } from "../harness/scenario.ts";
+import { type AttemptOutcome, attemptOf, type Job, type Strategy } from "./strategy.ts";
+
+const EXHAUSTED = "no workload works even without faults, so later runs may have been left out";
+
+/** Returns the scenario that the suite generates for the run number of a job. */
+export function generatedScenario({ plan, run, generate }: Job): Scenario {
+  return generate((suite) => scenarioOf(suite, plan, run));
+}
+
+/** Runs the scenarios that fast-check generates. */
+export const timedRuns: Strategy = {
+  name: "timed-runs",
+  noun: "generated run",
+  roleIn: (suite, plan) => (plan.verification === undefined && suite.planFaults === undefined ? "main" : null),
+  attempts: (job) => [attemptOf(job, generatedScenario(job))],
+};
+
+/** Tries the fault points of a suite's plan one by one, and then generated scenarios. */
+export const faultPoints: Strategy = {
+  name: "fault-points",
+  noun: "generated run",
+  roleIn: (suite, plan) => (plan.verification === undefined && suite.planFaults !== undefined ? "main" : null),
+  attempts(job) {
+    const scenario = generatedScenario(job);
+    return [{ scenario, make: () => tryFaultPoint(job, scenario) }];
+  },
+};
+
+function tryFaultPoint({ plan, run, generate, execute }: Job, scenario: Scenario): AttemptOutcome {
+  const result = execute(scenario);
+  const faultPlan = generate((suite) => suite.planFaults!(plan.seed, plan.profile, plan.given, run));
+  const notes = notesOfPlan(faultPlan, run, result);
+  if (!faultPlan.isExhausted || result.verdict.kind === "holds") return { result, notes };
+  return { result, notes: { ...notes, remarks: { ...notes.remarks, [EXHAUSTED]: 1 } }, details: { isFinal: true } };
+}

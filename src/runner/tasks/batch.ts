@@ -1,0 +1,82 @@
+/** The tasks that make the attempts of a campaign's searches. */
+import { performance } from "node:perf_hooks";
+import type { BatchResult, CampaignPlan } from "../../engine/harness/campaign.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
+import type { AttemptAddress } from "../../engine/harness/search-rows.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { runAttributedBatch } from "../../engine/searches/batch.ts";
+import { jobOf } from "../../engine/searches/pipeline.ts";
+import { searchesOf } from "../../engine/searches/strategies.ts";
+import type { Job } from "../../engine/searches/strategy.ts";
+import { outsidePromiseJobs } from "../outside-promises.ts";
+import type { PatchedBug, ViolationAttributor } from "./attribution.ts";
+import { redactBatch } from "./redaction.ts";
+
+export interface PlanTask {
+  readonly suite: string;
+  /** The seeded bug to apply to the models. */
+  readonly bug?: PatchedBug | undefined;
+  readonly plan: CampaignPlan;
+}
+
+export interface BatchTask extends PlanTask {
+  readonly runs: readonly number[];
+  readonly stopAtViolation: boolean;
+  /** Set if the caller may still excuse a violation, so that none may cut its own run short. */
+  readonly completesRuns?: boolean | undefined;
+  /** Whether to make each attempt twice, and report those that differ. */
+  readonly selfCheck: boolean;
+  /** Shared 32-bit integers that the worker sets: its current run, the states of its search, and a count of its steps. */
+  readonly progress: SharedArrayBuffer;
+  /** The time at which long searches stop, in milliseconds since 1970. */
+  readonly untilMs?: number | undefined;
+}
+
+export function resumerOf(suite: AnySuite): Job["resume"] {
+  return (work) => outsidePromiseJobs(suite, work);
+}
+
+export async function performBatch(
+  suite: AnySuite,
+  task: BatchTask,
+  attributor: ViolationAttributor,
+): Promise<BatchResult> {
+  const { plan, runs, stopAtViolation, completesRuns, selfCheck, untilMs = Number.POSITIVE_INFINITY } = task;
+  const current = new Int32Array(task.progress);
+  const onRun = (run: number) => void Atomics.store(current, 0, run);
+  const goesOn = (states?: number) => {
+    // The callers of the first releases share only one integer.
+    if (current.length > 1) Atomics.store(current, 1, states ?? -1);
+    if (current.length > 2 && states === undefined) Atomics.add(current, 2, 1);
+    return Date.now() < untilMs;
+  };
+  const generate = await attributor.generator();
+  const hooks = { attributor, generate, onRun, goesOn, resume: resumerOf(suite), nowMs: () => performance.now() };
+  const searches = generate((own) => searchesOf(own, plan));
+  const batch = await runAttributedBatch(
+    suite,
+    plan,
+    runs,
+    { ...hooks, stopAtViolation, completesRuns, selfCheck },
+    searches,
+  );
+  return outsidePromiseJobs(suite, () => redactBatch(suite, plan, batch));
+}
+
+/** Returns the scenario of the attempt with an address. Returns null if there is no such attempt, or it has no scenario. */
+export async function scenarioOfAttempt(
+  suite: AnySuite,
+  { plan, run, attempt: { search, index } }: PlanTask & { readonly run: number; readonly attempt: AttemptAddress },
+  attributor: ViolationAttributor,
+): Promise<Scenario | null> {
+  const chosen = searchesOf(suite, plan).find(({ row }) => row.name === search && row.omitted === undefined);
+  const job = jobOf(suite, plan, run, { attributor, resume: resumerOf(suite) });
+  let position = 0;
+  for (const attempt of chosen?.strategy.attempts(job) ?? []) {
+    if (position++ < index) continue;
+    if (attempt.scenario !== undefined) return attempt.scenario;
+    const { scenario } = await attempt.make();
+    return scenario === undefined ? null : job.resume(scenario);
+  }
+  return null;
+}

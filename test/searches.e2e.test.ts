@@ -1,0 +1,199 @@
+/**
+ * Every search against every feature of a campaign. Each search has a simulation of its name in `fixtures/searches`,
+ * with a bug that only this search finds.
+ */
+import type { ChildProcess } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import process from "node:process";
+import { split } from "shlex";
+import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import type { CampaignResult, SuiteResult } from "../src/engine/harness/result.ts";
+import { STRATEGIES } from "../src/engine/searches/strategies.ts";
+import { suiteNamed, suitesIn } from "../src/runner/loader/suites.ts";
+import { HAS_REDIS, TestRedis } from "../src/runner/queue/testing.ts";
+import { runTest, verifyInTest } from "../src/runner/test-run.ts";
+import { FIXTURES, inProcess, seatrial } from "./cli.ts";
+import { Repository } from "./repository.ts";
+
+const SEARCHES = STRATEGIES.map(({ name }) => name);
+const OF_VERIFY = "exhaustive";
+const OF_RUN = SEARCHES.filter((name) => name !== OF_VERIFY);
+
+const fixture = (file: string) => readFileSync(join(FIXTURES, "searches", file), "utf8");
+const SOUND = { "package.json": "{}", "suites.mjs": fixture("suites.mjs"), "stock.mjs": fixture("stock.mjs") };
+const BROKEN = { ...SOUND, "stock.mjs": SOUND["stock.mjs"].replace("items > 0", "items >= 0") };
+const FINDING = JSON.stringify({
+  id: "empty-stock",
+  title: "An item is taken from an empty stock",
+  reference: "unreported",
+  affects: "all",
+  suites: SEARCHES,
+  properties: SEARCHES.map((name) => `${name}/never-negative`),
+  edits: [{ file: "stock.mjs", find: "items >= 0", replace: "items > 0" }],
+});
+
+const [sound, broken, known] = [new Repository(), new Repository(), new Repository()];
+sound.write(SOUND);
+const [soundCommit, brokenCommit] = [broken.commit(SOUND), broken.commit(BROKEN)];
+broken.write({ "stock.mjs": `${BROKEN["stock.mjs"]}export const unrelated = 1;\n` });
+known.write({ ...BROKEN, "scenarios/findings/empty-stock.yaml": FINDING });
+vi.stubEnv("XDG_CACHE_HOME", sound.at("reports"));
+
+afterAll(() => {
+  vi.unstubAllEnvs();
+  for (const project of [sound, broken, known]) project.remove();
+});
+
+const COMMON = ["--suites", "suites.mjs", "--workers", "1"];
+const RUN = ["run", ...OF_RUN, ...COMMON, "--seed", "1", "--runs", "10", "--no-corpus"];
+const VERIFY = ["verify", OF_VERIFY, ...COMMON, "--bounds", "requests=3"];
+
+const campaigns = new Map<string, Promise<{ file: string; stdout: string; result: CampaignResult }>>();
+
+/** Runs the campaign that has a search. The searches of `run` share one command. */
+async function campaign(search: string, project: Repository, ...options: readonly string[]) {
+  const args = [...(search === OF_VERIFY ? VERIFY : RUN), ...options];
+  const key = [project.top, ...args].join(" ");
+  const make = async (reports: string) => {
+    const { status, stdout, stderr } = await inProcess([...args, "--reports", reports], project.top);
+    expect([0, 1, 3], stdout + stderr).toContain(status);
+    const file = project.at(`${reports}/last-run.json`);
+    return { file, stdout, result: JSON.parse(readFileSync(file, "utf8")) };
+  };
+  if (!campaigns.has(key)) campaigns.set(key, make(`reports/${campaigns.size}`));
+  const made = await campaigns.get(key)!;
+  return { ...made, suite: made.result.suites.find(({ suite }) => suite === search)! };
+}
+
+const rowOf = ({ suite, searches }: SuiteResult) => searches!.find(({ name }) => name === suite)!;
+
+/** The part of a result that does not depend on where and how fast it was made. */
+const factsOf = ({ hash, searches, violations }: SuiteResult) => ({
+  hash,
+  searches: searches!.map((row) => ({ ...row, wallSeconds: 0 })),
+  violations: violations.map(({ run, attempt, traceHash, occurrences }) => ({ run, attempt, traceHash, occurrences })),
+});
+
+async function expectRefusal(option: readonly string[], reason: string) {
+  const { status, stderr } = await inProcess([...VERIFY, ...option], broken.top);
+  expect([status, stderr]).toEqual([2, expect.stringContaining(reason)]);
+}
+
+let mutant: string | undefined;
+
+describe.each(SEARCHES)("%s", (search) => {
+  const property = `${search}/never-negative`;
+  const isOfVerify = search === OF_VERIFY;
+
+  test("finds its bug, and shrinks it to two requests", async () => {
+    const { suite } = await campaign(search, broken);
+    expect(suite.violations).toMatchObject([{ property, actionsAfter: 2 }]);
+    expect(suite.violations[0]!.shrinkExecutions).toBeGreaterThan(0);
+    expect(suite.violations[0]!.attempt?.search ?? suite.searches!.find(({ isMain }) => isMain)!.name).toBe(search);
+  });
+
+  test("replays what the log names", async () => {
+    const { suite, stdout } = await campaign(search, broken);
+    const commands = [split(suite.violations[0]!.replay!.replace(/^.*? replay /, ""))];
+    // `verify` has no seed, and its log names no run.
+    if (!isOfVerify) {
+      const [, run, attempt] = new RegExp(`${property} .* run (\\d+)(?: \\((.*)\\))?`).exec(stdout)!;
+      commands.push([...COMMON, "--suite", search, "--seed", "1", "--run", run!]);
+      if (attempt !== undefined) commands.push([...commands[1]!, "--attempt", attempt]);
+    }
+    for (const args of commands) {
+      const replayed = await inProcess(["replay", ...args], broken.top);
+      expect(replayed).toMatchObject({ status: 1, stdout: expect.stringContaining(property) });
+    }
+  });
+
+  test("has a hash that the bug changes", async () => {
+    const [before, after] = [await campaign(search, sound, "--self-check"), await campaign(search, broken)];
+    const changed = after.suite.searches!.filter(({ hash }, i) => hash !== before.suite.searches![i]!.hash);
+    expect(changed.map(({ name }) => name)).toEqual([search]);
+  });
+
+  test("passes --self-check, with and without a violation", async () => {
+    expect((await campaign(search, sound, "--self-check")).suite.verdict).toBe("holds");
+    const { result, suite } = await campaign(search, broken, "--self-check");
+    expect([result.faults, factsOf(suite)]).toEqual([[], factsOf((await campaign(search, broken)).suite)]);
+  });
+
+  test("gives the same result in shards", async () => {
+    if (isOfVerify) return expectRefusal(["--shard", "1/2"], "depend on the results of earlier ones");
+    const parts = await Promise.all(["1/2", "2/2"].map((part) => campaign(search, broken, "--shard", part)));
+    const { stdout } = await inProcess(["report", ...parts.map(({ file }) => file), "--format", "json"], broken.top);
+    const merged = (JSON.parse(stdout) as CampaignResult).suites.find(({ suite }) => suite === search)!;
+    expect(factsOf(merged)).toEqual(factsOf((await campaign(search, broken)).suite));
+  });
+
+  test("tells a new violation from a pre-existing one", async () => {
+    if (isOfVerify) return expectRefusal(["--base", "HEAD"], "would hide every new one");
+    const withBase = async (commit: string) => (await campaign(search, broken, "--no-shrink", "--base", commit)).suite;
+    expect(await withBase(soundCommit)).toMatchObject({ violations: [{ property }], preexisting: [] });
+    expect(await withBase(brokenCommit)).toMatchObject({ violations: [], preexisting: [{ property }] });
+  });
+
+  test("applies known findings", async () => {
+    // An exhaustive search ends at the finding, and so verifies nothing.
+    const verdict = isOfVerify ? "unknown" : "holds";
+    expect((await campaign(search, known)).suite).toMatchObject({ verdict, knownFindings: [{ id: "empty-stock" }] });
+  });
+
+  test("is made with any --schedule", async () => {
+    if (isOfVerify) return expectRefusal(["--schedule", "pct"], "tries every order");
+    const { suite } = await campaign(search, broken, "--no-shrink", "--schedule", "pct");
+    expect(suite.violations).toMatchObject([{ property }]);
+  });
+
+  test("counts for coverage", async () => {
+    const { suite } = await campaign(search, sound, ...(isOfVerify ? [] : ["--coverage"]));
+    const { functions } = suite.code!.find(({ path }) => path === "stock.mjs")!;
+    expect(functions.find(([, name]) => name === "take")![2]).toBeGreaterThan(0);
+    expect(rowOf(suite).hash).toBe(rowOf((await campaign(search, sound, "--self-check")).suite).hash);
+  });
+
+  test("kills the mutant that is its bug", async () => {
+    const mutate = (...args: readonly string[]) => inProcess(["mutate", search, ...COMMON, ...args], sound.top);
+    mutant ??= /stock-\S+(?=.*items >= 0)/.exec((await mutate("--list")).stdout)![0];
+    const size = isOfVerify ? ["--bounds", "requests=3"] : ["--runs", "10"];
+    const { status, stdout } = await mutate(...size, "--mutant", mutant, "--min-score", "100", "--no-shrink");
+    expect([status, stdout]).toEqual([0, expect.stringMatching(/Killed by a property +1/)]);
+  });
+
+  test("has the verdict of the command in vitest", async () => {
+    const before = process.cwd();
+    onTestFinished(() => process.chdir(before));
+    for (const project of [broken, known]) {
+      const { verdict, violations } = (await campaign(search, project)).suite;
+      process.chdir(project.top);
+      const suite = suiteNamed(await suitesIn("suites.mjs"), search);
+      const place = { module: "suites.mjs", reports: "reports/vitest" };
+      const result = isOfVerify
+        ? await verifyInTest(suite, { ...place, bounds: [{ requests: 3 }], seconds: undefined })
+        : await runTest(suite, { ...place, runs: 10, seed: 1 });
+      expect(result).toMatchObject({
+        verdict,
+        violations: violations.map(({ run, traceHash }) => ({ run, traceHash })),
+      });
+    }
+  });
+});
+
+test.skipIf(!HAS_REDIS)("every search gives the same result on a queue", async () => {
+  const redis = await TestRedis.start();
+  let worker: ChildProcess | undefined;
+  const working = seatrial(["worker", redis.url, "--workers", "1"], (child) => {
+    worker = child;
+  });
+  onTestFinished(async () => {
+    worker?.kill("SIGKILL");
+    await working;
+    await redis.remove();
+  });
+  for (const search of SEARCHES) {
+    const { suite } = await campaign(search, broken, "--queue", redis.url);
+    expect(factsOf(suite), search).toEqual(factsOf((await campaign(search, broken)).suite));
+  }
+});
