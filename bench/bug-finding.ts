@@ -7,7 +7,7 @@ import { PROJECT_ROOT } from "../src/runner/loader/project.ts";
 import type { Figure } from "./benchmarks.ts";
 import { withRelease } from "./release.ts";
 
-const RELEASE = "0d0f7a5e";
+const RELEASE = "b762459c";
 
 /** Of the 87 bugs up to N45 for which 366bd7d needed over 5 s with seed 5: every third by id, and the last. */
 const SAMPLE: readonly string[] = [

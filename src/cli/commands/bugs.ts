@@ -8,6 +8,7 @@ import { joinNames } from "../../engine/narration/text.ts";
 import { describeSideSearches, formatSeconds, formatTable } from "../../engine/reporters/format.ts";
 import { Counterexamples } from "../../runner/bug-search/counterexamples.ts";
 import * as search from "../../runner/bug-search/search.ts";
+import { planSearches } from "../../runner/bugs/plan.ts";
 import { RESULT_HEADER } from "../../runner/loader/project.ts";
 import { assertWritable } from "../../runner/loader/writing.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
@@ -22,7 +23,7 @@ export async function bugsCommand(ids: readonly string[], options: search.BugSea
   const keptFile = counterexamples ?? record;
   const kept = keptFile === undefined ? null : new Counterexamples(existsSync(keptFile) ? keptFile : null, options);
   const known = recorded !== undefined ? new Counterexamples(recorded, options) : record === undefined ? kept : null;
-  const searches = await search.planSearches(ids, options);
+  const searches = await planSearches(ids, options);
   return withSession(seconds, async (session) => {
     const { output, progress, signal } = session;
     output.prepare(join(options.reports, "bugs"));

@@ -36,6 +36,9 @@ export interface CampaignPlan {
   readonly searches?: readonly string[];
 }
 
+/** The run count used for a campaign that is limited only by time. */
+export const RUNS_UNBOUNDED = 1_000_000_000;
+
 /** A run that violated a property. */
 export interface FoundViolation extends NumberedRun {
   readonly scenario: Scenario;

@@ -6,13 +6,11 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
-import { isObject } from "../../../models/kernel/index.ts";
 import {
   type BatchCollector,
   type CampaignPlan,
   endedRunCount,
   type FoundViolation,
-  scenarioOf,
 } from "../../engine/harness/campaign.ts";
 import type { BugResult } from "../../engine/harness/result.ts";
 import { searchFieldsOf } from "../../engine/harness/search-results.ts";
@@ -20,33 +18,20 @@ import type { ShrinkBudget } from "../../engine/harness/shrink.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { unlessAborted } from "../abort.ts";
-import { bugNamed, type CataloguedBug, loadCatalogue, patchedBug } from "../bugs/catalogue.ts";
 import { findingsForWorkers, loadFindings, propertiesBroken } from "../bugs/known-findings.ts";
-import { localBackend, RUNS_UNBOUNDED } from "../campaign/batches.ts";
+import type { BugSearch, PlanningOptions } from "../bugs/plan.ts";
+import { localBackend } from "../campaign/batches.ts";
 import type { Session } from "../campaign/suite-run.ts";
 import { saveCounterexample } from "../campaign/violations.ts";
 import { foundRunOf } from "../failure-files.ts";
-import { validateScenario } from "../loader/scenarios.ts";
-import { loadSuites } from "../loader/suites.ts";
-import { UsageError } from "../loader/usage-error.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
-import { profileOf } from "../plan.ts";
 import { progressOf, secondsSince } from "../progress.ts";
 import { finishViolation } from "../replay/shrinking.ts";
 import { WorkerPool } from "../workers/pool.ts";
 import type { Counterexamples } from "./counterexamples.ts";
 
-export interface BugSearchOptions {
-  readonly suites?: readonly string[];
+export interface BugSearchOptions extends PlanningOptions {
   readonly seconds: number;
-  readonly runs?: number;
-  readonly seed: number;
-  readonly profile: string;
-  /**
-   * Whether to use the search hints in each seeded bug's file. If false, its fixed scenario fields (`focus`), its list
-   * of `properties` and its `profile` are ignored.
-   */
-  readonly hints?: boolean;
   readonly shrink: boolean;
   readonly record?: string;
   readonly recorded?: string;
@@ -55,10 +40,6 @@ export interface BugSearchOptions {
   readonly reports: string;
   readonly json?: string;
 }
-
-type PlanningOptions = Pick<BugSearchOptions, "suites" | "runs" | "seed" | "profile" | "hints">;
-
-export type BugSearch = ReturnType<typeof planSearch>;
 
 export interface BugSearchResult {
   readonly row: BugResult;
@@ -77,64 +58,6 @@ interface SearchContext extends Session {
   /** Collects the scenarios that find a bug. */
   readonly kept: Counterexamples | null;
   readonly onResult: (result: BugSearchResult) => void;
-}
-
-/**
- * Plans the searches for the bugs with these ids, or for all bugs if `ids` is empty. All are planned first, so that an
- * edit that does not apply is reported at once.
- */
-export async function planSearches(ids: readonly string[], options: PlanningOptions): Promise<readonly BugSearch[]> {
-  const catalogue = loadCatalogue();
-  const picked = ids.length === 0 ? catalogue : [...new Set(ids.map((id) => bugNamed(catalogue, id)))];
-  if (picked.length === 0) throw new UsageError("there are no seeded bugs in scenarios/bugs");
-  const suites = await loadSuites(options.suites ?? [], [...new Set(picked.map(({ bug }) => bug.suite))]);
-  const entries = options.hints === false ? picked.map(withoutHints) : picked;
-  return outsidePromiseJobs(suites, () => entries.map((entry) => planSearch(entry, suites, options)));
-}
-
-function withoutHints(entry: CataloguedBug): CataloguedBug {
-  const { focus: _focus, properties: _properties, profile: _profile, ...bug } = entry.bug;
-  return { ...entry, bug };
-}
-
-function planSearch(entry: CataloguedBug, suites: readonly AnySuite[], options: PlanningOptions) {
-  const { bug, document } = entry;
-  const suite =
-    suites.find(({ name }) => name === bug.suite) ??
-    document.reject([{ path: ["suite"], message: `expected one of ${suites.map(({ name }) => name).join(", ")}` }]);
-  if (bug.profile !== undefined && !Object.hasOwn(suite.profiles, bug.profile))
-    document.reject([{ path: ["profile"], message: `expected one of ${Object.keys(suite.profiles).join(", ")}` }]);
-  const plan: CampaignPlan = {
-    suite: suite.name,
-    profile: profileOf(suite, bug.profile ?? options.profile),
-    seed: options.seed,
-    runs: options.runs ?? RUNS_UNBOUNDED,
-    shard: { index: 0, of: 1 },
-    ...(bug.focus === undefined ? {} : { focus: bug.focus }),
-  };
-  const checked = validateScenario(suite, scenarioOf(suite, plan, 0));
-  // A generated fault may name a node that the focus has removed. The fault then finds no target, which is not an error
-  // in the bug's file.
-  const errors = checked.kind === "flawed" ? checked.errors.filter(({ path }) => !isGenerated(path, bug.focus)) : [];
-  if (errors.length > 0) document.reject(errors, ["focus"]);
-  for (const [i, id] of (bug.properties ?? []).entries())
-    if (!suite.properties.some((property) => property.id === id))
-      document.reject([{ path: ["properties", i], message: `expected a property of suite ${suite.name}, not ${id}` }]);
-  return { bug, suite, plan, patched: patchedBug(entry) };
-}
-
-/**
- * Returns whether a path into a scenario points at generated content, rather than at content that a seeded bug fixes in
- * its `focus`. If the bug has a focus, only the items of lists that the focus does not set count as generated.
- */
-function isGenerated(path: readonly PropertyKey[], focus: unknown): boolean {
-  if (focus === undefined) return true;
-  const list = path.findIndex((key) => typeof key === "number");
-  return (
-    list >= 0 &&
-    path.slice(0, list).reduce<unknown>((part, key) => (isObject(part) ? part[String(key)] : undefined), focus) ===
-      undefined
-  );
 }
 
 /**

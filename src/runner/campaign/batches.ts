@@ -5,13 +5,14 @@ import {
   type BatchResult,
   type CampaignPlan,
   joinBatches,
+  RUNS_UNBOUNDED,
   runCount,
   runNumbersOf,
 } from "../../engine/harness/campaign.ts";
 import { secondsSince } from "../progress.ts";
 import { finishViolation, type ShrinkControl } from "../replay/shrinking.ts";
 import type { FinishedViolation, FinishTask, TaskRunner } from "../tasks/tasks.ts";
-import { type BatchOptions, type BatchRunner, LocalBatchRunner } from "./batch-runner.ts";
+import { type BatchOptions, type BatchRunner, LocalBatchRunner } from "../workers/batch-runner.ts";
 import { runSearches } from "./searches.ts";
 
 /** Why a campaign has fewer runs than planned. */
@@ -50,8 +51,7 @@ export function localBackend(pool: TaskRunner): CampaignBackend {
   };
 }
 
-/** The run count used for a campaign that is limited only by time. */
-export const RUNS_UNBOUNDED = 1_000_000_000;
+export { RUNS_UNBOUNDED };
 
 /** How long a batch should take: short enough to show progress, and to stop soon after an interrupt. */
 const BATCH_SECONDS = 0.3;

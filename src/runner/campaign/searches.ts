@@ -3,7 +3,7 @@ import { performance } from "node:perf_hooks";
 import { BatchCollector } from "../../engine/harness/campaign.ts";
 import { isFinal, nextSearch, type SearchPlan, searchCount } from "../../engine/harness/search-plan.ts";
 import { secondsSince } from "../progress.ts";
-import type { BatchRunner } from "./batch-runner.ts";
+import type { BatchRunner } from "../workers/batch-runner.ts";
 import type { CampaignOptions, CampaignOutcome, StopReason } from "./batches.ts";
 
 /**

@@ -5,12 +5,12 @@
 import { join } from "node:path";
 import type { CampaignResult } from "../../engine/harness/result.ts";
 import { findingsForWorkers } from "../bugs/known-findings.ts";
-import { type BatchRunner, LocalBatchRunner } from "../campaign/batch-runner.ts";
 import { type CampaignBackend, localBackend, runCampaign } from "../campaign/batches.ts";
 import { createCoverageMeter } from "../campaign/coverage.ts";
 import { runSuites } from "../campaign/run-suites.ts";
 import type { Session } from "../campaign/suite-run.ts";
 import { HitSum, toCoverage } from "../coverage/hits.ts";
+import { type BatchRunner, LocalBatchRunner } from "../workers/batch-runner.ts";
 import { WorkerPool } from "../workers/pool.ts";
 import type { MutateOptions, MutationPlan } from "./plan.ts";
 import { Reach } from "./reach.ts";

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import type { BatchResult, CampaignPlan } from "../../engine/harness/campaign.ts";
-import type { BatchOptions } from "../campaign/batch-runner.ts";
 import type { CoverageSettings } from "../coverage/settings.ts";
+import type { BatchOptions } from "../workers/batch-runner.ts";
 import type { PackedHits } from "./batch-hits.ts";
 import { KEY_PREFIX } from "./connection.ts";
 import type { PackedUserCode } from "./own-code.ts";

@@ -11,7 +11,6 @@ import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/code-
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import type { FileHits } from "../../instrumentation/counters.ts";
 import { unlessAborted } from "../abort.ts";
-import { type BatchRunner, LocalBatchRunner } from "../campaign/batch-runner.ts";
 import { type CampaignBackend, type CampaignOptions, type CampaignOutcome, runCampaign } from "../campaign/batches.ts";
 import { coverageOfSuite } from "../campaign/coverage.ts";
 import { toCoverage } from "../coverage/hits.ts";
@@ -22,6 +21,7 @@ import { secondsSince } from "../progress.ts";
 import { finishViolation, type ShrinkControl } from "../replay/shrinking.ts";
 import { programProcessesOf } from "../tasks/recorded.ts";
 import type { FinishedViolation, FinishTask } from "../tasks/tasks.ts";
+import { type BatchRunner, LocalBatchRunner } from "../workers/batch-runner.ts";
 import type { WorkerPool } from "../workers/pool.ts";
 import { prepareLayouts } from "./batch-hits.ts";
 import type { Bundle } from "./bundle.ts";

@@ -11,9 +11,9 @@ import { joinNames } from "../../engine/narration/text.ts";
 import { describeSideSearches } from "../../engine/reporters/format.ts";
 import { searchesOf } from "../../engine/searches/strategies.ts";
 import { setStatus } from "../../os/heartbeat.ts";
-import { LocalBatchRunner } from "../campaign/batch-runner.ts";
 import { UsageError } from "../loader/usage-error.ts";
 import type { TaskRunner } from "../tasks/tasks.ts";
+import { LocalBatchRunner } from "../workers/batch-runner.ts";
 import type { ReplaySource } from "./report.ts";
 
 /** A numbered run of a campaign, with its own scenario. */

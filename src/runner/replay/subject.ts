@@ -190,7 +190,7 @@ async function campaignOf(
   options: ReplaySourceOptions,
 ): Promise<Pick<CampaignRun, "suite" | "plan" | "bug">> {
   if (options.bug !== undefined) {
-    const { planSearches } = await import("../bug-search/search.ts");
+    const { planSearches } = await import("../bugs/plan.ts");
     const { suite, plan, patched } = (await planSearches([options.bug], { ...options, seed }))[0]!;
     return { suite, plan, bug: patched };
   }

@@ -3,7 +3,7 @@ import { type BatchResult, type CampaignPlan, joinBatches } from "../../engine/h
 import { secondsSince } from "../progress.ts";
 import type { PatchedBug } from "../tasks/attribution.ts";
 import type { TaskRunner } from "../tasks/tasks.ts";
-import { WorkerDeath } from "../workers/pool.ts";
+import { WorkerDeath } from "./pool.ts";
 
 /** Executes the batches of a campaign. */
 export interface BatchRunner {
