@@ -2,17 +2,17 @@
 import { scenarioOf } from "../src/engine/harness/campaign.ts";
 import { runScenario } from "../src/engine/harness/run.ts";
 import type { Scenario } from "../src/engine/harness/scenario.ts";
+import type { RealComponents } from "../src/engine/harness/variant.ts";
 import { findingsForWorkers, loadFindings } from "../src/runner/bugs/known-findings.ts";
 import { PatchedSuites } from "../src/runner/loader/patched-suites.ts";
-import { realModules } from "../src/runner/loader/real-components.ts";
 import { ViolationAttributor } from "../src/runner/tasks/attribution.ts";
 import { tuneV8For } from "../src/runner/workers/v8-flags.ts";
 import type { Figure } from "./benchmarks.ts";
 
 const SUITE = process.env["SEATRIAL_BENCH_SUITE"] ?? "control-plane";
 
-async function sideOf(modules: readonly string[]) {
-  const patched = new PatchedSuites(modules);
+async function sideOf(real: readonly RealComponents[]) {
+  const patched = new PatchedSuites([], real);
   const suite = await patched.suite(SUITE);
   const attributor = new ViolationAttributor(patched, SUITE, findingsForWorkers(loadFindings([suite])), null);
   let cpuUs = 0;
@@ -40,7 +40,7 @@ export async function realVerdicts(): Promise<readonly Omit<Figure, "ratio">[]> 
     Number(process.env["SEATRIAL_BENCH_SEED"] ?? 1),
     Number(process.env["SEATRIAL_BENCH_RUNS"] ?? 500),
   ];
-  const [models, real] = [await sideOf([]), await sideOf(realModules({ real: true }, [SUITE]))];
+  const [models, real] = [await sideOf([]), await sideOf([{ suite: SUITE }])];
   tuneV8For(real.suite);
   let [same, alike] = [0, 0];
   for (let run = 0; run < runs; run++) {

@@ -38,12 +38,12 @@ export async function judgeCommit(file: string, options: BisectOptions, session:
   const property = propertyNamedIn(file);
   let pool: WorkerPool | undefined;
   try {
-    const { source, suites, modules } = await loadReplaySource(file, { ...options, profile: "quick" });
+    const { source, suites, modules, real } = await loadReplaySource(file, { ...options, profile: "quick" });
     const { suite, failure } = source;
     if (!suite.properties.some(({ id }) => id === property))
       return { kind: "skip", reason: `the suite does not have the property ${property}` };
     const findings = findingsForWorkers(loadFindings(suites, options.findings));
-    const workers = new WorkerPool({ workers: 1, suites: modules, findings });
+    const workers = new WorkerPool({ workers: 1, suites: modules, real, findings });
     pool = workers;
     await workers.load(suite.name);
     const run = (scenario: Scenario) => {

@@ -4,10 +4,10 @@ import process from "node:process";
 import type { CampaignPlan, FoundViolation, NumberedRun } from "../engine/harness/campaign.ts";
 import { FAILURE_FORMAT, type Failure } from "../engine/harness/failure.ts";
 import type { Scenario } from "../engine/harness/scenario.ts";
+import { encodeVariant, type RealComponents, realOf } from "../engine/harness/variant.ts";
 import { describeFsError, displayPath } from "../os/files.ts";
 import { commandName } from "./command-name.ts";
 import { NODE_VERSION, VERSION } from "./loader/project.ts";
-import { realOptionsOf } from "./loader/real-components.ts";
 import { probeFile, warn, writeAtomically } from "./loader/writing.ts";
 import type { FinishedViolation } from "./tasks/tasks.ts";
 
@@ -18,6 +18,7 @@ export interface FoundRun extends Omit<FoundViolation, "run"> {
   readonly origin: Failure["origin"];
   /** The user's modules that define suites. */
   readonly modules?: readonly string[];
+  readonly real?: RealComponents | undefined;
   readonly binaries?: Failure["binaries"];
 }
 
@@ -36,7 +37,8 @@ export function foundRunOf(
 ): FoundRun {
   const { suite } = campaign.plan;
   const origin = originIn(campaign.plan, found);
-  return { suite, bug: null, origin, modules: campaign.modules, binaries: campaign.suite?.binaries, ...found };
+  const code = { modules: campaign.modules, real: realOf(campaign.suite), binaries: campaign.suite?.binaries };
+  return { suite, bug: null, origin, ...code, ...found };
 }
 
 /**
@@ -49,13 +51,13 @@ export function failureOf(found: FoundRun, finished: FinishedViolation | null, r
   const { scenario, violation, hash, events } = finished ?? found;
   const { eventHashes = "", shrinking = null } = finished ?? {};
   const { title: _title, expect: _expect, module: _module, ...rest } = scenario;
-  const { modules = [] } = found;
+  const modules = encodeVariant((found.modules ?? []).map(projectPath), found.real);
   return {
     format: FAILURE_FORMAT,
     seatrial: VERSION,
     node: NODE_VERSION,
     suite: found.suite,
-    ...(modules.length > 0 && { modules: modules.map(projectPath) }),
+    ...(modules.length > 0 && { modules }),
     ...(found.binaries !== undefined && { binaries: found.binaries }),
     bug: found.bug,
     property: violation.property,
@@ -92,20 +94,16 @@ export function pagePathOf(file: string): string {
   return file.replace(/\.json$/, ".html");
 }
 
-export function fileReplayCommand(file: string, suites: readonly string[]): string {
-  return `${commandName()} replay ${shellQuote(displayPath(file))}${suitesOptions(suites)}`;
+export function fileReplayCommand(file: string, suites: readonly string[], real?: RealComponents): string {
+  return `${commandName()} replay ${shellQuote(displayPath(file))}${suitesOptions(suites, real)}`;
 }
 
-/** The options that a command needs to load the same modules, with a space before each. */
-export function suitesOptions(modules: readonly string[]): string {
-  return [...new Set(modules.map(optionsOfModule))].join("");
-}
-
-function optionsOfModule(module: string): string {
-  const real = realOptionsOf(module);
-  if (real === null) return ` --suites ${shellQuote(projectPath(module))}`;
-  const checkout = real.kubernetes === undefined ? "" : ` --kubernetes ${shellQuote(real.kubernetes)}`;
-  return ` --real${checkout}${real.compare === true ? " --compare" : ""}`;
+/** The options that a command needs to load the same modules and real components, with a space before each. */
+export function suitesOptions(modules: readonly string[], real?: RealComponents): string {
+  const own = [...new Set(modules.map((module) => ` --suites ${shellQuote(projectPath(module))}`))].join("");
+  if (real === undefined) return own;
+  const checkout = real.checkout === undefined ? "" : ` --kubernetes ${shellQuote(real.checkout)}`;
+  return `${own} --real${checkout}${real.compare === true ? " --compare" : ""}`;
 }
 
 /**

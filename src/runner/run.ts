@@ -6,6 +6,7 @@ import { join } from "node:path";
 import type { CampaignPlan } from "../engine/harness/campaign.ts";
 import type { Scenario } from "../engine/harness/scenario.ts";
 import type { AnySuite } from "../engine/harness/suite.ts";
+import { decodeVariant, type RealComponents } from "../engine/harness/variant.ts";
 import { pluralize } from "../engine/narration/numbers.ts";
 import { findingsForWorkers, loadFindings } from "./bugs/known-findings.ts";
 import { localBackend, RUNS_UNBOUNDED } from "./campaign/batches.ts";
@@ -14,11 +15,12 @@ import { campaignResultOf, runSuites, type SuitePlan } from "./campaign/run-suit
 import type { Session } from "./campaign/suite-run.ts";
 import { BUILT_IN_NAMES } from "./loader/built-in.ts";
 import { type CorpusEntry, corpusAtPaths, filesAt, namedScenarios, savedFailures } from "./loader/corpus.ts";
-import { type RealOptions, realModules, realOptionsOf, realSuitesOf } from "./loader/real-components.ts";
+import { loadVariant } from "./loader/patched-suites.ts";
+import { type RealOptions, realComponentsFor, realSuitesOf } from "./loader/real-components.ts";
 import { readScenarioDocument } from "./loader/scenario-size.ts";
 import { modulesNamedIn, realOptionsFor } from "./loader/scenarios.ts";
 import { readSearchCorpus } from "./loader/search-corpus.ts";
-import { loadNamedSuites, pickSuites, suitesIn } from "./loader/suites.ts";
+import { assertSuitesExist, pickSuites, suitesIn } from "./loader/suites.ts";
 import { UsageError } from "./loader/usage-error.ts";
 import { type PlanOptions, scenarioSettings } from "./plan.ts";
 import type { Coordinator } from "./queue/coordinator.ts";
@@ -66,17 +68,18 @@ export async function planCampaign(given: readonly string[], seed: number, optio
     options.base === undefined ? undefined : (await import("./base/base.ts")).findBase(options.base, "--base");
   const files = given.filter((name) => statSync(name, { throwIfNoEntry: false })?.isFile());
   const scenarios = filesAt(options.scenario ?? []);
-  const real = realOptionsFor(scenarios, options);
-  const names = real.real === true && given.length === 0 ? realSuitesFor(scenarios, real) : [];
+  const wanted = realOptionsFor(scenarios, options);
+  const names = wanted.real === true && given.length === 0 ? realSuitesFor(scenarios, wanted) : [];
   const own = [...(options.suites ?? []), ...files];
   const named = own.length > 0 ? own : scenarios.flatMap(modulesNamedIn);
-  const modules = [...new Set([...named, ...realModules(real, [...names, ...given])])];
-  if (real.real === true && (options.base ?? options.queue) !== undefined)
-    throw new UsageError("--base and --queue cannot run real components; leave them out, or use --shard");
+  const modules = [...new Set(named)];
+  const real = realComponentsFor(wanted, [...names, ...given]);
   for (const name of given)
     names.push(...(files.includes(name) ? (await suitesIn(name)).map((suite) => suite.name) : [name]));
   // Load all suites if the user names scenario or finding files, because those may be about any suite.
-  const suites = await loadNamedSuites(modules, (options.scenario ?? options.findings) === undefined ? names : []);
+  const needed = (options.scenario ?? options.findings) === undefined ? names : [];
+  await assertSuitesExist(modules, needed);
+  const suites = await loadVariant({ modules, real }, needed);
   const findings = loadFindings(suites, options.findings);
   const mustTakeManifests = names.length === 0 && options.manifests !== undefined;
   const picked = pickSuites(suites, names).filter((suite) => !mustTakeManifests || suite.manifests !== undefined);
@@ -91,7 +94,14 @@ export async function planCampaign(given: readonly string[], seed: number, optio
       ? picked.map((suite) => withCorpus(suites, suite, planOf(suite), options))
       : planFiles(corpusAtPaths(suites, options.scenario), picked, planOf);
   const workers = Math.max(...plans.map((plan) => usefulWorkers(plan, options.workers !== undefined)));
-  return { plans, modules, findings, base, workers: Math.min(options.workers ?? availableParallelism(), workers) };
+  return {
+    plans,
+    modules,
+    real,
+    findings,
+    base,
+    workers: Math.min(options.workers ?? availableParallelism(), workers),
+  };
 }
 
 /** Returns the suites with real components that these files name, or all of them if there is no file. */
@@ -134,7 +144,7 @@ function withCorpus(suites: readonly AnySuite[], suite: AnySuite, plan: Campaign
   const { entries, unreadable } = savedFailures(suites, suite, options.reports);
   const named = namedScenarios(suites, suite, profile.regressionsOnly);
   const all = [...entries, ...named];
-  const left = all.filter((entry) => realOptionsIn(entry) !== null && !isFor(options, entry));
+  const left = all.filter((entry) => realComponentsIn(entry) !== null && !isFor(options, entry));
   const corpus = [...all.filter((entry) => isFor(options, entry)), ...stored];
   if (left.length === 0) return { suite, plan, corpus, unreadable };
   const files = left.map(({ file }) => file).join(", ");
@@ -142,9 +152,9 @@ function withCorpus(suites: readonly AnySuite[], suite: AnySuite, plan: Campaign
   return { suite: { ...suite, campaign: campaign.filter(Boolean).join(". ") }, plan, corpus, unreadable };
 }
 
-function realOptionsIn(entry: CorpusEntry): RealOptions | null {
+function realComponentsIn(entry: CorpusEntry): RealComponents | null {
   const modules = entry.kind === "failure" ? entry.failure.modules : [entry.scenario.module];
-  return modules?.map(realOptionsOf).find((one) => one?.suite === entry.suite.name) ?? null;
+  return decodeVariant(modules ?? []).real.find((one) => one.suite === entry.suite.name) ?? null;
 }
 
 /**
@@ -152,7 +162,7 @@ function realOptionsIn(entry: CorpusEntry): RealOptions | null {
  * components, and the other way round. A difference between the two shows only in a comparison.
  */
 function isFor({ real = false, compare = false }: RealOptions, entry: CorpusEntry): boolean {
-  const written = realOptionsIn(entry);
+  const written = realComponentsIn(entry);
   return written === null ? !real : real && (compare || written.compare !== true);
 }
 
@@ -178,7 +188,7 @@ function planFiles(
 
 /** Runs a campaign, and writes its reports. Returns its result, and the path of its page if that was written. */
 export async function runOnWorkers(
-  { plans, modules, findings, base, workers }: PlannedCampaign,
+  { plans, modules, real, findings, base, workers }: PlannedCampaign,
   options: RunOptions,
   reports: CampaignReports,
   session: Session,
@@ -189,6 +199,7 @@ export async function runOnWorkers(
     workers,
     workersMax: options.workers ?? availableParallelism(),
     suites: modules,
+    real,
     findings: own.findings,
     coverage: options.coverage === true,
   });

@@ -3,6 +3,7 @@ import process from "node:process";
 import { isConditionError } from "../../engine/harness/condition-error.ts";
 import { holdsSecrets } from "../../engine/harness/secrets.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import { realOf } from "../../engine/harness/variant.ts";
 import { printable, printableLines } from "../../engine/narration/text.ts";
 import { describeShrinking, SHRINKING_STOPPED, wrapText } from "../../engine/reporters/format.ts";
 import { displayPath } from "../../os/files.ts";
@@ -10,7 +11,6 @@ import { setStatus } from "../../os/heartbeat.ts";
 import { type KnownFinding, loadFindings } from "../../runner/bugs/known-findings.ts";
 import { OutputFiles } from "../../runner/failure-files.ts";
 import { suiteNamedAtStart } from "../../runner/loader/document.ts";
-import { realOptionsOf } from "../../runner/loader/real-components.ts";
 import { UsageError } from "../../runner/loader/usage-error.ts";
 import { assertWritable, warn } from "../../runner/loader/writing.ts";
 import {
@@ -99,8 +99,8 @@ export async function replayCommand(what: string | undefined, options: ReplayCom
     : null;
   const isServed = what !== undefined && suiteNamedAtStart(what) === "served";
   const format = isServed ? (await import("../../kubernetes/serve/server/recording.ts")).RECORDING_FORMAT : undefined;
-  const { modules, name } = suitesToLoad(what, options, format);
-  const replayer = new Replayer(modules, options.runTimeout, workers);
+  const { name, ...variant } = suitesToLoad(what, options, format);
+  const replayer = new Replayer(variant, options.runTimeout, workers);
   const output = new OutputFiles();
   let findings: readonly KnownFinding[] | undefined;
   const applyFindings = (suites: readonly AnySuite[]) => {
@@ -109,10 +109,16 @@ export async function replayCommand(what: string | undefined, options: ReplayCom
   };
   try {
     if (name !== undefined && !isDebugged) replayer.preload(name);
-    const { source: given, suites } = await loadReplaySource(what, options, format, { modules, name }, (run, all) => {
-      applyFindings(all);
-      return replayer.attemptOf(run, options.attempt);
-    });
+    const { source: given, suites } = await loadReplaySource(
+      what,
+      options,
+      format,
+      { ...variant, name },
+      (run, all) => {
+        applyFindings(all);
+        return replayer.attemptOf(run, options.attempt);
+      },
+    );
     if (given.withoutScenario !== undefined) return reportAttempt(given.name, given.withoutScenario);
     applyFindings(suites);
     const isShrunk = Boolean(given.failure?.shrinking) || options.edits !== undefined;
@@ -122,7 +128,7 @@ export async function replayCommand(what: string | undefined, options: ReplayCom
       : null;
     const source = shrunk?.source ?? given;
     if (savesJson) output.write(saveFile, `${JSON.stringify(source.scenario, null, 2)}\n`, modeOf(source));
-    const { replayed, print } = await replayAndPrint(replayer, source, options, debugging?.retell(modules));
+    const { replayed, print } = await replayAndPrint(replayer, source, options, debugging?.retell(variant));
     const { retold: replay, known, scenario, failure, paint } = replayed;
     if (shrunk !== null) {
       const sizes = {
@@ -223,7 +229,7 @@ function saveRegression(regression: Regression, given: string | undefined, outpu
   const file = given ?? regressionFile(regression);
   if (!output.write(file, renderRegression(regression), modeOf(regression))) return [];
   const use = isInCorpus(suite, file)
-    ? `Commit it: every later run ${realOptionsOf(regression.module) === null ? "" : "with --real "}tries it first.`
+    ? `Commit it: every later run ${realOf(suite) === undefined ? "" : "with --real "}tries it first.`
     : `Later runs only try the files in ${scenarioDirectory(suite)}.`;
   const warning = holdsSecrets(suite, scenario)
     ? ["  It has values of Secrets. Replace them before you share it."]

@@ -7,7 +7,7 @@ import { afterAll, beforeEach, expect, test } from "vitest";
 import { runScenario } from "../../engine/harness/run.ts";
 import { findingsForWorkers, loadFindings } from "../../runner/bugs/known-findings.ts";
 import { PatchedSuites } from "../../runner/loader/patched-suites.ts";
-import { realModules } from "../../runner/loader/real-components.ts";
+import { realComponentsFor } from "../../runner/loader/real-components.ts";
 import { loadScenario } from "../../runner/loader/scenarios.ts";
 import { ViolationAttributor } from "../../runner/tasks/attribution.ts";
 import { CONTROLLERS_SOURCE } from "./controllers/source.ts";
@@ -18,7 +18,7 @@ const BUILD_MS = 900_000;
 const SEEDS = 20;
 
 const SOURCES = { "control-plane": CONTROLLERS_SOURCE, scheduler: SCHEDULER_SOURCE };
-const patched = new PatchedSuites(realModules({ real: true }, Object.keys(SOURCES)));
+const patched = new PatchedSuites([], realComponentsFor({ real: true }, Object.keys(SOURCES)));
 const reports = mkdtempSync(join(tmpdir(), "seatrial-real-"));
 
 afterAll(() => rmSync(reports, { recursive: true, force: true }));

@@ -2,6 +2,7 @@
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { Machine } from "../../../models/kernel/index.ts";
 import type { ClusterProperty } from "../../../properties/cluster/cluster-property.ts";
+import type { RealFields } from "../../engine/harness/variant.ts";
 import type { ProgramConfig } from "../../programs/sandbox/node/machine.ts";
 import type { ClusterSuite } from "../suites/shared/suite-base.ts";
 import { programConfig } from "./bridge/program.ts";
@@ -27,10 +28,7 @@ export interface Replacement {
   replaces(this: void, rule: string): boolean;
 }
 
-export interface RealSuite extends ClusterSuite {
-  /** The ids of the models' properties that the suite leaves out. The runner knows a real suite by this field. */
-  readonly unfitProperties: readonly string[];
-}
+type RealSuite = ClusterSuite & Pick<RealFields, "unfitProperties">;
 
 export function withRealComponents(models: ClusterSuite, build: RealBuild, real: Replacement): RealSuite {
   const { smallWorlds, notes: _, ...suite } = models;

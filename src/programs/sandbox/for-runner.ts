@@ -14,7 +14,8 @@ registerSandbox({
   listMainFiles: bundledPrograms,
   shipment(entries) {
     const programs = preparedPrograms().filter(({ file }) => entries.includes(file));
-    const binaries = preparedGoPrograms();
+    // The runner sends real components itself, without the files of their module.
+    const binaries = preparedGoPrograms().filter(({ tested }) => tested === undefined);
     const roots = binaries.map(({ program }) => program.root);
     return {
       roots,

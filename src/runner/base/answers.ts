@@ -2,9 +2,10 @@
 import process from "node:process";
 import { canonicalJson } from "../../../models/kernel/equality.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import { decodeVariant } from "../../engine/harness/variant.ts";
 import { findingsForWorkers, loadFindings } from "../bugs/known-findings.ts";
+import { loadVariant } from "../loader/patched-suites.ts";
 import { loadScenario, validateScenario } from "../loader/scenarios.ts";
-import { loadSuites } from "../loader/suites.ts";
 import { scenarioSettings } from "../plan.ts";
 import { scenarioDigest } from "../replay/compact.ts";
 import { WorkerPool } from "../workers/pool.ts";
@@ -47,12 +48,16 @@ async function answer({ kind, input }: Question): Promise<unknown> {
 
 async function load({ protocol, suite: name, modules, findings }: Questions["load"]["input"]) {
   if (protocol !== PROTOCOL) throw new Error("its version of seatrial compares runs in another way");
+  const variant = decodeVariant(modules);
   // The user's findings may be about any suite.
-  const suites = await loadSuites(modules, (findings ?? []).length > 0 ? [] : [name]);
+  const suites = await loadVariant(variant, (findings ?? []).length > 0 ? [] : [name]);
   const suite = suites.find((one) => one.name === name);
   if (suite === undefined) throw new Error(`it has no suite ${name}`);
   const known = findings === null ? [] : findingsForWorkers(loadFindings(suites, findings));
-  loaded = { suite, pool: new WorkerPool({ workers: 1, suites: modules, findings: known }) };
+  loaded = {
+    suite,
+    pool: new WorkerPool({ workers: 1, suites: variant.modules, real: variant.real, findings: known }),
+  };
   await loaded.pool.load(name);
   return suite.properties.map(({ id, kind, source }) => ({ id, kind, source }));
 }

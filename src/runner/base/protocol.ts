@@ -12,6 +12,7 @@ export interface Questions {
     readonly input: {
       readonly protocol: number;
       readonly suite: string;
+      /** The variant, as `encodeVariant` returns it. */
       readonly modules: readonly string[];
       readonly findings: readonly string[] | null;
     };

@@ -4,13 +4,13 @@ import { type Finding, FindingSchema, ONLY_REAL } from "../../engine/harness/kno
 import type { KnownFindingRow } from "../../engine/harness/result.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import { type RealComponents, unfitPropertiesOf } from "../../engine/harness/variant.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
 import { displayPath } from "../../os/files.ts";
 import { fileReplayCommand } from "../failure-files.ts";
 import { filesAt, filesIn } from "../loader/corpus.ts";
 import { readDocument, type SourceDocument } from "../loader/document.ts";
 import { libraryRoots, PROJECT_ROOT } from "../loader/project.ts";
-import { unfitPropertiesOf } from "../loader/real-components.ts";
 import { UsageError } from "../loader/usage-error.ts";
 import type { PatchedFinding } from "../tasks/attribution.ts";
 import { patchOf } from "./catalogue.ts";
@@ -125,11 +125,12 @@ export function findingRow(
   { finding }: KnownFinding,
   seen: FindingCounts,
   modules: readonly string[],
+  real?: RealComponents,
 ): KnownFindingRow {
   const { id, title, reference, affects, evidence } = finding;
   const scenario = scenarioOf(finding);
   const shown = scenario ?? seen.example;
-  const replay = shown === null ? null : fileReplayCommand(shown, modules);
+  const replay = shown === null ? null : fileReplayCommand(shown, modules, real);
   return { id, title, reference, affects, ...(evidence && { evidence }), ...seen, scenario, replay };
 }
 

@@ -1,4 +1,6 @@
 /** Compares single violations of one suite with the base revision. */
+
+import { realpathSync } from "node:fs";
 import { performance } from "node:perf_hooks";
 import { canonicalJson } from "../../../models/kernel/equality.ts";
 import type { CampaignPlan } from "../../engine/harness/campaign.ts";
@@ -13,6 +15,7 @@ import {
 import type { SuiteResult } from "../../engine/harness/result.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import { encodeVariant, type RealComponents, realOf } from "../../engine/harness/variant.ts";
 import { varyScenario } from "../../engine/harness/variations.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { timeLimit, unlessAborted } from "../abort.ts";
@@ -27,6 +30,8 @@ import type { RunContext } from "./suite-run.ts";
 
 /** The shortest time limit for an answer of the base, which includes loading and the fixes of known findings. */
 const ANSWER_SECONDS_MIN = 300;
+/** The same limit for a base that builds real components while it loads. */
+const BUILD_SECONDS_MIN = 1800;
 
 interface LoadedBase {
   readonly files: BaseFiles;
@@ -113,12 +118,13 @@ export class BaseComparer {
     const missing = modules.find((module) => files.counterpartOf(module) === null);
     if (missing !== undefined && (modules.length === 1 || BUILT_IN_NAMES.includes(name)))
       throw new Error(`it does not have ${missing}`);
-    const child = new BaseProcess(files, Math.max(runSecondsMax, ANSWER_SECONDS_MIN));
+    const real = realAtBase(realOf(this.#suite), files);
+    const child = new BaseProcess(files, Math.max(runSecondsMax, real ? BUILD_SECONDS_MIN : ANSWER_SECONDS_MIN));
     this.#child = child;
     const properties = await child.ask("load", {
       protocol: PROTOCOL,
       suite: name,
-      modules: counterpartsOf(modules),
+      modules: encodeVariant(counterpartsOf(modules), real),
       // A test has no replay settings, and applies no known findings.
       findings: replay === undefined ? null : counterpartsOf(replay.findings ?? []),
     });
@@ -162,6 +168,20 @@ export class BaseComparer {
       if ((await runAtBase(one)).kind !== "violated" || (await this.#runWithChange(one)).kind === "violated") return;
     throw new Error("it fails even without faults and operations, and may lack a file that is not in Git");
   }
+}
+
+/**
+ * Returns the real components that the base builds: those of its own pinned release, or of its own version of the
+ * checkout. With the changed checkout, every bug of the change would seem to be pre-existing.
+ */
+function realAtBase(real: RealComponents | undefined, files: BaseFiles): RealComponents | undefined {
+  if (real === undefined) return undefined;
+  const { suite, compare } = real;
+  if (real.checkout === undefined) return { suite, compare };
+  const checkout = files.counterpartOf(real.checkout);
+  if (checkout === null || realpathSync(checkout) === realpathSync(real.checkout))
+    throw new Error(`it has no version of its own of the checkout ${real.checkout}. Run seatrial in that checkout`);
+  return { suite, compare, checkout };
 }
 
 /** Returns a scenario without faults, operations and script. */

@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/code-coverage.ts";
 import type { CampaignResult } from "../../engine/harness/result.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import { realOf } from "../../engine/harness/variant.ts";
 import { findModule, listImports, listModelsOf, listProgramFiles } from "../coverage/files.ts";
 import { fillLayout, toCoverage } from "../coverage/hits.ts";
 import { layoutOf } from "../coverage/instrument.ts";
@@ -63,6 +64,7 @@ export async function coverageOfSuite(
   suite: AnySuite,
   modules: readonly string[],
 ): Promise<readonly FileCoverage[]> {
+  if (realOf(suite) !== undefined) return mergeCodeCoverage([hit.filter(({ origin }) => origin === "project")]);
   const module = await findModule(suite, modules);
   if (module === null) {
     const models = hit.filter(({ origin }) => origin === "seatrial");

@@ -15,6 +15,7 @@ import { findingCountsOf } from "../../engine/harness/search-results.ts";
 import { describeRun } from "../../engine/harness/search-rows.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { suiteResultOf } from "../../engine/harness/suite-result.ts";
+import { realOf } from "../../engine/harness/variant.ts";
 import { suiteVerdictOf } from "../../engine/harness/verdict.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { hasSideSearches } from "../../engine/searches/strategies.ts";
@@ -309,13 +310,16 @@ function findingRowOf(run: SuiteRun, finding: KnownFinding, tally: BatchCollecto
   const counts = { properties, ...inSearches, files: inFiles.length, example: null };
   if (inRuns === undefined)
     return [inFiles.length, ...Object.values(inSearches)].some(Boolean)
-      ? findingRow(finding, counts, run.modules)
+      ? findingRow(finding, counts, run.modules, realOf(run.suite))
       : null;
   const found = foundRunOf(run, inRuns.first);
   // Do not save it in `failures`, where later campaigns would treat it as a failure.
   const file = join(run.reports, "findings", `${run.plan.suite}-${finding.id}.json`);
-  const isSaved = run.output.writeFailure(file, failureOf(found, null, fileReplayCommand(file, run.modules)));
-  const row = findingRow(finding, { ...counts, example: isSaved ? displayPath(file) : null }, run.modules);
+  const isSaved = run.output.writeFailure(
+    file,
+    failureOf(found, null, fileReplayCommand(file, run.modules, found.real)),
+  );
+  const row = findingRow(finding, { ...counts, example: isSaved ? displayPath(file) : null }, run.modules, found.real);
   if (row.scenario !== null) return row;
   const replay =
     found.origin === null ? run.commands.forScenario(found, false) : run.commands.forRun(found.origin, found);

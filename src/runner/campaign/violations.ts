@@ -6,6 +6,7 @@ import type { RunResult, Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import { describeRun } from "../../engine/harness/search-rows.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import { realOf } from "../../engine/harness/variant.ts";
 import { joinRows, withOtherRuns } from "../../engine/harness/violation-rows.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { isInCi } from "../../os/ci.ts";
@@ -103,7 +104,7 @@ export class ViolationCollector {
       this.#announced.push({ run, violation: found.violation });
     } else output.remove(before.file);
     this.#early.set(cause, { property, run, file });
-    output.writeFailure(file, failureOf(found, null, fileReplayCommand(file, modules)));
+    output.writeFailure(file, failureOf(found, null, fileReplayCommand(file, modules, found.real)));
   }
 
   /**
@@ -198,7 +199,8 @@ export class ViolationCollector {
   async #shrinkFile({ entry, mismatch, result, occurrences }: FailingFile, violation: Violation): Promise<Finished> {
     const run = { scenario: scenarioOfEntry(entry), violation, hash: result.hash, events: result.events };
     const { modules } = this.#context;
-    const found = { suite: this.#suite, bug: null, origin: null, modules, binaries: this.#binaries, ...run };
+    const real = realOf(this.#loaded);
+    const found = { suite: this.#suite, bug: null, origin: null, modules, real, binaries: this.#binaries, ...run };
     const { comparison } = mismatch;
     const { row, ...rest } = await this.#finishRun({ ...found, ...(comparison && { comparison }) }, null, occurrences);
     const isOfProperty = mismatch.property === violation.property;
@@ -234,7 +236,7 @@ export class ViolationCollector {
       ...(found.comparison !== undefined && { comparison: found.comparison }),
       ...detailsOf(violation),
       ...figuresOf(found, finished ?? found),
-      replay: this.#commands?.forViolation(found, finished) ?? (saved && fileReplayCommand(file, modules)),
+      replay: this.#commands?.forViolation(found, finished) ?? (saved && fileReplayCommand(file, modules, found.real)),
     };
     const shape = finished?.shrinking ? shapeOf(scenario, violation) : null;
     return { causes: [causeKeyOf(found.violation)], shape, scenario, row };
@@ -260,7 +262,7 @@ export async function saveCounterexample(
 ): Promise<{ readonly finished: FinishedViolation | null; readonly saved: string | null }> {
   const signal = heedsInterrupt ? new AbortController().signal : context.signal;
   const finished = await orNull(shrinking, `${found.violation.property} could not be shrunk`, { ...context, signal });
-  const failure = failureOf(found, finished, fileReplayCommand(file, context.modules));
+  const failure = failureOf(found, finished, fileReplayCommand(file, context.modules, found.real));
   return { finished, saved: context.output.writeFailure(file, failure) ? displayPath(file) : null };
 }
 

@@ -14,6 +14,15 @@ const BUILT_IN: ReadonlyMap<string, readonly [source: string, exported: string]>
 ]);
 
 /**
+ * The built-in suites that can run real components, each with the function that loads it for a `RealComponents` and the
+ * ids of some fixes. That function returns the reason if it cannot build them.
+ */
+export const REAL_SUITES = new Map([
+  ["control-plane", { source: "src/kubernetes/real/index.ts", exported: "loadControllers", canCompare: true }],
+  ["scheduler", { source: "src/kubernetes/real/index.ts", exported: "loadScheduler", canCompare: false }],
+]);
+
+/**
  * The modules that add tabs to a run's HTML page if the simulated system names none of its own. The default is the Raft
  * tab, because any suite may run the model of Raft.
  */
@@ -35,13 +44,18 @@ export function locateBuiltIn(name: string): { readonly file: string; readonly e
 export async function loadBuiltIn(names: readonly string[], query = ""): Promise<readonly AnySuite[]> {
   const suites: AnySuite[] = [];
   for (const name of names) {
-    const { file, exported } = locateBuiltIn(name)!;
-    suites.push((await import(moduleOf(pathToFileURL(file).href) + query))[exported]);
+    const [source, exported] = BUILT_IN.get(name)!;
+    suites.push((await importOwn(source, query))[exported]);
   }
   return suites;
 }
 
 /** Loads the module that finds the secret values of the built-in clusters, and so makes it the fallback of all suites. */
 export async function loadBuiltInSecrets(): Promise<void> {
-  await import(moduleOf(pathToFileURL(join(PROJECT_ROOT, "src/kubernetes/cluster/scenario/scenario-secrets.ts")).href));
+  await importOwn("src/kubernetes/cluster/scenario/scenario-secrets.ts");
+}
+
+/** Imports a module of seatrial by the path of its source. */
+export function importOwn(source: string, query = "") {
+  return import(moduleOf(pathToFileURL(join(PROJECT_ROOT, source)).href) + query);
 }

@@ -1,9 +1,11 @@
 import { readFileSync } from "node:fs";
 import { applyEdits, type Patch } from "../../engine/harness/bugs.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { Variant } from "../../engine/harness/variant.ts";
 import { compileForPackage } from "./compile.ts";
 import { prepareEdition, unusedEdits } from "./hooks/edits.mjs";
 import { moduleOf } from "./project.ts";
+import { applyRealComponents } from "./real-components.ts";
 import { loadSuites, suiteNamed } from "./suites.ts";
 
 /** The loaded modules belong to the thread, so the numbers of their editions do too. */
@@ -14,12 +16,12 @@ let lastEdition = 0;
  * seeded bugs or fixes. Each variant is loaded when it is first needed.
  */
 export class PatchedSuites {
-  readonly #modules: readonly string[];
+  readonly #variant: Variant;
   readonly #suites = new Map<string, Promise<AnySuite>>();
 
   /** @param modules the user's modules that define suites */
-  constructor(modules: readonly string[]) {
-    this.#modules = modules;
+  constructor(modules: readonly string[], real?: Variant["real"]) {
+    this.#variant = { modules, real };
   }
 
   /**
@@ -35,19 +37,34 @@ export class PatchedSuites {
   }
 
   async #load(name: string, patches: readonly Patch[]): Promise<AnySuite> {
-    if (patches.length === 0) return suiteNamed(await loadSuites(this.#modules, [name]), name);
     // The edited suite shares modules with the original, which has to be loaded first.
-    await this.suite(name);
-    const version = String(++lastEdition);
-    await prepareEdition(version, Object.fromEntries(await modulesWith(patches)));
-    const fixes = patches.flatMap(({ finding }) => finding ?? []);
-    const suite = suiteNamed(await loadSuites(this.#modules, [name], `?edits=${version}`, fixes), name);
-    const unused = await unusedEdits(version);
-    if (unused.length === 0) return suite;
-    throw new Error(
-      `${patches.map((patch) => patch.name).join(", ")}: edits files that suite ${name} does not use: ${unused.join(", ")}`,
-    );
+    if (patches.length > 0) await this.suite(name);
+    return suiteNamed(await loadVariant({ ...this.#variant, patches }, [name]), name);
   }
+}
+
+/**
+ * Loads the suites of a variant. If it has patches, load it without them first.
+ *
+ * @param names the only suites that are needed; see {@link loadSuites}
+ * @throws UsageError when a module has no suites, or real components cannot be built
+ * @throws Error when a patch does not apply, or edits a file that the suites do not use
+ */
+export async function loadVariant(variant: Variant, names: readonly string[] = []): Promise<readonly AnySuite[]> {
+  const { modules, patches = [] } = variant;
+  const load = async (query: string) => {
+    const suites = await loadSuites(modules, names, query);
+    return Promise.all(suites.map((suite) => applyRealComponents(suite, variant, query)));
+  };
+  if (patches.length === 0) return load("");
+  const version = String(++lastEdition);
+  await prepareEdition(version, Object.fromEntries(await modulesWith(patches)));
+  const suites = await load(`?edits=${version}`);
+  const unused = await unusedEdits(version);
+  if (unused.length === 0) return suites;
+  throw new Error(
+    `${patches.map((patch) => patch.name).join(", ")}: edits files that suite ${names.join(", ")} does not use: ${unused.join(", ")}`,
+  );
 }
 
 /** The code of the modules that patches edit, by the URL that they are loaded from. In a checkout, it is TypeScript. */

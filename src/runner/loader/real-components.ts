@@ -1,13 +1,10 @@
-/**
- * `--real` acts as a module of suites that replaces a built-in suite. Its name has its options, so workers, failure
- * files and replay commands pass them on as they do the paths of the user's modules.
- */
-import { join, relative, sep } from "node:path";
+/** Reads the options of `--real`, and puts real components into the built-in suites. */
+import { relative, sep } from "node:path";
 import process from "node:process";
-import { pathToFileURL } from "node:url";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { RealComponents, Variant } from "../../engine/harness/variant.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
-import { moduleOf, PROJECT_ROOT } from "./project.ts";
+import { importOwn, loadBuiltIn, REAL_SUITES } from "./built-in.ts";
 import { UsageError } from "./usage-error.ts";
 
 export interface RealOptions {
@@ -17,78 +14,49 @@ export interface RealOptions {
   readonly compare?: boolean | undefined;
 }
 
-/** The options in the name of a module. */
-export interface RealModule extends RealOptions {
-  readonly suite: string;
-}
-
-const CONTROL_PLANE = "control-plane";
-const NAME = "seatrial:real";
-const SOURCE = "src/kubernetes/real/index.ts";
-
 /** Returns the suites to which these options apply. */
-export function realSuitesOf({ compare }: RealOptions): readonly string[] {
-  return compare === true ? [CONTROL_PLANE] : [CONTROL_PLANE, "scheduler"];
+export function realSuitesOf({ compare }: Pick<RealOptions, "compare">): readonly string[] {
+  return [...REAL_SUITES].filter(([, { canCompare }]) => canCompare || compare !== true).map(([name]) => name);
 }
 
 /**
- * Returns the names of the modules that these options stand for: one for each suite, or none without `real`.
+ * Returns the real components that these options ask for: those of each suite, or none without `real`.
  *
  * @throws UsageError if the options do not apply to one of the suites
  */
-export function realModules(options: RealOptions, suites: readonly string[]): readonly string[] {
+export function realComponentsFor(options: RealOptions, suites: readonly string[]): readonly RealComponents[] {
   const { real, kubernetes, compare } = options;
   if (real !== true) return [];
-  const known = realSuitesOf(options);
-  return suites.map((suite) => {
-    if (!known.includes(suite))
-      throw new UsageError(
-        `${compare ? "--compare" : "--real"}: applies only to ${known.join(" and ")}, not to ${suite}${didYouMean(suite, known)}`,
-      );
-    const query = new URLSearchParams({
-      suite,
-      ...(kubernetes !== undefined && { kubernetes: relative(process.cwd(), kubernetes).replaceAll(sep, "/") || "." }),
-      ...(compare === true && { compare: "true" }),
-    });
-    return `${NAME}?${query}`;
-  });
+  const checkout = kubernetes && (relative(process.cwd(), kubernetes).replaceAll(sep, "/") || ".");
+  const components = [...new Set(suites)].map((suite) => ({ suite, checkout, compare }));
+  for (const one of components) assertAvailable(one);
+  return components;
 }
 
-/** Returns the options in the name of a module, or null if it is a module of the user. */
-export function realOptionsOf(module: unknown): RealModule | null {
-  if (typeof module !== "string" || !module.startsWith(`${NAME}?`)) return null;
-  const query = new URLSearchParams(module.slice(NAME.length));
-  const kubernetes = query.get("kubernetes") ?? undefined;
-  return { real: true, suite: query.get("suite") ?? "", kubernetes, compare: query.get("compare") === "true" };
+function assertAvailable({ suite, compare }: RealComponents): void {
+  const known = realSuitesOf({ compare });
+  if (!known.includes(suite))
+    throw new UsageError(
+      `${compare ? "--compare" : "--real"}: applies only to ${known.join(" and ")}, not to ${suite}${didYouMean(suite, known)}`,
+    );
 }
 
 /**
- * Returns the ids of the models' properties that a suite with real components leaves out, or undefined for any other
- * suite.
- */
-export function unfitPropertiesOf(suite: AnySuite): readonly string[] | undefined {
-  return (suite as { readonly unfitProperties?: readonly string[] }).unfitProperties;
-}
-
-const loaded = new Map<string, Promise<AnySuite>>();
-
-/**
- * Loads the suite with real components, and builds them unless they are cached.
+ * Returns a suite with the real components that a variant has for it, if any. Builds them unless they are cached.
  *
- * @param query added to the URL of the suite's module, so that it is loaded with edits
- * @param fixes the ids of the known findings whose fixes the real components apply
+ * @param query added to the URL of the suite's module, so that it is loaded with the variant's patches
  * @throws UsageError if they cannot be built
  */
-export function loadRealSuite(options: RealModule, query: string, fixes: readonly string[]): Promise<AnySuite> {
-  const load = async () => {
-    // This refuses a suite that has no real components.
-    realModules(options, [options.suite]);
-    const { realSuite } = await import(moduleOf(pathToFileURL(join(PROJECT_ROOT, SOURCE)).href) + query);
-    const suite: AnySuite | string = realSuite(options, fixes);
-    if (typeof suite === "string") throw new UsageError(suite);
-    return suite;
-  };
-  const key = JSON.stringify([options, query, fixes]);
-  if (!loaded.has(key)) loaded.set(key, load());
-  return loaded.get(key)!;
+export async function applyRealComponents(suite: AnySuite, variant: Variant, query: string): Promise<AnySuite> {
+  const { name } = suite;
+  const real = variant.real?.find((one) => one.suite === name);
+  if (real === undefined) return suite;
+  assertAvailable(real);
+  if (!(await loadBuiltIn([name], query)).includes(suite))
+    throw new UsageError(`--real: applies only to the built-in suite ${name}, which one of your modules replaces`);
+  const { source, exported } = REAL_SUITES.get(name)!;
+  const fixes = variant.patches?.flatMap(({ finding }) => finding ?? []) ?? [];
+  const made: AnySuite | string = (await importOwn(source, query))[exported](real, fixes);
+  if (typeof made === "string") throw new UsageError(made);
+  return made;
 }

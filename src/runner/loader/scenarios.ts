@@ -6,10 +6,11 @@ import type { Scenario } from "../../engine/harness/scenario.ts";
 import { failedValidation, type Validated, type ValidationError, validate } from "../../engine/harness/schema.ts";
 import { findScriptError } from "../../engine/harness/script-errors.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import { decodeVariant } from "../../engine/harness/variant.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
 import type { SourceDocument } from "./document.ts";
 import { withManifests } from "./manifests.ts";
-import { type RealOptions, realOptionsOf } from "./real-components.ts";
+import type { RealOptions } from "./real-components.ts";
 import { readScenarioDocument } from "./scenario-size.ts";
 import { unknownSuite } from "./suites.ts";
 import { UsageError } from "./usage-error.ts";
@@ -73,17 +74,13 @@ export function modulesNamedIn(file: string): readonly string[] {
 export function realOptionsFor(files: readonly string[], given: RealOptions): RealOptions {
   const written = files.map((file) => {
     const { module, modules, suite } = asObject(readScenarioDocument(file).value);
-    // A failure file has the modules of all suites of its campaign.
-    return (
-      [module, modules]
-        .flat()
-        .map(realOptionsOf)
-        .find((one) => one !== null && (module !== undefined || one.suite === suite)) ?? null
-    );
+    // An older failure file has the real components of all suites of its campaign.
+    const { real } = decodeVariant([module, modules].flat());
+    return real.find((one) => module !== undefined || one.suite === suite) ?? null;
   });
   const real = written.findIndex((one) => one !== null);
   if (real < 0) return given;
-  const ofCheckout = written.findIndex((one) => one?.kubernetes !== undefined);
+  const ofCheckout = written.findIndex((one) => one?.checkout !== undefined);
   if (given.real !== true && ofCheckout >= 0)
     throw new UsageError(
       `${files[ofCheckout]}: was written with a checkout of Kubernetes; add --kubernetes DIR, or --real for the pinned release`,

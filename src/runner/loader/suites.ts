@@ -6,7 +6,6 @@ import type { AnySuite } from "../../engine/harness/suite.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
 import { BUILT_IN_NAMES, loadBuiltIn } from "./built-in.ts";
 import { acceptProjectOf, registerHooks } from "./hooks/typescript.mjs";
-import { loadRealSuite, realOptionsOf } from "./real-components.ts";
 import { defineSimulationOf, isSimulationFile } from "./simulation-file.ts";
 import { UsageError } from "./usage-error.ts";
 
@@ -23,20 +22,18 @@ interface SuitesModule {
  * names,
  *   or if one is unknown.
  * @param query added to the URL of each module, so that it is loaded with edits (see edit-hooks.mjs)
- * @param fixes the ids of the known findings whose fixes are among those edits
  * @throws UsageError when a module has no suites
  */
 export async function loadSuites(
   modules: readonly string[],
   names: readonly string[] = [],
   query = "",
-  fixes: readonly string[] = [],
 ): Promise<readonly AnySuite[]> {
   // Load the built-in suites first. The user's modules may be TypeScript, and once that is enabled, every module takes
   // longer to load.
   const all = names.length === 0 ? await loadBuiltIn(BUILT_IN_NAMES, query) : null;
   const own: AnySuite[] = [];
-  for (const module of modules) own.push(...(await suitesIn(module, query, fixes)));
+  for (const module of modules) own.push(...(await suitesIn(module, query)));
   const wanted = names.filter((name) => !own.some((suite) => suite.name === name));
   const areKnown = wanted.every((name) => BUILT_IN_NAMES.includes(name));
   const builtIn = all ?? (await loadBuiltIn(areKnown ? wanted : BUILT_IN_NAMES, query));
@@ -44,16 +41,13 @@ export async function loadSuites(
   return [...byName.values()];
 }
 
-/** Like {@link loadSuites}, but refuses an unknown name with a UsageError before it loads the built-in suites. */
-export async function loadNamedSuites(
-  modules: readonly string[],
-  names: readonly string[],
-): Promise<readonly AnySuite[]> {
-  if (names.length === 0) return loadSuites(modules);
+/** Throws UsageError if no suite has one of these names. It does not load the built-in suites, which takes seconds. */
+export async function assertSuitesExist(modules: readonly string[], names: readonly string[]): Promise<void> {
+  if (names.length === 0) return;
   const known = new Set(BUILT_IN_NAMES);
   for (const module of modules) for (const { name } of await suitesIn(module)) known.add(name);
   const unknown = names.find((name) => !known.has(name));
-  if (unknown === undefined) return loadSuites(modules, names);
+  if (unknown === undefined) return;
   const suites = [...known].map((name) => ({ name }));
   throw new UsageError(unknownSuite(suites, unknown));
 }
@@ -62,13 +56,7 @@ export async function loadNamedSuites(
 const simulations = new Map<string, readonly AnySuite[]>();
 
 /** The suites of a module: those that it exports as `SUITES`, and those that it defines with `simulate`. */
-export async function suitesIn(
-  module: string,
-  query = "",
-  fixes: readonly string[] = [],
-): Promise<readonly AnySuite[]> {
-  const real = realOptionsOf(module);
-  if (real !== null) return [await loadRealSuite(real, query, fixes)];
+export async function suitesIn(module: string, query = ""): Promise<readonly AnySuite[]> {
   const file = resolve(module);
   const plain = pathToFileURL(file).href;
   const url = plain + query;

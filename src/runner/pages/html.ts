@@ -6,7 +6,6 @@ import type { AnySuite } from "../../engine/harness/suite.ts";
 import type { StoryLine } from "../../engine/narration/story.ts";
 import { escapeXml } from "../../engine/reporters/junit.ts";
 import { DEFAULT_TABS, loadBuiltInSecrets, locateBuiltIn } from "../loader/built-in.ts";
-import { realOptionsOf } from "../loader/real-components.ts";
 import type { PatchedBug } from "../tasks/attribution.ts";
 import { programProcessesOf } from "../tasks/recorded.ts";
 import { redactedPage } from "../tasks/redaction.ts";
@@ -46,14 +45,13 @@ export async function renderRunPage(
   { record, story }: RunSource,
 ): Promise<string> {
   if (hasUnknownSecrets(suite, scenario)) await loadBuiltInSecrets();
-  const files = modules.filter((module) => realOptionsOf(module) === null);
-  const own = await userFilesOf(files, scenarioRedactor(suite, scenario));
+  const own = await userFilesOf(modules, scenarioRedactor(suite, scenario));
   const needsRecording =
     suite.binaries !== undefined ||
     programProcessesOf(suite, scenario).length > 0 ||
     own.some(({ mayHoldSecret }) => mayHoldSecret);
   const { pageTabs = DEFAULT_TABS } = suite.system(scenario);
-  const simulator = needsRecording ? null : await simulatorWith(suite.name, pageTabs, files, bug);
+  const simulator = needsRecording ? null : await simulatorWith(suite.name, pageTabs, modules, bug);
   const run =
     simulator === null
       ? recordedRun(suite, await record(), own)

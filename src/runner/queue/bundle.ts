@@ -61,6 +61,7 @@ export function isSeatrialFile(file: string): boolean {
  * @param entries the modules, and the main files of the programs that they simulate
  * @param others single files that have to come along
  * @param results files and folders that change with each run
+ * @param attached the binaries of real components, which belong to no project, by their paths in the bundle
  * @returns null if everything is a part of seatrial
  * @throws UsageError when an import cannot be found, or the bundle would be too large
  */
@@ -68,9 +69,10 @@ export async function packBundle(
   entries: readonly string[],
   others: readonly string[],
   results: readonly string[],
+  attached: ReadonlyMap<string, string> = new Map(),
 ): Promise<Bundle | null> {
   const own = entries.filter((file) => !isSeatrialFile(file));
-  if (own.length + others.length === 0) return null;
+  if (own.length + others.length + attached.size === 0) return null;
   const { files, imports } = await importsOf(own);
   const shipped = own.length === 0 ? undefined : loadedSandbox()?.shipment(own);
   const builtRoots = shipped?.roots ?? [];
@@ -100,10 +102,13 @@ export async function packBundle(
   const links = [...packages.links].map(([link, target]): [string, string] => [path(link), path(target)]).sort();
   const packed = [...all, ...packages.links.keys()];
   contents.push(...(shipped?.extraFiles(base, packed, [...roots, ...packages.folders], results) ?? []));
+  for (const [place, file] of attached) contents.push([place, readFileSync(file)]);
   const bytes = serialize({ files: contents, links } satisfies Content);
   const hash = createHash("sha256").update(bytes).digest("hex").slice(0, 24);
   const binaries = shipped?.binaries ? `, and ${shipped.binaries}` : "";
-  const summary = `the files of ${roots.join(", ")} and ${pluralize(packages.folders.size, "package")}: ${(size / 1e6).toFixed(1)} MB${binaries}`;
+  const ofUser = `the files of ${roots.join(", ")} and ${pluralize(packages.folders.size, "package")}: ${(size / 1e6).toFixed(1)} MB${binaries}`;
+  const ofReal = `${pluralize(attached.size, "binary", "binaries")} with real components`;
+  const summary = [...(all.length > 0 ? [ofUser] : []), ...(attached.size > 0 ? [ofReal] : [])].join(", and ");
   return { base, hash, bytes: gzipSync(bytes, { level: 1 }), summary };
 }
 
@@ -203,5 +208,5 @@ function* filesBelow(folder: string): Generator<string> {
 function commonFolder(folders: readonly string[]): string {
   const contains = (top: string) =>
     folders.every((folder) => (folder + sep).startsWith(top.endsWith(sep) ? top : top + sep));
-  return foldersUpFrom(folders[0]!).find(contains)!;
+  return foldersUpFrom(folders[0] ?? process.cwd()).find(contains)!;
 }

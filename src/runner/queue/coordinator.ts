@@ -9,6 +9,7 @@ import {
 } from "../../engine/harness/campaign.ts";
 import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/code-coverage.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import { realOf } from "../../engine/harness/variant.ts";
 import type { FileHits } from "../../instrumentation/counters.ts";
 import { unlessAborted } from "../abort.ts";
 import { type CampaignBackend, type CampaignOptions, type CampaignOutcome, runCampaign } from "../campaign/batches.ts";
@@ -61,7 +62,7 @@ export class Coordinator implements CampaignBackend {
     this.#connection = connection;
     this.#channel = channel;
     this.#options = options;
-    this.#needs = requirementsOf(options.own.modules.length > 0);
+    this.#needs = requirementsOf(options.own.modules.length > 0 || options.own.real !== undefined);
   }
 
   /** The peak number of worker threads that have worked at once. */
@@ -292,9 +293,10 @@ export async function openCoordinator(
     if (modules.length > 0)
       for (const { suite, plan } of plans)
         programProcessesOf(suite, await outsidePromiseJobs(suite, () => scenarioOf(suite, plan, 0)));
-    const { own, parcel: bundle } = await packUserCode({ modules, findings, results });
-    if (bundle !== null) say(`Workers get ${bundle.summary}`);
     const suites = plans.map(({ suite }) => suite);
+    const real = suites.flatMap((suite) => realOf(suite) ?? []);
+    const { own, parcel: bundle } = await packUserCode({ modules, real, findings, results });
+    if (bundle !== null) say(`Workers get ${bundle.summary}`);
     const coordinator = new Coordinator(connection, channel, { pool, own, parcel: bundle, say, suites, modules });
     await coordinator.forgetAbandoned();
     // Test a write, because a full Redis or a read-only replica still answers PING.

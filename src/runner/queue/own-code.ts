@@ -1,7 +1,8 @@
 import { realpathSync } from "node:fs";
-import { join, relative, resolve } from "node:path";
+import { basename, join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { loadedSandbox } from "../../engine/harness/sandbox.ts";
+import type { RealBinary, RealFields } from "../../engine/harness/variant.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
 import type { PatchedFinding } from "../tasks/attribution.ts";
 import { type Bundle, isSeatrialFile, packBundle } from "./bundle.ts";
@@ -10,6 +11,8 @@ import { type Bundle, isSeatrialFile, packBundle } from "./bundle.ts";
 export interface PackedUserCode {
   /** The modules that define suites. */
   readonly modules: readonly string[];
+  /** The real components. Their binaries are in the bundle, so a worker builds nothing. */
+  readonly real?: readonly RealFields["real"][];
   readonly findings: readonly PatchedFinding[];
   /** The hash of the bundle with the user's files, or null if there are no such files. */
   readonly parcel: string | null;
@@ -18,6 +21,7 @@ export interface PackedUserCode {
 /** The user's code for a campaign, with the paths of the machine that runs the command. */
 export interface UserCode {
   readonly modules: readonly string[];
+  readonly real?: readonly RealFields["real"][];
   readonly findings: readonly PatchedFinding[];
   /** Files and folders that change with each run, and are not sent to workers. */
   readonly results: readonly string[];
@@ -32,6 +36,7 @@ const OF_BUNDLE = "parcel:";
  */
 export async function packUserCode({
   modules,
+  real = [],
   findings,
   results,
 }: UserCode): Promise<{ readonly own: PackedUserCode; readonly parcel: Bundle | null }> {
@@ -43,13 +48,16 @@ export async function packUserCode({
     entries,
     others,
     results.map((path) => resolve(path)),
+    new Map(real.map(({ binary }) => [placeOfBinary(binary), binary.file])),
   );
   const placed = (file: string) => {
     const [kind, base] = isSeatrialFile(file) ? [OF_SEATRIAL, PROJECT_ROOT] : [OF_BUNDLE, bundle!.base];
     return kind + relative(base, file).replaceAll("\\", "/");
   };
   const moved = findings.map((finding) => withFiles(finding, (file) => placed(fileURLToPath(file))));
-  return { own: { modules: files.map(placed), findings: moved, parcel: bundle?.hash ?? null }, parcel: bundle };
+  const own = { modules: files.map(placed), findings: moved, parcel: bundle?.hash ?? null };
+  const sent = real.map((one) => withBinaryAt(one, OF_BUNDLE + placeOfBinary(one.binary)));
+  return { own: { ...own, ...(sent.length > 0 && { real: sent }) }, parcel: bundle };
 }
 
 /**
@@ -57,17 +65,27 @@ export async function packUserCode({
  * worker. `folder` is where the archive of the user's code was unpacked.
  */
 export function resolveUserCodePaths(
-  { modules, findings }: PackedUserCode,
+  { modules, real, findings }: PackedUserCode,
   folder: string,
-): { readonly suites: readonly string[]; readonly findings: readonly PatchedFinding[] } {
+): { readonly suites: readonly string[] } & Pick<UserCode, "real" | "findings"> {
   const found = (place: string) =>
     place.startsWith(OF_SEATRIAL)
       ? join(PROJECT_ROOT, place.slice(OF_SEATRIAL.length))
       : join(folder, place.slice(OF_BUNDLE.length));
   return {
     suites: modules.map(found),
+    ...(real && { real: real.map((one) => withBinaryAt(one, found(one.binary.file))) }),
     findings: findings.map((finding) => withFiles(finding, (place) => pathToFileURL(found(place)).href)),
   };
+}
+
+/** Each binary has a folder of its own, which stands for the folder of its source on a worker. */
+function placeOfBinary({ hash, file }: RealBinary): string {
+  return `.seatrial-real/${hash}/${basename(file)}`;
+}
+
+function withBinaryAt(real: RealFields["real"], file: string): RealFields["real"] {
+  return { ...real, binary: { ...real.binary, file } };
 }
 
 function withFiles(finding: PatchedFinding, move: (file: string) => string): PatchedFinding {

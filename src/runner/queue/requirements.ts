@@ -18,7 +18,7 @@ export interface WorkerRequirements {
 /**
  * Returns the requirements that workers must meet to match this process.
  *
- * @param hasOwnCode whether the campaign uses modules of the user
+ * @param hasOwnCode whether the campaign uses modules of the user, or real components
  */
 export function requirementsOf(hasOwnCode: boolean): WorkerRequirements {
   return { seatrial: VERSION, sources: sourcesHash(), node: hasOwnCode ? NODE_VERSION : null };

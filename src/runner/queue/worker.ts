@@ -1,6 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { realpathSync } from "node:fs";
 import { hostname } from "node:os";
+import { dirname } from "node:path";
 import process from "node:process";
 import type { Worker } from "bullmq";
 import { runNumbersOf } from "../../engine/harness/campaign.ts";
@@ -23,7 +24,7 @@ import {
 } from "./campaign-spec.ts";
 import { Channel } from "./channel.ts";
 import { KEY_PREFIX, type QueueConnection, unlessDisconnected } from "./connection.ts";
-import { resolveUserCodePaths } from "./own-code.ts";
+import { resolveUserCodePaths, type UserCode } from "./own-code.ts";
 import { unmetEngine, unmetRequirement } from "./requirements.ts";
 
 /** How long to wait for another campaign after finding one that this worker cannot join. */
@@ -151,10 +152,11 @@ export class QueueWorker {
   async #poolFor({ own, plan, coverage, engines = {} }: CampaignSpec): Promise<WorkerPool> {
     const bytes = own.parcel === null ? null : await this.#connection.redis.getBuffer(REDIS_KEYS.parcel(own.parcel));
     const folder = bytes === null ? "" : unpackBundle(own.parcel!, bytes);
+    const code = resolveUserCodePaths(own, folder);
     const pool = new WorkerPool({
       workers: this.#threads,
-      ...resolveUserCodePaths(own, folder),
-      coverage: coverage !== undefined && settingsOf(coverage, folder),
+      ...code,
+      coverage: coverage !== undefined && settingsOf(coverage, folder, code.real),
     });
     try {
       await pool.load(plan.suite);
@@ -225,9 +227,14 @@ export class QueueWorker {
  *
  * @param folder where the bundle was unpacked
  */
-function settingsOf({ settings, seatrial, bundle }: CoverageSpec, folder: string): CoverageSettings {
+function settingsOf(
+  { settings, seatrial, bundle }: CoverageSpec,
+  folder: string,
+  real: UserCode["real"] = [],
+): CoverageSettings {
+  const ofBinaries = real.map(({ binary }) => ({ here: dirname(binary.file), there: binary.root }));
   const ofBundle = bundle === null ? [] : [{ here: realpathSync(folder), there: bundle }];
-  return { ...settings, copies: [...ofBundle, { here: PROJECT_ROOT, there: seatrial }] };
+  return { ...settings, copies: [...ofBinaries, ...ofBundle, { here: PROJECT_ROOT, there: seatrial }] };
 }
 
 export interface QueueWorkerOptions {

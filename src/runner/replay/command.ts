@@ -4,6 +4,7 @@ import type { Scenario } from "../../engine/harness/scenario.ts";
 import { formatAddress } from "../../engine/harness/search-rows.ts";
 import { hasUnknownSecrets, holdsSecrets, scenarioRedactor } from "../../engine/harness/secrets.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import { realOf } from "../../engine/harness/variant.ts";
 import { commandName } from "../command-name.ts";
 import { type FoundRun, projectPath, shellQuote, suitesOptions } from "../failure-files.ts";
 import { type CorpusEntry, isInSearchCorpus, isNamedScenario, scenarioOfEntry } from "../loader/corpus.ts";
@@ -154,7 +155,7 @@ export class ReplayCommands {
     const findingsOption = findings.map((path) => ` --findings ${shellQuote(projectPath(path))}`).join("");
     const trace = run?.hash === undefined ? "" : `.${run.hash.slice(0, TRACE_DIGITS)}`;
     const check = run === null ? "" : ` --check ${scenarioDigest(this.#suite, run.scenario)}${trace}`;
-    return `${commandName()} replay ${subject}${suitesOptions(modules)}${findingsOption}${check}${shrink ? " --shrink" : ""}`;
+    return `${commandName()} replay ${subject}${suitesOptions(modules, realOf(this.#suite))}${findingsOption}${check}${shrink ? " --shrink" : ""}`;
   }
 }
 

@@ -1,6 +1,7 @@
 /** Makes the run of `replay` in the main thread, where a debugger can stop it. */
 import inspector from "node:inspector";
 import process from "node:process";
+import type { Variant } from "../../engine/harness/variant.ts";
 import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
 import { printable } from "../../engine/narration/text.ts";
 import type { BeforeEvent } from "../../engine/simulator/trace.ts";
@@ -37,9 +38,14 @@ export class DebugSession {
   }
 
   /** Returns the function that makes the run, for the suites of these modules. */
-  retell(modules: readonly string[]): (task: ReplayTask) => Promise<ReplayResult> {
+  retell({ modules, real }: Variant): (task: ReplayTask) => Promise<ReplayResult> {
     return async (task) => {
-      const suite = await new ViolationAttributor(new PatchedSuites(modules), task.suite, [], task.bug ?? null).suite();
+      const suite = await new ViolationAttributor(
+        new PatchedSuites(modules, real),
+        task.suite,
+        [],
+        task.bug ?? null,
+      ).suite();
       // An audit repeats the run and its calls, so each breakpoint would be hit several times.
       if (suite.isAudited === true) warn("seatrial: a debugged run is not audited for state outside the machine");
       return outsidePromiseJobs(suite, () =>

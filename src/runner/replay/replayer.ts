@@ -5,6 +5,7 @@ import { MessageChannel } from "node:worker_threads";
 import type { Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AttemptAddress } from "../../engine/harness/search-rows.ts";
+import { encodeVariant, realOf, type Variant } from "../../engine/harness/variant.ts";
 import { printable } from "../../engine/narration/text.ts";
 import type { LineFormat } from "../../engine/narration/trace-lines.ts";
 import { setStatus } from "../../os/heartbeat.ts";
@@ -36,8 +37,8 @@ export class Replayer {
   #shrunk: Scenario | null = null;
 
   /** @param workersMax the number of workers that shrinking may use */
-  constructor(modules: readonly string[], runSecondsMax = Number.POSITIVE_INFINITY, workersMax = 1) {
-    this.#pool = new WorkerPool({ workers: 1, workersMax, suites: modules });
+  constructor({ modules, real }: Variant, runSecondsMax = Number.POSITIVE_INFINITY, workersMax = 1) {
+    this.#pool = new WorkerPool({ workers: 1, workersMax, suites: modules, real });
     this.#modules = modules;
     this.#runSecondsMax = runSecondsMax;
   }
@@ -159,7 +160,7 @@ export class Replayer {
     implied?: string,
   ): Promise<Regression> {
     const verdict = replay.outcome.kind === "ended" ? replay.outcome.result.verdict : null;
-    let module: string | undefined;
+    let [module] = encodeVariant([], realOf(suite));
     for (const candidate of this.#modules)
       if (candidate !== implied && (await suitesIn(candidate)).includes(suite)) module = candidate;
     return { suite, scenario, verdict, finding: known[0]?.id, module, formerly: failure?.property };

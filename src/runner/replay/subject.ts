@@ -4,10 +4,11 @@ import { scenarioOf } from "../../engine/harness/campaign.ts";
 import type { AttemptAddress } from "../../engine/harness/search-rows.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { SourceDocument } from "../loader/document.ts";
-import { type RealOptions, realModules, realSuitesOf } from "../loader/real-components.ts";
+import { loadVariant } from "../loader/patched-suites.ts";
+import { type RealOptions, realComponentsFor, realSuitesOf } from "../loader/real-components.ts";
 import { readScenarioDocument } from "../loader/scenario-size.ts";
 import { loadScenarioOrFailure, modulesNamedIn, realOptionsFor, validateScenario } from "../loader/scenarios.ts";
-import { loadSuites, suiteNamed } from "../loader/suites.ts";
+import { suiteNamed } from "../loader/suites.ts";
 import { UsageError } from "../loader/usage-error.ts";
 import { warn } from "../loader/writing.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
@@ -59,26 +60,26 @@ export async function loadReplaySource(
   what: string | undefined,
   options: ReplaySourceOptions,
   format?: ScenarioFormat,
-  { modules, name } = suitesToLoad(what, options, format),
+  { modules, real, name } = suitesToLoad(what, options, format),
   choose: ChooseAttempt = async (run) => run,
 ) {
-  const suites = await loadSuites(modules, name === undefined ? [] : [name]);
+  const suites = await loadVariant({ modules, real }, name === undefined ? [] : [name]);
   const source = await outsidePromiseJobs(suites, () => resolveSource(what, suites, options, choose, format));
-  return { source, suites, modules };
+  return { source, suites, modules, real };
 }
 
-/** Returns the user's modules that the arguments need, and the name of their suite unless all suites are needed. */
+/** Returns the variant that the arguments need, and the name of their suite unless all suites are needed. */
 export function suitesToLoad(what: string | undefined, options: ReplaySourceOptions, format?: ScenarioFormat) {
   const files = what !== undefined && !isSeed(what) && format === undefined ? [what] : [];
   const wanted = realOptionsFor(files, options);
   const suite =
     format?.suite ?? (options.findings === undefined || wanted.real ? suiteNameOf(what, options) : undefined);
-  const real = realModules(wanted, suite === undefined ? realSuitesOf(wanted) : [suite]);
+  const real = realComponentsFor(wanted, suite === undefined ? realSuitesOf(wanted) : [suite]);
   const own = options.suites ?? files.flatMap(modulesNamedIn);
-  const modules = [...own, ...real, ...(format === undefined ? [] : [format.module])];
+  const modules = [...own, ...(format === undefined ? [] : [format.module])];
   // Load all suites if the user names findings, because those may be about any suite.
   const name = options.findings !== undefined ? undefined : suite;
-  return { modules, name };
+  return { modules, real, name };
 }
 
 /** Returns the name of the suite that the arguments need, or undefined if they name none, which is reported later. */
@@ -114,7 +115,7 @@ async function resolveSource(
   if (options.suite !== undefined && source.suite.name !== options.suite)
     throw new UsageError(`${source.name}: is for the suite ${source.suite.name}, not ${options.suite}`);
   // This refuses a suite that has no real components.
-  realModules(options, [source.suite.name]);
+  realComponentsFor(options, [source.suite.name]);
   if (options.check !== undefined) verify(source, options.check, isBySeed || source !== given);
   return source;
 }

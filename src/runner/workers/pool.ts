@@ -5,6 +5,7 @@ import type { MessagePort } from "node:worker_threads";
 import { Piscina } from "piscina";
 import type { BatchResult } from "../../engine/harness/campaign.ts";
 import { TaskError } from "../../engine/harness/condition-error.ts";
+import type { Variant } from "../../engine/harness/variant.ts";
 import type { FileHits } from "../../instrumentation/counters.ts";
 import { HitLedger } from "../coverage/hits.ts";
 import { type CoverageSettings, readCoverageSettings } from "../coverage/settings.ts";
@@ -24,6 +25,7 @@ export interface PoolOptions {
   readonly workersMax?: number | undefined;
   /** The user's modules that define suites. */
   readonly suites: readonly string[];
+  readonly real?: Variant["real"];
   /** The known findings. A violation that they explain is not reported as a violation. */
   readonly findings?: readonly PatchedFinding[];
   /** Whether workers measure coverage. `true`: with the settings of the project in the current directory. */
@@ -51,12 +53,12 @@ export class WorkerPool implements TaskRunner {
   #laterFindings: readonly PatchedFinding[] | null = null;
 
   /** @throws UsageError when the settings for coverage cannot be read */
-  constructor({ workers, workersMax = workers, suites, findings = [], coverage = false }: PoolOptions) {
+  constructor({ workers, workersMax = workers, suites, real, findings = [], coverage = false }: PoolOptions) {
     this.workers = workers;
     this.#workersMax = Math.max(workers, workersMax);
     this.coverage = coverage === true ? readCoverageSettings() : coverage || null;
     const measuring = this.coverage !== null && { coverage: this.coverage, mayHaveCluster: !definesNoCluster(suites) };
-    const workerData: WorkerData = { suites, findings, ...measuring };
+    const workerData: WorkerData = { suites, real, findings, ...measuring };
     this.#piscina = new Piscina({
       filename: fileURLToPath(new URL("./worker.mjs", import.meta.url)),
       minThreads: workers,

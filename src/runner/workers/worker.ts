@@ -15,13 +15,14 @@ import type { PoolOptions } from "./pool.ts";
 import { FEW_RUNS, setOptimizationDelayed, tuneV8For } from "./v8-flags.ts";
 
 export type WorkerData = Required<Pick<PoolOptions, "suites" | "findings">> & {
+  readonly real?: PoolOptions["real"];
   readonly coverage?: CoverageSettings;
   /** Whether a module may define a simulation with a cluster. Only workers that measure coverage need to know. */
   readonly mayHaveCluster?: boolean;
 };
 
-const { suites, findings } = workerData as WorkerData;
-const patchedSuites = new PatchedSuites(suites);
+const { suites, real, findings } = workerData as WorkerData;
+const patchedSuites = new PatchedSuites(suites, real);
 
 /** Performs a task. The first task with a suite loads it. */
 export async function performInWorker(kind: TaskKind, input: Tasks[TaskKind]["input"]): Promise<unknown> {

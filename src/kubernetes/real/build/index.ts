@@ -3,6 +3,7 @@ import "../../../programs/sandbox/for-runner.ts";
 import { existsSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
+import type { RealBinary } from "../../../engine/harness/variant.ts";
 import {
   BuildRefusal,
   type GoProgram,
@@ -37,7 +38,7 @@ interface Recipe {
  * @throws BuildRefusal
  */
 export function buildReal(source: RealSource, checkout: string | undefined): RealBuild {
-  const origin = checkout === undefined ? `Kubernetes ${PINNED_RELEASE}` : `the checkout ${checkout}`;
+  const origin = originOf(checkout);
   const key = `seatrial:real:${source.folder}:${origin}`;
   let recipe = (getEnvironmentData(key) as Recipe | undefined) ?? recipeFor(source, checkout);
   for (;;) {
@@ -45,7 +46,7 @@ export function buildReal(source: RealSource, checkout: string | undefined): Rea
     try {
       const program = prepareGoProgram(main, {}, testedModule(source, origin, root, fixes));
       setEnvironmentData(key, recipe);
-      return { program, origin, fixes, missingFixes: Object.keys(source.fixes).filter((id) => !fixes.includes(id)) };
+      return buildOf(source, origin, program, fixes);
     } catch (error) {
       // A fix may use names that a checkout no longer has.
       const left = fixes.filter(
@@ -55,6 +56,26 @@ export function buildReal(source: RealSource, checkout: string | undefined): Rea
       recipe = { ...recipe, fixes: left };
     }
   }
+}
+
+/**
+ * Opens a program that another machine has built. This needs neither Go nor the checkout.
+ *
+ * @throws BuildRefusal if the file is not that program
+ */
+export function openBinary(source: RealSource, checkout: string | undefined, binary: RealBinary): RealBuild {
+  const program = prepareGoProgram(binary.file);
+  if (program.hash !== binary.hash)
+    throw new BuildRefusal(binary.file, `expected the binary with the SHA-256 ${binary.hash}, not ${program.hash}`);
+  return buildOf(source, originOf(checkout), program, binary.fixes);
+}
+
+function originOf(checkout: string | undefined): string {
+  return checkout === undefined ? `Kubernetes ${PINNED_RELEASE}` : `the checkout ${checkout}`;
+}
+
+function buildOf(source: RealSource, origin: string, program: GoProgram, fixes: readonly string[]): RealBuild {
+  return { program, origin, fixes, missingFixes: Object.keys(source.fixes).filter((id) => !fixes.includes(id)) };
 }
 
 function recipeFor(source: RealSource, checkout: string | undefined): Recipe {

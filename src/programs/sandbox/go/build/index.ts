@@ -57,10 +57,15 @@ export function isGoProgram(path: string): boolean {
   return stat === undefined ? shippedFor(path).length > 0 : stat.isDirectory() || /\.(go|wasm)$/.test(path);
 }
 
-const prepared = new Map<string, Shipment & { readonly program: GoProgram }>();
+interface PreparedGoProgram extends Shipment {
+  readonly program: GoProgram;
+  readonly tested: TestedModule | undefined;
+}
+
+const prepared = new Map<string, PreparedGoProgram>();
 
 /** The Go programs that this thread has prepared. */
-export function preparedGoPrograms(): readonly (Shipment & { readonly program: GoProgram })[] {
+export function preparedGoPrograms(): readonly PreparedGoProgram[] {
   return [...prepared.values()];
 }
 
@@ -77,7 +82,7 @@ export function prepareGoProgram(path: string, options: GoOptions = {}, tested?:
   const inherited = isMainThread ? undefined : (getEnvironmentData(key) as GoProgram | undefined);
   const program = inherited ?? findOrBuild(path, options, tested);
   setEnvironmentData(key, program);
-  prepared.set(key, { path, options, program });
+  prepared.set(key, { path, options, program, tested });
   return program;
 }
 
