@@ -2,13 +2,25 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { Loose } from "../../../properties/cluster/testing.ts";
 import { leadersOf } from "../../../properties/controllers/leaders.ts";
 import { HAS_GO } from "../../../test/go.ts";
 import { differingVariants } from "../../engine/harness/differing-variants.ts";
 import { runScenario } from "../../engine/harness/run.ts";
+import type { RealBinary } from "../../engine/harness/variant.ts";
 import { prepareGoProgram } from "../../programs/sandbox/go/build/index.ts";
+import { BaseComparer } from "../../runner/campaign/base-comparer.ts";
+import { failureOf, foundRunOf } from "../../runner/failure-files.ts";
+import { loadVariant } from "../../runner/loader/patched-suites.ts";
+import { PROJECT_ROOT } from "../../runner/loader/project.ts";
+import { connectQueue } from "../../runner/queue/connection.ts";
+import { openCoordinator } from "../../runner/queue/coordinator.ts";
+import { packUserCode, resolveUserCodePaths } from "../../runner/queue/own-code.ts";
+import { HAS_REDIS, TestRedis } from "../../runner/queue/testing.ts";
+import { QueueWorker } from "../../runner/queue/worker.ts";
+import { ReplayCommands } from "../../runner/replay/command.ts";
+import { WorkerPool } from "../../runner/workers/pool.ts";
 import { scenarioWith } from "../cluster/scenario/scenario.ts";
 import type { RealBuild } from "./build/index.ts";
 import { goSourcesIn } from "./build/workspace.ts";
@@ -67,6 +79,17 @@ function heardIn(scenario: Loose) {
   return { ...result, heard };
 }
 
+/** Loads the small controller as the runner does, as if it had been built from a checkout. */
+async function loadSmall(binary: Partial<RealBinary> = {}, modules: string[] = []) {
+  const { file, hash, root } = build.program;
+  const real = [
+    { suite: "control-plane", checkout: module, binary: { file, hash, root, fixes: build.fixes, ...binary } },
+  ];
+  const [suite] = await loadVariant({ modules, real }, ["control-plane"]);
+  const size = { seed: 1, runs: 1, shard: { index: 0, of: 1 }, profile: suite!.profiles["quick"]! };
+  return { suite: suite!, real, plan: { suite: suite!.name, ...size, stored: scenarioOf("crash") } };
+}
+
 describe.skipIf(!HAS_GO)("a Go program in place of a controller's model", () => {
   beforeAll(buildSmallController, 300_000);
   afterAll(() => rmSync(module, { recursive: true, force: true }));
@@ -114,5 +137,70 @@ describe.skipIf(!HAS_GO)("a Go program in place of a controller's model", () => 
         ),
       },
     });
+  });
+
+  test.skipIf(!HAS_REDIS)("runs on a queue, whose worker gets the binary", async () => {
+    const { suite, real, plan } = await loadSmall();
+    const redis = await TestRedis.start();
+    onTestFinished(() => redis.remove());
+    const pool = new WorkerPool({ workers: 1, suites: [], real });
+    const own = { modules: [], findings: [], results: [] };
+    const coordinator = await openCoordinator(redis.url, pool, [{ suite, plan }], own, () => {});
+    const connection = await connectQueue(redis.url, () => {});
+    const over = new AbortController();
+    const working = QueueWorker.work(connection, 1, { signal: over.signal, say: () => {} });
+    onTestFinished(async () => {
+      over.abort();
+      await Promise.all([working, coordinator.close(true), pool.close()]);
+      connection.redis.disconnect();
+    });
+    const limits = { runSecondsMax: 300, secondsMax: 300, signal: over.signal };
+    const { tally } = await coordinator.campaign(plan, { bail: false, selfCheck: false, ...limits });
+    const { hash } = runScenario(suite, plan.stored);
+    expect(tally.violations).toMatchObject([{ hash, violation: { property: "real/components-do-not-crash" } }]);
+    const { own: packed } = await packUserCode({ ...own, real });
+    expect(resolveUserCodePaths(packed, "/bundle").real![0]!.binary.file).toMatch(/^\/bundle\//);
+  });
+
+  test("is refused if its binary is another one, or a module replaces its suite", async () => {
+    await expect(loadSmall({ hash: "abc" })).rejects.toThrow("expected the binary with the SHA-256 abc");
+    const file = join(module, "suites.mjs");
+    const fixture = new URL("../../../test/fixtures/suites.ts", import.meta.url);
+    writeFileSync(
+      file,
+      `export const SUITES = [{ ...(await import("${fixture}")).SUITES[0], name: "control-plane" }];`,
+    );
+    await expect(loadSmall({}, [file])).rejects.toThrow("which one of your modules replaces");
+  });
+
+  test("is named in its failure file and its replay command", async () => {
+    const { suite, plan } = await loadSmall();
+    const result: Loose = runScenario(suite, plan.stored);
+    const run = { ...result, ...result.verdict, scenario: plan.stored, run: 0 };
+    const { modules } = failureOf(foundRunOf({ plan, modules: [], suite }, run), null, "");
+    expect(modules).toEqual([`seatrial:real?suite=control-plane&${new URLSearchParams({ kubernetes: module })}`]);
+    expect(new ReplayCommands(suite, { modules: [] }).forScenario(run, false)).toContain(" --real --kubernetes ");
+  });
+
+  test.each([
+    ["no checkout", null, /no version of its own of the checkout/],
+    ["the changed checkout", module, /no version of its own of the checkout/],
+    // The refusal shows that the base builds this folder, and runs neither the binary of the change nor the models.
+    ["a checkout of its own", join(module, "link"), /link: expected a checkout of Kubernetes/],
+  ])("does not run at a base that has %s", async (_, counterpart, reason) => {
+    const { suite, plan } = await loadSmall();
+    const files = { directory: module, seatrial: PROJECT_ROOT, counterpartOf: () => counterpart };
+    const base: Loose = { label: { name: "main" }, files: () => files };
+    const context: Loose = {
+      modules: [],
+      progress: { say() {} },
+      runSecondsMax: 300,
+      signal: new AbortController().signal,
+    };
+    const comparer = new BaseComparer(base, context, suite, plan);
+    onTestFinished(() => comparer.close());
+    const result: Loose = runScenario(suite, plan.stored);
+    const comparison = await comparer.compare({ ...result, ...result.verdict, scenario: plan.stored });
+    expect(comparison).toMatchObject({ isPreexisting: false, reason: expect.stringMatching(reason) });
   });
 });

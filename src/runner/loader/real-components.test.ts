@@ -2,17 +2,18 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { decodeVariant, encodeVariant } from "../../engine/harness/variant.ts";
 import { suitesOptions } from "../failure-files.ts";
 import { planCampaign, type RunOptions } from "../run.ts";
-import { realModules, realOptionsOf } from "./real-components.ts";
+import { realComponentsFor } from "./real-components.ts";
 import { realOptionsFor } from "./scenarios.ts";
 
-test("the options of real components come back from their module, and are printed as flags", () => {
-  const options = { real: true, kubernetes: "../my k8s&co", compare: true };
-  const modules = realModules(options, ["control-plane"]);
-  expect(modules.map(realOptionsOf)).toEqual([{ ...options, suite: "control-plane" }]);
-  expect(suitesOptions(modules)).toBe(" --real --kubernetes '../my k8s&co' --compare");
-  expect(realOptionsOf("seatrial:really.ts")).toBeNull();
+test("real components keep their released form in files, and are printed as flags", () => {
+  const real = realComponentsFor({ real: true, kubernetes: "../my k8s&co", compare: true }, ["control-plane"]);
+  const stored = ["seatrial:really.ts", "seatrial:real?suite=control-plane&kubernetes=..%2Fmy+k8s%26co&compare=true"];
+  expect(encodeVariant(["seatrial:really.ts"], real[0])).toEqual(stored);
+  expect(decodeVariant(stored)).toEqual({ modules: ["seatrial:really.ts"], real });
+  expect(suitesOptions([], real[0])).toBe(" --real --kubernetes '../my k8s&co' --compare");
 });
 
 test("files ask for the pinned release and for a comparison, but not for a checkout", () => {
@@ -21,7 +22,10 @@ test("files ask for the pinned release and for a comparison, but not for a check
   const [model, compared, checkout] = [{}, { real: true, compare: true }, { real: true, kubernetes: "k8s" }].map(
     (options, i) => {
       const suite = "control-plane";
-      writeFileSync(join(folder, `${i}.json`), JSON.stringify({ suite, modules: realModules(options, [suite]) }));
+      writeFileSync(
+        join(folder, `${i}.json`),
+        JSON.stringify({ suite, modules: encodeVariant([], realComponentsFor(options, [suite])[0]) }),
+      );
       return join(folder, `${i}.json`);
     },
   ) as [string, string, string];
@@ -35,9 +39,8 @@ test("files ask for the pinned release and for a comparison, but not for a check
   expect(() => realOptionsFor([model, compared], {})).toThrow("0.json is for the models");
 });
 
-test("other suites and a queue are refused before anything is built", async () => {
+test("other suites are refused before anything is built", async () => {
   const plan = (suites: string[], options: Partial<RunOptions>) => planCampaign(suites, 1, options as RunOptions);
   await expect(plan(["raft"], { real: true })).rejects.toThrow("only to control-plane and scheduler, not to raft");
   await expect(plan(["scheduler"], { real: true, compare: true })).rejects.toThrow("--compare: applies only");
-  await expect(plan([], { real: true, queue: "redis://localhost" })).rejects.toThrow("cannot run real");
 });
