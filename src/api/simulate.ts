@@ -24,6 +24,15 @@ import { checkMachineOptions } from "./options.ts";
 /** Kinds of fault that are injected unless a simulation names its own. */
 const DEFAULT_FAULTS: readonly Fault["kind"][] = ["crash", "kill", "partition", "pause", "storm", "clog"];
 
+export const DEFAULT_CHAOS_MS = 5000;
+
+/** The members of a system whose messages and states are plain data. */
+export const PLAIN_DATA: Pick<System<MachineTypes>, "messageKind" | "digestMessage" | "digestState"> = {
+  messageKind: (message) => String((message as { readonly kind?: unknown } | null)?.kind ?? "message"),
+  digestMessage: hashData,
+  digestState: hashData,
+};
+
 /** A machine and its properties. Only `machine`, `processes` and `properties` are needed. */
 export interface Simulation<T extends MachineTypes> {
   /** The pure state machine that each process runs. */
@@ -144,7 +153,7 @@ export interface SuiteDefinition<T extends MachineTypes> extends Omit<Simulation
 
 export function createSuite<T extends MachineTypes>(name: string, simulation: SuiteDefinition<T>): SimulationSuite<T> {
   const id = toKebabCase(name);
-  const { machine, ids, request, generator, chaosMs = 5000, settleMs = 10_000 } = simulation;
+  const { machine, ids, request, generator, chaosMs = DEFAULT_CHAOS_MS, settleMs = 10_000 } = simulation;
   const asked = request === undefined && simulation.workload === undefined ? [] : (simulation.requestTo ?? ids);
   const workload: Workload<T> = simulation.workload ?? machineWorkload<T>({ ids, asked }, request);
   const schema = Schema.Struct({
@@ -199,9 +208,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       })),
       calendarStartUs: (system?.calendarStartMs ?? 0) * 1000,
       connected: () => simulation.connected === true,
-      messageKind: (message) => String((message as { readonly kind?: unknown } | null)?.kind ?? "message"),
-      digestMessage: hashData,
-      digestState: hashData,
+      ...PLAIN_DATA,
       resolve: simulation.raft === undefined ? () => null : raftResolver(simulation.raft),
       survives: () => false,
       ...(simulation.supervision && { supervision: simulation.supervision() }),
@@ -228,7 +235,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
   );
 }
 
-function profilesOf(chaosMs: number, sizes: Workload<MachineTypes>["sizes"]): Readonly<Record<string, Profile>> {
+export function profilesOf(chaosMs: number, sizes: Workload<MachineTypes>["sizes"]): Readonly<Record<string, Profile>> {
   const profile = (name: keyof typeof sizes, runs: number, faultsMax: number) => [
     name,
     { name, runs, chaosMsMax: chaosMs, operationsMax: sizes[name], faultsMax, episodesMax: 0 },

@@ -4,6 +4,8 @@
 export type { ClusterTypes } from "../../models/cluster/types.ts";
 export type { ClusterContext, ClusterProperty } from "../../properties/cluster/cluster-property.ts";
 export { type ClusterLedger, clusterLedgerOf } from "../../properties/cluster/ledger.ts";
+// A suite with defaults.
+export { type CustomSuite, defineSuite, type RequestOperation } from "../api/define-suite.ts";
 export { COMMON_FAULTS, type FaultContext, faultArbitrary } from "../engine/generators/fault-arbitrary.ts";
 // Running and shrinking without the command line.
 export { sampleArbitrary } from "../engine/harness/fast-check.ts";

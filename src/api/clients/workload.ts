@@ -55,15 +55,16 @@ export interface MachineWorkload<T extends MachineTypes> extends Workload<T, Cli
 /** The number of values of a user's arbitrary from which walks choose. Generating one takes as long as ten steps. */
 const SAMPLES = 4096;
 
+/** The most requests in a run of each profile. */
+export const REQUESTS_MAX = { smoke: 6, quick: 8, ci: 12, long: 30 };
+
 /** Creates the workload that sends client requests to a state machine. */
 export function machineWorkload<T extends MachineTypes>(
   targets: Targets,
   request: Requests<T["request"]> | undefined,
 ): MachineWorkload<T> {
   const sources = isArbitrary(request) ? { request: new ValueSource("request", request, false) } : {};
-  const trackers = new WeakMap<World<T>, CallTracker<T>>();
-  const trackerOf = (world: World<T>) => trackers.get(world) ?? trackers.set(world, new CallTracker(world)).get(world)!;
-  const sizes = { smoke: 6, quick: 8, ci: 12, long: 30 };
+  const { clients, send } = trackedRequests<T>();
   const samples: Generated[] = [];
   const sample = (seed: number) => (samples[seed] ??= sources.request!.generate(seed));
   return {
@@ -79,11 +80,21 @@ export function machineWorkload<T extends MachineTypes>(
       const to = preferred !== undefined && asked.includes(preferred) ? preferred : asked[draw % asked.length]!;
       return { kind: "request", atMs: 0, to, n, ...generated };
     },
-    ...generatedStarts(targets, request === undefined ? [] : ["request"], sources, sizes),
-    clients: (world) => Object.assign(trackerOf(world), { isBusy: () => false, tally: () => undefined }),
-    perform(world, start, index) {
+    ...generatedStarts(targets, request === undefined ? [] : ["request"], sources, REQUESTS_MAX),
+    clients,
+    perform: (world, start, index) => send(world, index, start.to, requestOf(start, request, sources) as RequestOf<T>),
+  };
+}
+
+/** Returns a suite's `clients`, which keep the history, and a function that sends the request of an operation. */
+export function trackedRequests<T extends MachineTypes>() {
+  const trackers = new WeakMap<World<T>, CallTracker<T>>();
+  const trackerOf = (world: World<T>) => trackers.get(world) ?? trackers.set(world, new CallTracker(world)).get(world)!;
+  return {
+    clients: (world: World<T>) => Object.assign(trackerOf(world), { isBusy: () => false, tally: () => undefined }),
+    send(world: World<T>, index: number, to: ProcessId, request: RequestOf<T>): void {
       const id = requestId(index, 0);
-      trackerOf(world).send(id, id, start.to, requestOf(start, request, sources) as RequestOf<T>);
+      trackerOf(world).send(id, id, to, request);
     },
   };
 }

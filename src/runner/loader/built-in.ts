@@ -28,6 +28,9 @@ export const REAL_SUITES = new Map([
  */
 export const DEFAULT_TABS: readonly string[] = ["src/raft/page/tab.tsx"];
 
+/** The module whose `completeSuite` adds the defaults to the `SUITES` of a user's module. */
+export const SUITE_DEFAULTS = "src/api/define-suite.ts";
+
 export const BUILT_IN_NAMES: readonly string[] = [...BUILT_IN.keys()];
 
 /** Returns the absolute path of a built-in suite's source and the name of its export, or null for another suite. */

@@ -2,7 +2,7 @@ import { statSync } from "node:fs";
 import { isAbsolute, normalize } from "node:path";
 import { isObject } from "../../../models/kernel/index.ts";
 import { FAILURE_FORMAT, type Failure, FailureSchema } from "../../engine/harness/failure.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
+import { findLateAction, type Scenario } from "../../engine/harness/scenario.ts";
 import { failedValidation, type Validated, type ValidationError, validate } from "../../engine/harness/schema.ts";
 import { findScriptError } from "../../engine/harness/script-errors.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
@@ -145,25 +145,10 @@ export function validateScenario(suite: AnySuite, value: unknown): Validated<Sce
   const contradiction =
     suite.contradiction(scenario) ??
     findScriptError(suite, scenario) ??
-    tooLate(scenario) ??
+    findLateAction(scenario) ??
     unknownExpectation(suite, scenario) ??
     contradictoryExpectation(scenario);
   return contradiction === null ? { kind: "fits", value: scenario } : failedValidation([contradiction]);
-}
-
-/**
- * Returns a validation error if an operation or fault begins after the end of the fault phase, so that it would never
- * happen.
- */
-function tooLate({ workload, faults, phases: { chaosMs } }: Scenario): ValidationError | null {
-  for (const [list, actions] of Object.entries({ workload, faults }))
-    for (const [i, { atMs }] of actions.entries())
-      if (atMs > chaosMs)
-        return {
-          path: [list, i, "atMs"],
-          message: `expected at most ${chaosMs} (phases.chaosMs): operations and faults must begin before the chaos ends`,
-        };
-  return null;
 }
 
 /** Returns a validation error for each trigger that waits for a rule that no process of the suite has. */

@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url";
 import { takeSimulations } from "../../engine/harness/registry.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
-import { BUILT_IN_NAMES, loadBuiltIn } from "./built-in.ts";
+import { BUILT_IN_NAMES, importOwn, loadBuiltIn, SUITE_DEFAULTS } from "./built-in.ts";
 import { acceptProjectOf, registerHooks } from "./hooks/typescript.mjs";
 import { defineSimulationOf, isSimulationFile } from "./simulation-file.ts";
 import { UsageError } from "./usage-error.ts";
@@ -70,6 +70,8 @@ export async function suitesIn(module: string, query = ""): Promise<readonly Any
       await acceptProjectOf(file);
       acceptTestsIn(file);
       loaded = (await import(url)) as SuitesModule;
+      if (Array.isArray(loaded.SUITES))
+        loaded = { SUITES: loaded.SUITES.map((await importOwn(SUITE_DEFAULTS, query)).completeSuite) };
     }
   } catch (error) {
     if (isSimulationFile(file))

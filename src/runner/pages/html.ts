@@ -5,7 +5,7 @@ import { hasUnknownSecrets, hideSecrets, scenarioRedactor } from "../../engine/h
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import type { StoryLine } from "../../engine/narration/story.ts";
 import { escapeXml } from "../../engine/reporters/junit.ts";
-import { DEFAULT_TABS, loadBuiltInSecrets, locateBuiltIn } from "../loader/built-in.ts";
+import { DEFAULT_TABS, loadBuiltInSecrets, locateBuiltIn, SUITE_DEFAULTS } from "../loader/built-in.ts";
 import type { PatchedBug } from "../tasks/attribution.ts";
 import { programProcessesOf } from "../tasks/recorded.ts";
 import { redactedPage } from "../tasks/redaction.ts";
@@ -148,9 +148,10 @@ function simulating(suite: string, pageTabs: readonly string[], modules: readonl
   const own = modules.map((module, i) => `import * as own${i} from ${JSON.stringify(resolve(module))};`);
   return `
     ${own.join("\n")}
+    ${modules.length === 0 ? "" : `import { completeSuite } from ${specifierOf(SUITE_DEFAULTS)};`}
     import { takeSimulations } from ${specifierOf("src/engine/harness/registry.ts")};
     ${builtIn === null ? "const builtIn = [];" : `import { ${builtIn.exported} as builtIn } from ${specifierOf(builtIn.file)};`}
     ${runPageImports(pageTabs)}
-    const own = [${modules.map((_, i) => `...(own${i}.SUITES ?? []), `).join("")}...takeSimulations()];
+    const own = [${modules.map((_, i) => `...(own${i}.SUITES ?? []).map(completeSuite), `).join("")}...takeSimulations()];
     startRunPage(own.concat(builtIn), ${PAGE_DATA}, extensions, ${PROBES_GLOBAL});`;
 }

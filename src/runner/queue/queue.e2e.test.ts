@@ -12,7 +12,7 @@ import { runUntilIdle } from "../../programs/sandbox/node/standalone.ts";
 import { localBackend } from "../campaign/batches.ts";
 import { collectCoverage } from "../campaign/coverage.ts";
 import { VERSION } from "../loader/project.ts";
-import { loadSuites, suiteNamed, suitesIn } from "../loader/suites.ts";
+import { loadSuites, suiteNamed } from "../loader/suites.ts";
 import { LocalBatchRunner } from "../workers/batch-runner.ts";
 import { WorkerPool } from "../workers/pool.ts";
 import { packBundle, unpackBundle } from "./bundle.ts";
@@ -259,7 +259,7 @@ test("own simulations travel with the packages that they import", async () => {
     writeFileSync(join(project, file), text);
   };
   write("package.json", '{"type": "module"}');
-  write("simulation.js", 'import { limit } from "./lib/limit.js";\nexport const SUITES = [{ name: "own", limit }];\n');
+  write("simulation.js", 'import { limit } from "./lib/limit.js";\nexport { limit };\n');
   write("lib/limit.js", 'import { three } from "linked";\nexport const limit = three;\n');
   write("store/linked/package.json", '{"name": "linked", "main": "a.js", "dependencies": {"deeper": "1"}}');
   write("store/linked/a.js", 'exports.three = require("deeper") + 1;\n');
@@ -272,7 +272,7 @@ test("own simulations travel with the packages that they import", async () => {
   const { own: code, parcel: bundle } = await packUserCode(own);
   const folder = unpackBundle(bundle!.hash, bundle!.bytes);
   const { suites } = resolveUserCodePaths(code, folder);
-  expect(await suitesIn(suites[0]!)).toEqual([{ name: "own", limit: 3 }]);
+  expect((await import(suites[0]!)).limit).toBe(3);
   expect(readdirSync(folder)).not.toContain("reports");
   expect(readdirSync(join(folder, "node_modules")).sort()).toEqual(["deeper", "linked", "seatrial"]);
   // A cleaner removes a single file.
