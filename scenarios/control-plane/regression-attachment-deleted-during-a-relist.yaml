@@ -44,6 +44,6 @@ faults:
 
 phases: { chaosMs: 40000, settleMs: 60000 }
 
-expect: { verdict: holds, regressionOf: workloads/lifecycle/attachments-follow-pods }
+expect: { verdict: holds, regressionOf: workloads/lifecycle/attachments-follow-pods, variations: 0 }
 
 # Source: kubernetes pkg/volume/csi/csi_attacher.go, waitForVolumeAttachmentWithLister

@@ -23,4 +23,4 @@ faults:
 
 phases: { chaosMs: 25000, settleMs: 60000 }
 
-expect: { regressionOf: workloads/apps/idle-databases-are-done }
+expect: { regressionOf: workloads/apps/idle-databases-are-done, variations: 0 }

@@ -96,4 +96,4 @@ faults:
   - { kind: crash, atMs: 26900, target: m2, downMs: 4500 }
   - { kind: kill, atMs: 32350, target: kubelet-1, downMs: 100 }
 phases: { chaosMs: 33000, stayDown: [ node-1 ] }
-expect: { verdict: holds, regressionOf: workloads/deleted-objects-go }
+expect: { verdict: holds, regressionOf: workloads/deleted-objects-go, variations: 0 }

@@ -29,4 +29,4 @@ workload:
 
 phases: { chaosMs: 15000 }
 
-expect: { regressionOf: apiserver/invalid-changes-are-refused }
+expect: { regressionOf: apiserver/invalid-changes-are-refused, variations: 0 }

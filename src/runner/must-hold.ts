@@ -10,10 +10,11 @@ import { runBatch } from "../engine/searches/batch.ts";
 import { searchesOf } from "../engine/searches/strategies.ts";
 import { campaignResultOf } from "./campaign/run-suites.ts";
 import { failureFileName, failureOf, fileReplayCommand, foundRunOf, OutputFiles } from "./failure-files.ts";
-import { mismatchOf, scenarioOfEntry } from "./loader/corpus.ts";
+import { formerPropertyOf, mismatchOf, scenarioOfEntry } from "./loader/corpus.ts";
 import { refuseIgnoredEdits } from "./loader/edited-sources.ts";
 import { withMissedActions } from "./loader/missed-actions.ts";
 import { verdictLines } from "./replay/report.ts";
+import { recheckSteps } from "./tasks/recheck.ts";
 import { redactBatch } from "./tasks/redaction.ts";
 import { replayScenario } from "./tasks/replay.ts";
 import { shrinkViolation } from "./tasks/tasks.ts";
@@ -37,11 +38,15 @@ export function mustHold(suite: AnySuite, test: TestRun): void {
   };
   const corpus = emptyTotals();
   for (const entry of planned.corpus) {
-    const result = withMissedActions(entry, runAudited(suite, scenarioOfEntry(entry)));
+    const scenario = scenarioOfEntry(entry);
+    const own = withMissedActions(entry, runAudited(suite, scenario));
+    const property = formerPropertyOf(entry, own);
+    const checked = property === null ? null : recheckSteps(suite, { scenario, property, result: own }).next().value;
+    const result = checked?.result ?? own;
     addRun(corpus, result);
     const why = result.verdict.kind === "unknown" ? `: ${result.verdict.reason}` : "";
     if (result.verdict.kind === "unknown" || mismatchOf(entry, result) !== null)
-      fail(scenarioOfEntry(entry), entry.file, `${suite.summary}: ${entry.file} does not end as it should${why}`);
+      fail(checked?.failing ?? scenario, entry.file, `${suite.summary}: ${entry.file} does not end as it should${why}`);
   }
   const tally = new BatchCollector();
   // The searches of single components would soon meet a known finding.
@@ -59,7 +64,7 @@ export function mustHold(suite: AnySuite, test: TestRun): void {
     new OutputFiles().writeFailure(file, failureOf(found, shrunk, fileReplayCommand(file, modules)));
     fail(shrunk.scenario, file);
   }
-  const unknown = planned.unreadable.map((reason) => ({ run: null, reason }));
+  const unknown = planned.unreadable.map((reason) => ({ run: null, reason, isDropped: true }));
   const facts = { tally, corpus, unknown, plannedRuns: plan.runs, violations: [], wallSeconds: 0 };
   const faults = tally.faults.map((fault) => ({
     ...fault,

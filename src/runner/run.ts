@@ -2,7 +2,7 @@
 
 import { statSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import type { CampaignPlan } from "../engine/harness/campaign.ts";
 import type { Scenario } from "../engine/harness/scenario.ts";
 import type { AnySuite } from "../engine/harness/suite.ts";
@@ -14,11 +14,13 @@ import type { CampaignReports, ReportingOptions } from "./campaign/reports.ts";
 import { campaignResultOf, runSuites, type SuitePlan } from "./campaign/run-suites.ts";
 import type { Session } from "./campaign/suite-run.ts";
 import { BUILT_IN_NAMES } from "./loader/built-in.ts";
-import { type CorpusEntry, corpusAtPaths, filesAt, namedScenarios, savedFailures } from "./loader/corpus.ts";
+import { type CorpusEntry, corpusAtPaths, filesAt, isSavedRegression, savedFailures } from "./loader/corpus.ts";
 import { loadVariant } from "./loader/patched-suites.ts";
+import { PROJECT_ROOT } from "./loader/project.ts";
 import { type RealOptions, realComponentsFor, realSuitesOf } from "./loader/real-components.ts";
+import { findScenarios, type SuiteModule } from "./loader/regressions.ts";
 import { readScenarioDocument } from "./loader/scenario-size.ts";
-import { modulesNamedIn, realOptionsFor } from "./loader/scenarios.ts";
+import { type LoadedScenario, modulesNamedIn, realOptionsFor } from "./loader/scenarios.ts";
 import { readSearchCorpus } from "./loader/search-corpus.ts";
 import { assertSuitesExist, pickSuites, suitesIn } from "./loader/suites.ts";
 import { UsageError } from "./loader/usage-error.ts";
@@ -89,9 +91,12 @@ export async function planCampaign(given: readonly string[], seed: number, optio
     const runs = options.runs ?? (options.time === undefined ? settings.profile.runs : RUNS_UNBOUNDED);
     return { suite: suite.name, seed, runs, shard: options.shard ?? { index: 0, of: 1 }, ...settings };
   };
+  const moduleOf = new Map<string, SuiteModule>();
+  for (const file of named)
+    for (const { name } of await suitesIn(file)) moduleOf.set(name, { file, names: suites.map((one) => one.name) });
   const plans =
     options.scenario === undefined
-      ? picked.map((suite) => withCorpus(suites, suite, planOf(suite), options))
+      ? picked.map((suite) => withCorpus(suites, suite, planOf(suite), options, moduleOf.get(suite.name)))
       : planFiles(corpusAtPaths(suites, options.scenario), picked, planOf);
   const workers = Math.max(...plans.map((plan) => usefulWorkers(plan, options.workers !== undefined)));
   return {
@@ -131,25 +136,42 @@ function usefulWorkers({ suite, plan, corpus }: SuitePlan, isAsked: boolean): nu
  * Adds earlier failures, named scenarios and the search corpus to a plan. In a sharded campaign, only the first shard
  * runs them.
  */
-function withCorpus(suites: readonly AnySuite[], suite: AnySuite, plan: CampaignPlan, options: RunOptions): SuitePlan {
+function withCorpus(
+  suites: readonly AnySuite[],
+  suite: AnySuite,
+  plan: CampaignPlan,
+  options: RunOptions,
+  module: SuiteModule | undefined,
+): SuitePlan {
   const { runs, shard, profile } = plan;
   if (runs > 0 && runs <= shard.index)
     throw new UsageError(
       `--shard ${shard.index + 1}/${shard.of}: ${suite.name} has only ${pluralize(runs, "run")}, none of them in this part`,
     );
-  // The scenarios of the corpus have objects of their own, and would say nothing about the user's manifests.
-  if (options.manifests !== undefined || shard.index > 0) return { suite, plan, corpus: [], unreadable: [] };
+  if (shard.index > 0) return { suite, plan, corpus: [], unreadable: [] };
   const stored = options.searchCorpus === undefined ? [] : readSearchCorpus(options.searchCorpus, suite);
   if (!options.corpus) return { suite, plan, corpus: stored, unreadable: [] };
-  const { entries, unreadable } = savedFailures(suites, suite, options.reports);
-  const named = namedScenarios(suites, suite, profile.regressionsOnly);
-  const all = [...entries, ...named];
+  const named = findScenarios(suites, suite, module, profile.regressionsOnly || options.manifests !== undefined);
+  if (options.manifests !== undefined)
+    return { suite, plan, corpus: [], unreadable: [...named.dropped, ...named.entries.flatMap(droppedByManifests)] };
+  const failures = savedFailures(suites, suite, options.reports);
+  const unreadable = [...failures.unreadable, ...named.dropped];
+  const all = [...failures.entries, ...named.entries];
   const left = all.filter((entry) => realComponentsIn(entry) !== null && !isFor(options, entry));
   const corpus = [...all.filter((entry) => isFor(options, entry)), ...stored];
   if (left.length === 0) return { suite, plan, corpus, unreadable };
   const files = left.map(({ file }) => file).join(", ");
   const campaign = [suite.campaign, `These files did not run, because they need --real or --compare: ${files}`];
   return { suite: { ...suite, campaign: campaign.filter(Boolean).join(". ") }, plan, corpus, unreadable };
+}
+
+/**
+ * The scenarios of the corpus have objects of their own, and would say nothing about the user's manifests. Returns the
+ * message for a regression of the user that is therefore left out.
+ */
+function droppedByManifests(entry: LoadedScenario): readonly string[] {
+  if (!isSavedRegression(entry) || resolve(entry.file, "../../..") === PROJECT_ROOT) return [];
+  return [`${entry.file}: does not run with --manifests. Run it with --scenario, and add --no-corpus to this command`];
 }
 
 function realComponentsIn(entry: CorpusEntry): RealComponents | null {

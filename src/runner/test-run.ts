@@ -4,6 +4,7 @@
  */
 import { join } from "node:path";
 import type { Bounds } from "../engine/explorer/types.ts";
+import { simulationNames } from "../engine/harness/registry.ts";
 import type { CampaignResult } from "../engine/harness/result.ts";
 import type { AnySuite } from "../engine/harness/suite.ts";
 import { caveatsOf, footnotesOf } from "../engine/harness/verdict.ts";
@@ -14,7 +15,8 @@ import type { Base } from "./base/base.ts";
 import { localBackend } from "./campaign/batches.ts";
 import { runSuites, type SuitePlan } from "./campaign/run-suites.ts";
 import { OutputFiles } from "./failure-files.ts";
-import { namedScenarios, savedFailures } from "./loader/corpus.ts";
+import { savedFailures } from "./loader/corpus.ts";
+import { findScenarios } from "./loader/regressions.ts";
 import type { LoadedScenario } from "./loader/scenarios.ts";
 import { UsageError } from "./loader/usage-error.ts";
 import { warn } from "./loader/writing.ts";
@@ -49,7 +51,7 @@ export interface TestRun {
 /** Runs the corpus and the generated scenarios of a suite, up to the first violation. */
 export async function runTest(suite: AnySuite, test: TestRun): Promise<CampaignResult> {
   const base = test.base ? (await import("./base/base.ts")).findBase(test.base, "SEATRIAL_BASE") : undefined;
-  return runPlanned(planTest(suite, test), test, base);
+  return runPlanned(planTest(suite, test, simulationNames()), test, base);
 }
 
 /** Explores a suite exhaustively, up to the first violation. */
@@ -96,12 +98,19 @@ function runPlanned(
   });
 }
 
-export function planTest(suite: AnySuite, { runs, seed, reports }: TestRun): SuitePlan {
+/** @param names the names of all suites of the test's file, if they are known */
+export function planTest(
+  suite: AnySuite,
+  { runs, seed, reports, module }: TestRun,
+  names: readonly string[] | null = null,
+): SuitePlan {
   // Use the default profile of `seatrial run`, so that a seed gives the same runs in both. Lower its run count, so that
   // even a short test must reach every required property: nobody reads the notes of a test that passes.
   const profile = { ...(suite.profiles["quick"] ?? suite.profiles["smoke"]!), runs: Math.min(runs, TEST_RUNS) };
-  const { entries, unreadable } = savedFailures([suite], suite, reports);
-  const corpus = [...entries, ...namedScenarios([suite], suite).map(withoutExpectedFinding)];
+  const failures = savedFailures([suite], suite, reports);
+  const named = findScenarios([suite], suite, { file: module, names });
+  const corpus = [...failures.entries, ...named.entries.map(withoutExpectedFinding)];
+  const unreadable = [...failures.unreadable, ...named.dropped];
   return { suite, plan: { suite: suite.name, profile, seed, runs, shard: { index: 0, of: 1 } }, corpus, unreadable };
 }
 

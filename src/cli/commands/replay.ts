@@ -228,9 +228,9 @@ function saveRegression(regression: Regression, given: string | undefined, outpu
   const { suite, scenario } = regression;
   const file = given ?? regressionFile(regression);
   if (!output.write(file, renderRegression(regression), modeOf(regression))) return [];
-  const use = isInCorpus(suite, file)
+  const use = isInCorpus(regression, file)
     ? `Commit it: every later run ${realOf(suite) === undefined ? "" : "with --real "}tries it first.`
-    : `Later runs only try the files in ${scenarioDirectory(suite)}.`;
+    : `Later runs only try the files in ${scenarioDirectory(regression)}.`;
   const warning = holdsSecrets(suite, scenario)
     ? ["  It has values of Secrets. Replace them before you share it."]
     : [];

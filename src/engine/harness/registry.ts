@@ -17,3 +17,8 @@ export function takeSimulations(): readonly AnySuite[] {
   shared[KEY] = [];
   return suites;
 }
+
+/** Returns the names of the simulations that nobody has taken. In a test, these include all of its file. */
+export function simulationNames(): readonly string[] {
+  return (shared[KEY] ?? []).map(({ name }) => name);
+}

@@ -137,6 +137,7 @@ export const SuiteResultSchema = Schema.Struct({
       attempt: Attempt,
       reason: Schema.String,
       replay: optional(Schema.String, "The command that replays the run. The first few have it."),
+      isDropped: optional(Schema.Boolean, "Whether this is a saved failure or scenario that could not run at all."),
     }),
   ),
   reached: described(CountsByName, "How many runs reached each `sometimes` property. 0 is a gap in the campaign."),

@@ -111,7 +111,8 @@ const EVENTS_MAX = 2_000_000;
 const SPARSE = { from: 300, every: 10, skipped: 50 };
 /** The number of consecutive polls in which a single component must have converged. More would multiply its cost. */
 const COMPONENT_STAY_POLLS = 3;
-const SKIPPED_EVENTS = "a script has events that were impossible and were skipped, so it may not test what it once did";
+export const SKIPPED_EVENTS =
+  "a script has events that were impossible and were skipped, so it may not test what it once did";
 const NO_HEAL = "a script ends without a heal, so liveness was not checked in it";
 const TOO_MANY_MESSAGES = `the script was not played to its end: more than ${IN_FLIGHT_MAX} messages were in flight`;
 const WAIT_POLL_US = 20_000;

@@ -50,6 +50,10 @@ export const ExpectationSchema = described(
       Schema.String,
       "The id of the property that the scenario violated when `replay --save` wrote it.",
     ),
+    variations: optional(
+      integer(0, 100_000),
+      "With `regressionOf`: how many runs with other timings and orders must hold too. Left out: 8 to 200, by their cost.",
+    ),
     reached: withDefault(Schema.Array(Schema.String), [], "The `sometimes` properties that the run reaches."),
     notReached: withDefault(Schema.Array(Schema.String), [], "The `sometimes` properties that the run does not reach."),
     excused: optional(Schema.Boolean, "Whether the run has a liveness exemption. Left out: either is accepted."),

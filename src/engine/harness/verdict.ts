@@ -29,6 +29,7 @@ export interface Problem {
     | "missing-suite"
     | "no-runs"
     | "undecided-runs"
+    | "dropped-files"
     | "errors"
     | "unreached"
     | "untested"
@@ -101,7 +102,9 @@ function suiteProblems(
   const errors = faults.filter((fault) => fault.suite === suite.suite).length;
   if (suite.interrupted === true) add("interrupted", "the suite did not finish");
   if (errors > 0) add("errors", `${countRuns(suite, errors)} ended with an error`);
-  if (suite.unknown.length > 0) add("undecided-runs", pluralize(suite.unknown.length, "undecided run"));
+  const dropped = suite.unknown.filter(({ isDropped }) => isDropped).length;
+  if (dropped > 0) add("dropped-files", `${pluralize(dropped, "saved scenario")} did not run`);
+  if (suite.unknown.length > dropped) add("undecided-runs", pluralize(suite.unknown.length - dropped, "undecided run"));
   // Skip the remaining checks. Violations and errors end runs early, which already explains any missing runs or
   // coverage.
   if (suite.violations.length > 0 || errors > 0) return problems;

@@ -56,7 +56,7 @@ function suiteElement(suite: SuiteResult, result: CampaignResult, problems: read
     ...undecidedCases(suite),
     // Skip undecided runs and errors here, because they get their own, more detailed test cases.
     ...problems
-      .filter(({ kind }) => kind !== "undecided-runs" && kind !== "errors")
+      .filter(({ kind }) => kind !== "undecided-runs" && kind !== "dropped-files" && kind !== "errors")
       .map((problem) => problemCase(problem, problem.kind === "untested" ? sampleOf(suite)?.lines : undefined)),
     ...faults
       .filter((fault) => fault.suite === suite.suite)

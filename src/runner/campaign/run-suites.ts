@@ -16,7 +16,7 @@ export interface SuitePlan {
   readonly suite: AnySuite;
   readonly plan: CampaignPlan;
   readonly corpus: readonly CorpusEntry[];
-  /** A message for each failure file that cannot be used. Any such file leaves the suite undecided. */
+  /** A message for each saved failure or scenario that cannot run. Any such file leaves the suite undecided. */
   readonly unreadable: readonly string[];
   /** The time limit of this suite, instead of that of the context. */
   readonly secondsMax?: number;

@@ -25,8 +25,7 @@ import { unlessAborted } from "../abort.ts";
 import type { Base } from "../base/base.ts";
 import { findingRow, type KnownFinding } from "../bugs/known-findings.ts";
 import { failureOf, fileReplayCommand, foundRunOf, type OutputFiles, originIn } from "../failure-files.ts";
-import { type CorpusEntry, mismatchOf, scenarioOfEntry, violationToExplain } from "../loader/corpus.ts";
-import { withMissedActions } from "../loader/missed-actions.ts";
+import { type CorpusEntry, mismatchOf, scenarioOfEntry } from "../loader/corpus.ts";
 import { type Progress, progressOf, secondsSince } from "../progress.ts";
 import { ReplayCommands, type ReplaySettings } from "../replay/command.ts";
 import type { TaskRunner } from "../tasks/tasks.ts";
@@ -37,6 +36,7 @@ import {
   RUNS_UNBOUNDED,
   type StopReason,
 } from "./batches.ts";
+import { runCorpusEntry } from "./corpus-run.ts";
 import type { CoverageMeter } from "./coverage.ts";
 import { SearchProgress } from "./search-progress.ts";
 import type { Triage } from "./triage.ts";
@@ -149,7 +149,7 @@ async function runPhases(
     ...(await triage?.finish()),
     wallSeconds,
     mended: corpus.fixed,
-    unknown: [...unreadable.map((reason) => ({ run: null, reason })), ...corpus.unknown],
+    unknown: [...unreadable.map((reason) => ({ run: null, reason, isDropped: true })), ...corpus.unknown],
     knownFindings: context.findings.flatMap((finding) => findingRowOf(run, finding, tally, corpus.known) ?? []),
     ...(stoppedBy === "interrupt" && { interrupted: true }),
     ...(code !== undefined && { code }),
@@ -188,17 +188,11 @@ interface KnownFile {
 async function runCorpus(run: SuiteRun, entries: readonly CorpusEntry[]) {
   const { pool, progress, signal, selfCheck, plan, commands, collector } = run;
   if (entries.length > 0) progress.begin(`${plan.suite}: the corpus`);
-  const runEntry = async (entry: CorpusEntry) => {
-    const task = { suite: plan.suite, scenario: scenarioOfEntry(entry) };
-    const result = withMissedActions(entry, await pool.run("scenario", { ...task, selfCheck }));
-    const violation = violationToExplain(entry, result);
-    return { result, findings: violation === null ? null : await pool.run("explain", { ...task, violation }) };
-  };
   let done = 0;
   const count = () => progress.update(`${++done} of ${pluralize(entries.length, "file")}`);
   const answers = await Promise.all(
     entries.map((entry) =>
-      unlessAborted(runEntry(entry), signal)
+      unlessAborted(runCorpusEntry(pool, entry, selfCheck), signal)
         .catch((error: Error) => error)
         .finally(count),
     ),
@@ -209,9 +203,10 @@ async function runCorpus(run: SuiteRun, entries: readonly CorpusEntry[]) {
   const fixed: string[] = [];
   const known: KnownFile[] = [];
   // Results are taken in the order of the files, so that they do not depend on the speed of the workers.
-  for (const [i, entry] of entries.entries()) {
+  for (const [i, given] of entries.entries()) {
     const answer = answers[i]!;
     if (answer === null) continue;
+    const entry = answer instanceof Error ? given : answer.entry;
     if (answer instanceof Error) {
       const message = `${entry.file}: ${answer.message}`;
       const { seed } = scenarioOfEntry(entry);

@@ -81,6 +81,8 @@ export class Triage {
     const { verdict, hash, events } = result;
     if (verdict.kind !== "violated" || verdict.violation.property !== mismatch.property)
       return { ...mismatch, comparison: "The expectations of scenario files are not compared with the base." };
+    if (entry.kind === "scenario" && entry.variesTest === true)
+      return { ...mismatch, comparison: "The variations of regression tests are not compared with the base." };
     const found = { scenario: scenarioOfEntry(entry), violation: verdict.violation, hash, events };
     const isTest = entry.kind === "scenario" && !isInSearchCorpus(entry);
     const { isPreexisting, reason } = await this.#compare(found, isTest ? entry.file : undefined);

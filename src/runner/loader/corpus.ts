@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, statSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { obstacleOf, type RunResult, type Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
@@ -19,14 +19,30 @@ import { warn } from "./writing.ts";
 /** A scenario or failure file that is run before the generated scenarios. */
 export type CorpusEntry = LoadedScenario | LoadedFailure;
 
+export const SCENARIO_FILE = /\.(ya?ml|json)$/;
+
+/** The title of a saved scenario that had no violation. */
+export const REPLAYED_TITLE = "A replayed run";
+
+/** The files in `scenarios/SUITE` of the current directory and of seatrial itself. */
+export function namedScenarioFiles({ name }: AnySuite): readonly string[] {
+  return libraryRoots().flatMap((root) => filesIn(join(root, "scenarios", name), SCENARIO_FILE));
+}
+
+/** Whether the name or the text of a file suggests a regression test. This is much faster than parsing the file. */
+export function mayBeRegression(file: string): boolean {
+  if (basename(file).startsWith("regression-")) return true;
+  const bytes = /\.ya?ml$/.test(file) ? readFileSync(file) : "";
+  return bytes.includes("regressionOf") || bytes.includes(REPLAYED_TITLE);
+}
+
 /** The named scenarios of a suite, in the order of their names. Throws UsageError when one is invalid. */
 export function namedScenarios(
   suites: readonly AnySuite[],
   suite: AnySuite,
   regressionsOnly = false,
 ): readonly LoadedScenario[] {
-  const name = regressionsOnly ? /^regression-.*\.(ya?ml|json)$/ : /\.(ya?ml|json)$/;
-  const files = libraryRoots().flatMap((root) => filesIn(join(root, "scenarios", suite.name), name));
+  const files = namedScenarioFiles(suite).filter((file) => !regressionsOnly || mayBeRegression(file));
   return files.map((file) => loadScenario(suites, displayPath(file))).filter((entry) => entry.suite === suite);
 }
 
@@ -38,10 +54,24 @@ export function isNamedScenario({ file, suite, kind }: CorpusEntry): boolean {
 }
 
 /** Whether `replay --save` wrote a scenario, to judge by its expectation, its title or the digest in its name. */
-export function isSavedRegression(entry: LoadedScenario): boolean {
+export function isSavedRegression(entry: Pick<LoadedScenario, "file" | "scenario">): boolean {
   const { expect, title } = entry.scenario;
   const hasDefaultName = /^regression-(.+-)?[0-9a-f]{6}$/.test(entryName(entry));
-  return expect?.regressionOf !== undefined || title === "A replayed run" || hasDefaultName;
+  return expect?.regressionOf !== undefined || title === REPLAYED_TITLE || hasDefaultName;
+}
+
+/** For a failure file or a regression test whose run holds, returns the property that it once violated. Otherwise null. */
+export function formerPropertyOf(entry: CorpusEntry, { verdict }: RunResult): string | null {
+  if (verdict.kind !== "holds") return null;
+  if (entry.kind === "failure") return entry.failure.property;
+  const { expect } = entry.scenario;
+  return expect?.verdict === "holds" ? (expect.regressionOf ?? null) : null;
+}
+
+/** Returns the entry for a variation of a file's scenario. Like a scenario of a search corpus, it has no file of its own. */
+export function variationOf({ file, suite, kind }: CorpusEntry, scenario: Scenario, number: number): LoadedScenario {
+  const name = `${file}, variation ${number}`;
+  return { kind: "scenario", file: name, suite, scenario, inSearchCorpus: true, variesTest: kind === "scenario" };
 }
 
 export function isInSearchCorpus(entry: CorpusEntry): boolean {
@@ -97,7 +127,7 @@ export function filesAt(paths: readonly string[]): readonly string[] {
   return paths.flatMap((path) => {
     if (!existsSync(path)) throw new UsageError(`${path}: cannot be read: there is no such file or directory`);
     if (!statSync(path).isDirectory()) return [path];
-    const files = filesIn(path, /\.(ya?ml|json)$/);
+    const files = filesIn(path, SCENARIO_FILE);
     if (files.length > 0) return files;
     const below = readdirSync(path, { withFileTypes: true }).find((entry) => entry.isDirectory());
     const hint =
@@ -120,7 +150,7 @@ export function scenarioOfEntry(entry: CorpusEntry): Scenario {
 }
 
 /** Returns the name of a scenario or failure file in the corpus, which is its file name without the extension. */
-export function entryName({ file }: CorpusEntry): string {
+export function entryName({ file }: Pick<CorpusEntry, "file">): string {
   return basename(file).replace(/\.(ya?ml|json)$/, "");
 }
 

@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { isAbsolute, normalize } from "node:path";
+import { basename, dirname, isAbsolute, normalize, resolve } from "node:path";
 import { isObject } from "../../../models/kernel/index.ts";
 import { FAILURE_FORMAT, type Failure, FailureSchema } from "../../engine/harness/failure.ts";
 import { findLateAction, type Scenario } from "../../engine/harness/scenario.ts";
@@ -8,6 +8,8 @@ import { findScriptError } from "../../engine/harness/script-errors.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { decodeVariant } from "../../engine/harness/variant.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
+import { displayPath } from "../../os/files.ts";
+import { foldersUpFrom } from "../../os/packages.ts";
 import type { SourceDocument } from "./document.ts";
 import { withManifests } from "./manifests.ts";
 import type { RealOptions } from "./real-components.ts";
@@ -22,6 +24,8 @@ export interface LoadedScenario {
   readonly scenario: Scenario;
   /** Whether the scenario is one of many in a search corpus. If so, `file` also has its number, and is not a path. */
   readonly inSearchCorpus?: boolean;
+  /** Whether the scenario is a variation of a regression test. */
+  readonly variesTest?: boolean;
 }
 
 export interface LoadedFailure {
@@ -62,7 +66,12 @@ export function loadScenarioOrFailure(
  */
 export function modulesNamedIn(file: string): readonly string[] {
   const { module, modules } = asObject(readScenarioDocument(file).value);
-  return [module, modules].flat().filter(isProjectFile);
+  // A path counts from the folder in which the file was written, which has `scenarios` or `reports`.
+  const folder = foldersUpFrom(dirname(resolve(file))).find((one) => ["scenarios", "reports"].includes(basename(one)));
+  return [module, modules].flat().flatMap((path) => {
+    const isRelative = folder !== undefined && typeof path === "string" && !isAbsolute(path);
+    return [isRelative && displayPath(resolve(folder, "..", path)), path].find(isProjectFile) ?? [];
+  });
 }
 
 /**
@@ -170,6 +179,8 @@ function contradictoryExpectation({ expect }: Scenario): ValidationError | null 
   for (const field of ["property", "finding"] as const)
     if (expect?.[field] !== undefined && expect.verdict === "holds")
       return { path: ["expect", field], message: "only valid with `verdict: violated`" };
+  if (expect?.variations !== undefined && expect.regressionOf === undefined)
+    return { path: ["expect", "variations"], message: "only valid with `regressionOf`" };
   const both = expect?.notReached.findIndex((id) => expect.reached.includes(id)) ?? -1;
   if (both < 0) return null;
   return { path: ["expect", "notReached", both], message: "expected an id that is not in `reached`, too" };

@@ -1,12 +1,15 @@
 /** Regression scenarios, which `replay --save` writes. */
-import { dirname, join, resolve } from "node:path";
+import { dirname, join, relative, resolve, sep } from "node:path";
 import { Document, isScalar, isSeq, visit } from "yaml";
 import type { Verdict } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { printable, truncate } from "../../engine/narration/text.ts";
 import { wrapText } from "../../engine/reporters/format.ts";
-import { projectPath, propertySlug } from "../failure-files.ts";
+import { displayPath } from "../../os/files.ts";
+import { propertySlug } from "../failure-files.ts";
+import { REPLAYED_TITLE, SCENARIO_FILE } from "../loader/corpus.ts";
+import { rootForSaving } from "../loader/regressions.ts";
 import { scenarioDigest, withoutDefaults } from "./compact.ts";
 
 export interface Regression {
@@ -26,19 +29,22 @@ const LINE_WIDTH = 120;
 const EXPLANATION_LENGTH_MAX = 600;
 
 /** The directory whose scenarios every campaign of the suite tries first. */
-export function scenarioDirectory(suite: AnySuite): string {
-  return join("scenarios", suite.name);
+export function scenarioDirectory({ suite, module }: Pick<Regression, "suite" | "module">): string {
+  return displayPath(join(rootForSaving(module), "scenarios", suite.name));
 }
 
-/** Whether a file is in the suite's corpus, so that campaigns started in the current directory run it. */
-export function isInCorpus(suite: AnySuite, file: string): boolean {
-  return resolve(dirname(file)) === resolve(scenarioDirectory(suite)) && /\.(ya?ml|json)$/.test(file);
+/** Whether a file is in the suite's corpus, so that campaigns run it. */
+export function isInCorpus(regression: Regression, file: string): boolean {
+  return resolve(dirname(file)) === resolve(scenarioDirectory(regression)) && SCENARIO_FILE.test(file);
 }
 
 /** Where a regression is saved by default. The same scenario always gets the same name. */
-export function regressionFile({ suite, scenario, verdict }: Regression): string {
+export function regressionFile({ suite, scenario, verdict, module }: Regression): string {
   const property = verdict?.kind === "violated" ? `${propertySlug(suite.name, verdict.violation.property)}-` : "";
-  return join(scenarioDirectory(suite), `regression-${property}${scenarioDigest(suite, scenario).slice(0, 6)}.yaml`);
+  return join(
+    scenarioDirectory({ suite, module }),
+    `regression-${property}${scenarioDigest(suite, scenario).slice(0, 6)}.yaml`,
+  );
 }
 
 /** A short YAML scenario that fails until the violation is fixed. */
@@ -49,8 +55,8 @@ export function renderRegression({ suite, scenario, verdict, finding, module, fo
   const { suite: name, seed, system, workload, faults, phases, ...profiles } = withoutDefaults(suite, rest);
   const document = new Document({
     suite: name,
-    module: module === undefined ? undefined : projectPath(module),
-    title: title ?? (property === undefined ? "A replayed run" : `Regression of ${property}`),
+    module: module === undefined ? undefined : relative(rootForSaving(module), module).replaceAll(sep, "/"),
+    title: title ?? (property === undefined ? REPLAYED_TITLE : `Regression of ${property}`),
     ...{ seed, system, ...profiles, workload, faults, phases },
     expect: expect ?? expectationOf(property, finding),
   });

@@ -2,7 +2,7 @@
 
 import { EventEmitter, once } from "node:events";
 import { MessageChannel } from "node:worker_threads";
-import type { Violation } from "../../engine/harness/run.ts";
+import type { RunResult, Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AttemptAddress } from "../../engine/harness/search-rows.ts";
 import { encodeVariant, realOf, type Variant } from "../../engine/harness/variant.ts";
@@ -11,13 +11,16 @@ import type { LineFormat } from "../../engine/narration/trace-lines.ts";
 import { setStatus } from "../../os/heartbeat.ts";
 import { bugOfFailure, patchedBug } from "../bugs/catalogue.ts";
 import { findingsForWorkers, type KnownFinding } from "../bugs/known-findings.ts";
+import { formerPropertyOf } from "../loader/corpus.ts";
 import { withMissedActions } from "../loader/missed-actions.ts";
 import { suitesIn } from "../loader/suites.ts";
 import type { Progress } from "../progress.ts";
+import type { Recheck } from "../tasks/recheck.ts";
 import { type ReplayResult, type ReplayTask, violationOf } from "../tasks/replay.ts";
 import type { ScenarioTask } from "../tasks/tasks.ts";
 import { WorkerDeath, WorkerPool } from "../workers/pool.ts";
 import type { CampaignRun } from "./attempts.ts";
+import { ReplayCommands } from "./command.ts";
 import { recordedRunOf, renderReplayPage } from "./page.ts";
 import type { Regression } from "./regression.ts";
 import type { ReplayedRun, ReplaySource } from "./report.ts";
@@ -87,17 +90,19 @@ export class Replayer {
   }
 
   /**
-   * Runs a scenario, and finds the known findings that explain its violation.
+   * Runs a scenario, and finds the known findings that explain its violation. If it is a saved failure that holds now,
+   * but one of its variations does not, returns the run of that variation.
    *
-   * @param retell makes the run, by default in the worker
+   * @param retellHere makes the run for a debugger, instead of the worker
    * @param onRun gets the run before the search for findings, which may take longer than the run
    */
   async run(
     source: ReplaySource,
     kept: Pick<ReplayTask, "format" | "tail" | "file">,
-    retell = (task: ReplayTask) => this.#pool.run("retell", { ...task, namesCalls: true }, this.#timeout()),
+    retellHere?: (task: ReplayTask) => Promise<ReplayResult>,
     onRun?: (retold: ReplayResult) => void,
-  ) {
+  ): Promise<Omit<ReplayedRun, "width" | "paint">> {
+    const retell = retellHere ?? ((task) => this.#pool.run("retell", { ...task, namesCalls: true }, this.#timeout()));
     const task = { ...taskOf(source), ...kept, recorded: source.failure?.eventHashes };
     const replay = await retell(task).catch((error): ReplayResult => {
       if (!(error instanceof WorkerDeath)) throw error;
@@ -105,9 +110,11 @@ export class Replayer {
       return { outcome, story: [], tail: [], lines: 0, leftOut: 0, changed: null, fileFault: null };
     });
     const { outcome } = replay;
-    const judged =
-      outcome.kind === "ended" ? { ...outcome, result: withMissedActions(source.loaded, outcome.result) } : outcome;
-    const retold = { ...replay, outcome: judged };
+    const own = outcome.kind === "ended" ? withMissedActions(source.loaded, outcome.result) : null;
+    const checked = own === null || retellHere !== undefined ? null : await this.#recheck(source, own);
+    if (checked?.failing) return this.run(this.#variationOf(source, checked.failing, checked), kept, undefined, onRun);
+    const retold: ReplayResult =
+      own === null ? replay : { ...replay, outcome: { kind: "ended", result: checked?.result ?? own } };
     onRun?.(retold);
     const violation = violationOf(replay.outcome);
     if (violation !== null)
@@ -115,7 +122,35 @@ export class Replayer {
     const known = source.scenario === this.#shrunk ? [] : await this.#explain(task, violation);
     const isUnexplained = violation !== null && task.bug === undefined && known.length === 0;
     const afterFixes = isUnexplained ? await this.#pool.run("afterFixes", { ...task, violation }) : null;
-    return { ...source, retold, known, afterFixes };
+    return { ...source, retold, known, afterFixes, ...(checked && { variations: checked.variations }) };
+  }
+
+  /** Runs the variations of a saved failure that holds. Returns null for any other scenario. */
+  async #recheck(source: ReplaySource, result: RunResult): Promise<Recheck | null> {
+    const { name: file, suite, failure, loaded, variation } = source;
+    const entry = failure === null ? loaded : ({ kind: "failure", file, suite, failure } as const);
+    const property = entry && formerPropertyOf(entry, result);
+    if (property === null || variation !== undefined) return null;
+    setStatus("the scenario holds; trying other timings and orders");
+    try {
+      return await this.#pool.run("recheck", { ...taskOf(source), property, result }, this.#timeout());
+    } catch (error) {
+      const reason = `it holds, but its variations could not be run: ${(error as Error).message.split("\n")[0]}`;
+      return { variations: 0, failing: null, result: { ...result, verdict: { kind: "unknown", reason } } };
+    }
+  }
+
+  #variationOf(source: ReplaySource, scenario: Scenario, { variations, result }: Recheck): ReplaySource {
+    const commands = new ReplayCommands(source.suite, { modules: this.#modules });
+    // A command with a scenario cannot name a seeded bug.
+    const replay = source.failure?.bug ? null : commands.forScenario({ scenario, hash: result.hash }, false);
+    return {
+      ...source,
+      name: `${source.name}, variation ${variations}`,
+      scenario,
+      loaded: null,
+      variation: { replay },
+    };
   }
 
   /** Runs a scenario again, and writes its trace. A slow reader slows the run down, so that no lines pile up. */

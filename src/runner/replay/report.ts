@@ -35,6 +35,8 @@ export interface ReplaySource {
   readonly otherAttempts?: readonly string[];
   /** The end of an attempt that no scenario repeats. It is reported in place of the scenario. */
   readonly withoutScenario?: RunError | { readonly reason: string };
+  /** Set if the scenario is a variation of a saved failure, with the command that replays only this variation. */
+  readonly variation?: { readonly replay: string | null };
 }
 
 export interface ReplayedRun extends ReplaySource {
@@ -46,6 +48,8 @@ export interface ReplayedRun extends ReplaySource {
    * are applied. It is set only if no known finding explains the original violation.
    */
   readonly afterFixes?: Violation | null;
+  /** For a saved failure that holds now: the number of its variations that were run. */
+  readonly variations?: number;
   /** The maximum length of a line. */
   readonly width: number;
   readonly paint: Colors;
@@ -195,7 +199,8 @@ export function runSummaryLines(replayed: ReplayedRun): string[] {
   for (const { object, reason } of distinctExemptions(result))
     text.push(`  Liveness was checked only in part for ${printable(object)}: ${printable(reason)}.`);
   for (const remark of result.remarks ?? []) text.push(wrapText(`Note: ${printable(remark)}.`, width, "  "));
-  if (failure !== null) text.push(...compare(failure, result, replayed));
+  if (failure !== null && replayed.variation === undefined) text.push(...compare(failure, result, replayed));
+  text.push(...variationLines(replayed, result));
   const mismatch = mismatchIn(replayed, result);
   if (loaded?.scenario.expect !== undefined && result.verdict.kind !== "unknown")
     text.push(
@@ -204,6 +209,16 @@ export function runSummaryLines(replayed: ReplayedRun): string[] {
         : paint.bad(`  Not as its file expects: ${printable(mismatch.explanation)}`),
     );
   return text;
+}
+
+function variationLines({ variation, variations = 0 }: ReplayedRun, { verdict }: RunResult): string[] {
+  if (variation !== undefined)
+    return [
+      "  The saved scenario holds now, but this variation of its timing and order violates the property.",
+      ...(variation.replay === null ? [] : [`  Replay: ${printable(variation.replay)}`]),
+    ];
+  if (variations === 0 || verdict.kind !== "holds") return [];
+  return [`  The failure did not return in ${pluralize(variations, "variation")} of its timing and order.`];
 }
 
 /** Whether a run has a new violation, or does not end as its file expects. */
@@ -224,10 +239,7 @@ function compare(
 ): string[] {
   const text: string[] = [];
   const now = verdict.kind === "violated" ? verdict.violation.property : null;
-  if (now === null)
-    text.push(
-      `  When the file was written, ${printable(failure.property)} was violated. The bug is fixed, or the model has changed.`,
-    );
+  if (now === null) text.push(`  When the file was written, ${printable(failure.property)} was violated.`);
   else if (now !== failure.property)
     text.push(`  When the file was written, another property was violated: ${printable(failure.property)}`);
   for (const [name, recorded] of Object.entries(failure.binaries ?? {})) {

@@ -15,6 +15,7 @@ import { outsidePromiseJobs } from "../outside-promises.ts";
 import { type PatchedBug, ViolationAttributor } from "./attribution.ts";
 import { type BatchTask, performBatch, scenarioOfAttempt } from "./batch.ts";
 import { compareOutputs, isKill, runMutant, runOriginal } from "./mutant.ts";
+import type { RecheckTask } from "./recheck.ts";
 import { recordForPage } from "./recorded.ts";
 import { redactCounterexample, redactError, redactorFor, redactResult } from "./redaction.ts";
 import { replayScenario, streamTrace } from "./replay.ts";
@@ -103,6 +104,8 @@ const PERFORMERS = {
   },
   generate: (suite: AnySuite, task: SuiteTask & { readonly plan: CampaignPlan; readonly run: number }) =>
     scenarioOf(suite, task.plan, task.run),
+  recheck: async (suite: AnySuite, task: RecheckTask, attributor: ViolationAttributor) =>
+    (await import("./recheck.ts")).recheck(suite, task, attributor),
   retell: replayScenario,
   stream: streamTrace,
   record: (suite: AnySuite, { scenario }: ScenarioTask) => recordForPage(suite, scenario),

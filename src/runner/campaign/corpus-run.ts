@@ -1,0 +1,31 @@
+import type { RunResult } from "../../engine/harness/run.ts";
+import {
+  type CorpusEntry,
+  formerPropertyOf,
+  scenarioOfEntry,
+  variationOf,
+  violationToExplain,
+} from "../loader/corpus.ts";
+import { withMissedActions } from "../loader/missed-actions.ts";
+import type { TaskRunner } from "../tasks/tasks.ts";
+
+export interface CorpusRun {
+  /** The entry that has this result: the given one, or a variation of it that still shows its bug. */
+  readonly entry: CorpusEntry;
+  readonly result: RunResult;
+  /** The known findings that explain the violation, or null. */
+  readonly findings: readonly string[] | null;
+}
+
+/** Runs a corpus file. If it is a saved failure that holds now, also runs its variations. */
+export async function runCorpusEntry(pool: TaskRunner, entry: CorpusEntry, selfCheck: boolean): Promise<CorpusRun> {
+  const task = { suite: entry.suite.name, scenario: scenarioOfEntry(entry) };
+  const result = withMissedActions(entry, await pool.run("scenario", { ...task, selfCheck }));
+  const property = formerPropertyOf(entry, result);
+  if (property !== null) {
+    const { failing, variations, result: last } = await pool.run("recheck", { ...task, property, result });
+    return { entry: failing === null ? entry : variationOf(entry, failing, variations), result: last, findings: null };
+  }
+  const violation = violationToExplain(entry, result);
+  return { entry, result, findings: violation === null ? null : await pool.run("explain", { ...task, violation }) };
+}

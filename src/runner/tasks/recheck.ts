@@ -1,0 +1,84 @@
+/** Decides whether the bug of a saved failure is gone, after the failure's own run has held. */
+import { runAudited } from "../../engine/harness/audit.ts";
+import { nearbyRunCount, runNearby } from "../../engine/harness/nearby.ts";
+import { type RunResult, SKIPPED_EVENTS } from "../../engine/harness/run.ts";
+import type { Scenario } from "../../engine/harness/scenario.ts";
+import { StaleNameFinder } from "../../engine/harness/stale-names.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { joinNames } from "../../engine/narration/text.ts";
+import { outsidePromiseJobs } from "../outside-promises.ts";
+import type { ViolationAttributor } from "./attribution.ts";
+import { redactorFor, redactResult } from "./redaction.ts";
+import type { ScenarioTask } from "./tasks.ts";
+
+export interface RecheckTask extends ScenarioTask {
+  /** The property that the scenario violated when it was saved. */
+  readonly property: string;
+  /** The result of the scenario's own run. */
+  readonly result: RunResult;
+}
+
+export interface Recheck {
+  /** The number of variations that were run. */
+  readonly variations: number;
+  /** The last variation, if it violates the property. */
+  readonly failing: Scenario | null;
+  /** The result of that variation, or else of the scenario itself. That is undecided if the scenario is outdated. */
+  readonly result: RunResult;
+}
+
+/** Runs variations of a saved failure, until one has a violation of its property that no known finding explains. */
+export async function recheck(suite: AnySuite, task: RecheckTask, attributor: ViolationAttributor): Promise<Recheck> {
+  const search = recheckSteps(suite, task);
+  for (;;) {
+    const { done, value } = await outsidePromiseJobs(suite, () => search.next());
+    const { failing, result } = value;
+    if (done || failing === null || result.verdict.kind !== "violated") return value;
+    if ((await attributor.attribute(failing, result.verdict.violation)).kind === "new")
+      return { ...value, result: redactResult(result, redactorFor(suite, failing)) };
+  }
+}
+
+/** Yields each variation that violates the property. Returns the conclusion for the case that none of them counts. */
+export function* recheckSteps(
+  suite: AnySuite,
+  { scenario, property, result: own }: Omit<RecheckTask, "suite">,
+): Generator<Recheck, Recheck> {
+  const variations = nearbyRunCount(suite, scenario, own.events);
+  const hasProperty = suite.properties.some(({ id }) => id === property);
+  const undecided = (made: number, reason: string): Recheck => ({
+    variations: made,
+    failing: null,
+    result: { ...own, verdict: { kind: "unknown", reason } },
+  });
+  if (!hasProperty && scenario.expect?.regressionOf !== undefined)
+    return undecided(
+      0,
+      `it is a regression test of ${property}, and the suite no longer has that property. Change expect.regressionOf, or delete the file`,
+    );
+  const names = new StaleNameFinder(suite, scenario);
+  const remarks = new Set(own.remarks);
+  let undecidedRuns = 0;
+  for (let made = 1; made <= variations; made++) {
+    const { scenario: failing, result } = runNearby(names.suite, scenario, own, made - 1);
+    if (result.verdict.kind === "unknown") undecidedRuns++;
+    if (result.verdict.kind !== "violated") continue;
+    const violated = result.verdict.violation.property;
+    if (violated === property || !hasProperty) yield { variations: made, failing, result: runAudited(suite, failing) };
+    else remarks.add(`a variation of a saved failure of ${property} violates ${violated} instead`);
+  }
+  if (2 * undecidedRuns > variations)
+    return undecided(variations, `it holds, but ${undecidedRuns} of its ${variations} variations are undecided`);
+  const stale = scenario.expect?.mayMiss === true ? [] : names.finish(scenario);
+  if (stale.length > 0) {
+    const advice = scenario.expect === undefined ? "delete the file" : "set expect.mayMiss: true";
+    return undecided(
+      variations,
+      `it names ${joinNames(stale)}, which no run has any more. After a rename, put the new name into the file; otherwise ${advice}`,
+    );
+  }
+  // A fix normally makes some events of a script impossible, and the variations have made up for that.
+  if (variations > 0) remarks.delete(SKIPPED_EVENTS);
+  const { remarks: _remarks, ...rest } = own;
+  return { variations, failing: null, result: { ...rest, ...(remarks.size > 0 && { remarks: [...remarks] }) } };
+}
