@@ -20,6 +20,7 @@ export const commitOnlyCurrentTerm: RaftProperty = {
       context.violate(
         `${process.id}, leader of term ${after.currentTerm}, commits index ${after.commitIndex} of term ${term} by counting replicas`,
         { member: process.id, leaderTerm: after.currentTerm, index: after.commitIndex, term },
+        "old-term",
       );
     },
   }),

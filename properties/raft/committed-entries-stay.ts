@@ -47,6 +47,7 @@ export const committedEntriesStay: RaftProperty = {
             lastIndex: { before: lastIndex(before.log), after: kept },
             committedBy: witness.id,
           },
+          "entry-lost",
         );
       },
     };

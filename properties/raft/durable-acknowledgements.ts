@@ -67,12 +67,16 @@ export const durableAcknowledgements: RaftProperty = {
           acknowledgedBy = process.id;
         }
         if (index > committed && (role !== "leader" || index > commitIndex))
-          context.violate(`${process.id} answers that index ${index} is committed, which no leader has committed`, {
-            member: process.id,
-            index,
-            term,
-            committed,
-          });
+          context.violate(
+            `${process.id} answers that index ${index} is committed, which no leader has committed`,
+            {
+              member: process.id,
+              index,
+              term,
+              committed,
+            },
+            "never-committed",
+          );
         if (role !== "leader") return;
         committed = Math.max(committed, index);
         const members = holders(index, term);
@@ -95,6 +99,7 @@ export const durableAcknowledgements: RaftProperty = {
             leader: leader.id,
             leaderLastIndex: lastIndex(leader.state.log),
           },
+          "entry-lost",
         );
       },
     };

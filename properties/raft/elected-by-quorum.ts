@@ -57,6 +57,7 @@ export const electedByQuorum: RaftProperty = {
           context.violate(
             `${process.id} becomes leader of term ${currentTerm}, but is a learner in ${describeConfiguration(configuration)}`,
             { member: process.id, term: currentTerm, configuration },
+            "learner",
           );
           return;
         }
@@ -67,6 +68,7 @@ export const electedByQuorum: RaftProperty = {
         context.violate(
           `${process.id} becomes leader of term ${currentTerm} with votes of ${voters.join(", ")}: no quorum of ${describeConfiguration(configuration)}`,
           { member: process.id, term: currentTerm, votes: voters, configuration },
+          "no-quorum",
         );
       },
     };

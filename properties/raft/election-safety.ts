@@ -30,17 +30,25 @@ export const electionSafety: RaftProperty = {
         leaderOf.set(currentTerm, { member: process.id, incarnation: process.incarnation });
         if (leaderOf.size > TERMS_MAX) leaderOf.delete(leaderOf.keys().next().value!);
       } else if (known.member !== process.id)
-        context.violate(`${known.member} and ${process.id} both lead term ${currentTerm}`, {
-          term: currentTerm,
-          first: known.member,
-          second: process.id,
-        });
+        context.violate(
+          `${known.member} and ${process.id} both lead term ${currentTerm}`,
+          {
+            term: currentTerm,
+            first: known.member,
+            second: process.id,
+          },
+          "two-leaders",
+        );
       else if (known.incarnation !== process.incarnation)
-        context.violate(`${process.id} leads term ${currentTerm} again after a restart`, {
-          term: currentTerm,
-          member: process.id,
-          incarnations: [known.incarnation, process.incarnation],
-        });
+        context.violate(
+          `${process.id} leads term ${currentTerm} again after a restart`,
+          {
+            term: currentTerm,
+            member: process.id,
+            incarnations: [known.incarnation, process.incarnation],
+          },
+          "after-restart",
+        );
     }
 
     return {

@@ -45,6 +45,7 @@ export const leaderCompleteness: RaftProperty = {
           committed: { index: entry.index, term: entry.term, inTerm: entry.inTerm, by: entry.member },
           leaderLog: { lastIndex: lastIndex(state.log), termAtIndex: found < 0 ? null : found },
         },
+        "entry-missing",
       );
     }
 

@@ -47,11 +47,13 @@ export const linearizableReads: RaftProperty = {
           context.violate(
             `read ${id} at ${process.id} sees index ${appliedIndex}, but clients had been told of index ${floor} before it was asked`,
             { request: id, member: process.id, appliedIndex, readIndex, told: floor, latestToldBy: toldBy },
+            "stale",
           );
         if (appliedIndex < readIndex)
           context.violate(
             `read ${id} at ${process.id} is answered at index ${appliedIndex}, before its read index ${readIndex} is applied`,
             { request: id, member: process.id, appliedIndex, readIndex },
+            "before-applied",
           );
         if (appliedIndex <= told) return;
         told = appliedIndex;

@@ -43,11 +43,13 @@ export const logMatching: RaftProperty = {
         context.violate(
           `index ${index} of term ${entry.term} is ${describeEntry(entry)} at ${process.id}, but ${describeEntry(known.entry)} at ${known.member}`,
           { index, term: entry.term, members: [known.member, process.id], entries: [known.entry, entry] },
+          "other-entry",
         );
       else if (known.prevTerm !== prevTerm && known.prevTerm !== UNREPORTED_TERM && prevTerm !== UNREPORTED_TERM)
         context.violate(
           `${known.member} and ${process.id} both have index ${index} of term ${entry.term}, but after an entry of term ${known.prevTerm} and of term ${prevTerm}`,
           { index, term: entry.term, members: [known.member, process.id], prevTerms: [known.prevTerm, prevTerm] },
+          "other-predecessor",
         );
     }
 

@@ -28,11 +28,13 @@ export const monotonicCommitIndex: RaftProperty = {
         context.violate(
           `${process.id} has applied index ${after.lastApplied}, but knows only index ${after.commitIndex} to be committed`,
           { member: process.id, lastApplied: after.lastApplied, commitIndex: after.commitIndex },
+          "applied-uncommitted",
         );
       if (after.commitIndex > lastIndex(after.log))
         context.violate(
           `${process.id} holds index ${after.commitIndex} to be committed, but its log ends at index ${lastIndex(after.log)}`,
           { member: process.id, commitIndex: after.commitIndex, lastIndex: lastIndex(after.log) },
+          "beyond-log",
         );
     }
 
@@ -55,6 +57,7 @@ export const monotonicCommitIndex: RaftProperty = {
           context.violate(
             `${process.id} commits index ${index} of term ${term}, but index ${index} was committed with term ${known}`,
             { member: process.id, index, term, committedTerm: known },
+            "other-term",
           );
           return;
         }

@@ -20,11 +20,15 @@ export const monotonicTerms: RaftProperty = {
       },
       onStep(process, before, after) {
         if (after.currentTerm >= before.currentTerm) return;
-        context.violate(`${process.id} goes back from term ${before.currentTerm} to term ${after.currentTerm}`, {
-          member: process.id,
-          before: before.currentTerm,
-          after: after.currentTerm,
-        });
+        context.violate(
+          `${process.id} goes back from term ${before.currentTerm} to term ${after.currentTerm}`,
+          {
+            member: process.id,
+            before: before.currentTerm,
+            after: after.currentTerm,
+          },
+          "goes-back",
+        );
       },
       onSend(process, _to, message) {
         const { currentTerm } = process.state;
@@ -41,11 +45,15 @@ export const monotonicTerms: RaftProperty = {
         const spoken = spokeIn[process.index] ?? 0;
         const { currentTerm } = process.state;
         if (currentTerm >= spoken) return;
-        context.violate(`${process.id} restarts in term ${currentTerm}, after it has spoken in term ${spoken}`, {
-          member: process.id,
-          spoken,
-          restarted: currentTerm,
-        });
+        context.violate(
+          `${process.id} restarts in term ${currentTerm}, after it has spoken in term ${spoken}`,
+          {
+            member: process.id,
+            spoken,
+            restarted: currentTerm,
+          },
+          "after-restart",
+        );
       },
     };
   },

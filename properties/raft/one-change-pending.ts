@@ -25,11 +25,13 @@ export const oneChangePending: RaftProperty = {
         context.violate(
           `${process.id}, leader of term ${currentTerm}, has ${pending.length} changes of the membership pending, at indexes ${pending.join(", ")}`,
           { member: process.id, term: currentTerm, commitIndex, pending },
+          "several",
         );
       else if (termAt(log, commitIndex) !== currentTerm)
         context.violate(
           `${process.id} changes the membership at index ${since}, before it has committed an entry of its term ${currentTerm}`,
           { member: process.id, term: currentTerm, index: since, commitIndex, committedTerm: termAt(log, commitIndex) },
+          "before-first-commit",
         );
     },
   }),

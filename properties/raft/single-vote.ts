@@ -19,11 +19,15 @@ export const singleVote: RaftProperty = {
     function vote(process: Member, term: Term, candidate: MemberId): void {
       const { index } = process;
       if (votedIn[index] === term && votedFor[index] !== candidate)
-        context.violate(`${process.id} votes for ${votedFor[index]} and for ${candidate} in term ${term}`, {
-          member: process.id,
-          term,
-          candidates: [votedFor[index], candidate],
-        });
+        context.violate(
+          `${process.id} votes for ${votedFor[index]} and for ${candidate} in term ${term}`,
+          {
+            member: process.id,
+            term,
+            candidates: [votedFor[index], candidate],
+          },
+          "two-votes",
+        );
       votedIn[index] = term;
       votedFor[index] = candidate;
     }
@@ -40,6 +44,7 @@ export const singleVote: RaftProperty = {
             term: state.currentTerm,
             votedFor: votedFor[index],
           },
+          "forgotten",
         );
       },
       onStep(process, before, after) {
@@ -48,6 +53,7 @@ export const singleVote: RaftProperty = {
         context.violate(
           `${process.id} changes its vote in term ${after.currentTerm} from ${before.votedFor} to ${after.votedFor ?? "none"}`,
           { member: process.id, term: after.currentTerm, before: before.votedFor, after: after.votedFor },
+          "changed",
         );
       },
       onSend(process, to, message) {

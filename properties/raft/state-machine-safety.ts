@@ -64,6 +64,7 @@ function watchApplied(context: RaftContext, withApplication: boolean): Monitor<R
       context.violate(
         `at index ${index}, ${process.id} applies ${describeEntry(entry)}, but ${known.member} applied ${describeEntry(known.entry)}`,
         { index, members: [known.member, process.id], entries: [known.entry, entry] },
+        "other-entry",
       );
   }
 
@@ -88,6 +89,7 @@ function watchApplied(context: RaftContext, withApplication: boolean): Monitor<R
       context.violate(
         `after index ${index}, the state machine of ${process.id} is not in the state that it had at ${known.applicationMember}`,
         { index, members: [known.applicationMember, process.id], applications: [known.application, application] },
+        "other-state",
       );
   }
 

@@ -22,5 +22,9 @@ test.each(bugs.map((bug) => [bug.id, bug] as const))(
 test("every property that a run can violate is violated by a seeded bug, or by the scenario of a known finding", () => {
   const broken = new Set([...bugs.flatMap(({ violates }) => violates), ...propertiesBroken(loadFindings(SUITES))]);
   const properties = new Set(SUITES.flatMap(({ name }) => propertiesOf(name)));
-  expect([...properties].filter((id) => !broken.has(id))).toEqual([]);
+  const advice = "Add a seeded bug to scenarios/bugs that names this property in `violates`, and run UPDATE=1 npm test";
+  expect(
+    [...properties].filter((id) => !broken.has(id)),
+    advice,
+  ).toEqual([]);
 });

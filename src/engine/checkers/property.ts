@@ -43,8 +43,13 @@ export interface MonitorContext<T extends MachineTypes> {
   readonly processes: readonly ProcessView<T>[];
   /** Returns the current virtual time. */
   readonly now: () => Micros;
-  /** Reports a violation, explained in one sentence, and ends the run. Only the first call counts. */
-  violate(explanation: string, evidence?: Evidence): void;
+  /**
+   * Reports a violation, explained in one sentence, and ends the run. Only the first call counts.
+   *
+   * @param code a stable name for this way of violating the property, such as `two-leaders`. It identifies the
+   *   violation in grouping, shrinking and comparisons, whatever the explanation says
+   */
+  violate(explanation: string, evidence?: Evidence, code?: string): void;
   /** Reports that a `sometimes` property was reached, or that a `required` one has had something to check. */
   reach(): void;
   /**
@@ -56,7 +61,7 @@ export interface MonitorContext<T extends MachineTypes> {
 
 /**
  * Plain data that demonstrates a violation. Keep it small enough to read. A campaign groups the violations of a property
- * by their explanations, unless they have a text in `cause`, such as the line of a panic.
+ * by their codes or explanations, unless they have a text in `cause`, such as the line of a panic.
  */
 export type Evidence = Readonly<Record<string, unknown>>;
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { causeKeyOf, normalizeMessage } from "./cause.ts";
+import { causeKeyOf, hasSymptom, normalizeMessage, symptomOf } from "./cause.ts";
 
 test.each([
   ["no quorum of m1, m2, m3 is left: m2, m3 are lost for good", "no quorum of … is left: … are lost for good"],
@@ -17,4 +17,15 @@ test("violations of one property have different causes if their explanations use
   );
   expect(one).toBe(same);
   expect(one).not.toBe(other);
+});
+
+test("a code identifies a violation in grouping and shrinking, whatever its explanation says", () => {
+  const one = { property: "p", code: "two-leaders", explanation: "ann and bob lead" };
+  const others = [
+    { ...one, explanation: "the leadership is split" },
+    { ...one, code: "restart" },
+    { ...one, property: "q" },
+  ];
+  expect(others.map((other) => causeKeyOf(other) === causeKeyOf(one))).toEqual([true, false, false]);
+  expect(others.map((other) => hasSymptom(other, symptomOf(one, [])))).toEqual([true, false, false]);
 });

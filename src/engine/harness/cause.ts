@@ -1,4 +1,9 @@
 /**
+ * The identity of a violation: its property and its code. Without a code, the explanation stands in for it. That is
+ * reliable only within one version of the properties, so `comparison.ts` matches two versions by their runs.
+ */
+
+/**
  * Replaces the names and numbers in a message by `…`, so that `m2 was removed` and `m3 was removed` both give `… was
  * removed`.
  */
@@ -11,16 +16,27 @@ export function normalizeMessage(text: string): string {
 
 interface Explained {
   readonly property: string;
+  readonly code?: string | undefined;
   readonly explanation: string;
   readonly evidence?: Readonly<Record<string, unknown>>;
 }
 
 /**
- * A key for the probable cause of a violation: the property, with the cause that the evidence names or else the
- * normalized explanation.
+ * A key for the probable cause of a violation: the property, with the cause that the evidence names, or else the
+ * code, or else the normalized explanation.
  */
-export function causeKeyOf({ property, explanation, evidence }: Explained): string {
-  return `${property}: ${textIn(evidence, "cause") ?? normalizeMessage(explanation)}`;
+export function causeKeyOf({ property, code, explanation, evidence }: Explained): string {
+  return `${property}: ${textIn(evidence, "cause") ?? code ?? normalizeMessage(explanation)}`;
+}
+
+/**
+ * Whether two violations have the same identity. They may come from different versions, of which only one gives codes.
+ * Their places do not count, because a line of code may have moved.
+ */
+export function isSameViolation(one: Explained, other: Explained): boolean {
+  if (one.property !== other.property) return false;
+  if (one.code !== undefined && other.code !== undefined) return one.code === other.code;
+  return normalizeMessage(one.explanation) === normalizeMessage(other.explanation);
 }
 
 /** Returns the place in the tested program that a violation is blamed on: its own, or that of its faults. */
@@ -28,13 +44,14 @@ export function placeOf({ evidence }: Explained): string | undefined {
   return textIn(evidence, "cause") ?? textIn(evidence, "faultSite");
 }
 
-/** Returns the details that reports show below the explanation of a violation. */
+/** Returns the code of a violation, and the details that reports show below its explanation. */
 export function detailsOf(violation: Explained): {
+  code?: string;
   place?: string;
   injectedFaults?: string;
   notes?: readonly string[];
 } {
-  const { evidence } = violation;
+  const { code, evidence } = violation;
   const [site, other] = [textIn(evidence, "faultSite"), textIn(evidence, "alsoViolates")];
   const [place, injectedFaults] = [placeOf(violation), textIn(evidence, "injectedFaults")];
   const notes = [
@@ -42,6 +59,7 @@ export function detailsOf(violation: Explained): {
     ...(other === undefined ? [] : [`The run also violates ${other}`]),
   ];
   return {
+    ...(code !== undefined && { code }),
     ...(place !== undefined && { place }),
     ...(injectedFaults !== undefined && { injectedFaults }),
     ...(notes.length > 0 && { notes }),
@@ -56,24 +74,25 @@ function textIn(evidence: Explained["evidence"], field: string): string | undefi
 /** The way in which a violation shows, apart from the names and numbers that shrinking may change. */
 export interface Symptom {
   readonly property: string;
-  /** The normalized clauses of the explanation. */
+  readonly code?: string | undefined;
+  /** The normalized clauses of the explanation. They count only if there is no code. */
   readonly clauses: readonly string[];
   /** The words that count as names although they have no digit, such as the processes `a` and `b`. */
   readonly names: readonly string[];
 }
 
-export function symptomOf(violation: Explained, names: readonly string[]): Symptom {
-  return { property: violation.property, clauses: clausesOf(violation.explanation, names), names };
+export function symptomOf({ property, code, explanation }: Explained, names: readonly string[]): Symptom {
+  return { property, code, clauses: clausesOf(explanation, names), names };
 }
 
 /**
  * Whether a violation has the symptom. An explanation may list several problems, and a simpler scenario may have fewer
  * of them, so one common clause is enough.
  */
-export function hasSymptom(violation: Explained, { property, clauses, names }: Symptom): boolean {
-  return (
-    violation.property === property && clausesOf(violation.explanation, names).some((one) => clauses.includes(one))
-  );
+export function hasSymptom(violation: Explained, { property, code, clauses, names }: Symptom): boolean {
+  if (violation.property !== property) return false;
+  if (code !== undefined) return violation.code === code;
+  return clausesOf(violation.explanation, names).some((one) => clauses.includes(one));
 }
 
 function clausesOf(explanation: string, names: readonly string[]): readonly string[] {

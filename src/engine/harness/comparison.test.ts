@@ -106,6 +106,45 @@ describe("a violation", () => {
   });
 });
 
+describe("a violation that the base explains in other words", () => {
+  const OLD = { ...FAILS, explanation: "the leadership is split" };
+
+  test.each<[string, Partial<Outcome>, boolean]>([
+    ["the run is identical, and the base has no codes", { hash: "found" }, true],
+    ["the code is the same in another run", { code: "two" }, true],
+    ["neither the run nor a code is the same", {}, false],
+    ["the identical run has another code", { hash: "found", code: "none" }, false],
+    ["the identical run violates another property", { hash: "found", property: "q" }, false],
+    ["only the words are the same", { code: "none", explanation: VIOLATION.explanation }, false],
+  ])("if %s", async (_, atBase, isPreexisting) => {
+    const found = { scenario: TIMED, violation: { ...VIOLATION, code: "two" }, hash: "found", events: 100 };
+    const versions = {
+      runAtBase: async () => ({ ...OLD, ...atBase }) as Outcome,
+      runWithChange: async () => ({ ...FAILS, code: "two", hash: "changed" }),
+      goesOn: () => true,
+    };
+    expect(await compareWithBase(found, versions)).toMatchObject({ isPreexisting });
+  });
+
+  const inTurn = (...outcomes: readonly Outcome[]): Code => {
+    let calls = 0;
+    return () => outcomes[calls++ % outcomes.length]!;
+  };
+  const CHANGED = { ...FAILS, hash: "changed" };
+
+  test("is pre-existing if the change leaves one of its variations identical", async () => {
+    expect(await compare(() => OLD, inTurn(CHANGED, CHANGED, FAILS))).toMatchObject({ isPreexisting: true });
+  });
+
+  test("is new if the change still has the old words for another violation", async () => {
+    expect(await compare(() => OLD, inTurn(FAILS, OLD, CHANGED, CHANGED))).toMatchObject({ isPreexisting: false });
+  });
+
+  test("is new if the change also adds failures", async () => {
+    expect(await compare(inTurn(HOLDS, OLD), () => FAILS)).toMatchObject({ isPreexisting: false });
+  });
+});
+
 test("variations have other seeds and times, and keep all actions within the fault phase", () => {
   const varied = Array.from({ length: 20 }, (_, number) => varyScenario(TIMED, number));
   expect(new Set(varied.map(({ seed }) => seed)).size).toBe(20);

@@ -2,15 +2,17 @@
 import { pluralize } from "../narration/numbers.ts";
 import { truncate } from "../narration/text.ts";
 import type { FoundViolation } from "./campaign.ts";
-import { causeKeyOf } from "./cause.ts";
+import { isSameViolation } from "./cause.ts";
 import type { Violation } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
 import { variationsMax, varyScenario } from "./variations.ts";
 
+type Identity = Pick<Violation, "property" | "code" | "explanation">;
+
 /** The end of a run, as far as a comparison needs it. `known`: known findings explain the violation. */
 export type Outcome =
   | { readonly kind: "holds" }
-  | ({ readonly kind: "violated" | "known"; readonly hash: string } & Pick<Violation, "property" | "explanation">)
+  | ({ readonly kind: "violated" | "known"; readonly hash: string } & Identity)
   | { readonly kind: "undecided" | "unfit"; readonly reason: string };
 
 /** The answer to whether a violation is older than the change, with a sentence that gives the reason. */
@@ -27,6 +29,12 @@ export interface Versions {
   runWithChange(scenario: Scenario): Promise<Outcome>;
   /** Called before each variation, with the number of finished ones. Returns false when the time is up. */
   goesOn(variations: number): boolean;
+}
+
+/** The outcomes of one scenario in both versions. */
+interface Pair {
+  readonly atBase: Outcome;
+  readonly withChange: Outcome;
 }
 
 /** The number of scenarios that fail in the same way as the violation: in both versions, or in only one. */
@@ -57,26 +65,24 @@ export function newBecause(reason: string): Comparison {
  */
 export async function compareWithBase(found: ComparedRun, versions: Versions, isVaried = true): Promise<Comparison> {
   const { scenario, violation, hash, events } = found;
-  // The evidence is left out, because the base does not send any, and a line of code may have moved.
-  const cause = causeKeyOf({ property: violation.property, explanation: violation.explanation });
-  const isSame = (outcome: Outcome) => outcome.kind === "violated" && causeKeyOf(outcome) === cause;
   const exact = await versions.runAtBase(scenario);
   if (exact.kind === "unfit") return newBecause(`The scenario does not fit the base: ${quote(exact.reason)}.`);
-  const isScript = scenario.schedule.kind === "script";
-  if (isSame(exact) && "hash" in exact && exact.hash === hash)
-    return { isPreexisting: true, reason: "The base has the identical run." };
-  const opening = isSame(exact) ? "The scenario also fails at the base" : describeOther(exact, violation);
-  // A script ends with its violation and fixes the order of events, which leaves no room for another bug.
-  if (!isVaried || (isScript && isSame(exact))) return { isPreexisting: isSame(exact), reason: `${opening}.` };
+  const first: Pair = { atBase: exact, withChange: { kind: "violated", hash, ...violation } };
+  if (isIdentical(first)) return { isPreexisting: true, reason: "The base has the identical run." };
 
-  const first: Counts = { both: +isSame(exact), changeOnly: +!isSame(exact), baseOnly: 0 };
-  const counts = { ...first };
+  const isScript = scenario.schedule.kind === "script";
+  const pairs = [first];
+  const failsAtBase = () => shows(exact, counterpartOf(violation, pairs));
+  const opening = () => (failsAtBase() ? "The scenario also fails at the base" : describeOther(exact, violation));
+  // A script ends with its violation and fixes the order of events, which leaves no room for another bug.
+  if (!isVaried || (isScript && failsAtBase())) return { isPreexisting: failsAtBase(), reason: `${opening()}.` };
+
   let made = 0;
+  const count = (some: readonly Pair[]) => countFailures(some, counterpartOf(violation, pairs), violation);
   const conclude = (isPreexisting: boolean, note = ""): Comparison => {
-    const both = counts.both - first.both;
-    const [atBase, withChange] = [both + counts.baseOnly, both + counts.changeOnly - first.changeOnly];
-    const figures = `In ${pluralize(made, "variation")} of its timing, this failure occurs ${pluralize(atBase, "time")} at the base and ${pluralize(withChange, "time")} with the change.`;
-    return { isPreexisting, reason: `${opening}. ${figures}${note}` };
+    const { both, baseOnly, changeOnly } = count(pairs.slice(1));
+    const figures = `In ${pluralize(made, "variation")} of its timing, this failure occurs ${pluralize(both + baseOnly, "time")} at the base and ${pluralize(both + changeOnly, "time")} with the change.`;
+    return { isPreexisting, reason: `${opening()}. ${figures}${note}` };
   };
   while (made < variationsMax(events)) {
     if (!versions.goesOn(made)) return conclude(false, " The time was up before the counts were clear.");
@@ -84,14 +90,45 @@ export async function compareWithBase(found: ComparedRun, versions: Versions, is
     const [atBase, withChange] = await Promise.all([versions.runAtBase(varied), versions.runWithChange(varied)]);
     // A known finding ends a run before it can show anything else.
     if (atBase.kind === "known") continue;
-    if (isSame(atBase)) counts[isSame(withChange) ? "both" : "baseOnly"]++;
-    else if (isSame(withChange)) counts.changeOnly++;
+    pairs.push({ atBase, withChange });
+    const counts = count(pairs);
     if (made >= VARIATIONS_MIN && (isScript ? isCommonAtBase(counts) : isBalanced(counts))) return conclude(true);
     if (counts.changeOnly >= CLEAR_LEAD + 3 * (counts.baseOnly + (isScript ? counts.both : 0))) return conclude(false);
     if (counts.baseOnly >= CLEAR_LEAD + 3 * counts.changeOnly)
       return conclude(false, " The base fails far more often, so it probably fails for another cause.");
   }
-  return conclude(isSame(exact) && counts.changeOnly + counts.baseOnly <= counts.both);
+  const { both, baseOnly, changeOnly } = count(pairs);
+  return conclude(failsAtBase() && changeOnly + baseOnly <= both);
+}
+
+function shows(outcome: Outcome, violation: Identity): boolean {
+  return outcome.kind === "violated" && isSameViolation(outcome, violation);
+}
+
+/** Whether both versions violate the same property at the end of the same events, in whatever words. */
+function isIdentical({ atBase, withChange }: Pair): boolean {
+  if (atBase.kind !== "violated" || withChange.kind !== "violated") return false;
+  const hasOtherCode = atBase.code !== undefined && withChange.code !== undefined && atBase.code !== withChange.code;
+  return atBase.hash === withChange.hash && atBase.property === withChange.property && !hasOtherCode;
+}
+
+/**
+ * Returns a violation as the base reports it. An identical run shows how the change has reworded it. But if one version
+ * uses both wordings, they stand for two different violations.
+ */
+function counterpartOf(violation: Identity, pairs: readonly Pair[]): Identity {
+  const earlier = pairs.find((pair) => isIdentical(pair) && shows(pair.withChange, violation))?.atBase;
+  if (earlier?.kind !== "violated") return violation;
+  const usesBoth = pairs.some(({ atBase, withChange }) => shows(atBase, violation) || shows(withChange, earlier));
+  return usesBoth ? violation : earlier;
+}
+
+function countFailures(pairs: readonly Pair[], ofBase: Identity, ofChange: Identity): Counts {
+  const counts = { both: 0, changeOnly: 0, baseOnly: 0 };
+  for (const { atBase, withChange } of pairs)
+    if (shows(atBase, ofBase)) counts[shows(withChange, ofChange) ? "both" : "baseOnly"]++;
+    else if (shows(withChange, ofChange)) counts.changeOnly++;
+  return counts;
 }
 
 /** Whether each version has about as many failures of its own as the other, and the base has not failed by one chance. */

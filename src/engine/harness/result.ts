@@ -47,6 +47,7 @@ export const ViolationSchema = Schema.Struct({
   replay: described(TextOrNull, "The command that replays the counterexample. It needs no file of the campaign."),
   page: optional(Schema.String, "The page about the failure, if `--html` asked for one."),
   story: optional(Texts, "The events that led to the violation, as `replay` prints them."),
+  code: optional(Schema.String, "The stable name of this way of violating the property, if it has one."),
   place: optional(Schema.String, "The line of the tested program that has panicked, or that made the faulted write."),
   ofOtherCauses: optional(Count, "How many of these runs have other explanations, for which there was no further row."),
   injectedFaults: optional(Schema.String, "The faults that were injected in the run."),

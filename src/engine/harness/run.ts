@@ -21,6 +21,8 @@ import { type AnySuite, DEFAULT_SETTLE, type RunClients } from "./suite.ts";
 /** A property that did not hold in a run. */
 export interface Violation {
   readonly property: string;
+  /** The stable name of this way of violating the property, if its monitor gives one. */
+  readonly code?: string;
   readonly explanation: string;
   readonly evidence: Evidence;
   /** The number of the event at which the violation was detected, and the virtual time of that event. */
@@ -478,7 +480,7 @@ class Run<T extends MachineTypes> {
     return property.monitor({
       processes: this.#world.processes,
       now: () => this.#world.now,
-      violate: (explanation, evidence) => this.#violate(property.id, explanation, evidence ?? {}),
+      violate: (explanation, evidence, code) => this.#violate(property.id, explanation, evidence ?? {}, code),
       reach: () => this.#reached.add(property.id),
       undecided: (reason) => {
         this.#undecided ??= `${property.id} is not decided: ${reason}`;
@@ -486,13 +488,15 @@ class Run<T extends MachineTypes> {
     });
   }
 
-  #violate(property: string, explanation: string, given: Evidence): void {
+  #violate(property: string, explanation: string, given: Evidence, code?: string): void {
     if (this.#violation !== null) return;
     const world = this.#world;
     const faultSite = this.#clients?.faultSite?.() ?? null;
     const injectedFaults = this.#clients?.injectedFaults?.() ?? null;
     const evidence = { ...given, ...(faultSite && { faultSite }), ...(injectedFaults && { injectedFaults }) };
-    this.#violation = { property, explanation, evidence, event: world.events, atUs: world.now };
+    // `problems.forEach(violate)` passes a list as the third argument.
+    const named = typeof code === "string" && { code };
+    this.#violation = { property, ...named, explanation, evidence, event: world.events, atUs: world.now };
     world.tell(() => `violated ${property}: ${explanation}`, noticeEvent({ kind: "violation", property, explanation }));
     world.stopped = true;
   }

@@ -91,8 +91,8 @@ const PERFORMERS = {
     if (verdict.kind === "holds") return verdict;
     if (verdict.kind === "unknown") return { kind: "undecided", reason: verdict.reason };
     const isKnown = isExplained && (await attributor.attribute(scenario, verdict.violation)).kind === "known";
-    const { property, explanation } = verdict.violation;
-    return { kind: isKnown ? "known" : "violated", hash, property, explanation };
+    const { property, code, explanation } = verdict.violation;
+    return { kind: isKnown ? "known" : "violated", hash, property, explanation, ...(code !== undefined && { code }) };
   },
   afterFixes: async (
     suite: AnySuite,

@@ -1,4 +1,4 @@
-import { causeKeyOf } from "../../../engine/harness/cause.ts";
+import { isSameViolation } from "../../../engine/harness/cause.ts";
 import type { CampaignResult } from "../../../engine/harness/result.ts";
 import { describeViolatedBounds, isVerification } from "../../../engine/harness/verification.ts";
 import { sentencesOf } from "../../../engine/harness/violation-rows.ts";
@@ -13,8 +13,8 @@ type Failure = CampaignResult["violations"][number];
 /** How many internal errors, and how many kinds of undecided run, the page shows. */
 const ITEMS_MAX = 50;
 
-function keyOf(failure: Failure): string {
-  return `${failure.suite} ${causeKeyOf(failure)}`;
+function isAmong(failure: Failure, others: readonly Failure[]): boolean {
+  return others.some((other) => other.suite === failure.suite && isSameViolation(other, failure));
 }
 
 export function failuresSection(
@@ -22,13 +22,13 @@ export function failuresSection(
   baseline: CampaignResult | undefined,
   linkTo: (path: string) => string,
 ): Section | null {
-  const earlier = new Set(baseline?.violations.map(keyOf));
+  const earlier = baseline?.violations ?? [];
   const { preexisting = [] } = result;
-  const current = new Set([...result.violations, ...preexisting].map(keyOf));
-  const gone = (baseline?.violations ?? []).filter((failure) => !current.has(keyOf(failure)));
-  if (current.size + gone.length === 0) return null;
+  const current = [...result.violations, ...preexisting];
+  const gone = earlier.filter((failure) => !isAmong(failure, current));
+  if (current.length + gone.length === 0) return null;
   const cards = result.violations
-    .map((failure) => ({ failure, isOngoing: earlier.has(keyOf(failure)) }))
+    .map((failure) => ({ failure, isOngoing: isAmong(failure, earlier) }))
     .sort((a, b) => Number(a.isOngoing) - Number(b.isOngoing))
     .map(({ failure, isOngoing }, i) => {
       const change = baseline !== undefined && renderChange(isOngoing ? "ongoing" : "new");

@@ -45,7 +45,7 @@ export function guardUnanswered<T extends MachineTypes>(property: Property<T>): 
       const undecided = (failure: string) => context.undecided(`${unanswered()[0]}. Without it: ${failure}`);
       const own = property.monitor({
         ...context,
-        violate: (why, evidence) => (unanswered().length > 0 ? undecided(why) : context.violate(why, evidence)),
+        violate: (why, ...rest) => (unanswered().length > 0 ? undecided(why) : context.violate(why, ...rest)),
       });
       let stillPending: string | null = null;
       const atEnd = () => void (stillPending !== null && undecided(stillPending));
