@@ -2,7 +2,7 @@ import type { ApiResponse } from "../../models/machinery/api.ts";
 import { POD_SECURITY_LABEL_PREFIX } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { same } from "../cluster/objects.ts";
-import { type Known, monitorOf, type Write } from "./admission/writes.ts";
+import { checkedBy, type Known, type Write } from "./admission/writes.ts";
 import type { Value } from "./kinds/shape.ts";
 import { allContainersOf, controlsBrokenBy, controlsNamedBy, type Standard } from "./pod-security-standards.ts";
 
@@ -34,7 +34,7 @@ export const podSecurityIsEnforced: ClusterProperty = {
   summary:
     "Pod Security refuses a new pod or image exactly if the pod breaks the standard that its namespace enforces, and a namespace exactly if it gets an invalid standard. A new pod or workload is warned of exactly the controls that it breaks.",
   source: "kubernetes concepts, Pod Security Standards; Pod Security Admission",
-  monitor: monitorOf({
+  ...checkedBy({
     plugins: ["PodSecurity"],
     resources: ["namespaces", ...Object.keys(PODS)],
     isForAllClients: true,

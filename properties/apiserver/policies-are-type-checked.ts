@@ -8,6 +8,8 @@ import type { Value } from "./kinds/shape.ts";
 
 const POLICIES = registered("validatingadmissionpolicies");
 
+const SKIPPED = blindSpot("the type warnings of some admission policies");
+
 /**
  * Checks the type-checking warnings in the status of a validating admission policy. The property only covers policies
  * for ConfigMaps with the expressions of generated runs.
@@ -19,6 +21,7 @@ export const policiesAreTypeChecked: ClusterProperty = {
     "The status of a validating admission policy observes its generation, and warns of exactly the expressions that do not fit the kind that it matches.",
   source:
     "kubernetes reference, Validating Admission Policy: Type checking; pkg/controller/validatingadmissionpolicystatus",
+  blindSpot: SKIPPED,
   monitor(context) {
     const ledger = clusterLedgerOf(context);
     const isChecked = () =>
@@ -43,7 +46,7 @@ export const policiesAreTypeChecked: ClusterProperty = {
       remarks() {
         const policies = isChecked() ? [...ledger.all(POLICIES).values()] : [];
         const hasUnknown = policies.some(({ object }: Value) => mistypedFieldsOf(object.spec) === undefined);
-        return hasUnknown ? [blindSpot("the type warnings of some admission policies")] : [];
+        return hasUnknown ? [SKIPPED] : [];
       },
     });
   },

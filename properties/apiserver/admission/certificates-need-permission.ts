@@ -3,7 +3,7 @@ import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { same } from "../../cluster/objects.ts";
 import type { Value } from "../kinds/shape.ts";
 import { lackOf } from "./rbac.ts";
-import { type Known, monitorOf, type Write } from "./writes.ts";
+import { checkedBy, type Known, type Write } from "./writes.ts";
 
 /** The organization `system:masters` in DER: the identifier 2.5.4.10, and a UTF8String or a PrintableString. */
 const MASTERS = ["\x0c", "\x13"].map((type) => `\x55\x04\x0a${type}\x0esystem:masters`);
@@ -15,7 +15,7 @@ export const certificatesNeedPermission: ClusterProperty = {
     "A certificate request names the user who made it, and cannot ask for an administrator's client certificate. A user may approve or sign it exactly if they may do so for its signer.",
   source:
     "kubernetes reference, Certificates and Certificate Signing Requests: Authorization; Admission Control: CertificateApproval, CertificateSigning, CertificateSubjectRestriction",
-  monitor: monitorOf({
+  ...checkedBy({
     plugins: ["CertificateApproval", "CertificateSigning", "CertificateSubjectRestriction"],
     resources: ["certificatesigningrequests.certificates.k8s.io"],
     refusal: /user not permitted to \w+ requests|group is not allowed/,

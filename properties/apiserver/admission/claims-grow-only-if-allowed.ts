@@ -2,14 +2,14 @@ import { BETA_STORAGE_CLASS_ANNOTATION } from "../../../models/machinery/well-kn
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { quantityOf } from "../../cluster/objects.ts";
 import type { Value } from "../kinds/shape.ts";
-import { monitorOf } from "./writes.ts";
+import { checkedBy } from "./writes.ts";
 
 export const claimsGrowOnlyIfAllowed: ClusterProperty = {
   id: "apiserver/admission/claims-grow-only-if-allowed",
   kind: "always",
   summary: "The growth of a claim is refused exactly if its storage class is missing or does not allow expansion.",
   source: "kubernetes reference, Admission Control: PersistentVolumeClaimResize",
-  monitor: monitorOf({
+  ...checkedBy({
     plugins: ["PersistentVolumeClaimResize"],
     resources: ["persistentvolumeclaims"],
     verb: "patch",

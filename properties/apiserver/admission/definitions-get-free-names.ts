@@ -2,7 +2,7 @@ import { DEFINITIONS } from "../../../models/machinery/resources.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isTrue } from "../../cluster/objects.ts";
 import type { Value } from "../kinds/shape.ts";
-import { monitorOf } from "./writes.ts";
+import { checkedBy } from "./writes.ts";
 
 /**
  * The groups of name fields within which two CustomResourceDefinitions can conflict: the names of resources, and the
@@ -23,7 +23,7 @@ export const definitionsGetFreeNames: ClusterProperty = {
   summary:
     "A new CustomResourceDefinition gets no name that another of its group has, and is not established if it asks for one. Its names are refused for no other reason.",
   source: "kubernetes apiextensions-apiserver pkg/controller/status/naming_controller.go, calculateNamesAndConditions",
-  monitor: monitorOf({
+  ...checkedBy({
     resources: [DEFINITIONS],
     verb: "create",
     differenceOf({ admitted: { metadata, spec, status = {} } }, known) {

@@ -1,7 +1,7 @@
 import { DEFAULT_INGRESS_CLASS_ANNOTATION, INGRESS_CLASS_ANNOTATION } from "../../../models/machinery/well-known.ts";
 import { newestDefaultOf } from "../../cluster/admission.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { monitorOf } from "./writes.ts";
+import { checkedBy } from "./writes.ts";
 
 export const ingressesGetTheDefaultClass: ClusterProperty = {
   id: "apiserver/admission/ingresses-get-the-default-class",
@@ -9,7 +9,7 @@ export const ingressesGetTheDefaultClass: ClusterProperty = {
   summary: "A new Ingress gets the newest default class, unless it names a class in its spec or in an annotation.",
   source:
     "kubernetes reference, Admission Control: DefaultIngressClass; plugin/pkg/admission/network/defaultingressclass",
-  monitor: monitorOf({
+  ...checkedBy({
     plugins: ["DefaultIngressClass"],
     resources: ["ingresses.networking.k8s.io"],
     verb: "create",

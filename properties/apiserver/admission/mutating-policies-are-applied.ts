@@ -1,7 +1,7 @@
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { same } from "../../cluster/objects.ts";
 import { mutated, POLICY_PLUGINS } from "./policies.ts";
-import { type Check, monitorOf } from "./writes.ts";
+import { type Check, checkedBy } from "./writes.ts";
 
 const MUTATING_POLICIES: Check = {
   plugins: POLICY_PLUGINS,
@@ -27,5 +27,5 @@ export const mutatingPoliciesAreApplied: ClusterProperty = {
   summary:
     "A write gets exactly the mutations of the bound policies that match it. A policy that cannot be evaluated denies it, unless it ignores failures.",
   source: "kubernetes reference, Mutating Admission Policy; apiserver admission/plugin/policy/mutating",
-  monitor: monitorOf(MUTATING_POLICIES),
+  ...checkedBy(MUTATING_POLICIES),
 };

@@ -1,6 +1,6 @@
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { lackOf } from "./rbac.ts";
-import { monitorOf, registered } from "./writes.ts";
+import { checkedBy, registered } from "./writes.ts";
 
 const PHASES = ["validating", "mutating"];
 
@@ -14,7 +14,7 @@ export const parametersNeedReadAccess: ClusterProperty = {
   kind: "always",
   summary: "A user may name parameters in a new admission policy or binding exactly if they may read them.",
   source: "kubernetes pkg/registry/admissionregistration/*/authz.go",
-  monitor: monitorOf({
+  ...checkedBy({
     plugins: [],
     resources: PHASES.flatMap((phase) =>
       [`${phase}admissionpolicies`, `${phase}admissionpolicybindings`].map(registered),

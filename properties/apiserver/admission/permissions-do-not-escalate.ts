@@ -10,7 +10,7 @@ import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { same } from "../../cluster/objects.ts";
 import type { Value } from "../kinds/shape.ts";
 import { lackOf, permissionsOf, rulesOf } from "./rbac.ts";
-import { type Check, type Known, monitorOf, type Write } from "./writes.ts";
+import { type Check, checkedBy, type Known, type Write } from "./writes.ts";
 
 const EVERYTHING: PolicyRule = { verbs: ["*"], apiGroups: ["*"], resources: ["*"], nonResourceURLs: ["*"] };
 
@@ -46,7 +46,7 @@ export const permissionsDoNotEscalate: ClusterProperty = {
     "A user may write a role or a binding exactly if they hold all that it grants, or may `escalate` or `bind` that role.",
   source:
     "kubernetes reference, Using RBAC Authorization: Privilege escalation prevention; pkg/registry/rbac/*/policybased",
-  monitor: monitorOf(ESCALATION),
+  ...checkedBy(ESCALATION),
 };
 
 function excessOf({ user }: Write, known: Known, namespace: string, rules: readonly PolicyRule[]): string | null {

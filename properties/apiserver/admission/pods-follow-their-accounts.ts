@@ -3,7 +3,7 @@ import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { containersOf } from "../../cluster/containers.ts";
 import { same } from "../../cluster/objects.ts";
 import type { Value } from "../kinds/shape.ts";
-import { absenceOf, type Check, type Known, monitorOf, type Write } from "./writes.ts";
+import { absenceOf, type Check, checkedBy, type Known, type Write } from "./writes.ts";
 
 const TOKEN_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
 
@@ -43,7 +43,7 @@ export const podsFollowTheirAccounts: ClusterProperty = {
     "A new pod is refused exactly if its service account is missing or forbids one of its Secrets. It gets the account's pull secrets, and its token unless the pod or the account opts out.",
   source:
     "kubernetes reference, Managing Service Accounts: ServiceAccount admission controller; plugin/pkg/admission/serviceaccount",
-  monitor: monitorOf(ACCOUNTS),
+  ...checkedBy(ACCOUNTS),
 };
 
 function isMirror({ metadata }: Value): boolean {

@@ -3,7 +3,7 @@ import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { same } from "../../cluster/objects.ts";
 import { milliOf } from "../../cluster/quota-usage.ts";
 import type { Value } from "../kinds/shape.ts";
-import { absenceOf, type Check, type Known, monitorOf } from "./writes.ts";
+import { absenceOf, type Check, checkedBy, type Known } from "./writes.ts";
 
 const EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
 
@@ -45,7 +45,7 @@ export const podsFollowTheirRuntimeClasses: ClusterProperty = {
   summary:
     "A new pod is refused exactly if its runtime class is missing, or it contradicts the class's overhead or node selector. It gets both, and tolerates what it or its class tolerates, without a redundant toleration.",
   source: "kubernetes concepts, Runtime Class; Pod Overhead; plugin/pkg/admission/runtimeclass",
-  monitor: monitorOf(RUNTIME_CLASSES),
+  ...checkedBy(RUNTIME_CLASSES),
 };
 
 /** Returns the RuntimeClass with this name. A pod that names no class is treated as having an empty one. */

@@ -1,6 +1,6 @@
 import { REGION_LABEL, ZONE_LABEL } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { monitorOf } from "./writes.ts";
+import { checkedBy } from "./writes.ts";
 
 /**
  * Checks that a pod created with a node name gets that node's topology labels. The labels that a pod gets when it is
@@ -11,7 +11,7 @@ export const podsGetTheirTopology: ClusterProperty = {
   kind: "always",
   summary: "A pod that is created on a node gets that node's zone and region as labels, in place of its own.",
   source: "kubernetes reference, Admission Control: PodTopologyLabels",
-  monitor: monitorOf({
+  ...checkedBy({
     plugins: ["PodTopologyLabels"],
     resources: ["pods"],
     verb: "create",

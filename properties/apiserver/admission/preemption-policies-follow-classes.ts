@@ -1,5 +1,5 @@
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { type Check, monitorOf } from "./writes.ts";
+import { type Check, checkedBy } from "./writes.ts";
 
 const PREEMPTION_POLICIES: Check = {
   plugins: ["Priority"],
@@ -22,5 +22,5 @@ export const preemptionPoliciesFollowClasses: ClusterProperty = {
   kind: "always",
   summary: "A new pod that states a preemption policy is refused exactly if its priority class has another one.",
   source: "kubernetes plugin/pkg/admission/priority, admitPod",
-  monitor: monitorOf(PREEMPTION_POLICIES),
+  ...checkedBy(PREEMPTION_POLICIES),
 };

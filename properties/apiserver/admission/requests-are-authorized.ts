@@ -2,7 +2,7 @@ import { resourceNamed } from "../../../models/machinery/resources.ts";
 import { impersonatedUserOf } from "../../../models/machinery/users.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isForNodes, lackOf } from "./rbac.ts";
-import { type Check, monitorOf } from "./writes.ts";
+import { type Check, checkedBy } from "./writes.ts";
 
 export const AUTHORIZATION: Check = {
   refusal: /User "[^"]*" cannot \w+ resource/,
@@ -28,5 +28,5 @@ export const requestsAreAuthorized: ClusterProperty = {
   summary:
     "A request of `kubectl --as` is forbidden exactly if no role that is bound to its user, in its namespace or in the cluster, allows it. A node may also write the events that `system:node` allows.",
   source: "kubernetes reference, Using RBAC Authorization; pkg/apis/rbac/v1/evaluation_helpers.go",
-  monitor: monitorOf({ ...AUTHORIZATION, isAbout: (request) => impersonatedUserOf(request) !== undefined }),
+  ...checkedBy({ ...AUTHORIZATION, isAbout: (request) => impersonatedUserOf(request) !== undefined }),
 };

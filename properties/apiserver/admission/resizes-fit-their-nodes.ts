@@ -1,7 +1,7 @@
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { requestOf } from "../../cluster/objects.ts";
 import { milliOf } from "../../cluster/quota-usage.ts";
-import { monitorOf } from "./writes.ts";
+import { checkedBy } from "./writes.ts";
 
 const RESOURCES = ["cpu", "memory"];
 
@@ -11,7 +11,7 @@ export const resizesFitTheirNodes: ClusterProperty = {
   summary:
     "The resize of a pod on a node is refused exactly if it requests more CPU or memory than that node has for pods.",
   source: "kubernetes plugin/pkg/admission/podresize",
-  monitor: monitorOf({
+  ...checkedBy({
     plugins: ["PodResizeValidator"],
     resources: ["pods"],
     verb: "patch",

@@ -4,7 +4,7 @@ import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { same } from "../../cluster/objects.ts";
 import { satisfies } from "../kinds/schemas.ts";
 import type { Value } from "../kinds/shape.ts";
-import { monitorOf } from "./writes.ts";
+import { checkedBy } from "./writes.ts";
 
 /**
  * The name of the custom resource with which generated runs test validation ratcheting, by making its schema stricter.
@@ -18,7 +18,7 @@ export const schemasAreRatcheted: ClusterProperty = {
   summary:
     "A custom resource of the generated kind Dial is refused exactly if a value that is new or has changed breaks its schema. Items of a list count as unchanged only if the whole list is, or if they have keys.",
   source: "kubernetes tasks, CustomResourceDefinitions: Validation ratcheting",
-  monitor: monitorOf({
+  ...checkedBy({
     resources: [DIALS],
     refusal: /is invalid: \[?spec\b/,
     violationOf({ asked, old }, known) {

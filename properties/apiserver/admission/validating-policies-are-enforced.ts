@@ -1,6 +1,6 @@
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { mutated, POLICY_PLUGINS, validated } from "./policies.ts";
-import { type Check, type Known, monitorOf, type Write } from "./writes.ts";
+import { type Check, checkedBy, type Known, type Write } from "./writes.ts";
 
 const VALIDATING_POLICIES: Check = {
   plugins: POLICY_PLUGINS,
@@ -27,7 +27,7 @@ export const validatingPoliciesAreEnforced: ClusterProperty = {
   summary:
     "A bound validating policy denies or warns of exactly the writes that it matches and that break it. One that cannot be evaluated counts as broken, unless it ignores failures.",
   source: "kubernetes reference, Validating Admission Policy; apiserver admission/plugin/policy/validating",
-  monitor: monitorOf(VALIDATING_POLICIES),
+  ...checkedBy(VALIDATING_POLICIES),
 };
 
 function outcomeOf(write: Write, known: Known) {

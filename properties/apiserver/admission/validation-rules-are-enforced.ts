@@ -3,7 +3,7 @@ import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { same } from "../../cluster/objects.ts";
 import type { Value } from "../kinds/shape.ts";
 import { RULES } from "./expressions.ts";
-import { monitorOf, type Write } from "./writes.ts";
+import { checkedBy, type Write } from "./writes.ts";
 
 /** The name of the custom resource on whose spec and status generated runs test CEL validation rules. */
 const GAUGES = "gauges.example.com";
@@ -19,7 +19,7 @@ export const validationRulesAreEnforced: ClusterProperty = {
     "A custom resource is refused exactly if a rule in CEL cannot be evaluated, or is false for a value that is new or has changed. A transition rule applies to every update.",
   source:
     "kubernetes tasks, CustomResourceDefinitions: Validation rules, Validation ratcheting; apiextensions-apiserver schema/cel/validation.go",
-  monitor: monitorOf({
+  ...checkedBy({
     plugins: [],
     resources: [GAUGES],
     refusal: /(failed|evaluating) rule: /,

@@ -75,13 +75,18 @@ export interface Check {
 
 const SKIPPED = blindSpot("the admission of some writes");
 
+/** Returns the fields with which a property applies a check. */
+export function checkedBy(check: Check) {
+  return { monitor: monitorOf(check), blindSpot: SKIPPED };
+}
+
 /**
  * Returns the monitor that compares the API server's responses with a check. A server decides in one step, from its
  * caches or from a read of the store. So a response is correct if it fits any revision between that of the server's
  * caches when the request was sent and the store's current one. A patch may have been applied to any version of its
  * object in that range.
  */
-export function monitorOf(check: Check): (context: ClusterContext) => Monitor<ClusterTypes> {
+function monitorOf(check: Check): (context: ClusterContext) => Monitor<ClusterTypes> {
   return (context) => {
     const calls = callLedgerOf(context);
     const knownFrom = new WeakMap<ApiCall, Revision>();

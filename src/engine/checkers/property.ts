@@ -34,6 +34,11 @@ export interface Property<T extends MachineTypes> {
    * after a liveness violation, and its own violation takes precedence. `dependsOn: "history"` implies this.
    */
   readonly needsNoConvergence?: boolean;
+  /**
+   * The remark that the monitor makes when it cannot check something, whatever the user does. Reports put this remark
+   * below the results.
+   */
+  readonly blindSpot?: string;
   /** Creates a monitor for one run. The monitor's cost per event must not grow with the length of the run. */
   monitor(context: MonitorContext<T>): Monitor<T>;
 }

@@ -89,6 +89,7 @@ export const SuiteResultSchema = Schema.Struct({
           Schema.Boolean,
           "A `sometimes` property that a campaign of default size must reach in order to pass.",
         ),
+        blindSpot: optional(Schema.String, "The remark with which the property says what it cannot check."),
       }),
     ),
     "The properties that were checked in each run.",

@@ -14,6 +14,18 @@ export interface ValidationError {
   readonly path: Path;
   /** The error message, which says what was expected. */
   readonly message: string;
+  /** Whether a report about a file adds the value that the file has at this path, as in `expected text, not 3`. */
+  readonly showsValue?: boolean;
+}
+
+/** Returns the error for a value that is not `what`. A report about a file adds that value. */
+export function expectedAt(path: Path, what: string): ValidationError {
+  return { path, message: `expected ${what}`, showsValue: true };
+}
+
+/** Returns the message for a name that is none of the choices, with the choice that was probably meant. */
+export function expectedOneOf(choices: readonly string[], name: string, shown = name): string {
+  return `expected one of ${choices.join(", ")}, not ${shown}${didYouMean(name, choices)}`;
 }
 
 /** A valid value, or its validation errors. */

@@ -1,7 +1,7 @@
 /** Mistakes in a handwritten script that its schema cannot see. */
 import { allowedBy, type Disturbance, kindsAllowing, type ScriptEvent } from "../simulator/script/schema.ts";
 import type { Scenario } from "./scenario.ts";
-import type { ValidationError } from "./schema.ts";
+import { expectedOneOf, type ValidationError } from "./schema.ts";
 import type { AnySuite } from "./suite.ts";
 
 /** Returns the first mistake in the script of a scenario, or null if it has no mistake or no script. */
@@ -15,10 +15,10 @@ export function findScriptError(suite: AnySuite, scenario: Scenario): Validation
   function errorIn(event: ScriptEvent, isInLoop: boolean): readonly [field: string, message: string] | null {
     const fields: Readonly<Record<string, unknown>> = event;
     if (isInLoop && event.kind !== "deliver" && event.kind !== "timer")
-      return ["kind", `Expected one of deliver, timer, not ${event.kind}`];
+      return ["kind", expectedOneOf(["deliver", "timer"], event.kind)];
     for (const field of ["process", "from", "to"])
       if (field in event && !ids.includes(fields[field] as string))
-        return [field, `Expected one of ${ids.join(", ")}, not ${JSON.stringify(fields[field])}`];
+        return [field, expectedOneOf(ids, String(fields[field]), JSON.stringify(fields[field]))];
     for (const [field, disturbance] of disturbancesOf(event)) {
       if (isInLoop) return [field, "not valid in `loop`, because no fault happens after the heal"];
       if (allowed[disturbance] === undefined)

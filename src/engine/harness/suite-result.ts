@@ -40,11 +40,12 @@ export function suiteResultOf(
   const reachable = suite.properties.filter(({ kind, required }) => kind === "sometimes" || required === true);
   return {
     suite: suite.name,
-    properties: suite.properties.map(({ id, kind, source, required }) => ({
+    properties: suite.properties.map(({ id, kind, source, required, blindSpot }) => ({
       id,
       kind,
       source,
       ...(required === true && { required }),
+      ...(blindSpot !== undefined && { blindSpot }),
     })),
     verdict: "unknown",
     runs: tally.sums.runs,

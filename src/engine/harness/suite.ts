@@ -9,6 +9,7 @@ import type { World } from "../simulator/world.ts";
 import type { ClientTally } from "./client-tally.ts";
 import type { Arbitrary } from "./fast-check.ts";
 import type { Operation, Scenario } from "./scenario.ts";
+import type { ValidationError } from "./schema.ts";
 import type { SmallWorlds } from "./small-worlds.ts";
 
 /** The size of a campaign and its runs. */
@@ -261,7 +262,7 @@ export interface Suite<
    * Checks a scenario that passed schema validation for contradictions, such as a reference to an unknown process.
    * Returns the path and a message that says what was expected, or null.
    */
-  contradiction(scenario: S): { readonly path: readonly (string | number)[]; readonly message: string } | null;
+  contradiction(scenario: S): ValidationError | null;
   /** Whether the first runs of a campaign, scenario files and counterexamples run with {@link System.beginAudit}. */
   readonly isAudited?: boolean;
   /** The processes of a scenario. */

@@ -1,4 +1,5 @@
 /** A suite of toy machines, for tests of the harness. */
+
 import * as Schema from "effect/Schema";
 import type { Monitor, MonitorContext, Property } from "../checkers/property.ts";
 import type { Fault } from "../simulator/faults.ts";
@@ -6,7 +7,7 @@ import { EVEN_NETWORK, putSync, reply, send, setTimer, type ToyTypes, toySystem 
 import { type Arbitrary, fc } from "./fast-check.ts";
 import { requestId } from "./run.ts";
 import { scenarioFields } from "./scenario.ts";
-import { integer, Milliseconds, validate, withDefault } from "./schema.ts";
+import { expectedAt, integer, Milliseconds, validate, withDefault } from "./schema.ts";
 import type { Profile, SuiteOf } from "./suite.ts";
 
 const OperationSchema = Schema.Struct({
@@ -54,7 +55,7 @@ export function toySuite(properties: readonly Property<ToyTypes>[], parts: Parti
     contradiction({ system, workload }) {
       const members = memberIds(system.members);
       const at = workload.findIndex(({ to }) => to !== "first" && !members.includes(to));
-      return at < 0 ? null : { path: ["workload", at, "to"], message: `Expected one of ${members.join(", ")}` };
+      return at < 0 ? null : expectedAt(["workload", at, "to"], `one of ${members.join(", ")}`);
     },
     system({ system }) {
       const ids = memberIds(system.members);

@@ -1,7 +1,7 @@
 /** The verdict of a campaign. The command line, vitest, every report format and merged shards all take it from here. */
 
 import { pluralize } from "../narration/numbers.ts";
-import { isBlindSpot, joinNames } from "../narration/text.ts";
+import { joinNames } from "../narration/text.ts";
 import {
   describeCounts,
   failedRoutesCaveat,
@@ -178,7 +178,7 @@ export function caveatsOf(result: CampaignResult): readonly string[] {
     if (suite.clients !== undefined && !hasOnlyFailures(suite.clients.answers))
       for (const caveat of [serverErrorCaveat(suite.clients), failedRoutesCaveat(suite.clients)])
         if (caveat !== null) caveats.push(`${suite.suite}: ${caveat}.`);
-    const remarks = remarksOf(suite).filter(([remark]) => !isBlindSpot(remark));
+    const remarks = remarksOf(suite).filter(([remark]) => !isBlindSpot(suite, remark));
     for (const [remark, runs] of remarks.slice(0, REMARKS_MAX))
       caveats.push(`${suite.suite}: ${remark} (${pluralize(runs, "run")}).`);
     if (remarks.length > REMARKS_MAX)
@@ -196,9 +196,13 @@ export function caveatsOf(result: CampaignResult): readonly string[] {
 export function footnotesOf({ suites }: Pick<CampaignResult, "suites">): readonly string[] {
   return suites.flatMap((suite) =>
     remarksOf(suite)
-      .filter(([remark]) => isBlindSpot(remark))
+      .filter(([remark]) => isBlindSpot(suite, remark))
       .map(([remark, runs]) => `${suite.suite}: ${remark} (${pluralize(runs, "run")}).`),
   );
+}
+
+function isBlindSpot({ properties }: SuiteResult, remark: string): boolean {
+  return properties.some(({ blindSpot }) => blindSpot === remark);
 }
 
 /** The remarks of a suite with their numbers of runs, the most frequent first. */

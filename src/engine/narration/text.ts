@@ -65,16 +65,7 @@ export function formatMicros(us: number): string {
   return `${Number((ms / 60_000).toFixed(1))} min`;
 }
 
-const BLIND_SPOT = "seatrial's own properties cannot check ";
-
-/**
- * Returns the remark for something that a built-in property cannot check, whatever the user does. Reports put such
- * remarks below the results.
- */
+/** Words the `blindSpot` of a built-in property. */
 export function blindSpot(subject: string): string {
-  return BLIND_SPOT + subject;
-}
-
-export function isBlindSpot(remark: string): boolean {
-  return remark.startsWith(BLIND_SPOT);
+  return `seatrial's own properties cannot check ${subject}`;
 }

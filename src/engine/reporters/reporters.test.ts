@@ -2,7 +2,6 @@ import { describe, expect, test } from "vitest";
 import { CampaignResultSchema } from "../harness/result.ts";
 import { validate } from "../harness/schema.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
-import { blindSpot } from "../narration/text.ts";
 import { renderCoverage } from "./coverage.ts";
 import { formatSeconds, formatTable, shortNumber, wrapText } from "./format.ts";
 import { REPORTERS, renderJson } from "./index.ts";
@@ -65,8 +64,9 @@ test("JUnit passes a property that only a known finding violates, and gives the 
 });
 
 test("a blind spot of a property comes last, and any other remark stands beside the verdict", () => {
-  const remarks = { [blindSpot("some writes")]: 9, "a lock outlasts all faults": 1 };
-  const result = { ...SAMPLE_HOLDS, suites: [{ ...SAMPLE_HOLDS.suites[0]!, remarks }] };
+  const properties = [{ id: "p", kind: "always", source: "a test", blindSpot: "skips some writes" }] as const;
+  const remarks = { "skips some writes": 9, "a lock outlasts all faults": 1 };
+  const result = { ...SAMPLE_HOLDS, suites: [{ ...SAMPLE_HOLDS.suites[0]!, properties, remarks }] };
   expect(text.renderText(result)).toMatch(/Verdict: .*\n.*a lock outlasts[\s\S]*\nNote: .*some writes \(9 runs\)\.\n$/);
   expect(markdown.renderMarkdown(result)).toMatch(/^## .*\n\n> .*a lock outlasts.*\n\nProfile[\s\S]*some writes.*\n$/);
 });

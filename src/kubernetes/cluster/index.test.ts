@@ -78,7 +78,7 @@ test("a raw request is refused if its verb would ignore a parameter", () => {
 
 test("an object that says too little is refused", () => {
   const { apiVersion: _, ...unversioned } = WEB;
-  expect(() => startCluster({ objects: [WEB, unversioned] })).toThrow("system.objects[1].apiVersion: Expected text");
+  expect(() => startCluster({ objects: [WEB, unversioned] })).toThrow("system.objects[1].apiVersion: expected text");
 });
 
 test("a copy goes on as the cluster would, and what happens to one does not touch the other", () => {

@@ -1,4 +1,4 @@
-import type { ValidationError } from "../../engine/harness/schema.ts";
+import { expectedOneOf, type ValidationError } from "../../engine/harness/schema.ts";
 import type { Fault, FaultPointSpec } from "../../engine/simulator/faults.ts";
 
 /** An error in a scenario that its schema cannot find. */
@@ -20,7 +20,7 @@ export class NameValidator {
    */
   unknown(path: ScenarioError["path"], name: string | undefined, self = false): ScenarioError | null {
     if (name === undefined || this.#known.has(name) || (self && name === "self")) return null;
-    return { path, message: `Expected one of ${[...this.#known, ...(self ? ["self"] : [])].join(", ")}, not ${name}` };
+    return { path, message: expectedOneOf([...this.#known, ...(self ? ["self"] : [])], name) };
   }
 
   /**

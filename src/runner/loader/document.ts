@@ -2,12 +2,11 @@ import { closeSync, openSync, readFileSync, readSync } from "node:fs";
 import { getHeapStatistics } from "node:v8";
 import type * as Schema from "effect/Schema";
 import { type Document, isAlias, isCollection, isScalar, LineCounter, parseDocument } from "yaml";
-import { renderPath, type ValidationError, validate } from "../../engine/harness/schema.ts";
+import { describeMismatch, renderPath, type ValidationError, validate } from "../../engine/harness/schema.ts";
 import { positionOfPath, type SourcePosition } from "../../engine/harness/source-positions.ts";
 import { decodeFileText, describeFsError } from "../../os/files.ts";
 import { readOctalsInObjects } from "./octals.ts";
 import { foreignLineIn, withoutPasteMarks } from "./pasted-text.ts";
-import { rewordSchemaError } from "./schema-errors.ts";
 import { UsageError } from "./usage-error.ts";
 
 /** The most errors that a message about one file lists. */
@@ -44,12 +43,12 @@ export class SourceDocument {
   /** Formats each error as `file:line:column: field: what was expected`, sorted by line. */
   describe(errors: readonly ValidationError[], under: readonly (string | number)[] = []): readonly string[] {
     return errors
-      .map((error) => rewordSchemaError(error, valueAt(this.value, [...under, ...error.path])))
-      .map(({ path, message }) => ({ path: [...under, ...path], message, at: this.#placeOf([...under, ...path]) }))
+      .map((error) => ({ ...error, path: [...under, ...error.path], at: this.#placeOf([...under, ...error.path]) }))
       .sort((a, b) => a.at.line - b.at.line || a.at.col - b.at.col)
-      .map(({ path, message, at }) => {
+      .map(({ path, message, showsValue, at }) => {
         const field = path.length === 0 ? "" : `${renderPath(path)}: `;
-        return `${this.file}:${at.line}:${at.col}: ${field}${message}`;
+        const value = showsValue ? `, ${describeMismatch(valueAt(this.value, path))}` : "";
+        return `${this.file}:${at.line}:${at.col}: ${field}${message}${value}`;
       });
   }
 

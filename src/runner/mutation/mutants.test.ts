@@ -9,7 +9,7 @@ import { describeChange } from "../../engine/reporters/mutation/text.ts";
 import { COUNTERS_GLOBAL, type FileHits } from "../../instrumentation/counters.ts";
 import { instrumentForCoverage } from "../coverage/instrument.ts";
 import type { SourceFile } from "../coverage/sources.ts";
-import { ENDLESS_LOOP } from "../tasks/mutant.ts";
+import { endlessLoops } from "../tasks/mutant.ts";
 import { mutantsOf, sampleOf } from "./mutants.ts";
 import { mutatedSource, renderBugFile, withLoopLimits } from "./patches.ts";
 import { Reach } from "./reach.ts";
@@ -86,7 +86,9 @@ describe("mutants", () => {
 
   test("a limit ends an endless loop, and counts each execution of a loop apart", () => {
     const run = (source: string) => new Function(withLoopLimits(FILE, source))();
-    expect(() => run("do{}while(true)")).toThrow(ENDLESS_LOOP);
+    const before = endlessLoops();
+    expect(() => run("do{}while(true)")).toThrow("does not end");
+    expect(endlessLoops()).toBe(before + 1);
     expect(run("let n = 0; for (let i = 0; i < 3; i++) for (let j = 0; j < 1e6; j++) n++; return n")).toBe(3e6);
   });
 });

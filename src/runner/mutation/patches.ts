@@ -8,7 +8,7 @@ import { applyInsertions, type Insertion } from "../../instrumentation/insertion
 import { childrenOf, LOOPS, type SyntaxNode } from "../../instrumentation/syntax.ts";
 import { analyzeSource } from "../coverage/instrument.ts";
 import type { SourceFile } from "../coverage/sources.ts";
-import { ENDLESS_LOOP } from "../tasks/mutant.ts";
+import { END_LOOP } from "../tasks/mutant.ts";
 import type { PlannedMutant } from "./mutants.ts";
 
 export function mutatedSource({ file: { source }, start, end, replacement }: Mutant): string {
@@ -61,7 +61,7 @@ const ITERATIONS_MAX = 2_000_000;
  */
 export function withLoopLimits(file: SourceFile, source: string): string {
   const insertions: Insertion[] = [];
-  const check = `if(++$seatrialIterations>${ITERATIONS_MAX})throw new Error("${ENDLESS_LOOP}");`;
+  const check = `if(++$seatrialIterations>${ITERATIONS_MAX}){${END_LOOP}}`;
   /**
    * Inserts the iteration limit into all loops at or below a node.
    *

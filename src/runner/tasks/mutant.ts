@@ -47,6 +47,7 @@ export async function runMutant(
     stopAtViolation: true,
   };
   clearAllCaches();
+  const loopsBefore = endlessLoops();
   const batch = await runAttributedBatch(suite, plan, [run], options, searchesOf(original, plan));
   const {
     violations: [found],
@@ -57,7 +58,7 @@ export async function runMutant(
   // An exception in a machine says nothing about the strength of the user's properties, so it is not a kill.
   if (found !== undefined && found.violation.evidence["isException"] !== true) return { kind: "violated", found };
   const reason = found?.violation.explanation ?? error?.message;
-  if (reason !== undefined) return { kind: reason.includes(ENDLESS_LOOP) ? "timedOut" : "crashed", reason };
+  if (reason !== undefined) return { kind: endlessLoops() > loopsBefore ? "timedOut" : "crashed", reason };
   if (undecided !== undefined) return { kind: "timedOut", reason: undecided.reason };
   return { kind: "holds", searches: sums.bySearch!, reached: Object.keys(sums.reached) };
 }
@@ -75,8 +76,15 @@ function withEmptyCaches(attributor: Attributor): Attributor {
   };
 }
 
-/** The error message with which a mutant's loop throws instead of running forever. */
-export const ENDLESS_LOOP = "a loop of the mutant does not end";
+const LOOP_COUNTER = "$seatrialEndlessLoops";
+
+/** The statements with which a mutant's loop throws instead of running forever. */
+export const END_LOOP = `globalThis.${LOOP_COUNTER}=(globalThis.${LOOP_COUNTER}??0)+1;throw new Error("a loop of the mutant does not end");`;
+
+/** Returns how many loops {@link END_LOOP} has ended in this thread. */
+export function endlessLoops(): number {
+  return Reflect.get(globalThis, LOOP_COUNTER) ?? 0;
+}
 
 /** Repeats a run of the campaign without a mutant. Returns its trace hash, or null if it ends with an error. */
 export async function runOriginal(suite: AnySuite, { plan, run }: RunTask): Promise<string | null> {

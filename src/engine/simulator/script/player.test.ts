@@ -204,8 +204,8 @@ describe("a handwritten script", () => {
   };
 
   test.each([
-    [[{ ...fire, process: "d" }], 'events.0.process: Expected one of a, b, c, not "d"'],
-    [[deliver(ONE, { to: "B" })], "events.0.to: Expected one of a, b, c"],
+    [[{ ...fire, process: "d" }], 'events.0.process: expected one of a, b, c, not "d"'],
+    [[deliver(ONE, { to: "B" })], "events.0.to: expected one of a, b, c"],
     [[{ ...ask, index: 1 }], "events.0.index: expected less than 1"],
     [[ask, ask], "events.1.index: an earlier event already performs operation 0"],
     [[{ kind: "crash", process: "a" }], "events.0.kind: needs crash in schedule.allows"],

@@ -1,4 +1,5 @@
 import { STORED_RESOURCES } from "../../../../models/machinery/resources.ts";
+import { expectedAt } from "../../../engine/harness/schema.ts";
 import { NameValidator, type ScenarioError } from "../../../raft/etcd/name-checks.ts";
 import { raftConfigError } from "../../../raft/etcd/raft-config.ts";
 import type { ClusterOperation } from "../scenario/operations.ts";
@@ -71,9 +72,9 @@ function systemContradiction(system: ClusterSpec, topology: Topology): ScenarioE
   const { leaseDurationMs, renewDeadlineMs, retryPeriodMs } = config.election;
   const election = ["system", "config", "election"];
   if (leaseDurationMs <= renewDeadlineMs)
-    return { path: [...election, "leaseDurationMs"], message: "Expected more than renewDeadlineMs" };
+    return expectedAt([...election, "leaseDurationMs"], "more than renewDeadlineMs");
   if (renewDeadlineMs <= retryPeriodMs * 1.2)
-    return { path: [...election, "renewDeadlineMs"], message: "Expected more than 1.2 times retryPeriodMs" };
+    return expectedAt([...election, "renewDeadlineMs"], "more than 1.2 times retryPeriodMs");
   const nodes = new NameValidator(topology.nodes);
   for (const [i, { name }] of nodeOverrides.entries()) {
     const found = nodes.unknown(["system", "nodeOverrides", i, "name"], name);
@@ -92,10 +93,7 @@ function operationContradiction(
 ): ScenarioError | null {
   const path = ["workload", index];
   if (operation.session >= config.kubectl.sessions)
-    return {
-      path: [...path, "session"],
-      message: `Expected less than ${config.kubectl.sessions} (system.config.kubectl.sessions)`,
-    };
+    return expectedAt([...path, "session"], `less than ${config.kubectl.sessions} (system.config.kubectl.sessions)`);
   if ("resource" in operation && !("name" in operation && isSelection(operation.resource))) {
     const message = resourceNameError(operation.resource);
     if (message !== null) return { path: [...path, "resource"], message };
@@ -137,7 +135,7 @@ function requestContradiction(operation: RawOperation, path: readonly (string | 
   if (stray !== undefined)
     return { path: [...path, stray], message: `Unexpected field: ${verb} takes ${PARAMETERS[verb].join(", ")}` };
   if (!name && ["get", "update", "patch", "delete"].includes(verb))
-    return { path: [...path, "name"], message: `Expected text: a ${verb} needs a name` };
+    return expectedAt([...path, "name"], `text: a ${verb} needs a name`);
   if (verb === "create" || verb === "update") return manifestContradiction(object ?? {}, [...path, "object"]);
   return type === "apply" ? manifestContradiction((patch ?? {}) as ManifestSpec, [...path, "patch"]) : null;
 }
@@ -151,7 +149,7 @@ function resourceNameError(resource: string): string | null {
   const singular = resource.toLowerCase();
   const meant = STORED_RESOURCES.find(({ name, kind }) => kind.toLowerCase() === singular || name === singular);
   const hint = meant === undefined ? "" : ` (did you mean ${meant.name}?)`;
-  return `Expected the plural name of a resource, such as deployments, not ${resource}${hint}`;
+  return `expected the plural name of a resource, such as deployments, not ${resource}${hint}`;
 }
 
 function filesContradiction(files: readonly string[], path: readonly (string | number)[]): ScenarioError | null {
@@ -175,11 +173,10 @@ function manifestsContradiction(
 
 function manifestContradiction(object: ManifestSpec, path: readonly (string | number)[]): ScenarioError | null {
   for (const field of ["apiVersion", "kind"])
-    if (typeof object[field] !== "string")
-      return { path: [...path, field], message: `Expected text: every object needs ${field}` };
+    if (typeof object[field] !== "string") return expectedAt([...path, field], `text: every object needs ${field}`);
   const name = (object["metadata"] as { readonly name?: unknown } | undefined)?.name;
   if (typeof name === "string" && name !== "") return null;
-  return { path: [...path, "metadata", "name"], message: "Expected text: every object needs a name" };
+  return expectedAt([...path, "metadata", "name"], "text: every object needs a name");
 }
 
 export { KUBECTL };

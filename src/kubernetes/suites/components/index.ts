@@ -1,7 +1,8 @@
 /** Adds runs of single components to a suite with a cluster. */
+
 import * as Schema from "effect/Schema";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
-import { described } from "../../../engine/harness/schema.ts";
+import { described, expectedAt } from "../../../engine/harness/schema.ts";
 import type { Profile } from "../../../engine/harness/suite.ts";
 import type { ScenarioError } from "../../../raft/etcd/name-checks.ts";
 import { refusalOf } from "../../cluster/manifests/index.ts";
@@ -110,17 +111,17 @@ function componentError(
     if (message !== null) return { path: ["system", "objects", i], message };
   }
   if (phases.chaosMs < durationMs)
-    return {
-      path: ["phases", "chaosMs"],
-      message: `Expected at least ${durationMs}, in which the component can decide and a missing action is noticed`,
-    };
+    return expectedAt(
+      ["phases", "chaosMs"],
+      `at least ${durationMs}, in which the component can decide and a missing action is noticed`,
+    );
   const lastMs = Math.max(0, ...workload.filter((one) => !renewsLease(one)).map(({ atMs }) => atMs));
   // A component with its own system has its own timing.
   if (ownSystem === undefined && lastMs > LAST_CHANGE_MS && phases.chaosMs < lastMs + durationMs)
-    return {
-      path: ["phases", "chaosMs"],
-      message: `Expected at least ${lastMs + durationMs}, so that a missing reaction to the operation at ${lastMs} ms is noticed`,
-    };
+    return expectedAt(
+      ["phases", "chaosMs"],
+      `at least ${lastMs + durationMs}, so that a missing reaction to the operation at ${lastMs} ms is noticed`,
+    );
   if (system.objects.map(asKubeObject).some(subject.is)) return null;
   return {
     path: ["system", "objects"],

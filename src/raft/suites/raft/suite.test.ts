@@ -192,7 +192,7 @@ describe("a scenario error", () => {
   ])("%j is reported with its place", (parts, place) => {
     const found = raftSuite.contradiction(scenario(parts));
     expect(found && renderPath(found.path)).toBe(place);
-    expect(found!.message).toMatch(/^Expected /);
+    expect(found!.message).toMatch(/^expected /);
   });
 
   test("is not found in a scenario that names members and roles, and `self` only with a point", () => {

@@ -1,3 +1,4 @@
+import { expectedAt } from "../../../engine/harness/schema.ts";
 import { NameValidator, type ScenarioError } from "../../etcd/name-checks.ts";
 import { raftConfigError } from "../../etcd/raft-config.ts";
 import { ROLE_NAMES } from "../../etcd/raft-members.ts";
@@ -30,7 +31,7 @@ export function findScenarioError({ system, workload, faults, phases }: StoreSce
 
 function clientConfigError({ client }: StoreSystemSpec): ScenarioError | null {
   if (client.backoffMaxMs < client.backoffMs)
-    return { path: ["system", "client", "backoffMaxMs"], message: "Expected at least backoffMs" };
+    return expectedAt(["system", "client", "backoffMaxMs"], "at least backoffMs");
   return null;
 }
 
@@ -52,13 +53,13 @@ function operationError(
   const unknownClient = clients.unknown([...path, "client"], operation.client, waits);
   if (unknownClient !== null) return unknownClient;
   if (operation.session >= sessions)
-    return { path: [...path, "session"], message: `Expected less than system.client.sessions, ${sessions}` };
+    return expectedAt([...path, "session"], `less than system.client.sessions, ${sessions}`);
   if (operation.kind !== "txn") return null;
   for (const [i, { target, operand }] of operation.compare.entries())
     if ((typeof operand === "string") !== (target === "value"))
-      return {
-        path: [...path, "compare", i, "operand"],
-        message: `Expected ${target === "value" ? "text" : "a number"} to compare ${target} with`,
-      };
+      return expectedAt(
+        [...path, "compare", i, "operand"],
+        `${target === "value" ? "text" : "a number"} to compare ${target} with`,
+      );
   return null;
 }

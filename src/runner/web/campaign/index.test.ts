@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { sampleCampaign, sampleFile, sampleSuite, sampleTable } from "../../../../test/sample-coverage.ts";
 import type { CampaignResult, SuiteResult } from "../../../engine/harness/result.ts";
-import { blindSpot } from "../../../engine/narration/text.ts";
 import { SAMPLE, SAMPLE_SUITE } from "../../../engine/reporters/sample.ts";
 import { type CampaignPageOptions, renderCampaignPage } from "./index.ts";
 
@@ -41,7 +40,8 @@ describe("the campaign page", () => {
   });
 
   test("links the blind spots of properties from the verdict, and lists them last", () => {
-    const page = render(sampleCampaign([sampleSuite({ remarks: { [blindSpot("some writes")]: 2 } })]));
+    const properties = [{ id: "p", kind: "always", source: "a test", blindSpot: "skips some writes" }] as const;
+    const page = render(sampleCampaign([sampleSuite({ properties, remarks: { "skips some writes": 2 } })]));
     expect(page).toMatch(/<header>.*<a href="#notes">1 note<.*<\/header>/s);
     expect(page.indexOf("some writes")).toBeGreaterThan(page.lastIndexOf("<section"));
   });

@@ -1,5 +1,5 @@
-import { describeMismatch, type ValidationError } from "../../engine/harness/schema.ts";
-import { didYouMean } from "../../engine/narration/nearest.ts";
+import { describeMismatch, type ValidationError } from "../engine/harness/schema.ts";
+import { didYouMean } from "../engine/narration/nearest.ts";
 
 /**
  * Completes the "Expected …" error that a suite reports for contradictory scenario fields (see its `contradiction`), by
