@@ -36,7 +36,9 @@ export function causeKeyOf({ property, code, explanation, evidence }: Explained)
 export function isSameViolation(one: Explained, other: Explained): boolean {
   if (one.property !== other.property) return false;
   if (one.code !== undefined && other.code !== undefined) return one.code === other.code;
-  return normalizeMessage(one.explanation) === normalizeMessage(other.explanation);
+  return (
+    one.explanation === other.explanation || normalizeMessage(one.explanation) === normalizeMessage(other.explanation)
+  );
 }
 
 /** Returns the place in the tested program that a violation is blamed on: its own, or that of its faults. */

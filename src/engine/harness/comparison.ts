@@ -35,6 +35,8 @@ export interface Versions {
 interface Pair {
   readonly atBase: Outcome;
   readonly withChange: Outcome;
+  /** The number of scenarios that ended like this one. */
+  count: number;
 }
 
 /** The number of scenarios that fail in the same way as the violation: in both versions, or in only one. */
@@ -67,7 +69,7 @@ export async function compareWithBase(found: ComparedRun, versions: Versions, is
   const { scenario, violation, hash, events } = found;
   const exact = await versions.runAtBase(scenario);
   if (exact.kind === "unfit") return newBecause(`The scenario does not fit the base: ${quote(exact.reason)}.`);
-  const first: Pair = { atBase: exact, withChange: { kind: "violated", hash, ...violation } };
+  const first: Pair = { atBase: exact, withChange: { kind: "violated", hash, ...violation }, count: 1 };
   if (isIdentical(first)) return { isPreexisting: true, reason: "The base has the identical run." };
 
   const isScript = scenario.schedule.kind === "script";
@@ -90,7 +92,10 @@ export async function compareWithBase(found: ComparedRun, versions: Versions, is
     const [atBase, withChange] = await Promise.all([versions.runAtBase(varied), versions.runWithChange(varied)]);
     // A known finding ends a run before it can show anything else.
     if (atBase.kind === "known") continue;
-    pairs.push({ atBase, withChange });
+    const pair = { atBase, withChange, count: 1 };
+    const same = pairs.find((other) => other !== first && endAlike(other, pair));
+    if (same === undefined) pairs.push(pair);
+    else same.count++;
     const counts = count(pairs);
     if (made >= VARIATIONS_MIN && (isScript ? isCommonAtBase(counts) : isBalanced(counts))) return conclude(true);
     if (counts.changeOnly >= CLEAR_LEAD + 3 * (counts.baseOnly + (isScript ? counts.both : 0))) return conclude(false);
@@ -103,6 +108,18 @@ export async function compareWithBase(found: ComparedRun, versions: Versions, is
 
 function shows(outcome: Outcome, violation: Identity): boolean {
   return outcome.kind === "violated" && isSameViolation(outcome, violation);
+}
+
+function endAlike(one: Pair, other: Pair): boolean {
+  const isAlike = (a: Outcome, b: Outcome) =>
+    a.kind === "violated" && b.kind === "violated"
+      ? a.code === b.code && isSameViolation({ ...a, code: undefined }, b)
+      : a.kind === b.kind;
+  return (
+    isIdentical(one) === isIdentical(other) &&
+    isAlike(one.atBase, other.atBase) &&
+    isAlike(one.withChange, other.withChange)
+  );
 }
 
 /** Whether both versions violate the same property at the end of the same events, in whatever words. */
@@ -125,9 +142,9 @@ function counterpartOf(violation: Identity, pairs: readonly Pair[]): Identity {
 
 function countFailures(pairs: readonly Pair[], ofBase: Identity, ofChange: Identity): Counts {
   const counts = { both: 0, changeOnly: 0, baseOnly: 0 };
-  for (const { atBase, withChange } of pairs)
-    if (shows(atBase, ofBase)) counts[shows(withChange, ofChange) ? "both" : "baseOnly"]++;
-    else if (shows(withChange, ofChange)) counts.changeOnly++;
+  for (const { atBase, withChange, count } of pairs)
+    if (shows(atBase, ofBase)) counts[shows(withChange, ofChange) ? "both" : "baseOnly"] += count;
+    else if (shows(withChange, ofChange)) counts.changeOnly += count;
   return counts;
 }
 
