@@ -124,6 +124,13 @@ Exit status:
   125  skip: the scenario does not fit this commit, is undecided, or violates another property
   128  wrong usage, which ends the bisection`,
 
+  updateEdits: `
+Examples:
+  npx seatrial update-edits
+  npx seatrial update-edits findings.yaml --since origin/main
+
+Exit status: 0 when all edits apply; 2 when some have to be updated by hand.`,
+
   report: `
 Examples:
   seatrial report                                   the last result, and its gaps in coverage

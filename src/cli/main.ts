@@ -57,6 +57,10 @@ async function runCommandLine(args: readonly string[], ownsProcess: boolean): Pr
       process.stderr.write(`${printableLines(error.message)}\n`);
       return EXIT.usage;
     }
+    if (errorNameOf(error) === "FixError") {
+      process.stderr.write(`Undecided: ${printableLines((error as Error).message)}\n`);
+      return EXIT.undecided;
+    }
     // Generating a scenario runs the user's code once without faults, so a mistake in that code can end up here.
     if (error instanceof Error && isConditionError({ errorName: errorNameOf(error), message: error.message })) {
       process.stderr.write(`${printableLines(error.stack ?? error.message)}\n`);

@@ -51,6 +51,7 @@ const COMMANDS: Readonly<Record<string, readonly CommandEntry[]>> = {
     [addVerify, async () => (await import("./commands/verify.ts")).verifyCommand],
     [addMutate, async () => (await import("./commands/mutate.ts")).mutateCommand],
     [addBugs, async () => (await import("./commands/bugs.ts")).bugsCommand],
+    [addUpdateEdits, async () => (await import("./commands/update-edits.ts")).updateEditsCommand],
   ],
   "Your Node service or Go operator:": [
     [addInit, async () => (await import("./commands/init.ts")).initCommand],
@@ -309,6 +310,18 @@ function addBisect(root: Command): Command {
     .addOption(runTimeoutOption())
     .addOption(suitesOption())
     .addHelpText("after", HELP.bisect);
+}
+
+function addUpdateEdits(root: Command): Command {
+  return root
+    .command("update-edits")
+    .summary("update seeded bugs and known findings after a rename")
+    .description(
+      "Compares the working tree with a Git commit, and renames the same variables, functions, types and fields in the edits of seeded bugs and known findings. Names the edits that you have to update by hand.",
+    )
+    .argument("[paths...]", "files or directories (default: scenarios/bugs and scenarios/findings)")
+    .option("--since <revision>", "a commit that the edits still fit", "HEAD")
+    .addHelpText("after", HELP.updateEdits);
 }
 
 function addBugs(root: Command): Command {

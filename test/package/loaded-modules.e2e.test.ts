@@ -56,7 +56,7 @@ test.each([
   ["seatrial", 145, []],
   ["seatrial/vitest", 280, ["runner"]],
   ["seatrial/checkers", 50, []],
-  ["seatrial/raft", 185, []],
+  ["seatrial/raft", 100, []],
   ["seatrial/store", 320, []],
   ["seatrial/cluster", 870, ["kubernetes"]],
   ["seatrial/suites", 1700, ["kubernetes"]],
@@ -89,6 +89,7 @@ test.each([
 test.each([
   ["bisect", 115, []],
   ["bugs", 160, []],
+  ["update-edits", 185, []],
   ["mutate", 245, []],
   ["report", 135, []],
   ["list", 95, []],

@@ -64,6 +64,35 @@ describe("the edits of a seeded bug", () => {
   });
 });
 
+describe("an edit of reformatted code", () => {
+  const apply = (source: string, find: string, replace: string) =>
+    applyEdits({ name: "bug T1", edits: [{ file: "a.ts", find, replace }] }, "a.ts", source);
+
+  test.each([
+    ["f(\n  a,\n  b,\n);", "f(a, b);", "g(a);", "g(a);"],
+    ["f(a, b); h();", "a,\nb,\n", "b, // swapped\na, // too\n", "f(b, \na, ); h();"],
+    ["return (\n  a &&\n  b\n);", "return a && b;", "return a;", "return a;"],
+    ["f(x => 'a')\ng()", 'f((x) => "a");', "f();", "f();\ng()"],
+    ["a();\n// Why.\nb();", "a();\nb();\n", "b();\n", "b();"],
+    ["a();\r\nb();\r\n", "a();\nb();\n", "b();\n", "b();\r\n"],
+  ])("applies to %j", (source, find, replace, result) => {
+    expect(apply(source, find, replace)).toBe(result);
+  });
+
+  test.each([
+    ["return a\n  + 1;", "return a;"],
+    ["f(a > 1)", "f(a,"],
+    ['f("a  b")', 'f("a b")'],
+    ["return (a || b) && c;", "return a || b && c;"],
+    ["return (\n  a &&\n  b\n);", "return a &&"],
+    ["// f( a );", "f(a);"],
+    ["// Second.\nf( a );", "// First.\nf(a);"],
+    ["f( a ); f(a );", "f(a);"],
+  ])("does not take %j for %j", (source, find) => {
+    expect(() => apply(source, find, "")).toThrow(EditError);
+  });
+});
+
 describe("merging a part into a scenario", () => {
   test("merges objects and replaces everything else", () => {
     const scenario = { system: { voters: 3, config: { preVote: true } }, faults: [{ kind: "crash" }] };

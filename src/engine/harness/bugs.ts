@@ -1,13 +1,14 @@
 import * as Schema from "effect/Schema";
 import { isObject } from "../../../models/kernel/index.ts";
 import { described, optional } from "../simulator/schema.ts";
+import { findReformatted, withoutComments } from "./reformatted.ts";
 
 /** An edit of a model's source. The text to find must occur exactly once. */
 export const EditSchema = Schema.Struct({
   file: described(Schema.String, "The path of the file from the top of the project."),
   find: described(
     Schema.NonEmptyString,
-    "Whole lines, whose common indentation may be left out, as in YAML's block texts; or an exact part of one line.",
+    "Whole lines, whose common indentation may be left out, as in YAML's block texts; or a part of one line. The text is also found after a formatter has changed its layout.",
   ),
   replace: Schema.String,
 });
@@ -62,15 +63,32 @@ export function applyEdits({ name, edits }: Patch, file: string, source: string)
   return edits
     .filter((edit) => edit.file === file)
     .reduce((text, edit) => {
-      const occurrences = [...occurrencesOf(text, edit.find)];
-      const [occurrence] = occurrences;
-      if (occurrence === undefined || occurrences.length > 1)
-        throw new EditError(
-          `${name}: expected this text exactly once in ${file}, found it ${occurrences.length === 0 ? "nowhere" : `${occurrences.length} times`}:\n${edit.find.trimEnd()}`,
-        );
-      const replacement = indent(edit.replace, occurrence.indentation);
-      return text.slice(0, occurrence.start) + replacement + text.slice(occurrence.end);
+      const { start, end, replacement } = locateEdit(name, edit, text);
+      return text.slice(0, start) + replacement + text.slice(end);
     }, source);
+}
+
+/**
+ * Returns the part of a source that an edit replaces, and the text that takes its place.
+ *
+ * @param name the name of the edit's patch
+ * @throws EditError when the text of the edit does not occur exactly once
+ */
+export function locateEdit(
+  name: string,
+  { file, find, replace }: Edit,
+  source: string,
+): Occurrence & { readonly replacement: string } {
+  const exact = occurrencesOf(source, find);
+  const all = exact.length > 0 ? exact : findReformatted(source, find).map((span) => ({ ...span, indentation: null }));
+  const [occurrence] = all;
+  if (occurrence === undefined || all.length > 1)
+    throw new EditError(
+      `${name}: expected this text exactly once in ${file}, found it ${all.length === 0 ? "nowhere" : `${all.length} times`}:\n${find.trimEnd()}`,
+    );
+  // In another layout, a comment of the replacement could swallow the rest of its line.
+  const replacement = exact.length > 0 ? replace : withoutComments(replace).replace(/^\s*\n/, "");
+  return { ...occurrence, replacement: indent(replacement, occurrence.indentation) };
 }
 
 /** An occurrence of an edit's text in a source file, from offset `start` up to but not including `end`. */

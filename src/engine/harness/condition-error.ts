@@ -8,6 +8,14 @@ export class ContractError extends ConditionError {
   override readonly name = "ContractError";
 }
 
+/**
+ * A violation that can be called neither new nor known, because the fix of a finding that may explain it does not apply
+ * or throws. Its run is undecided.
+ */
+export class FixError extends Error {
+  override readonly name = "FixError";
+}
+
 /** An error that ended a run, as plain data that can cross threads and be stored. */
 export interface RunError {
   /** The error's name and message, followed by its stack. */

@@ -53,7 +53,7 @@ type Violated = Pick<Violation, "property"> & Partial<Pick<Violation, "evidence"
 /** The parts of a run's result that show whether a fix works. */
 type Rerun = Pick<RunResult, "verdict" | "excuse" | "exemptObjects">;
 
-/** Runs the scenario again with the fixes of some findings. Null if these fixes cannot be combined. */
+/** Runs the scenario again with the fixes of some findings. Null if these fixes are broken or cannot be combined. */
 export type RunWithFixes = (ids: readonly string[]) => Promise<Rerun | null>;
 
 /** Returns the known findings that can cause a violation of the given property. */
@@ -95,9 +95,10 @@ export async function attributeToFindings(
     const result = await run(ids);
     return result !== null && isFixed(result, isLiveness, violation);
   };
+  const unusable = new Set<string>();
   let applied: readonly string[] = [];
   for (let failed: Violated | null = violation; applied.length === 0 || !(await isEnough(applied)); ) {
-    const untried = (ids: readonly string[]) => ids.filter((id) => !applied.includes(id));
+    const untried = (ids: readonly string[]) => ids.filter((id) => !applied.includes(id) && !unusable.has(id));
     const next = failed === null ? [] : untried(candidatesOf(failed));
     // A fix that changes nothing on its own may still be needed beside the others.
     const added = next.length > 0 ? await usefulFixes(applied, next, failed!) : untried(candidates);
@@ -118,11 +119,17 @@ export async function attributeToFindings(
     const changing: string[] = [];
     for await (const id of selectFixes(before, ids, failed)) {
       if (await isEnough([...before, id])) return [id];
-      const left = violationOf(await run([...before, id]));
+      const result = await run([...before, id]);
+      // A fix that cannot be used must not keep the others from being tried together.
+      if (result === null) {
+        unusable.add(id);
+        continue;
+      }
+      const left = violationOf(result);
       if (left?.property !== failed.property || left.event !== failed.event || left.atUs !== failed.atUs)
         changing.push(id);
     }
-    return changing.length > 0 ? changing : ids;
+    return changing.length > 0 ? changing : ids.filter((id) => !unusable.has(id));
   }
 }
 

@@ -1,7 +1,8 @@
 /** The steps that every attempt goes through, whichever search has made it. */
+
 import { AUDITED_RUNS, confirmViolation, runAudited } from "../harness/audit.ts";
 import { type BatchResult, type CampaignPlan, describeError, type NumberedRun } from "../harness/campaign.ts";
-import { ContractError, errorNameOf } from "../harness/condition-error.ts";
+import { ContractError, errorNameOf, FixError } from "../harness/condition-error.ts";
 import { type RunResult, runScenario } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
 import { describeDifference } from "../harness/self-check.ts";
@@ -105,7 +106,8 @@ export class Pipeline {
       return false;
     } catch (error) {
       const place = placeOf(search, job, hashes.length, current?.scenario);
-      this.#batch.faults.push({ ...place, message: describeError(error), errorName: errorNameOf(error) });
+      if (error instanceof FixError) this.#batch.unknown.push({ ...place, reason: error.message });
+      else this.#batch.faults.push({ ...place, message: describeError(error), errorName: errorNameOf(error) });
       return true;
     } finally {
       this.#batch.addJob(search, hashes, events, (nowMs() - startedMs) / 1000);
@@ -141,10 +143,15 @@ export class Pipeline {
     if (verdict.kind !== "violated") return verdict.kind;
     const { violation } = verdict;
     const { attributor } = this.#options;
-    const origin: Attribution =
-      attributor === undefined || outcome.confirmedBy !== undefined
-        ? { kind: "new" }
-        : yield* awaited(originOf(attributor, scenario, violation));
+    let origin: Attribution = { kind: "new" };
+    try {
+      if (attributor !== undefined && outcome.confirmedBy === undefined)
+        origin = yield* awaited(originOf(attributor, scenario, violation));
+    } catch (error) {
+      if (!(error instanceof FixError)) throw error;
+      this.#batch.unknown.push({ ...place, scenario, reason: error.message });
+      return "unknown";
+    }
     const found = { ...place, scenario, violation, hash, events, ...(isDerived && { isDerived }) };
     if (origin.kind === "new") this.#batch.violations.push(found);
     if (origin.kind === "known") this.#batch.known.push({ ...found, findings: origin.findings });

@@ -1,7 +1,7 @@
 /** Reads a revision from Git. No command here writes to the repository, its index or its working tree. */
 import { spawnSync } from "node:child_process";
 import { existsSync, realpathSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative, sep } from "node:path";
 import process from "node:process";
 import { UsageError } from "../loader/usage-error.ts";
 
@@ -39,13 +39,13 @@ function git(directory: string, args: readonly string[], variables: Readonly<Rec
  * @param option the option or variable that has the name, for messages
  * @throws UsageError if there is no such commit
  */
-export function resolveRevision(name: string, option: string): Revision {
+export function resolveRevision(name: string, option: string, takesFolder = true): Revision {
   let top: string;
   try {
     top = realpathSync(git(".", ["rev-parse", "--show-toplevel"]).replace(/\n$/, ""));
   } catch (error) {
     throw new UsageError(
-      `${option} ${name}: expected a folder, or a revision of a Git repository: ${(error as Error).message}`,
+      `${option} ${name}: expected ${takesFolder ? "a folder, or " : ""}a revision of a Git repository: ${(error as Error).message}`,
     );
   }
   try {
@@ -54,7 +54,7 @@ export function resolveRevision(name: string, option: string): Revision {
     const isShallow = git(top, ["rev-parse", "--is-shallow-repository"]).trim() === "true";
     const advice = isShallow
       ? "this is a shallow clone, which lacks that commit. Fetch it with git fetch --deepen=1 or git fetch origin BRANCH; with actions/checkout, raise fetch-depth"
-      : "the repository has no such commit, and there is no such folder. A branch of a remote needs its prefix, as in origin/main";
+      : `the repository has no such commit${takesFolder ? ", and there is no such folder" : ""}. A branch of a remote needs its prefix, as in origin/main`;
     throw new UsageError(`${option} ${name}: ${advice}`);
   }
 }
@@ -80,4 +80,28 @@ export function exportRevision(revision: Revision, folder: string): void {
   rmSync(index.GIT_INDEX_FILE);
   for (const [path, id] of listRevision(revision).submodules)
     if (existsSync(join(top, path, ".git"))) exportRevision({ top: join(top, path), commit: id }, join(folder, path));
+}
+
+/** Returns the absolute paths of the files that differ between a revision and the working tree, or are untracked. */
+export function changedSince({ top, commit }: Revision): readonly string[] {
+  const tracked = git(top, [
+    "-c",
+    "diff.autoRefreshIndex=false",
+    "diff",
+    "--numstat",
+    "--no-renames",
+    "-z",
+    commit,
+    "--",
+  ]);
+  const untracked = git(top, ["ls-files", "--others", "--exclude-standard", "-z"]);
+  const paths = [...tracked.split("\0").map((line) => line.replace(/^\S+\t\S+\t/, "")), ...untracked.split("\0")];
+  return paths.filter((path) => path !== "").map((path) => join(top, path));
+}
+
+/** Returns the content that a file of the working tree has in a revision. It is empty if the revision lacks the file. */
+export function readAtRevision({ top, commit }: Revision, file: string): string {
+  const path = relative(top, file).replaceAll(sep, "/");
+  const [, id] = /^\d+ blob (\w+)/.exec(git(top, ["ls-tree", commit, "--", path])) ?? [];
+  return id === undefined ? "" : git(top, ["cat-file", "blob", id]);
 }

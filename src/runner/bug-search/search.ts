@@ -121,12 +121,16 @@ async function searchBug(search: BugSearch, pool: WorkerPool, context: SearchCon
   const firstTry = scenario ? { ...plan, runs: 1, stored: scenario } : null;
   const tried = firstTry === null ? null : await campaign(firstTry);
   const isRecorded = tried !== null && tried.tally.violations.length > 0;
-  const { violations, faults, sums } = (isRecorded ? tried : await campaign(plan)).tally;
+  const { violations, faults, unknown, sums } = (isRecorded ? tried : await campaign(plan)).tally;
   const [first] = violations;
   if (first !== undefined && (!isRecorded || kept !== known)) kept?.set(bug.id, first.scenario);
   if (faults[0] !== undefined)
     progress.say(
       `! ${bug.id}: ${pluralize(faults.length, "run")} ended with an internal error, first run ${faults[0].run}: ${faults[0].message.split("\n")[0]}`,
+    );
+  if (first === undefined && unknown[0] !== undefined)
+    progress.say(
+      `? ${bug.id}: ${pluralize(unknown.length, "undecided run")}, first run ${unknown[0].run}: ${unknown[0].reason}`,
     );
   const row = {
     id: bug.id,

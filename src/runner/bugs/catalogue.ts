@@ -96,11 +96,8 @@ export function patchOf(
   under: readonly (string | number)[] = [],
 ): Patch {
   const located = edits.map((edit, i) => {
-    const outside = isAbsolute(edit.file) || edit.file.split("/").includes("..");
-    // A file of seatrial may have moved since the edit was written.
-    const [moved = edit.file] = Object.keys(RELEASED.get(edit.file) ?? {});
-    const path = roots.flatMap((root) => [join(root, edit.file), join(root, moved)]).find(existsSync);
-    if (path !== undefined && !outside) return { ...edit, path };
+    const path = editedFile(edit.file, roots);
+    if (path !== undefined) return { ...edit, path };
     const message = `expected a file below ${roots.join(" or ")}, not ${edit.file}`;
     return document.reject([{ path: ["edits", i, "file"], message }], under);
   });
@@ -109,8 +106,17 @@ export function patchOf(
       applyEdits({ name, edits }, file, readFileSync(path, "utf8"));
     } catch (error) {
       if (!(error instanceof EditError)) throw error;
-      const advice = "If you have changed that code, make the same change in `find` and `replace` of this edit.";
+      const advice =
+        "If you have changed that code, make the same change in `find` and `replace` of this edit. After a rename, `npx seatrial update-edits` does that.";
       document.reject([{ path: ["edits"], message: `${error.message}\n${advice}` }], under);
     }
   return { name, edits: located.map(({ path, find, replace }) => ({ file: pathToFileURL(path).href, find, replace })) };
+}
+
+/** Returns the path of the file that an edit names, or undefined if there is none below the roots. */
+export function editedFile(file: string, roots: readonly string[]): string | undefined {
+  if (isAbsolute(file) || file.split("/").includes("..")) return undefined;
+  // A file of seatrial may have moved since the edit was written.
+  const [moved = file] = Object.keys(RELEASED.get(file) ?? {});
+  return roots.flatMap((root) => [join(root, file), join(root, moved)]).find(existsSync);
 }

@@ -100,6 +100,38 @@ describe("a run that violates a property only because of a known finding", () =>
   });
 });
 
+describe.each([
+  ["no longer applies", /state\.count/, "state.number", /own\.yaml:7:1: edits: finding own: expected this text/],
+  ["throws", /Math\.min/, "smallest", /with the fix of finding own .* ReferenceError: smallest is not defined/],
+])("a fix that %s", (_, line, changed, message) => {
+  const write = (id: string, text: string) => {
+    mkdirSync(reports.at("scenarios", "findings"), { recursive: true });
+    writeFileSync(
+      reports.at("scenarios", "findings", `${id}.yaml`),
+      text.replace("counter.ts", "test/fixtures/counter.ts"),
+    );
+  };
+  const seatrial = (...args: readonly string[]) =>
+    inProcess([...args, "--suites", `${FIXTURES}suites.ts`], reports.path);
+  const campaign = (...args: readonly string[]) =>
+    seatrial("run", "counter", "--workers", "1", "--reports", reports.path, ...LIMITED, ...args);
+  beforeEach(() => write("own", findingWith(line, changed)));
+
+  test("leaves only the run that needs it undecided, and names the finding", async () => {
+    expect(await campaign()).toMatchObject({ status: 3 });
+    expect(lastRun()).toMatchObject({ runs: 3, violations: [], faults: [], knownFindings: [] });
+    expect(lastRun().suites[0]!.unknown).toMatchObject([{ run: 1, reason: expect.stringMatching(message) }]);
+    const replay = await seatrial("replay", String(SEED), "--suite", "counter", "--run", "1", "--profile", "limited");
+    expect(replay).toMatchObject({ status: 3, stderr: expect.stringMatching(message) });
+  });
+
+  test("does not matter if another finding explains the run", async () => {
+    write("sound", findingWith(/id: own/, "id: sound"));
+    expect(await campaign()).toMatchObject({ status: 0 });
+    expect(lastRun().knownFindings).toMatchObject([{ id: "sound", runs: 1 }]);
+  });
+});
+
 test.each([
   [/^title:.*/, "titel: x", /own\.yaml:2:8: titel: unknown field/],
   [

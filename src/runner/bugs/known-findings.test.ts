@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { SUITES } from "../../entries/built-in-suites.ts";
+import { whyPatchIsUnfit } from "./fit.ts";
 import { loadFindings } from "./known-findings.ts";
 
 const findingsOf = (suite: AnySuite) =>
@@ -18,4 +19,9 @@ test("a renamed copy of a suite has its known findings, even with fewer properti
   expect(findingsOf({ ...network, name: "mine", properties: [] })).toEqual(findingsOf(network));
   const { basedOn: _, ...unrelated } = network;
   expect(findingsOf({ ...unrelated, name: "mine" })).toEqual([]);
+});
+
+test("every fix applies, and uses only declared names", () => {
+  const problems = loadFindings(SUITES).flatMap(({ patch, stale }) => stale ?? whyPatchIsUnfit(patch) ?? []);
+  expect(problems, "After a rename, run npx seatrial update-edits").toEqual([]);
 });

@@ -27,7 +27,7 @@ const YAML_OR_JSON = /\.(ya?ml|json)$/;
  * finding of the user replaces one of seatrial with the same id.
  *
  * @param paths files with one finding or a list of them, or directories of such files
- * @throws UsageError that names file, line and field when a file is invalid, or an edit does not apply
+ * @throws UsageError that names file, line and field when a file is invalid, or an edit in `paths` does not apply
  */
 export function loadFindings(suites: readonly AnySuite[], paths: readonly string[] = []): readonly KnownFinding[] {
   const byId = new Map<string, KnownFinding>();
@@ -95,23 +95,40 @@ function findingIn(document: SourceDocument, under: readonly number[], suites: r
     const message = `expected a property of ${finding.suites.join(" or ")}, not ${id}${didYouMean(id, ids)}`;
     document.reject([{ path: ["properties", unknown], message }], under);
   }
-  const patch = patchOf(`finding ${finding.id}`, isOnlyReal ? [] : finding.edits, libraryRoots(), document, under);
   const { id, properties } = finding;
   return [
     {
       id,
       suites: isOnlyReal ? real.map(({ name }) => name) : [...finding.suites, ...derived.map(({ name }) => name)],
       properties,
-      patch: { ...patch, finding: id },
+      ...fixOf(finding, document, under, isNamed),
       finding,
       file: document.file,
     },
   ];
 }
 
+/** A fix that does not apply matters only to a run that needs it, unless the user has named its file. */
+function fixOf(
+  { id, edits }: Finding,
+  document: SourceDocument,
+  under: readonly number[],
+  isNamed: boolean,
+): Pick<PatchedFinding, "patch" | "stale"> {
+  const name = `finding ${id}`;
+  try {
+    return {
+      patch: { ...patchOf(name, edits === ONLY_REAL ? [] : edits, libraryRoots(), document, under), finding: id },
+    };
+  } catch (error) {
+    if (isNamed || !(error instanceof UsageError)) throw error;
+    return { patch: { name, edits: [], finding: id }, stale: error.message };
+  }
+}
+
 /** The findings without the parts that workers do not need. */
 export function findingsForWorkers(findings: readonly KnownFinding[]): readonly PatchedFinding[] {
-  return findings.map(({ id, suites, properties, patch }) => ({ id, suites, properties, patch }));
+  return findings.map(({ finding: _finding, file: _file, ...needed }) => needed);
 }
 
 /** How often the runs of a suite have shown a finding. `example` is the failure file of one such run. */

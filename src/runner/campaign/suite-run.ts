@@ -212,7 +212,8 @@ async function runCorpus(run: SuiteRun, entries: readonly CorpusEntry[]) {
       const { seed } = scenarioOfEntry(entry);
       const errorName = errorNameOf(answer);
       // A recorded list of choices may not fit a model that has changed since. That is not an internal error.
-      if (errorName === "ChoiceError") unknown.push({ run: null, reason: message.split("\n")[0]! });
+      if (errorName === "ChoiceError" || errorName === "FixError")
+        unknown.push({ run: null, reason: message.split("\n")[0]! });
       else
         faults.push({
           suite: plan.suite,

@@ -1,5 +1,7 @@
 import { deepEqual } from "../../../models/kernel/equality.ts";
 import { EditError, type Patch } from "../../engine/harness/bugs.ts";
+import { describeError } from "../../engine/harness/campaign.ts";
+import { FixError } from "../../engine/harness/condition-error.ts";
 import { differingVariants } from "../../engine/harness/differing-variants.ts";
 import {
   attributeToFindings,
@@ -19,6 +21,7 @@ import type { Job } from "../../engine/searches/strategy.ts";
 import type { PatchedSuites } from "../loader/patched-suites.ts";
 import { withOnlyProperties } from "../loader/suites.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
+import { redactorFor } from "./redaction.ts";
 
 /**
  * A known finding, which is a known bug of the real software that the models reproduce, reduced to what workers need to
@@ -29,6 +32,8 @@ export interface PatchedFinding extends Pick<Finding, "id" | "properties"> {
   readonly suites: readonly string[];
   /** The upstream fix, as edits to the models. */
   readonly patch: Patch;
+  /** The reason why the fix does not apply to the present models, if it does not. The patch is then empty. */
+  readonly stale?: string;
 }
 
 /** A seeded bug in the form that workers need. */
@@ -114,6 +119,7 @@ export class ViolationAttributor implements Attributor {
     return this.#bug?.properties === null && (await this.isKnownWith(this.#bug.patch, scenario, violation));
   }
 
+  /** @throws FixError if no finding explains the violation, but one whose fix is broken might */
   async attribute(scenario: Scenario, violation: Violation): Promise<Attribution> {
     const isLiveness = await this.#isLiveness(violation.property);
     if (this.#bug !== null) {
@@ -123,20 +129,28 @@ export class ViolationAttributor implements Attributor {
     // If the scenario exists to show one finding, that one is tried first.
     const isExpected = ({ id }: PatchedFinding) => id === scenario.expect?.finding;
     const suspects = [...this.#findings].sort((a, b) => Number(isExpected(b)) - Number(isExpected(a)));
+    const broken: string[] = [];
     const findings = await attributeToFindings(
       violation,
       isLiveness,
       suspects,
-      (ids) => this.#runFixed(scenario, ids),
+      (ids) => this.#runFixed(scenario, ids, broken),
       (applied, ids, failed) => this.#changingFixes(scenario, applied, ids, failed),
     );
-    return findings === null ? { kind: "new" } : { kind: "known", findings };
+    if (findings !== null) return { kind: "known", findings };
+    if (broken.length === 0) return { kind: "new" };
+    const redactor = redactorFor(await this.original(), scenario);
+    throw undecidable(
+      `${violation.property} is violated (${redactor.text(violation.explanation)})`,
+      redactor.text(broken[0]!),
+    );
   }
 
   /**
    * Finds the origin of a counterexample of a small world, by repeating its steps there.
    *
    * @param likely the findings whose fixes are tried first
+   * @throws FixError if no finding explains the counterexample, but one whose fix is broken might
    */
   async attributeInWorld(
     world: SmallWorld,
@@ -161,15 +175,18 @@ export class ViolationAttributor implements Attributor {
       .sort((a, b) => Number(likely.includes(b.id)) - Number(likely.includes(a.id)))
       .map(({ id }) => ({ id, properties: [name] as const }));
     const violationOf = (text: string) => ({ property: name, explanation: text, evidence: {}, event: 0, atUs: 0 });
-    const findings = await attributeToFindings(violationOf(explanation), false, suspects, async (ids) => {
-      const suite = await this.#fixed(ids);
-      if (suite === null) return null;
-      const left = repeatIn(suite);
-      return {
-        verdict: left === null ? { kind: "holds" } : { kind: "violated", violation: violationOf(left) },
-        excuse: null,
-      };
-    });
+    const broken: string[] = [];
+    const findings = await attributeToFindings(violationOf(explanation), false, suspects, (ids) =>
+      this.#tryFixes(ids, broken, async (suite) => {
+        const left = repeatIn(suite);
+        return {
+          verdict: left === null ? { kind: "holds" } : { kind: "violated", violation: violationOf(left) },
+          excuse: null,
+        };
+      }),
+    );
+    if (findings === null && broken.length > 0)
+      throw undecidable(`the small world ${name} has a counterexample (${explanation})`, broken[0]!);
     return findings === null ? { kind: "new" } : { kind: "known", findings };
   }
 
@@ -200,8 +217,13 @@ export class ViolationAttributor implements Attributor {
   ): Promise<OtherCause | null> {
     if (causes.length === 0) return null;
     if (causes === "all" || this.#bug !== null) {
-      const attribution = await this.attribute(scenario, violation);
-      return attribution.kind === "new" ? null : attribution.kind === "known" ? attribution.findings : [];
+      try {
+        const attribution = await this.attribute(scenario, violation);
+        return attribution.kind === "new" ? null : attribution.kind === "known" ? attribution.findings : [];
+      } catch (error) {
+        if (error instanceof FixError) return [];
+        throw error;
+      }
     }
     const isLiveness = await this.#isLiveness(violation.property);
     for (const ids of causes) {
@@ -225,7 +247,9 @@ export class ViolationAttributor implements Attributor {
     const suspects = candidateFindings(this.#findings, property).map(({ id }) => id);
     if (suspects.length === 0) return undefined;
     const fixes = [...suspects.map((id) => [id]), ...(suspects.length > 1 ? [suspects] : [])];
-    const fixed = (await Promise.all(fixes.map((ids) => this.#fixed(ids)))).filter((suite) => suite !== null);
+    const fixed = (await Promise.all(fixes.map((ids) => this.#tryFixes(ids, [], async (suite) => suite)))).filter(
+      (suite) => suite !== null,
+    );
     return (scenario, run) => !fixed.some((suite) => isFixed(run(suite, scenario), isLiveness, violation));
   }
 
@@ -238,7 +262,7 @@ export class ViolationAttributor implements Attributor {
     const variants = isCompared ? await this.#eachAdded(applied, ids) : null;
     if (variants === null) return yield* ids;
     // This run ends where the failed one did: at the violation, or when the liveness properties stop waiting.
-    const all = (await this.#fixed(applied))!;
+    const all = await this.#with(this.#patchesOf(applied));
     const properties = all.properties.filter(({ id, kind }) => id === failed.property || kind === "eventually");
     const differing = differingVariants({ ...all, properties }, scenario, variants);
     this.#charge(failed.event ?? 0);
@@ -250,16 +274,15 @@ export class ViolationAttributor implements Attributor {
   }
 
   /**
-   * Returns the suite with the fixes in `applied` and one more, for each of `ids`. Returns null if a fix edits the same
-   * text as another or as a seeded bug.
+   * Returns the suite with the fixes in `applied` and one more, for each of `ids`. Returns null if one of them cannot be
+   * loaded; the run with that fix then finds out why.
    */
   async #eachAdded(applied: readonly string[], ids: readonly string[]): Promise<ReadonlyMap<string, AnySuite> | null> {
     const variants = new Map<string, AnySuite>();
     try {
       for (const id of ids) variants.set(id, await this.#with(this.#patchesOf([...applied, id])));
-    } catch (error) {
-      if (error instanceof EditError) return null;
-      throw error;
+    } catch {
+      return null;
     }
     return variants;
   }
@@ -274,23 +297,49 @@ export class ViolationAttributor implements Attributor {
     this.cost = { executions: this.cost.executions + 1, events: this.cost.events + events };
   }
 
-  async #runFixed(scenario: Scenario, ids: readonly string[]): Promise<RunResult | null> {
-    const suite = await this.#fixed(ids);
-    return suite === null ? null : this.#run(suite, scenario);
+  #runFixed(scenario: Scenario, ids: readonly string[], broken: string[] = []): Promise<RunResult | null> {
+    return this.#tryFixes(ids, broken, async (suite) => {
+      const result = await this.#run(suite, scenario);
+      // In a user's machine, an exception is a violation. It may come from the fix, or from another bug.
+      if (result.verdict.kind === "violated" && result.verdict.violation.evidence["isException"] === true) {
+        const { whyPatchIsUnfit } = await import("../bugs/fit.ts");
+        for (const problem of this.#patchesOf(ids).map(whyPatchIsUnfit))
+          if (problem !== null) throw new FixError(problem);
+      }
+      return result;
+    });
   }
 
-  /** The suite with the fixes of findings, or null if two fixes change the same text. */
-  async #fixed(ids: readonly string[]): Promise<AnySuite | null> {
+  /**
+   * Uses the suite with the fixes of findings. Returns null if two fixes change the same text, or if a fix is broken.
+   *
+   * @param broken receives the description of a broken fix
+   */
+  async #tryFixes<T>(
+    ids: readonly string[],
+    broken: string[],
+    use: (suite: AnySuite) => Promise<T>,
+  ): Promise<T | null> {
     try {
-      return await this.#with(this.#patchesOf(ids));
+      return await use(await this.#with(this.#patchesOf(ids)));
     } catch (error) {
-      if (error instanceof EditError && ids.length > 1) return null;
-      throw error;
+      if (error instanceof FixError) broken.push(error.message);
+      else if (!(error instanceof EditError))
+        broken.push(
+          `with the fix of finding ${ids.join(" and ")} in the source, the run throws ${describeError(error).split("\n")[0]}`,
+        );
+      else if (ids.length === 1) throw error;
+      return null;
     }
   }
 
   #patchesOf(ids: readonly string[]): readonly Patch[] {
-    return this.#findings.filter(({ id }) => ids.includes(id)).map(({ patch }) => patch);
+    return this.#findings
+      .filter(({ id }) => ids.includes(id))
+      .map(({ patch, stale }) => {
+        if (stale !== undefined) throw new FixError(stale);
+        return patch;
+      });
   }
 
   async #with(patches: readonly Patch[]): Promise<AnySuite> {
@@ -301,4 +350,10 @@ export class ViolationAttributor implements Attributor {
     const { properties } = await this.#with([]);
     return properties.find(({ id }) => id === property)?.kind === "eventually";
   }
+}
+
+function undecidable(failure: string, problem: string): FixError {
+  return new FixError(
+    `${failure}. A known finding may explain that, but its fix is broken: ${problem.replace(/\s*\n\s*/g, " ")}`,
+  );
 }
