@@ -27,7 +27,7 @@ edits:
       export function podChanged(turn: Turn, of: PodSetKind, event: InformerEvent): void {
     replace: |
       export function podChanged(turn: Turn, of: PodSetKind, event: InformerEvent): void {
-        const isReplaced = event.type === "updated" && event.old.metadata.uid !== event.object.metadata.uid;
+        const isReplaced = event.type === "updated" && event.old!.metadata.uid !== event.object.metadata.uid;
         const gone = event.type === "deleted" ? event.object : isReplaced ? event.old : null;
         if (gone !== null && controllerOf(gone) === null)
           for (const [key, { deleted }] of mapEntries(turn.state.expectations)) {

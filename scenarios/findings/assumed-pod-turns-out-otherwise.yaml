@@ -12,7 +12,7 @@ edits:
     find: |2
         retryPods(turn, POD_ADDED, null, pod);
     replace: |2
-        const sizeOf = (spec) => [spec, ...spec.containers, ...(spec.initContainers ?? [])].map((one) => one.resources);
-        const placeOf = ({ spec, metadata }) => JSON.stringify([spec.nodeName, metadata.labels, sizeOf(spec)]);
+        const sizeOf = (spec: Pod["spec"]) => [spec, ...spec.containers, ...(spec.initContainers ?? [])].map((one) => one.resources);
+        const placeOf = ({ spec, metadata }: Pod) => JSON.stringify([spec.nodeName, metadata.labels, sizeOf(spec)]);
         if (known?.assumed && placeOf(known.info.pod) !== placeOf(pod)) retryPods(turn, POD_DELETED, known.info.pod, null);
         retryPods(turn, POD_ADDED, null, pod);

@@ -15,7 +15,7 @@ edits:
     replace: |2
         if (type === "deleted")
           for (const set of turn.view<DaemonSet>("daemonsets").list()) {
-            const own = turn.view("pods").byIndex("byController", set.metadata.uid);
+            const own = turn.view<Pod>("pods").byIndex("byController", set.metadata.uid!);
             if (!own.some(({ spec }) => spec.nodeName === object.metadata.name)) turn.enqueue(keyOf(set));
           }
         if (type === "deleted" || type === "resync") return;

@@ -14,7 +14,7 @@ edits:
     replace: |2
         // The flag in the graph stays set after the finalizer has gone.
         const stillWaits = ({ identity: { resource, namespace, name } }: GraphNode) =>
-          turn.view(resource).byKey(namespace === "" ? name : `${namespace}/${name}`)?.metadata.finalizers?.includes(FOREGROUND);
+          turn.view(resource!).byKey(namespace === "" ? name : `${namespace}/${name}`)?.metadata.finalizers?.includes(FOREGROUND);
         const waitsForNode = (one: GraphNode, path: readonly GraphNode[]): boolean =>
           one.identity.uid === node.identity.uid ||
           (one.deletingDependents &&

@@ -16,7 +16,7 @@ edits:
     find: |2
           case "finalize":
     replace: |2
-          case "job":
+          case "job" as never:
             return retry("a Job had to go first");
           case "finalize":
   - file: models/controllers/namespace/index.ts
@@ -33,5 +33,5 @@ edits:
           const job = waiting?.metadata.ownerReferences?.find(({ kind }) => kind === "Job");
           if (job !== undefined) {
             const request = deleteRequest("jobs", namespace.metadata.name, job.name, { propagationPolicy: "Background" });
-            return { kind: "call", request, task: { step: "job" } };
+            return { kind: "call", request, task: { step: "job" } as never };
           }

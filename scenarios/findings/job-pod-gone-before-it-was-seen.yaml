@@ -16,7 +16,7 @@ edits:
     replace: |2
           wrote(turn, sight.job, response);
           const { made = {} } = turn.state;
-          turn.state = { ...turn.state, made: { ...made, [key]: [...(made[key] ?? []), keyOf(response.object)] } };
+          turn.state = { ...turn.state, made: { ...made, [key]: [...(made[key] ?? []), keyOf((response as Extract<ApiResponse, { object: unknown }>).object)] } };
   - file: models/controllers/job/sync.ts
     find: |2
         const job = turn.view<Job>("jobs").byKey(key);
@@ -24,10 +24,13 @@ edits:
         const { [key]: own, ...made } = turn.state.made ?? {};
         if (own !== undefined) turn.state = { ...turn.state, made };
         const expected = mapGet(turn.state.expectations, key);
-        if (expected?.creations > 0 && own?.some((pod) => !turn.view("pods").byKey(pod)?.metadata.ownerReferences?.length))
+        if (expected !== undefined && expected.creations > 0 && own?.some((pod) => !turn.view("pods").byKey(pod)?.metadata.ownerReferences?.length))
           turn.state = { ...turn.state, expectations: mapSet(turn.state.expectations, key, { ...expected, creations: 0 }) };
         const job = turn.view<Job>("jobs").byKey(key);
   # The list of those pods outlives the deletion of another Job.
   - file: models/controllers/job/sync.ts
     find: "retried: turn.state.retried,"
     replace: "retried: turn.state.retried, made: turn.state.made,"
+  - file: models/controllers/job/types.ts
+    find: "interface JobState {"
+    replace: "interface JobState { readonly made?: Readonly<Record<string, readonly string[]>> | undefined;"

@@ -22,7 +22,7 @@ edits:
     replace: |2
         const written = mapGet(withWritten(tracker, service, uidOf(slice), generationOf(slice)), service);
         const revision = Number(slice.metadata.resourceVersion);
-        return mapSet(tracker, service, written.map((one) => (one.uid === uidOf(slice) ? { ...one, revision } : one)));
+        return mapSet(tracker, service, written!.map((one) => (one.uid === uidOf(slice) ? { ...one, revision } : one)));
   - file: models/controllers/endpointslice/index.ts
     find: 'mapDelete } from "../../kernel/index.ts";'
     replace: 'mapDelete, mapGet, mapSet } from "../../kernel/index.ts";'
@@ -32,7 +32,7 @@ edits:
     replace: |2
         // A cache that has passed a write, and lacks its slice, will never show it.
         const { version } = turn.view("endpointslices");
-        const isGone = ({ uid, revision }) => revision <= version && !slices.some(({ metadata }) => metadata.uid === uid);
+        const isGone = ({ uid, revision }: { uid: string; revision?: number }) => revision! <= version && !slices.some(({ metadata }) => metadata.uid === uid);
         const awaited = (mapGet(turn.state.tracker, key) ?? []).filter((one) => !isGone(one));
         turn.state = { tracker: mapSet(turn.state.tracker, key, awaited) };
         if (isStale(turn.state.tracker, key, slices)) {
@@ -49,7 +49,7 @@ edits:
   - file: models/controllers/endpoints/mirroring.ts
     find: if (isStale(turn.state.tracker, key, present))
     replace: |-
-      const isGone = ({ uid, revision }) => revision <= view.version && !present.some(({ metadata }) => metadata.uid === uid);
+      const isGone = ({ uid, revision }: { uid: string; revision?: number }) => revision! <= view.version && !present.some(({ metadata }) => metadata.uid === uid);
       const awaited = (mapGet(turn.state.tracker, key) ?? []).filter((one) => !isGone(one));
       turn.state = { tracker: mapSet(turn.state.tracker, key, awaited) };
       if (isStale(turn.state.tracker, key, present))

@@ -23,6 +23,7 @@ edits:
     replace: |-
       import { retry } from "./answers.ts";
       import { mapGet, mapSet } from "../../kernel/index.ts";
+      import type { Expectations } from "../../machinery/client/expectations.ts";
       import { isDeleting } from "../../machinery/meta.ts";
   - file: models/controllers/shared/writes.ts
     find: |2
@@ -30,8 +31,8 @@ edits:
     replace: |2
         const expected = turn.state.expectations && mapGet(turn.state.expectations, key);
         const made = (expected?.made ?? []).map((pod) => turn.view("pods").byKey(pod));
-        if (made.some((pod) => pod === null || isDeleting(pod) || !pod.metadata.ownerReferences?.length) && expected.creations > 0)
-          turn.state = { ...turn.state, expectations: mapSet(turn.state.expectations, key, { ...expected, creations: 0 }) };
+        if (made.some((pod) => pod === null || isDeleting(pod) || !pod.metadata.ownerReferences?.length) && expected!.creations > 0)
+          turn.state = { ...turn.state, expectations: mapSet(turn.state.expectations!, key, { ...expected!, creations: 0 }) };
         const left = withoutWrites(writes, key);
   - file: models/controllers/shared/writes.ts
     find: |2
@@ -39,10 +40,10 @@ edits:
     replace: |2
         const { name } = resourceOfKind(written.apiVersion, written.kind);
         const isOfSet = name === "pods" && ["ReplicaSet", "ReplicationController", "DaemonSet"].includes(owner.kind);
-        const expected = isOfSet ? mapGet(turn.state.expectations, keyOf(owner)) : undefined;
-        if (expected?.creations > 0) {
+        const expected = isOfSet ? mapGet(turn.state.expectations!, keyOf(owner)) : undefined;
+        if (expected !== undefined && expected.creations > 0) {
           const made = [...(expected.made ?? []), keyOf(written)];
-          turn.state = { ...turn.state, expectations: mapSet(turn.state.expectations, keyOf(owner), { ...expected, made }) };
+          turn.state = { ...turn.state, expectations: mapSet(turn.state.expectations!, keyOf(owner), { ...expected, made }) };
           turn.enqueue((owner.kind === "ReplicationController" ? "cache:" : "") + keyOf(owner));
         }
   # A ReplicationController does not wait for its cache, so a key of its own does. More syncs would hide other bugs.
@@ -64,3 +65,9 @@ edits:
   - file: models/machinery/client/expectations.ts
     find: "deletions: old.deletions - 1,"
     replace: "made: old.made, deletions: old.deletions - 1,"
+  - file: models/machinery/client/expectations.ts
+    find: "interface Expectation {"
+    replace: "interface Expectation { readonly made?: readonly string[] | undefined;"
+  - file: models/controllers/shared/writes.ts
+    find: "readonly writes: Writes"
+    replace: "readonly writes: Writes; readonly expectations?: Expectations"

@@ -14,7 +14,7 @@ edits:
         for (const [uid, { node, pod }] of mapEntries(state.queue.nominator.byPod)) {
           if (mapGet(turn.state.queue.nominator.byPod, uid)?.node === node) continue;
           const gone = { ...pod.pod, status: { ...pod.pod.status, nominatedNodeName: node } };
-          const isConcerned = (other) => other.priority <= pod.priority && other.uid !== uid;
+          const isConcerned = (other: { priority: number; uid: string }) => other.priority <= pod.priority && other.uid !== uid;
           retryPods(turn, { resource: "assignedPod", action: "delete" }, gone, null, isConcerned);
         }
         if (turn.election.change === "elected") lead(turn);
