@@ -246,8 +246,10 @@ export const CampaignResultSchema = Schema.Struct({
   suites: Schema.Array(SuiteResultSchema),
   unusedCode: optional(
     Schema.Array(FileCoverageSchema),
-    "With `--coverage`: files that no suite of the campaign loads. They count as not covered.",
+    "With `--coverage`: the project's files that no suite of the campaign loads. They count as not covered.",
   ),
+  excludedCode: optional(Texts, "With `--coverage`: imported files of the project that the settings exclude."),
+  ignoredThresholds: optional(Texts, "With `--coverage`: the thresholds in c8's settings, which do not apply."),
   reasons: optional(Texts, "Why the campaign does not pass, beside its violations: one sentence for each reason."),
   faults: described(
     Schema.Array(

@@ -5,12 +5,13 @@ import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/code-
 import type { CampaignResult } from "../../engine/harness/result.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { realOf } from "../../engine/harness/variant.ts";
-import { findModule, listImports, listModelsOf, listProgramFiles } from "../coverage/files.ts";
+import { findModule, listModelsOf, listProgramFiles } from "../coverage/files.ts";
 import { fillLayout, toCoverage } from "../coverage/hits.ts";
 import { layoutOf } from "../coverage/instrument.ts";
-import { FileSelection, listModels } from "../coverage/selection.ts";
+import { FileSelection } from "../coverage/selection.ts";
 import { readCoverageSettings } from "../coverage/settings.ts";
 import { hashSource, locateSource, type SourceFile } from "../coverage/sources.ts";
+import { traceProject } from "../loader/imports.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
 import type { WorkerPool } from "../workers/pool.ts";
 
@@ -30,9 +31,9 @@ export function createCoverageMeter(
     reset: () => discardCoverage(pool),
     take: async (suite: AnySuite) =>
       mergeCodeCoverage([await collectCoverage(pool, suite, modules), takeRemote(suite.name)]),
-    listUnused: (suites: readonly AnySuite[], result: CampaignResult) => {
+    listUnmeasured: (suites: readonly AnySuite[], result: CampaignResult) => {
       const measured = result.suites.flatMap(({ code = [] }) => code);
-      return unusedCode(suites, measured, modules);
+      return listUnmeasured(suites, measured, modules);
     },
   };
 }
@@ -70,11 +71,10 @@ export async function coverageOfSuite(
     const models = hit.filter(({ origin }) => origin === "seatrial");
     return mergeCodeCoverage([models, uncovered(await listModelsOf(suite), models)]);
   }
-  // Node can load what a bundler cannot follow. Then only the files with hits are known.
-  const imports = await listImports([module]).catch(() => null);
-  const foreign = imports === null ? new Set() : await listForeignFiles(suite, imports, modules);
+  const imports = (await traceProject([module])).files;
+  const foreign = await listForeignFiles(suite, imports, modules);
   const own = hit.filter((file) => file.origin === "project" && !foreign.has(locateSource(file)));
-  return mergeCodeCoverage([own, uncovered(selectProjectFiles(imports ?? []), own)]);
+  return mergeCodeCoverage([own, uncovered(selectProjectFiles(imports), own)]);
 }
 
 /**
@@ -88,7 +88,7 @@ async function listForeignFiles(
 ): Promise<ReadonlySet<string>> {
   if (modules.length === 1) return new Set();
   const own = new Set([...imports, ...(await listProgramFilesIfAny([suite]))]);
-  return new Set((await listImports(modules).catch(() => [])).filter((file) => !own.has(file)));
+  return new Set((await traceProject(modules)).files.filter((file) => !own.has(file)));
 }
 
 function selectProjectFiles(
@@ -101,26 +101,38 @@ function selectProjectFiles(
 }
 
 /**
- * Returns zero-hit coverage entries for the code that a campaign has not measured. If a built-in suite ran, these are
- * all other models. If a user's suite ran, these are the files of its programs that were never loaded and, with c8's
- * `all`, the rest of the project.
+ * Returns the fields of a result about the user's code that a campaign has not measured. The unused files are those of
+ * its programs that were never loaded and, with c8's `all`, the rest of the project.
  *
  * @param suites the suites that ran
  * @param measured the coverage of all these suites
  */
-export async function unusedCode(
+export async function listUnmeasured(
   suites: readonly AnySuite[],
   measured: readonly FileCoverage[],
   modules: readonly string[],
-): Promise<readonly FileCoverage[]> {
-  const own: AnySuite[] = [];
-  for (const suite of suites) if ((await findModule(suite, modules)) !== null) own.push(suite);
-  const files = own.length < suites.length ? [...listModels()] : [];
-  if (own.length > 0) {
-    const selection = new FileSelection(readCoverageSettings());
-    files.push(...selectProjectFiles([...(await listProgramFilesIfAny(own)), ...selection.listAll()], selection));
+): Promise<Pick<CampaignResult, "unusedCode" | "excludedCode" | "ignoredThresholds">> {
+  const own = new Map<AnySuite, string>();
+  for (const suite of suites) {
+    const module = await findModule(suite, modules);
+    if (module !== null) own.set(suite, module);
   }
-  return mergeCodeCoverage([uncovered(files, measured)]);
+  if (own.size === 0) return { unusedCode: [] };
+  const settings = readCoverageSettings();
+  const selection = new FileSelection(settings);
+  const programs = await listProgramFilesIfAny([...own.keys()]);
+  const files = selectProjectFiles([...programs, ...selection.listAll()], selection);
+  const imports = await traceProject([...own.values()]);
+  // The module of a simulation is a test, which nobody expects to be measured.
+  const excludedCode = [...new Set([...imports.files, ...programs])]
+    .filter((file) => !imports.entries.includes(file) && selection.excludes(file))
+    .map((file) => selection.pathOf(file))
+    .sort();
+  return {
+    unusedCode: mergeCodeCoverage([uncovered(files, measured)]),
+    ...(excludedCode.length > 0 && { excludedCode }),
+    ...(settings.thresholds !== undefined && { ignoredThresholds: settings.thresholds }),
+  };
 }
 
 function listProgramFilesIfAny(suites: readonly AnySuite[]): Promise<readonly string[]> {

@@ -7,6 +7,7 @@ import { decideVerdict } from "../../engine/harness/verdict.ts";
 import { coverageFailures, parseThresholds, type Thresholds } from "../../engine/reporters/coverage/gate.ts";
 import { renderCoverageMarkdown } from "../../engine/reporters/coverage/markdown.ts";
 import { renderCoverageSummary } from "../../engine/reporters/coverage/summary.ts";
+import { allFiles } from "../../engine/reporters/coverage/totals.ts";
 import { type FileFormat, REPORTERS } from "../../engine/reporters/index.ts";
 import * as markdown from "../../engine/reporters/markdown.ts";
 import * as text from "../../engine/reporters/text.ts";
@@ -124,9 +125,8 @@ export class CampaignReports {
   writeArtifacts(result: CampaignResult, output: OutputFiles): string | undefined {
     const { reports } = this.#options;
     if (hasCodeCoverage(result)) {
-      const files = [...result.suites.flatMap(({ code = [] }) => code), ...(result.unusedCode ?? [])];
       const directory = join(reports, "coverage");
-      output.attempt(directory, () => writeCoverageFiles(files, directory));
+      output.attempt(directory, () => writeCoverageFiles(allFiles(result), directory));
     }
     const page = join(reports, "campaign.html");
     return output.write(page, this.page(result, page)) ? displayPath(page) : undefined;

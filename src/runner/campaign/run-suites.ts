@@ -47,7 +47,7 @@ export async function runSuites(plans: readonly SuitePlan[], context: RunContext
   const result = campaignResultOf(plans, outcomes, how);
   if (coverage === undefined || outcomes.length === 0) return result;
   const suites = plans.map(({ suite }) => suite);
-  return { ...result, unusedCode: await coverage.listUnused(suites, result) };
+  return { ...result, ...(await coverage.listUnmeasured(suites, result)) };
 }
 
 type CampaignSettings = Pick<CampaignResult, "workers" | "interrupted"> &

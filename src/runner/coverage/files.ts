@@ -1,11 +1,11 @@
 import { realpathSync } from "node:fs";
-import { resolve } from "node:path";
-import type { BuildOptions } from "esbuild";
+import { basename, resolve } from "node:path";
+import type { Plugin } from "esbuild";
 import { scenarioOf } from "../../engine/harness/campaign.ts";
 import { isProgramConfig, loadedSandbox } from "../../engine/harness/sandbox.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { locateBuiltIn } from "../loader/built-in.ts";
-import { followImports } from "../loader/imports.ts";
+import { analyzeImports, followImports } from "../loader/imports.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
 import { suitesIn } from "../loader/suites.ts";
 import { selectModel } from "./selection.ts";
@@ -24,17 +24,33 @@ export async function findModule(suite: AnySuite, modules: readonly string[]): P
   return null;
 }
 
-/** The models that a built-in suite imports. */
+/** Lets esbuild drop a file that the index of a model re-exports, even if that file computes constants. */
+const PURE_MODELS: Plugin = {
+  name: "pure models",
+  setup: (build) =>
+    build.onResolve({ filter: /^\.\/[^/]+$/ }, ({ path, importer, resolveDir }) =>
+      basename(importer) === "index.ts" && selectModel(importer) !== null
+        ? { path: resolve(resolveDir, path), sideEffects: false }
+        : undefined,
+    ),
+};
+
+/** The models that a built-in suite uses. A file that an index merely re-exports is not among them. */
 export async function listModelsOf({ name }: AnySuite): Promise<readonly SourceFile[]> {
   // Ignore tsconfig.json: the published package has none, and must find the same files as a checkout.
-  const files = await listImports([locateBuiltIn(name)!.file], { tsconfigRaw: {} });
-  return files.flatMap((file) => selectModel(file) ?? []);
+  const { outputs } = await analyzeImports([locateBuiltIn(name)!.file], PROJECT_ROOT, {
+    tsconfigRaw: {},
+    plugins: [PURE_MODELS],
+  });
+  return Object.values(outputs)
+    .flatMap(({ inputs }) => Object.entries(inputs))
+    .flatMap(([path, { bytesInOutput }]) => (bytesInOutput > 0 && selectModel(resolve(PROJECT_ROOT, path))) || []);
 }
 
 /** The absolute paths of some modules, and of the files that they import, directly or not. Packages are left out. */
-export async function listImports(modules: readonly string[], options: BuildOptions = {}): Promise<readonly string[]> {
+export async function listImports(modules: readonly string[]): Promise<readonly string[]> {
   const entries = modules.map((module) => realpathSync(module));
-  const inputs = await followImports(entries, PROJECT_ROOT, { ...options, external: ["seatrial", "seatrial/*"] });
+  const inputs = await followImports(entries, PROJECT_ROOT, { external: ["seatrial", "seatrial/*"] });
   return Object.keys(inputs).map((path) => resolve(PROJECT_ROOT, path));
 }
 

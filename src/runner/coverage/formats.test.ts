@@ -38,9 +38,9 @@ test("Cobertura has the same totals", () => {
   expect(xml).toContain('<line number="2" hits="3" branch="true" condition-coverage="50% (1/2)"/>');
 });
 
-test("lcov has no line that ran without any of its branches", () => {
+test("lcov has no line that ran without any of its branches, but counts them in its total", () => {
   const text = renderLcov([{ ...FILE, branches: [[2, [0, 0]], ...FILE.branches.slice(1)] }]);
-  expect(text.match(/^BR.*/gm)).toEqual(["BRDA:5,1,0,-", "BRDA:5,1,1,-", "BRF:2", "BRH:0"]);
+  expect(text.match(/^BR.*/gm)).toEqual(["BRDA:5,1,0,-", "BRDA:5,1,1,-", "BRF:4", "BRH:0"]);
 });
 
 test("Cobertura names a file outside the root from a source above it", () => {

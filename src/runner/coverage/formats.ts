@@ -36,7 +36,7 @@ export function renderLcov(files: readonly FileCoverage[]): string {
   const records = files.flatMap((file) => {
     const kept = consistentBranchesOf(file);
     const functions = withUniqueNames(file);
-    const { lines, branches } = totalsOf([{ ...file, branches: [...kept] }]);
+    const { lines, branches } = totalsOf([file]);
     return [
       "TN:",
       `SF:${printable(file.path)}`,

@@ -30,6 +30,6 @@ export const load: LoadHook = async (url, context, nextLoad) => {
   if (file.origin === "seatrial")
     return { format: "module", source: await compileForPackage(instrumented()), shortCircuit: true };
   const loaded = await nextLoad(url, context);
-  // If there is no source, Node's CommonJS loader reads the file itself, and meter.ts instruments it.
+  // If there is no source, Node's CommonJS loader reads the file itself, and thread.ts instruments it.
   return loaded.source === null || loaded.source === undefined ? loaded : { ...loaded, source: instrumented() };
 };

@@ -1,20 +1,11 @@
-import { readFileSync } from "node:fs";
-import Module from "node:module";
-import { extname } from "node:path";
 import type { FileCoverage } from "../../engine/harness/code-coverage.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { clearAllCaches } from "../../engine/simulator/lru-cache.ts";
-import { type FileHits, startCounting, takeHits } from "../../instrumentation/counters.ts";
-import { registerHooks } from "../loader/hooks/typescript.mjs";
+import { type FileHits, takeHits } from "../../instrumentation/counters.ts";
 import { HitSum } from "./hits.ts";
-import { instrumentForCoverage } from "./instrument.ts";
-import { FileSelection } from "./selection.ts";
-import type { CoverageSettings } from "./settings.ts";
+import type { FileSelection } from "./selection.ts";
 
-/**
- * Measures the code coverage of a worker thread's tasks. It must be created before the thread loads a model or a user's
- * module.
- */
+/** Measures the code coverage of a worker thread's tasks. Import it only after `instrumentThread`: it loads models. */
 export class ThreadCoverage {
   /** The hits recorded while the user's modules were loading. */
   readonly #loading = new HitSum();
@@ -25,16 +16,9 @@ export class ThreadCoverage {
   #sum = new HitSum();
   #runs = 0;
 
-  constructor(settings: CoverageSettings) {
-    const selection = new FileSelection(settings);
-    const instrumentFile = (path: string) => {
-      const file = selection.select(path);
-      return file?.origin === "project" ? instrumentForCoverage(file, readFileSync(path, "utf8")) : null;
-    };
-    startCounting(instrumentFile);
+  /** @param selection the files that this thread instruments */
+  constructor(selection: FileSelection) {
     this.#selection = selection;
-    registerHooks(new URL(`./hooks${extname(import.meta.url)}`, import.meta.url).href, { data: settings });
-    instrumentCommonJs(instrumentFile);
   }
 
   /**
@@ -103,17 +87,4 @@ export class ThreadCoverage {
   #take(): readonly FileHits[] {
     return takeHits((file) => this.#selection.pathOf(file));
   }
-}
-
-/** Patches Node's CommonJS loader to instrument files, because `require` bypasses the ES module hooks. */
-function instrumentCommonJs(instrumentFile: (path: string) => string | null): void {
-  type Compile = (this: Module, source: string, path: string, ...rest: readonly unknown[]) => unknown;
-  const prototype = Module.prototype as unknown as { _compile: Compile };
-  const compile = prototype._compile;
-  prototype._compile = function (source, path, ...rest) {
-    // A source that differs from the file on disk has already passed through the ES module hooks.
-    const isAsWritten = () => readFileSync(path, "utf8").endsWith(source);
-    const instrumented = instrumentFile(path);
-    return compile.call(this, instrumented !== null && isAsWritten() ? instrumented : source, path, ...rest);
-  };
 }

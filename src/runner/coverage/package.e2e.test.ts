@@ -1,4 +1,4 @@
-import { cpSync } from "node:fs";
+import { cpSync, mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { beforeAll, expect, test } from "vitest";
@@ -53,4 +53,33 @@ simulate("idle", { machine, processes: { a: {} }, faults: ["pause"], properties:
   expect(Object.keys(commit!)).toEqual(["commit/machine.ts", "commit/simulation.ts"]);
   expect(commit!["commit/machine.ts"]!.filter(([, hits]) => hits > 4).length).toBeGreaterThan(5);
   expect(unusedCode).toEqual([]);
+});
+
+test("all reports have the total of the threshold, and name what c8's settings leave out", () => {
+  project.write("packages/lib/package.json", '{ "name": "lib", "exports": "./index.mjs" }');
+  project.write("packages/lib/index.mjs", 'import "./old.mjs";\nexport function never() {\n  return 1;\n}\n');
+  project.write("packages/lib/old.mjs", "export const old = 1;\n");
+  project.write("packages/sim/simulation.mjs", 'import "lib";\nimport "./commit/simulation.ts";\n');
+  project.write("packages/sim/tsconfig.json", "{}");
+  project.write("packages/.c8rc.json", '{ "exclude": ["**/old.mjs"], "check-coverage": true, "lines": 100 }');
+  cpSync(join(PROJECT_ROOT, "examples", "two-phase-commit"), project.at("packages/sim/commit"), { recursive: true });
+  mkdirSync(project.at("packages/node_modules"));
+  symlinkSync("../lib", project.at("packages/node_modules/lib"));
+  symlinkSync(join(PROJECT_ROOT, "node_modules/c8"), project.at("packages/node_modules/c8"));
+  const command = `cd packages/sim && ../../node_modules/.bin/seatrial run simulation.mjs raft ${COMMON.join(" ")} --min-coverage 100`;
+  const { status, stdout, stderr } = project.run("sh", ["-c", command]);
+  expect(status, stdout + stderr).toBe(3);
+  const read = (name: string) => project.read(`packages/sim/reports/${name}`);
+  const lcov = read("coverage/lcov.info");
+  expect(lcov).toContain("SF:../lib/index.mjs\n");
+  expect(lcov).not.toContain("models/scheduler");
+  const counts = [/^DA:\d+,[1-9]/gm, /^DA:/gm].map((pattern) => lcov.match(pattern)!.length);
+  const [covered, total] = counts.map((count) => count.toLocaleString("en-US"));
+  expect(read("coverage/cobertura.xml")).toContain(`lines-covered="${counts[0]}" lines-valid="${counts[1]}"`);
+  expect(JSON.parse(read("last-run.json")).coverageFailures[0]).toContain(`(${covered} of ${total})`);
+  for (const text of [stdout, read("campaign.html"), read("last-run.md")]) {
+    expect(text).toContain(`${covered}/${total}`);
+    expect(text).toMatch(/Imported, but excluded from coverage:\** \.\.\/lib\/old\.mjs/);
+    expect(text).toMatch(/Ignored thresholds of c8.*lines=100/);
+  }
 });

@@ -6,7 +6,7 @@ import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/code-
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { findingsForWorkers, loadFindings } from "../bugs/known-findings.ts";
 import { localBackend } from "../campaign/batches.ts";
-import { collectCoverage, discardCoverage, unusedCode } from "../campaign/coverage.ts";
+import { collectCoverage, discardCoverage, listUnmeasured } from "../campaign/coverage.ts";
 import { loadSuites, suiteNamed } from "../loader/suites.ts";
 import { type PoolOptions, WorkerPool } from "../workers/pool.ts";
 import { readSource } from "./sources.ts";
@@ -90,15 +90,13 @@ test("a machine makes the same walks with coverage as without", async () => {
   expect([counted.bySearch!.at(-1)!.hash, counted.events]).toEqual([plain.bySearch!.at(-1)!.hash, plain.events]);
 });
 
-test("a built-in suite has the models that it imports, and all others have no hit", async () => {
+test("a built-in suite has the models that it uses, and no others", async () => {
   const { code } = await measure(one, raft);
   expect(new Set(code.map(({ path }) => path.split("/")[1]))).toEqual(new Set(["kernel", "raft"]));
   expect(code.find(({ path }) => path === "models/raft/step.ts")!.lines.some(([, hits]) => hits > 0)).toBe(true);
-  const unused = await unusedCode([raft], code, MODULES);
-  expect(unused.filter(({ path }) => path.startsWith("models/controllers/deployment/")).length).toBeGreaterThan(3);
-  expect(unused.filter(({ path }) => path.startsWith("models/raft/step") || path.includes("test"))).toEqual([]);
-  const hits = unused.flatMap(({ lines, branches }) => [...lines.map(([, n]) => n), ...branches.flatMap(([, n]) => n)]);
-  expect(new Set(hits)).toEqual(new Set([0]));
+  expect(code.find(({ path }) => path === "models/kernel/vector.ts")!.lines.some(([, hits]) => hits > 0)).toBe(true);
+  expect(code.map(({ path }) => path)).not.toContain("models/kernel/ordered-map.ts");
+  expect(await listUnmeasured([raft], code, MODULES)).toEqual({ unusedCode: [] });
 });
 
 test("a user's suite has the files of the project", async () => {
@@ -108,7 +106,7 @@ test("a user's suite has the files of the project", async () => {
   expect(hitsOf(code, "counter.ts", "state.count + 1")).toBe(
     tally.sums.coverage["added"]!.reduce((sum, count) => sum + count),
   );
-  expect(await unusedCode([counter], code, MODULES)).toEqual([]);
+  expect(await listUnmeasured([counter], code, MODULES)).toEqual({ unusedCode: [] });
 });
 
 test("neither runs with fixes nor shrinking count", async () => {

@@ -40,6 +40,11 @@ test("c8's settings choose the files", () => {
   expect(selectedBy(settingsOf({ "package.json": '{ "c8": { "include": ["a.*"] } }' }))).toEqual(["a.ts"]);
 });
 
+test("files outside the directory count unless the settings say otherwise", () => {
+  expect(selectedBy(settingsOf({ ".c8rc": '{ "reporter": ["lcov"] }' }))).toContain("../e.js");
+  expect(selectedBy(settingsOf({ ".c8rc": '{ "allowExternal": false }' }))).not.toContain("../e.js");
+});
+
 test("the setting all finds files that nothing imports", () => {
   const settings = settingsOf({ ".c8rc": '{ "all": true }', "unused.js": "", "unused.test.js": "" });
   expect(new FileSelection(settings).listAll()).toEqual([join(settings.root, "unused.js")]);

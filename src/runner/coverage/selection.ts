@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { createRequire } from "node:module";
 import { isAbsolute, join, relative, resolve, sep } from "node:path";
-import { PROJECT_ROOT } from "../loader/project.ts";
+import { isOwnCode, PROJECT_ROOT } from "../loader/project.ts";
 import type { CoverageSettings } from "./settings.ts";
 import type { SourceFile } from "./sources.ts";
 
@@ -20,8 +20,6 @@ const TEST_SUPPORT = /(?:\.test\.ts|\/testing\.ts)$|\/(?:testing|testdata)\//;
  * the workers, not on the runs.
  */
 const ONCE_PER_THREAD = ["models/kernel/interned.ts", "models/kernel/memoized.ts", "models/machinery/types/index.ts"];
-/** Matches the paths of seatrial's own code. */
-const OWN = /^(?:dist|models|properties|src)\//;
 
 /** Decides which files are measured: seatrial's models, and the files of the project. */
 export class FileSelection {
@@ -42,7 +40,7 @@ export class FileSelection {
   /** Returns the source file at an absolute path, or null if it is not measured. */
   select(file: string): SourceFile | null {
     if (!CODE.test(file)) return null;
-    if (OWN.test(pathFrom(PROJECT_ROOT, file))) return selectModel(file);
+    if (isOwnCode(file)) return selectModel(file);
     const { root, allowExternal } = this.#settings;
     const path = this.pathOf(file);
     const original = resolve(root, path);
@@ -52,6 +50,11 @@ export class FileSelection {
       ? allowExternal && this.#outside.shouldInstrument(original)
       : this.#inside.shouldInstrument(original);
     return isMeasured ? { origin: "project", path, file } : null;
+  }
+
+  /** Whether a file is code of the user that is not measured. */
+  excludes(file: string): boolean {
+    return CODE.test(file) && !isOwnCode(file) && this.select(file) === null;
   }
 
   /** Returns the path under which reports show a local file: relative to the directory in which the command runs. */

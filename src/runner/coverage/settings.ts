@@ -15,8 +15,10 @@ export interface CoverageSettings {
   readonly include?: readonly string[];
   readonly exclude?: readonly string[];
   readonly extension?: readonly string[];
-  /** Whether files outside `root` are measured. */
+  /** Whether files outside `root` are measured. Unlike in c8, they are by default, for the sake of workspaces. */
   readonly allowExternal: boolean;
+  /** The thresholds of `check-coverage`, such as `lines=90`. They are meant for other tests, so reports only name them. */
+  readonly thresholds?: readonly string[];
   /** Whether files that no simulation imports count as not covered. */
   readonly all: boolean;
   /**
@@ -32,7 +34,11 @@ export interface CoverageSettings {
 
 /** The settings as c8's argument parser returns them. A single pattern may be a string. */
 type C8Settings = Pick<CoverageSettings, "allowExternal" | "all"> &
-  Partial<Record<"include" | "exclude" | "extension" | "src", string | readonly string[]>>;
+  Partial<Record<"include" | "exclude" | "extension" | "src", string | readonly string[]>> &
+  Record<"checkCoverage" | "100", boolean> &
+  Record<(typeof C8_MEASURES)[number], number>;
+
+const C8_MEASURES = ["lines", "branches", "functions", "statements"] as const;
 
 /**
  * Reads the coverage settings of the project in the current directory. c8 itself parses them, so that they mean the
@@ -57,11 +63,16 @@ export function readCoverageSettings(): CoverageSettings {
   try {
     // Parse the JSON first, because yargs would not say what is wrong with the file.
     JSON.parse(readFileSync(file, "utf8"));
-    const found: C8Settings = require(parser).buildYargs().fail(false).parse(["report"]);
+    const found: C8Settings = require(parser).buildYargs().default("allowExternal", true).fail(false).parse(["report"]);
     const lists = (["include", "exclude", "extension", "src"] as const).flatMap((name) =>
       found[name] === undefined ? [] : [[name, [found[name]].flat().map(String)]],
     );
-    return { root, allowExternal: found.allowExternal, all: found.all, ...Object.fromEntries(lists) };
+    const thresholds = C8_MEASURES.flatMap((name) => {
+      if (found[100]) return `${name}=100`;
+      return found.checkCoverage && found[name] > 0 ? `${name}=${found[name]}` : [];
+    });
+    const { allowExternal, all } = found;
+    return { root, allowExternal, all, ...Object.fromEntries(lists), ...(thresholds.length > 0 && { thresholds }) };
   } catch (error) {
     throw new UsageError(`${printable(file)}: c8 cannot read these settings: ${printable((error as Error).message)}`);
   }

@@ -1,6 +1,9 @@
-import { dirname, resolve } from "node:path";
-import type { BuildOptions, Metafile, Plugin } from "esbuild";
+import { existsSync, realpathSync } from "node:fs";
+import { isBuiltin } from "node:module";
+import { dirname, join, resolve } from "node:path";
+import type { BuildFailure, BuildOptions, Metafile, Plugin } from "esbuild";
 import { readDocument } from "./document.ts";
+import { isOwnCode, PROJECT_ROOT } from "./project.ts";
 
 /** Reads a simulation file as a module that imports the file's `code`. */
 const SIMULATION_FILES: Plugin = {
@@ -18,7 +21,7 @@ const SIMULATION_FILES: Plugin = {
 
 /**
  * Returns the given modules and all files that they import, directly or indirectly, each with its own imports. Packages
- * are not followed.
+ * are not followed by default.
  *
  * @param directory the directory that paths in the result are relative to
  */
@@ -27,8 +30,18 @@ export async function followImports(
   directory: string,
   options: BuildOptions = {},
 ): Promise<Metafile["inputs"]> {
+  return (await analyzeImports(modules, directory, options)).inputs;
+}
+
+/** Bundles modules in memory, and returns esbuild's description of the files that it has read and kept. */
+export async function analyzeImports(
+  modules: readonly string[],
+  directory: string,
+  options: BuildOptions,
+): Promise<Metafile> {
   const { build } = await import("esbuild");
   const { metafile } = await build({
+    packages: "external",
     ...options,
     plugins: [SIMULATION_FILES, ...(options.plugins ?? [])],
     entryPoints: [...modules],
@@ -39,8 +52,59 @@ export async function followImports(
     metafile: true,
     platform: "node",
     format: "esm",
-    packages: "external",
     logLevel: "silent",
   });
-  return metafile.inputs;
+  return metafile;
+}
+
+/** The user's code that some modules need. All paths are absolute, and have no links. */
+export interface ProjectCode {
+  readonly entries: readonly string[];
+  /** The entries and the files that they import, directly or not, including those of workspace packages. */
+  readonly files: readonly string[];
+  /** The `package.json` of each installed package that these files import. */
+  readonly packages: readonly string[];
+}
+
+/** Matches the folder of the installed package that contains a file. */
+const INSTALLED = /^.*[/\\]node_modules[/\\](?:@[^/\\]+[/\\])?[^/\\]+/;
+/** Matches the copies that pnpm makes of the user's own packages. Their version does not identify their content. */
+const COPIED = /[/\\]\.pnpm[/\\](?:[^/\\]+@)?file\+/;
+
+/**
+ * Finds the user's code from the sources of some modules. Node can load more than a bundler can, so an import that
+ * cannot be found is skipped, and a file that cannot be parsed is listed without its imports.
+ */
+export async function traceProject(modules: readonly string[]): Promise<ProjectCode> {
+  const existing = modules.filter((module) => existsSync(module)).map((module) => realpathSync(module));
+  const entries = [...new Set(existing)].filter((file) => !isOwnCode(file));
+  const [files, packages] = [new Set(entries), new Set<string>()];
+  const plugin: Plugin = {
+    name: "project code",
+    setup: (build) =>
+      build.onResolve({ filter: /./ }, async ({ path: request, kind, importer, resolveDir, pluginData }) => {
+        if (kind === "entry-point" || pluginData === plugin) return undefined;
+        if (isBuiltin(request) || /^seatrial(?:\/|$)/.test(request)) return { external: true };
+        const { path } = await build.resolve(request, { kind, importer, resolveDir, pluginData: plugin });
+        if (!existsSync(path) || isOwnCode(path)) return { external: true };
+        const installed = request.startsWith(".") || COPIED.test(path) ? undefined : INSTALLED.exec(path)?.[0];
+        if (installed === undefined) files.add(path);
+        else packages.add(join(installed, "package.json"));
+        return installed === undefined && /\.[cm]?[jt]sx?$/.test(path) ? { path } : { external: true };
+      }),
+  };
+  // Without a list of conditions, esbuild would add `module`, which Node does not know.
+  const options: BuildOptions = { packages: "bundle", conditions: [], plugins: [plugin] };
+  if (entries.length > 0)
+    await followImports(entries, PROJECT_ROOT, options).then(
+      // An import with a computed part matches files without asking the plugin.
+      (inputs) => {
+        for (const path of Object.keys(inputs)) files.add(resolve(PROJECT_ROOT, path));
+      },
+      (error: Partial<BuildFailure>) => {
+        if (error.errors === undefined) throw error;
+      },
+    );
+  const sorted = (paths: ReadonlySet<string>) => [...paths].filter((path) => existsSync(path)).sort();
+  return { entries, files: sorted(files), packages: sorted(packages) };
 }

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { resolve } from "node:path";
+import { relative, resolve } from "node:path";
 import process from "node:process";
 import { fileURLToPath, pathToFileURL } from "node:url";
 
@@ -13,6 +13,11 @@ export const PROJECT_ROOT = fileURLToPath(new URL(IS_COMPILED ? "../../../../" :
   /[/\\]$/,
   "",
 );
+
+/** Whether the file at an absolute path is seatrial's own code. Its examples and test fixtures are not. */
+export function isOwnCode(file: string): boolean {
+  return /^(?:dist|models|properties|src)[/\\]/.test(relative(PROJECT_ROOT, file));
+}
 
 /**
  * Returns the URL from which a source file is loaded: its compiled file in `dist` if seatrial runs from the package, or

@@ -31,7 +31,7 @@ export default async function run({ kind, input }) {
   try {
     // Create the coverage meter before importing worker.ts, which imports models.
     if (workerData.coverage !== undefined)
-      meter ??= new (await import("../coverage/meter.ts")).ThreadCoverage(workerData.coverage);
+      meter ??= await (await import("../coverage/thread.ts")).instrumentThread(workerData.coverage);
     // Models that are loaded on demand would bypass the hooks that instrument them.
     if (workerData.mayHaveCluster) await import(PRODUCTS);
     return await (await import("./worker.ts")).performAndMeasure(kind, input, meter);

@@ -3,7 +3,7 @@ import { formatCount } from "../../narration/numbers.ts";
 import { joinNames, printable } from "../../narration/text.ts";
 import { regressionsOf } from "./regressions.ts";
 import { MEASURES, type Measure, percent } from "./share.ts";
-import { campaignTotals, type Totals, testedFiles } from "./totals.ts";
+import { campaignTotals, type Totals } from "./totals.ts";
 
 /** The minimum coverage that passes for each measure, in percent. */
 export type Thresholds = Partial<Record<Measure, number>>;
@@ -43,8 +43,7 @@ export function coverageFailures(result: CampaignResult, { thresholds, baseline 
 }
 
 function unmetThresholds(result: CampaignResult, thresholds: Thresholds): readonly string[] {
-  const unusedOfUser = (result.unusedCode ?? []).filter(({ origin }) => origin === "project");
-  const totals = campaignTotals("", result, [...testedFiles(result), ...unusedOfUser]);
+  const totals = campaignTotals(result);
   return MEASURES.flatMap((measure) => {
     const least = thresholds[measure];
     if (least === undefined) return [];

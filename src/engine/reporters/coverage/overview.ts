@@ -3,15 +3,7 @@ import { pluralize } from "../../narration/numbers.ts";
 import { joinNames, truncate } from "../../narration/text.ts";
 import { type CoverageGap, describeChanges, findSuite, gapsOf, isRequired } from "./gaps.ts";
 import { hitsOf, type Measure, missedOf } from "./share.ts";
-import {
-  allFiles,
-  campaignTotals,
-  componentTotals,
-  suiteTotals,
-  type Totals,
-  testedFiles,
-  unusedNames,
-} from "./totals.ts";
+import { campaignTotals, componentTotals, suiteTotals, type Totals, unusedFiles, unusedNames } from "./totals.ts";
 
 /** A list of names under a label. A summary shows as many as fit. */
 export interface NameList {
@@ -24,10 +16,7 @@ export interface CoverageOverview {
   /** The measures to show as columns: those for which any row has data. */
   readonly measures: readonly Measure[];
   readonly suites: readonly Totals[];
-  /**
-   * The rows of totals below the suites in the coverage table: one for all tested code if there are several suites, and
-   * one that includes the code that no suite uses, if there is any.
-   */
+  /** The row with the campaign's total. There is none if the row of a single suite already shows it. */
   readonly totals: readonly Totals[];
   /** The components that are not fully covered, with the largest gap first. */
   readonly components: readonly Totals[];
@@ -42,9 +31,8 @@ export interface CoverageOverview {
 }
 
 export function coverageOverview(result: CampaignResult, baseline: CampaignResult | undefined): CoverageOverview {
-  const unusedLines = hitsOf(result.unusedCode ?? [], "lines").length;
-  const total = campaignTotals("total", result, allFiles(result));
-  const tested = unusedLines > 0 ? campaignTotals("all suites", result, testedFiles(result)) : total;
+  const unusedLines = hitsOf(unusedFiles(result), "lines").length;
+  const total = campaignTotals(result);
   const measures = (["situations", "rules", "lines", "branches"] as const).filter((each) => total[each].total > 0);
   const components = componentTotals(result);
   const incomplete = components.filter((component) => measures.some((each) => missedOf(component[each]) > 0));
@@ -52,7 +40,7 @@ export function coverageOverview(result: CampaignResult, baseline: CampaignResul
   return {
     measures,
     suites: result.suites.map(suiteTotals),
-    totals: [...(result.suites.length > 1 ? [tested] : []), ...(unusedLines > 0 ? [total] : [])],
+    totals: result.suites.length > 1 || unusedLines > 0 ? [total] : [],
     components: incomplete,
     completeComponents: components.length - incomplete.length,
     lists: listsOf(result, gaps).filter(({ names }) => names.length > 0),
@@ -79,7 +67,16 @@ function listsOf(result: CampaignResult, gaps: readonly CoverageGap[]): readonly
     { label: "Required situations never reached", names: namesOf(required) },
     { label: "Situations never reached", names: namesOf(missed.filter((gap) => !required.includes(gap))) },
     { label: "New gaps", names: namesOf(gaps.filter(({ change }) => change === "new")) },
+    ...listOmissions(result),
   ];
+}
+
+/** Lists the files and thresholds that a reader might expect in the coverage, but that do not count. */
+export function listOmissions({ excludedCode = [], ignoredThresholds = [] }: CampaignResult): readonly NameList[] {
+  return [
+    { label: "Imported, but excluded from coverage", names: excludedCode },
+    { label: "Ignored thresholds of c8 (use --min-coverage)", names: ignoredThresholds },
+  ].filter(({ names }) => names.length > 0);
 }
 
 /**

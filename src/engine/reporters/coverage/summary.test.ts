@@ -31,16 +31,17 @@ const cluster = sampleSuite({
     sampleFile("models/controllers/job/sync.ts", [0, 0, 0]),
   ],
 });
-const CAMPAIGN = sampleCampaign([raft, cluster], { unusedCode: [sampleFile("models/proxy/sync.ts", [0, 0])] });
+const CAMPAIGN = sampleCampaign([raft, cluster], {
+  unusedCode: [sampleFile("models/proxy/sync.ts", [0, 0, 0]), sampleFile("old.js", [0, 0])],
+});
 
 describe("a campaign's coverage", () => {
-  test("in the terminal counts shared code once, and unused code as 0 %", () => {
+  test("in the terminal counts shared code once, and only the user's unused code as 0 %", () => {
     expect(`\n${summary(CAMPAIGN)}`).toMatchInlineSnapshot(`
       "
       Coverage          situations       rules        lines    branches
         raft             1/2  50 %   1/2  50 %    2/5  40 %   1/2  50 %
         control-plane            -   1/3  33 %    3/8  37 %   1/2  50 %
-        all suites       1/2  50 %   2/4  50 %    3/8  37 %   1/2  50 %
         total            1/2  50 %   2/4  50 %   3/10  30 %   1/2  50 %
 
       Situations never reached: raft/sometimes/snapshot-installed
@@ -49,7 +50,7 @@ describe("a campaign's coverage", () => {
         controllers/job   0/2   0 %   0/3   0 %           -
         raft              2/2 100 %   3/5  60 %   1/2  50 %
 
-      Unused, 2 lines at 0 % in the total: proxy
+      Unused, 2 lines at 0 % in the total: old.js
       "
     `);
   });
@@ -63,7 +64,6 @@ describe("a campaign's coverage", () => {
       |---|--:|--:|--:|--:|
       | raft | 50 % (1/2) | 50 % (1/2) | 40 % (2/5) | 50 % (1/2) |
       | control-plane | - | 33 % (1/3) | 37 % (3/8) | 50 % (1/2) |
-      | **all suites** | 50 % (1/2) | 50 % (2/4) | 37 % (3/8) | 50 % (1/2) |
       | **total** | 50 % (1/2) | 50 % (2/4) | 30 % (3/10) | 50 % (1/2) |
 
       **Situations never reached:** raft/sometimes/snapshot-installed
@@ -73,7 +73,7 @@ describe("a campaign's coverage", () => {
       | controllers/job | 0 % (0/2) | 0 % (0/3) | - |
       | raft | 100 % (2/2) | 60 % (3/5) | 50 % (1/2) |
 
-      **Unused, 2 lines at 0 % in the total:** proxy
+      **Unused, 2 lines at 0 % in the total:** old.js
       "
     `);
   });

@@ -26,23 +26,24 @@ export function suiteTotals(suite: SuiteResult): Totals {
   };
 }
 
-/** The files that the suites test, each once, with the hits of all suites. */
-export function testedFiles({ suites }: CampaignResult): readonly FileCoverage[] {
-  return mergeCodeCoverage(suites.map(({ code }) => code ?? []));
+/** The user's files that no suite loads. Results of earlier releases also list other suites' models, which do not count. */
+export function unusedFiles({ unusedCode = [] }: CampaignResult): readonly FileCoverage[] {
+  return unusedCode.filter(({ origin }) => origin === "project");
 }
 
-/** Returns the code coverage of all files of a campaign: those that its suites test, and those that no suite uses. */
+/** The files that make up a campaign's coverage in every report and threshold, each once, with the hits of all suites. */
 export function allFiles(result: CampaignResult): readonly FileCoverage[] {
-  return mergeCodeCoverage([testedFiles(result), result.unusedCode ?? []]);
+  return mergeCodeCoverage([...result.suites.map(({ code = [] }) => code), unusedFiles(result)]);
 }
 
-/** The totals of a campaign over the given files. A rule that several suites share counts once. */
-export function campaignTotals(name: string, { suites }: CampaignResult, files: readonly FileCoverage[]): Totals {
+/** The totals of a campaign. A rule that several suites share counts once. */
+export function campaignTotals(result: CampaignResult): Totals {
+  const { suites } = result;
   return {
-    name,
+    name: "total",
     situations: shareOf(suites.flatMap(({ reached }) => Object.values(reached))),
     rules: ruleShare(mergeRuleRows(suites).rows),
-    ...codeShares(files),
+    ...codeShares(allFiles(result)),
   };
 }
 
@@ -96,7 +97,5 @@ export function unusedNames(result: CampaignResult): readonly string[] {
     if (paths.length === files.length) whole.push(name);
     else single.push(...paths);
   }
-  const hasTestedController = testedFiles(result).some(({ path }) => path.startsWith("models/controllers/"));
-  const folded = hasTestedController ? whole : whole.map((name) => name.replace(/^controllers\/.*/, "controllers"));
-  return [...new Set(folded), ...single];
+  return [...whole, ...single];
 }

@@ -4,6 +4,7 @@ import { isSurvivor, type TestedMutant } from "../../../engine/harness/mutation.
 import type { CampaignResult } from "../../../engine/harness/result.ts";
 import { pluralize } from "../../../engine/narration/numbers.ts";
 import { type BaselineChange, changeOf } from "../../../engine/reporters/coverage/gaps.ts";
+import { listOmissions } from "../../../engine/reporters/coverage/overview.ts";
 import { codeShares, fraction, missedOf, percent, shareOf } from "../../../engine/reporters/coverage/share.ts";
 import { allFiles, compareGaps, filesByComponent, type Totals } from "../../../engine/reporters/coverage/totals.ts";
 import { describeChange } from "../../../engine/reporters/mutation/text.ts";
@@ -26,9 +27,14 @@ export function codeSection(
 ): Section {
   const section = { id: "code", label: "Code", title: "Lines and branches" };
   const files = allFiles(result);
+  const omissions = listOmissions(result)
+    .map(({ label, names }) => ` ${label}: ${names.join(", ")}.`)
+    .join("");
   if (files.length === 0) {
     const isMeasured = result.suites.some(({ code }) => code !== undefined);
-    const note = isMeasured ? "No file was measured." : html`Not measured: add <code>--coverage</code> to the command.`;
+    const note = isMeasured
+      ? `No file was measured.${omissions}`
+      : html`Not measured: add <code>--coverage</code> to the command.`;
     return { ...section, note, body: null };
   }
   const earlier = baseline === undefined ? [] : allFiles(baseline);
@@ -46,7 +52,7 @@ export function codeSection(
   const { lines, branches, functions } = codeShares(files);
   return {
     ...section,
-    note: `${percent(lines)} of lines (${fraction(lines)}), ${percent(branches)} of branches and ${percent(functions)} of functions ran. Largest gaps first; unused code counts as 0 %.`,
+    note: `${percent(lines)} of lines (${fraction(lines)}), ${percent(branches)} of branches and ${percent(functions)} of functions ran. Largest gaps first; unused code counts as 0 %.${omissions}`,
     body: html`<div class="card"><div class="files head"><span>Component</span><span>Lines</span><span>Branches</span><span class="wide">Functions</span></div>${components}</div>`,
   };
 }

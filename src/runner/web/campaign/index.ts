@@ -4,7 +4,7 @@ import type { CampaignResult } from "../../../engine/harness/result.ts";
 import { isVerification } from "../../../engine/harness/verification.ts";
 import { pluralize } from "../../../engine/narration/numbers.ts";
 import { coverageGrowthOf } from "../../../engine/reporters/coverage/growth.ts";
-import { allFiles, campaignTotals } from "../../../engine/reporters/coverage/totals.ts";
+import { campaignTotals } from "../../../engine/reporters/coverage/totals.ts";
 import { formatSeconds } from "../../../engine/reporters/format.ts";
 import { codeSection } from "./code.ts";
 import { growthSection } from "./curves.ts";
@@ -38,7 +38,7 @@ export function renderCampaignPage(
   result: CampaignResult,
   { baseline, mutation, sourceOf, linkTo }: CampaignPageOptions,
 ): string {
-  const totals = campaignTotals("total", result, allFiles(result));
+  const totals = campaignTotals(result);
   const growths = result.suites.map((suite) => coverageGrowthOf(suite, result.shard));
   const first = [
     failuresSection(result, baseline, linkTo),
