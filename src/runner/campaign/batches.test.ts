@@ -28,3 +28,18 @@ test.each([
   await runCampaign({ places: 1, batchRuns: 1, make }, plan, { ...options, bail: false });
   expect(made).toEqual(expected);
 });
+
+test.each([1, 3])("interleaved work follows its run, and its violation stops %i lanes at that run", async (places) => {
+  const order: string[] = [];
+  const make = async (runs: readonly number[]) => {
+    order.push(`run ${runs}`);
+    return { ...joinBatches([]), hashes: runs.map((run) => ({ run, hash: "1" })) };
+  };
+  const interleaved = {
+    runs: 4,
+    make: async (runs: readonly number[]) => order.push(`files ${runs}`) > 0 && runs[0]! >= 1,
+  };
+  const { tally, ...end } = await runCampaign({ places, batchRuns: null, make }, plan, { ...options, interleaved });
+  expect([end, tally.runHashes().match(/\d:/g)]).toEqual([{ stoppedBy: "bail", lastRun: 1 }, ["0:", "1:"]]);
+  if (places === 1) expect(order).toEqual(["run 0", "files 0", "run 1", "files 1"]);
+});

@@ -26,11 +26,22 @@ export interface CampaignOptions extends BatchOptions {
   readonly signal: AbortSignal;
   /** Removes the violations that do not count from a batch, before the campaign sees it. */
   readonly screen?: ((batch: BatchResult) => Promise<BatchResult>) | undefined;
+  readonly interleaved?: InterleavedWork;
   /** Called for each batch when it is done. */
   readonly onBatch?: (batch: BatchResult, tally: BatchCollector) => void;
 }
 
+/** Other work that alternates with the first runs of a campaign. */
+export interface InterleavedWork {
+  /** The number of runs that are followed by such work. */
+  readonly runs: number;
+  /** Does the work that follows these runs. Returns whether it has found a violation. */
+  make(runs: readonly number[]): Promise<boolean>;
+}
+
 export interface CampaignOutcome {
+  /** If a violation has stopped the campaign: the last run that counts. */
+  readonly lastRun?: number;
   readonly tally: BatchCollector;
   readonly stoppedBy: StopReason | null;
 }
@@ -66,7 +77,7 @@ export async function runCampaign(
   options: CampaignOptions,
 ): Promise<CampaignOutcome> {
   if (plan.verification !== undefined) return runSearches(runner, plan.verification, options);
-  const { signal, bail, secondsMax, onBatch } = options;
+  const { signal, bail, secondsMax, onBatch, interleaved } = options;
   const count = runCount(plan);
   const started = performance.now();
   const tally = new BatchCollector({ causesOnly: true });
@@ -77,6 +88,11 @@ export async function runCampaign(
   let lanes = runner.places;
   let next = 0;
   let batchRuns = 1;
+  let lastRun = Number.POSITIVE_INFINITY;
+  const stopAfter = (run: number) => {
+    lastRun = Math.min(lastRun, run);
+    stoppedBy ??= "bail";
+  };
 
   const giveUp = new AbortController();
   // Lift the listener limit: each running batch adds a listener, and Node.js warns above ten.
@@ -90,7 +106,8 @@ export async function runCampaign(
     const [first, left] = [next, count - next];
     if (left > 0 && secondsSince(started) > secondsMax) stoppedBy ??= "time";
     if (stoppedBy !== null) return [];
-    next += Math.min(left, runner.batchRuns ?? Math.min(batchRuns, Math.ceil(left / (2 * runner.places))));
+    const fitting = first < (interleaved?.runs ?? 0) ? 1 : Math.min(batchRuns, Math.ceil(left / (2 * runner.places)));
+    next += Math.min(left, runner.batchRuns ?? fitting);
     return runNumbersOf(plan, first, next - first);
   }
 
@@ -103,12 +120,13 @@ export async function runCampaign(
       if (batch === null) continue;
       tally.add(batch);
       if (bail) batches.push(batch);
-      if (bail && batch.violations.length > 0) stoppedBy ??= "bail";
+      if (bail && batch.violations.length > 0) stopAfter(batch.violations[0]!.run);
       // Only a campaign that cannot pass any more leaves out its remaining runs.
       if (batch.isFinal && batch.violations.length + batch.unknown.length > 0) next = count;
       onBatch?.(batch, tally);
       const fitting = Math.round((runs.length * BATCH_SECONDS) / Math.max(secondsSince(batchStarted), 0.001));
       batchRuns = Math.max(1, Math.min(fitting, batchRuns * 4, BATCH_RUNS_MAX));
+      if (runs.at(-1)! < lastRun && (await interleaved?.make(runs)) && bail) stopAfter(runs.at(-1)!);
       if (lanes >= runner.places) continue;
       lanes++;
       const lane = runLane();
@@ -126,8 +144,8 @@ export async function runCampaign(
   if (stoppedBy !== "bail") return { tally, stoppedBy };
   // Only the runs up to the first violation count, so that the result does not depend on the number of workers.
   const upToFirst = new BatchCollector({ causesOnly: true });
-  for (const batch of batches) if (lowestRun(batch) <= tally.violations[0]!.run) upToFirst.add(batch);
-  return { tally: upToFirst, stoppedBy };
+  for (const batch of batches) if (lowestRun(batch) <= lastRun) upToFirst.add(batch);
+  return { tally: upToFirst, stoppedBy, lastRun };
 }
 
 /** Executes a batch. With `bail`, goes on after each violation that the campaign's `screen` removes. */

@@ -1,14 +1,7 @@
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
-import {
-  addRun,
-  BatchCollector,
-  type CampaignPlan,
-  emptyTotals,
-  type NumberedRun,
-  runCount,
-} from "../../engine/harness/campaign.ts";
-import { errorNameOf, type RunError } from "../../engine/harness/condition-error.ts";
+import { BatchCollector, type CampaignPlan, type NumberedRun, runCount } from "../../engine/harness/campaign.ts";
+import type { RunError } from "../../engine/harness/condition-error.ts";
 import { runSeedOf } from "../../engine/harness/fast-check.ts";
 import type { CampaignResult, SuiteResult } from "../../engine/harness/result.ts";
 import { findingCountsOf } from "../../engine/harness/search-results.ts";
@@ -17,15 +10,13 @@ import type { AnySuite } from "../../engine/harness/suite.ts";
 import { suiteResultOf } from "../../engine/harness/suite-result.ts";
 import { realOf } from "../../engine/harness/variant.ts";
 import { suiteVerdictOf } from "../../engine/harness/verdict.ts";
-import { pluralize } from "../../engine/narration/numbers.ts";
 import { hasSideSearches } from "../../engine/searches/strategies.ts";
 import { groupBy } from "../../engine/simulator/collections.ts";
 import { displayPath } from "../../os/files.ts";
-import { unlessAborted } from "../abort.ts";
 import type { Base } from "../base/base.ts";
 import { findingRow, type KnownFinding } from "../bugs/known-findings.ts";
 import { failureOf, fileReplayCommand, foundRunOf, type OutputFiles, originIn } from "../failure-files.ts";
-import { type CorpusEntry, mismatchOf, scenarioOfEntry } from "../loader/corpus.ts";
+import type { CorpusEntry } from "../loader/corpus.ts";
 import { type Progress, progressOf, secondsSince } from "../progress.ts";
 import { ReplayCommands, type ReplaySettings } from "../replay/command.ts";
 import type { TaskRunner } from "../tasks/tasks.ts";
@@ -33,10 +24,11 @@ import {
   type CampaignBackend,
   type CampaignOptions,
   type CampaignOutcome,
+  type InterleavedWork,
   RUNS_UNBOUNDED,
   type StopReason,
 } from "./batches.ts";
-import { runCorpusEntry } from "./corpus-run.ts";
+import { CorpusRunner, type KnownFile } from "./corpus-runner.ts";
 import type { CoverageMeter } from "./coverage.ts";
 import { SearchProgress } from "./search-progress.ts";
 import type { Triage } from "./triage.ts";
@@ -94,7 +86,7 @@ export interface SuiteOutcome {
   readonly stoppedBy: StopReason | null;
 }
 
-/** Runs the corpus of a loaded suite, then its generated scenarios, and then shrinks the violations. */
+/** Runs the corpus and the searches of a loaded suite, and then shrinks the violations. */
 export async function runSuite(
   context: RunContext,
   suite: AnySuite,
@@ -124,11 +116,15 @@ async function runPhases(
   // `verify` does not run the saved failures, so it has no reason to replace one.
   if (plan.verification !== undefined) context.output.preserve(context.failures);
   const started = performance.now();
-  const corpus = await runCorpus(run, entries);
-  const { tally, stoppedBy } =
-    plan.runs === 0 || corpus.stoppedBy !== null
-      ? { tally: new BatchCollector(), stoppedBy: corpus.stoppedBy }
-      : await runGenerated(run);
+  const files = new CorpusRunner(run, entries);
+  const stoppedAtOnce = await files.runFirst();
+  const generated =
+    plan.runs === 0 || stoppedAtOnce !== null
+      ? { tally: new BatchCollector(), stoppedBy: stoppedAtOnce }
+      : await runGenerated(run, files.interleaved);
+  const { tally } = generated;
+  const stoppedBy = await files.runRest(generated);
+  const corpus = files.finish();
   const faults = [...corpus.faults];
   for (const [i, fault] of tally.faults.entries()) {
     const { scenario: _scenario, ...error } = fault;
@@ -168,7 +164,7 @@ async function runPhases(
   return { result: { ...result, unknown, verdict }, faults, stoppedBy };
 }
 
-interface SuiteRun extends RunContext {
+export interface SuiteRun extends RunContext {
   readonly suite: AnySuite;
   readonly plan: CampaignPlan;
   readonly commands: ReplayCommands;
@@ -176,77 +172,7 @@ interface SuiteRun extends RunContext {
   readonly triage: Triage | undefined;
 }
 
-/**
- * A saved failure file or named scenario whose run has a violation that is explained by known findings, which are known
- * bugs of the real software.
- */
-interface KnownFile {
-  readonly findings: readonly string[];
-  readonly property: string;
-}
-
-async function runCorpus(run: SuiteRun, entries: readonly CorpusEntry[]) {
-  const { pool, progress, signal, selfCheck, plan, commands, collector } = run;
-  if (entries.length > 0) progress.begin(`${plan.suite}: the corpus`);
-  let done = 0;
-  const count = () => progress.update(`${++done} of ${pluralize(entries.length, "file")}`);
-  const answers = await Promise.all(
-    entries.map((entry) =>
-      unlessAborted(runCorpusEntry(pool, entry, selfCheck), signal)
-        .catch((error: Error) => error)
-        .finally(count),
-    ),
-  );
-  const totals = emptyTotals();
-  const unknown: SuiteResult["unknown"][number][] = [];
-  const faults: FaultRow[] = [];
-  const fixed: string[] = [];
-  const known: KnownFile[] = [];
-  // Results are taken in the order of the files, so that they do not depend on the speed of the workers.
-  for (const [i, given] of entries.entries()) {
-    const answer = answers[i]!;
-    if (answer === null) continue;
-    const entry = answer instanceof Error ? given : answer.entry;
-    if (answer instanceof Error) {
-      const message = `${entry.file}: ${answer.message}`;
-      const { seed } = scenarioOfEntry(entry);
-      const errorName = errorNameOf(answer);
-      // A recorded list of choices may not fit a model that has changed since. That is not an internal error.
-      if (errorName === "ChoiceError" || errorName === "FixError")
-        unknown.push({ run: null, reason: message.split("\n")[0]! });
-      else
-        faults.push({
-          suite: plan.suite,
-          run: null,
-          seed,
-          message,
-          errorName,
-          replay: commands.forEntry(entry, undefined),
-        });
-      continue;
-    }
-    const { result, findings } = answer;
-    const { verdict, hash } = result;
-    const mismatch = mismatchOf(entry, result, findings);
-    addRun(totals, result);
-    if (mismatch !== null) {
-      const counted = run.triage === undefined ? mismatch : await run.triage.screenFile(entry, mismatch, result);
-      if (counted === null) continue;
-      progress.say(`✗ ${mismatch.property}: ${mismatch.explanation}  (${entry.file})`);
-      collector.addFile(entry, counted, result);
-    } else if (verdict.kind === "unknown") {
-      const replay = commands.forEntry(entry, hash);
-      unknown.push({ run: null, reason: `${entry.file}: ${verdict.reason}`, ...(replay !== null && { replay }) });
-    } else if (verdict.kind === "violated")
-      known.push({ findings: findings ?? [], property: verdict.violation.property });
-    else if (entry.kind === "failure") fixed.push(entry.file);
-  }
-  const bail = run.bail && collector.isAnyOfFile ? "bail" : null;
-  const stoppedBy: StopReason | null = answers.includes(null) ? "interrupt" : bail;
-  return { totals, unknown, faults, fixed, known, stoppedBy };
-}
-
-function runGenerated(run: SuiteRun): Promise<CampaignOutcome> {
+function runGenerated(run: SuiteRun, interleaved: InterleavedWork): Promise<CampaignOutcome> {
   const { work, plan, progress, signal, bail, selfCheck, secondsMax, runSecondsMax } = run;
   const total = plan.runs === RUNS_UNBOUNDED ? null : runCount(plan);
   const searching = plan.verification && new SearchProgress(progress, plan.verification);
@@ -271,7 +197,17 @@ function runGenerated(run: SuiteRun): Promise<CampaignOutcome> {
   const limits = { secondsMax, untilMs, runSecondsMax };
   const screen = run.triage?.screenBatch.bind(run.triage);
   const screening = screen && { screen, completesRuns: true };
-  return work.campaign(plan, { bail, selfCheck, ...limits, signal, coverage, onBatch, ...screening, ...ofSearches });
+  return work.campaign(plan, {
+    bail,
+    selfCheck,
+    ...limits,
+    signal,
+    coverage,
+    onBatch,
+    interleaved,
+    ...screening,
+    ...ofSearches,
+  });
 }
 
 /**

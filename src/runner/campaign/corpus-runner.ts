@@ -1,0 +1,157 @@
+/** Runs the corpus of a suite: the saved failures before its searches, and the named scenarios between their first runs. */
+import { addRun, emptyTotals, runCount } from "../../engine/harness/campaign.ts";
+import { errorNameOf } from "../../engine/harness/condition-error.ts";
+import type { CampaignResult, SuiteResult } from "../../engine/harness/result.ts";
+import { pluralize } from "../../engine/narration/numbers.ts";
+import { unlessAborted } from "../abort.ts";
+import {
+  type CorpusEntry,
+  isInSearchCorpus,
+  isSavedRegression,
+  type Mismatch,
+  mismatchOf,
+  scenarioOfEntry,
+} from "../loader/corpus.ts";
+import type { CampaignOutcome, InterleavedWork, StopReason } from "./batches.ts";
+import { type CorpusRun, runCorpusEntry } from "./corpus-run.ts";
+import type { SuiteRun } from "./suite-run.ts";
+
+/** The fewest named scenarios that follow each generated run, until none is left. */
+const FILES_PER_RUN_MIN = 2;
+
+/** A corpus file whose run has a violation that known findings explain. */
+export interface KnownFile {
+  readonly findings: readonly string[];
+  readonly property: string;
+}
+
+interface JudgedRun extends CorpusRun {
+  /** The way in which the run differs from what its file expects. */
+  readonly mismatch: Mismatch | "pre-existing" | null;
+}
+
+export class CorpusRunner {
+  readonly #run: SuiteRun;
+  readonly #first: readonly CorpusEntry[];
+  readonly #later: readonly CorpusEntry[];
+  readonly #filesPerRun: number;
+  readonly #answers = new Map<CorpusEntry, JudgedRun | Error>();
+
+  constructor(run: SuiteRun, entries: readonly CorpusEntry[]) {
+    const runs = runCount(run.plan);
+    // With --bail, coverage must end at the first violation, and its ledger knows only the order of generated runs.
+    const interleaves = runs > 0 && !(run.bail && run.coverage !== undefined);
+    const isLater = (entry: CorpusEntry) =>
+      interleaves && entry.kind === "scenario" && !isSavedRegression(entry) && !isInSearchCorpus(entry);
+    this.#run = run;
+    this.#first = entries.filter((entry) => !isLater(entry));
+    this.#later = entries.filter(isLater);
+    this.#filesPerRun = Math.max(FILES_PER_RUN_MIN, Math.ceil(this.#later.length / Math.max(runs, 1)));
+  }
+
+  /** Runs the files that go first. Returns the reason why the campaign must stop, or null. */
+  runFirst(): Promise<StopReason | null> {
+    return this.#runAlone(this.#first);
+  }
+
+  get interleaved(): InterleavedWork {
+    return {
+      runs: Math.ceil(this.#later.length / this.#filesPerRun),
+      make: (runs) =>
+        this.#runFiles(
+          this.#later.slice(this.#filesBefore(runs[0]!), this.#filesBefore(runs.at(-1)!) + this.#filesPerRun),
+        ),
+    };
+  }
+
+  /** Runs the files that are left when the searches have ended. Returns the reason why the campaign has stopped, or null. */
+  async runRest({ stoppedBy, lastRun }: CampaignOutcome): Promise<StopReason | null> {
+    // Files after the first violation do not count, so that the result does not depend on the number of workers.
+    if (lastRun !== undefined)
+      for (const entry of this.#later.slice(this.#filesBefore(lastRun) + this.#filesPerRun))
+        this.#answers.delete(entry);
+    if (stoppedBy === "bail" || stoppedBy === "interrupt") return stoppedBy;
+    return (await this.#runAlone(this.#later.filter((entry) => !this.#answers.has(entry)))) ?? stoppedBy;
+  }
+
+  /** Gives the failing files to the collector of violations, and returns the other results, in the order of the files. */
+  finish() {
+    const { plan, commands, collector } = this.#run;
+    const totals = emptyTotals();
+    const unknown: SuiteResult["unknown"][number][] = [];
+    const faults: CampaignResult["faults"][number][] = [];
+    const fixed: string[] = [];
+    const known: KnownFile[] = [];
+    for (const given of [...this.#first, ...this.#later]) {
+      const answer = this.#answers.get(given);
+      if (answer === undefined) continue;
+      if (answer instanceof Error) {
+        const error = { run: null, message: `${given.file}: ${answer.message}`, errorName: errorNameOf(answer) };
+        // A recorded list of choices, or a fix, may not fit a model that has changed since. That is not an internal error.
+        if (error.errorName === "ChoiceError" || error.errorName === "FixError")
+          unknown.push({ run: null, reason: error.message.split("\n")[0]! });
+        else
+          faults.push({
+            suite: plan.suite,
+            seed: scenarioOfEntry(given).seed,
+            ...error,
+            replay: commands.forEntry(given, undefined),
+          });
+        continue;
+      }
+      const { entry, result, findings, mismatch } = answer;
+      const { verdict, hash } = result;
+      addRun(totals, result);
+      if (mismatch === "pre-existing") continue;
+      if (mismatch !== null) collector.addFile(entry, mismatch, result);
+      else if (verdict.kind === "unknown") {
+        const replay = commands.forEntry(entry, hash);
+        unknown.push({ run: null, reason: `${entry.file}: ${verdict.reason}`, ...(replay !== null && { replay }) });
+      } else if (verdict.kind === "violated")
+        known.push({ findings: findings ?? [], property: verdict.violation.property });
+      else if (entry.kind === "failure") fixed.push(entry.file);
+    }
+    return { totals, unknown, faults, fixed, known };
+  }
+
+  #filesBefore(run: number): number {
+    return Math.floor(run / this.#run.plan.shard.of) * this.#filesPerRun;
+  }
+
+  /** Runs files while no search is running, and shows their progress. */
+  async #runAlone(entries: readonly CorpusEntry[]): Promise<StopReason | null> {
+    const { progress, plan, bail } = this.#run;
+    if (entries.length > 0) progress.begin(`${plan.suite}: the corpus`);
+    let done = 0;
+    const hasFailed = await this.#runFiles(entries, () =>
+      progress.update(`${++done} of ${pluralize(entries.length, "file")}`),
+    );
+    if (entries.some((entry) => !this.#answers.has(entry))) return "interrupt";
+    return bail && hasFailed ? "bail" : null;
+  }
+
+  /** Returns whether one of the files fails. A file that an interrupt has cut off gets no answer. */
+  async #runFiles(entries: readonly CorpusEntry[], onFile = () => {}): Promise<boolean> {
+    const { pool, signal, selfCheck, triage, progress } = this.#run;
+    const answers = await Promise.all(
+      entries.map((entry) =>
+        unlessAborted(runCorpusEntry(pool, entry, selfCheck), signal)
+          .catch((error: Error) => error)
+          .finally(onFile),
+      ),
+    );
+    let hasFailed = false;
+    for (const [i, answer] of answers.entries()) {
+      if (answer instanceof Error) this.#answers.set(entries[i]!, answer);
+      if (answer instanceof Error || answer === null) continue;
+      const { entry, result, findings } = answer;
+      const mismatch = mismatchOf(entry, result, findings);
+      const counted = mismatch && triage ? await triage.screenFile(entry, mismatch, result) : mismatch;
+      this.#answers.set(entries[i]!, { ...answer, mismatch: mismatch && (counted ?? "pre-existing") });
+      if (counted === null) continue;
+      progress.say(`✗ ${counted.property}: ${counted.explanation}  (${entry.file})`);
+      hasFailed = true;
+    }
+    return hasFailed;
+  }
+}
