@@ -68,6 +68,7 @@ export function simulate(
   simulation: Simulation<MachineTypes> | ProgramSimulation | ClusterSimulation,
 ): AnySuite {
   const suite = suiteFor(name, simulation);
+  if (simulation.faults?.length) Object.assign(suite, { listedFaults: simulation.faults });
   registerSimulation(suite);
   return suite;
 }

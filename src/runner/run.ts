@@ -150,10 +150,17 @@ function withCorpus(
     );
   if (shard.index > 0) return { suite, plan, corpus: [], unreadable: [] };
   const stored = options.searchCorpus === undefined ? [] : readSearchCorpus(options.searchCorpus, suite);
-  if (!options.corpus) return { suite, plan, corpus: stored, unreadable: [] };
+  const scope = { leftOut: ["the corpus"] };
+  if (!options.corpus) return { suite, plan, corpus: stored, unreadable: [], scope };
   const named = findScenarios(suites, suite, module, profile.regressionsOnly || options.manifests !== undefined);
   if (options.manifests !== undefined)
-    return { suite, plan, corpus: [], unreadable: [...named.dropped, ...named.entries.flatMap(droppedByManifests)] };
+    return {
+      suite,
+      plan,
+      corpus: [],
+      unreadable: [...named.dropped, ...named.entries.flatMap(droppedByManifests)],
+      scope,
+    };
   const failures = savedFailures(suites, suite, options.reports);
   const unreadable = [...failures.unreadable, ...named.dropped];
   const all = [...failures.entries, ...named.entries];
@@ -162,7 +169,14 @@ function withCorpus(
   if (left.length === 0) return { suite, plan, corpus, unreadable };
   const files = left.map(({ file }) => file).join(", ");
   const campaign = [suite.campaign, `These files did not run, because they need --real or --compare: ${files}`];
-  return { suite: { ...suite, campaign: campaign.filter(Boolean).join(". ") }, plan, corpus, unreadable };
+  const leftOut = [`${pluralize(left.length, "file")} for real components`];
+  return {
+    suite: { ...suite, campaign: campaign.filter(Boolean).join(". ") },
+    plan,
+    corpus,
+    unreadable,
+    scope: { leftOut },
+  };
 }
 
 /**

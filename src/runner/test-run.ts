@@ -4,10 +4,10 @@
  */
 import { join } from "node:path";
 import type { Bounds } from "../engine/explorer/types.ts";
+import { caveatsOf, footnotesOf } from "../engine/harness/caveats.ts";
 import { simulationNames } from "../engine/harness/registry.ts";
 import type { CampaignResult } from "../engine/harness/result.ts";
 import type { AnySuite } from "../engine/harness/suite.ts";
-import { caveatsOf, footnotesOf } from "../engine/harness/verdict.ts";
 import { printable } from "../engine/narration/text.ts";
 import { NO_COLORS, renderText } from "../engine/reporters/text.ts";
 import { walkStepsPerRun, walksOfSuite } from "../engine/searches/walk-budget.ts";

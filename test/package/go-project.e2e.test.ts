@@ -93,7 +93,7 @@ describe.skipIf(!HAS_GO)("a Go project", () => {
   test("gets one entry for the panics of one line", () => {
     edit("seatrial.yaml", "gives-up", "panic");
     expect(campaign("--runs 7 --no-corpus").text.match(/no-panic violated \w+ \w+/g)).toEqual([
-      "no-panic violated in 2",
+      "no-panic violated 2 times",
     ]);
   });
 

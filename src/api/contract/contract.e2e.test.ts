@@ -17,7 +17,7 @@ async function run(name: string) {
 test("a disk that changes in place loses the same writes as a pure one", async () => {
   const { status, text } = await run("disk-changed-in-place");
   expect(status).toBe(1);
-  const runs = [...text.matchAll(/no-lost-writes (violated in \d+ runs, first in run \d+)/g)].map(([, found]) => found);
+  const runs = [...text.matchAll(/no-lost-writes (violated \d+ times, first in run \d+)/g)].map(([, found]) => found);
   expect(runs).toEqual([runs[0], runs[0]]);
 });
 

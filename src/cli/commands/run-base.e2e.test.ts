@@ -77,7 +77,9 @@ test("after a change of timing, shards and all reports name an old bug as pre-ex
   expect(merged).toMatchObject({ verdict: "holds", base: { commit }, violations: [] });
   expect(merged.preexisting).toMatchObject([{ property: "numbers/never-broken", occurrences: 2 }]);
   expect(read(merged.preexisting![0]!.scenarioFile!)).toContain("numbers/never-broken");
-  expect(await report("text")).toContain("Verdict: HOLDS, except for 1 pre-existing violation");
+  expect(await report("text")).toContain(
+    "Verdict: HOLDS for 9 of 1,000 default runs, without walks, except for 1 pre-existing violation",
+  );
   expect(await report("markdown")).toContain("### ⚠️ Pre-existing: `numbers/never-broken`");
   expect(await report("junit")).toContain('<skipped type="pre-existing"');
   expect(await report("html")).toContain(">1 pre-existing violation</a>");

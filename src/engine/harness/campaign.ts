@@ -147,7 +147,7 @@ export interface NumberedSearch {
  * Returns the number of runs that this shard executes. Its runs are numbered `index`, `index + of` and so on, below
  * `runs`.
  */
-export function runCount({ runs, shard }: CampaignPlan): number {
+export function runCount({ runs, shard }: Pick<CampaignPlan, "runs" | "shard">): number {
   return Math.max(0, Math.ceil((runs - shard.index) / shard.of));
 }
 

@@ -1,9 +1,10 @@
 import { expect, test } from "vitest";
 import { SAMPLE_HOLDS } from "../reporters/sample.ts";
+import { caveatsOf } from "./caveats.ts";
 import { type ClientTally, untestedReasons } from "./client-tally.ts";
 import type { CampaignResult } from "./result.ts";
 import { mergeShards } from "./shards.ts";
-import { caveatsOf, decideVerdict } from "./verdict.ts";
+import { decideVerdict } from "./verdict.ts";
 
 const part = (index: number, clients: ClientTally): CampaignResult => ({
   ...SAMPLE_HOLDS,

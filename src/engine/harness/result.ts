@@ -115,6 +115,11 @@ export const SuiteResultSchema = Schema.Struct({
     "For `verify`: the exhaustive searches. Each counts as a run, and its transitions as events.",
   ),
   plannedRuns: optional(Schema.NullOr(Count), "The planned runs of all parts; null if only time limits them."),
+  plannedFiles: optional(Count, "How many corpus files were to run."),
+  defaultRuns: optional(Count, "How many runs the suite gets by default. A pass with fewer says so."),
+  leftOut: optional(Texts, "The files that the options have left out, such as `the corpus`."),
+  listedFaults: optional(Texts, "The kinds of fault that the simulation names."),
+  ineffectiveFaults: optional(Texts, "Those of them that cannot be injected."),
   runsToReach: optional(Count, "From this many generated runs on, every `required` property must have been reached."),
   interrupted: optional(Schema.Boolean, "Whether an interrupt stopped this suite."),
   corpus: described(
@@ -250,6 +255,10 @@ export const CampaignResultSchema = Schema.Struct({
   ),
   excludedCode: optional(Texts, "With `--coverage`: imported files of the project that the settings exclude."),
   ignoredThresholds: optional(Texts, "With `--coverage`: the thresholds in c8's settings, which do not apply."),
+  extent: optional(
+    Schema.String,
+    "If a pass is limited: the words that follow the verdict, such as `for part 1 of 2`.",
+  ),
   reasons: optional(Texts, "Why the campaign does not pass, beside its violations: one sentence for each reason."),
   faults: described(
     Schema.Array(

@@ -13,7 +13,17 @@ export interface SuiteFacts
     Partial<
       Pick<
         SuiteResult,
-        "knownFindings" | "mended" | "unknown" | "interrupted" | "code" | "preexisting" | "preexistingRuns"
+        | "knownFindings"
+        | "mended"
+        | "unknown"
+        | "interrupted"
+        | "code"
+        | "preexisting"
+        | "preexistingRuns"
+        | "plannedFiles"
+        | "defaultRuns"
+        | "leftOut"
+        | "ineffectiveFaults"
       >
     > {
   /** The collected results of the generated runs. */
@@ -50,6 +60,8 @@ export function suiteResultOf(
     verdict: "unknown",
     runs: tally.sums.runs,
     runsToReach: Math.min(plan.profile.runs, suite.profiles["quick"]?.runs ?? plan.profile.runs),
+    defaultRuns: suite.profiles["quick"]?.runs ?? plan.profile.runs,
+    ...(suite.listedFaults !== undefined && { listedFaults: suite.listedFaults }),
     corpus: corpus.runs,
     mended: [],
     knownFindings: [],

@@ -209,6 +209,8 @@ export interface Suite<
   readonly schema: Schema.ConstraintDecoder<unknown> & { readonly Type: S };
   readonly profiles: Readonly<Record<string, Profile>>;
   readonly properties: readonly Property<T>[];
+  /** The kinds of fault that the user has asked for by name. One that cannot be injected leaves a campaign undecided. */
+  readonly listedFaults?: readonly Fault["kind"][];
   /** For each service that has several implementations, the one in use, keyed by host. Recorded in results. */
   readonly engines?: Readonly<Record<ProcessId, string>>;
   /** A sentence about the kind of campaign, for a suite that has several kinds. Reports show it beside the verdict. */

@@ -1,5 +1,6 @@
+import { isLivenessUnchecked } from "../harness/accounting.ts";
 import type { CampaignResult } from "../harness/result.ts";
-import { isLivenessUnchecked, verdictOf } from "../harness/verdict.ts";
+import { verdictOf } from "../harness/verdict.ts";
 import { sumBy } from "../simulator/collections.ts";
 
 /** Maps the common name of each well-known guarantee to the ids of the properties that check it. */

@@ -1,5 +1,7 @@
+import { extentOf, isLivenessUnchecked } from "../harness/accounting.ts";
+import { caveatsOf, footnotesOf } from "../harness/caveats.ts";
 import type { CampaignResult, SuiteResult } from "../harness/result.ts";
-import { caveatsOf, footnotesOf, isLivenessUnchecked, type Problem, problemsOf } from "../harness/verdict.ts";
+import { type Problem, problemsOf } from "../harness/verdict.ts";
 import { describeViolatedBounds, statesOf, whyUnverified } from "../harness/verification.ts";
 import { describeClients, sampleOf } from "./clients.ts";
 import { describeFinding } from "./known-findings.ts";
@@ -53,6 +55,7 @@ function suiteElement(suite: SuiteResult, result: CampaignResult, problems: read
       .map((violation) => violationCase([violation], suite)),
     ...suite.knownFindings.map(findingCase),
     ...(suite.preexisting ?? []).map((violation, i) => preexistingCase(violation, i)),
+    ...extentCases(suite, result),
     ...undecidedCases(suite),
     // Skip undecided runs and errors here, because they get their own, more detailed test cases.
     ...problems
@@ -114,6 +117,12 @@ function propertyCase(suite: SuiteResult, property: SuiteResult["properties"][nu
   if (required === true && (suite.reached[id] ?? 0) === 0) return skippedCase(id, "it had nothing to check");
   if (kind === "eventually" && isLivenessUnchecked(suite)) return skippedCase(id, "no run had to meet it");
   return { name: id, outcome: "", element: "" };
+}
+
+/** JUnit has no verdict line, so a limited pass gets a skipped test case that CI servers list by its name. */
+function extentCases(suite: SuiteResult, { shard }: CampaignResult): Case[] {
+  const extent = suite.verdict === "holds" ? extentOf({ suites: [suite], shard }) : "";
+  return extent === "" ? [] : [skippedCase(`holds ${extent}`, "the rest was not tested")];
 }
 
 function skippedCase(name: string, why: string): Case {

@@ -1,8 +1,10 @@
+import { verdictSuffix } from "../harness/accounting.ts";
+import { caveatsOf, footnotesOf } from "../harness/caveats.ts";
 import { isConditionError, isContractError } from "../harness/condition-error.ts";
 import { describeAffected } from "../harness/known-findings.ts";
-import { describeBase, preexistingSuffix } from "../harness/preexisting.ts";
+import { describeBase } from "../harness/preexisting.ts";
 import type { CampaignResult, SuiteResult, ViolationRow } from "../harness/result.ts";
-import { caveatsOf, decideVerdict, footnotesOf } from "../harness/verdict.ts";
+import { decideVerdict } from "../harness/verdict.ts";
 import { isVerification, statesOf } from "../harness/verification.ts";
 import { sentencesOf } from "../harness/violation-rows.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
@@ -53,7 +55,7 @@ export function renderMarkdown(given: CampaignResult, { coverage }: MarkdownOpti
   const add = (rank: number, lines: readonly string[]) => {
     if (lines.length > 0) sections.push({ rank, text: lines.join("\n") });
   };
-  add(RANK.verdict, [`## seatrial: ${MARKS[result.verdict]}${preexistingSuffix(result.suites, result.verdict)}`]);
+  add(RANK.verdict, [`## seatrial: ${MARKS[result.verdict]}${text(verdictSuffix(result))}`]);
   for (const reason of result.reasons ?? []) add(RANK.failure, [`> ❓ ${text(reason)}`]);
   for (const caveat of caveatsOf(result)) add(RANK.failure, [`> ${text(caveat)}`]);
   add(RANK.verdict, [describeSettings(result)]);

@@ -67,7 +67,10 @@ test("a blind spot of a property comes last, and any other remark stands beside 
   const properties = [{ id: "p", kind: "always", source: "a test", blindSpot: "skips some writes" }] as const;
   const remarks = { "skips some writes": 9, "a lock outlasts all faults": 1 };
   const result = { ...SAMPLE_HOLDS, suites: [{ ...SAMPLE_HOLDS.suites[0]!, properties, remarks }] };
-  expect(text.renderText(result)).toMatch(/Verdict: .*\n.*a lock outlasts[\s\S]*\nNote: .*some writes \(9 runs\)\.\n$/);
+  expect(text.renderText(result)).not.toContain("some writes");
+  expect(text.renderText(result, text.NO_COLORS, { verbose: true })).toMatch(
+    /a lock outlasts[\s\S]*Note: .*some writes \(9 runs\)/,
+  );
   expect(markdown.renderMarkdown(result)).toMatch(/^## .*\n\n> .*a lock outlasts.*\n\nProfile[\s\S]*some writes.*\n$/);
 });
 

@@ -1,9 +1,11 @@
+import { verdictSuffix } from "../harness/accounting.ts";
+import { caveatsOf, footnotesOf } from "../harness/caveats.ts";
 import { isConditionError, isContractError } from "../harness/condition-error.ts";
 import { preexistingSuffix } from "../harness/preexisting.ts";
 import type { CampaignResult, SuiteResult } from "../harness/result.ts";
 import { sideSearchesOf } from "../harness/search-results.ts";
 import { describeRun } from "../harness/search-rows.ts";
-import { caveatsOf, countRuns, decideVerdict, footnotesOf } from "../harness/verdict.ts";
+import { countRuns, decideVerdict } from "../harness/verdict.ts";
 import { isVerification, statesOf } from "../harness/verification.ts";
 import { sentencesOf } from "../harness/violation-rows.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
@@ -38,6 +40,8 @@ export const NO_COLORS: Colors = { good: same, bad: same, doubtful: same, faint:
 export interface TextOptions {
   /** Show every suite in detail, with all its known findings and gaps. */
   readonly verbose?: boolean | undefined;
+  /** Show the events that led to each violation. A verbose report always does. */
+  readonly stories?: boolean | undefined;
   /** The width of the terminal, in columns. */
   readonly width?: number | undefined;
   /** A rendered section about coverage, to insert above the verdict. */
@@ -56,8 +60,13 @@ const EXAMPLES_MAX = 5;
  * The maximum number of known findings to list. If there are more, a report that is not verbose shows only their count.
  */
 const FINDINGS_MAX = 2;
+/** The lines that a report has for figures and remarks, unless it is verbose. A pass then takes at most twelve in all. */
+const OPTIONAL_LINES_MAX = 6;
 
 interface Layout {
+  readonly stories: boolean;
+  /** Returns those of the paragraphs for which the report still has room. Earlier calls take precedence. */
+  optional(paragraphs: readonly string[]): string[];
   readonly paint: Colors;
   readonly verbose: boolean;
   readonly command: string;
@@ -69,19 +78,34 @@ interface Layout {
 export function renderText(given: CampaignResult, paint: Colors = NO_COLORS, options: TextOptions = {}): string {
   const result = decideVerdict(given);
   const width = Math.min(options.width || WIDTH_MAX, WIDTH_MAX);
-  const layout: Layout = {
-    paint,
-    verbose: options.verbose ?? false,
-    command: options.command ?? "npx seatrial",
-    paragraph: (text, indentation = "  ") => wrapText(printable(text), width, indentation),
+  const { verbose = false, stories = verbose, command = "npx seatrial" } = options;
+  let room = verbose ? Number.POSITIVE_INFINITY : OPTIONAL_LINES_MAX;
+  const fits = (text: string) => {
+    const lines = text.split("\n").length;
+    if (lines > room) return false;
+    room -= lines;
+    return true;
   };
+  const paragraph = (text: string, indentation = "  ") => wrapText(printable(text), width, indentation);
+  const layout: Layout = { paint, verbose, stories, command, paragraph, optional: (texts) => texts.filter(fits) };
+  const remarks = layout.optional(remarkLines(result, layout));
+  const omitted = caveatsOf(result).length + footnotesOf(result).length - remarks.length;
   const parts =
-    layout.verbose || result.suites.length <= 1
+    verbose || result.suites.length <= 1
       ? result.suites.map((suite) => suitePart(suite, result, layout))
       : overview(result, layout);
   if (options.coverage !== undefined) parts.push(options.coverage.trimEnd());
-  parts.push(...errorParts(result, layout), verdictPart(result, layout, options.page));
-  return `${parts.filter((part) => part !== "").join("\n\n")}\n`;
+  const body = [...parts, ...errorParts(result, layout)].filter((part) => part !== "").join("\n\n");
+  const end = [...remarks, ...adviceLines(result, layout, options.page, omitted), ...verdictLines(result, layout)];
+  return `${body}${body === "" ? "" : body.includes("\n\n") ? "\n\n" : "\n"}${end.join("\n")}\n`;
+}
+
+function remarkLines(result: CampaignResult, { verbose, paragraph, paint }: Layout): string[] {
+  if (!verbose) return result.verdict === "violated" ? [] : caveatsOf(result, true).map((text) => paragraph(text));
+  return [
+    ...caveatsOf(result).map((text) => paragraph(text)),
+    ...footnotesOf(result).map((text) => paint.faint(paragraph(`Note: ${text}`))),
+  ];
 }
 
 const VERDICTS = { holds: "HOLDS", violated: "VIOLATED", unknown: "UNDECIDED" } as const;
@@ -95,14 +119,11 @@ function paintVerdict(verdict: SuiteResult["verdict"], paint: Colors, length = 0
 
 function overview(result: CampaignResult, layout: Layout): string[] {
   const { suites } = result;
-  const exemptRuns = sumBy(suites, ({ excused }) => excused);
-  const exempt = `Liveness was not checked in ${pluralize(exemptRuns, "run")} whose faults rule out recovery.`;
   const findings = suites.flatMap(({ knownFindings }) => knownFindings);
   const fixed = suites.flatMap(({ mended }) => mended);
   const notes = [
     ...suites.flatMap((suite) => clientLines(suite, layout, `${suite.suite}: `)),
     ...findingLines(findings, layout, 0),
-    ...(exemptRuns === 0 ? [] : [layout.paragraph(exempt)]),
     ...fixedFailureLines(fixed, layout),
   ];
   return [
@@ -185,22 +206,34 @@ function suitePart(suite: SuiteResult, { profile, seed, schedule }: CampaignResu
   const lines = [
     `${printable(suite.suite)}: ${paintVerdict(suite.verdict, paint)}${preexistingSuffix([suite], suite.verdict)}${verification ? "" : `  ${paint.faint(setting)}`}`,
   ];
-  lines.push(paragraph(verification ? describeSearches(suite) : describeRuns(suite)));
+  lines.push(verbose ? paragraph(describeWork(suite, true)) : `  ${printable(describeWork(suite, false))}`);
+  const found = layout.optional([
+    ...fixedFailureLines(suite.mended, layout),
+    ...findingLines(suite.knownFindings, layout),
+  ]);
+  if (!verification) lines.push(...layout.optional(figureLines(suite, layout)));
+  lines.push(...found);
+  for (const part of violationParts(suite, layout)) lines.push("", part);
+  lines.push(...sampleLines(suite, layout, ""), ...undecidedLines(suite, layout, ""));
+  return lines.join("\n");
+}
+
+/** Returns paragraphs about what the runs have checked and injected, the most important one first. */
+function figureLines(suite: SuiteResult, layout: Layout): string[] {
+  const { paint, paragraph, verbose } = layout;
+  const lines = clientLines(suite, layout, "");
+  if (!verbose && suite.verdict === "violated") return lines;
+  lines.push(paragraph(describeChecks(suite)));
   const faults = byCount(suite.faults).map(([kind, count]) => `${kind} ${formatCount(count)}`);
-  if (faults.length > 0 && !verification) lines.push(paragraph(`Faults: ${faults.join(", ")}.`));
-  if (!verification) lines.push(...clientLines(suite, layout, ""), paragraph(describeChecks(suite)));
+  if (faults.length > 0) lines.push(paragraph(`Faults: ${faults.join(", ")}.`));
+  if (!verbose) return lines;
   if (suite.excused > 0) lines.push(paragraph(describeExemptions(suite)));
   const missed = situationsOf(suite).flatMap(([id, runs]) => (runs === 0 ? id : []));
   // Report missed situations only if there were generated runs. A corpus file targets one situation, and need not reach
   // the others.
-  if (missed.length > 0 && suite.runs > 0 && !verification)
-    lines.push(
-      paint.doubtful(paragraph(`Situations that no run reached: ${joinNames(missed, verbose ? missed.length : 6)}.`)),
-    );
-  lines.push(...fixedFailureLines(suite.mended, layout), ...findingLines(suite.knownFindings, layout));
-  for (const part of violationParts(suite, layout)) lines.push("", part);
-  lines.push(...sampleLines(suite, layout, ""), ...undecidedLines(suite, layout, ""));
-  return lines.join("\n");
+  if (missed.length > 0 && suite.runs > 0)
+    lines.push(paint.doubtful(paragraph(`Situations that no run reached: ${joinNames(missed, missed.length)}.`)));
+  return lines;
 }
 
 function clientLines(suite: SuiteResult, { paragraph }: Layout, prefix: string): string[] {
@@ -249,13 +282,15 @@ function describeSearches(suite: SuiteResult): string {
   return `${countRuns(suite, suite.runs)} in ${formatSeconds(suite.wallSeconds)}, with ${pluralize(statesOf([suite]), "state")} in all.`;
 }
 
-function describeRuns(suite: SuiteResult): string {
+function describeWork(suite: SuiteResult, hasSpeed: boolean): string {
+  if (suite.verification !== undefined) return describeSearches(suite);
   const { runs, corpus, wallSeconds, virtualSeconds, events, eventsPerSecond } = suite;
   const made = [
     ...(runs > 0 || corpus === 0 ? [pluralize(runs, "generated run")] : []),
     ...describeSideSearches([suite]),
     ...(corpus > 0 ? [pluralize(corpus, "corpus file")] : []),
   ];
+  if (!hasSpeed) return `${joinNames(made)} in ${formatSeconds(wallSeconds)}.`;
   const speed = `${pluralize(events, "event")}, ${shortNumber(eventsPerSecond)} a second`;
   return `${joinNames(made)} in ${formatSeconds(wallSeconds)}: ${formatSeconds(virtualSeconds)} of virtual time (${speed}).`;
 }
@@ -265,13 +300,10 @@ function describeChecks(suite: SuiteResult): string {
   const number = (kind: string) => properties.filter((property) => property.kind === kind).length;
   const sometimes = situationsOf(suite).map(([, runs]) => runs);
   const reachedCount = sometimes.filter((runs) => runs > 0).length;
-  return [
-    `Checked ${pluralize(number("always"), "safety invariant")} at every step`,
-    `and ${pluralize(number("eventually"), "liveness property", "liveness properties")} after the faults had stopped.`,
-    ...(sometimes.length === 0
-      ? []
-      : [`Reached ${reachedCount} of ${pluralize(sometimes.length, "situation")} that runs should reach.`]),
-  ].join(" ");
+  const liveness = pluralize(number("eventually"), "liveness property", "liveness properties");
+  const reached =
+    sometimes.length === 0 ? "" : `, and reached ${reachedCount} of ${pluralize(sometimes.length, "situation")}`;
+  return `Checked ${pluralize(number("always"), "safety invariant")} and ${liveness}${reached}.`;
 }
 
 function describeExemptions({ excused, excuses }: SuiteResult): string {
@@ -294,10 +326,12 @@ function findingLines(
       paragraph(`Reproduced ${pluralize(number, "known bug")} of the real software (not counted as a violation).`),
     ];
   }
-  return findings.flatMap((finding) => [
-    paragraph(`Known finding ${describeFinding(finding)}.`),
-    ...(finding.replay === null ? [] : [paint.faint(`    See it: ${printable(finding.replay)}`)]),
-  ]);
+  return findings.map((finding) =>
+    [
+      paragraph(`Known finding ${describeFinding(finding)}.`),
+      ...(finding.replay === null ? [] : [paint.faint(`    See it: ${printable(finding.replay)}`)]),
+    ].join("\n"),
+  );
 }
 
 function violationParts(suite: SuiteResult, layout: Layout): string[] {
@@ -332,7 +366,7 @@ function violationPart(
     if (violation.shrinkStoppedBy !== undefined)
       lines.push(paragraph(SHRINKING_STOPPED[violation.shrinkStoppedBy], "    "));
   }
-  if (layout.verbose) lines.push(...story.map((line) => `  ${printable(line)}`));
+  if (layout.stories) lines.push(...story.map((line) => `  ${printable(line)}`));
   // Never wrap these paths and commands, so that the user can copy them.
   if (violation.scenarioFile !== null) lines.push(`    Counterexample: ${printable(violation.scenarioFile)}`);
   if (violation.replay !== null) lines.push(`    Replay: ${printable(violation.replay)}`);
@@ -368,26 +402,36 @@ function errorParts({ faults, suites }: CampaignResult, { paint }: Layout): stri
   ];
 }
 
-/** The overall verdict with its reasons and limits, and what to do next. */
-function verdictPart(
-  result: CampaignResult,
-  { command, paint, paragraph, verbose }: Layout,
-  page: string | undefined,
-): string {
-  const { verdict, stoppedBy, suites, violations, faults, hash, profile, reasons = [] } = result;
-  const isOfSearches = isVerification(result);
-  const generated = !isOfSearches && suites.some(({ runs }) => runs > 0);
-  // Show the hash only if there were generated runs. It covers only those, and would otherwise always be the same.
-  const hashed = generated ? `  ${paint.faint(`hash of all runs ${printable(result.hashOfAllSearches ?? hash)}`)}` : "";
-  const lines = [
-    ...(stoppedBy === "interrupt"
-      ? [`Interrupted: this result covers the ${isOfSearches ? "searches" : "runs"} made until then.`]
-      : []),
-    `Verdict: ${paintVerdict(verdict, paint)}${preexistingSuffix(suites, verdict)}${hashed}`,
+/** Returns the last lines of a report: the reasons why the campaign does not pass, and its verdict. */
+function verdictLines(result: CampaignResult, { paint, paragraph }: Layout): string[] {
+  const { verdict, stoppedBy, hash, hashOfAllSearches = hash, reasons = [] } = result;
+  const made = isVerification(result) ? "searches" : "runs";
+  // Without generated runs, the hash would always be the same.
+  const hashed = hasGeneratedRuns(result) ? `  ${paint.faint(`hash of all runs ${printable(hashOfAllSearches)}`)}` : "";
+  return [
+    ...(stoppedBy === "interrupt" ? [`Interrupted: this result covers the ${made} made until then.`] : []),
     ...reasons.map((reason) => paint.doubtful(paragraph(`? ${reason}`))),
-    ...caveatsOf(result).map((caveat) => paragraph(caveat)),
+    `Verdict: ${paintVerdict(verdict, paint)}${printable(verdictSuffix(result))}${hashed}`,
   ];
-  if (page !== undefined) lines.push(`Campaign page: ${printable(page)}`);
+}
+
+function hasGeneratedRuns(result: CampaignResult): boolean {
+  return !isVerification(result) && result.suites.some(({ runs }) => runs > 0);
+}
+
+/**
+ * Says where the details are, and what to do next.
+ *
+ * @param omitted the number of remarks that only a verbose report has
+ */
+function adviceLines(
+  result: CampaignResult,
+  { command, paint, verbose }: Layout,
+  page: string | undefined,
+  omitted: number,
+): string[] {
+  const { stoppedBy, suites, violations, faults, profile } = result;
+  const [isOfSearches, generated] = [isVerification(result), hasGeneratedRuns(result)];
   const next: string[] = [];
   if (violations.length > 0)
     next.push("Run a replay command to see the cause. With --save, it keeps a regression test.");
@@ -404,10 +448,19 @@ function verdictPart(
       next.push(`Other limits: ${bounds}--time, --memory. Random tests beyond the bounds: ${command} run`);
     else if (!generated && suites.some(({ corpus }) => corpus > 0))
       next.push(`See what happens in a file: ${command} replay FILE --trace`);
-    else next.push(`More runs: ${more}.${verbose ? "" : ` Details: ${command} report --verbose`}`);
+    else next.push(`More runs: ${more}`);
   }
-  const footnotes = footnotesOf(result).map((footnote) => `Note: ${footnote}`);
-  return [...lines, ...[...next, ...footnotes].map((line) => paint.faint(paragraph(line, "")))].join("\n");
+  const details = [
+    ...(page === undefined ? [] : [`Campaign page: ${printable(page)}`]),
+    ...(verbose || page === undefined
+      ? []
+      : [
+          paint.faint(
+            `Details${omitted === 0 ? "" : ` and ${pluralize(omitted, "remark")}`}: ${command} report --verbose`,
+          ),
+        ]),
+  ];
+  return [...next.map((line) => paint.faint(line)), ...(details.length === 0 ? [] : [details.join("  ")])];
 }
 
 function byCount(counts: Readonly<Record<string, number>>): readonly (readonly [name: string, count: number])[] {

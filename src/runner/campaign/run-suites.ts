@@ -9,7 +9,7 @@ import { projectPath } from "../failure-files.ts";
 import type { CorpusEntry } from "../loader/corpus.ts";
 import { refuseIgnoredEdits } from "../loader/edited-sources.ts";
 import { RESULT_HEADER } from "../loader/project.ts";
-import { type RunContext, runSuite, type SuiteOutcome } from "./suite-run.ts";
+import { type RunContext, runSuite, type Scope, type SuiteOutcome } from "./suite-run.ts";
 
 /** The plan for one suite: its corpus and its generated runs. */
 export interface SuitePlan {
@@ -18,6 +18,7 @@ export interface SuitePlan {
   readonly corpus: readonly CorpusEntry[];
   /** A message for each saved failure or scenario that cannot run. Any such file leaves the suite undecided. */
   readonly unreadable: readonly string[];
+  readonly scope?: Scope;
   /** The time limit of this suite, instead of that of the context. */
   readonly secondsMax?: number;
 }
@@ -28,14 +29,15 @@ export async function runSuites(plans: readonly SuitePlan[], context: RunContext
   refuseIgnoredEdits();
   const { pool, work, signal, coverage, replay } = context;
   const outcomes: SuiteOutcome[] = [];
-  for (const { suite, plan, corpus, unreadable, secondsMax = context.secondsMax } of plans) {
+  for (const { suite, plan, corpus, unreadable, scope, secondsMax = context.secondsMax } of plans) {
     // `verify` stops at the first violation of each suite, but goes on with the next suite.
     if (signal.aborted || (outcomes.at(-1)?.stoppedBy === "bail" && plan.verification === undefined)) break;
     context.progress.begin(`${suite.name}: starting`);
     // Ctrl-C in a terminal also kills the compilers that loading has started, so ignore a load that fails after an
     // interrupt.
     await unlessAborted(pool.load(suite.name), signal);
-    if (!signal.aborted) outcomes.push(await runSuite({ ...context, secondsMax }, suite, plan, corpus, unreadable));
+    if (!signal.aborted)
+      outcomes.push(await runSuite({ ...context, secondsMax }, suite, plan, corpus, unreadable, scope));
   }
   context.progress.clear();
   const how = {

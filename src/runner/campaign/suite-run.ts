@@ -12,7 +12,9 @@ import { realOf } from "../../engine/harness/variant.ts";
 import { suiteVerdictOf } from "../../engine/harness/verdict.ts";
 import { hasSideSearches } from "../../engine/searches/strategies.ts";
 import { groupBy } from "../../engine/simulator/collections.ts";
+import { beyondScripts } from "../../engine/simulator/script/schema.ts";
 import { displayPath } from "../../os/files.ts";
+import { timeLimit, unlessAborted } from "../abort.ts";
 import type { Base } from "../base/base.ts";
 import { findingRow, type KnownFinding } from "../bugs/known-findings.ts";
 import { failureOf, fileReplayCommand, foundRunOf, type OutputFiles, originIn } from "../failure-files.ts";
@@ -80,6 +82,9 @@ const COMMANDS_MAX = 5;
 
 type FaultRow = CampaignResult["faults"][number];
 
+/** The facts about the extent of a campaign that only its planner knows. */
+export type Scope = Pick<SuiteResult, "defaultRuns" | "leftOut">;
+
 export interface SuiteOutcome {
   readonly result: SuiteResult;
   readonly faults: readonly FaultRow[];
@@ -93,13 +98,14 @@ export async function runSuite(
   plan: CampaignPlan,
   entries: readonly CorpusEntry[],
   unreadable: readonly string[] = [],
+  scope: Scope = {},
 ): Promise<SuiteOutcome> {
   const { modules, base } = context;
   const commands = new ReplayCommands(suite, { ...context.replay, modules });
   const collector = new ViolationCollector(context, suite, commands);
   const triage = base && new (await import("./triage.ts")).Triage(base, context, suite, plan, commands);
   try {
-    return await runPhases({ ...context, suite, plan, commands, collector, triage }, entries, unreadable);
+    return await runPhases({ ...context, suite, plan, commands, collector, triage, scope }, entries, unreadable);
   } finally {
     await triage?.close();
   }
@@ -137,7 +143,12 @@ async function runPhases(
   let violations = await collector.finish(tally.causes(), (found) => foundRunOf(run, found));
   if (context.html && violations.length > 0)
     violations = await (await import("../replay/page.ts")).writeFailurePages(violations, suite, context);
+  const mayPass = violations.length + faults.length + tally.unknown.length === 0 && tally.sums.runs > 0;
+  const ineffectiveFaults = mayPass ? await ineffectiveFaultsOf(run, tally) : [];
   const result = suiteResultOf(suite, plan, {
+    ...run.scope,
+    ...(ineffectiveFaults.length > 0 && { ineffectiveFaults }),
+    plannedFiles: entries.length,
     tally,
     corpus: corpus.totals,
     plannedRuns: plan.runs === RUNS_UNBOUNDED ? null : plan.runs,
@@ -160,7 +171,7 @@ async function runPhases(
       return replay === null ? row : { ...row, replay };
     }),
   );
-  const verdict = suiteVerdictOf(result, { faults, shard: plan.shard });
+  const verdict = suiteVerdictOf(result, { faults, shard: plan.shard, stoppedBy });
   return { result: { ...result, unknown, verdict }, faults, stoppedBy };
 }
 
@@ -170,6 +181,21 @@ export interface SuiteRun extends RunContext {
   readonly commands: ReplayCommands;
   readonly collector: ViolationCollector;
   readonly triage: Triage | undefined;
+  readonly scope: Scope;
+}
+
+/** Returns the kinds of fault that the user has listed, and that no larger campaign would inject either. */
+async function ineffectiveFaultsOf(
+  { pool, suite, plan, signal, progress, runSecondsMax }: SuiteRun,
+  { sums }: BatchCollector,
+): Promise<readonly string[]> {
+  const kinds = (suite.listedFaults ?? []).filter((kind) => !sums.struck[kind]);
+  if (plan.verification !== undefined) return beyondScripts(kinds);
+  if (kinds.length === 0 || signal.aborted) return [];
+  progress.begin(`${suite.name}: trying the listed faults that no run had`);
+  const trials = pool.run("ineffectiveFaults", { suite: suite.name, plan, kinds }, timeLimit(runSecondsMax));
+  // Trials that fail have not shown that a fault can be injected.
+  return (await unlessAborted(trials, signal).catch(() => kinds)) ?? [];
 }
 
 function runGenerated(run: SuiteRun, interleaved: InterleavedWork): Promise<CampaignOutcome> {

@@ -4,6 +4,7 @@ import { type CampaignPlan, describeError, scenarioOf } from "../../engine/harne
 import type { Outcome } from "../../engine/harness/comparison.ts";
 import { errorNameOf, TaskError } from "../../engine/harness/condition-error.ts";
 import { eventHashes, type Failure } from "../../engine/harness/failure.ts";
+import { findIneffectiveFaults } from "../../engine/harness/fault-trials.ts";
 import { type RunResult, runScenario, type Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import { describeDifference } from "../../engine/harness/self-check.ts";
@@ -13,7 +14,7 @@ import type { AnySuite } from "../../engine/harness/suite.ts";
 import type { FileHits } from "../../instrumentation/counters.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
 import { type PatchedBug, ViolationAttributor } from "./attribution.ts";
-import { type BatchTask, performBatch, scenarioOfAttempt } from "./batch.ts";
+import { type BatchTask, type PlanTask, performBatch, scenarioOfAttempt } from "./batch.ts";
 import { compareOutputs, isKill, runMutant, runOriginal } from "./mutant.ts";
 import type { RecheckTask } from "./recheck.ts";
 import { recordForPage } from "./recorded.ts";
@@ -106,6 +107,8 @@ const PERFORMERS = {
     scenarioOf(suite, task.plan, task.run),
   recheck: async (suite: AnySuite, task: RecheckTask, attributor: ViolationAttributor) =>
     (await import("./recheck.ts")).recheck(suite, task, attributor),
+  ineffectiveFaults: (suite: AnySuite, { plan, kinds }: PlanTask & { readonly kinds: readonly string[] }) =>
+    findIneffectiveFaults(suite, plan, kinds),
   retell: replayScenario,
   stream: streamTrace,
   record: (suite: AnySuite, { scenario }: ScenarioTask) => recordForPage(suite, scenario),

@@ -1,6 +1,6 @@
+import { caveatsOf, footnotesOf } from "../../../engine/harness/caveats.ts";
 import type { CampaignResult, SuiteResult } from "../../../engine/harness/result.ts";
 import { sideSearchesOf } from "../../../engine/harness/search-results.ts";
-import { caveatsOf, footnotesOf } from "../../../engine/harness/verdict.ts";
 import { isVerification, statesOf, whyUnverified } from "../../../engine/harness/verification.ts";
 import { formatCount, pluralize } from "../../../engine/narration/numbers.ts";
 import { describeChanges, gapsOf } from "../../../engine/reporters/coverage/gaps.ts";
@@ -18,7 +18,7 @@ export function renderHeader(result: CampaignResult, totals: Totals, baseline: C
   const reasons = (result.reasons ?? []).map((reason) => html`<p>${reason}</p>`);
   return html`<header>
 <div class="verdict"><span class="mark ${tone}" aria-hidden="true">${mark}</span><div>
-<h1 class="${tone}">${word}</h1><p>${describeOutcome(result)}</p></div></div>
+<h1 class="${tone}">${word}${result.extent !== undefined && html` <small>${result.extent}</small>`}</h1><p>${describeOutcome(result)}</p></div></div>
 ${renderFigures(result, totals)}
 </header>
 ${reasons.length > 0 && html`<div class="reasons">${renderFolded(reasons, 6)}</div>`}

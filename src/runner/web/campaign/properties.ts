@@ -1,6 +1,6 @@
+import { isLivenessUnchecked } from "../../../engine/harness/accounting.ts";
 import { describeAffected } from "../../../engine/harness/known-findings.ts";
 import type { CampaignResult, SuiteResult } from "../../../engine/harness/result.ts";
-import { isLivenessUnchecked } from "../../../engine/harness/verdict.ts";
 import { isVerification, whyUnverified } from "../../../engine/harness/verification.ts";
 import { describeOccurrences, nameOfFinding } from "../../../engine/reporters/known-findings.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";

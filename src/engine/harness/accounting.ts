@@ -1,0 +1,117 @@
+/**
+ * Compares what the user has asked of a campaign with what it has done. Whatever was dropped or cannot take effect is a
+ * shortfall, and leaves the campaign undecided. Whatever a small budget has left out is the extent of its verdict.
+ */
+import { formatCount, pluralize } from "../narration/numbers.ts";
+import { joinNames } from "../narration/text.ts";
+import { sumBy } from "../simulator/collections.ts";
+import { runCount } from "./campaign.ts";
+import { preexistingSuffix } from "./preexisting.ts";
+import type { CampaignResult, SuiteResult } from "./result.ts";
+import { isVerification } from "./verification.ts";
+
+type Campaign = Pick<CampaignResult, "shard"> & Partial<Pick<CampaignResult, "stoppedBy" | "missingParts">>;
+
+/** Returns the shortfalls of a suite that has neither violations nor errors. */
+export function shortfallsOf(suite: SuiteResult, campaign: Campaign): readonly string[] {
+  const shortfalls = [...wrongTotalsOf(suite, campaign)];
+  const kinds = (suite.ineffectiveFaults ?? []).filter((kind) => !suite.faults[kind]);
+  const [names, them] = [joinNames(kinds), kinds.length === 1 ? "it" : "them"];
+  if (kinds.length > 0)
+    shortfalls.push(
+      suite.verification === undefined
+        ? `the option faults lists ${names}, which could not be injected into this system. Remove ${them}, or add the hosts or connections that such a fault needs`
+        : `the option faults lists ${names}, which only run can inject. Verify a simulation without ${them}`,
+    );
+  if (isLargeEnough(suite, campaign) && isLivenessUnchecked(suite))
+    shortfalls.push("every run was exempt from the liveness properties. Use faults from which the system can recover");
+  return shortfalls;
+}
+
+/** A suite that nothing has stopped must have run all that was planned. Results of earlier releases lack the plan. */
+function* wrongTotalsOf(suite: SuiteResult, { shard, stoppedBy, missingParts = [] }: Campaign): Iterable<string> {
+  const { runs, corpus, plannedRuns, plannedFiles, searches = [] } = suite;
+  const isCutOff = suite.interrupted === true || suite.unknown.length + missingParts.length > 0 || stoppedBy === "bail";
+  if (plannedFiles === undefined || isCutOff || suite.verification !== undefined) return;
+  const expected = [
+    ["corpus file", corpus, plannedFiles],
+    ["run", runs, stoppedBy || !plannedRuns ? runs : runCount({ runs: plannedRuns, shard })],
+    ["run", sumBy(searches, ({ isMain, attempts }) => (isMain ? attempts : 0)), runs],
+  ] as const;
+  for (const [noun, made, planned] of expected)
+    if (made !== planned)
+      yield `the totals do not add up: ${formatCount(made)} of ${pluralize(planned, noun)} have a result`;
+}
+
+/** Whether a campaign is whole, and so large that each of its properties must have had something to check. */
+export function isLargeEnough({ runs, runsToReach }: SuiteResult, { shard }: Campaign): boolean {
+  return shard.of === 1 && runs >= (runsToReach ?? Number.POSITIVE_INFINITY);
+}
+
+/** Whether every run of a suite was exempt from its `eventually` properties. */
+export function isLivenessUnchecked({ excused, runs, corpus }: SuiteResult): boolean {
+  return excused > 0 && excused >= runs + corpus;
+}
+
+/** Returns the required properties that no run has reached, or that had nothing to check in any. */
+export function unreachedPropertiesOf({ properties, reached }: SuiteResult): SuiteResult["properties"] {
+  return properties.filter(({ id, required }) => required === true && (reached[id] ?? 0) === 0);
+}
+
+/**
+ * Says how far a pass goes, as in `for 3 of 14 fault points, without the corpus`. Returns an empty text for a whole
+ * campaign of at least the default size.
+ */
+export function extentOf({ suites, shard }: Pick<CampaignResult, "suites" | "shard">): string {
+  if (isVerification({ suites })) return "within the bounds of its searches";
+  if (shard.of > 1) return `for part ${shard.index + 1} of ${shard.of}`;
+  const generated = suites.filter(({ runs }) => runs > 0);
+  if (generated.length === 0)
+    return `for ${pluralize(
+      sumBy(suites, ({ corpus }) => corpus),
+      "corpus file",
+    )}`;
+  const tried = (table: "faultPoints" | "workloads", noun: string) => {
+    const counts = suites.flatMap((suite) => Object.values(suite[table] ?? {}));
+    return describeShare(counts.filter((count) => count > 0).length, counts.length, noun);
+  };
+  const ofPlan = [...tried("faultPoints", "fault point"), ...tried("workloads", "workload")];
+  const shares = ofPlan.length > 0 ? ofPlan : shareOfRuns(suites);
+  const missing = [...new Set(generated.flatMap(missingPartsOf))];
+  const untested = generated.flatMap(unreachedPropertiesOf).length;
+  return [
+    ...(shares.length > 0 ? [`for ${joinNames(shares)}`] : []),
+    ...(missing.length > 0 ? [`without ${joinNames(missing, missing.length)}`] : []),
+    ...(untested > 0 ? [`with ${pluralize(untested, "property", "properties")} untested`] : []),
+  ].join(", ");
+}
+
+function describeShare(part: number, whole: number, noun: string): readonly string[] {
+  return part < whole ? [`${formatCount(part)} of ${pluralize(whole, noun)}`] : [];
+}
+
+function shareOfRuns(suites: readonly SuiteResult[]): readonly string[] {
+  const made = sumBy(suites, ({ runs }) => runs);
+  const wholeOf = (field: "plannedRuns" | "defaultRuns") =>
+    sumBy(suites, (suite) => Math.max(suite.runs, suite[field] ?? 0));
+  return [
+    ...describeShare(made, wholeOf("plannedRuns"), "planned run"),
+    ...describeShare(made, wholeOf("defaultRuns"), "default run"),
+  ].slice(0, 1);
+}
+
+function missingPartsOf(suite: SuiteResult): readonly string[] {
+  const { searches = [], listedFaults = [], leftOut = [], faults } = suite;
+  return [
+    ...searches.filter(({ attempts }) => attempts === 0).map(({ noun }) => `${noun}s`),
+    ...listedFaults.filter((kind) => !faults[kind]).map((kind) => `the fault ${kind}`),
+    ...leftOut,
+    ...(isLivenessUnchecked(suite) ? ["liveness"] : []),
+  ];
+}
+
+/** Returns the words that follow the verdict in every report: the extent of a pass, and any pre-existing violations. */
+export function verdictSuffix(result: Pick<CampaignResult, "suites" | "shard" | "verdict">): string {
+  const extent = result.verdict === "holds" ? extentOf(result) : "";
+  return `${extent === "" ? "" : ` ${extent}`}${preexistingSuffix(result.suites, result.verdict)}`;
+}

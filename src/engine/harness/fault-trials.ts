@@ -1,0 +1,29 @@
+/** Tells a kind of fault that a campaign has missed by chance from one that cannot be injected into its system. */
+import type { CampaignPlan } from "./campaign.ts";
+import { sampleArbitrary } from "./fast-check.ts";
+import { runScenario } from "./run.ts";
+import type { Scenario } from "./scenario.ts";
+import type { AnySuite } from "./suite.ts";
+
+/** The number of scenarios that are drawn, and the most of them that run for one kind of fault. */
+const [DRAWS, TRIALS_MAX] = [400, 25];
+
+/** Returns those of the kinds that no generated scenario injects. The trials check no property. */
+export function findIneffectiveFaults(
+  suite: AnySuite,
+  { seed, profile, given }: CampaignPlan,
+  kinds: readonly string[],
+): readonly string[] {
+  const arbitrary = suite.planFaults?.(seed, profile, given, 0).random ?? suite.arbitrary(profile, given);
+  const trials = new Map(kinds.map((kind) => [kind, 0]));
+  for (let draw = 0; draw < DRAWS; draw++) {
+    const open = [...trials].filter(([, count]) => count < TRIALS_MAX);
+    if (open.length === 0) break;
+    const scenario: Scenario = { ...sampleArbitrary(arbitrary, 1, draw), seed: draw };
+    const tried = open.filter(([kind]) => scenario.faults.some((fault) => fault.kind === kind));
+    if (tried.length === 0) continue;
+    for (const [kind, count] of tried) trials.set(kind, count + 1);
+    for (const kind of Object.keys(runScenario(suite, scenario, { properties: [] }).faultCounts)) trials.delete(kind);
+  }
+  return [...trials.keys()];
+}
