@@ -166,7 +166,14 @@ function withCorpus(
   const all = [...failures.entries, ...named.entries];
   const left = all.filter((entry) => realComponentsIn(entry) !== null && !isFor(options, entry));
   const corpus = [...all.filter((entry) => isFor(options, entry)), ...stored];
-  if (left.length === 0) return { suite, plan, corpus, unreadable };
+  if (left.length === 0)
+    return {
+      suite,
+      plan,
+      corpus,
+      unreadable,
+      ...(profile.regressionsOnly && { scope: { leftOut: ["named scenarios"] } }),
+    };
   const files = left.map(({ file }) => file).join(", ");
   const campaign = [suite.campaign, `These files did not run, because they need --real or --compare: ${files}`];
   const leftOut = [`${pluralize(left.length, "file")} for real components`];

@@ -72,9 +72,11 @@ export async function replayAllCommand(given: readonly string[], options: Replay
       throw new UsageError(`${option} is about one scenario, but ${given.length} files are named`);
   const statuses: ExitStatus[] = [];
   const stream = options.json ? process.stderr : process.stdout;
+  const interrupt = new AbortController();
   for (const file of given) {
+    if (interrupt.signal.aborted) return EXIT.interrupted;
     try {
-      statuses.push(await replayCommand(file, options));
+      statuses.push(await replayCommand(file, options, interrupt));
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       warn(printableLines(error.message));
@@ -86,8 +88,12 @@ export async function replayAllCommand(given: readonly string[], options: Replay
   return SEVERITY.find((status) => statuses.includes(status)) ?? EXIT.holds;
 }
 
-/** Runs a scenario again, and prints the verdict and what led to it. */
-export async function replayCommand(what: string | undefined, options: ReplayCommandOptions): Promise<ExitStatus> {
+/** Runs a scenario again, and prints the verdict and what led to it. Aborts `interrupt` if Ctrl-C ends shrinking. */
+export async function replayCommand(
+  what: string | undefined,
+  options: ReplayCommandOptions,
+  interrupt?: AbortController,
+): Promise<ExitStatus> {
   const { save, html, traceFile, workers = availableParallelism(), shrinkTime: secondsMax } = options;
   const saveFile = typeof save === "string" ? save : undefined;
   const savesJson = saveFile !== undefined && !/\.ya?ml$/.test(saveFile);
@@ -139,6 +145,7 @@ export async function replayCommand(what: string | undefined, options: ReplayCom
       };
       print(`  ${describeShrinking(sizes)}.`);
       const { exhausted, stoppedBy = "budget" } = shrunk.after.shrinking!;
+      if (stoppedBy === "interrupt") interrupt?.abort();
       if (exhausted) print(`  ${SHRINKING_STOPPED[stoppedBy]}`);
     }
     if (replay.outcome.kind === "ended")

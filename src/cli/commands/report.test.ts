@@ -76,7 +76,12 @@ test.each([
   const result = decideVerdict(given);
   expect(result.verdict).toBe("holds");
   expect(caveatsOf(result).at(-1)).toMatch(/^Not tested, .*: raft\/rare\.$/);
-  for (const render of [renderText, renderMarkdown, renderJunit]) expect(render(result)).toContain("Not tested");
+  for (const render of [
+    (one: CampaignResult) => renderText(one, undefined, { verbose: true }),
+    renderMarkdown,
+    renderJunit,
+  ])
+    expect(render(result)).toContain("Not tested");
 });
 
 test("one part may reach what another does not", () => {

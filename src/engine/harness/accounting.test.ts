@@ -29,7 +29,7 @@ test.each<[string, Partial<SuiteResult>, Partial<CampaignResult>?]>([
   ["for 1 of 2 fault points", { faultPoints: { "kill a": 1, "kill b": 0 } }],
   ["for part 1 of 2", { plannedRuns: 40 }, { shard: { index: 0, of: 2 } }],
   ["for 2 corpus files", { runs: 0, plannedRuns: 0, searches: [] }],
-  ["without walks and the corpus", { searches: [MAIN, WALKS], leftOut: ["the corpus"] }],
+  ["without walks or the corpus", { searches: [MAIN, WALKS], leftOut: ["the corpus"] }],
   ["without the fault crash", { listedFaults: ["kill", "crash"] }],
   ["without liveness", { excused: 22, runsToReach: 100 }],
   ["with 1 property untested", { properties: [{ id: "rare", kind: "sometimes", source: "", required: true }] }],
@@ -54,9 +54,9 @@ test.each<[string, Partial<SuiteResult>]>([
 test("a fault is ineffective if no scenario has it, or if it finds no target", () => {
   const suite = toySuite([]);
   const plan = { suite: "toy", profile: TOY_PROFILE, seed: 1, runs: 1, shard: { index: 0, of: 1 } };
-  const reset = { kind: "reset", atMs: 1, target: "t1" };
-  const arbitrary = () => suite.arbitrary(TOY_PROFILE).map((one) => ({ ...one, faults: [...one.faults, reset] }));
-  expect(findIneffectiveFaults({ ...suite, arbitrary }, plan, ["crash", "kill", "reset"])).toEqual(["kill", "reset"]);
+  const slow = { kind: "slow", atMs: 1, target: "leader", durationMs: 1, stepUs: 1 };
+  const arbitrary = () => suite.arbitrary(TOY_PROFILE).map((one) => ({ ...one, faults: [...one.faults, slow] }));
+  expect(findIneffectiveFaults({ ...suite, arbitrary }, plan, ["crash", "kill", "slow"])).toEqual(["kill", "slow"]);
 });
 
 test("a pass and the heading of its command take at most twelve lines, however many remarks it has", () => {

@@ -1,10 +1,13 @@
 /**
- * Compares what the user has asked of a campaign with what it has done. Whatever was dropped or cannot take effect is a
- * shortfall, and leaves the campaign undecided. Whatever a small budget has left out is the extent of its verdict.
+ * Compares what the user has asked of a campaign with what it has done. A part that was dropped or cannot take effect
+ * is a shortfall, and leaves the campaign undecided. The parts that a small budget leaves out limit the extent of a pass.
  */
+
 import { formatCount, pluralize } from "../narration/numbers.ts";
 import { joinNames } from "../narration/text.ts";
 import { sumBy } from "../simulator/collections.ts";
+import type { Fault } from "../simulator/faults.ts";
+import { beyondScripts } from "../simulator/script/schema.ts";
 import { runCount } from "./campaign.ts";
 import { preexistingSuffix } from "./preexisting.ts";
 import type { CampaignResult, SuiteResult } from "./result.ts";
@@ -23,7 +26,7 @@ export function shortfallsOf(suite: SuiteResult, campaign: Campaign): readonly s
         ? `the option faults lists ${names}, which could not be injected into this system. Remove ${them}, or add the hosts or connections that such a fault needs`
         : `the option faults lists ${names}, which only run can inject. Verify a simulation without ${them}`,
     );
-  if (isLargeEnough(suite, campaign) && isLivenessUnchecked(suite))
+  if (isLargeEnough(suite, campaign) && suite.excused >= suite.runs)
     shortfalls.push("every run was exempt from the liveness properties. Use faults from which the system can recover");
   return shortfalls;
 }
@@ -63,7 +66,6 @@ export function unreachedPropertiesOf({ properties, reached }: SuiteResult): Sui
  * campaign of at least the default size.
  */
 export function extentOf({ suites, shard }: Pick<CampaignResult, "suites" | "shard">): string {
-  if (isVerification({ suites })) return "within the bounds of its searches";
   if (shard.of > 1) return `for part ${shard.index + 1} of ${shard.of}`;
   const generated = suites.filter(({ runs }) => runs > 0);
   if (generated.length === 0)
@@ -76,12 +78,13 @@ export function extentOf({ suites, shard }: Pick<CampaignResult, "suites" | "sha
     return describeShare(counts.filter((count) => count > 0).length, counts.length, noun);
   };
   const ofPlan = [...tried("faultPoints", "fault point"), ...tried("workloads", "workload")];
-  const shares = ofPlan.length > 0 ? ofPlan : shareOfRuns(suites);
+  const shares = [...ofPlan, ...shareOfRuns(suites.filter(({ faultPoints }) => ofPlan.length === 0 || !faultPoints))];
+  const size = shares.length > 0 ? [`for ${joinNames(shares)}`] : [];
   const missing = [...new Set(generated.flatMap(missingPartsOf))];
   const untested = generated.flatMap(unreachedPropertiesOf).length;
   return [
-    ...(shares.length > 0 ? [`for ${joinNames(shares)}`] : []),
-    ...(missing.length > 0 ? [`without ${joinNames(missing, missing.length)}`] : []),
+    ...(isVerification({ suites }) ? ["within the bounds of its searches"] : size),
+    ...(missing.length > 0 ? [`without ${missing.join(" or ")}`] : []),
     ...(untested > 0 ? [`with ${pluralize(untested, "property", "properties")} untested`] : []),
   ].join(", ");
 }
@@ -102,9 +105,10 @@ function shareOfRuns(suites: readonly SuiteResult[]): readonly string[] {
 
 function missingPartsOf(suite: SuiteResult): readonly string[] {
   const { searches = [], listedFaults = [], leftOut = [], faults } = suite;
+  const kinds = listedFaults.filter((kind) => !faults[kind]) as Fault["kind"][];
   return [
     ...searches.filter(({ attempts }) => attempts === 0).map(({ noun }) => `${noun}s`),
-    ...listedFaults.filter((kind) => !faults[kind]).map((kind) => `the fault ${kind}`),
+    ...(suite.verification ? beyondScripts(kinds) : kinds).map((kind) => `the fault ${kind}`),
     ...leftOut,
     ...(isLivenessUnchecked(suite) ? ["liveness"] : []),
   ];

@@ -1,12 +1,25 @@
 /** Tells a kind of fault that a campaign has missed by chance from one that cannot be injected into its system. */
+
+import type { Fault } from "../simulator/faults.ts";
+import { beyondScripts } from "../simulator/script/schema.ts";
 import type { CampaignPlan } from "./campaign.ts";
 import { sampleArbitrary } from "./fast-check.ts";
 import { runScenario } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
 import type { AnySuite } from "./suite.ts";
 
-/** The number of scenarios that are drawn, and the most of them that run for one kind of fault. */
-const [DRAWS, TRIALS_MAX] = [400, 25];
+/** The number of scenarios that are drawn. */
+const DRAWS = 400;
+/** The most of them that run for one kind of fault. */
+export const TRIALS_MAX = 25;
+
+/** These faults change only the time of events. An exhaustive search tries every order, and refuses to judge clocks. */
+const TIMING_FAULTS: readonly Fault["kind"][] = ["slow", "slowDisk", "hungDisk", "clockRate", "clockJump"];
+
+/** Returns those of the kinds whose effects an exhaustive search lacks. */
+export function unexploredFaults(kinds: readonly Fault["kind"][]): readonly string[] {
+  return beyondScripts(kinds).filter((kind) => !TIMING_FAULTS.includes(kind));
+}
 
 /** Returns those of the kinds that no generated scenario injects. The trials check no property. */
 export function findIneffectiveFaults(

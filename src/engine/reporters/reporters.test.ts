@@ -45,7 +45,7 @@ test.each(REPORTERS)("the file format $name shows the properties of a result", (
 test("a result of corpus files alone has no hash, and no list of situations that were not reached", () => {
   const suites = [{ ...SAMPLE_SUITE, runs: 0, verdict: "holds" as const, violations: [], unknown: [] }];
   const result = { ...SAMPLE_HOLDS, suites };
-  expect(text.renderText(result)).toContain("Reached 1 of 2 situations");
+  expect(text.renderText(result)).toContain("reached 1 of 2 situations");
   expect(text.renderText(result)).toContain("See what happens in a file: npx seatrial replay FILE --trace");
   for (const rendered of [text.renderText(result), markdown.renderMarkdown(result)]) {
     expect(rendered).not.toMatch(/never reached:|no run reached/);

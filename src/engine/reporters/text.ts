@@ -48,6 +48,8 @@ export interface TextOptions {
   readonly coverage?: string | undefined;
   /** The path of the campaign page, if it was written. */
   readonly page?: string | undefined;
+  /** The options with which `report` finds this result again, each after a space. Absent if it is not saved. */
+  readonly detailsOptions?: string | undefined;
   /** The words that start seatrial ["npx seatrial"]. */
   readonly command?: string | undefined;
 }
@@ -62,6 +64,7 @@ const EXAMPLES_MAX = 5;
 const FINDINGS_MAX = 2;
 /** The lines that a report has for figures and remarks, unless it is verbose. A pass then takes at most twelve in all. */
 const OPTIONAL_LINES_MAX = 6;
+const FOUND_LINES = 2;
 
 interface Layout {
   readonly stories: boolean;
@@ -88,7 +91,10 @@ export function renderText(given: CampaignResult, paint: Colors = NO_COLORS, opt
   };
   const paragraph = (text: string, indentation = "  ") => wrapText(printable(text), width, indentation);
   const layout: Layout = { paint, verbose, stories, command, paragraph, optional: (texts) => texts.filter(fits) };
+  // Each suite has its own room for remarks, and two lines stay free for known findings and fixed failures.
+  room += OPTIONAL_LINES_MAX * Math.max(0, result.suites.length - 1) - FOUND_LINES;
   const remarks = layout.optional(remarkLines(result, layout));
+  room += FOUND_LINES;
   const omitted = caveatsOf(result).length + footnotesOf(result).length - remarks.length;
   const parts =
     verbose || result.suites.length <= 1
@@ -96,7 +102,7 @@ export function renderText(given: CampaignResult, paint: Colors = NO_COLORS, opt
       : overview(result, layout);
   if (options.coverage !== undefined) parts.push(options.coverage.trimEnd());
   const body = [...parts, ...errorParts(result, layout)].filter((part) => part !== "").join("\n\n");
-  const end = [...remarks, ...adviceLines(result, layout, options.page, omitted), ...verdictLines(result, layout)];
+  const end = [...remarks, ...adviceLines(result, layout, options, omitted), ...verdictLines(result, layout)];
   return `${body}${body === "" ? "" : body.includes("\n\n") ? "\n\n" : "\n"}${end.join("\n")}\n`;
 }
 
@@ -207,10 +213,13 @@ function suitePart(suite: SuiteResult, { profile, seed, schedule }: CampaignResu
     `${printable(suite.suite)}: ${paintVerdict(suite.verdict, paint)}${preexistingSuffix([suite], suite.verdict)}${verification ? "" : `  ${paint.faint(setting)}`}`,
   ];
   lines.push(verbose ? paragraph(describeWork(suite, true)) : `  ${printable(describeWork(suite, false))}`);
-  const found = layout.optional([
-    ...fixedFailureLines(suite.mended, layout),
-    ...findingLines(suite.knownFindings, layout),
-  ]);
+  const inFull = [...fixedFailureLines(suite.mended, layout), ...findingLines(suite.knownFindings, layout)].join("\n");
+  const found = inFull === "" ? [] : layout.optional([inFull]);
+  if (found.length === 0) {
+    const fixed =
+      suite.mended.length === 0 ? [] : [paragraph(`Earlier failures that now hold: ${suite.mended.length}.`)];
+    found.push(...layout.optional([...fixed, ...findingLines(suite.knownFindings, layout, 0)]));
+  }
   if (!verification) lines.push(...layout.optional(figureLines(suite, layout)));
   lines.push(...found);
   for (const part of violationParts(suite, layout)) lines.push("", part);
@@ -426,8 +435,8 @@ function hasGeneratedRuns(result: CampaignResult): boolean {
  */
 function adviceLines(
   result: CampaignResult,
-  { command, paint, verbose }: Layout,
-  page: string | undefined,
+  { command, paint, paragraph, stories }: Layout,
+  { page, detailsOptions }: TextOptions,
   omitted: number,
 ): string[] {
   const { stoppedBy, suites, violations, faults, profile } = result;
@@ -450,17 +459,16 @@ function adviceLines(
       next.push(`See what happens in a file: ${command} replay FILE --trace`);
     else next.push(`More runs: ${more}`);
   }
+  const more = `Details${omitted === 0 ? "" : ` and ${pluralize(omitted, "remark")}`}`;
+  const how = detailsOptions === undefined ? "--verbose" : `${command} report${printable(detailsOptions)} --verbose`;
   const details = [
     ...(page === undefined ? [] : [`Campaign page: ${printable(page)}`]),
-    ...(verbose || page === undefined
-      ? []
-      : [
-          paint.faint(
-            `Details${omitted === 0 ? "" : ` and ${pluralize(omitted, "remark")}`}: ${command} report --verbose`,
-          ),
-        ]),
+    ...(stories ? [] : [paint.faint(`${more}: ${how}`)]),
   ];
-  return [...next.map((line) => paint.faint(line)), ...(details.length === 0 ? [] : [details.join("  ")])];
+  return [
+    ...next.map((line) => paint.faint(paragraph(line, ""))),
+    ...(details.length === 0 ? [] : [details.join("  ")]),
+  ];
 }
 
 function byCount(counts: Readonly<Record<string, number>>): readonly (readonly [name: string, count: number])[] {

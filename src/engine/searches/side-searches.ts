@@ -3,8 +3,8 @@ import type { AnySuite, SideSearch } from "../harness/suite.ts";
 import type { Strategy } from "./strategy.ts";
 
 /**
- * Returns the role of a search that builds its own scenarios. It is omitted if it would test something else than the
- * user has asked for. `--schedule` concerns only timed runs, and so omits nothing.
+ * Returns the role of a search that builds its own scenarios. It is omitted if it would test something other than what
+ * the user has asked for. `--schedule` concerns only timed runs, and so omits nothing.
  *
  * @param of the generator and the processes for which the search was written; undefined if the suite lacks the search
  */

@@ -1,12 +1,12 @@
 /** Explores a small world, and decides which of its counterexamples are violations. */
 
-import { type Explored, explore } from "../../engine/explorer/explore.ts";
-import type { WorldSearch } from "../../engine/explorer/types.ts";
-import type { FoundViolation, KnownRun } from "../../engine/harness/campaign.ts";
-import type { RunResult } from "../../engine/harness/run.ts";
-import type { Counterexample, SmallWorld } from "../../engine/harness/small-worlds.ts";
-import { describeWorld } from "../../engine/harness/verification.ts";
-import { groupBy } from "../../engine/simulator/collections.ts";
+import { type Explored, explore } from "../explorer/explore.ts";
+import type { WorldSearch } from "../explorer/types.ts";
+import type { FoundViolation, KnownRun } from "../harness/campaign.ts";
+import type { RunResult } from "../harness/run.ts";
+import type { Counterexample, SmallWorld } from "../harness/small-worlds.ts";
+import { describeWorld } from "../harness/verification.ts";
+import { groupBy } from "../simulator/collections.ts";
 import { originOf } from "./attributor.ts";
 import { coverageOf, resultOfExploration } from "./exhaustive-search.ts";
 import type { AttemptOutcome, Job } from "./strategy.ts";

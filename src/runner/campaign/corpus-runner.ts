@@ -39,8 +39,8 @@ export class CorpusRunner {
 
   constructor(run: SuiteRun, entries: readonly CorpusEntry[]) {
     const runs = runCount(run.plan);
-    // With --bail, coverage must end at the first violation, and its ledger knows only the order of generated runs.
-    const interleaves = runs > 0 && !(run.bail && run.coverage !== undefined);
+    // With --bail, the work after the first violation is discarded. Coverage, a base and a queue cannot do that for files.
+    const interleaves = runs > 0 && !(run.bail && (run.coverage ?? run.base ?? run.work.threads) !== undefined);
     const isLater = (entry: CorpusEntry) =>
       interleaves && entry.kind === "scenario" && !isSavedRegression(entry) && !isInSearchCorpus(entry);
     this.#run = run;

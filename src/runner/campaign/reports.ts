@@ -15,7 +15,7 @@ import { describeFsError, displayPath } from "../../os/files.ts";
 import { commandName } from "../command-name.ts";
 import { writeCoverageFiles } from "../coverage/formats.ts";
 import { readSource } from "../coverage/sources.ts";
-import type { OutputFiles } from "../failure-files.ts";
+import { type OutputFiles, shellQuote } from "../failure-files.ts";
 import { UsageError } from "../loader/usage-error.ts";
 import { isReplaceable, writeAtomically } from "../loader/writing.ts";
 import { renderCampaignPage } from "../web/campaign/index.ts";
@@ -36,6 +36,7 @@ export class CampaignReports {
   readonly #options: ReportingOptions;
   readonly #thresholds: Thresholds | undefined;
   readonly #baseline: CampaignResult | undefined;
+  #isSaved = false;
 
   /** @throws UsageError if the thresholds or the baseline cannot be read */
   constructor(options: ReportingOptions) {
@@ -73,6 +74,7 @@ export class CampaignReports {
    * @param shown the part of the result whose coverage is shown; null to show none
    */
   text(result: CampaignResult, shown: CampaignResult | null, paint: text.Colors, page?: string): string {
+    const { reports } = this.#options;
     const width = process.stdout.columns || undefined;
     const layout = { paint, width: Math.min(width ?? 100, 100), baseline: this.#baseline };
     const coverage = shown === null ? undefined : renderCoverageSummary(shown, layout);
@@ -82,6 +84,7 @@ export class CampaignReports {
       coverage,
       page,
       command: commandName(),
+      detailsOptions: this.#isSaved ? (reports === "reports" ? "" : ` --reports ${shellQuote(reports)}`) : undefined,
     });
   }
 
@@ -112,6 +115,7 @@ export class CampaignReports {
   }
 
   writeFiles(result: CampaignResult, output: OutputFiles): void {
+    this.#isSaved = true;
     for (const [format, file] of this.#files()) output.write(file, this.file(format, result));
   }
 

@@ -3,6 +3,7 @@ import { performance } from "node:perf_hooks";
 import { BatchCollector, type CampaignPlan, type NumberedRun, runCount } from "../../engine/harness/campaign.ts";
 import type { RunError } from "../../engine/harness/condition-error.ts";
 import { runSeedOf } from "../../engine/harness/fast-check.ts";
+import { TRIALS_MAX, unexploredFaults } from "../../engine/harness/fault-trials.ts";
 import type { CampaignResult, SuiteResult } from "../../engine/harness/result.ts";
 import { findingCountsOf } from "../../engine/harness/search-results.ts";
 import { describeRun } from "../../engine/harness/search-rows.ts";
@@ -12,7 +13,6 @@ import { realOf } from "../../engine/harness/variant.ts";
 import { suiteVerdictOf } from "../../engine/harness/verdict.ts";
 import { hasSideSearches } from "../../engine/searches/strategies.ts";
 import { groupBy } from "../../engine/simulator/collections.ts";
-import { beyondScripts } from "../../engine/simulator/script/schema.ts";
 import { displayPath } from "../../os/files.ts";
 import { timeLimit, unlessAborted } from "../abort.ts";
 import type { Base } from "../base/base.ts";
@@ -144,7 +144,15 @@ async function runPhases(
   if (context.html && violations.length > 0)
     violations = await (await import("../replay/page.ts")).writeFailurePages(violations, suite, context);
   const mayPass = violations.length + faults.length + tally.unknown.length === 0 && tally.sums.runs > 0;
-  const ineffectiveFaults = mayPass ? await ineffectiveFaultsOf(run, tally) : [];
+  const ineffectiveFaults = mayPass
+    ? await ineffectiveFaultsOf(run, tally).catch(({ message }: Error) => {
+        corpus.unknown.push({
+          run: null,
+          reason: `a trial of the listed faults has failed: ${message.split("\n")[0]}`,
+        });
+        return [];
+      })
+    : [];
   const result = suiteResultOf(suite, plan, {
     ...run.scope,
     ...(ineffectiveFaults.length > 0 && { ineffectiveFaults }),
@@ -190,12 +198,15 @@ async function ineffectiveFaultsOf(
   { sums }: BatchCollector,
 ): Promise<readonly string[]> {
   const kinds = (suite.listedFaults ?? []).filter((kind) => !sums.struck[kind]);
-  if (plan.verification !== undefined) return beyondScripts(kinds);
+  if (plan.verification !== undefined) return unexploredFaults(kinds);
   if (kinds.length === 0 || signal.aborted) return [];
   progress.begin(`${suite.name}: trying the listed faults that no run had`);
-  const trials = pool.run("ineffectiveFaults", { suite: suite.name, plan, kinds }, timeLimit(runSecondsMax));
-  // Trials that fail have not shown that a fault can be injected.
-  return (await unlessAborted(trials, signal).catch(() => kinds)) ?? [];
+  const trials = pool.run(
+    "ineffectiveFaults",
+    { suite: suite.name, plan, kinds },
+    timeLimit(TRIALS_MAX * runSecondsMax),
+  );
+  return (await unlessAborted(trials, signal)) ?? [];
 }
 
 function runGenerated(run: SuiteRun, interleaved: InterleavedWork): Promise<CampaignOutcome> {
