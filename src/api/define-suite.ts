@@ -4,14 +4,9 @@ import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import { ConditionError } from "../engine/harness/condition-error.ts";
 import type { Arbitrary } from "../engine/harness/fast-check.ts";
 import { requestId } from "../engine/harness/run.ts";
-import {
-  findLateAction,
-  type Operation,
-  PointSchema,
-  type Scenario,
-  scenarioFields,
-} from "../engine/harness/scenario.ts";
+import { type Operation, PointSchema, type Scenario, scenarioFields } from "../engine/harness/scenario.ts";
 import { Milliseconds, renderPath, type ValidationError, validate, withDefault } from "../engine/harness/schema.ts";
+import { findLateAction } from "../engine/harness/script-errors.ts";
 import type { AnySuite, Suite } from "../engine/harness/suite.ts";
 import { didYouMean } from "../engine/narration/nearest.ts";
 import { printable, quoteValue } from "../engine/narration/text.ts";

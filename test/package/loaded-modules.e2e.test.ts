@@ -74,9 +74,9 @@ test.each([
   ["run raft --runs 1 --no-corpus", 375, []],
   ["run store --runs 1 --no-corpus", 490, []],
   ["run examples/two-phase-commit/simulation.ts --runs 1", 335, []],
-  ["run examples/replicated-table/simulation.ts --runs 1 --seed 1 --no-shrink", 465, ["programs"]],
+  ["run examples/replicated-table/simulation.ts --runs 1 --seed 1 --no-shrink", 470, ["programs"]],
   ["run examples/two-phase-commit/simulation.ts --runs 1 --coverage", 350, []],
-  ["verify examples/two-phase-commit/simulation.ts --bounds requests=1", 365, []],
+  ["verify examples/two-phase-commit/simulation.ts --bounds requests=1", 370, []],
   ["replay --suite raft --seed 1 --run 0", 340, []],
   ["check-history history.jsonl --model register", 205, []],
   ["schema result", 105, []],
@@ -87,10 +87,10 @@ test.each([
 
 /** These need a server, input or minutes, so only the imports of their actions are counted. */
 test.each([
-  ["bisect", 115, []],
-  ["bugs", 160, []],
+  ["bisect", 120, []],
+  ["bugs", 165, []],
+  ["mutate", 250, []],
   ["update-edits", 185, []],
-  ["mutate", 245, []],
   ["report", 135, []],
   ["list", 95, []],
   ["worker", 115, []],

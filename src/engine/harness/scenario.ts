@@ -4,7 +4,6 @@ import { FaultSchema } from "../simulator/fault-kinds.ts";
 import { ClockProfileSchema, DiskProfileSchema, NetworkProfileSchema } from "../simulator/profiles.ts";
 import { described, integer, Milliseconds, optional, withDefault } from "../simulator/schema.ts";
 import { ScriptSchema } from "../simulator/script/schema.ts";
-import type { ValidationError } from "./schema.ts";
 
 export { ClockProfileSchema, DiskProfileSchema, FaultSchema, NetworkProfileSchema, PointSchema };
 
@@ -161,19 +160,4 @@ export interface Scenario<Spec = unknown, Op extends Operation = Operation> exte
   readonly phases: Fields["phases"] & Partial<typeof LastingPartition.Type> & typeof Observation.Type;
   readonly system: Spec;
   readonly workload: readonly Op[];
-}
-
-/**
- * Returns a validation error if an operation or fault begins after the end of the fault phase, so that it would never
- * happen.
- */
-export function findLateAction({ workload, faults, phases: { chaosMs } }: Scenario): ValidationError | null {
-  for (const [list, actions] of Object.entries({ workload, faults }))
-    for (const [i, { atMs }] of actions.entries())
-      if (atMs > chaosMs)
-        return {
-          path: [list, i, "atMs"],
-          message: `expected at most ${chaosMs} (phases.chaosMs): operations and faults must begin before the chaos ends`,
-        };
-  return null;
 }

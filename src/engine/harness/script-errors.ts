@@ -1,4 +1,4 @@
-/** Mistakes in a handwritten script that its schema cannot see. */
+/** Mistakes in the script or the timing of a scenario that its schema cannot see. */
 import { allowedBy, type Disturbance, kindsAllowing, type ScriptEvent } from "../simulator/script/schema.ts";
 import type { Scenario } from "./scenario.ts";
 import { expectedOneOf, type ValidationError } from "./schema.ts";
@@ -52,4 +52,19 @@ function* disturbancesOf(event: ScriptEvent): Iterable<readonly [field: string, 
   if (event.kind === "lose") yield ["kind", "loss"];
   if (event.kind === "deliver" && event.duplicate === true) yield ["duplicate", "disorder"];
   if ("interruptedBy" in event && event.interruptedBy !== undefined) yield ["interruptedBy", event.interruptedBy.kind];
+}
+
+/**
+ * Returns a validation error if an operation or fault begins after the end of the fault phase, so that it would never
+ * happen.
+ */
+export function findLateAction({ workload, faults, phases: { chaosMs } }: Scenario): ValidationError | null {
+  for (const [list, actions] of Object.entries({ workload, faults }))
+    for (const [i, { atMs }] of actions.entries())
+      if (atMs > chaosMs)
+        return {
+          path: [list, i, "atMs"],
+          message: `expected at most ${chaosMs} (phases.chaosMs): operations and faults must begin before the chaos ends`,
+        };
+  return null;
 }
