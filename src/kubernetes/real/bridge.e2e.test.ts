@@ -12,6 +12,7 @@ import type { RealBinary } from "../../engine/harness/variant.ts";
 import { prepareGoProgram } from "../../programs/sandbox/go/build/index.ts";
 import { BaseComparer } from "../../runner/campaign/base-comparer.ts";
 import { failureOf, foundRunOf } from "../../runner/failure-files.ts";
+import { namedScenarios } from "../../runner/loader/corpus.ts";
 import { loadVariant } from "../../runner/loader/patched-suites.ts";
 import { PROJECT_ROOT } from "../../runner/loader/project.ts";
 import { connectQueue } from "../../runner/queue/connection.ts";
@@ -25,6 +26,7 @@ import { scenarioWith } from "../cluster/scenario/scenario.ts";
 import type { RealBuild } from "./build/index.ts";
 import { goSourcesIn } from "./build/workspace.ts";
 import { realControlPlane } from "./controllers/suite.ts";
+import { loadScheduler } from "./index.ts";
 
 const module = mkdtempSync(join(tmpdir(), "seatrial-bridge-"));
 let build: RealBuild;
@@ -171,6 +173,11 @@ describe.skipIf(!HAS_GO)("a Go program in place of a controller's model", () => 
       `export const SUITES = [{ ...(await import("${fixture}")).SUITES[0], name: "control-plane" }];`,
     );
     await expect(loadSmall({}, [file])).rejects.toThrow("which one of your modules replaces");
+  });
+
+  test("does not load the named scenarios of the models, which expect properties that it lacks", async () => {
+    const suite = loadScheduler({ ...(await loadSmall()).real[0]!, suite: "scheduler" }, []) as Loose;
+    expect(namedScenarios([suite], suite)).toEqual([]);
   });
 
   test("is named in its failure file and its replay command", async () => {

@@ -3,6 +3,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import { obstacleOf, type RunResult, type Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import { decodeVariant, realOf } from "../../engine/harness/variant.ts";
 import { displayPath } from "../../os/files.ts";
 import { libraryRoots } from "./project.ts";
 import { readScenarioDocument } from "./scenario-size.ts";
@@ -25,8 +26,10 @@ export const SCENARIO_FILE = /\.(ya?ml|json)$/;
 export const REPLAYED_TITLE = "A replayed run";
 
 /** The files in `scenarios/SUITE` of the current directory and of seatrial itself. */
-export function namedScenarioFiles({ name }: AnySuite): readonly string[] {
-  return libraryRoots().flatMap((root) => filesIn(join(root, "scenarios", name), SCENARIO_FILE));
+export function namedScenarioFiles(suite: AnySuite): readonly string[] {
+  const files = libraryRoots().flatMap((root) => filesIn(join(root, "scenarios", suite.name), SCENARIO_FILE));
+  // A scenario of the models may expect properties that a suite with real components does not have.
+  return realOf(suite) === undefined ? files : files.filter(namesRealComponents);
 }
 
 /** Whether the name or the text of a file suggests a regression test. This is much faster than parsing the file. */
@@ -44,6 +47,11 @@ export function namedScenarios(
 ): readonly LoadedScenario[] {
   const files = namedScenarioFiles(suite).filter((file) => !regressionsOnly || mayBeRegression(file));
   return files.map((file) => loadScenario(suites, displayPath(file))).filter((entry) => entry.suite === suite);
+}
+
+function namesRealComponents(file: string): boolean {
+  const scenario = readScenarioDocument(displayPath(file)).value as Partial<Scenario> | null;
+  return decodeVariant([scenario?.module]).real.length > 0;
 }
 
 /** Whether a file is one of the named scenarios of a suite, which every checkout of the project has. */
