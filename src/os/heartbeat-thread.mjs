@@ -8,6 +8,19 @@ export const CELL = { writers: 0, writes: 1, isDrawn: 2, statusBytes: 3 };
 export const STATUS_BYTES_MAX = 1000;
 export const CLEAR_LINE = "\r\u001b[2K";
 
+/** Some CI services cancel a job after ten minutes without output. */
+const LOG_SILENCE_MS_MAX = 300_000;
+
+/**
+ * Returns the time until a log gets its next progress line. It grows, so that a long campaign does not fill the log.
+ *
+ * @param {number} firstMs the time until the first line
+ * @param {number} elapsedMs the time from the start of the command to its latest output
+ */
+export function logSilenceMs(firstMs, elapsedMs) {
+  return Math.min(LOG_SILENCE_MS_MAX, Math.max(firstMs, elapsedMs / 2));
+}
+
 /**
  * @param {{ cells: Int32Array, status: Uint8Array, silenceMs: number, columns: number | null, startedMs: number }} data
  *   `columns` is null unless standard error is a terminal
@@ -17,7 +30,8 @@ function beat({ cells, status, silenceMs, columns, startedMs }) {
   setInterval(() => {
     const [now, seen] = [Date.now(), Atomics.load(cells, CELL.writes)];
     if (seen !== writes || Atomics.load(cells, CELL.writers) > 0) [writes, quietSinceMs] = [seen, now];
-    if (now - quietSinceMs < silenceMs) return;
+    const waitMs = columns === null ? logSilenceMs(silenceMs, quietSinceMs - startedMs) : silenceMs;
+    if (now - quietSinceMs < waitMs) return;
     const text = Buffer.from(status.slice(0, Atomics.load(cells, CELL.statusBytes))).toString();
     const line = `[${Math.round((now - startedMs) / 1000)} s] ${text}`;
     // A log gets a new line after each silence. A terminal has one line, which is redrawn until other output comes.

@@ -7,6 +7,7 @@ function stderrOf(script: string): string {
   const start = `
     import { setStatus, startHeartbeat, withoutHeartbeat } from "${new URL("./heartbeat.ts", import.meta.url).href}";
     const block = (ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+    process.uptime = () => 0;
     startHeartbeat("starting", 100);`;
   const args = ["--import", "tsx", "--input-type=module", "--eval", start + script];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
@@ -20,5 +21,7 @@ test("a blocked main thread shows its status, except while it reports its own pr
     block(2500);
     withoutHeartbeat(() => { console.error("begin"); block(600); console.error("end"); });`);
   expect(stderr).toMatch(/(^\[\d+ s\] computing\n){2}/m);
+  // At a constant rate, there would be 25 lines.
+  expect(stderr.match(/computing/g)!.length).toBeLessThan(13);
   expect(stderr).toContain("begin\nend\n");
 });

@@ -8,7 +8,7 @@ import process from "node:process";
 import { Worker } from "node:worker_threads";
 import { CELL, CLEAR_LINE, STATUS_BYTES_MAX } from "./heartbeat-thread.mjs";
 
-/** The longest time without output. It leaves a margin below five seconds, for a machine under load. */
+/** The longest time without output in a terminal, and at first in a log. It stays below five seconds under load. */
 export const SILENCE_SECONDS = 4;
 
 /** The memory that this thread shares with the thread of the heartbeat. Null if there is no heartbeat. */

@@ -19,3 +19,15 @@ test.each([
   progress.update(progressOf(tally, 10));
   expect(write).toHaveBeenCalledWith(expect.stringContaining(text));
 });
+
+test("a log gets ever fewer lines, but one at least every five minutes", () => {
+  const now = vi.spyOn(performance, "now").mockReturnValue(0);
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  const progress = new Progress();
+  for (let seconds = 0; seconds < 1500; seconds++) {
+    now.mockReturnValue(seconds * 1000);
+    progress.update(String(seconds));
+  }
+  const times = write.mock.calls.map(([line]) => Number(line.slice(2)));
+  expect(times).toEqual([4, 8, 12, 18, 27, 41, 62, 93, 140, 210, 315, 473, 710, 1010, 1310]);
+});

@@ -5,6 +5,7 @@ import { formatCount, pluralize } from "../engine/narration/numbers.ts";
 import { printable, truncate } from "../engine/narration/text.ts";
 import { formatSeconds, shortNumber } from "../engine/reporters/format.ts";
 import { SILENCE_SECONDS, setStatus } from "../os/heartbeat.ts";
+import { logSilenceMs } from "../os/heartbeat-thread.mjs";
 
 export interface ProgressState {
   readonly done: number;
@@ -43,12 +44,13 @@ const REDRAW_SECONDS = 0.1;
 const ESTIMATE_RUNS_MIN = 3;
 
 /**
- * Shows progress on standard error: a terminal gets one line that is redrawn, a log a new line every few seconds. In a
+ * Shows progress on standard error: a terminal gets one line that is redrawn, a log new lines ever more rarely. In a
  * command, the heartbeat writes the lines of a log, and repeats the last state while there is no new one.
  */
 export class Progress {
   readonly #stream = process.stderr;
   readonly #secondsMax: number;
+  readonly #createdAt = performance.now();
   #label = "";
   #started = performance.now();
   #shownAt = performance.now();
@@ -76,7 +78,8 @@ export class Progress {
     const text = printable(`${this.#label}: ${typeof state === "string" ? state : this.#describe(state)}`);
     const hasHeartbeat = setStatus(text);
     const { isTTY } = this.#stream;
-    if ((hasHeartbeat && !isTTY) || secondsSince(this.#shownAt) < (isTTY ? REDRAW_SECONDS : SILENCE_SECONDS)) return;
+    const logSeconds = logSilenceMs(SILENCE_SECONDS * 1000, this.#shownAt - this.#createdAt) / 1000;
+    if ((hasHeartbeat && !isTTY) || secondsSince(this.#shownAt) < (isTTY ? REDRAW_SECONDS : logSeconds)) return;
     this.#shownAt = performance.now();
     if (this.#stream.isTTY) this.#draw(text);
     else this.#stream.write(`${text}\n`);
