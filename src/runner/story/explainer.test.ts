@@ -54,17 +54,17 @@ const machine: Machine<Relay> = {
   disk: { empty: 0, write: (_, hops) => hops, pieces: (hops) => [hops] },
 };
 
-function simulation(property: Property<Relay>) {
+function simulation(property: Property<Relay>, used = machine) {
   const processes = { a: { next: "b" }, b: { next: "c" }, c: { next: null }, noise: { next: "nobody" } };
-  const options = { machine, processes, request: () => ({ kind: "go" as const }), properties: [property] };
+  const options = { machine: used, processes, request: () => ({ kind: "go" as const }), properties: [property] };
   const suite = machineSuite<Relay>("relay", options) as unknown as AnySuite;
   const workload = [{ kind: "request", atMs: 10, to: "a", n: 0 }];
   const parts = { suite: "relay", seed: 1, workload, phases: { chaosMs: 500, settleMs: 1000 } };
   return { suite, scenario: decode(suite.schema, parts, "a scenario") };
 }
 
-function explain(property: Property<Relay>) {
-  const { suite, scenario } = simulation(property);
+function explain(property: Property<Relay>, used = machine) {
+  const { suite, scenario } = simulation(property, used);
   const replay = replayScenario(suite, { suite: suite.name, scenario });
   return { ...replay, text: storyLines(replay, 0).join("\n").replace(/ +/g, " ") };
 }
@@ -95,6 +95,20 @@ describe("the story of a user's machine", () => {
     expect(text).toContain(`token hops=2 [sent in passOn (${placeOf("turn.send(")})]`);
     expect(text).toContain(`false → true [finish (${placeOf("isDone = true")})]`);
     expect(checkedAt).toContain(placeOf("const neverDone"));
+  });
+
+  test("names the line of a change if the machine has its Turn from another copy of seatrial", async () => {
+    const copy: { Turn: typeof Turn } = await import(
+      new URL("../../../models/kernel/turn.ts?copy", import.meta.url).href
+    );
+    expect(copy.Turn).not.toBe(Turn);
+    const step: typeof machine.step = (state, input) => {
+      const turn = new copy.Turn<Relay>(input, { ...state });
+      turn.state.flags = { isDone: true };
+      return turn.end();
+    };
+    expect(explain(neverDone, { ...machine, step }).text).toContain(`${placeOf("flags = { isDone")})]`);
+    expect("state" in {}).toBe(false);
   });
 
   test("names the line that replaced the state of a turn, and not the one that read it last", () => {

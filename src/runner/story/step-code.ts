@@ -46,11 +46,39 @@ export function repeatStep({ process, given }: TracedStep, watcher?: Watcher): S
   try {
     if (machine.repeat === undefined) return Reflect.apply(machine[name], machine, values);
     if (watcher === undefined) return machine.repeat(name, values, (value) => value);
-    return watcher.withTurns(() => machine.repeat!(name, values, (value) => watcher.watch(value)));
+    const turn = turnPrototypeOf(machine, () => machine.repeat!(name, values, (value) => value));
+    return watcher.withTurns(turn, () => machine.repeat!(name, values, (value) => watcher.watch(value)));
   } catch {
     // The machine of a custom suite may not be pure.
     return null;
   }
+}
+
+const turnPrototypes = new WeakMap<object, object>();
+
+/**
+ * Returns the prototype of the `Turn` that a machine's step creates. A machine in another package of a workspace may
+ * import that class from another copy of seatrial, so this runs the step and observes the assignment of `state`.
+ */
+function turnPrototypeOf(machine: object, step: () => unknown): object {
+  if (turnPrototypes.has(machine)) return turnPrototypes.get(machine)!;
+  Reflect.defineProperty(Object.prototype, "state", {
+    configurable: true,
+    set(this: Partial<Turn<MachineTypes>>, value) {
+      Object.defineProperty(this, "state", { value, configurable: true, enumerable: true, writable: true });
+      const prototype = Object.getPrototypeOf(this);
+      if (Array.isArray(this.effects) && typeof prototype.end === "function")
+        turnPrototypes.set(machine, this instanceof Turn ? Turn.prototype : prototype);
+    },
+  });
+  try {
+    step();
+  } catch {
+    // A step that tests `"state" in value` takes another course here. Its next repetition does not.
+  } finally {
+    Reflect.deleteProperty(Object.prototype, "state");
+  }
+  return turnPrototypes.get(machine) ?? Turn.prototype;
 }
 
 /** Returns the code of a step, or null if the step cannot be repeated. */
@@ -127,10 +155,10 @@ class Watcher {
   }
 
   /** Runs a step, and also watches the copy of the state that it gives to a `Turn`. */
-  withTurns<Result>(step: () => Result): Result {
+  withTurns<Result>(prototype: object, step: () => Result): Result {
     const watch = (state: unknown) => this.watch(state);
     const change = () => this.#change();
-    Object.defineProperty(Turn.prototype, "state", {
+    Object.defineProperty(prototype, "state", {
       configurable: true,
       set(first) {
         let state = watch(first);
@@ -146,7 +174,7 @@ class Watcher {
       return step();
     } finally {
       this.#isWatching = false;
-      Reflect.deleteProperty(Turn.prototype, "state");
+      Reflect.deleteProperty(prototype, "state");
     }
   }
 
