@@ -1,3 +1,4 @@
+import { readFileSync, writeFileSync } from "node:fs";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
@@ -34,7 +35,10 @@ describe.skipIf(!HAS_GO)("the Go examples", () => {
       expect(violation?.property).toMatch(property);
 
       vi.stubEnv("BUG", "");
-      const { stdout } = await seatrial(["replay", violation!.scenarioFile!, "--suites", simulation]);
+      // The failure file would also run its variations, which takes at least nine times as long.
+      const { scenario } = JSON.parse(readFileSync(violation!.scenarioFile!, "utf8"));
+      writeFileSync(reports.at("scenario.json"), JSON.stringify(scenario));
+      const { stdout } = await seatrial(["replay", reports.at("scenario.json"), "--suites", simulation]);
       expect(stdout).toContain("HOLDS");
     },
   );

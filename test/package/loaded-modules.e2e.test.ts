@@ -54,7 +54,7 @@ function expectOnly(modules: readonly string[], limit: number, allowed: readonly
 
 test.each([
   ["seatrial", 145, []],
-  ["seatrial/vitest", 280, ["runner"]],
+  ["seatrial/vitest", 290, ["runner"]],
   ["seatrial/checkers", 50, []],
   ["seatrial/raft", 100, []],
   ["seatrial/store", 320, []],

@@ -1,6 +1,6 @@
 /** From a red build to a regression test, with nothing but the log of the build. */
 import { spawnSync } from "node:child_process";
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { split } from "shlex";
@@ -180,8 +180,21 @@ describe("in a project that has installed seatrial", () => {
     const replay = split(/Replay: npx seatrial (.*)/.exec(red.stderr)![1]!);
     const saved = project.seatrial([...replay, "--save"]);
     expect(saved.status, saved.stderr).toBe(1);
-    expect(vitest().stderr).toContain("scenarios/counter/regression-never-counts-back-");
+    // Vitest now starts above the folder of the test and its scenarios.
+    mkdirSync(project.at("sim"));
+    for (const name of ["counter.test.mjs", "scenarios"]) renameSync(project.at(name), project.at("sim", name));
+    const moved = project.read("sim/counter.test.mjs").replace("./server.mjs", "../server.mjs");
+    project.write("sim/counter.test.mjs", moved);
+    expect(vitest().stderr).toContain("sim/scenarios/counter/regression-never-counts-back-");
     fix();
     expect(vitest().status).toBe(0);
+    project.write(
+      "sim/counter.test.mjs",
+      moved.replace('"counter"', '"tally"').replace(/}\);\s*$/, "}, { runs: 1 });"),
+    );
+    expect(vitest().stderr).toContain("tally: 1 saved scenario did not run");
+    const renamed = project.seatrial(["run", "sim/counter.test.mjs", "--runs", "1"]);
+    expect(renamed.stdout.replace(/\s+/g, " ")).toContain("counter.test.mjs no longer defines its suite counter");
+    expect(renamed.status).toBe(3);
   });
 });

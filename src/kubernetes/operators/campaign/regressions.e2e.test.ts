@@ -1,0 +1,107 @@
+import { expect, test } from "vitest";
+import { InstalledProject } from "../../../../test/package.ts";
+
+const FILES = {
+  "api.cjs": `
+// A minimal client of the Kubernetes API, with caches that list again after a random pause, as client-go's do.
+const token = require("node:fs").readFileSync("/var/run/secrets/kubernetes.io/serviceaccount/token", "utf8");
+const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = process.env;
+const headers = { authorization: \`Bearer \${token}\`, "content-type": "application/json" };
+const call = (path, options) => fetch(\`https://\${host}:\${port}\${path}\`, { headers, ...options });
+const pause = () => new Promise((resolve) => setTimeout(resolve, 800 + Math.random() * 800));
+
+exports.create = async (path, object) => {
+  const { ok, status } = await call(path, { method: "POST", body: JSON.stringify(object), signal: AbortSignal.timeout(5000) });
+  if (!ok && status !== 409) throw new Error(\`status \${status}\`);
+};
+
+exports.cache = (path, changed = () => {}) => {
+  const objects = new Map();
+  async function follow() {
+    const list = await (await call(path)).json();
+    objects.clear();
+    for (const object of list.items) objects.set(object.metadata.name, object);
+    changed();
+    const { body } = await call(\`\${path}?watch=true&resourceVersion=\${list.metadata.resourceVersion}\`);
+    let rest = "";
+    for await (const chunk of body) {
+      const lines = (rest + Buffer.from(chunk)).split("\\n");
+      rest = lines.pop();
+      for (const { type, object } of lines.map((line) => JSON.parse(line))) {
+        if (type === "ERROR") return;
+        if (type === "DELETED") objects.delete(object.metadata.name);
+        else objects.set(object.metadata.name, object);
+        changed();
+      }
+    }
+  }
+  const loop = () => follow().catch(() => {}).then(pause).then(loop);
+  loop();
+  return objects;
+};
+`,
+  "crd.yaml": `
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: { name: sites.example.com }
+spec:
+  group: example.com
+  scope: Namespaced
+  names: { kind: Site, plural: sites }
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      schema: { openAPIV3Schema: { type: object, x-kubernetes-preserve-unknown-fields: true } }
+`,
+  "operator.cjs": `
+const { cache, create } = require("./api.cjs");
+const MAPS = "/api/v1/namespaces/default/configmaps";
+// An unrelated change: the operator draws some random numbers, say for IDs in its log.
+const drawIds = () => Array.from({ length: 2 }, Math.random);
+// The bug: a change of the ConfigMaps starts no reconcile.
+const maps = cache(MAPS);
+const sites = cache("/apis/example.com/v1/sites", reconcile);
+function reconcile() {
+  drawIds();
+  for (const { metadata: { name, uid } } of sites.values()) {
+    const ownerReferences = [{ apiVersion: "example.com/v1", kind: "Site", name, uid }];
+    if (maps.has(name)) console.log(\`\${name} has its ConfigMap already\`);
+    else create(MAPS, { apiVersion: "v1", kind: "ConfigMap", metadata: { name, ownerReferences } }).catch(() => setTimeout(reconcile, 1000));
+  }
+}
+`,
+  "simulation.mjs": `
+import { simulate } from "seatrial";
+
+const site = { apiVersion: "example.com/v1", kind: "Site", metadata: { name: "one", namespace: "default" } };
+simulate("relists", {
+  program: new URL("./operator.cjs", import.meta.url),
+  cluster: { manifests: new URL("./crd.yaml", import.meta.url) },
+  resources: { again: [{ create: site }, { delete: "Site/one" }, { create: site }] },
+});
+`,
+};
+
+test("an operator's failure counts as fixed only if its caches may list in either order", {
+  timeout: 300_000,
+}, async () => {
+  const project = await InstalledProject.create();
+  for (const [name, text] of Object.entries(FILES)) project.write(name, text);
+  const edit = (from: string, to: string) => project.write("operator.cjs", FILES["operator.cjs"].replace(from, to));
+  const run = (...args: string[]) =>
+    project.seatrial(["run", "simulation.mjs", "--no-shrink", "--workers", "1", ...args]);
+  const file = /reports\/failures\/\S+\.json/.exec(run("--seed", "5", "--runs", "15", "--bail").stdout)![0];
+
+  edit("length: 2", "length: 0");
+  const { status, stdout } = project.seatrial(["replay", file]);
+  expect(stdout).toMatch(/, variation \d+\n {2}VIOLATED relists\/same-final-objects/);
+  expect(stdout).toContain("Objects in the scenario:\n    Site default/one");
+  expect(status).toBe(1);
+  const again = project.seatrial(/Replay: npx seatrial (.*)/.exec(stdout)![1]!.split(" "));
+  expect([again.status, again.stdout]).toEqual([1, expect.stringContaining("its run is the same")]);
+
+  edit("maps.has(name)", "false");
+  const fixed = project.seatrial(["replay", file]);
+  expect([fixed.status, fixed.stdout]).toEqual([0, expect.stringContaining("did not return in 16 variations")]);
+});
