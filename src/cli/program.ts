@@ -279,6 +279,7 @@ function addReplay(root: Command): Command {
     .option("--trace", "also print the trace: who did what, one line per event")
     .option("--tail <n>", "also print the last n lines of the trace", integerOption(1, 1e9))
     .option("--all", "with --trace or --tail: include heartbeats, renewals and acknowledgements")
+    .option("--verbose", "also print the situations that the run reached, and its liveness exemptions")
     .option("--json", "print whole events as JSON, one per line; everything else goes to standard error")
     .option("--trace-file <file>", "write every event to a file, as text or (with --json) as JSON")
     .option("--html <file>", "write a page that shows the run, and runs it again with your changes")

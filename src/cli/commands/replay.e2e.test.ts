@@ -30,6 +30,14 @@ test("replays one run of a campaign", async () => {
   expect(before.stdout).toContain(`counter, seed ${seed}, profile limited, run 0\n  HOLDS`);
 });
 
+test("lists situations only with --verbose, and ends with the verdict", async () => {
+  const file = "scenarios/counter/crash-after-add.yaml";
+  const [short, long] = [await replay(file), await replay(file, "--verbose")];
+  expect([short, long].map(({ stdout }) => stdout.includes("Reached: counter/"))).toEqual([false, true]);
+  expect(short.stdout).toMatch(/\nVerdict: HOLDS\n$/);
+  expect((await replayExpecting("")).stdout).toMatch(/\nVerdict: VIOLATED counter\/within-limit\n$/);
+});
+
 describe("a failure of a user's suite", () => {
   const seed = seedWith("limited", 2, [1], ({ workload }) => workload.length > 4);
   const bySeed = [String(seed), "--suite", "counter", "--run", "1", "--profile", "limited"];

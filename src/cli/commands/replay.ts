@@ -35,6 +35,7 @@ export interface ReplayCommandOptions extends ReplaySourceOptions {
   readonly trace?: boolean;
   readonly tail?: number;
   readonly all?: boolean;
+  readonly verbose?: boolean;
   readonly json?: boolean;
   readonly traceFile?: string;
   readonly html?: string;
@@ -164,6 +165,7 @@ export async function replayCommand(
       print(`  Open it in a browser: ${displayPath(html)}`);
     if (replay.fileFault !== null) warn(`seatrial: ${displayPath(traceFile!)}: cannot be written: ${replay.fileFault}`);
     debugging?.assertStopped();
+    print(report.finalVerdictLine(replayed));
     return statusOf(replayed, output);
   } finally {
     await replayer.close();
@@ -199,7 +201,7 @@ async function replayAndPrint(
     for (const line of run.retold.tail) process.stdout.write(`${line}\n`);
     print(...report.omittedLinesHint(run.retold), "");
   }
-  print(...report.runSummaryLines(replayed));
+  print(...report.runSummaryLines(replayed, options.verbose));
   return { replayed, print };
 }
 

@@ -589,7 +589,7 @@ export function applicableProperties(suite: PropertiesOfSuite, scenario: Scenari
 }
 
 /** Returns the remark that names the properties of a component run. Any other scenario has no such remark. */
-function remarksOnComponent(suite: PropertiesOfSuite, scenario: Scenario): readonly string[] {
+export function remarksOnComponent(suite: PropertiesOfSuite, scenario: Scenario): readonly string[] {
   if (suite.propertiesOf?.(scenario) === undefined) return [];
   const ids = applicableProperties(suite, scenario).map(({ id }) => id);
   const checked =

@@ -93,6 +93,18 @@ export interface Standstill<T extends MachineTypes> {
   subjectsOf(process: ProcessId, worker: string): readonly string[];
 }
 
+/** An object of a scenario that a violation is about, with its fields as text. */
+export interface Subject {
+  readonly name: string;
+  readonly fields: string;
+}
+
+/** The parts of a scenario that can contain objects. */
+export interface ScenarioParts {
+  readonly system: unknown;
+  readonly workload: readonly object[];
+}
+
 /**
  * Describes the trace entries of one run in words. A narrator receives the entries in order, and may remember earlier
  * ones.
@@ -113,4 +125,6 @@ export interface Narrator<T extends MachineTypes> {
   shownState?(state: T["state"]): unknown;
   /** Returns the components that should act next. Without any, a story says what each process waits for. */
   waiters?(standstill: Standstill<T>): readonly Waiter[];
+  /** @internal Returns the objects with which the story and the page of a violation begin. */
+  subjects?(scenario: ScenarioParts, explanation: string): readonly Subject[];
 }

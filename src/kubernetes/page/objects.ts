@@ -1,3 +1,5 @@
+import type { Cache } from "../../../models/apiserver/types.ts";
+import { mapEntries } from "../../../models/kernel/index.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { controllerOf } from "../../../models/machinery/meta.ts";
 import { wallOf } from "../../../models/machinery/time.ts";
@@ -64,9 +66,23 @@ export function objectsNamedIn(text: string, recording: Recording, event: number
     });
 }
 
+/** Whether the API has any object at some time. The stub in a run of the scheduler alone never has. */
+export function hasObjects({ states }: Recording): boolean {
+  const isFilled = (state: unknown) => cachesOf(state).some(({ objects }) => objects.size > 0);
+  return [...states.values()].some((snapshots) => snapshots.some(({ state }) => isFilled(state)));
+}
+
+/** Returns the caches of an API server, or of the store member that is the whole API of a component run. */
+function cachesOf(state: unknown): readonly Cache[] {
+  const { kind, caches = [] } = (state ?? {}) as { readonly kind?: string; readonly caches?: readonly Cache[] };
+  return kind === "apiServer" || kind === "member" ? caches : [];
+}
+
 function objectsAt(recording: Recording, event: number): readonly KubeObject[] {
   const processes = processesAt(recording, event);
-  const caches = processes.flatMap(({ state }) => (state?.kind === "apiServer" ? state.caches : []));
+  const caches = processes.flatMap(({ state }) => cachesOf(state));
+  if (!processes.some(({ state }) => state?.kind === "apiServer"))
+    return caches.flatMap(({ objects }) => mapEntries(objects).map(([, object]) => object));
   const resources = new Set(caches.flatMap(({ resource, objects }) => (objects.size > 0 ? [resource] : [])));
   return [...resources].flatMap((resource) => cachedObjects(processes, resource));
 }

@@ -4,7 +4,7 @@ import { parseValue } from "../cluster/manifests/documents.ts";
 import { stringifyYaml } from "../cluster/manifests/yaml.ts";
 import { clusterAt, statusHistoryOf } from "./cluster.ts";
 import { ClusterView } from "./cluster-view.tsx";
-import { objectsNamedIn } from "./objects.ts";
+import { hasObjects, objectsNamedIn } from "./objects.ts";
 import { ObjectsView } from "./objects-view.tsx";
 import { StatusHistoryView } from "./status-history-view.tsx";
 
@@ -15,7 +15,7 @@ import { StatusHistoryView } from "./status-history-view.tsx";
 export default {
   id: "cluster",
   title: "Cluster",
-  isShown: (recording, event) => clusterAt(recording, event) !== null,
+  isShown: hasObjects,
   Panel,
   yaml: { parse: parseValue, stringify: stringifyYaml },
 } satisfies PageExtension;
@@ -24,13 +24,14 @@ function Panel({ recording, row, onMove }: TabProperties) {
   const event = row?.event ?? 0;
   const { verdict } = recording.result;
   const text = `${verdict.kind === "violated" ? verdict.violation.explanation : ""} ${row?.what ?? ""}`;
-  const cluster = useMemo(() => clusterAt(recording, event)!, [recording, event]);
+  const cluster = useMemo(() => clusterAt(recording, event), [recording, event]);
   const history = useMemo(() => statusHistoryOf(recording), [recording]);
   const objects = useMemo(() => objectsNamedIn(text, recording, event), [text, recording, event]);
   return (
     <section role="tabpanel" aria-label="Cluster">
       {objects.length > 0 && <ObjectsView lines={objects} />}
-      <ClusterView cluster={cluster} />
+      {cluster !== null && <ClusterView cluster={cluster} />}
+      {cluster === null && objects.length === 0 && <p class="facts">The API has no object to show at this event.</p>}
       {history !== null && (
         <>
           <h2>Status history</h2>

@@ -5,7 +5,7 @@ import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CHROMIUM, QUIET } from "../../../test/browser.ts";
 import { COUNTER, inProcess, seedWith } from "../../../test/cli.ts";
-import { BROKEN_RULES, ONE_POD_TOO_FEW, STALE_READ } from "../../../test/fixtures/broken-rules.ts";
+import { BROKEN_RULES, JOB_FAILS_EARLY, ONE_POD_TOO_FEW, STALE_READ } from "../../../test/fixtures/broken-rules.ts";
 import { HOSTILE, suite } from "../../../test/fixtures/restarts.ts";
 import {
   canariesIn,
@@ -109,11 +109,11 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
     return `${path} ${text}`;
   };
   /** Opens the page of a scenario of a built-in suite, with two rules broken. Checks one property, or all. */
-  const openBroken = async (name: string, given: { readonly suite: string }, property?: string) => {
+  const openBroken = async (name: string, given: { readonly suite: string }, property?: string, known = {}) => {
     const builtIn = SUITES.find((one) => one.name === given.suite)!;
     const scenario = decode(builtIn.schema, given, name);
     const bug = { patch: BROKEN_RULES, properties: property === undefined ? null : [property] };
-    const html = await renderRunPage({ title: name, suite: builtIn, scenario, modules: [], bug }, inPage);
+    const html = await renderRunPage({ title: name, suite: builtIn, scenario, modules: [], bug, ...known }, inPage);
     writeFileSync(join(directory, name), html);
     await page.goto(`file://${join(directory, name)}`);
     await page.waitForSelector(".row");
@@ -216,6 +216,15 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
     await tab("Code");
     expect(await markedLine()).toMatch(/^test\/fixtures\/.* id: "counter\//);
   }, 120_000);
+
+  test("begins with the fields of a Job that fails in a component run, and opens on its objects", async () => {
+    const violation = { property: "", explanation: "Job default/web fails", atUs: 0 };
+    await openBroken("job.html", JOB_FAILS_EARLY, undefined, { violation });
+    expect(await page.textContent("h1.violated")).toContain("default/web");
+    expect(await texts(".subjects li")).toEqual([expect.stringMatching(/^Job web backoffLimit 0, /)]);
+    expect(await texts("[role=tab]")).not.toContain("Raft");
+    expect(await texts(".objects .named summary")).toEqual([expect.stringContaining("Job web")]);
+  });
 
   test("leads from a stale read to the broken rule, and shows the logs of Raft side by side", async () => {
     await openBroken("raft.html", STALE_READ, "raft/linearizable-reads");

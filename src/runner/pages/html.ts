@@ -45,7 +45,8 @@ export async function renderRunPage(
   { record, story }: RunSource,
 ): Promise<string> {
   if (hasUnknownSecrets(suite, scenario)) await loadBuiltInSecrets();
-  const own = await userFilesOf(modules, scenarioRedactor(suite, scenario));
+  const redactor = scenarioRedactor(suite, scenario);
+  const own = await userFilesOf(modules, redactor);
   const needsRecording =
     suite.binaries !== undefined ||
     programProcessesOf(suite, scenario).length > 0 ||
@@ -60,7 +61,10 @@ export async function renderRunPage(
           rules: describeProperties(suite.properties, simulator.files),
           sources: simulator.sources,
         };
+  const subjects =
+    known.violation && suite.narrator?.().subjects?.(redactor.data(scenario), known.violation.explanation);
   const data = redactedPage<PageData>(suite, {
+    ...(subjects && { subjects }),
     ...{ title, suite: suite.name, summary: suite.summary, scenario, ...known, ...run },
     ...(bug === null || bug.properties === null ? {} : { properties: bug.properties }),
   });

@@ -2,7 +2,13 @@ import { isConditionError, isContractError, type RunError } from "../../engine/h
 import type { Failure } from "../../engine/harness/failure.ts";
 import type { Finding } from "../../engine/harness/known-findings.ts";
 import { describeAffected } from "../../engine/harness/known-findings.ts";
-import { applicableProperties, distinctExemptions, type RunResult, type Violation } from "../../engine/harness/run.ts";
+import {
+  applicableProperties,
+  distinctExemptions,
+  type RunResult,
+  remarksOnComponent,
+  type Violation,
+} from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
@@ -131,12 +137,27 @@ function evidenceText(
 
 /** Formats the events that led to a violation, under a heading. Their times are relative to the violation. */
 function storyText(replay: ReplayResult, width: number): string[] {
-  const lines = storyLines(replay, width);
-  return lines.length === 0 ? [] : ["", "  What led to it (times count from the violation):", ...lines, ""];
+  const lines = eventLines(replay, width);
+  if (lines.length === 0) return [];
+  return ["", ...subjectLines(replay, width), "  What led to it (times count from the violation):", ...lines, ""];
 }
 
-/** Formats the events that led to the violation as lines. Returns none if the run has no violation. */
-export function storyLines(
+/** Formats the objects of the violation and the events that led to it. Returns no lines if the run has no violation. */
+export function storyLines(replay: ReplayResult, width: number): string[] {
+  return [...subjectLines(replay, width), ...eventLines(replay, width)];
+}
+
+function subjectLines({ subjects = [] }: ReplayResult, width: number): string[] {
+  const lines = subjects.flatMap(({ name, fields }) => {
+    const text = printable(fields === "" ? name : `${name}: ${fields}`);
+    return wrapText(text, width || Number.POSITIVE_INFINITY, "      ")
+      .slice(2)
+      .split("\n");
+  });
+  return lines.length === 0 ? [] : ["  Objects in the scenario:", ...lines, ""];
+}
+
+function eventLines(
   { story, outcome, isScripted, waiting = [], decisive = [], rules = [] }: ReplayResult,
   width: number,
 ): string[] {
@@ -184,21 +205,19 @@ export function omittedLinesHint({ leftOut }: ReplayResult): string[] {
 }
 
 /** Returns lines with the run's statistics, and whether it went as recorded or expected. */
-export function runSummaryLines(replayed: ReplayedRun): string[] {
+export function runSummaryLines(replayed: ReplayedRun, isVerbose = false): string[] {
   const { retold: replay, failure, loaded, paint, width } = replayed;
   if (replay.outcome.kind === "fault") return [];
   const { result } = replay.outcome;
-  const { hash, events, virtualUs, faultCounts, reached, excuse } = result;
+  const { hash, events, virtualUs, faultCounts } = result;
   const faults = Object.entries(faultCounts).map(([kind, number]) => `${kind} ${number}`);
   const text = [
     `  ${pluralize(events, "event")}, ${formatSeconds(virtualUs / 1e6)} of virtual time; faults: ${faults.length === 0 ? "none" : faults.join(", ")}; hash ${hash}`,
   ];
-  if (reached.length > 0) text.push(wrapText(`Reached: ${printable(reached.join(", "))}`, width, "  "));
-  if (excuse !== null)
-    text.push(`  Liveness was not checked, because the faults keep the system from recovering: ${printable(excuse)}`);
-  for (const { object, reason } of distinctExemptions(result))
-    text.push(`  Liveness was checked only in part for ${printable(object)}: ${printable(reason)}.`);
-  for (const remark of result.remarks ?? []) text.push(wrapText(`Note: ${printable(remark)}.`, width, "  "));
+  if (isVerbose) text.push(...detailLines(result, width));
+  const lists = isVerbose ? [] : remarksOnComponent(replayed.suite, replayed.scenario);
+  for (const remark of result.remarks ?? [])
+    if (!lists.includes(remark)) text.push(wrapText(`Note: ${printable(remark)}.`, width, "  "));
   if (failure !== null && replayed.variation === undefined) text.push(...compare(failure, result, replayed));
   text.push(...variationLines(replayed, result));
   const mismatch = mismatchIn(replayed, result);
@@ -209,6 +228,39 @@ export function runSummaryLines(replayed: ReplayedRun): string[] {
         : paint.bad(`  Not as its file expects: ${printable(mismatch.explanation)}`),
     );
   return text;
+}
+
+/** The situations that a run has reached, and its liveness exemptions. */
+function detailLines(result: RunResult, width: number): string[] {
+  const { reached, excuse } = result;
+  const text = reached.length === 0 ? [] : [wrapText(`Reached: ${printable(reached.join(", "))}`, width, "  ")];
+  if (excuse !== null)
+    text.push(`  Liveness was not checked, because the faults keep the system from recovering: ${printable(excuse)}`);
+  for (const { object, reason } of distinctExemptions(result))
+    text.push(`  Liveness was checked only in part for ${printable(object)}: ${printable(reason)}.`);
+  return text;
+}
+
+/** Returns the last line of a replay's output: the verdict, and whatever limits or excuses it. */
+export function finalVerdictLine(replayed: ReplayedRun): string {
+  const { retold, known, paint, suite, scenario } = replayed;
+  if (retold.outcome.kind === "fault") return `Verdict: ${paint.bad("ERROR")}`;
+  const { result } = retold.outcome;
+  const { verdict } = result;
+  if (verdict.kind === "unknown") return `Verdict: ${paint.doubtful("UNDECIDED")}`;
+  const fails = isUnexpected(replayed, result);
+  if (verdict.kind === "violated") {
+    const excuse = fails ? "" : known.length > 0 ? ", which a known finding explains" : ", as its file expects";
+    return `Verdict: ${paint.bad("VIOLATED")} ${printable(verdict.violation.property)}${excuse}`;
+  }
+  if (fails) return `Verdict: ${paint.bad("VIOLATED")} the expectation of its file`;
+  const exempt = distinctExemptions(result).length;
+  const extent = [
+    suite.propertiesOf?.(scenario) !== undefined && " for one component alone",
+    result.excuse !== null && ", without a check of liveness",
+    exempt > 0 && `, with liveness exemptions for ${pluralize(exempt, "object")}`,
+  ];
+  return `Verdict: ${paint.good("HOLDS")}${extent.filter(Boolean).join("")}`;
 }
 
 function variationLines({ variation, variations = 0 }: ReplayedRun, { verdict }: RunResult): string[] {

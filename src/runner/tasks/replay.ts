@@ -1,5 +1,6 @@
 import process from "node:process";
 import type { MessagePort } from "node:worker_threads";
+import type { MachineTypes } from "../../../models/kernel/index.ts";
 import { runAudited } from "../../engine/harness/audit.ts";
 import { describeError } from "../../engine/harness/campaign.ts";
 import { errorNameOf, type RunError } from "../../engine/harness/condition-error.ts";
@@ -7,6 +8,7 @@ import { DivergenceFinder } from "../../engine/harness/failure.ts";
 import type { RunResult, Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { Narrator, Subject } from "../../engine/narration/narrator.ts";
 import { PlainNarrator } from "../../engine/narration/plain.ts";
 import type { Redactor } from "../../engine/narration/redactor.ts";
 import { Story, type StoryLine, withNote } from "../../engine/narration/story.ts";
@@ -49,6 +51,8 @@ export interface ReplayResult extends Partial<Omit<Explanation, "story">> {
   readonly outcome: RunOutcome;
   /** The events that led to the violation; empty if there is none. */
   readonly story: readonly StoryLine[];
+  /** The objects of the scenario that the violation is about. */
+  readonly subjects?: readonly Subject[];
   /** Whether the schedule is a script, whose events are only fractions of a millisecond apart. */
   readonly isScripted?: boolean;
   readonly tail: readonly string[];
@@ -66,7 +70,7 @@ export function replayScenario(suite: AnySuite, task: ReplayTask): ReplayResult 
   const { scenario, recorded = "", format = STORY_FORMAT, tail = 0, file = null } = task;
   const divergence = new DivergenceFinder(recorded);
   const isScripted = scenario.schedule.kind === "script";
-  const narrator = suite.narrator?.() ?? new PlainNarrator();
+  const narrator: Narrator<MachineTypes> = suite.narrator?.() ?? new PlainNarrator();
   const redactor = redactorFor(suite, scenario);
   const concealed = redactor.after(suite.system(scenario).concealed);
   // Node's own coverage uses the same counters.
@@ -91,8 +95,10 @@ export function replayScenario(suite: AnySuite, task: ReplayTask): ReplayResult 
   const violation = violationOf(outcome);
   const property = suite.properties.find(({ id }) => id === violation?.property);
   const { story = [], ...more } = violation === null ? {} : explainer.explain(violation, property);
+  const subjects = violation && narrator.subjects?.(redactor.data(scenario), violation.explanation);
   return {
     outcome,
+    ...(subjects && { subjects }),
     story: story.map(abridgeLine),
     ...redactor.data(more),
     isScripted,

@@ -1,6 +1,7 @@
 import type { Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { Subject } from "../../engine/narration/narrator.ts";
 import type { StoryLine } from "../../engine/narration/story.ts";
 import { type Location, locateProperty, type PackedSources, type SourceFile } from "./code/sources.ts";
 import type { PackedRecording } from "./recording.ts";
@@ -44,6 +45,8 @@ export interface PageData {
   readonly scenario: Scenario;
   /** The violation, if it is known before the page has replayed the run. */
   readonly violation?: Pick<Violation, "property" | "explanation" | "atUs">;
+  /** The objects of the scenario that this violation is about. */
+  readonly subjects?: readonly Subject[];
   /** The events that led to the violation, if they are known before the page has replayed the run. */
   readonly story?: readonly StoryLine[];
   /** Whether the scenario has been shrunk, so that the violation needs every one of its faults and operations. */

@@ -17,6 +17,7 @@ import { describeRaftMessage, narrateRaftStep } from "../../../raft/etcd/raft-na
 import { isRaftMessage, raftInputOf, weightedForCluster } from "../../../raft/etcd/store-narration.ts";
 import { commandText, narrateComponentStep } from "./components.ts";
 import { aliasesOfKey, delayText, objectLabel, relatedNames } from "./objects.ts";
+import { subjectsOf } from "./subjects.ts";
 import { findWaiters } from "./waiters.ts";
 import { logEntryText, WriteNarrator } from "./writes.ts";
 
@@ -39,6 +40,7 @@ const PENDING_MAX = 5000;
 
 /** Describes a run of a cluster: changes of objects, the work of schedulers, kubelets and runtimes, and elections. */
 export class ClusterNarrator implements Narrator<ClusterTypes> {
+  readonly subjects = subjectsOf;
   readonly #writes = new WriteNarrator();
   readonly #pending = new Map<string, PendingRequest>();
   #sent: Message | null = null;

@@ -256,5 +256,7 @@ function informersChanged(before: Client, after: Client): number {
   return before.api.informers === after.api.informers ? 0 : BIT.informers;
 }
 
+export const CLUSTER_TAB = "src/kubernetes/page/tab.tsx";
+
 /** The tabs on the page of a run with a cluster: its objects, and the Raft members of its store. */
-export const CLUSTER_TABS: readonly string[] = ["src/kubernetes/page/tab.tsx", "src/raft/page/tab.tsx"];
+export const CLUSTER_TABS: readonly string[] = [CLUSTER_TAB, "src/raft/page/tab.tsx"];

@@ -12,6 +12,7 @@ const ASKED_MAX = 5000;
 /** Narrates a run of a cluster and the user's programs. */
 export class OperatorNarrator implements Narrator<OperatorTypes> {
   readonly #cluster = new ClusterNarrator();
+  readonly subjects = this.#cluster.subjects;
   readonly #programs = new ProgramNarrator({});
   /** The last request on each connection: `GET /api/v1/pods`. */
   readonly #asked = new Map<string, string>();

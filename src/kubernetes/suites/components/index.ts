@@ -9,6 +9,7 @@ import { refusalOf } from "../../cluster/manifests/index.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import { type ClusterScenario, scenarioWith } from "../../cluster/scenario/scenario.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
+import { CLUSTER_TAB } from "../../cluster/system/system.ts";
 import type { ClusterSuite } from "../shared/suite-base.ts";
 import { LAST_CHANGE_MS } from "./changes.ts";
 import type { Component } from "./component.ts";
@@ -47,7 +48,9 @@ export function withComponentRuns(
 ): ClusterSuite {
   const system: ClusterSuite["system"] = (scenario) => {
     const name = componentOf(scenario);
-    return name === undefined ? suite.system(scenario) : componentSystem(name, components[name]!, suite, scenario);
+    if (name === undefined) return suite.system(scenario);
+    // Raft decides nothing in a component run, so its page has no tab for it.
+    return { ...componentSystem(name, components[name]!, suite, scenario), pageTabs: [CLUSTER_TAB] };
   };
   return {
     ...suite,

@@ -20,6 +20,8 @@ export function Summary({ data, scenario, recording, doneUs }: Properties) {
   const verdict = recording?.result.verdict ?? null;
   const violation = verdict === null ? data.violation : verdict.kind === "violated" ? verdict.violation : undefined;
   const title = violation?.explanation ?? (verdict === null ? "…" : verdict.kind === "holds" ? "Holds" : "Undecided");
+  // The reader may have edited the objects.
+  const subjects = scenario === data.scenario ? (data.subjects ?? []) : [];
   return (
     <header>
       <p class="title">
@@ -31,6 +33,15 @@ export function Summary({ data, scenario, recording, doneUs }: Properties) {
         <p>
           The violated property: <b>{data.rules[violation.property]?.summary || violation.property}</b>
         </p>
+      )}
+      {subjects.length > 0 && (
+        <ul class="subjects">
+          {subjects.map(({ name, fields }) => (
+            <li key={name}>
+              <b>{name}</b> {fields}
+            </li>
+          ))}
+        </ul>
       )}
       {recording === null ? (
         <p class="facts">
