@@ -7,7 +7,7 @@ import { timeLimit } from "./abort.ts";
 import { outcomeOf } from "./base/probes.ts";
 import { findingsForWorkers, loadFindings } from "./bugs/known-findings.ts";
 import type { Session } from "./campaign/suite-run.ts";
-import { readDocument } from "./loader/document.ts";
+import { readScenarioDocument } from "./loader/scenario-size.ts";
 import { UsageError } from "./loader/usage-error.ts";
 import { loadReplaySource } from "./replay/subject.ts";
 import { WorkerPool } from "./workers/pool.ts";
@@ -97,7 +97,7 @@ function describeDoubt(outcome: Exclude<Outcome, { kind: "holds" }>): string {
 
 function propertyNamedIn(file: string): string {
   type Named = { property?: unknown; bug?: unknown; expect?: { regressionOf?: unknown; property?: unknown } } | null;
-  const content = readDocument(file).value as Named;
+  const content = readScenarioDocument(file).value as Named;
   if (typeof content?.bug === "string")
     throw new UsageError(`${file}: only fails with a seeded bug, which no commit has`);
   const property = content?.property ?? content?.expect?.regressionOf ?? content?.expect?.property;

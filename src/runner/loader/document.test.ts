@@ -57,6 +57,11 @@ test.each([
   [`\`\`\`yaml\n${YAML}`, "a.yaml:1:1: not well-formed: this is a Markdown fence"],
   ['// mine\n{\n  "suite": "raft"\n}', "a.yaml:1:1: not well-formed: JSON has no comments"],
   ["a: 1\n---\nb: 2", "a.yaml:2:1: not well-formed: a second document begins here"],
+  [
+    "suite: raft\nphases:\n\tchaosMs: 1\nfaults:\n\t- kind: kill\n\t\tatMs: 1",
+    "a.yaml:3:1: not well-formed: this line is indented with a tab",
+  ],
+  ['{\n\t"a": 1,\n\t"a": 2\n}', "a.yaml:3:2: not well-formed: Map keys must be unique"],
   ["a: *nothing", "a.yaml: not well-formed: Unresolved alias"],
 ])("what cannot be read is refused with its cause: %j", (text, message) => {
   expect(() => new SourceDocument("a.yaml", text)).toThrow(message);

@@ -6,7 +6,7 @@ import { describeMismatch, renderPath, type ValidationError, validate } from "..
 import { positionOfPath, type SourcePosition } from "../../engine/harness/source-positions.ts";
 import { decodeFileText, describeFsError } from "../../os/files.ts";
 import { readOctalsInObjects } from "./octals.ts";
-import { foreignLineIn, withoutPasteMarks } from "./pasted-text.ts";
+import { foreignLineIn, tabIndentIn, withoutPasteMarks } from "./pasted-text.ts";
 import { UsageError } from "./usage-error.ts";
 
 /** The most errors that a message about one file lists. */
@@ -104,6 +104,11 @@ export class SourceDocument {
     const document = parseDocument(this.#text, { lineCounter: lines, prettyErrors: false });
     const foreign = document.errors.length > 0 ? foreignLineIn(this.#text) : null;
     if (foreign !== null) throw new UsageError(`${this.file}:${foreign.line}:1: not well-formed: ${foreign.message}`);
+    const tab = document.errors.length > 0 ? tabIndentIn(this.#text) : null;
+    if (tab !== null)
+      throw new UsageError(
+        `${this.file}:${tab}:1: not well-formed: this line is indented with a tab, but YAML allows only spaces`,
+      );
     if (document.errors.length > 0)
       throw new UsageError(
         ...document.errors.slice(0, 10).map(({ pos, code, message }) => {

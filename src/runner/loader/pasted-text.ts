@@ -46,3 +46,12 @@ export function foreignLineIn(text: string): { readonly line: number; readonly m
   }
   return null;
 }
+
+/** Returns the number of the first line that is indented with a tab, if tabs cause errors in a malformed YAML text. */
+export function tabIndentIn(text: string): number | null {
+  const index = text.split("\n").findIndex((line) => /^ *\t\s*[^\s#]/.test(line));
+  if (index < 0) return null;
+  // Tabs are allowed in JSON and within a block of text.
+  const spaced = text.replace(/^[ \t]+/gm, (indent) => indent.replaceAll("\t", "  "));
+  return parseDocument(spaced).errors.length < parseDocument(text).errors.length ? index + 1 : null;
+}

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { readCsv } from "./csv.ts";
 import { isHistoryError } from "./events.ts";
+import { TimestampReader } from "./timestamps.ts";
 
 const HEADER = "client,op,value,start,end\n";
 
@@ -38,4 +39,14 @@ test("a long file may have line breaks in quotes anywhere", () => {
   const value = "x\n".repeat(499);
   const rows = Array.from({ length: 200 }, (_, i) => `1,write,"${value}",${2 * i},${2 * i + 1}\n`);
   expect(read(HEADER + rows.join(""))).toEqual(rows.map((_, i) => `${2 + 500 * i}: ${value}`));
+});
+
+test("a time may be in scientific notation, and keeps all its digits", () => {
+  expect(read(`${HEADER}1,write,a,1.0605E+03,1.07e3`)).toEqual(["2: a"]);
+  const timesOf = (...texts: readonly string[]) => {
+    const clock = new TimestampReader();
+    return texts.map((text) => clock.at(text));
+  };
+  expect(timesOf("1000", "1.0605E+03", "5E-01", "1E")).toEqual([0, 60.5, -999.5, null]);
+  expect(timesOf("1.7E+18", "1.700000000000000001E+18", "1700000000000000002.0")).toEqual([0, 1, 2]);
 });

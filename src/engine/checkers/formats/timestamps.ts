@@ -24,10 +24,18 @@ export class TimestampReader {
  */
 const DATE = /^(\d{4})-(\d\d)-(\d\d)[T ](\d\d):(\d\d):(\d\d)(?:[.,](\d{1,9})\d*)?\s*(?:Z|([+-])(\d\d):?(\d\d))?$/;
 
+/** Matches a number, also in the scientific notation of spreadsheets, such as `1.0605E+03`. */
+const NUMBER = /^(-?\d+)(?:\.(\d+))?(?:[eE]([+-]?\d{1,2}))?$/;
+
 /** Parses a text as a number, or as a date, which it converts to nanoseconds. Returns null if the text is neither. */
 function timeOf(text: string): number | bigint | null {
   if (text.startsWith(LONG_NUMBER)) return BigInt(text.slice(1));
-  if (/^-?\d+(\.\d+)?$/.test(text)) return Number.isSafeInteger(Math.trunc(Number(text))) ? Number(text) : BigInt(text);
+  const [, whole, decimals = "", exponent = "0"] = NUMBER.exec(text) ?? [];
+  if (whole !== undefined) {
+    if (Number.isSafeInteger(Math.trunc(Number(text)))) return Number(text);
+    const [digits, shift] = [BigInt(whole + decimals), BigInt(Number(exponent) - decimals.length)];
+    return shift < 0n ? digits / 10n ** -shift : digits * 10n ** shift;
+  }
   const match = DATE.exec(text);
   if (match === null) return null;
   const [year, month, day, hour, minute, second] = match.slice(1, 7).map(Number) as number[];
