@@ -47,3 +47,13 @@ export function filesIn(folder: string): readonly string[] {
     .sort()
     .map((name) => join(folder, name));
 }
+
+/** Yields the files below a folder, without entering hidden folders, installed packages or links. */
+export function* filesBelow(folder: string): Generator<string> {
+  for (const entry of readdirSync(folder, { withFileTypes: true })) {
+    if (entry.name === "node_modules" || entry.name.startsWith(".")) continue;
+    const path = join(folder, entry.name);
+    if (entry.isDirectory()) yield* filesBelow(path);
+    else if (entry.isFile()) yield path;
+  }
+}

@@ -13,6 +13,7 @@ import { localBackend, RUNS_UNBOUNDED } from "./campaign/batches.ts";
 import type { CampaignReports, ReportingOptions } from "./campaign/reports.ts";
 import { campaignResultOf, runSuites, type SuitePlan } from "./campaign/run-suites.ts";
 import type { Session } from "./campaign/suite-run.ts";
+import { readCoverageSettings } from "./coverage/settings.ts";
 import { BUILT_IN_NAMES } from "./loader/built-in.ts";
 import { type CorpusEntry, corpusAtPaths, filesAt, isSavedRegression, savedFailures } from "./loader/corpus.ts";
 import { loadVariant } from "./loader/patched-suites.ts";
@@ -229,6 +230,12 @@ function planFiles(
   });
 }
 
+/** Returns the field `sources` for a result that is kept or merged. Other campaigns save the time to read all sources. */
+async function codeOfResult(modules: readonly string[], { json, shard, manifests }: RunOptions) {
+  if (json === undefined && shard === undefined) return {};
+  return { sources: await (await import("./loader/code-identity.ts")).identifyCode(modules, manifests) };
+}
+
 /** Runs a campaign, and writes its reports. Returns its result, and the path of its page if that was written. */
 export async function runOnWorkers(
   { plans, modules, real, findings, base, workers }: PlannedCampaign,
@@ -238,13 +245,14 @@ export async function runOnWorkers(
 ) {
   const { output, progress } = session;
   const own = { modules, findings: findingsForWorkers(findings), results: [options.reports, ...reports.paths] };
+  const skipsModels = !plans.some(({ suite }) => BUILT_IN_NAMES.includes(suite.name));
   const pool = new WorkerPool({
     workers,
     workersMax: options.workers ?? availableParallelism(),
     suites: modules,
     real,
     findings: own.findings,
-    coverage: options.coverage === true,
+    coverage: options.coverage === true && { ...readCoverageSettings(), skipsModels },
   });
   let coordinator: Coordinator | undefined;
   let isDone = false;
@@ -255,7 +263,9 @@ export async function runOnWorkers(
     }
     const replay = { findings: options.findings, schedule: options.schedule, manifests: options.manifests };
     const unfinished = campaignResultOf(plans, [], { ...replay, workers, interrupted: true, base: base?.label });
-    reports.writeUnfinished(unfinished, output);
+    // Read the sources while the workers start, because the user may edit them during the campaign.
+    const code = await codeOfResult(modules, options);
+    reports.writeUnfinished({ ...unfinished, ...code }, output);
     // Import the coverage module only when needed, because its parser takes a while to load.
     const coverage = options.coverage === true ? await import("./campaign/coverage.ts") : undefined;
     const ungated = await runSuites(plans, {
@@ -277,7 +287,7 @@ export async function runOnWorkers(
       base,
       coverage: coverage?.createCoverageMeter(pool, modules, (suite) => coordinator?.takeCoverage(suite) ?? []),
     });
-    const result = reports.applyGates(ungated);
+    const result = reports.applyGates({ ...ungated, ...code });
     reports.writeFiles(result, output);
     isDone = !result.interrupted;
     if (coordinator !== undefined && !isDone && plans[0]!.plan.verification === undefined)

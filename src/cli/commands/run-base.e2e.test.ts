@@ -61,6 +61,18 @@ const run = (...args: readonly string[]) =>
 const read = (path: string) => readFileSync(repository.at(`app/${path}`), "utf8");
 const lastRun = () => JSON.parse(read("reports/last-run.json")) as CampaignResult;
 
+/** Commits a base, and leaves a harmless change of its simulation in the working tree. */
+function commitBase(files: Readonly<Record<string, string>> = {}): void {
+  repository.commit(files);
+  repository.write({ "app/simulation.mjs": `${read("simulation.mjs")}\n// changed` });
+}
+
+test("the commit under test does not excuse its own bug", async () => {
+  repository.commit(simulation(OLD_BUG));
+  expect(await run("--runs", "2")).toMatchObject({ status: 1 });
+  expect(lastRun().violations[0]!.comparison).toContain("there is no change to compare");
+});
+
 test("a campaign that holds never exports its base", async () => {
   repository.commit(simulation("false"));
   expect(await run("--runs", "3")).toMatchObject({ status: 0 });
@@ -83,7 +95,13 @@ test("after a change of timing, shards and all reports name an old bug as pre-ex
   expect(await report("markdown")).toContain("### ⚠️ Pre-existing: `numbers/never-broken`");
   expect(await report("junit")).toContain('<skipped type="pre-existing"');
   expect(await report("html")).toContain(">1 pre-existing violation</a>");
-  repository.write({ "app/2.json": read("2.json").replace(commit, "0".repeat(40)) });
+  const second = read("2.json");
+  repository.write({ "app/2.json": second.replace(merged.sources!["simulation.mjs"]!, "other") });
+  expect(await seatrial("report", "1.json", "2.json")).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining("2.json: comes from other code than 1.json: they differ in simulation.mjs"),
+  });
+  repository.write({ "app/2.json": second.replace(commit, "0".repeat(40)) });
   expect((await seatrial("report", "1.json", "2.json")).stderr).toContain(`expected --base ${commit}`);
 });
 
@@ -118,7 +136,7 @@ test.each([
 });
 
 test("a campaign is undecided if most runs end at a pre-existing violation", async () => {
-  repository.commit(simulation("true"));
+  commitBase(simulation("true"));
   const { status, stdout } = await run("--runs", "10", "--schedule", "timed");
   expect(status).toBe(3);
   expect(stdout).toContain("runs ended at a pre-existing violation, which may hide a new one");
@@ -144,12 +162,12 @@ test("a failing regression test is new until the base has it", async () => {
   repository.commit(simulation(OLD_BUG));
   repository.write({ "app/scenarios/numbers/regression.yaml": scenario });
   expect((await run("--runs", "0")).stdout).toContain("Counted as new. The base does not have this scenario file.");
-  repository.commit();
+  commitBase();
   expect(await run("--runs", "0")).toMatchObject({ status: 0 });
 });
 
 test("a test passes despite a pre-existing violation, and prints it", async () => {
-  repository.commit(simulation(OLD_BUG));
+  commitBase(simulation(OLD_BUG));
   const start = process.cwd();
   process.chdir(repository.at("app"));
   const printed = vi.spyOn(process.stderr, "write").mockReturnValue(true);
@@ -165,7 +183,7 @@ test("a test passes despite a pre-existing violation, and prints it", async () =
 });
 
 test("bisect is bad only for the file's property, and stops Git at a mistake", async () => {
-  repository.commit(simulation("true"));
+  commitBase(simulation("true"));
   await run("--runs", "1");
   const file = lastRun().preexisting![0]!.scenarioFile!;
   // Workers load the file anew, but this process keeps its first version. So each version gets a folder of its own.

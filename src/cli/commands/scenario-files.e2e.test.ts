@@ -34,6 +34,14 @@ test.each([
   expect(status).toBe(2);
 });
 
+test("report refuses a result that would exhaust the heap", () => {
+  const file = write("result.json", `{"format":1,"padding":[${"{},".repeat(2 ** 23)}{}]}`);
+  const args = ["--max-old-space-size=256", join(PROJECT_ROOT, "src/cli/seatrial.mjs"), "report", file];
+  const { status, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
+  expect(stderr).toContain("too large: it has 24.1 MiB, and the limit for a result with this heap is");
+  expect(status).toBe(2);
+});
+
 test("a large scenario opens if the heap has room for it", async () => {
   const padding = `# ${"x".repeat(3 * 2 ** 20)}`;
   const text = `suite: raft\nsystem: { voters: 1 }\nphases: { chaosMs: 0 }\n${padding}\n`;

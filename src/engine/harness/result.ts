@@ -219,6 +219,10 @@ export const CampaignResultSchema = Schema.Struct({
     Schema.Struct({ name: Schema.String, commit: described(TextOrNull, "Null for a folder.") }),
     "The value of `--base`, and its commit.",
   ),
+  sources: optional(
+    Schema.Record(Schema.String, Schema.String),
+    "With `--json` or `--shard`, the code that ran: hashes of seatrial's sources, of the user's imported files and of `--manifests`, and the versions of imported packages.",
+  ),
   plannedSuites: optional(Texts, "The suites that the campaign was to run, including those that it did not."),
   missingParts: optional(
     Schema.Array(ShardSchema),

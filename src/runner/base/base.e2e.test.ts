@@ -1,9 +1,10 @@
+import { execSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { Repository } from "../../../test/repository.ts";
-import { findBase } from "./base.ts";
+import { findBase, requireChange } from "./base.ts";
 
 const START = process.cwd();
 let repository: Repository;
@@ -70,4 +71,81 @@ test("a base that is missing is refused with its cause", () => {
   repository.git("clone", "--quiet", "--depth=1", `file://${repository.top}`, "reports/clone");
   process.chdir(repository.at("reports/clone"));
   expect(() => findBase("HEAD^", "--base")).toThrow("this is a shallow clone");
+});
+
+/** Expects `work` to fail, and runs the Git command that its message advises. */
+function followAdvice(work: () => unknown): void {
+  let message = "";
+  try {
+    work();
+  } catch (error) {
+    message = (error as Error).message;
+  }
+  expect(message).toContain("Fetch it with git");
+  execSync(/Fetch it with ([^;]*)/.exec(message)![1]!, { stdio: "pipe" });
+}
+
+test.each(["origin/target", "target", "origin/target^", "HEAD~2"])(
+  "the advice for a shallow clone fetches %s",
+  (name) => {
+    repository.commit();
+    repository.git("branch", "target");
+    repository.commit();
+    repository.git("clone", "--quiet", "--depth=1", `file://${repository.top}`, "reports/clone");
+    process.chdir(repository.at("reports/clone"));
+    followAdvice(() => findBase(name, "--base"));
+    expect(findBase(name, "--base").label.commit).toBe(repository.git("rev-parse", name.replace("origin/", "")));
+  },
+);
+
+test("the advice for a shallow submodule that has moved fetches its earlier commit", () => {
+  const earlier = repository.git("rev-parse", "HEAD");
+  repository.commit({ "lib/index.js": "new" });
+  repository.git("clone", "--quiet", "--depth=1", `file://${repository.top}`, "vendor");
+  repository.git("update-index", "--add", "--cacheinfo", `160000,${earlier},vendor`);
+  repository.git("commit", "--quiet", "--message", "submodule");
+  const files = () => findBase("HEAD", "--base").files();
+  expect(files).toThrow("the submodule ../vendor lacks");
+  followAdvice(files);
+  expect(readFileSync(files().counterpartOf("../vendor/lib/index.js")!, "utf8")).toBe("old");
+});
+
+test.each([
+  ["node_modules/.pnpm/@own+rules@file+rules/node_modules/@own/rules", {}],
+  ["app/node_modules/@own/rules", { "@own/rules": "workspace:*" }],
+])("a changed workspace package that is copied to %s is not the base's", (copy, dependencies) => {
+  repository.commit({
+    "app/package.json": JSON.stringify({ dependencies }),
+    "rules/package.json": '{ "name": "@own/rules" }',
+    "rules/index.js": "old",
+    [`${copy}/index.js`]: "new",
+  });
+  const files = () => findBase("HEAD", "--base").files();
+  expect(files).not.toThrow();
+  repository.write({ "rules/index.js": "new" });
+  expect(files).toThrow("rules/index.js has changed");
+});
+
+test("a base that already has the code under test is no base", async () => {
+  const outcomesOf = (...names: readonly string[]) =>
+    Promise.all(
+      names.map((name) =>
+        requireChange(findBase(name, "--base"), ["main.js"]).then(
+          () => "change",
+          ({ message }) => /no change/.exec(message)?.[0] ?? message,
+        ),
+      ),
+    );
+  repository.commit({ "app/main.js": 'import "@own/lib";' });
+  const tested = repository.commit({ "README.md": "old" });
+  const later = repository.commit({ "lib/index.js": "later" });
+  repository.git("checkout", "--quiet", tested);
+  repository.git("worktree", "add", "--quiet", "--detach", "dist/same", "HEAD");
+  repository.git("worktree", "add", "--quiet", "--detach", "dist/earlier", "HEAD^");
+  repository.write({ "README.md": "new", "app/out.json": "{}" });
+  expect(await outcomesOf("HEAD", later, "../dist/same/app")).toEqual(Array(3).fill("no change"));
+  // A commit that changes only the README is not to blame for an old bug.
+  expect(await outcomesOf("HEAD^", "../dist/earlier/app")).toEqual(["change", "change"]);
+  repository.write({ "lib/index.js": "edited" });
+  expect(await outcomesOf("HEAD", "../dist/same/app")).toEqual(["change", "change"]);
 });

@@ -4,12 +4,22 @@ import { existsSync, mkdirSync, realpathSync } from "node:fs";
 import { isAbsolute, join, relative, resolve } from "node:path";
 import process from "node:process";
 import type { CampaignResult } from "../../engine/harness/result.ts";
+import { loadedSandbox } from "../../engine/harness/sandbox.ts";
 import { cacheDirectory, cachedFolder } from "../../os/cache-directory.ts";
-import { isDirectory } from "../../os/files.ts";
+import { filesBelow, isDirectory } from "../../os/files.ts";
 import { foldersUpFrom } from "../../os/packages.ts";
+import { hashFile, hashSeatrial, ownSourcesHash, traceSimulations } from "../loader/code-identity.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
 import { UsageError } from "../loader/usage-error.ts";
-import { exportRevision, listRevision, type Revision, resolveRevision } from "./git.ts";
+import {
+  containsHead,
+  exportRevision,
+  hasCommit,
+  headOf,
+  listRevision,
+  type Revision,
+  resolveRevision,
+} from "./git.ts";
 import { changedDependency, createLinks, installedFolders, ownPath, planLinks } from "./packages.ts";
 
 export interface Base {
@@ -21,6 +31,11 @@ export interface Base {
    * @throws Error if the base cannot stand for the code before the change
    */
   files(): BaseFiles;
+  /**
+   * Returns the files from which the code under test must differ, for there to be a change. Returns null if the change
+   * is a commit that the base lacks: it may leave the simulated code as it was, and is then not to blame for an old bug.
+   */
+  unchangedFiles(): BaseFiles | null;
 }
 
 export interface BaseFiles {
@@ -43,14 +58,48 @@ export function findBase(name: string, option: string): Base {
   const current = realpathSync(process.cwd());
   try {
     const revision = resolveRevision(name, option);
-    return { label: { name, commit: revision.commit }, files: () => filesOfRevision(revision, current) };
+    return {
+      label: { name, commit: revision.commit },
+      files: () => filesOfRevision(revision, current),
+      unchangedFiles: () => (containsHead(revision) ? filesOfRevision(resolveRevision("HEAD", option), current) : null),
+    };
   } catch (error) {
     if (!isDirectory(name)) throw error;
   }
   const folder = realpathSync(name);
   if (folder === current)
     throw new UsageError(`${option} ${name}: this is the current directory, not an earlier version of it`);
-  return { label: { name, commit: null }, files: () => filesOfFolder(folder, current) };
+  const files = () => filesOfFolder(folder, current);
+  const unchangedFiles = () => {
+    const commit = headOf(folder);
+    return commit !== null && hasCommit({ top: current, commit }) && !containsHead({ top: current, commit })
+      ? null
+      : files();
+  };
+  return { label: { name, commit: null }, files, unchangedFiles };
+}
+
+/**
+ * Throws an Error if a base is the code under test itself, and so would excuse every bug.
+ *
+ * @param modules the user's modules, which this thread must have loaded
+ */
+export async function requireChange(base: Base, modules: readonly string[]): Promise<void> {
+  const before = base.unchangedFiles();
+  if (before === null) return;
+  const { files, packages } = await traceSimulations(modules);
+  const ofGo = (loadedSandbox()?.shipment([]).roots ?? []).flatMap((root) =>
+    [...filesBelow(root)].filter((file) => /(?:(?<!_test)\.go|\.wasm|go\.mod)$/.test(file)),
+  );
+  const isChanged = (file: string) => {
+    const counterpart = before.counterpartOf(file);
+    return counterpart !== null && hashFile(counterpart) !== hashFile(file);
+  };
+  if ([...files, ...packages, ...ofGo].some(isChanged)) return;
+  if (before.seatrial !== PROJECT_ROOT && hashSeatrial(before.seatrial) !== ownSourcesHash()) return;
+  throw new Error(
+    `there is no change to compare, because ${base.label.name} already has the code under test. Name an earlier revision, such as HEAD^`,
+  );
 }
 
 function filesOfRevision(revision: Revision, current: string): BaseFiles {

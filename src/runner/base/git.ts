@@ -33,6 +33,14 @@ function git(directory: string, args: readonly string[], variables: Readonly<Rec
   return stdout;
 }
 
+function gitOrNull(directory: string, args: readonly string[]): string | null {
+  try {
+    return git(directory, args).trim();
+  } catch {
+    return null;
+  }
+}
+
 /**
  * Finds the commit that a name stands for, in the repository of the current directory.
  *
@@ -53,10 +61,39 @@ export function resolveRevision(name: string, option: string, takesFolder = true
   } catch {
     const isShallow = git(top, ["rev-parse", "--is-shallow-repository"]).trim() === "true";
     const advice = isShallow
-      ? "this is a shallow clone, which lacks that commit. Fetch it with git fetch --deepen=1 or git fetch origin BRANCH; with actions/checkout, raise fetch-depth"
+      ? `this is a shallow clone, which lacks that commit. Fetch it with ${fetchCommand(top, name)}; with actions/checkout, raise fetch-depth`
       : `the repository has no such commit${takesFolder ? ", and there is no such folder" : ""}. A branch of a remote needs its prefix, as in origin/main`;
     throw new UsageError(`${option} ${name}: ${advice}`);
   }
+}
+
+/** Returns the command after which a shallow clone knows a name. A clone of a single branch needs a whole refspec. */
+function fetchCommand(top: string, name: string): string {
+  const [start = ""] = name.split(/[~^]/);
+  const steps = [...name.matchAll(/~(\d+)|[~^]/g)].reduce((sum, [, count = 1]) => sum + Number(count), 0);
+  if (hasCommit({ top, commit: start })) return `git fetch --deepen=${steps}`;
+  const remote = git(top, ["remote"])
+    .split("\n")
+    .find((one) => start.startsWith(`${one}/`));
+  const fetch = `git fetch --depth=${steps + 1} ${remote ?? "origin"}`;
+  if (remote !== undefined) return `${fetch} ${start.slice(remote.length + 1)}:refs/remotes/${start}`;
+  return /^[0-9a-f]{40,}$/.test(start) ? `${fetch} ${start}` : `${fetch} ${start}:${start}`;
+}
+
+/** Whether a repository has a commit. */
+export function hasCommit({ top, commit }: Revision): boolean {
+  return gitOrNull(top, ["rev-parse", "--verify", "--end-of-options", `${commit}^{commit}`]) !== null;
+}
+
+/** Returns the commit that is checked out in a folder, or null if there is none. */
+export function headOf(folder: string): string | null {
+  return gitOrNull(folder, ["rev-parse", "--verify", "HEAD"]);
+}
+
+/** Whether a revision has everything that is committed in its working tree: it has the files of HEAD, or descends from it. */
+export function containsHead({ top, commit }: Revision): boolean {
+  const treeOf = (name: string) => gitOrNull(top, ["rev-parse", "--verify", `${name}^{tree}`]);
+  return treeOf("HEAD") === treeOf(commit) || gitOrNull(top, ["merge-base", "--is-ancestor", "HEAD", commit]) !== null;
 }
 
 /** Returns the paths of a commit's files, and the commits of its submodules. */
@@ -78,8 +115,16 @@ export function exportRevision(revision: Revision, folder: string): void {
   git(top, ["read-tree", commit], index);
   git(top, ["checkout-index", "--all", "--force", `--prefix=${folder}/`], index);
   rmSync(index.GIT_INDEX_FILE);
-  for (const [path, id] of listRevision(revision).submodules)
-    if (existsSync(join(top, path, ".git"))) exportRevision({ top: join(top, path), commit: id }, join(folder, path));
+  for (const [path, id] of listRevision(revision).submodules) {
+    const submodule = join(top, path);
+    if (!existsSync(join(submodule, ".git"))) continue;
+    const shown = relative(".", submodule);
+    if (!hasCommit({ top: submodule, commit: id }))
+      throw new Error(
+        `the submodule ${shown} lacks the base's commit. Fetch it with git -C ${shown} fetch origin ${id}`,
+      );
+    exportRevision({ top: submodule, commit: id }, join(folder, path));
+  }
 }
 
 /** Returns the absolute paths of the files that differ between a revision and the working tree, or are untracked. */

@@ -81,7 +81,8 @@ export function changedDependency(
   folders: readonly string[],
 ): string | null {
   const isChanged = (file: string) => readOrNull(join(top, file)) !== readOrNull(join(tree, file));
-  const below = (path: string) => files.filter((file) => `${join(file)}${sep}`.startsWith(`${path}${sep}`));
+  const below = (path: string) =>
+    files.filter((file) => path === "." || `${join(file)}${sep}`.startsWith(`${path}${sep}`));
   for (const folder of folders) {
     const manifest = join(folder, "package.json");
     const [now, before] = [top, tree].map((root) => dependenciesOf(join(root, manifest)));
@@ -101,12 +102,49 @@ export function changedDependency(
     const changed = [...LOCK_FILES.map((name) => join(folder, name)), ...patches, ...copied].find(isChanged);
     if (changed !== undefined) return changed;
   }
+  const injected = folders
+    .flatMap((folder) => copiedByPnpm(top, folder, files))
+    .flatMap(below)
+    .find(isChanged);
+  if (injected !== undefined) return injected;
   // Prisma generates its client into node_modules.
   return files.find((file) => file.endsWith(".prisma") && isChanged(file)) ?? null;
 }
 
+/**
+ * Returns the folders of the repository's packages that pnpm has installed as copies, as it does with injected workspace
+ * packages and their own workspace dependencies. The folder of such a copy is named `NAME@file+PATH`, or `file+PATH`.
+ */
+function copiedByPnpm(top: string, folder: string, files: readonly string[]): readonly string[] {
+  const store = join(top, folder, "node_modules", ".pnpm");
+  const copies = (isDirectory(store) ? readdirSync(store) : []).filter((name) => /(?:^|@)file\+/.test(name));
+  const names = copies.flatMap((copy) => packagesIn(join(store, copy, "node_modules")));
+  const declared = Object.entries(Object.assign({}, ...dependenciesOf(join(top, folder, "package.json"))));
+  // The setting `node-linker=hoisted` puts the copy where the link would be.
+  for (const [name, version] of declared) {
+    const installed = foldersUpFrom(join(top, folder))
+      .map((above) => join(above, "node_modules", name))
+      .find(isDirectory);
+    if (
+      String(version).startsWith("workspace:") &&
+      installed !== undefined &&
+      ownPath(top, realpathSync(installed)) === null
+    )
+      names.push(name);
+  }
+  if (names.length === 0) return [];
+  const manifests = files.filter((file) => basename(file) === "package.json");
+  return manifests
+    .filter((file) => names.includes(readManifest(join(top, file)).name))
+    .map((file) => join(dirname(file)));
+}
+
+function readManifest(manifest: string) {
+  return JSON.parse(readOrNull(manifest)?.replace(/^\xef\xbb\xbf/, "") ?? "{}");
+}
+
 function dependenciesOf(manifest: string): readonly object[] {
-  const fields = JSON.parse(readOrNull(manifest)?.replace(/^\xef\xbb\xbf/, "") ?? "{}");
+  const fields = readManifest(manifest);
   return DEPENDENCY_FIELDS.map((name) => fields[name] ?? {});
 }
 

@@ -19,7 +19,7 @@ import { encodeVariant, type RealComponents, realOf } from "../../engine/harness
 import { varyScenario } from "../../engine/harness/variations.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { timeLimit, unlessAborted } from "../abort.ts";
-import type { Base, BaseFiles } from "../base/base.ts";
+import { type Base, type BaseFiles, requireChange } from "../base/base.ts";
 import { BaseProcess } from "../base/base-process.ts";
 import { outcomeOf, referenceSystemOf } from "../base/probes.ts";
 import { PROTOCOL } from "../base/protocol.ts";
@@ -152,6 +152,7 @@ export class BaseComparer {
   /** Throws an error if a failure at the base says nothing about the code before the change. */
   async #checkSoundness(scenario: Scenario, files: BaseFiles, child: BaseProcess): Promise<void> {
     const { pool, replay, modules } = this.#context;
+    await requireChange(this.#base, modules);
     // A scenario has a copy of the user's manifests, so it would take a mistake in them along to the base.
     const isOwnCluster = this.#suite.manifests !== undefined && modules.length > 0;
     if (isOwnCluster || replay?.manifests !== undefined) {

@@ -17,7 +17,7 @@ import { writeCoverageFiles } from "../coverage/formats.ts";
 import { readSource } from "../coverage/sources.ts";
 import { type OutputFiles, shellQuote } from "../failure-files.ts";
 import { UsageError } from "../loader/usage-error.ts";
-import { isReplaceable, writeAtomically } from "../loader/writing.ts";
+import { isReplaceable, stalePathOf, writeAtomically } from "../loader/writing.ts";
 import { renderCampaignPage } from "../web/campaign/index.ts";
 import { hasCodeCoverage, readResult } from "./results.ts";
 
@@ -55,9 +55,9 @@ export class CampaignReports {
     return (["lines", "branches", "functions"] as const).some((measure) => this.#thresholds?.[measure] !== undefined);
   }
 
-  /** The paths of the result files that the options ask for. */
+  /** The paths of the result files that the options ask for, and of their earlier versions. */
   get paths(): readonly string[] {
-    return REPORTERS.flatMap(({ name }) => this.#options[name] ?? []);
+    return REPORTERS.flatMap(({ name }) => this.#options[name] ?? []).flatMap((file) => [file, stalePathOf(file)]);
   }
 
   /** Returns the result with its final verdict, taking the coverage thresholds and baseline into account. */

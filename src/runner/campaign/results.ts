@@ -2,11 +2,12 @@
 import { SourceMismatchError } from "../../engine/harness/code-coverage.ts";
 import { type CampaignResult, CampaignResultSchema } from "../../engine/harness/result.ts";
 import { mergeShards } from "../../engine/harness/shards.ts";
-import { readDocument } from "../loader/document.ts";
+import { joinNames, printable } from "../../engine/narration/text.ts";
+import { readLimitedDocument } from "../loader/scenario-size.ts";
 import { UsageError } from "../loader/usage-error.ts";
 
 export function readResult(path: string): CampaignResult {
-  return readDocument(path).decode(CampaignResultSchema);
+  return readLimitedDocument(path, "a result").decode(CampaignResultSchema);
 }
 
 /** Whether a campaign has measured lines and branches. */
@@ -32,6 +33,11 @@ export function mergeResults(
         throw new UsageError(`${file}: expected ${name} ${first.value}, as in ${first.file}, not ${value}`);
       expected.set(name, first);
     }
+    const changed = changedSources(parts[0]!.result, result);
+    if (changed.length > 0)
+      throw new UsageError(
+        `${file}: comes from other code than ${parts[0]!.file}: they differ in ${printable(joinNames(changed, 3))}. Run all parts with the same code`,
+      );
     if (seen.has(index)) throw new UsageError(`${file}: has part ${index + 1}, and so has ${seen.get(index)}`);
     seen.set(index, file);
   }
@@ -40,6 +46,14 @@ export function mergeResults(
   } catch (error) {
     throw error instanceof SourceMismatchError ? new UsageError(error.message) : error;
   }
+}
+
+/** Names the parts of the code that differ between two results. Results of earlier releases name no code. */
+function changedSources(
+  { sources: one = {} }: CampaignResult,
+  { sources: other = {} }: CampaignResult,
+): readonly string[] {
+  return Object.keys({ ...one, ...other }).filter((name) => one[name] !== other[name]);
 }
 
 /** Returns the settings that must be equal in all shards of a campaign. A shard that ended early has fewer of them. */

@@ -40,7 +40,7 @@ export class FileSelection {
   /** Returns the source file at an absolute path, or null if it is not measured. */
   select(file: string): SourceFile | null {
     if (!CODE.test(file)) return null;
-    if (isOwnCode(file)) return selectModel(file);
+    if (isOwnCode(file)) return this.#settings.skipsModels ? null : selectModel(file);
     const { root, allowExternal } = this.#settings;
     const path = this.pathOf(file);
     const original = resolve(root, path);

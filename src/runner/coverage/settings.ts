@@ -6,12 +6,13 @@ import { printable } from "../../engine/narration/text.ts";
 import { UsageError } from "../loader/usage-error.ts";
 
 /**
- * The settings that decide which files of a project are measured. All fields but `root` and `copies` are c8's settings,
- * with its defaults.
+ * The settings that decide which files of a project are measured. Most fields are c8's settings, with its defaults.
  */
 export interface CoverageSettings {
   /** The directory in which the command runs. Patterns and reported paths are relative to it. */
   readonly root: string;
+  /** Whether seatrial's models get no counters. They count only for built-in suites, and slow all others down. */
+  readonly skipsModels?: boolean;
   readonly include?: readonly string[];
   readonly exclude?: readonly string[];
   readonly extension?: readonly string[];

@@ -177,3 +177,8 @@ function isDirectory(path: string): boolean {
     return false;
   }
 }
+
+/** The name under which an earlier result is kept until a command has replaced it. */
+export function stalePathOf(file: string): string {
+  return `${file}.stale`;
+}

@@ -1,15 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, readFileSync, realpathSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import process from "node:process";
@@ -18,7 +9,7 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import { loadedSandbox } from "../../engine/harness/sandbox.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { cacheDirectory, cachedFolder } from "../../os/cache-directory.ts";
-import { displayPath } from "../../os/files.ts";
+import { displayPath, filesBelow } from "../../os/files.ts";
 import { foldersUpFrom, packageNameOf, packageRootOf } from "../../os/packages.ts";
 import { followImports } from "../loader/imports.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
@@ -194,15 +185,6 @@ function filesOfProject(root: string): readonly string[] {
   if (status !== 0) return [...filesBelow(root)];
   const files = stdout.split("\0").filter((name) => name !== "" && !/(^|\/)node_modules\//.test(name));
   return files.map((name) => join(root, name)).filter((file) => statSync(file, { throwIfNoEntry: false })?.isFile());
-}
-
-function* filesBelow(folder: string): Generator<string> {
-  for (const entry of readdirSync(folder, { withFileTypes: true })) {
-    if (entry.name === "node_modules" || entry.name.startsWith(".")) continue;
-    const path = join(folder, entry.name);
-    if (entry.isDirectory()) yield* filesBelow(path);
-    else if (entry.isFile()) yield path;
-  }
 }
 
 function commonFolder(folders: readonly string[]): string {

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { UNHASHED_FILES } from "../loader/code-identity.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
-import { UNHASHED_FILES } from "./requirements.ts";
 
 test("a checkout and its package hash the same sources, so that they can share a queue", () => {
   const { files } = JSON.parse(readFileSync(`${PROJECT_ROOT}/package.json`, "utf8")) as { files: string[] };

@@ -1,7 +1,5 @@
-import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { NODE_VERSION, PROJECT_ROOT, VERSION } from "../loader/project.ts";
+import { ownSourcesHash } from "../loader/code-identity.ts";
+import { NODE_VERSION, VERSION } from "../loader/project.ts";
 
 /** The versions that a worker must have, so that its runs are identical to those of the coordinating command. */
 export interface WorkerRequirements {
@@ -21,7 +19,7 @@ export interface WorkerRequirements {
  * @param hasOwnCode whether the campaign uses modules of the user, or real components
  */
 export function requirementsOf(hasOwnCode: boolean): WorkerRequirements {
-  return { seatrial: VERSION, sources: sourcesHash(), node: hasOwnCode ? NODE_VERSION : null };
+  return { seatrial: VERSION, sources: ownSourcesHash(), node: hasOwnCode ? NODE_VERSION : null };
 }
 
 /** Why this process cannot take part in a campaign, or null if it can. */
@@ -45,28 +43,4 @@ type Engines = Readonly<Record<string, string>>;
 export function unmetEngine(needs: Engines, own: Engines): string | null {
   const host = Object.keys(needs).find((name) => needs[name] !== own[name]);
   return host === undefined ? null : `the campaign runs ${host} with ${needs[host]}, and this machine has ${own[host]}`;
-}
-
-/**
- * Matches the files that are excluded from the hash of seatrial's sources: those that only a checkout has, or that no
- * run depends on.
- */
-export const UNHASHED_FILES =
-  /(\.test|testing|\.d)\.[mc]?ts$|(^|[\\/])(testdata|golden|schedule[\\/]tables|node_modules)[\\/]|^(packages|go)[\\/]/;
-
-let hash: string | null = null;
-
-function sourcesHash(): string {
-  if (hash !== null) return hash;
-  const digest = createHash("sha256");
-  for (const folder of ["models", "properties", "src", "examples"]) {
-    const root = join(PROJECT_ROOT, folder);
-    const names = existsSync(root) ? readdirSync(root, { recursive: true, encoding: "utf8" }) : [];
-    for (const name of names
-      .filter((file) => /\.(tsx?|m?js|(go|s)\.txt)$/.test(file) && !UNHASHED_FILES.test(file))
-      .sort())
-      digest.update(`${folder}/${name.replaceAll("\\", "/")}\n`).update(readFileSync(join(root, name)));
-  }
-  hash = digest.digest("hex").slice(0, 12);
-  return hash;
 }
