@@ -25,9 +25,10 @@ spec:
         - name: seatrial
           image: registry.example.com/my-project:1 # your project, with seatrial in its node_modules
           command: ["sh", "-c"]
+          # With exec, seatrial gets the SIGTERM of an eviction, and writes its partial result.
           args:
             - >-
-              npx seatrial run --profile long --seed 7 --coverage
+              exec node_modules/.bin/seatrial run --profile long --seed 7 --coverage
               --shard $((JOB_COMPLETION_INDEX + 1))/8
               --reports /results/part-$JOB_COMPLETION_INDEX
               --json /results/part-$JOB_COMPLETION_INDEX.json

@@ -1,11 +1,15 @@
 import { setMaxListeners } from "node:events";
 import process from "node:process";
+import { outlivePackageManager } from "../os/parent.ts";
 import type { Session } from "../runner/campaign/suite-run.ts";
 import { OutputFiles } from "../runner/failure-files.ts";
 import { Progress } from "../runner/progress.ts";
 import { EXIT } from "./exit.ts";
 
 export const INTERRUPTED = "Interrupted: finishing what has begun. Interrupt again to stop at once.";
+
+/** A signal within this time of the first is the same interrupt: the terminal sends Ctrl-C, and npm forwards it too. */
+const REPEAT_MS = 1000;
 
 /**
  * Installs handlers for interrupts such as Ctrl-C. The first interrupt aborts the returned signal, so that work in
@@ -17,8 +21,14 @@ export function catchInterrupts(onFirst: () => void): { readonly signal: AbortSi
   const controller = new AbortController();
   // Remove the listener limit: each corpus file adds a listener, and Node.js warns about more than ten.
   setMaxListeners(0, controller.signal);
+  let firstMs = 0;
   const onSignal = () => {
-    if (controller.signal.aborted) process.exit(EXIT.interrupted);
+    if (controller.signal.aborted) {
+      if (performance.now() - firstMs >= REPEAT_MS) process.exit(EXIT.interrupted);
+      return;
+    }
+    firstMs = performance.now();
+    outlivePackageManager();
     onFirst();
     controller.abort("interrupted");
   };

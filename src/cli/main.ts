@@ -4,9 +4,11 @@ import { errorNameOf, isConditionError } from "../engine/harness/condition-error
 import { printableLines } from "../engine/narration/text.ts";
 import { NoCacheError } from "../os/cache-directory.ts";
 import { startHeartbeat } from "../os/heartbeat.ts";
+import { endWithPackageManager } from "../os/parent.ts";
 import { UsageError } from "../runner/loader/usage-error.ts";
 import { EXIT, type ExitStatus } from "./exit.ts";
 import { createProgram } from "./program.ts";
+import { setResultsAside } from "./stale-results.ts";
 
 /** The commands that wait for requests. Their silence is no phase of work. */
 const SERVERS = ["serve", "worker"];
@@ -22,6 +24,7 @@ const OUTSIDE_CAMPAIGNS = ["replay", "bisect", "worker", "bugs", "serve", "check
  * @returns the exit status
  */
 export async function main(args: readonly string[], ownsProcess = false): Promise<ExitStatus> {
+  if (ownsProcess) endWithPackageManager();
   const status = await runCommandLine(args, ownsProcess);
   return args[0] === "bisect" && (status === EXIT.usage || status === EXIT.fault) ? EXIT.stopBisecting : status;
 }
@@ -48,11 +51,15 @@ async function runCommandLine(args: readonly string[], ownsProcess: boolean): Pr
     if (OUTSIDE_CAMPAIGNS.includes(command.name()))
       (await import("../runner/loader/edited-sources.ts")).refuseIgnoredEdits();
   });
+  const settleResults = setResultsAside(program, args);
+  let hasPassed = false;
   try {
     await program.parseAsync(args, { from: "user" });
+    hasPassed = status === EXIT.holds;
     return status;
   } catch (error) {
-    if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.holds : EXIT.usage;
+    hasPassed = error instanceof CommanderError && error.exitCode === 0;
+    if (error instanceof CommanderError) return hasPassed ? EXIT.holds : EXIT.usage;
     if (error instanceof UsageError || error instanceof NoCacheError) {
       process.stderr.write(`${printableLines(error.message)}\n`);
       return EXIT.usage;
@@ -68,6 +75,8 @@ async function runCommandLine(args: readonly string[], ownsProcess: boolean): Pr
     }
     process.stderr.write(`seatrial: internal error:\n${(error as Error)?.stack ?? String(error)}\n`);
     return EXIT.fault;
+  } finally {
+    settleResults(hasPassed);
   }
 }
 

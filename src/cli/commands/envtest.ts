@@ -4,12 +4,12 @@ import { printableLines } from "../../engine/narration/text.ts";
 import { startEtcd } from "../../kubernetes/serve/server/envtest/etcd.ts";
 import { keepLastError, tellUser } from "../../kubernetes/serve/server/envtest/messages.ts";
 import { writePrograms } from "../../kubernetes/serve/server/envtest/programs.ts";
+import { watchParent } from "../../os/parent.ts";
 import { UsageError } from "../../runner/loader/usage-error.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 
 type Program = "kube-apiserver" | "etcd";
 
-const PARENT_POLL_MS = 500;
 const SIGNAL_WAIT_MS = 50;
 const TOO_SLOW = "it was stopped before it was ready; on a slow machine, raise KUBEBUILDER_CONTROLPLANE_START_TIMEOUT";
 
@@ -78,9 +78,8 @@ async function runProgram(program: Program, flags: readonly string[]): Promise<E
  * without stopping its children.
  */
 function untilStopped(): Promise<void> {
-  const parent = process.ppid;
   return new Promise((stop) => {
     for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"]) process.once(signal, () => stop());
-    setInterval(() => process.ppid === parent || stop(), PARENT_POLL_MS).unref();
+    watchParent(stop);
   });
 }

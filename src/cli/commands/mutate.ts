@@ -1,4 +1,4 @@
-import { existsSync, rmSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
@@ -13,7 +13,7 @@ import { readSource } from "../../runner/coverage/sources.ts";
 import { OutputFiles, suitesOptions } from "../../runner/failure-files.ts";
 import { VERSION } from "../../runner/loader/project.ts";
 import { UsageError } from "../../runner/loader/usage-error.ts";
-import { assertWritable, isReplaceable } from "../../runner/loader/writing.ts";
+import { assertWritable } from "../../runner/loader/writing.ts";
 import { runBaseline } from "../../runner/mutation/baseline.ts";
 import { testMutants } from "../../runner/mutation/mutate.ts";
 import { renderBugFile } from "../../runner/mutation/patches.ts";
@@ -59,8 +59,6 @@ function testAndReport(given: readonly string[], plan: MutationPlan, options: Mu
   return withSession(undefined, async (session) => {
     const { output, progress } = session;
     output.prepare(directory);
-    // An earlier report must not stand for this one.
-    for (const file of [json, page]) output.attempt(file, () => isReplaceable(file) && rmSync(file, { force: true }));
     const campaigns = plan.plans.map(({ plan: { suite, runs } }) => `${pluralize(runs, "run")} of ${suite}`).join(", ");
     progress.say(
       `seatrial ${VERSION}: ${pluralize(plan.mutants.length, "mutant")} against ${campaigns}, seed ${options.seed}`,

@@ -289,7 +289,7 @@ describe("a campaign with errors", () => {
     let poll: NodeJS.Timeout | undefined;
     await seatrial(args, (child) => {
       poll ??= setInterval(() => {
-        if (readFileSync(junit, "utf8") === before) return;
+        if (!existsSync(junit) || readFileSync(junit, "utf8") === before) return;
         clearInterval(poll);
         child.kill(signal);
       }, 50);
