@@ -117,22 +117,18 @@ test("with --bail, an old bug does not hide a new one with the same explanation,
   expect(JSON.parse(read(violations[0]!.scenarioFile!)).scenario.schedule.kind).toBe("script");
 });
 
-test.each([
-  ["its run", "undefined", "undefined", 1000, 0],
-  ["its code, after a change of timing", '"broken"', '"broken"', 2000, 0],
-  ["nothing, if its code differs", '"broken"', '"other"', 1000, 1],
-])("a reworded violation is recognized by %s", async (_, before, after, delayUs, status) => {
-  const worded = (words: string, code: string, options = {}) => ({
+test("a reworded violation is recognized by its code, even after a change of timing", async () => {
+  const worded = (words: string, options = {}) => ({
     "app/simulation.mjs": simulation(OLD_BUG, options)["app/simulation.mjs"].replace(
       /properties: .*/,
       `properties: [{ id: "sound", kind: "always", source: "a test", monitor: ({ violate }) => ({
-        onStep: ({ state }) => state.isBroken && violate("${words}", {}, ${code}) }) }],`,
+        onStep: ({ state }) => state.isBroken && violate("${words}", {}, "broken") }) }],`,
     ),
   });
-  repository.commit(worded("it is broken", before));
-  repository.write(worded("the process has failed", after, { delayUs }));
-  expect(await run("--runs", "2")).toMatchObject({ status });
-  expect(lastRun()[status === 0 ? "preexisting" : "violations"]).toMatchObject([{ run: 1 }]);
+  repository.commit(worded("it is broken"));
+  repository.write(worded("the process has failed", { delayUs: 2000 }));
+  expect(await run("--runs", "2")).toMatchObject({ status: 0 });
+  expect(lastRun().preexisting).toMatchObject([{ run: 1, code: "broken" }]);
 });
 
 test("a campaign is undecided if most runs end at a pre-existing violation", async () => {

@@ -206,7 +206,6 @@ const STACK_LINES = 8;
 /** Formats an error: the message and source location on the first line, followed by the rest of the stack trace. */
 export function describeError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  if (error.name === "FixError") return error.message;
   const calls = [...(error.stack ?? "").matchAll(/\n\s+at (.*)/g)].map(([, call]) => call!);
   const [place, ...callers] = calls.filter((call) => !call.includes("node:")).slice(0, STACK_LINES);
   const location = place === undefined ? "" : ` (at ${place})`;

@@ -14,6 +14,8 @@ export class ContractError extends ConditionError {
  */
 export class FixError extends Error {
   override readonly name = "FixError";
+  /** The frames would only show seatrial's own code. */
+  override readonly stack = `FixError: ${this.message}`;
 }
 
 /** An error that ended a run, as plain data that can cross threads and be stored. */

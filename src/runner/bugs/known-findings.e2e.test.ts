@@ -159,3 +159,20 @@ test("list shows known findings", async () => {
     "counts-beyond-three\n        A counter that has reached three does not stop (counter#3; all",
   );
 });
+
+test("an undeclared name in the fix of a user's machine is not reported as the machine's violation", async () => {
+  const simulation = `
+    import { always, simulate, Turn } from "seatrial";
+    const machine = {
+      boot: (_disk, _config, clock) => new Turn(clock, { isBroken: true }).end(),
+      step: (state, input) => new Turn(input, state).end(),
+      disk: { empty: 0, write: (disk) => disk, pieces: (record) => [record] },
+    };
+    simulate("counter", { machine, processes: { a: {} }, properties: [always("within limit", ([a]) => !a.state.isBroken)] });`;
+  writeFileSync(reports.at("own.mjs"), simulation);
+  const edits = 'edits: [{ file: own.mjs, find: "isBroken: true", replace: "isBroken: gone" }]';
+  writeFileSync(reports.at("own.yaml"), findingWith(/^$/, "").replace(/edits:.*/s, edits));
+  const args = ["run", "own.mjs", "--findings", "own.yaml", "--seed", "1", "--runs", "1", "--workers", "1"];
+  expect(await inProcess([...args, "--reports", reports.path], reports.path)).toMatchObject({ status: 3 });
+  expect(lastRun().suites[0]!.unknown[0]!.reason).toContain("finding own: with its edits, own.mjs uses gone");
+});

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { SUITES } from "../../entries/built-in-suites.ts";
-import { whyPatchIsUnfit } from "./fit.ts";
+import { whyPatchIsUnfit } from "../refactoring/fit.ts";
 import { loadFindings } from "./known-findings.ts";
 
 const findingsOf = (suite: AnySuite) =>

@@ -302,7 +302,7 @@ export class ViolationAttributor implements Attributor {
       const result = await this.#run(suite, scenario);
       // In a user's machine, an exception is a violation. It may come from the fix, or from another bug.
       if (result.verdict.kind === "violated" && result.verdict.violation.evidence["isException"] === true) {
-        const { whyPatchIsUnfit } = await import("../bugs/fit.ts");
+        const { whyPatchIsUnfit } = await import("../refactoring/fit.ts");
         for (const problem of this.#patchesOf(ids).map(whyPatchIsUnfit))
           if (problem !== null) throw new FixError(problem);
       }
@@ -354,6 +354,6 @@ export class ViolationAttributor implements Attributor {
 
 function undecidable(failure: string, problem: string): FixError {
   return new FixError(
-    `${failure}. A known finding may explain that, but its fix is broken: ${problem.replace(/\s*\n\s*/g, " ")}`,
+    `${failure}. A known finding may explain that, but its fix is broken: ${problem.replace(/\s*\n\s*/g, " ").replace(/\.$/, "")}`,
   );
 }
