@@ -51,6 +51,7 @@ const IMPURE = [
   "src/instrumentation/",
   "src/api/contract/objects.ts",
   "src/api/contract/traps.ts",
+  "src/api/mistakes/",
   "src/programs/sandbox/",
   "src/kubernetes/cluster/manifests/files.ts",
   "src/kubernetes/cluster/manifests/rendering/",

@@ -150,3 +150,15 @@ test("it exports all that init imports from it, and what clients need", () => {
   const names = ["eventually", "postgres", "redis", "simulate", "fc", "withInput", "commands"];
   expect(Object.keys(entry)).toEqual(expect.arrayContaining(names));
 });
+
+test.each([
+  [{ numRuns: 5 }, "numRuns: is an option of fast-check"],
+  [{ path: "0:1" }, "path: is an option of fast-check"],
+  [{ run: 5 }, "did you mean runs?"],
+  [{ runs: Number.NaN }, "expected an integer from 0"],
+  [{ faults: ["kill"] }, "faults: unknown field"],
+  [5000, "expected the options"],
+])("the options %j of a test are refused", (options, message) => {
+  expect(() => simulate<TwoPhaseCommit>("s", { ...definition, properties: [] }, options as never)).toThrow(message);
+  expect(() => entry.campaign("raft", options as never)).toThrow(message);
+});

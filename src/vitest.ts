@@ -1,15 +1,28 @@
-/** `seatrial/vitest`: a simulation that is also a test. */
+/** `seatrial/vitest`: simulations and campaigns as tests, and scenarios for fast-check. */
 import { relative } from "node:path";
 import process from "node:process";
+import * as Schema from "effect/Schema";
 import type { MachineTypes } from "../models/kernel/index.ts";
-import { BOUNDS_FORM, isBounds } from "./api/options.ts";
+import { currentTestFile } from "./api/mistakes/unused-simulations.ts";
+import { BOUNDS_FORM, check, checkArgument, Flag, isBounds, listOf, matching } from "./api/options.ts";
 import type { Simulation, SimulationSuite } from "./api/simulate.ts";
 import type { Bounds } from "./engine/explorer/types.ts";
+import { loadingState } from "./engine/harness/registry.ts";
+import type { CampaignResult } from "./engine/harness/result.ts";
 import type { AnySuite } from "./engine/harness/suite.ts";
-import { simulate as define } from "./entries/simulate.ts";
+import { defineSimulation } from "./entries/simulate.ts";
 import type { ProgramSimulation } from "./programs/program.ts";
 import type { ProgramTypes } from "./programs/sandbox/node/machine.ts";
-import { assertHolds, defaultTestRuns, runTest, verifyInTest } from "./runner/test-run.ts";
+import { shellQuote } from "./runner/failure-files.ts";
+import { BUILT_IN_NAMES } from "./runner/loader/built-in.ts";
+import {
+  assertHolds,
+  defaultTestRuns,
+  loadsWithoutVitest,
+  runCampaignTest,
+  runTest,
+  verifyInTest,
+} from "./runner/test-run.ts";
 
 export {
   always,
@@ -21,6 +34,7 @@ export {
   type RunningProcess as Running,
   sometimes,
 } from "./api/properties.ts";
+export { type AssertScenarioOptions, assertScenario, type ScenariosOptions, scenarios } from "./entries/scenarios.ts";
 export {
   atMostOnce,
   type Client,
@@ -41,8 +55,17 @@ export {
 } from "./index.ts";
 export { mustHold } from "./runner/must-hold.ts";
 
-/** The vitest module if Vitest runs this file, or null if seatrial's command line does. */
-const vitest = process.env["VITEST"] === undefined ? null : await import("vitest");
+/** The vitest module if Vitest runs this file. Workers and child processes of a test only inherit its variables. */
+const vitest = currentTestFile() === undefined ? null : await import("vitest");
+
+const { optional } = Schema;
+const integerFrom = (minimum: number) =>
+  optional(matching(`an integer from ${minimum}`, (value) => /^\d+$/.test(String(value)) && Number(value) >= minimum));
+const COMMON_FIELDS = {
+  runs: integerFrom(0),
+  seed: optional(matching("a number", (value) => Number.isFinite(Number(value)))),
+  findings: optional(listOf("a list of files", Schema.String)),
+};
 
 /** The options of a simulation that runs as a test. */
 export interface TestOptions {
@@ -50,6 +73,8 @@ export interface TestOptions {
   readonly runs?: number;
   /** The seed of the first run [1]. */
   readonly seed?: number;
+  /** Files of known findings, besides those in `scenarios/findings`. */
+  readonly findings?: readonly string[];
   /** @deprecated Selects the default search, as `seatrial run --guided` does. */
   readonly guided?: boolean;
 }
@@ -73,18 +98,59 @@ export function simulate<T extends MachineTypes>(
 export function simulate(
   name: string,
   simulation: Simulation<MachineTypes> | ProgramSimulation,
-  { runs, seed = 1 }: TestOptions = {},
+  options: TestOptions = {},
 ): AnySuite {
-  const suite: AnySuite = "program" in simulation ? define(name, simulation) : define(name, simulation);
-  vitest?.test(name, { timeout: 600_000 }, async () => {
-    const module = relative(process.cwd(), vitest.expect.getState().testPath ?? "");
-    const base = process.env["SEATRIAL_BASE"];
-    assertHolds(
-      suite,
-      await runTest(suite, { runs: runs ?? defaultTestRuns(suite), seed, module, reports: "reports", base }),
-    );
+  checkOptions("simulate", { ...COMMON_FIELDS, guided: optional(Flag) }, options);
+  const suite = defineSimulation(name, simulation, simulate);
+  defineTest(name, 600, async (module) => {
+    const runs = Number(options.runs ?? defaultTestRuns(suite));
+    await assertResult(suite, module, await runTest(suite, { ...options, ...settingsOf(options), runs, module }));
   });
   return suite;
+}
+
+/** The options of {@link campaign}. They mean the same as the flags of `seatrial run`. */
+export interface CampaignOptions {
+  /** The size of the campaign and of its runs [quick]. */
+  readonly profile?: string;
+  /** The number of generated runs. Defaults to that of the profile. */
+  readonly runs?: number;
+  /** The seed of the campaign [1]. */
+  readonly seed?: number;
+  /** Files of known findings, besides those in `scenarios/findings`. */
+  readonly findings?: readonly string[];
+  /** Whether to run earlier failures and named scenarios [true]. */
+  readonly corpus?: boolean;
+  /** The number of worker threads. Defaults to the number of processors. */
+  readonly workers?: number;
+}
+
+/**
+ * Defines a test that makes the campaign of `seatrial run --bail` for a built-in suite, with all its searches and known
+ * findings. The test fails if the campaign is violated or undecided.
+ *
+ *     campaign("raft", { runs: 500 });
+ *
+ * @param suite the name of a built-in suite
+ */
+export function campaign(suite: string, options: CampaignOptions = {}): void {
+  check(Schema.Literals(BUILT_IN_NAMES), suite, "campaign");
+  const fields = { profile: optional(Schema.String), corpus: optional(Flag), workers: integerFrom(1) };
+  checkOptions("campaign", { ...COMMON_FIELDS, ...fields }, options);
+  requireVitest("campaign", `run ${suite}`);
+  const { profile = "quick", corpus = true, runs, workers, findings } = options;
+  const given = {
+    ...(runs !== undefined && { runs: Number(runs) }),
+    ...(workers !== undefined && { workers: Number(workers) }),
+    ...(findings !== undefined && { findings }),
+  };
+  // Each run has its own time limit.
+  defineTest(suite, 86_400, async () =>
+    assertHolds(
+      { summary: suite },
+      await runCampaignTest(suite, { ...given, ...settingsOf(options), profile, corpus }),
+    ),
+  );
 }
 
 /** The options of {@link verify}. */
@@ -101,17 +167,53 @@ export interface VerifyOptions {
  *
  *     verify(simulate("paxos", { … }), { bounds: { requests: 2, timers: 1 } });
  */
-export function verify(suite: AnySuite, { bounds, seconds }: VerifyOptions = {}): void {
+export function verify(suite: AnySuite, options: VerifyOptions = {}): void {
+  checkArgument("verify", { bounds: optional(Schema.Unknown), seconds: optional(Schema.Unknown) }, options);
+  const { bounds, seconds } = options;
   if (suite?.exploration === undefined) throw new Error("verify: expected the result of simulate with a machine");
   if (bounds !== undefined && ![bounds].flat().every(isBounds)) throw new Error(`verify: expected ${BOUNDS_FORM}`);
   if (seconds !== undefined && !(seconds > 0 && seconds <= 86_400))
     throw new Error("verify: expected seconds above 0, up to a day");
+  requireVitest("verify", "verify FILE");
   // The limit of the search must end it first, because only that gives a report.
-  vitest?.test(`${suite.summary}, exhaustively`, { timeout: ((seconds ?? 0) + 1200) * 1000 }, async () => {
-    const module = relative(process.cwd(), vitest.expect.getState().testPath ?? "");
-    assertHolds(
-      suite,
-      await verifyInTest(suite, { bounds: bounds && [bounds].flat(), seconds, module, reports: "reports" }),
-    );
+  defineTest(`${suite.summary}, exhaustively`, (seconds ?? 0) + 1200, async (module) => {
+    const test = { bounds: bounds && [bounds].flat(), seconds, module, reports: "reports" };
+    await assertResult(suite, module, await verifyInTest(suite, test));
   });
+}
+
+function checkOptions(...[caller, fields, options]: Parameters<typeof checkArgument>): void {
+  const foreign = ["numRuns", "path"].find((option) => option in Object(options));
+  if (foreign !== undefined)
+    throw new Error(
+      `${caller}.${foreign}: is an option of fast-check; use runs and seed here, or fc.assert with scenarios(suite)`,
+    );
+  checkArgument(caller, fields, options);
+}
+
+function settingsOf({ seed = 1 }: Pick<TestOptions, "seed">) {
+  const base = process.env["SEATRIAL_BASE"];
+  // Replay commands have the unsigned form of a seed, which gives the same runs.
+  return { seed: seed >>> 0, reports: "reports", ...(base && { base }) };
+}
+
+function requireVitest(caller: string, command: string): void {
+  if (vitest === null && loadingState() !== "loading")
+    throw new Error(`${caller}: only Vitest can run this test; use npx vitest run, or npx seatrial ${command}`);
+}
+
+/** @param run gets the path of the test file */
+function defineTest(name: string, seconds: number, run: (module: string) => Promise<void>): void {
+  if (loadingState() === "loading") return;
+  vitest?.test(name, { timeout: seconds * 1000 }, () => run(relative(process.cwd(), currentTestFile()!)));
+}
+
+/** Like `assertHolds`, but offers Vitest itself as the replay of a test file that the command line cannot load. */
+async function assertResult(suite: AnySuite, module: string, result: CampaignResult): Promise<void> {
+  if (result.verdict === "holds" || (await loadsWithoutVitest(suite, module))) return assertHolds(suite, result);
+  // The test begins with the failure that it has saved, and otherwise makes the same runs again.
+  const pattern = suite.summary.replace(/[^\p{L}\p{N} ]/gu, ".+");
+  const command = `npx vitest run ${shellQuote(module)} -t ${shellQuote(pattern)}`;
+  const replace = (key: string, value: unknown) => (key === "replay" && typeof value === "string" ? command : value);
+  assertHolds(suite, JSON.parse(JSON.stringify(result, replace)));
 }

@@ -40,14 +40,12 @@ export const isPlainObject = (value: unknown): value is Options =>
 export const isFunction = (value: unknown) => typeof value === "function";
 export const Flag = expecting("true or false", Schema.Boolean);
 export const Callback = matching("a function", isFunction);
-const PropertySchema = matching(
-  "a property that is made with always, eventually or sometimes",
-  (value) =>
-    isPlainObject(value) &&
-    typeof value["id"] === "string" &&
-    ["always", "eventually", "sometimes"].includes(value["kind"] as string) &&
-    isFunction(value["monitor"]),
-);
+const isProperty = (value: unknown) =>
+  isPlainObject(value) &&
+  typeof value["id"] === "string" &&
+  ["always", "eventually", "sometimes"].includes(value["kind"] as string) &&
+  isFunction(value["monitor"]);
+const PropertySchema = matching("a property that is made with always, eventually or sometimes", isProperty);
 
 export const RaftReader = matching(RAFT_OPTION_FORMS, isRaftOption);
 
@@ -99,6 +97,7 @@ export function checkMachineOptions(simulation: Options): void {
   // Pick out the three fields, because a machine may have more fields, and may inherit these.
   const { boot, step, disk } = simulation["machine"] as Options;
   check(MachineSchema, { boot, step, disk }, "machine");
+  refuseMisplacedOptions(simulation);
   const ids = Object.keys(simulation["processes"] as Options);
   checkRequestTo(simulation, ids);
   const { symmetric = [] } = simulation;
@@ -107,8 +106,46 @@ export function checkMachineOptions(simulation: Options): void {
   if (twice !== undefined) throw new Error(printable(`symmetric: names ${twice} twice`));
 }
 
-/** Checks that the option `requestTo` names only these hosts. */
-export function checkRequestTo({ requestTo = [] }: Options, hosts: readonly string[]): void {
+/** Refuses options of the simulation that are inside `machine` or `processes`, where any field is allowed. */
+function refuseMisplacedOptions(simulation: Options): void {
+  const { machine, processes, properties } = simulation as {
+    machine: Options;
+    processes: Options;
+    properties: unknown[];
+  };
+  const configs = Object.entries(processes).map(([id, config]) => [`processes.${id}`, config] as const);
+  for (const [path, part] of [["machine", machine], ["processes", processes], ...configs] as const) {
+    if (!isPlainObject(part)) continue;
+    const isReadByPart = (key: string) =>
+      Object.values(part).some((one) => isFunction(one) && String(one).includes(`.${key}`));
+    for (const [key, value] of Object.entries(part)) {
+      const hasProperty = [value].flat().some((one) => isProperty(one) && !properties.includes(one));
+      const isOption =
+        (part === machine || part === processes) &&
+        Object.hasOwn(COMMON_FIELDS, key) &&
+        simulation[key] === undefined &&
+        validate(COMMON_FIELDS[key as keyof typeof COMMON_FIELDS], value).kind === "fits" &&
+        !isReadByPart(key);
+      if (hasProperty || isOption)
+        throw new Error(
+          printable(
+            `${path}.${key}: has no effect here; move it to the option ${isOption ? key : "properties"} of simulate`,
+          ),
+        );
+    }
+  }
+}
+
+/** Checks the object of options that a function has received. */
+export function checkArgument(caller: string, fields: Readonly<Record<string, Decoder>>, options: unknown): void {
+  check(objectOf(`the options { ${Object.keys(fields).join(", ")} }`, Schema.Struct(fields)), options, caller);
+}
+
+/** Checks that the option `requestTo` names only these hosts, and that requests have somewhere to go. */
+export function checkRequestTo({ requestTo, request }: Options, hosts: readonly string[]): void {
+  if (requestTo === undefined) return;
+  if (request !== undefined && (requestTo as unknown[]).length === 0)
+    throw new Error("requestTo: is empty, so no request would be sent; name a process, or leave it out");
   check(Schema.Array(Schema.Literals(hosts)), requestTo, "requestTo");
 }
 

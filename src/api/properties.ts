@@ -2,7 +2,10 @@ import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { Monitor, MonitorContext, Property } from "../engine/checkers/property.ts";
 import type { ProcessView } from "../engine/simulator/system.ts";
 import { type ClientHistory, type HistoryContext, historyOf, watchHistory } from "./clients/history.ts";
+import { ResultReader } from "./condition-results.ts";
 import { checkCondition, evaluateCondition, FailedAssertion } from "./conditions.ts";
+import { placeOfCall } from "./contract/places.ts";
+import { mistakeInSource } from "./mistakes/condition-source.ts";
 
 /**
  * A running process, as conditions see it. Crashed processes are not included, because they have no observable state.
@@ -37,22 +40,19 @@ export type ConditionOrAssertion<T extends MachineTypes> = (...seen: ConditionAr
  *
  * @param name a few words; `simulate` makes the property's id of them
  */
-export function always<T extends MachineTypes>(name: string, holds: ConditionOrAssertion<T>): Property<T> {
-  checkCondition(name, holds);
+export function always<T extends MachineTypes>(name: string, holds: ConditionOrAssertion<T>): Property<T>;
+export function always<T extends MachineTypes>(
+  name: string,
+  holds: ConditionOrAssertion<T>,
+  ...more: unknown[]
+): Property<T> {
+  const reader = readerOf(always, name, holds, more);
   return {
     id: name,
     kind: "always",
     source: `${name} (always)`,
     dependsOn: "state",
-    monitor(context) {
-      const seen = argumentsIn(context);
-      const check = () => {
-        const why = reasonOf(evaluateCondition(name, holds, seen()), name);
-        if (why !== null) context.violate(why);
-      };
-      watchHistory(context, check);
-      return { ...concernsOf(context), onStep: check, onBoot: check };
-    },
+    monitor: (context) => monitorCondition(context, "always", name, holds, reader),
   };
 }
 
@@ -61,18 +61,53 @@ export function always<T extends MachineTypes>(name: string, holds: ConditionOrA
  *
  *     eventually("all agree", (nodes) => new Set(nodes.map(({ state }) => state.value)).size === 1)
  */
-export function eventually<T extends MachineTypes>(name: string, holds: ConditionOrAssertion<T>): Property<T> {
-  checkCondition(name, holds);
+export function eventually<T extends MachineTypes>(name: string, holds: ConditionOrAssertion<T>): Property<T>;
+export function eventually<T extends MachineTypes>(
+  name: string,
+  holds: ConditionOrAssertion<T>,
+  ...more: unknown[]
+): Property<T> {
+  const reader = readerOf(eventually, name, holds, more);
   return {
     id: name,
     kind: "eventually",
     source: `${name} (eventually)`,
     dependsOn: "state",
-    monitor(context) {
-      const seen = argumentsIn(context);
-      return { pending: () => reasonOf(evaluateCondition(name, holds, seen()), name) };
-    },
+    monitor: (context) => monitorCondition(context, "eventually", name, holds, reader),
   };
+}
+
+/** Creates the monitor of a safety or liveness condition for one run. */
+export function monitorCondition<T extends MachineTypes>(
+  context: MonitorContext<T>,
+  kind: "always" | "eventually",
+  name: string,
+  holds: ConditionOrAssertion<T>,
+  reader = new ResultReader(name, holds, null),
+): Monitor<T> {
+  const seen = argumentsIn(context);
+  let isSilent: boolean | undefined;
+  let missing = kind === "always" ? reader.missingFields : [];
+  const pending = () => {
+    const result = missing === null ? reader.probe(seen()) : evaluateCondition(name, holds, seen());
+    missing ??= reader.missingFields!;
+    if (missing.length > 0)
+      missing = missing.filter((field) => !context.processes.some(({ state }) => field.name in Object(state)));
+    const why = reader.reasonOf(result, kind);
+    isSilent = isSilent !== false && why === null && (result === undefined || Array.isArray(result));
+    return why;
+  };
+  const remarks = () => [
+    ...(isSilent === true ? reader.remarksOnSilence() : []),
+    ...(missing ?? []).map((field) => reader.remarkOnField(field)),
+  ];
+  if (kind === "eventually") return { pending, remarks };
+  const check = () => {
+    const why = pending();
+    if (why !== null) context.violate(why);
+  };
+  watchHistory(context, check);
+  return { ...concernsOf(context), onStep: check, onBoot: check, remarks };
 }
 
 /**
@@ -86,8 +121,13 @@ export function eventually<T extends MachineTypes>(name: string, holds: Conditio
 export function sometimes<T extends MachineTypes>(
   name: string,
   isReached: (...seen: ConditionArguments<T>) => boolean,
+): Property<T>;
+export function sometimes<T extends MachineTypes>(
+  name: string,
+  isReached: (...seen: ConditionArguments<T>) => boolean,
+  ...more: unknown[]
 ): Property<T> {
-  checkCondition(name, isReached);
+  const reader = readerOf(sometimes, name, isReached, more);
   return {
     id: name,
     kind: "sometimes",
@@ -101,7 +141,7 @@ export function sometimes<T extends MachineTypes>(
         if (isDone) return;
         const answer = evaluateCondition(name, isReached, seen());
         if (answer instanceof FailedAssertion) context.violate(answer.message);
-        else if (answer) {
+        else if (reader.isReached(answer)) {
           isDone = true;
           context.reach();
         }
@@ -151,8 +191,16 @@ function isRunning<T extends MachineTypes>({ status, state }: ProcessView<T>): b
   return status === "up" && state !== null;
 }
 
-function reasonOf(answer: unknown, name: string): string | null {
-  if (answer instanceof FailedAssertion) return answer.message;
-  if (answer === false) return `does not hold: ${name}`;
-  return typeof answer === "string" && answer !== "" ? answer : null;
+/** Checks the arguments with which the user has called `factory`. */
+function readerOf(
+  factory: (...given: never[]) => unknown,
+  name: string,
+  condition: object,
+  more: readonly unknown[],
+): ResultReader {
+  checkCondition(name, condition);
+  const reader = new ResultReader(name, condition, placeOfCall(factory));
+  const phrase = more.length > 0 ? "is followed by an argument that would be ignored" : mistakeInSource(condition);
+  if (phrase !== null) throw reader.refusal(phrase);
+  return reader;
 }

@@ -79,7 +79,7 @@ test.each([
 ])("a condition that says %o", (answer, explanation) => {
   const [, property] = simulate<TwoPhaseCommit>("answers", {
     machine,
-    processes: {},
+    processes: { a: { peers: [], isCoordinator: true } },
     properties: [always("all is well", () => answer)],
   }).properties;
   const said: string[] = [];

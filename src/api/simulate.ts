@@ -18,7 +18,7 @@ import { type RunGenerator, requestsAndFaults } from "./faults.ts";
 import { withInvariants } from "./invariants/options.ts";
 import { raftResolver } from "./invariants/raft/index.ts";
 import type { RaftOption } from "./invariants/raft/status.ts";
-import { toKebabCase } from "./names.ts";
+import { toKebabCase, withIdsIn } from "./names.ts";
 import { checkMachineOptions } from "./options.ts";
 
 /** Kinds of fault that are injected unless a simulation names its own. */
@@ -32,6 +32,8 @@ export const PLAIN_DATA: Pick<System<MachineTypes>, "messageKind" | "digestMessa
   digestMessage: hashData,
   digestState: hashData,
 };
+
+const NO_PROPERTIES = "the simulation has no always or eventually property, so only an exception can make it fail";
 
 /** A machine and its properties. Only `machine`, `processes` and `properties` are needed. */
 export interface Simulation<T extends MachineTypes> {
@@ -105,6 +107,7 @@ export function machineSuite<T extends MachineTypes>(name: string, simulation: S
   const workload = machineWorkload<T>({ ids, asked }, request);
   const more = {
     exploration: machineExploration(request, { faults, asked, symmetric }) as Exploration<ClientRequest>,
+    ...(rest.properties.every(({ kind }) => kind === "sometimes") && { campaign: NO_PROPERTIES }),
     ...(bounds !== undefined && { bounds: [bounds].flat() }),
   };
   const walks = {
@@ -113,6 +116,7 @@ export function machineSuite<T extends MachineTypes>(name: string, simulation: S
     isWholeWorkload: workload.isWholeWorkload,
   };
   const suite = createSuite(name, { ...rest, properties, ids, workload, walks, more, configOf: (id) => processes[id] });
+  if (ids.length === 0) throw new Error("processes: expected one or more processes, such as { a: {} }");
   const { system } = suite;
   const guard = createGuard(rest.machine, ids);
   // Change the suite in place, because its own methods refer to it.
@@ -178,10 +182,9 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
     summary: name,
     schema: schema as unknown as SimulationSuite<T>["schema"],
     profiles: profilesOf(chaosMs, workload.sizes),
-    properties: simulation.properties.map((property) => ({
+    properties: withIdsIn(id, simulation.properties).map((property) => ({
       ...(property.kind === "sometimes" && { required: true }),
       ...property,
-      id: `${id}/${toKebabCase(property.id)}`,
     })),
     rules: [],
     ...recorded,

@@ -118,8 +118,10 @@ export function repeatedOption(value: string, before: readonly string[] | undefi
   return [...(before ?? []), value];
 }
 
-/** Parses a seed, an unsigned number of 32 bits. */
-export const seedOption = integerOption(0, 4_294_967_295);
+/** Parses a seed of 32 bits. A negative one, as fast-check prints them, stands for the unsigned seed with its bits. */
+export function seedOption(text: string): number {
+  return integerOption(-2_147_483_648, 4_294_967_295)(text) >>> 0;
+}
 
 /** Parses how fast time passes: `ahead`, or a factor. */
 export function speedOption(text: string): "ahead" | number {

@@ -4,6 +4,9 @@
  */
 import * as Schema from "effect/Schema";
 import type { MachineTypes } from "../../models/kernel/index.ts";
+import { placeOfCall } from "../api/contract/places.ts";
+import { refuseDroppedProperties } from "../api/mistakes/dropped-properties.ts";
+import { expectUse } from "../api/mistakes/unused-simulations.ts";
 import { check, MACHINE_FIELDS } from "../api/options.ts";
 import { machineSuite, type Simulation, type SimulationSuite } from "../api/simulate.ts";
 import { registerSimulation } from "../engine/harness/registry.ts";
@@ -66,10 +69,27 @@ export function simulate<T extends MachineTypes>(name: string, simulation: Simul
 export function simulate(
   name: string,
   simulation: Simulation<MachineTypes> | ProgramSimulation | ClusterSimulation,
+  ...more: unknown[]
 ): AnySuite {
+  if (more.some((one) => one !== undefined))
+    throw new Error('simulate: expected two arguments; only the simulate of "seatrial/vitest" takes runs and a seed');
+  return defineSimulation(name, simulation, simulate);
+}
+
+/** @param called the function that the user has called: this module's `simulate`, or that of `seatrial/vitest` */
+export function defineSimulation(
+  name: string,
+  simulation: Simulation<MachineTypes> | ProgramSimulation | ClusterSimulation,
+  called: (...given: never[]) => unknown,
+): AnySuite {
+  if (typeof name !== "string") throw new Error("simulate: expected a name as the first argument");
+  const [, file, line] = /^(.*):(\d+):\d+$/.exec(placeOfCall(called) ?? "") ?? [];
+  const place = file === undefined ? undefined : { file, line: Number(line) };
+  if (place !== undefined) refuseDroppedProperties(place.file);
   const suite = suiteFor(name, simulation);
   if (simulation.faults?.length) Object.assign(suite, { listedFaults: simulation.faults });
-  registerSimulation(suite);
+  registerSimulation(suite, place);
+  if (place !== undefined) expectUse(suite, place, called !== simulate);
   return suite;
 }
 

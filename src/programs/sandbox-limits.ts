@@ -2,6 +2,7 @@ import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { ConditionContext } from "../api/properties.ts";
 import type { Monitor, MonitorContext, Property } from "../engine/checkers/property.ts";
 import { sharedByRun } from "../engine/checkers/shared-monitor.ts";
+import { checkHooks } from "../engine/harness/monitor-hooks.ts";
 import type { ProcessView } from "../engine/simulator/system.ts";
 import { hasEndedByItself } from "./deployment/ending.ts";
 import { exitMessageOf } from "./program-output.ts";
@@ -55,7 +56,7 @@ function guardProperty<T extends MachineTypes>(property: Property<T>, finderOf: 
         violate: (...report) => void (find() === null && context.violate(...report)),
         isBlocked: () => find() !== null,
       };
-      const monitor = property.monitor(guardedContext);
+      const monitor = checkHooks(property, property.monitor(guardedContext));
       // Conditions may throw on the exports of a program that did not get through its start.
       const unlessBlocked =
         <Args extends unknown[], Result>(call: (...args: Args) => Result) =>

@@ -87,7 +87,7 @@ export function failureFileName({ suite, violation, hash }: Pick<FoundRun, "suit
 
 /** The id of a property as a part of a file name. */
 export function propertySlug(suite: string, id: string): string {
-  return (id.startsWith(`${suite}/`) ? id.slice(suite.length + 1) : id).replace(/[^A-Za-z0-9_-]+/g, "-");
+  return (id.startsWith(`${suite}/`) ? id.slice(suite.length + 1) : id).replace(/[^\p{L}\p{M}\p{N}_-]+/gu, "-");
 }
 
 export function pagePathOf(file: string): string {

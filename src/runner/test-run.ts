@@ -1,30 +1,38 @@
 /**
- * Runs the campaign of a test. It runs in the test's own thread, because a suite that a test file defines exists only
- * there.
+ * Runs the campaigns of tests. A simulation runs in the test's own thread, where Vitest's aliases and mocks apply.
+ * Built-in suites, and simulations with known findings, run on workers, because only those can load a fix.
  */
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Bounds } from "../engine/explorer/types.ts";
+import { scenarioOf } from "../engine/harness/campaign.ts";
 import { caveatsOf, footnotesOf } from "../engine/harness/caveats.ts";
 import { simulationNames } from "../engine/harness/registry.ts";
 import type { CampaignResult } from "../engine/harness/result.ts";
+import { runScenario } from "../engine/harness/run.ts";
 import type { AnySuite } from "../engine/harness/suite.ts";
 import { printable } from "../engine/narration/text.ts";
 import { NO_COLORS, renderText } from "../engine/reporters/text.ts";
 import { walkStepsPerRun, walksOfSuite } from "../engine/searches/walk-budget.ts";
 import type { Base } from "./base/base.ts";
+import { findingsForWorkers, type KnownFinding, loadFindings } from "./bugs/known-findings.ts";
 import { localBackend } from "./campaign/batches.ts";
 import { runSuites, type SuitePlan } from "./campaign/run-suites.ts";
+import type { RunContext } from "./campaign/suite-run.ts";
 import { OutputFiles } from "./failure-files.ts";
-import { savedFailures } from "./loader/corpus.ts";
+import { type CorpusEntry, savedFailures } from "./loader/corpus.ts";
 import { findScenarios } from "./loader/regressions.ts";
-import type { LoadedScenario } from "./loader/scenarios.ts";
 import { UsageError } from "./loader/usage-error.ts";
 import { warn } from "./loader/writing.ts";
+import { outsidePromiseJobs } from "./outside-promises.ts";
 import { Progress } from "./progress.ts";
+import type { RunOptions } from "./run.ts";
 import { inThisThread } from "./tasks/tasks.ts";
 import { planVerification, SEARCH_BYTES_MAX } from "./verify.ts";
+import type { WorkerPool } from "./workers/pool.ts";
 import { tuneV8For } from "./workers/v8-flags.ts";
 
+const RUN_SECONDS_MAX = 600;
 const TEST_RUNS = 100;
 /** The budget of a test of a machine, in the steps of its runs and walks, and the most runs that this may give. */
 const [TEST_STEPS, TEST_RUNS_MAX] = [2_500_000, 1000];
@@ -46,12 +54,54 @@ export interface TestRun {
   readonly reports: string;
   /** The Git revision or the folder whose violations do not fail the test. */
   readonly base?: string | undefined;
+  /** The files of known findings, besides those in `scenarios/findings`. */
+  readonly findings?: readonly string[] | undefined;
 }
 
 /** Runs the corpus and the generated scenarios of a suite, up to the first violation. */
 export async function runTest(suite: AnySuite, test: TestRun): Promise<CampaignResult> {
   const base = test.base ? (await import("./base/base.ts")).findBase(test.base, "SEATRIAL_BASE") : undefined;
   return runPlanned(planTest(suite, test, simulationNames()), test, base);
+}
+
+/** Runs the campaign of `seatrial run --bail` for the built-in suite with this name. */
+export async function runCampaignTest(
+  given: string,
+  options: Omit<RunOptions, "shrink" | "runTimeout"> & Pick<TestRun, "seed" | "reports">,
+): Promise<CampaignResult> {
+  const { planCampaign } = await import("./run.ts");
+  const all = { shrink: true, bail: true, runTimeout: RUN_SECONDS_MAX, ...options };
+  const { plans, modules, findings, base, workers } = await planCampaign([given], options.seed, all);
+  return withWorkers(workers, modules, findings, (pool) => runPlans(plans, options, { pool, modules, findings, base }));
+}
+
+/** Whether the command line would load the same simulation from a test file. It knows no aliases or mocks of Vitest. */
+export async function loadsWithoutVitest({ name }: AnySuite, module: string): Promise<boolean> {
+  const load = (pool: WorkerPool) =>
+    pool.load(name).then(
+      () => true,
+      () => false,
+    );
+  return !hasMocks(module) && (await withWorkers(1, [module], [], load));
+}
+
+function hasMocks(module: string): boolean {
+  return existsSync(module) && /^\s*vi\.(?:mock|doMock)\(/m.test(readFileSync(module, "utf8"));
+}
+
+async function withWorkers<T>(
+  workers: number,
+  suites: readonly string[],
+  findings: readonly KnownFinding[],
+  use: (pool: WorkerPool) => Promise<T>,
+): Promise<T> {
+  const pools = await import("./workers/pool.ts");
+  const pool = new pools.WorkerPool({ workers, suites, findings: findingsForWorkers(findings) });
+  try {
+    return await use(pool);
+  } finally {
+    await pool.close();
+  }
 }
 
 /** Explores a suite exhaustively, up to the first violation. */
@@ -71,30 +121,58 @@ export function verifyInTest(
   );
 }
 
-function runPlanned(
+async function runPlanned(
   planned: SuitePlan,
-  test: Pick<TestRun, "module" | "reports">,
+  test: Pick<TestRun, "module" | "reports" | "findings">,
   base?: Base,
 ): Promise<CampaignResult> {
-  if (planned.suite.walks !== undefined) tuneV8For(planned.suite, planned.plan.verification !== undefined);
-  const pool = inThisThread(planned.suite);
-  return runSuites([planned], {
-    pool,
-    work: localBackend(pool),
+  const { suite, plan } = planned;
+  const [modules, findings] = [[test.module], loadFindings([suite], test.findings)];
+  if (findings.length > 0) {
+    const result = await withWorkers(1, modules, findings, async (pool) =>
+      !hasMocks(test.module) && (await runsAlike(planned, pool))
+        ? runPlans([planned], test, { pool, modules, findings, base })
+        : null,
+    );
+    if (result !== null) return result;
+    warn(printable(`${suite.summary}: known findings do not apply, because ${test.module} needs Vitest to define it`));
+  }
+  if (suite.walks !== undefined) tuneV8For(suite, plan.verification !== undefined);
+  const corpus = planned.corpus.map((entry) => (findings.length > 0 ? withoutExpectedFinding(entry) : entry));
+  return runPlans([{ ...planned, corpus }], test, { pool: inThisThread(suite), modules, findings: [], base });
+}
+
+/** Whether workers can load a suite, and their first run is the same as in this thread. */
+async function runsAlike({ suite, plan }: SuitePlan, pool: WorkerPool): Promise<boolean> {
+  try {
+    const scenario = await outsidePromiseJobs(suite, () => scenarioOf(suite, plan, 0));
+    const { hash } = await pool.run("scenario", { suite: suite.name, scenario });
+    return hash === (await outsidePromiseJobs(suite, () => runScenario(suite, scenario))).hash;
+  } catch {
+    return false;
+  }
+}
+
+function runPlans(
+  plans: readonly SuitePlan[],
+  test: Pick<TestRun, "reports" | "findings">,
+  context: Pick<RunContext, "pool" | "modules" | "findings" | "base">,
+): Promise<CampaignResult> {
+  return runSuites(plans, {
+    ...context,
+    work: localBackend(context.pool),
     output: new OutputFiles(),
     progress: new Progress(),
     signal: new AbortController().signal,
     reports: test.reports,
     failures: join(test.reports, "failures"),
-    modules: [test.module],
-    findings: [],
+    replay: { findings: test.findings },
     bail: true,
     shrink: true,
     selfCheck: false,
     html: false,
     secondsMax: Number.POSITIVE_INFINITY,
-    runSecondsMax: 600,
-    base,
+    runSecondsMax: RUN_SECONDS_MAX,
   });
 }
 
@@ -109,7 +187,7 @@ export function planTest(
   const profile = { ...(suite.profiles["quick"] ?? suite.profiles["smoke"]!), runs: Math.min(runs, TEST_RUNS) };
   const failures = savedFailures([suite], suite, reports);
   const named = findScenarios([suite], suite, { file: module, names });
-  const corpus = [...failures.entries, ...named.entries.map(withoutExpectedFinding)];
+  const corpus = [...failures.entries, ...named.entries];
   const unreadable = [...failures.unreadable, ...named.dropped];
   return { suite, plan: { suite: suite.name, profile, seed, runs, shard: { index: 0, of: 1 } }, corpus, unreadable };
 }
@@ -118,8 +196,8 @@ export function planTest(
  * Removes `expect.finding` from a scenario, because this thread cannot load the fix of a finding. The violation is
  * still checked, but not which finding explains it.
  */
-function withoutExpectedFinding(entry: LoadedScenario): LoadedScenario {
-  if (entry.scenario.expect === undefined) return entry;
+function withoutExpectedFinding(entry: CorpusEntry): CorpusEntry {
+  if (entry.kind === "failure" || entry.scenario.expect === undefined) return entry;
   const { finding: _finding, ...expect } = entry.scenario.expect;
   return { ...entry, scenario: { ...entry.scenario, expect } };
 }
@@ -128,12 +206,14 @@ function withoutExpectedFinding(entry: LoadedScenario): LoadedScenario {
  * Throws an error with the report if the campaign is violated or undecided. If it holds, prints the caveats of the
  * verdict.
  */
-export function assertHolds({ summary }: AnySuite, result: CampaignResult): void {
+export function assertHolds({ summary }: Pick<AnySuite, "summary">, result: CampaignResult): void {
   if (result.verdict !== "holds")
     throw reportError(
       `${printable(summary)}\n${renderText(result, NO_COLORS, { verbose: result.verdict === "violated" })}`,
     );
   for (const caveat of [...caveatsOf(result), ...footnotesOf(result)]) warn(printable(`${summary}: ${caveat}`));
+  for (const { id, title } of result.suites.flatMap(({ knownFindings }) => knownFindings))
+    warn(printable(`${summary}: known finding ${id}: ${title}`));
   for (const { property, explanation, replay } of result.preexisting ?? [])
     warn(
       printable(`${summary}: pre-existing: ${property}: ${explanation}${replay === null ? "" : `. Replay: ${replay}`}`),

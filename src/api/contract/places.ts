@@ -25,7 +25,8 @@ export function placeIn(stack: unknown): string | null {
   const frames = framesOf(stack).filter((frame) => !frame.startsWith("node:"));
   const frame = frames.find((one) => !LIBRARY_FRAME.test(one)) ?? frames[0];
   if (frame === undefined) return null;
-  const path = frame.replace(/^file:\/\//, "").replace(/\?[^:]*/, "");
+  const plain = frame.replace(/\?[^:]*/, "");
+  const path = plain.startsWith("file://") ? decodeURIComponent(plain.slice("file://".length)) : plain;
   const folder = `${globalThis.process?.cwd?.()}/`;
   return path.startsWith(folder) ? path.slice(folder.length) : path;
 }
@@ -33,6 +34,13 @@ export function placeIn(stack: unknown): string | null {
 /** Returns the position of the user's code that is running. */
 export function currentPlace(): string | null {
   return placeIn(new Error().stack);
+}
+
+/** Returns the position of the user's code that has called a running function. */
+export function placeOfCall(called: (...given: never[]) => unknown): string | null {
+  const trace: { stack?: string } = {};
+  Error.captureStackTrace?.(trace, called);
+  return placeIn(trace.stack);
 }
 
 /** Whether the running trap was called by the user's own code, and not by a library or by Node. */

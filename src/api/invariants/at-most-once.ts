@@ -1,7 +1,7 @@
 import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Property } from "../../engine/checkers/property.ts";
 import { truncate } from "../../engine/narration/text.ts";
-import { always, type ConditionArguments } from "../properties.ts";
+import { type ConditionArguments, monitorCondition } from "../properties.ts";
 import { guardFunction, type InvariantOptions, identityOf, itemsOf, nameIn, propertyMistake } from "./functions.ts";
 
 /**
@@ -28,7 +28,7 @@ export function atMostOnce<T extends MachineTypes>(
     required: true,
     dependsOn: "state",
     monitor: (context) =>
-      always<T>(name, (...seen) => {
+      monitorCondition<T>(context, "always", name, (...seen) => {
         const items = itemsOf(name, read(...seen) ?? []);
         if (items.length > 0) context.reach();
         const found = new Set<string>();
@@ -40,6 +40,6 @@ export function atMostOnce<T extends MachineTypes>(
           found.add(identity);
         }
         return true;
-      }).monitor(context),
+      }),
   };
 }

@@ -2,7 +2,7 @@ import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Property } from "../../engine/checkers/property.ts";
 import { truncate } from "../../engine/narration/text.ts";
 import { type AnswerOf, type ClientCall, historyOf } from "../clients/history.ts";
-import { type ConditionArguments, eventually } from "../properties.ts";
+import { type ConditionArguments, monitorCondition } from "../properties.ts";
 import { guardFunction, type InvariantOptions, identityOf, itemsOf, nameIn } from "./functions.ts";
 
 /**
@@ -30,7 +30,7 @@ export function noLostWrites<T extends MachineTypes>(
     required: true,
     dependsOn: "state",
     monitor: (context) =>
-      eventually<T>(name, (...seen) => {
+      monitorCondition<T>(context, "eventually", name, (...seen) => {
         const acknowledged = historyOf(context).calls.flatMap((call) => {
           const write = call.outcome === "ok" ? readWrite(call as Parameters<typeof writeOf>[0]) : undefined;
           return write === undefined || write === null || write === false ? [] : [{ call, write: identityOf(write) }];
@@ -46,6 +46,6 @@ export function noLostWrites<T extends MachineTypes>(
         const { call, write } = lost[0]!;
         const count = `${lost.length} of ${acknowledged.length} acknowledged writes`;
         return `${truncate(write)} is lost, though ${call.host} acknowledged it (${call.id}); lost: ${count}; stored: ${truncate(`[${[...found]}]`, 120)}`;
-      }).monitor(context),
+      }),
   };
 }

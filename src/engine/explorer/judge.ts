@@ -219,7 +219,10 @@ function hasOnlyHooksWithoutInput(
   const allowed = kind === "eventually" ? ["pending"] : dependsOn === "history" ? ["atEnd"] : ["onStep", "onBoot"];
   const isPlain = Object.getPrototypeOf(monitor) === Object.prototype;
   return (
-    isPlain && Object.keys(monitor).every((hook) => allowed.includes(hook)) && onStep === onBoot && !onStep?.length
+    isPlain &&
+    Object.keys(monitor).every((hook) => hook === "remarks" || allowed.includes(hook)) &&
+    onStep === onBoot &&
+    !onStep?.length
   );
 }
 

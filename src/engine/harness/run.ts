@@ -14,6 +14,7 @@ import { noticeEvent } from "../simulator/trace.ts";
 import { World } from "../simulator/world.ts";
 import type { ClientTally } from "./client-tally.ts";
 import { ConditionError } from "./condition-error.ts";
+import { checkHooks } from "./monitor-hooks.ts";
 import type { Scenario } from "./scenario.ts";
 import { agendaOf } from "./schedules.ts";
 import { type AnySuite, DEFAULT_SETTLE, type RunClients } from "./suite.ts";
@@ -218,7 +219,7 @@ class Run<T extends MachineTypes> {
     if (this.#agenda instanceof ScriptedAgenda)
       this.#agenda.attach(this.#world, (index) => suite.perform(this.#world, workload[index], index, null));
     this.#clients = suite.clients?.(this.#world, scenario);
-    this.#monitors = watched.map((property) => ({ property, monitor: this.#watch(property) }));
+    this.#monitors = watched.map((property) => ({ property, monitor: checkHooks(property, this.#watch(property)) }));
     this.#awaited = this.#monitors.filter(({ monitor }) => monitor.pending !== undefined);
     this.#faults = new FaultInjector(this.#world);
   }

@@ -6,7 +6,7 @@ import type { ProcessId } from "../../../models/kernel/index.ts";
 import type { ClientCall } from "../../api/clients/history.ts";
 import { historyOf } from "../../api/clients/history.ts";
 import { linearizable } from "../../api/invariants/linearizable.ts";
-import { eventually, type RunningProcess } from "../../api/properties.ts";
+import { monitorCondition, type RunningProcess } from "../../api/properties.ts";
 import { registerModel } from "../../engine/checkers/models/register.ts";
 import type { MonitorContext, Property } from "../../engine/checkers/property.ts";
 import { fc } from "../../engine/harness/fast-check.ts";
@@ -177,7 +177,7 @@ function lastWriteSurvives(answers: Answers, remarks: readonly string[]): Proper
         context.reach();
         return findLoss(reads, writes) ?? true;
       };
-      const monitor = eventually<ProgramTypes>(id, condition).monitor(context);
+      const monitor = monitorCondition<ProgramTypes>(context, "eventually", id, condition);
       return {
         ...monitor,
         isWaiting: () => unread !== null && context.now() - unread.sinceUs < FIRST_VALUE_US,

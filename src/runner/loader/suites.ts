@@ -1,12 +1,13 @@
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { takeSimulations } from "../../engine/harness/registry.ts";
+import { takeSimulations, whileLoading } from "../../engine/harness/registry.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
 import { BUILT_IN_NAMES, importOwn, loadBuiltIn, SUITE_DEFAULTS } from "./built-in.ts";
 import { acceptProjectOf, registerHooks } from "./hooks/typescript.mjs";
 import { defineSimulationOf, isSimulationFile } from "./simulation-file.ts";
+import { checkExports, refuseEqualNames } from "./suite-checks.ts";
 import { UsageError } from "./usage-error.ts";
 
 interface SuitesModule {
@@ -22,7 +23,7 @@ interface SuitesModule {
  * names,
  *   or if one is unknown.
  * @param query added to the URL of each module, so that it is loaded with edits (see edit-hooks.mjs)
- * @throws UsageError when a module has no suites
+ * @throws UsageError when a module has no suites, or two suites of the user have the same name
  */
 export async function loadSuites(
   modules: readonly string[],
@@ -32,8 +33,10 @@ export async function loadSuites(
   // Load the built-in suites first. The user's modules may be TypeScript, and once that is enabled, every module takes
   // longer to load.
   const all = names.length === 0 ? await loadBuiltIn(BUILT_IN_NAMES, query) : null;
-  const own: AnySuite[] = [];
-  for (const module of modules) own.push(...(await suitesIn(module, query)));
+  const defined: { suite: AnySuite; module: string }[] = [];
+  for (const module of modules) for (const suite of await suitesIn(module, query)) defined.push({ suite, module });
+  if (query === "") refuseEqualNames(defined);
+  const own = defined.map(({ suite }) => suite);
   const wanted = names.filter((name) => !own.some((suite) => suite.name === name));
   const areKnown = wanted.every((name) => BUILT_IN_NAMES.includes(name));
   const builtIn = all ?? (await loadBuiltIn(areKnown ? wanted : BUILT_IN_NAMES, query));
@@ -65,11 +68,11 @@ export async function suitesIn(module: string, query = ""): Promise<readonly Any
   takeSimulations();
   try {
     if (isSimulationFile(file)) {
-      if (!simulations.has(url)) await defineSimulationOf(module, query);
+      if (!simulations.has(url)) await whileLoading(() => defineSimulationOf(module, query));
     } else {
       await acceptProjectOf(file);
       acceptTestsIn(file);
-      loaded = (await import(url)) as SuitesModule;
+      loaded = (await whileLoading(() => import(url))) as SuitesModule;
       if (Array.isArray(loaded.SUITES))
         loaded = { SUITES: loaded.SUITES.map((await importOwn(SUITE_DEFAULTS, query)).completeSuite) };
     }
@@ -85,7 +88,11 @@ export async function suitesIn(module: string, query = ""): Promise<readonly Any
   const exported = loaded.SUITES ?? [];
   if (!Array.isArray(exported) || exported.length + known.length === 0)
     throw new UsageError(`${module}: expected the module to call simulate, or to export SUITES, an array of suites`);
-  return [...new Set([...exported, ...known])];
+  // An exported copy of a simulation replaces the original, unless the copy has another name.
+  const isCopied = ({ name, schema }: AnySuite) => exported.some((one) => one?.name === name && one.schema === schema);
+  const suites = [...new Set([...exported, ...known.filter((suite) => !isCopied(suite))])];
+  checkExports(module, loaded, suites);
+  return suites;
 }
 
 /** Whether this thread has loaded these modules, and knows that none of them defines a simulation with a cluster. */

@@ -1,5 +1,6 @@
 // The entry point of a worker thread. It returns errors as values, so if the pool throws, the thread itself has died.
-import { workerData } from "node:worker_threads";
+import process from "node:process";
+import { parentPort, workerData } from "node:worker_threads";
 import { useCompileCache } from "../loader/hooks/cache.mjs";
 import { acceptEdits } from "../loader/hooks/edits.mjs";
 import { isCheckout, needsSourceHooks, preloadEntry } from "../loader/hooks/typescript.mjs";
@@ -39,6 +40,19 @@ export default async function run({ kind, input }) {
     return { error: describe(error), errorName: error instanceof Error ? error.name : "Error" };
   }
 }
+
+// A BlockingWorker has no pool. Its thread waits for the shared integer, and then reads the answer.
+if (workerData.isBlocking)
+  parentPort?.on("message", async ({ input, port, done }) => {
+    const wake = () => {
+      Atomics.store(done, 0, 1);
+      Atomics.notify(done, 0);
+    };
+    process.once("exit", wake);
+    port.postMessage(await run({ kind: "call", input: /** @type {never} */ (input) }));
+    process.off("exit", wake);
+    wake();
+  });
 
 // Formats an error like describeError in harness/campaign.ts. That cannot be used here, because its module may be the
 // one that failed to load.

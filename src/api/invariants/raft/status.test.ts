@@ -51,7 +51,12 @@ test.each([[3], [{ withoutlog: () => null }], [{ status: () => null, snapshot: t
 test("without a log, elections are checked, and nothing about logs is claimed", () => {
   const raft = { withoutLog: () => ({ term: 1, role: "leader" as const }) };
   expect(problemsWith(raft, ["a", "b", "c"])).toEqual(["raft-election-safety in run 0: a and b both lead term 1"]);
-  const { properties } = simulate<SmallRaft>("x", { machine: smallRaft, processes: {}, raft, properties: [] });
+  const { properties } = simulate<SmallRaft>("x", {
+    machine: smallRaft,
+    processes: { a: { id: "a", peers: [] } },
+    raft,
+    properties: [],
+  });
   expect(properties.map(({ id }) => id).join()).not.toMatch(/log|commit|append|completeness/);
 });
 

@@ -3,10 +3,11 @@ import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { ProcessId } from "../../../../models/kernel/index.ts";
 import { clusterLedgerOf } from "../../../../properties/cluster/ledger.ts";
 import { type ClientRequest, requestSchema } from "../../../api/clients/requests.ts";
-import { toKebabCase } from "../../../api/names.ts";
+import { toKebabCase, withIdsIn } from "../../../api/names.ts";
 import { type ConditionContext, runningProcesses } from "../../../api/properties.ts";
 import type { Monitor, MonitorContext, Property } from "../../../engine/checkers/property.ts";
 import { combineMonitors } from "../../../engine/checkers/shared-monitor.ts";
+import { checkHooks } from "../../../engine/harness/monitor-hooks.ts";
 import { requestId } from "../../../engine/harness/run.ts";
 import type { Scenario } from "../../../engine/harness/scenario.ts";
 import { integer, renderPath, validate, withDefault } from "../../../engine/harness/schema.ts";
@@ -158,7 +159,7 @@ export function clusterParts(
     );
     const assertions = bundles.flatMap(assertionsIn) as unknown as readonly Property<OperatorTypes>[];
     const guarded = bundle === null ? seeing : guardProperties([...seeing, ...assertions].map(guardUnanswered));
-    return guarded.map((property) => ({ ...property, id: `${id}/${toKebabCase(property.id)}` }));
+    return withIdsIn(id, guarded);
   };
   const systemOf = (scenario: OperatorScenario, hosts: readonly ProcessId[] = ids, wrap?: ServerWrapper) => {
     const programs = hosts.map((host) => ({
@@ -283,7 +284,7 @@ function clusterMonitor(
     );
   const view = { content: clusterViewOf(ledger, programs), changes: ["application", PROGRAM_FIELD] };
   const seen: ConditionContext<OperatorTypes> = { ...context, view };
-  const own = property.monitor(seen);
+  const own = checkHooks(property, property.monitor(seen));
   const monitor = ledger.with(own as unknown as Monitor<ClusterTypes>) as unknown as Monitor<OperatorTypes>;
   return combineMonitors(monitor, { remarks: () => remarksOnWebhooks(view.content) });
 }

@@ -1,0 +1,142 @@
+// biome-ignore-all lint: the conditions have mistakes on purpose
+import assert from "node:assert";
+import { describe, expect, test } from "vitest";
+import { scenarioOf } from "../../engine/harness/campaign.ts";
+import { always, eventually, runScenario, simulate, sometimes } from "../../index.ts";
+import { lineOfDroppedProperty } from "./dropped-properties.ts";
+
+type Condition = (nodes: any[]) => any;
+
+const machine = {
+  boot: () => ({ state: { count: 0, status: "up and running" }, effects: [] }),
+  step: (state: any) => ({ state: { ...state, count: state.count + 1 }, effects: [] }),
+  disk: { empty: null, write: () => null, pieces: (record: unknown) => [record] },
+};
+const options = { machine, processes: { a: {} }, request: () => ({}), faults: [], settleMs: 100, properties: [] };
+const define = (more: object, name = "s") => simulate<any>(name, { ...options, ...more });
+
+/** The verdict of one run with its remarks and situations, or the message of the error. */
+function outcomeOf(property: () => unknown): string {
+  try {
+    const suite = define({ properties: [property()] });
+    const scenario = scenarioOf(suite, { seed: 1, profile: suite.profiles["smoke"]! }, 0);
+    const { verdict, reached, remarks = [] } = runScenario(suite, scenario);
+    return [verdict.kind, ...reached, ...remarks].join(" ");
+  } catch (error) {
+    return String(error);
+  }
+}
+
+const isZero = ({ state }: any) => state.count === 0;
+const isNegative = ({ state }: any) => state.count < 0;
+const checkOne = (node: any) => assert(!isNegative(node));
+
+describe("the result of a condition", () => {
+  // biome-ignore format: one row for each mistake
+  test.each<[any, Condition, string | RegExp]>([
+    [always, (nodes) => nodes.map(isNegative), /returns a list: .*mistakes\.test\.ts:\d+/],
+    [always, (nodes) => nodes.filter((node) => !isZero(node)).map(({ id }) => `${id} is not zero`), "returns a list"],
+    [always, (nodes) => ({ ok: nodes.every(isZero) }), "returns an object"],
+    [always, () => isZero, "returns a function"],
+    [always, (nodes) => { nodes.every(isZero); }, "cannot fail"],
+    [always, (nodes) => { const seen = new Set(); seen.add(nodes); seen.size === 0; }, "cannot fail"],
+    [always, (nodes) => nodes.forEach((node) => { return node.state.count === 0; }), "cannot fail"],
+    [always, (nodes) => (nodes.every(isZero) ? true : null), "cannot fail"],
+    [always, (nodes) => nodes.every((node) => isZero(node) || "not zero"), "returns a sentence to every"],
+    [always, (nodes) => nodes.every(async (node) => isZero(node)), "passes an async function to every"],
+    [always, (nodes) => !nodes.some(({ state }) => { state.count > 0; }), "without a return to some"],
+    [always, (nodes) => expect(nodes.every(isZero)), "calls no matcher"],
+    [always, (nodes) => { expect(nodes.every(isZero)).toBeTruthy; }, "calls no matcher"],
+    [always, (nodes) => console.assert(nodes.every(isZero)), "console.assert"],
+    [always, (nodes) => !nodes.some((node) => node.count > 0), "read state.count"],
+    [always, (nodes) => !nodes.some(({ state }) => state.cuont > 0), /^holds .*state.cuont.*did you mean count/],
+    [always, (nodes) => { isZero(nodes[0]); }, /^holds .* never returned true/],
+    [eventually, (nodes) => nodes.filter(isNegative).length, "returns a number"],
+    [eventually, (nodes) => nodes.find(isNegative), "violated"],
+    [eventually, (nodes) => nodes.filter(isNegative), "violated"],
+    [eventually, (nodes) => nodes.find(isNegative)?.id.startsWith("a"), "violated"],
+    [eventually, (nodes) => { const one = nodes.find(isNegative); return one && one.id === "a"; }, "violated"],
+    [sometimes, (nodes) => nodes.some(isNegative) || "none", "returns a sentence"],
+    [sometimes, (nodes) => nodes.findIndex(isNegative), "returns a number"],
+    [sometimes, (nodes) => nodes.filter(isNegative), /^holds$/],
+    [sometimes, (nodes) => nodes.map(isNegative), /^holds$/],
+  ])("does not hide mistake %#", (kind, condition, outcome) => {
+    expect(outcomeOf(() => kind("p", condition))).toMatch(outcome);
+  });
+
+  // biome-ignore format: one row for each form
+  test.each<[Condition, RegExp?]>([
+    [(nodes) => expect(nodes.some(isNegative)).toBe(false)],
+    [(nodes) => expect(nodes).to.have.length(1)],
+    [(nodes) => nodes.map((node) => assert.ok(!isNegative(node)))],
+    [(nodes) => { for (const node of nodes) if (isNegative(node)) return `${node.id} is negative`; return; }],
+    [(nodes) => nodes.find(isNegative) && "one is negative"],
+    [(nodes) => nodes.find(isNegative)?.id ?? null],
+    [(nodes) => nodes.every(({ state }) => structuredClone(state).count >= (state.optional ?? 0))],
+    [(nodes) => nodes.forEach(checkOne), /^holds /],
+    [(nodes) => { for (const node of nodes) checkOne(node); }, /^holds /],
+    [(nodes) => nodes.map((node) => isNegative(node) && "negative").find(Boolean), /^holds /],
+  ])("keeps correct form %# passing", (condition, outcome = /^holds$/) => {
+    for (const kind of [always, eventually]) expect(outcomeOf(() => kind<any>("p", condition as never))).toMatch(outcome);
+  });
+
+  test.each<Condition>([(nodes) => nodes.find(isZero), (nodes) => nodes.length, (nodes) => nodes[0].state.status])(
+    "may be the data that a situation has found: %#",
+    (condition) => expect(outcomeOf(() => sometimes<any>("p", condition as never))).toBe("holds s/p"),
+  );
+});
+
+test.each([
+  [{ onstep() {} }, "unknown hook onstep (did you mean onStep?)"],
+  [{ check() {} }, "unknown hook check"],
+  [{ async atEnd() {} }, "must be synchronous"],
+  [false, "is not an object with hooks"],
+])("a monitor whose hook has no effect is refused: %#", (monitor, message) => {
+  expect(outcomeOf(() => ({ id: "p", kind: "always", source: "", monitor: () => monitor }))).toContain(message);
+});
+
+test("each property gets an id of its own, in any script", () => {
+  const properties = ["n > 0", "n < 0", "n 0 2", "リーダー は一人", "größer"].map((name) =>
+    sometimes(name, () => true),
+  );
+  const ids = define({ properties }, "選挙").properties.map(({ id }) => id);
+  expect(ids.slice(1)).toEqual(["n-0", "n-0-3", "n-0-2", "リーダー-は一人", "gr-er"].map((id) => `選挙/${id}`));
+});
+
+const properties = [always("false", () => false)];
+
+test.each([
+  [{ machine: { ...machine, invariants: properties } }, "machine.invariants: has no effect here"],
+  [{ machine: { ...machine, chaosMs: 9000 } }, "move it to the option chaosMs"],
+  [{ processes: { a: { properties } } }, "processes.a.properties: has no effect here"],
+  [{ processes: { a: {}, request: options.request }, request: undefined }, "processes.request: has no effect here"],
+  [{ processes: {} }, "expected one or more processes"],
+  [{ requestTo: [] }, "no request would be sent"],
+])("an option without an effect is refused: %#", (more, message) => {
+  expect(() => define(more)).toThrow(message);
+});
+
+test("an argument without an effect is refused", () => {
+  expect(() => (simulate as any)("s", options, properties)).toThrow("expected two arguments");
+  expect(() => (always as any)("p", isZero, isNegative)).toThrow("would be ignored");
+});
+
+test("a machine without properties says so", () => {
+  expect(define({}).campaign).toContain("only an exception");
+  expect(define({ properties }).campaign).toBeUndefined();
+});
+
+test.each([
+  ['always("a", f);', 2],
+  ['const a = always<T>("a", f);', 2],
+  ['const list = [\n  // why\n  always("a", f)];', 4],
+  ['list.concat([always("a", f)]);', 2],
+  ['simulate("s", { properties: [always("a", f) && always("b", g)] });', 2],
+  ['simulate("s", { properties: [a], properties: [b] });', 2],
+  ['export const a = always("a", f);', null],
+  ['const a = always("a", f); simulate("s", { properties: isLong ? [a] : [] });', null],
+  ['const make = () => always("a", f); list.push(isLong && always("b", g));', null],
+  ["eventually(isReady);", null],
+])("finds the line of a property that no simulation gets: %s", (code, line) => {
+  expect(lineOfDroppedProperty(`import { always, simulate } from "seatrial";\n${code}`)).toBe(line);
+});

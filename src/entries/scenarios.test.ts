@@ -1,0 +1,35 @@
+import { expect, test } from "vitest";
+import { SUITES } from "../../test/fixtures/verdicts.ts";
+import { fc } from "../engine/harness/fast-check.ts";
+import { suiteNamed } from "../runner/loader/suites.ts";
+import { assertScenario, scenarios } from "./scenarios.ts";
+
+function propertyOf(name: string, options = {}) {
+  const suite = suiteNamed(SUITES, name);
+  return fc.property(scenarios(suite), (scenario) => assertScenario(suite, scenario, options));
+}
+
+test("the seed of fast-check decides the scenarios, and each has its own seed", () => {
+  const sample = (seed: number) => fc.sample(scenarios(SUITES[0]!), { seed, numRuns: 4 });
+  expect(sample(-1)).toEqual(sample(-1));
+  expect(new Set([...sample(-1), ...sample(2)].map(({ seed }) => seed)).size).toBe(8);
+});
+
+test("fast-check shrinks a violation, and its path leads to the same scenario", () => {
+  const found = fc.check(propertyOf("violated", { properties: ["no commit"] }), { seed: 1 });
+  expect(found.numShrinks).toBeGreaterThan(0);
+  expect(found.counterexample).toMatchObject([{ faults: [], workload: [{ kind: "request" }] }]);
+  expect(String(found.errorInstance)).toMatch(/VIOLATED violated\/no-commit.*\nReplay: npx seatrial replay --inline/);
+  const again = fc.check(propertyOf("violated"), { seed: 1, path: found.counterexamplePath!, endOnFailure: true });
+  expect([again.numRuns, again.counterexample]).toEqual([1, found.counterexample]);
+});
+
+test.each([
+  ["undecided", {}, "UNDECIDED"],
+  ["throwing", {}, "throws TypeError"],
+  ["holding", { properties: [] }, "would check nothing"],
+  ["holding", { properties: ["holding/ture"] }, "did you mean holding/true?"],
+  ["holding", { property: "true" }, "property: unknown field"],
+])("%s with %j does not pass", (name, options, message) => {
+  expect(String(fc.check(propertyOf(name, options), { seed: 1, endOnFailure: true }).errorInstance)).toContain(message);
+});

@@ -1,0 +1,81 @@
+/** The functions that state a suite's properties as ordinary fast-check tests. */
+import * as Schema from "effect/Schema";
+import { currentTestFile } from "../api/mistakes/unused-simulations.ts";
+import { toKebabCase } from "../api/names.ts";
+import { checkArgument, listOf } from "../api/options.ts";
+import type { Arbitrary } from "../engine/harness/fast-check.ts";
+import { placeOfSimulation } from "../engine/harness/registry.ts";
+import type { Scenario } from "../engine/harness/scenario.ts";
+import { ScenarioArbitrary } from "../engine/harness/scenario-arbitrary.ts";
+import type { AnySuite } from "../engine/harness/suite.ts";
+import { didYouMean } from "../engine/narration/nearest.ts";
+import { printable } from "../engine/narration/text.ts";
+import { ScenarioAsserter } from "../runner/scenario-assertion.ts";
+
+/** The options of {@link scenarios}. */
+export interface ScenariosOptions {
+  /** The profile that limits the size of a scenario [quick]. */
+  readonly profile?: string;
+}
+
+/**
+ * Returns a fast-check arbitrary of the scenarios of a suite or a simulation. Each scenario has its own seed for the
+ * simulator. A scenario shrinks to fewer and simpler faults, operations and processes.
+ *
+ *     fc.assert(fc.property(scenarios(raftSuite), (scenario) => assertScenario(raftSuite, scenario)));
+ */
+export function scenarios<S extends AnySuite>(
+  suite: S,
+  options: ScenariosOptions = {},
+): Arbitrary<S["schema"]["Type"]> {
+  checkSuite("scenarios", suite);
+  const names = Object.keys(suite.profiles);
+  checkArgument("scenarios", { profile: Schema.optional(Schema.Literals(names)) }, options);
+  return new ScenarioArbitrary(suite, suite.profiles[options.profile ?? "quick"] ?? suite.profiles[names[0]!]!);
+}
+
+/** The options of {@link assertScenario}. */
+export interface AssertScenarioOptions {
+  /** The ids or names of the `always` and `eventually` properties to check. Defaults to all properties. */
+  readonly properties?: readonly string[];
+}
+
+const ASSERT_FIELDS = { properties: Schema.optional(listOf("a list of the ids of properties", Schema.String)) };
+
+/** The built-in properties without which a machine's exception or a sandbox's limit would go unnoticed. */
+const ALWAYS_CHECKED = /\/(?:no-process-throws|every-step-returns)$/;
+
+const asserters = new WeakMap<AnySuite, ScenarioAsserter>();
+
+/**
+ * Runs a scenario, and throws if it violates a property or is undecided. A violation that a known finding explains is
+ * only printed. WARNING: a single run need not reach a `sometimes` property; only a campaign checks those.
+ */
+export function assertScenario(suite: AnySuite, scenario: Scenario, options: AssertScenarioOptions = {}): void {
+  checkSuite("assertScenario", suite);
+  if (typeof scenario?.suite !== "string" || ![suite.name, suite.basedOn].includes(scenario.suite))
+    throw new Error(printable(`assertScenario: expected a scenario of ${suite.name} as the second argument`));
+  checkArgument("assertScenario", ASSERT_FIELDS, options);
+  if (!asserters.has(suite))
+    asserters.set(suite, new ScenarioAsserter(suite, currentTestFile() ?? placeOfSimulation(suite)?.file));
+  asserters.get(suite)!.assert(scenario, options.properties === undefined ? null : idsOf(suite, options.properties));
+}
+
+function idsOf({ name, properties }: AnySuite, wanted: readonly string[]): readonly string[] {
+  if (wanted.length === 0) throw new Error("assertScenario: properties: an empty list would check nothing");
+  const known = properties.filter(({ kind }) => kind !== "sometimes");
+  const ids = known.map(({ id }) => id);
+  const chosen = wanted.flatMap((one) => {
+    const ofName = `${name}/${toKebabCase(one)}`;
+    const found = known.filter(({ id, kind, source }) => id === one || id === ofName || source === `${one} (${kind})`);
+    if (found.length > 0) return found.map(({ id }) => id);
+    const problem = `${name} has no always or eventually property ${one}${didYouMean(one, ids)}`;
+    throw new Error(printable(`assertScenario: properties: ${problem}`));
+  });
+  return [...chosen, ...ids.filter((id) => ALWAYS_CHECKED.test(id))];
+}
+
+function checkSuite(caller: string, suite: AnySuite): void {
+  if (typeof suite?.system !== "function")
+    throw new Error(`${caller}: expected a suite, such as raftSuite or the result of simulate, as the first argument`);
+}

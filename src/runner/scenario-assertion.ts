@@ -1,0 +1,124 @@
+/** Runs a single scenario as an assertion, for tests in which fast-check generates and shrinks the scenarios. */
+import { workerData } from "node:worker_threads";
+import { runAudited } from "../engine/harness/audit.ts";
+import { fc } from "../engine/harness/fast-check.ts";
+import { candidateFindings } from "../engine/harness/known-findings.ts";
+import { type RunResult, runScenario } from "../engine/harness/run.ts";
+import type { Scenario } from "../engine/harness/scenario.ts";
+import { shrunkFrom } from "../engine/harness/scenario-arbitrary.ts";
+import type { AnySuite } from "../engine/harness/suite.ts";
+import { printable } from "../engine/narration/text.ts";
+import { findingsForWorkers, loadFindings } from "./bugs/known-findings.ts";
+import { BUILT_IN_NAMES } from "./loader/built-in.ts";
+import { refuseIgnoredEdits } from "./loader/edited-sources.ts";
+import { PatchedSuites } from "./loader/patched-suites.ts";
+import { withOnlyProperties } from "./loader/suites.ts";
+import { warn } from "./loader/writing.ts";
+import { outsidePromiseJobs } from "./outside-promises.ts";
+import { ReplayCommands } from "./replay/command.ts";
+import { type PatchedFinding, ViolationAttributor } from "./tasks/attribution.ts";
+import { redactError, redactorFor, redactResult } from "./tasks/redaction.ts";
+import { reportError } from "./test-run.ts";
+import { BlockingWorker } from "./workers/blocking.ts";
+
+/** A failed run that a worker repeats with the fixes of known findings. */
+interface FailedRun {
+  readonly modules: readonly string[];
+  readonly suite: string;
+  readonly findings: readonly PatchedFinding[];
+  readonly properties: readonly string[] | null;
+  readonly scenario: Scenario;
+  readonly hash: string;
+  readonly property: string;
+}
+
+export class ScenarioAsserter {
+  readonly #suite: AnySuite;
+  readonly #modules: readonly string[];
+  /** The property that each failed scenario has violated. */
+  readonly #violated = new WeakMap<Scenario, string>();
+  readonly #printed = new Set<string>();
+  #findings: readonly PatchedFinding[] | undefined;
+  #worker: BlockingWorker | undefined;
+
+  /** @param module the file from which the command line can load a suite that is not built in */
+  constructor(suite: AnySuite, module: string | undefined) {
+    refuseIgnoredEdits();
+    this.#suite = suite;
+    this.#modules = module === undefined || BUILT_IN_NAMES.includes(suite.name) ? [] : [module];
+  }
+
+  /** Throws unless the properties with these ids hold, or known findings explain their violation. */
+  assert(given: Scenario, properties: readonly string[] | null): void {
+    const parent = shrunkFrom(given);
+    const wanted = parent && this.#violated.get(parent);
+    // The copy lacks the method with which fast-check prints a scenario.
+    const scenario = { ...given };
+    let result: RunResult;
+    try {
+      result = runAudited(this.#suite, scenario, properties === null ? {} : { properties });
+    } catch (error) {
+      fc.pre(wanted === undefined);
+      throw redactError(error, redactorFor(this.#suite, scenario));
+    }
+    if (result.verdict.kind !== "holds") result = redactResult(result, redactorFor(this.#suite, scenario));
+    const { verdict, hash, remarks = [] } = result;
+    if (verdict.kind === "holds") return void (parent ?? this.#printOnce(remarks));
+    // Shrinking must not turn a violation into that of another property, or into an undecided run.
+    fc.pre(wanted === undefined || (verdict.kind === "violated" && verdict.violation.property === wanted));
+    // A replay checks all properties, and so may end earlier, with another hash.
+    const run = { scenario, hash: properties === null ? hash : undefined };
+    if (verdict.kind === "unknown") throw this.#failure([`UNDECIDED: ${verdict.reason}`], run);
+    const { property, explanation } = verdict.violation;
+    const lines = [`VIOLATED ${property}: ${explanation}`];
+    try {
+      const known = this.#explain({ scenario, properties, hash, property });
+      if (known !== null) return void this.#printOnce(known.map((id) => `known finding ${id} violates ${property}`));
+    } catch (error) {
+      lines.push(`Known findings were not applied: ${(error as Error).message.split("\n")[0]}`);
+    }
+    this.#violated.set(given, property);
+    throw this.#failure(lines, run);
+  }
+
+  #explain(run: Omit<FailedRun, "modules" | "suite" | "findings">): readonly string[] | null {
+    this.#findings ??= findingsForWorkers(loadFindings([this.#suite]));
+    // A module that asserts while it is loaded would otherwise start one worker from another, without end.
+    if (candidateFindings(this.#findings, run.property).length === 0 || workerData?.isBlocking) return null;
+    this.#worker ??= new BlockingWorker(this.#modules);
+    const argument: FailedRun = { ...run, modules: this.#modules, suite: this.#suite.name, findings: this.#findings };
+    return this.#worker.call({ module: import.meta.url, name: explainRun.name, argument }) as readonly string[] | null;
+  }
+
+  #failure(lines: readonly string[], run: Parameters<ReplayCommands["forScenario"]>[0]): Error {
+    const replay = new ReplayCommands(this.#suite, { modules: this.#modules }).forScenario(run, false);
+    return reportError([...lines, ...(replay === null ? [] : [`Replay: ${replay}`])].map(printable).join("\n"));
+  }
+
+  #printOnce(remarks: readonly string[]): void {
+    for (const remark of remarks) {
+      if (!this.#printed.has(remark)) warn(printable(`${this.#suite.name}: ${remark}`));
+      this.#printed.add(remark);
+    }
+  }
+}
+
+let patched: PatchedSuites | undefined;
+
+/**
+ * Runs in the worker. Returns the ids of the known findings that explain a violation, or null.
+ *
+ * @public
+ */
+export async function explainRun(run: FailedRun): Promise<readonly string[] | null> {
+  patched ??= new PatchedSuites(run.modules);
+  const suite: PatchedSuites["suite"] = async (...variant) =>
+    withOnlyProperties(await patched!.suite(...variant), run.properties);
+  const original = await suite(run.suite);
+  const { verdict, hash } = await outsidePromiseJobs(original, () => runScenario(original, run.scenario));
+  if (verdict.kind !== "violated" || verdict.violation.property !== run.property || hash !== run.hash)
+    throw new Error("the scenario runs differently outside the test, which may have changed or mocked the suite");
+  const attributor = new ViolationAttributor({ suite }, run.suite, run.findings, null);
+  const attribution = await attributor.attribute(run.scenario, verdict.violation);
+  return attribution.kind === "known" ? attribution.findings : null;
+}

@@ -1,0 +1,157 @@
+/** Tests and simulations in a project that has installed the package, under Vitest, Node and the command line. */
+import { rmSync } from "node:fs";
+import process from "node:process";
+import { split } from "shlex";
+import { beforeAll, expect, test } from "vitest";
+import { InstalledProject } from "../test/package.ts";
+
+const TALLY = `import { always } from "seatrial";
+export const tally = {
+  machine: {
+    boot: () => ({ state: { count: 0 }, effects: [] }),
+    step: ({ count }) => ({ state: { count: count + 1 }, effects: [] }),
+    disk: { empty: null, write: (disk) => disk, pieces: (record) => [record] },
+  },
+  processes: { a: {} },
+  request: () => ({ kind: "add" }),
+  properties: [always("stays zero", (nodes) => nodes.every(({ state }) => state.count === 0))],
+};
+export const sound = { ...tally, properties: [always("true", () => true)] };`;
+
+let project: InstalledProject;
+
+function write(file: string, entry: string, code: string, machine = "./tally.mjs"): void {
+  project.write(
+    file,
+    `import { always, simulate } from "${entry}";\nimport { sound, tally } from "${machine}";\n${code}`,
+  );
+}
+
+function writeFinding(suite: string, replace: string): void {
+  const edits = [{ file: "tally.mjs", find: "count + 1", replace }];
+  const about = { id: suite, title: "It counts", reference: "none", affects: "all versions" };
+  const finding = { ...about, suites: [suite], properties: [`${suite}/stays-zero`], edits };
+  project.write(`scenarios/findings/${suite}.yaml`, JSON.stringify(finding));
+}
+
+const node = (...args: string[]) => project.run(process.execPath, args);
+const run = (...files: string[]) => project.seatrial(["run", ...files, "--seed", "1", "--runs", "3", "--workers", "1"]);
+
+/** Returns the output of Vitest, and the status and message of each test and of each file that fails by itself. */
+function vitest(...args: string[]) {
+  const { stdout, stderr } = node("node_modules/.bin/vitest", ...args, "--reporter=json", "--outputFile=out.json");
+  const tests: Record<string, string> = {};
+  for (const { message, name, assertionResults } of JSON.parse(project.read("out.json")).testResults) {
+    if (message) tests[name.split("/").at(-1)] = message;
+    for (const { title, status, failureMessages } of assertionResults)
+      tests[title] = [status, ...failureMessages].join(" ");
+  }
+  return { tests, output: stdout + stderr };
+}
+
+beforeAll(async () => {
+  project = await InstalledProject.create(["vitest"]);
+  project.write("tally.mjs", TALLY);
+  const config = {
+    resolve: { alias: { "@tally": project.at("tally.mjs") } },
+    test: { maxWorkers: 1, testTimeout: 120_000 },
+  };
+  project.write("vitest.config.mjs", `export default ${JSON.stringify(config)};`);
+});
+
+test("campaigns and single scenarios apply known findings as run does", () => {
+  writeFinding("known", "count");
+  writeFinding("new", "count + 2");
+  write(
+    "known.test.mjs",
+    "seatrial/vitest",
+    `import { assertScenario, campaign, fc, scenarios } from "seatrial/vitest";
+    import { test } from "vitest";
+    for (const name of ["known", "new"]) {
+      const suite = simulate(name, tally, { runs: 3, seed: -5 });
+      const property = () => fc.property(scenarios(suite), (one) => assertScenario(suite, one));
+      test(name + " scenarios", () => fc.assert(property(), { seed: 1, numRuns: 3, includeErrorInReport: true }));
+    }
+    campaign("raft", { runs: 2, corpus: false, workers: 1 });
+    campaign("store", { runs: 0, corpus: false, workers: 1 });`,
+  );
+  const { tests, output } = vitest("run", "known.test");
+  expect(tests).toEqual({
+    known: "passed",
+    "known scenarios": "passed",
+    new: expect.stringContaining("VIOLATED"),
+    "new scenarios": expect.stringContaining("VIOLATED new/stays-zero"),
+    raft: "passed",
+    store: expect.stringContaining("UNDECIDED"),
+  });
+  expect(output).toContain("known finding known: It counts");
+  expect(output).toContain("known finding known violates known/stays-zero");
+  const replay = project.seatrial(split(/Replay: npx seatrial (.*)/.exec(tests["new scenarios"]!)![1]!));
+  expect(replay.status, replay.stderr).toBe(1);
+  const ofRun = project.seatrial(split("run known --suites known.test.mjs --seed -5 --runs 3 --workers 1"));
+  expect(ofRun.status, ofRun.stderr).toBe(0);
+});
+
+test("Vitest fails a simulation that never ran, and replays a file that needs its aliases", () => {
+  write(
+    "unused.test.mjs",
+    "seatrial",
+    `import { test } from "vitest";
+    simulate("top", tally);
+    test("other", () => {});`,
+  );
+  write(
+    "alias.test.mjs",
+    "seatrial/vitest",
+    `import { simulate as define } from "seatrial";
+    import { expect, test } from "vitest";
+    simulate("alias (1)", tally, { runs: 3 });
+    const asserting = always("asserts", (nodes) => expect(nodes.length).toBeLessThan(2));
+    simulate("asserting", { ...tally, properties: [asserting] }, { runs: 3 });
+    test("awaited", async () => { await define("a", tally); });
+    test("nested", () => { simulate("b", tally); });
+    test("valid", () => expect(() => define("c", tally)).not.toThrow());`,
+    "@tally",
+  );
+  const { tests } = vitest("run", "unused.test", "alias.test");
+  expect(tests).toEqual({
+    "unused.test.mjs": expect.stringContaining('unused.test.mjs:4: the simulation "top" never ran'),
+    other: "passed",
+    "alias (1)": expect.stringContaining("VIOLATED"),
+    asserting: "passed",
+    awaited: expect.stringContaining("never ran"),
+    nested: expect.stringMatching(/^failed/),
+    valid: "passed",
+  });
+  rmSync(project.at("reports"), { recursive: true });
+  const replayed = vitest(...split(/npx vitest (.*)/.exec(tests["alias (1)"]!)![1]!));
+  expect(replayed.tests).toMatchObject({ "alias (1)": expect.stringContaining("VIOLATED"), valid: "skipped" });
+});
+
+test.each([
+  ["seatrial/vitest", ["--test"], 1],
+  ["seatrial", [], 2],
+])("a simulation of %s does not pass under node %j", (entry, flags, expected) => {
+  write("plain.mjs", entry, 'simulate("tally", tally);');
+  const { status, stdout, stderr } = node(...flags, "plain.mjs");
+  expect(stdout + stderr).toMatch(/plain.mjs:3: .* never ran: .*npx seatrial run plain.mjs/);
+  expect(status).toBe(expected);
+});
+
+test("two simulations with one name are refused with both places", () => {
+  write("broken.mjs", "seatrial", 'simulate("tally", tally);');
+  write("sound.mjs", "seatrial", 'simulate("Tally", sound);');
+  const stderr = expect.stringContaining("sound.mjs:3: the name tally is already taken at broken.mjs:3");
+  expect(run("broken.mjs", "sound.mjs")).toMatchObject({ status: 2, stderr });
+});
+
+test.each([
+  ['simulate("a", sound);\nalways("lost", () => false);', 2, "slip.mjs:4: no simulation gets this property"],
+  ['simulate("b", sound); setTimeout(() => simulate("late", tally));', 2, "after its module had loaded"],
+  ['export const SUITES = [{ ...simulate("選挙", sound), properties: tally.properties }];', 1, "stays zero"],
+])("the command line drops nothing of: %s", (code, expected, message) => {
+  write("slip.mjs", "seatrial", code);
+  const { status, stdout, stderr } = run("slip.mjs");
+  expect(stdout + stderr).toContain(message);
+  expect(status).toBe(expected);
+});
