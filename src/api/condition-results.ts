@@ -48,6 +48,11 @@ export class ResultReader {
     return result;
   }
 
+  /** The remark that accompanies each of the more specific ones; see `Property.doubt`. */
+  get doubt(): string {
+    return `${this.#subject} counts as untested in this run`;
+  }
+
   /** Returns the remark on a run in which no state had a field. */
   remarkOnField({ name, hint }: MissingField): string {
     return `${this.#subject} reads state.${name}, which no process had${hint}, so it may check nothing`;

@@ -52,6 +52,7 @@ export function always<T extends MachineTypes>(
     kind: "always",
     source: `${name} (always)`,
     dependsOn: "state",
+    doubt: reader.doubt,
     monitor: (context) => monitorCondition(context, "always", name, holds, reader),
   };
 }
@@ -73,6 +74,7 @@ export function eventually<T extends MachineTypes>(
     kind: "eventually",
     source: `${name} (eventually)`,
     dependsOn: "state",
+    doubt: reader.doubt,
     monitor: (context) => monitorCondition(context, "eventually", name, holds, reader),
   };
 }
@@ -97,10 +99,13 @@ export function monitorCondition<T extends MachineTypes>(
     isSilent = isSilent !== false && why === null && (result === undefined || Array.isArray(result));
     return why;
   };
-  const remarks = () => [
-    ...(isSilent === true ? reader.remarksOnSilence() : []),
-    ...(missing ?? []).map((field) => reader.remarkOnField(field)),
-  ];
+  const remarks = () => {
+    const reasons = [
+      ...(isSilent === true ? reader.remarksOnSilence() : []),
+      ...(missing ?? []).map((field) => reader.remarkOnField(field)),
+    ];
+    return reasons.length === 0 ? reasons : [...reasons, reader.doubt];
+  };
   if (kind === "eventually") return { pending, remarks };
   const check = () => {
     const why = pending();

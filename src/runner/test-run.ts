@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Bounds } from "../engine/explorer/types.ts";
 import { scenarioOf } from "../engine/harness/campaign.ts";
-import { caveatsOf, footnotesOf } from "../engine/harness/caveats.ts";
+import { caveatsOf } from "../engine/harness/caveats.ts";
 import { simulationNames } from "../engine/harness/registry.ts";
 import type { CampaignResult } from "../engine/harness/result.ts";
 import { runScenario } from "../engine/harness/run.ts";
@@ -189,7 +189,13 @@ export function planTest(
   const named = findScenarios([suite], suite, { file: module, names });
   const corpus = [...failures.entries, ...named.entries];
   const unreadable = [...failures.unreadable, ...named.dropped];
-  return { suite, plan: { suite: suite.name, profile, seed, runs, shard: { index: 0, of: 1 } }, corpus, unreadable };
+  return {
+    suite,
+    plan: { suite: suite.name, profile, seed, runs, shard: { index: 0, of: 1 } },
+    corpus,
+    unreadable,
+    scope: { defaultRuns: TEST_RUNS },
+  };
 }
 
 /**
@@ -203,15 +209,14 @@ function withoutExpectedFinding(entry: CorpusEntry): CorpusEntry {
 }
 
 /**
- * Throws an error with the report if the campaign is violated or undecided. If it holds, prints the caveats of the
+ * Throws an error with the report if the campaign is violated or undecided. If it holds, prints the extent and the caveats of the
  * verdict.
  */
 export function assertHolds({ summary }: Pick<AnySuite, "summary">, result: CampaignResult): void {
   if (result.verdict !== "holds")
-    throw reportError(
-      `${printable(summary)}\n${renderText(result, NO_COLORS, { verbose: result.verdict === "violated" })}`,
-    );
-  for (const caveat of [...caveatsOf(result), ...footnotesOf(result)]) warn(printable(`${summary}: ${caveat}`));
+    throw reportError(`${printable(summary)}\n${renderText(result, NO_COLORS, { stories: true })}`);
+  const extent = result.extent === undefined ? [] : [`HOLDS ${result.extent}`];
+  for (const caveat of [...caveatsOf(result, true), ...extent]) warn(printable(`${summary}: ${caveat}`));
   for (const { id, title } of result.suites.flatMap(({ knownFindings }) => knownFindings))
     warn(printable(`${summary}: known finding ${id}: ${title}`));
   for (const { property, explanation, replay } of result.preexisting ?? [])

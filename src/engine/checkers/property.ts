@@ -39,6 +39,8 @@ export interface Property<T extends MachineTypes> {
    * below the results.
    */
   readonly blindSpot?: string;
+  /** The remark that the monitor makes when it may have checked nothing. If all runs have it, the property is untested. */
+  readonly doubt?: string;
   /** Creates a monitor for one run. The monitor's cost per event must not grow with the length of the run. */
   monitor(context: MonitorContext<T>): Monitor<T>;
 }

@@ -61,6 +61,11 @@ export function unreachedPropertiesOf({ properties, reached }: SuiteResult): Sui
   return properties.filter(({ id, required }) => required === true && (reached[id] ?? 0) === 0);
 }
 
+/** Returns the properties that may have checked nothing in any run. They may also be correct, so they fail nothing. */
+function doubtedPropertiesOf({ properties, remarks = {}, runs }: SuiteResult): SuiteResult["properties"] {
+  return properties.filter(({ doubt }) => doubt !== undefined && (remarks[doubt] ?? 0) >= runs);
+}
+
 /**
  * Says how far a pass goes, as in `for 3 of 14 fault points, without the corpus`. Returns an empty text for a whole
  * campaign of at least the default size.
@@ -81,7 +86,10 @@ export function extentOf({ suites, shard }: Pick<CampaignResult, "suites" | "sha
   const shares = [...ofPlan, ...shareOfRuns(suites.filter(({ faultPoints }) => ofPlan.length === 0 || !faultPoints))];
   const size = shares.length > 0 ? [`for ${joinNames(shares)}`] : [];
   const missing = [...new Set(generated.flatMap(missingPartsOf))];
-  const untested = generated.flatMap(unreachedPropertiesOf).length;
+  const untested = generated.flatMap((suite) => [
+    ...unreachedPropertiesOf(suite),
+    ...doubtedPropertiesOf(suite),
+  ]).length;
   return [
     ...(isVerification({ suites }) ? ["within the bounds of its searches"] : size),
     ...(missing.length > 0 ? [`without ${missing.join(" or ")}`] : []),

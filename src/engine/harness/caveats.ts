@@ -90,8 +90,10 @@ function isBlindSpot({ properties }: SuiteResult, remark: string): boolean {
 }
 
 /** The remarks of a suite with their numbers of runs, the most frequent first. */
-function remarksOf({ remarks = {} }: SuiteResult): readonly (readonly [remark: string, runs: number])[] {
-  return Object.entries(remarks).sort((a, b) => b[1] - a[1]);
+function remarksOf({ remarks = {}, properties }: SuiteResult): readonly (readonly [remark: string, runs: number])[] {
+  return Object.entries(remarks)
+    .filter(([remark]) => !properties.some(({ doubt }) => doubt === remark))
+    .sort((a, b) => b[1] - a[1]);
 }
 
 function unreachedInSearches(suite: SuiteResult): readonly string[] {

@@ -89,6 +89,10 @@ export const SuiteResultSchema = Schema.Struct({
           Schema.Boolean,
           "A `sometimes` property that a campaign of default size must reach in order to pass.",
         ),
+        doubt: optional(
+          Schema.String,
+          "The remark of the runs in which it may have checked nothing, if there were any.",
+        ),
         blindSpot: optional(Schema.String, "The remark with which the property says what it cannot check."),
       }),
     ),

@@ -50,11 +50,12 @@ export function suiteResultOf(
   const reachable = suite.properties.filter(({ kind, required }) => kind === "sometimes" || required === true);
   return {
     suite: suite.name,
-    properties: suite.properties.map(({ id, kind, source, required, blindSpot }) => ({
+    properties: suite.properties.map(({ id, kind, source, required, blindSpot, doubt }) => ({
       id,
       kind,
       source,
       ...(required === true && { required }),
+      ...(doubt !== undefined && sums.remarks?.[doubt] !== undefined && { doubt }),
       ...(blindSpot !== undefined && { blindSpot }),
     })),
     verdict: "unknown",
