@@ -128,7 +128,7 @@ async function runPlanned(
 ): Promise<CampaignResult> {
   const { suite, plan } = planned;
   const [modules, findings] = [[test.module], loadFindings([suite], test.findings)];
-  if (findings.length > 0) {
+  if (findings.length > 0 && existsSync(test.module)) {
     const result = await withWorkers(1, modules, findings, async (pool) =>
       !hasMocks(test.module) && (await runsAlike(planned, pool))
         ? runPlans([planned], test, { pool, modules, findings, base })

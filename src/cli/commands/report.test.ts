@@ -77,7 +77,7 @@ test.each([
   expect(result.verdict).toBe("holds");
   expect(caveatsOf(result).at(-1)).toMatch(/^Not tested, .*: raft\/rare\.$/);
   for (const render of [
-    (one: CampaignResult) => renderText(one, undefined, { verbose: true }),
+    (one: typeof result) => renderText(one, undefined, { verbose: true }),
     renderMarkdown,
     renderJunit,
   ])

@@ -21,13 +21,13 @@ export interface RecheckTask extends ScenarioTask {
 export interface Recheck {
   /** The number of variations that were run. */
   readonly variations: number;
-  /** The last variation, if it violates the property. */
+  /** The last variation, if it violates a property. */
   readonly failing: Scenario | null;
   /** The result of that variation, or else of the scenario itself. That is undecided if the scenario is outdated. */
   readonly result: RunResult;
 }
 
-/** Runs variations of a saved failure, until one has a violation of its property that no known finding explains. */
+/** Runs variations of a saved failure, until one has a violation that no known finding explains. */
 export async function recheck(suite: AnySuite, task: RecheckTask, attributor: ViolationAttributor): Promise<Recheck> {
   const search = recheckSteps(suite, task);
   for (;;) {
@@ -39,7 +39,7 @@ export async function recheck(suite: AnySuite, task: RecheckTask, attributor: Vi
   }
 }
 
-/** Yields each variation that violates the property. Returns the conclusion for the case that none of them counts. */
+/** Yields each variation that violates a property. Returns the conclusion for the case that none of them counts. */
 export function* recheckSteps(
   suite: AnySuite,
   { scenario, property, result: own }: Omit<RecheckTask, "suite">,
@@ -64,7 +64,12 @@ export function* recheckSteps(
     if (result.verdict.kind === "unknown") undecidedRuns++;
     if (result.verdict.kind !== "violated") continue;
     const violated = result.verdict.violation.property;
-    if (violated === property || !hasProperty) yield { variations: made, failing, result: runAudited(suite, failing) };
+    // A liveness property may rely on operations that the variation of a short script lacks.
+    const mayLackOperations =
+      scenario.schedule.kind === "script" &&
+      suite.properties.some(({ id, kind }) => id === violated && kind === "eventually");
+    if (violated === property || !hasProperty || !mayLackOperations)
+      yield { variations: made, failing, result: runAudited(suite, failing) };
     else remarks.add(`a variation of a saved failure of ${property} violates ${violated} instead`);
   }
   if (2 * undecidedRuns > variations)
