@@ -149,3 +149,11 @@ test("a base that already has the code under test is no base", async () => {
   repository.write({ "lib/index.js": "edited" });
   expect(await outcomesOf("HEAD", "../dist/same/app")).toEqual(["change", "change"]);
 });
+
+test("an edit in the checkout of real components is a change", async () => {
+  repository.commit({ "app/pkg/controller.go": "old" });
+  const check = () => requireChange(findBase("HEAD", "--base"), [], ".");
+  await expect(check()).rejects.toThrow("no change");
+  repository.write({ "app/pkg/controller.go": "new" });
+  await expect(check()).resolves.toBeUndefined();
+});

@@ -83,12 +83,14 @@ export function findBase(name: string, option: string): Base {
  * Throws an Error if a base is the code under test itself, and so would excuse every bug.
  *
  * @param modules the user's modules, which this thread must have loaded
+ * @param checkout the user's source of the real components
  */
-export async function requireChange(base: Base, modules: readonly string[]): Promise<void> {
+export async function requireChange(base: Base, modules: readonly string[], checkout?: string): Promise<void> {
   const before = base.unchangedFiles();
   if (before === null) return;
   const { files, packages } = await traceSimulations(modules);
-  const ofGo = (loadedSandbox()?.shipment([]).roots ?? []).flatMap((root) =>
+  const roots = [...(loadedSandbox()?.shipment([]).roots ?? []), ...(checkout === undefined ? [] : [checkout])];
+  const ofGo = roots.flatMap((root) =>
     [...filesBelow(root)].filter((file) => /(?:(?<!_test)\.go|\.wasm|go\.mod)$/.test(file)),
   );
   const isChanged = (file: string) => {

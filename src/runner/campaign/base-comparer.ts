@@ -152,7 +152,7 @@ export class BaseComparer {
   /** Throws an error if a failure at the base says nothing about the code before the change. */
   async #checkSoundness(scenario: Scenario, files: BaseFiles, child: BaseProcess): Promise<void> {
     const { pool, replay, modules } = this.#context;
-    await requireChange(this.#base, modules);
+    await requireChange(this.#base, modules, realOf(this.#suite)?.checkout);
     // A scenario has a copy of the user's manifests, so it would take a mistake in them along to the base.
     const isOwnCluster = this.#suite.manifests !== undefined && modules.length > 0;
     if (isOwnCluster || replay?.manifests !== undefined) {
