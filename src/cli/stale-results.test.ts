@@ -39,6 +39,11 @@ test.each([
   expect(stderr).toContain("out was not written. The earlier file is now out.stale");
 });
 
+test("a JSON file is a result if the command has another input", async () => {
+  await runWith("check-history history.json --typo --json out.json", "out.json");
+  expect(readdirSync(folder.path)).toEqual(["out.json.stale"]);
+});
+
 test("neither the last run nor a file behind a link stays", async () => {
   symlinkSync("target", folder.at("link"));
   await runWith("run --typo --reports . --json link", "last-run.json", "campaign.html", "target");
@@ -56,6 +61,10 @@ test.each([
   ["report --typo out --out out", "out"],
   ["run --typo --json simulation.ts", "simulation.ts"],
   ["replay --typo --json failure.json", "failure.json"],
+  ["replay --typo --html failure.json", "failure.json"],
+  ["replay --typo --html a.json b.json c.json", "a.json"],
+  ["check --json deployment.json", "deployment.json"],
+  ["check-history --json history.jsonl", "history.jsonl"],
   ["run --json out -h", "out"],
 ])("%s keeps %s", async (line, file) => {
   await runWith(line, file);

@@ -15,6 +15,8 @@ interface Outputs {
   readonly options: readonly string[];
   /** Returns the results that the command writes into the folder of `--reports`. */
   readonly inReports?: (given: Arguments) => readonly string[];
+  /** Whether the command's arguments may be {@link DATA} files. */
+  readonly readsData?: boolean;
 }
 
 const FORMATS = REPORTERS.map(({ name }) => name);
@@ -30,15 +32,17 @@ const OUTPUTS: Readonly<Record<string, Outputs>> = {
     options: ["json"],
     inReports: ({ values }) => (values["list"] || values["save"] ? [] : ["mutation/mutation.json", `mutation/${PAGE}`]),
   },
-  replay: { options: ["html", "trace-file"] },
+  replay: { options: ["html", "trace-file"], readsData: true },
   bugs: { options: ["json"] },
-  check: { options: ["json", "junit", "markdown", "sarif", "html"] },
-  "check-history": { options: ["json", "html"] },
+  check: { options: ["json", "junit", "markdown", "sarif", "html"], readsData: true },
+  "check-history": { options: ["json", "html"], readsData: true },
   schedule: { options: ["json"] },
 };
 
 /** Matches input files, which become the value of an option if the user takes that for a flag: `--json simulation.ts`. */
 const INPUT = /\.(?:[cm]?[jt]sx?|go|ya?ml|csv|edn)$/;
+/** Matches files that may be inputs or results, as in `check-history --json history.json`. */
+const DATA = /\.(?:jsonl?|ndjson|log|txt)$/;
 
 /**
  * Renames the existing results that a command line is about to replace. They are not deleted, because a mistyped flag
@@ -67,9 +71,13 @@ function resultsOf(program: Command, [name = "", ...args]: readonly string[]) {
   const given = parseLeniently(command, args);
   const textOf = (option: string) => [given.values[option]].filter((value) => typeof value === "string");
   const [reports = "reports"] = textOf("reports");
+  // A data file is probably a misplaced input if the command has no other input, or if a page is expected.
+  const lacksInput = outputs.readsData === true && given.positionals.length === 0;
+  const misplaced = (lacksInput ? outputs.options : ["html"]).flatMap(textOf).filter((file) => DATA.test(file));
   // A file that the command also reads, such as its baseline, has to stay.
   const inputs = [
     ...given.positionals,
+    ...misplaced,
     ...Object.keys(given.values).flatMap((option) => (outputs.options.includes(option) ? [] : textOf(option))),
     ...(name === "report" ? [join(reports, "last-run.json")] : []),
   ].flatMap(ordinaryFileAt);
