@@ -55,6 +55,13 @@ test.each<[string, Partial<SuiteResult>]>([
   expect(resultWith(changes)).toMatchObject({ verdict: "unknown", reasons: [expect.stringContaining(reason)] });
 });
 
+test("the liveness exemptions of corpus files do not count as those of generated runs", () => {
+  const verdictOf = (changes: Partial<SuiteResult>) => resultWith({ runsToReach: 20, ...changes }).verdict;
+  expect(verdictOf({ excused: 21, excusedFiles: 2 })).toBe("holds");
+  expect(verdictOf({ excused: 21, excusedFiles: 1 })).toBe("unknown");
+  expect(verdictOf({ runs: 0, plannedRuns: 0, runsToReach: 0, searches: [] })).toBe("holds");
+});
+
 test("a fault is ineffective if no scenario has it, or if it finds no target", () => {
   const suite = toySuite([]);
   const plan = { suite: "toy", profile: TOY_PROFILE, seed: 1, runs: 1, shard: { index: 0, of: 1 } };

@@ -26,7 +26,8 @@ export function shortfallsOf(suite: SuiteResult, campaign: Campaign): readonly s
         ? `the option faults lists ${names}, which could not be injected into this system. Remove ${them}, or add the hosts or connections that such a fault needs`
         : `the option faults lists ${names}, which only run can inject. Verify a simulation without ${them}`,
     );
-  if (isLargeEnough(suite, campaign) && suite.excused >= suite.runs)
+  const exemptRuns = suite.excused - (suite.excusedFiles ?? 0);
+  if (isLargeEnough(suite, campaign) && exemptRuns > 0 && exemptRuns >= suite.runs)
     shortfalls.push("every run was exempt from the liveness properties. Use faults from which the system can recover");
   return shortfalls;
 }

@@ -158,6 +158,7 @@ export const SuiteResultSchema = Schema.Struct({
     "How many runs were exempt from liveness properties, because their faults prevent convergence.",
   ),
   excuses: withDefault(CountsByName, {}, "The same runs by explanation, with … in place of names and numbers."),
+  excusedFiles: optional(Count, "How many of these runs were those of corpus files."),
   exemptObjects: withDefault(
     CountsByName,
     {},

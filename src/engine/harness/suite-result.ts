@@ -75,6 +75,7 @@ export function suiteResultOf(
     firstReached: sortedByKey(firstReached),
     excused,
     excuses,
+    ...(corpus.excused > 0 && { excusedFiles: corpus.excused }),
     exemptObjects: sortedByKey(sums.exemptObjects),
     ...(suite.engines !== undefined && { engines: suite.engines }),
     ...(suite.binaries !== undefined && { binaries: suite.binaries }),
