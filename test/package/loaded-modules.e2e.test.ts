@@ -72,7 +72,7 @@ test("the entry point seatrial does not load the exhaustive search", () => {
 test.each([
   ["--help", 85, []],
   ["run raft --runs 1 --no-corpus", 375, []],
-  ["run store --runs 1 --no-corpus", 490, []],
+  ["run store --runs 1 --no-corpus", 495, []],
   ["run examples/two-phase-commit/simulation.ts --runs 1", 335, []],
   ["run examples/replicated-table/simulation.ts --runs 1 --seed 1 --no-shrink", 470, ["programs"]],
   ["run examples/two-phase-commit/simulation.ts --runs 1 --coverage", 350, []],

@@ -91,7 +91,7 @@ describe("a campaign", () => {
     expect(status).toBe(3);
     expect(stderr).toContain("old.json:1:12: format: expected 1");
     expect(lastRun().suites[0]!.unknown).toEqual([
-      { run: null, reason: expect.stringMatching(/old\.json:.+ delete the file/) },
+      { run: null, reason: expect.stringMatching(/old\.json:.+ delete the file/), isDropped: true },
     ]);
   });
 
