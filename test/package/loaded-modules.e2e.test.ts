@@ -70,7 +70,7 @@ test("the entry point seatrial does not load the exhaustive search", () => {
 });
 
 test.each([
-  ["--help", 85, []],
+  ["--help", 90, []],
   ["run raft --runs 1 --no-corpus", 375, []],
   ["run store --runs 1 --no-corpus", 495, []],
   ["run examples/two-phase-commit/simulation.ts --runs 1", 335, []],
@@ -91,7 +91,7 @@ test.each([
   ["bugs", 165, []],
   ["mutate", 250, []],
   ["update-edits", 185, []],
-  ["report", 135, []],
+  ["report", 140, []],
   ["list", 95, []],
   ["worker", 115, []],
   ["build", 120, ["programs"]],

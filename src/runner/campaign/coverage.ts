@@ -29,8 +29,7 @@ export function createCoverageMeter(
 ) {
   return {
     reset: () => discardCoverage(pool),
-    take: async (suite: AnySuite) =>
-      mergeCodeCoverage([await collectCoverage(pool, suite, modules), takeRemote(suite.name)]),
+    take: (suite: AnySuite) => collectCoverage(pool, suite, modules, takeRemote(suite.name)),
     listUnmeasured: (suites: readonly AnySuite[], result: CampaignResult) => {
       const measured = result.suites.flatMap(({ code = [] }) => code);
       return listUnmeasured(suites, measured, modules);
@@ -44,14 +43,16 @@ export function createCoverageMeter(
  * batches count, not shrinking, nor runs with seeded bugs or with fixes of known findings.
  *
  * @param modules the user's modules that define suites
+ * @param remote coverage that was measured elsewhere
  * @throws SourceMismatchError when a file was edited during the runs, and workers have loaded both versions
  */
 export function collectCoverage(
   pool: WorkerPool,
   suite: AnySuite,
   modules: readonly string[],
+  remote: readonly FileCoverage[] = [],
 ): Promise<readonly FileCoverage[]> {
-  return coverageOfSuite(toCoverage(pool.takeHits()), suite, modules);
+  return coverageOfSuite(mergeCodeCoverage([toCoverage(pool.takeHits()), remote]), suite, modules);
 }
 
 /** Discards the coverage recorded since the last call of {@link collectCoverage}. */
