@@ -1,7 +1,7 @@
 import * as Schema from "effect/Schema";
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { Configuration, MemberId, RaftConfig } from "../../../models/raft/types.ts";
-import { expectedAt, integer, numberIn, withDefault } from "../../engine/harness/schema.ts";
+import { integer, numberIn, withDefault } from "../../engine/harness/schema.ts";
 import type { ScenarioError } from "./name-checks.ts";
 
 /** The scenario fields that configure Raft members: the fields of RaftConfig, with durations in milliseconds. */
@@ -64,10 +64,22 @@ export function raftConfigOf(spec: RaftConfigSpec, id: MemberId, initialConfigur
 /** Returns an error for the first inconsistency between the Raft fields in `system.config`, or null. */
 export function raftConfigError(config: RaftConfigSpec): ScenarioError | null {
   if (config.electionTimeoutMaxMs < config.electionTimeoutMs)
-    return expectedAt(["system", "config", "electionTimeoutMaxMs"], "at least electionTimeoutMs");
+    return {
+      path: ["system", "config", "electionTimeoutMaxMs"],
+      message: "expected at least electionTimeoutMs",
+      showsValue: true,
+    };
   if (config.heartbeatIntervalMs >= config.electionTimeoutMs)
-    return expectedAt(["system", "config", "heartbeatIntervalMs"], "less than electionTimeoutMs");
+    return {
+      path: ["system", "config", "heartbeatIntervalMs"],
+      message: "expected less than electionTimeoutMs",
+      showsValue: true,
+    };
   if (config.readMode === "lease" && !config.checkQuorum)
-    return expectedAt(["system", "config", "readMode"], "readIndex, because lease reads need checkQuorum");
+    return {
+      path: ["system", "config", "readMode"],
+      message: "expected readIndex, because lease reads need checkQuorum",
+      showsValue: true,
+    };
   return null;
 }
