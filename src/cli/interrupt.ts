@@ -1,6 +1,7 @@
 import { setMaxListeners } from "node:events";
 import process from "node:process";
 import { outlivePackageManager } from "../os/parent.ts";
+import { TERMINATED } from "../runner/abort.ts";
 import type { Session } from "../runner/campaign/suite-run.ts";
 import { OutputFiles } from "../runner/failure-files.ts";
 import { Progress } from "../runner/progress.ts";
@@ -22,7 +23,7 @@ export function catchInterrupts(onFirst: () => void): { readonly signal: AbortSi
   // Remove the listener limit: each corpus file adds a listener, and Node.js warns about more than ten.
   setMaxListeners(0, controller.signal);
   let firstMs = 0;
-  const onSignal = () => {
+  const onSignal = (name: string) => {
     if (controller.signal.aborted) {
       if (performance.now() - firstMs >= REPEAT_MS) process.exit(EXIT.interrupted);
       return;
@@ -30,7 +31,7 @@ export function catchInterrupts(onFirst: () => void): { readonly signal: AbortSi
     firstMs = performance.now();
     outlivePackageManager();
     onFirst();
-    controller.abort("interrupted");
+    controller.abort(name === "SIGTERM" ? TERMINATED : "interrupted");
   };
   process.on("SIGINT", onSignal);
   process.on("SIGTERM", onSignal);

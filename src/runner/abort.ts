@@ -12,3 +12,6 @@ export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Prom
 export function timeLimit(seconds: number): AbortSignal {
   return AbortSignal.timeout(Math.min(Math.ceil(seconds * 1000), 2 ** 31 - 1));
 }
+
+/** The reason of a command's signal after SIGTERM, with which CI servers and schedulers cancel a job. */
+export const TERMINATED = "terminated";

@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { FoundViolation } from "../../engine/harness/campaign.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import { TERMINATED } from "../abort.ts";
 import type { FoundRun } from "../failure-files.ts";
 import { ReplayCommands } from "../replay/command.ts";
 import type { RunContext } from "./suite-run.ts";
@@ -39,17 +40,18 @@ test("an announced violation is in the row of its cause, or else in the first ro
   ]);
 });
 
-test.each([
+test.each<[string, string, boolean, RegExp, string?]>([
   ["names the failure file", "", true, /replay failures\/\S+\.json --findings known --shrink$/],
   ["needs no file in CI", "true", true, /^portable$/],
+  ["needs no file after SIGTERM", "", true, /^portable$/, TERMINATED],
   ["needs no file if none could be saved", "", false, /^portable$/],
-])("after an interrupt, the replay command %s", async (_name, ci, isSaved, command) => {
+])("after an interrupt, the replay command %s", async (_name, ci, isSaved, command, reason = "interrupted") => {
   vi.stubEnv("CI", ci);
   onTestFinished(() => void vi.unstubAllEnvs());
   const context = {
     failures: "failures",
     modules: [],
-    signal: AbortSignal.abort(),
+    signal: AbortSignal.abort(reason),
     progress: { begin: () => {} },
     output: { writeFailure: () => isSaved },
     work: { finish: async () => null },

@@ -11,7 +11,7 @@ import { joinRows, withOtherRuns } from "../../engine/harness/violation-rows.ts"
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { isInCi } from "../../os/ci.ts";
 import { displayPath } from "../../os/files.ts";
-import { unlessAborted } from "../abort.ts";
+import { TERMINATED, unlessAborted } from "../abort.ts";
 import { type FoundRun, failureFileName, failureOf, fileReplayCommand } from "../failure-files.ts";
 import { type CorpusEntry, isInSearchCorpus, type Mismatch, scenarioOfEntry } from "../loader/corpus.ts";
 import type { ReplayCommands } from "../replay/command.ts";
@@ -155,7 +155,8 @@ export class ViolationCollector {
       finished.map(async (one) => ({ ...this.#withAnnounced(one, finished), ...(await this.#storyOf(one.scenario)) })),
     );
     // After Ctrl-C, the user has the files at hand. A cancelled CI job may leave only its log.
-    return this.#context.signal.aborted && !isInCi() ? rows.map((row) => this.#withFileCommand(row)) : rows;
+    const { aborted, reason } = this.#context.signal;
+    return aborted && reason !== TERMINATED && !isInCi() ? rows.map((row) => this.#withFileCommand(row)) : rows;
   }
 
   /** Returns a row whose command replays its failure file, and goes on shrinking if the interrupt has stopped that. */
