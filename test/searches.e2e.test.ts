@@ -197,3 +197,19 @@ test.skipIf(!HAS_REDIS)("every search gives the same result on a queue", async (
     expect(factsOf(suite), search).toEqual(factsOf((await campaign(search, broken)).suite));
   }
 });
+
+test("a listed fault that a search cannot inject leaves it undecided, unlike one that a short campaign misses", async () => {
+  const listing = (kinds: string) => SOUND["suites.mjs"].replace("faults: []", `faults: [${kinds}]`);
+  sound.write({
+    "faults.mjs": listing('"pause", "slow", "partition", "fullDisk"').replace(
+      "[a]) => a.state.items >= 0",
+      "[a]) => !(a?.state.items < 0)",
+    ),
+  });
+  const outputOf = async (...args: readonly string[]) => {
+    const { status, stdout } = await inProcess([...args, "--suites", "faults.mjs", "--workers", "1"], sound.top);
+    return [status, /faults lists (.*), which/.exec(stdout)?.[1]];
+  };
+  expect(await outputOf("run", "walks", "--seed", "1", "--runs", "1")).toEqual([3, "partition"]);
+  expect(await outputOf("verify", OF_VERIFY, "--bounds", "requests=1")).toEqual([3, "fullDisk"]);
+});

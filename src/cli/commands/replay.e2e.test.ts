@@ -30,6 +30,15 @@ test("replays one run of a campaign", async () => {
   expect(before.stdout).toContain(`counter, seed ${seed}, profile limited, run 0\n  HOLDS`);
 });
 
+test("replays several files, and fails if one of them does", async () => {
+  await replayExpecting("");
+  const files = ["missing.yaml", reports.at("scenario.yaml"), "scenarios/counter/crash-after-add.yaml"];
+  const { status, stdout, stderr } = await replay(...files);
+  expect([status, stdout.match(/^Verdict: \w+/gm)]).toEqual([1, ["Verdict: VIOLATED", "Verdict: HOLDS"]]);
+  expect(stdout + stderr).toMatch(/Passed: 1 of 3 files[\s\S]*missing\.yaml/);
+  expect(await replay(...files, "--html", reports.at("one.html"))).toMatchObject({ status: 2 });
+});
+
 test("lists situations only with --verbose, and ends with the verdict", async () => {
   const file = "scenarios/counter/crash-after-add.yaml";
   const [short, long] = [await replay(file), await replay(file, "--verbose")];

@@ -1,6 +1,6 @@
 import { availableParallelism } from "node:os";
 import process from "node:process";
-import { isConditionError } from "../../engine/harness/condition-error.ts";
+import { errorNameOf, isConditionError } from "../../engine/harness/condition-error.ts";
 import { holdsSecrets } from "../../engine/harness/secrets.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { realOf } from "../../engine/harness/variant.ts";
@@ -79,9 +79,10 @@ export async function replayAllCommand(given: readonly string[], options: Replay
     try {
       statuses.push(await replayCommand(file, options, interrupt));
     } catch (error) {
-      if (!(error instanceof UsageError)) throw error;
-      warn(printableLines(error.message));
-      statuses.push(EXIT.usage);
+      const isUndecided = errorNameOf(error) === "FixError";
+      if (!(error instanceof UsageError || isUndecided)) throw error;
+      warn(printableLines(`${isUndecided ? `${file}: undecided: ` : ""}${(error as Error).message}`));
+      statuses.push(isUndecided ? EXIT.undecided : EXIT.usage);
     }
     stream.write("\n");
   }
@@ -207,8 +208,8 @@ async function replayAndPrint(
 
 /** Prints the end of an attempt that no scenario repeats. */
 function reportAttempt(name: string, end: NonNullable<report.ReplaySource["withoutScenario"]>): ExitStatus {
-  const text = "reason" in end ? `UNDECIDED: ${end.reason}` : `ERROR: ${end.message}`;
-  process.stdout.write(`${printable(name)}\n  ${printableLines(text)}\n`);
+  const text = "reason" in end ? end.reason : `ERROR: ${end.message}`;
+  process.stdout.write(`${printable(name)}\n  ${printableLines(text)}\nVerdict: UNDECIDED\n`);
   return "reason" in end ? EXIT.undecided : isConditionError(end) ? EXIT.usage : EXIT.fault;
 }
 
