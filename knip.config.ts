@@ -14,6 +14,7 @@ function compileCompatMap(_text: string, file: string): string {
 
 export default {
   entry: [
+    "test/v8-coverage.mjs",
     "compat.json",
     "src/{index,vitest,kubernetes/cluster/index,entries/*}.ts",
     // Loaded by their URL: threads, module hooks, programs for simulated hosts, and the scripts of pages.
