@@ -24,7 +24,8 @@ afterAll(() => reports.remove());
 async function run(...options: readonly string[]) {
   const campaign = ["counter", "--suites", "suites.ts", "--seed", "1", "--runs", "100", "--workers", "1"];
   const finished = await inProcess(["run", ...campaign, "--no-corpus", "--reports", reports.path, ...options]);
-  return { ...finished, result: reports.json<CampaignResult>("last-run.json") };
+  // A refused campaign leaves no result.
+  return { ...finished, result: (finished.status === 2 ? null : reports.json<CampaignResult>("last-run.json"))! };
 }
 
 /** Writes a search corpus whose first scenario does not fit the suite, and whose second one violates a property. */

@@ -37,7 +37,13 @@ const TWICE_VIOLATED = [...LIMITED, "--runs", "5", "--seed", String(LIMITED_SEED
 
 describe("a campaign", () => {
   test("without violations says what it has covered, and ends with status 0", async () => {
-    const { status, stdout, stderr } = await run("--junit", reports.at("j.xml"), "--markdown", reports.at("m.md"));
+    const { status, stdout, stderr } = await run(
+      "--verbose",
+      "--junit",
+      reports.at("j.xml"),
+      "--markdown",
+      reports.at("m.md"),
+    );
     expect(status).toBe(0);
     expect(stderr).toContain("counter (2 corpus files, 12 generated runs, profile quick), seed 1 (from --seed)");
     expect(stdout).toContain("counter: HOLDS");
@@ -154,7 +160,12 @@ describe("a campaign", () => {
     expect(status).toBe(0);
     const sum = reports.json<CampaignResult>("sum.json");
     await run(...LIMITED, "--no-shrink");
-    const timeless = (suite: SuiteResult) => ({ ...suite, wallSeconds: 0, eventsPerSecond: 0 });
+    const timeless = (suite: SuiteResult) => ({
+      ...suite,
+      searches: suite.searches!.map((row) => ({ ...row, wallSeconds: 0 })),
+      wallSeconds: 0,
+      eventsPerSecond: 0,
+    });
     expect(sum.suites.map(timeless)).toEqual(lastRun().suites.map(timeless));
     expect(sum).toMatchObject({ hash: lastRun().hash, runs: lastRun().runs, verdict: "violated" });
 

@@ -40,7 +40,13 @@ afterEach(() => reports.remove());
 function resultOf(): SuiteResult {
   const suite = reports.json<CampaignResult>("last-run.json").suites[0]!;
   const violations = suite.violations.map((row) => ({ ...row, shrinkSeconds: 0 }));
-  return { ...suite, violations, wallSeconds: 0, eventsPerSecond: 0 };
+  return {
+    ...suite,
+    violations,
+    searches: suite.searches!.map((row) => ({ ...row, wallSeconds: 0 })),
+    wallSeconds: 0,
+    eventsPerSecond: 0,
+  };
 }
 
 describe.skipIf(!HAS_REDIS)("a queue", () => {
