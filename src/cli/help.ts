@@ -2,7 +2,7 @@
 
 const EXIT_STATUS = `
 Exit status:
-  0  all properties hold       3    undecided; the reason is below the verdict
+  0  all properties hold       3    undecided; the reason is above the verdict
   1  a property is violated    4    internal error: a bug in seatrial or in a model
   2  wrong usage or input      130  interrupted; violations found so far are saved`;
 

@@ -1,4 +1,5 @@
 /** Keeps the results of an earlier command from being taken for those of a command that fails, crashes or is killed. */
+
 import { existsSync, lstatSync, readlinkSync, renameSync, rmSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
@@ -6,7 +7,7 @@ import type { Command } from "commander";
 import { printable } from "../engine/narration/text.ts";
 import { REPORTERS } from "../engine/reporters/index.ts";
 import { describeFsError } from "../os/files.ts";
-import { isReplaceable, stalePathOf, warn } from "../runner/loader/writing.ts";
+import { INPUT_FILE, isReplaceable, stalePathOf, warn } from "../runner/loader/writing.ts";
 
 type Arguments = ReturnType<typeof parseLeniently>;
 
@@ -39,8 +40,6 @@ const OUTPUTS: Readonly<Record<string, Outputs>> = {
   schedule: { options: ["json"] },
 };
 
-/** Matches input files, which become the value of an option if the user takes that for a flag: `--json simulation.ts`. */
-const INPUT = /\.(?:[cm]?[jt]sx?|go|ya?ml|csv|edn)$/;
 /** Matches files that may be inputs or results, as in `check-history --json history.json`. */
 const DATA = /\.(?:jsonl?|ndjson|log|txt)$/;
 
@@ -84,7 +83,7 @@ function resultsOf(program: Command, [name = "", ...args]: readonly string[]) {
   const select = (paths: readonly string[]) =>
     paths
       .flatMap(ordinaryFileAt)
-      .filter((file) => !INPUT.test(file) && !inputs.some((input) => resolve(input) === resolve(file)));
+      .filter((file) => !INPUT_FILE.test(file) && !inputs.some((input) => resolve(input) === resolve(file)));
   return {
     named: select(outputs.options.flatMap(textOf)),
     implied: select((outputs.inReports?.(given) ?? []).map((file) => join(reports, file))),

@@ -49,6 +49,8 @@ export async function reportCommand(files: readonly string[], options: ReportCom
   };
   if (out === undefined) process.stdout.write(render());
   else output.write(out, render());
+  if (out !== undefined && options.exitCode !== true && result.verdict !== "holds")
+    process.stderr.write("The campaign does not pass. Only with --exit-code does the exit status say so.\n");
   const status = options.exitCode === true ? exitStatusOf(result) : EXIT.holds;
   return status === EXIT.holds && !output.complete ? EXIT.fault : status;
 }

@@ -4,6 +4,7 @@ import { pathToFileURL } from "node:url";
 import { takeSimulations, whileLoading } from "../../engine/harness/registry.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
+import { isDirectory } from "../../os/files.ts";
 import { BUILT_IN_NAMES, importOwn, loadBuiltIn, SUITE_DEFAULTS } from "./built-in.ts";
 import { acceptProjectOf, registerHooks } from "./hooks/typescript.mjs";
 import { defineSimulationOf, isSimulationFile } from "./simulation-file.ts";
@@ -133,5 +134,10 @@ export function suiteNamed(suites: readonly AnySuite[], name: string): AnySuite 
 
 export function unknownSuite(suites: readonly Pick<AnySuite, "name">[], name: string): string {
   const names = suites.map((suite) => suite.name);
-  return `no suite ${JSON.stringify(name)}${didYouMean(name, names)}: expected one of ${names.join(", ")}`;
+  const asPath = isDirectory(name)
+    ? " (that is a folder; name the files in it)"
+    : /[*/.]/.test(name)
+      ? " (and no such file)"
+      : "";
+  return `no suite ${JSON.stringify(name)}${didYouMean(name, names) || asPath}: expected one of ${names.join(", ")}`;
 }

@@ -51,3 +51,9 @@ test("accepts a directory that already exists", () => {
   makeDirectory(folder.at("a", "b"));
   expect(() => makeDirectory(folder.at("a", "b"))).not.toThrow();
 });
+
+test("a report may not replace an input file that its option has taken by mistake", () => {
+  const file = folder.at("simulation.ts");
+  writeFileSync(file, "");
+  expect(() => assertWritable({ "--json": file })).toThrow("it looks like an input file");
+});

@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import {
   appendFileSync,
   closeSync,
+  existsSync,
   lstatSync,
   mkdirSync,
   openSync,
@@ -141,6 +142,9 @@ export function assertWritable(outputs: Readonly<Record<string, string | undefin
   for (const [option, file] of Object.entries(outputs)) {
     if (file === undefined) continue;
     try {
+      // In `run --json simulation.ts`, the option has taken the argument of the command.
+      if (INPUT_FILE.test(file) && REPORT_OPTIONS.includes(option) && existsSync(file))
+        throw new Error("it looks like an input file, and this option takes the name of its output");
       probeFile(file);
     } catch (error) {
       lines.push(`${option} ${file}: cannot be written: ${describeFsError(error)}`);
@@ -148,6 +152,10 @@ export function assertWritable(outputs: Readonly<Record<string, string | undefin
   }
   if (lines.length > 0) throw new UsageError(...lines);
 }
+
+/** Matches the files that users write, and that no report is. */
+export const INPUT_FILE = /\.(?:[cm]?[jt]sx?|go|ya?ml|csv|edn)$/;
+const REPORT_OPTIONS = ["--json", "--junit", "--markdown", "--sarif", "--html", "--trace-file"];
 
 /** Creates the directory of a file, and throws if the file cannot be written. */
 export function probeFile(file: string): void {
