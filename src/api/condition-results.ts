@@ -8,7 +8,7 @@ const EXPECTED = "expected true, false, or a sentence that says what is wrong";
 
 /** Interprets the results of one condition. It reads the condition's source only if a result is ambiguous. */
 export class ResultReader {
-  /** The fields that the condition read in vain after the first boot. Null until {@link probe} has been called. */
+  /** The fields that the condition read in vain in its first call. Null until {@link probe} has been called. */
   missingFields: readonly MissingField[] | null;
   readonly #name: string;
   readonly #condition: object;
@@ -28,8 +28,8 @@ export class ResultReader {
    *
    * @throws ConditionError if the condition takes a process for its state
    */
-  probe(seen: readonly unknown[]): unknown {
-    const holds = this.#condition as (...seen: readonly unknown[]) => unknown;
+  probe(seen: readonly unknown[], condition: object): unknown {
+    const holds = condition as (...seen: readonly unknown[]) => unknown;
     const probe = new FieldProbe();
     const watched = (...[first, ...rest]: readonly unknown[]) => {
       try {
@@ -48,9 +48,9 @@ export class ResultReader {
     return result;
   }
 
-  /** The remark that accompanies each of the more specific ones; see `Property.doubt`. */
+  /** The remark on a run in which the condition may have checked nothing; see `Property.doubt`. */
   get doubt(): string {
-    return `${this.#subject} counts as untested in this run`;
+    return `${this.#subject} counts as untested; check the ids, roles and fields that it looks for`;
   }
 
   /** Returns the remark on a run in which no state had a field. */

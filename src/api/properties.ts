@@ -6,6 +6,7 @@ import { ResultReader } from "./condition-results.ts";
 import { checkCondition, evaluateCondition, FailedAssertion } from "./conditions.ts";
 import { placeOfCall } from "./contract/places.ts";
 import { mistakeInSource } from "./mistakes/condition-source.ts";
+import { IdleWatch } from "./mistakes/idle-conditions.ts";
 
 /**
  * A running process, as conditions see it. Crashed processes are not included, because they have no observable state.
@@ -89,9 +90,11 @@ export function monitorCondition<T extends MachineTypes>(
 ): Monitor<T> {
   const seen = argumentsIn(context);
   let isSilent: boolean | undefined;
-  let missing = kind === "always" ? reader.missingFields : [];
+  let missing = reader.missingFields;
+  const idle = new IdleWatch(holds as never);
   const pending = () => {
-    const result = missing === null ? reader.probe(seen()) : evaluateCondition(name, holds, seen());
+    const watched = idle.watched<typeof holds>();
+    const result = missing === null ? reader.probe(seen(), watched) : evaluateCondition(name, watched, seen());
     missing ??= reader.missingFields!;
     if (missing.length > 0)
       missing = missing.filter((field) => !context.processes.some(({ state }) => field.name in Object(state)));
@@ -104,7 +107,7 @@ export function monitorCondition<T extends MachineTypes>(
       ...(isSilent === true ? reader.remarksOnSilence() : []),
       ...(missing ?? []).map((field) => reader.remarkOnField(field)),
     ];
-    return reasons.length === 0 ? reasons : [...reasons, reader.doubt];
+    return reasons.length === 0 && !idle.isIdle ? reasons : [...reasons, reader.doubt];
   };
   if (kind === "eventually") return { pending, remarks };
   const check = () => {

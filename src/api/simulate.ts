@@ -33,8 +33,6 @@ export const PLAIN_DATA: Pick<System<MachineTypes>, "messageKind" | "digestMessa
   digestState: hashData,
 };
 
-const NO_PROPERTIES = "the simulation has no always or eventually property, so only an exception can make it fail";
-
 /** A machine and its properties. Only `machine`, `processes` and `properties` are needed. */
 export interface Simulation<T extends MachineTypes> {
   /** The pure state machine that each process runs. */
@@ -107,7 +105,7 @@ export function machineSuite<T extends MachineTypes>(name: string, simulation: S
   const workload = machineWorkload<T>({ ids, asked }, request);
   const more = {
     exploration: machineExploration(request, { faults, asked, symmetric }) as Exploration<ClientRequest>,
-    ...(rest.properties.every(({ kind }) => kind === "sometimes") && { campaign: NO_PROPERTIES }),
+
     ...(bounds !== undefined && { bounds: [bounds].flat() }),
   };
   const walks = {

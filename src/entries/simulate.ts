@@ -2,10 +2,12 @@
  * Defines `simulate`, which decides from its options whether to simulate a state machine, a program or a cluster, and
  * loads only the code for that kind.
  */
+
 import * as Schema from "effect/Schema";
 import type { MachineTypes } from "../../models/kernel/index.ts";
 import { placeOfCall } from "../api/contract/places.ts";
 import { refuseDroppedProperties } from "../api/mistakes/dropped-properties.ts";
+import { partsLeftOutOf } from "../api/mistakes/left-out.ts";
 import { expectUse } from "../api/mistakes/unused-simulations.ts";
 import { check, MACHINE_FIELDS } from "../api/options.ts";
 import { machineSuite, type Simulation, type SimulationSuite } from "../api/simulate.ts";
@@ -88,6 +90,8 @@ export function defineSimulation(
   if (place !== undefined) refuseDroppedProperties(place.file);
   const suite = suiteFor(name, simulation);
   if (simulation.faults?.length) Object.assign(suite, { listedFaults: simulation.faults });
+  const leftOut = partsLeftOutOf(simulation);
+  if (leftOut.length > 0) Object.assign(suite, { leftOut });
   registerSimulation(suite, place);
   if (place !== undefined) expectUse(suite, place, called !== simulate);
   return suite;

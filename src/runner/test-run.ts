@@ -45,6 +45,15 @@ export function defaultTestRuns(suite: AnySuite): number {
   return Math.max(TEST_RUNS, Math.min(TEST_RUNS_MAX, 100 * Math.round(runs / 100)));
 }
 
+/** The default needs a run without faults. If that throws, the campaign reports the error. */
+function defaultRunsOrLeast(suite: AnySuite): number {
+  try {
+    return defaultTestRuns(suite);
+  } catch {
+    return TEST_RUNS;
+  }
+}
+
 export interface TestRun {
   readonly runs: number;
   readonly seed: number;
@@ -194,7 +203,7 @@ export function planTest(
     plan: { suite: suite.name, profile, seed, runs, shard: { index: 0, of: 1 } },
     corpus,
     unreadable,
-    scope: { defaultRuns: TEST_RUNS },
+    scope: { defaultRuns: defaultRunsOrLeast(suite) },
   };
 }
 

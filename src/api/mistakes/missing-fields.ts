@@ -1,10 +1,11 @@
-/** Notices that an invariant reads a field which does not exist. `state.rol === "leader"` finds no leader, and so never two. */
+/** Notices that a condition reads a field which does not exist. `state.rol === "leader"` finds no leader, and so never two. */
 import { isObject } from "../../../models/kernel/index.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
 import { GuardedMachine } from "../contract/guard.ts";
 import { readCode } from "./syntax.ts";
 
-interface Process {
+export interface Process {
+  readonly config?: unknown;
   readonly state: unknown;
   readonly machine?: unknown;
 }
@@ -16,6 +17,18 @@ export interface MissingField {
   readonly hint: string;
 }
 
+/** Returns a stand-in for a process of a user's machine that reports the reads of its fields and of those of its state. */
+export function watchProcess<P extends Process>(process: P, onRead: (target: object, name: string) => void): P {
+  const { state, machine } = process;
+  if (!(machine instanceof GuardedMachine) || !isObject(state) || state.constructor !== Object) return process;
+  const read = (target: object, name: string | symbol) => {
+    if (typeof name === "string") onRead(target, name);
+    return Reflect.get(target, name);
+  };
+  const watched = new Proxy(state, { get: read });
+  return new Proxy(process, { get: (target, name) => (name === "state" ? watched : read(target, name)) });
+}
+
 /** Records the fields that one call of a condition reads in vain. */
 export class FieldProbe {
   readonly #missing = new Map<string, MissingField>();
@@ -23,17 +36,13 @@ export class FieldProbe {
 
   /** Returns a stand-in for a process of a user's machine, and any other process as it is. */
   watch<P extends Process>(process: P): P {
-    const { state, machine } = process;
-    if (!(machine instanceof GuardedMachine) || !isObject(state) || state.constructor !== Object) return process;
-    this.#step = String(machine.subject.machine.step);
-    const read = (target: object, name: string | symbol) => {
+    const [state, machine] = [process.state as object, process.machine];
+    if (machine instanceof GuardedMachine) this.#step = String(machine.subject.machine.step);
+    return watchProcess(process, (target, name) => {
       const isOfProcess = target === process;
-      if (typeof name === "string" && !(name in target) && (!isOfProcess || name in state))
+      if (!(name in target) && (!isOfProcess || name in state))
         this.#missing.set(name, { name, isOfProcess, hint: didYouMean(name, Object.keys(state)) });
-      return Reflect.get(target, name);
-    };
-    const watched = new Proxy(state, { get: read });
-    return new Proxy(process, { get: (target, name) => (name === "state" ? watched : read(target, name)) });
+    });
   }
 
   /**

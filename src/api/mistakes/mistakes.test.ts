@@ -121,11 +121,6 @@ test("an argument without an effect is refused", () => {
   expect(() => (always as any)("p", isZero, isNegative)).toThrow("would be ignored");
 });
 
-test("a machine without properties says so", () => {
-  expect(define({}).campaign).toContain("only an exception");
-  expect(define({ properties }).campaign).toBeUndefined();
-});
-
 test.each([
   ['always("a", f);', 2],
   ['const a = always<T>("a", f);', 2],
@@ -139,4 +134,35 @@ test.each([
   ["eventually(isReady);", null],
 ])("finds the line of a property that no simulation gets: %s", (code, line) => {
   expect(lineOfDroppedProperty(`import { always, simulate } from "seatrial";\n${code}`)).toBe(line);
+});
+
+describe("a simulation that may check nothing", () => {
+  const isDoubted = (factory: any, condition: Condition) => {
+    const boot = (_disk: unknown, config: object) => ({ state: { ...config, count: 0, isLost: false }, effects: [] });
+    const suite = define({
+      machine: { ...machine, boot },
+      processes: { a: { role: "Broker" } },
+      properties: [factory("p", condition)],
+    });
+    const { remarks = [] } = runScenario(suite, scenarioOf(suite, { seed: 1, profile: suite.profiles["smoke"]! }, 0));
+    return remarks.includes(suite.properties.find(({ id }) => id === "s/p")!.doubt!);
+  };
+
+  test.each<[any, Condition, boolean]>([
+    [always, (nodes) => !nodes.filter(({ id }) => id === "b").some(isNegative), true],
+    [always, (nodes) => !nodes.filter(({ id }) => id === "a").some(isNegative), false],
+    [always, (nodes) => !nodes.filter(({ state }) => state.role === "broker").some(isNegative), true],
+    [always, (nodes) => !nodes.filter(({ state }) => state.role === "Broker").some(isNegative), false],
+    [always, (nodes) => nodes.every(({ state }) => !state.isLost), false],
+    [eventually, (nodes) => nodes.every(({ state }) => state.revision === nodes[0].state.revision), true],
+  ])("has a doubt about condition %#", (factory, condition, expected) => {
+    expect(isDoubted(factory, condition)).toBe(expected);
+  });
+
+  test("names the parts that its options leave out", () => {
+    const step = (state: unknown, input: any) => (input.kind === "request" ? machine.step(state) : machine.boot());
+    const slips = { machine: { ...machine, step }, request: undefined, chaosMs: 10 };
+    expect(define(slips).leftOut).toEqual(["requests", "properties of its own", "faults after the first 10 ms"]);
+    expect(define({ properties: [always("p", () => true)] }).leftOut).toBeUndefined();
+  });
 });

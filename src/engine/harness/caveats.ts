@@ -89,10 +89,14 @@ function isBlindSpot({ properties }: SuiteResult, remark: string): boolean {
   return properties.some(({ blindSpot }) => blindSpot === remark);
 }
 
-/** The remarks of a suite with their numbers of runs, the most frequent first. */
-function remarksOf({ remarks = {}, properties }: SuiteResult): readonly (readonly [remark: string, runs: number])[] {
+/** The remarks of a suite with their numbers of runs, the most frequent first. A doubt counts only if all runs have it. */
+function remarksOf({
+  remarks = {},
+  properties,
+  runs,
+}: SuiteResult): readonly (readonly [remark: string, runs: number])[] {
   return Object.entries(remarks)
-    .filter(([remark]) => !properties.some(({ doubt }) => doubt === remark))
+    .filter(([remark, count]) => count >= runs || !properties.some(({ doubt }) => doubt === remark))
     .sort((a, b) => b[1] - a[1]);
 }
 

@@ -67,6 +67,7 @@ export function suiteResultOf(
     mended: [],
     knownFindings: [],
     ...facts,
+    ...(suite.leftOut !== undefined && { leftOut: [...suite.leftOut, ...(facts.leftOut ?? [])] }),
     events,
     virtualSeconds: virtualUs / 1e6,
     eventsPerSecond: eventsPerSecond(events, facts.wallSeconds),
