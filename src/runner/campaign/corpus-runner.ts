@@ -19,6 +19,12 @@ import type { SuiteRun } from "./suite-run.ts";
 /** The fewest named scenarios that follow each generated run, until none is left. */
 const FILES_PER_RUN_MIN = 2;
 
+/**
+ * A corpus with fewer files than this share of the default runs goes first as a whole. It hardly delays the searches, and
+ * named scenarios make the clearest counterexamples.
+ */
+const SMALL_SHARE = 0.1;
+
 /** A corpus file whose run has a violation that known findings explain. */
 export interface KnownFile {
   readonly findings: readonly string[];
@@ -40,7 +46,9 @@ export class CorpusRunner {
   constructor(run: SuiteRun, entries: readonly CorpusEntry[]) {
     const runs = runCount(run.plan);
     // With --bail, the work after the first violation is discarded. Coverage, a base and a queue cannot do that for files.
-    const interleaves = runs > 0 && !(run.bail && (run.coverage ?? run.base ?? run.work.threads) !== undefined);
+    const mustKeepOrder = run.bail && (run.coverage ?? run.base ?? run.work.threads) !== undefined;
+    const isSmall = entries.length < SMALL_SHARE * (run.suite.profiles["quick"] ?? run.plan.profile).runs;
+    const interleaves = runs > 0 && !mustKeepOrder && !isSmall;
     const isLater = (entry: CorpusEntry) =>
       interleaves && entry.kind === "scenario" && !isSavedRegression(entry) && !isInSearchCorpus(entry);
     this.#run = run;
