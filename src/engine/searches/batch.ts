@@ -30,6 +30,7 @@ export async function runAttributedBatch(
   searches: readonly ChosenSearch[],
 ): Promise<BatchResult> {
   const { resume } = options;
+  for (const { strategy } of searches) await strategy.load?.();
   const steps = new Pipeline(suite, plan, searches, options).make(runs);
   let step = await resume(() => steps.next());
   while (step.done !== true)

@@ -1,11 +1,15 @@
 import type { AttemptOutcome, Job, Strategy } from "./strategy.ts";
 import { generatedScenario } from "./timed-runs.ts";
 
+/** Other campaigns do not load the explorer. */
+const load = () => import("./exhaustive-search.ts");
+
 /** The search of `verify` for a user's machine. Each run number stands for one set of bounds. */
 export const exhaustive: Strategy = {
   name: "exhaustive",
   noun: "exploration",
   isAsync: true,
+  load,
   roleIn: (_suite, { verification }) =>
     verification !== undefined && verification.worlds === undefined ? "main" : null,
   attempts: (job) => [{ make: () => exploreBounds(job) }],
@@ -13,8 +17,7 @@ export const exhaustive: Strategy = {
 
 async function exploreBounds(job: Job): Promise<AttemptOutcome> {
   const { suite, plan, run, goesOn, resume } = job;
-  // Other campaigns do not load the explorer.
-  const { runSearch } = await import("./exhaustive-search.ts");
+  const { runSearch } = await load();
   const { search, result, scenario } = await resume(() =>
     runSearch(suite, plan.verification!, run, generatedScenario({ ...job, run: 0 }), goesOn),
   );

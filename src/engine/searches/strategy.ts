@@ -24,6 +24,8 @@ export interface Strategy {
   readonly isIncremental?: true;
   /** Set if attempts return promises. */
   readonly isAsync?: true;
+  /** Loads code that every attempt needs, so that loading does not count towards the time limit of a run. */
+  load?(): Promise<unknown>;
 }
 
 /** The work of a search for one run number. */
