@@ -25,7 +25,7 @@ const SEARCHES = ["find", "findLast", "filter", "at", "get", "list"];
 
 /** Only a source that matches can have one of the mistakes of {@link mistakeInSource}. */
 const SUSPICIOUS =
-  /\.(?:every|some|filter|find\w*)\([\s\S]*(?:=>\s*\{|function|(?:\|\||[?:])\s*["'`])|\basync\b|\bexpect\b|console\.assert/;
+  /\.(?:every|some|filter|forEach|find\w*)\([\s\S]*(?:=>\s*\{|function|(?:\|\||[?:])\s*["'`])|\basync\b|\bexpect\b|console\.assert/;
 
 function treeOf(condition: object): FunctionNode | null {
   const tree = parseCode(String(condition), "parseExpression");
@@ -44,6 +44,8 @@ export function mistakeInSource(condition: object): string | null {
       return "relies on console.assert, which only prints: use the assert of node:assert";
     if (!isMember(call.callee) || !WITH_CALLBACK.includes(method) || !callback || !isFunctionNode(callback)) continue;
     if (callback.async) return `passes an async function to ${method}, which does not wait for it`;
+    if (method === "forEach" && resultsOf(callback).some(isSentence))
+      return "returns a sentence to forEach, which discards it: use a for loop";
     if (!WITH_PREDICATE.includes(method)) continue;
     const results = resultsOf(callback);
     if (results.length === 0 && !asserts(callback) && !hasEffects(callback))

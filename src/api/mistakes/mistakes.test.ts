@@ -37,6 +37,7 @@ describe("the result of a condition", () => {
     [always, (nodes) => nodes.map(isNegative), /returns a list: .*mistakes\.test\.ts:\d+/],
     [always, (nodes) => nodes.filter((node) => !isZero(node)).map(({ id }) => `${id} is not zero`), "returns a list"],
     [always, (nodes) => ({ ok: nodes.every(isZero) }), "returns an object"],
+    [always, (nodes) => { nodes.forEach((node): any => { if (!isZero(node)) return "not zero"; }); return true; }, "a sentence to forEach"],
     [always, () => isZero, "returns a function"],
     [always, (nodes) => { nodes.every(isZero); }, "cannot fail"],
     [always, (nodes) => { const seen = new Set(); seen.add(nodes); seen.size === 0; }, "cannot fail"],

@@ -43,7 +43,7 @@ function resultOf(): SuiteResult {
   return {
     ...suite,
     violations,
-    searches: suite.searches!.map((row) => ({ ...row, wallSeconds: 0 })),
+    searches: (suite.searches ?? []).map((row) => ({ ...row, wallSeconds: 0 })),
     wallSeconds: 0,
     eventsPerSecond: 0,
   };
