@@ -104,7 +104,7 @@ describe.skipIf(!HAS_GO)("a Go project", () => {
       join(project, "code.mjs"),
       `import { always } from "seatrial";\nexport const properties = [${property}];`,
     );
-    const { text } = campaign("--runs 1 --no-corpus");
+    const { text } = campaign("--runs 1 --no-corpus --verbose");
     expect(text).toContain("lamps/no-lamp-is-seen violated");
     expect(text).toContain("spends most of its time in crypto/sha256.Sum256, called at example.com/lamps/main.go:34");
   });

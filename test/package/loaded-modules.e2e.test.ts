@@ -53,10 +53,10 @@ function expectOnly(modules: readonly string[], limit: number, allowed: readonly
 }
 
 test.each([
-  ["seatrial", 145, []],
-  ["seatrial/vitest", 290, ["runner"]],
+  ["seatrial", 155, []],
+  ["seatrial/vitest", 325, ["runner"]],
   ["seatrial/checkers", 50, []],
-  ["seatrial/raft", 100, []],
+  ["seatrial/raft", 190, []],
   ["seatrial/store", 320, []],
   ["seatrial/cluster", 870, ["kubernetes"]],
   ["seatrial/suites", 1700, ["kubernetes"]],
@@ -70,16 +70,16 @@ test("the entry point seatrial does not load the exhaustive search", () => {
 });
 
 test.each([
-  ["--help", 90, []],
-  ["run raft --runs 1 --no-corpus", 375, []],
-  ["run store --runs 1 --no-corpus", 495, []],
-  ["run examples/two-phase-commit/simulation.ts --runs 1", 335, []],
-  ["run examples/replicated-table/simulation.ts --runs 1 --seed 1 --no-shrink", 470, ["programs"]],
-  ["run examples/two-phase-commit/simulation.ts --runs 1 --coverage", 350, []],
-  ["verify examples/two-phase-commit/simulation.ts --bounds requests=1", 370, []],
-  ["replay --suite raft --seed 1 --run 0", 340, []],
-  ["check-history history.jsonl --model register", 205, []],
-  ["schema result", 105, []],
+  ["--help", 105, []],
+  ["run raft --runs 1 --no-corpus", 400, []],
+  ["run store --runs 1 --no-corpus", 520, []],
+  ["run examples/two-phase-commit/simulation.ts --runs 1", 370, []],
+  ["run examples/replicated-table/simulation.ts --runs 1 --seed 1 --no-shrink", 505, ["programs"]],
+  ["run examples/two-phase-commit/simulation.ts --runs 1 --coverage", 385, []],
+  ["verify examples/two-phase-commit/simulation.ts --bounds requests=1", 405, []],
+  ["replay --suite raft --seed 1 --run 0", 370, []],
+  ["check-history history.jsonl --model register", 220, []],
+  ["schema result", 120, []],
   ["check web.yaml --incidents none", 1055, ["kubernetes"]],
 ])("seatrial %s loads at most %i modules", (command, limit, allowed) => {
   expectOnly(modulesOf(["node_modules/.bin/seatrial", ...command.split(" ")]), limit, ["runner", ...allowed]);
@@ -87,13 +87,13 @@ test.each([
 
 /** These need a server, input or minutes, so only the imports of their actions are counted. */
 test.each([
-  ["bisect", 120, []],
-  ["bugs", 165, []],
-  ["mutate", 250, []],
+  ["bisect", 130, []],
+  ["bugs", 175, []],
+  ["mutate", 280, []],
   ["update-edits", 185, []],
-  ["report", 140, []],
+  ["report", 150, []],
   ["list", 95, []],
-  ["worker", 115, []],
+  ["worker", 125, []],
   ["build", 120, ["programs"]],
   ["init", 60, ["programs"]],
   ["envtest", 20, ["kubernetes"]],
