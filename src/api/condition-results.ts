@@ -1,6 +1,6 @@
 /** Decides what the results of users' conditions mean, and refuses those that a mistake has caused. */
 import { printable } from "../engine/narration/text.ts";
-import { evaluateCondition, FailedAssertion, mistake } from "./conditions.ts";
+import { evaluateCondition, FailedAssertion, isAssertionError, mistake } from "./conditions.ts";
 import { type EmptyResult, isComplaint, meaningOfEmptyResult } from "./mistakes/condition-source.ts";
 import { FieldProbe, type MissingField } from "./mistakes/missing-fields.ts";
 
@@ -34,7 +34,8 @@ export class ResultReader {
     const watched = (...[first, ...rest]: readonly unknown[]) => {
       try {
         return holds(Array.isArray(first) ? first.map((process) => probe.watch(process)) : first, ...rest);
-      } catch {
+      } catch (error) {
+        if (isAssertionError(error)) throw error;
         // Some functions, such as structuredClone, refuse a stand-in.
         return holds(first, ...rest);
       }

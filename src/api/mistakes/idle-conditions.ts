@@ -1,5 +1,6 @@
 /** Notices a condition that never gets past its search for a process, as after the renaming of an id or a role. */
 import { isObject } from "../../../models/kernel/index.ts";
+import { isAssertionError } from "../conditions.ts";
 import { type Process, watchProcess } from "./missing-fields.ts";
 
 /** Watches the calls of a condition in one run, until it reads a value that a step could have changed. */
@@ -32,7 +33,8 @@ export class IdleWatch {
           processes.map((process) => this.#watch(process)),
           ...rest,
         );
-    } catch {
+    } catch (error) {
+      if (isAssertionError(error)) throw error;
       // Some functions, such as structuredClone, refuse a stand-in. The call below repeats any other error.
     }
     this.#isOver = true;

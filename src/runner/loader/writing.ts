@@ -143,7 +143,8 @@ export function assertWritable(outputs: Readonly<Record<string, string | undefin
     if (file === undefined) continue;
     try {
       // In `run --json simulation.ts`, the option has taken the argument of the command.
-      if (INPUT_FILE.test(file) && REPORT_OPTIONS.includes(option) && existsSync(file))
+      const isInput = INPUT_FILE.test(file) || (option === "--html" && /\.(?:jsonl?|ndjson|log|txt)$/.test(file));
+      if (isInput && REPORT_OPTIONS.includes(option) && existsSync(file))
         throw new Error("it looks like an input file, and this option takes the name of its output");
       probeFile(file);
     } catch (error) {
