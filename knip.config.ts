@@ -14,6 +14,7 @@ function compileCompatMap(_text: string, file: string): string {
 
 export default {
   entry: [
+    "test/fixtures/searches/suites.mjs",
     "test/v8-coverage.mjs",
     "compat.json",
     "src/{index,vitest,kubernetes/cluster/index,entries/*}.ts",
