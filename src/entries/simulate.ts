@@ -6,8 +6,8 @@
 import * as Schema from "effect/Schema";
 import type { MachineTypes } from "../../models/kernel/index.ts";
 import { placeOfCall } from "../api/contract/places.ts";
+import { partsLeftOutOf } from "../api/left-out.ts";
 import { refuseDroppedProperties } from "../api/mistakes/dropped-properties.ts";
-import { partsLeftOutOf } from "../api/mistakes/left-out.ts";
 import { expectUse } from "../api/mistakes/unused-simulations.ts";
 import { check, MACHINE_FIELDS } from "../api/options.ts";
 import { machineSuite, type Simulation, type SimulationSuite } from "../api/simulate.ts";

@@ -1,6 +1,6 @@
 /** Finds the options of a simulation that may be meant, but that are more often a slip which empties its runs. */
-import type { MachineTypes } from "../../../models/kernel/index.ts";
-import type { Simulation } from "../simulate.ts";
+import type { MachineTypes } from "../../models/kernel/index.ts";
+import type { Simulation } from "./simulate.ts";
 
 /** A shorter fault phase has probably been given in seconds. */
 const CHAOS_MS_MIN = 100;
@@ -8,7 +8,7 @@ const CHAOS_MS_MIN = 100;
 /** Returns the parts that a simulation does without, for the extent of its verdict. */
 export function partsLeftOutOf(options: object): readonly string[] {
   const { machine, request, properties, raft, chaosMs = CHAOS_MS_MIN } = options as Partial<Simulation<MachineTypes>>;
-  const takesRequests = /["'`]request["'`]|\.reply\(/.test(String(machine?.step));
+  const takesRequests = /\.reply\(/.test(String(machine?.step));
   const hasNoCheck =
     machine !== undefined && raft === undefined && properties!.flat().every(({ kind }) => kind === "sometimes");
   return [
