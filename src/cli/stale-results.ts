@@ -7,7 +7,7 @@ import type { Command } from "commander";
 import { printable } from "../engine/narration/text.ts";
 import { REPORTERS } from "../engine/reporters/index.ts";
 import { describeFsError } from "../os/files.ts";
-import { INPUT_FILE, isReplaceable, stalePathOf, warn } from "../runner/loader/writing.ts";
+import { DATA_FILE, INPUT_FILE, isReplaceable, stalePathOf, warn } from "../runner/loader/writing.ts";
 
 type Arguments = ReturnType<typeof parseLeniently>;
 
@@ -16,7 +16,7 @@ interface Outputs {
   readonly options: readonly string[];
   /** Returns the results that the command writes into the folder of `--reports`. */
   readonly inReports?: (given: Arguments) => readonly string[];
-  /** Whether the command's arguments may be {@link DATA} files. */
+  /** Whether the command's arguments may be files that match {@link DATA_FILE}. */
   readonly readsData?: boolean;
 }
 
@@ -39,9 +39,6 @@ const OUTPUTS: Readonly<Record<string, Outputs>> = {
   "check-history": { options: ["json", "html"], readsData: true },
   schedule: { options: ["json"] },
 };
-
-/** Matches files that may be inputs or results, as in `check-history --json history.json`. */
-const DATA = /\.(?:jsonl?|ndjson|log|txt)$/;
 
 /**
  * Renames the existing results that a command line is about to replace. They are not deleted, because a mistyped flag
@@ -72,7 +69,7 @@ function resultsOf(program: Command, [name = "", ...args]: readonly string[]) {
   const [reports = "reports"] = textOf("reports");
   // A data file is probably a misplaced input if the command has no other input, or if a page is expected.
   const lacksInput = outputs.readsData === true && given.positionals.length === 0;
-  const misplaced = (lacksInput ? outputs.options : ["html"]).flatMap(textOf).filter((file) => DATA.test(file));
+  const misplaced = (lacksInput ? outputs.options : ["html"]).flatMap(textOf).filter((file) => DATA_FILE.test(file));
   // A file that the command also reads, such as its baseline, has to stay.
   const inputs = [
     ...given.positionals,

@@ -125,7 +125,7 @@ function describe(state: ProgressState, seconds: number, left: number): string {
     total === null ? pluralize(done, "run") : `${formatCount(done)}/${formatCount(total)} runs`,
     pluralize(violations, "violation"),
     ...(undecided > 0 ? [`${formatCount(undecided)} undecided`] : []),
-    ...(faults > 0 ? [pluralize(faults, "internal error")] : []),
+    ...(faults > 0 ? [pluralize(faults, "error")] : []),
     ...(Number.isFinite(left) ? [`${formatSeconds(left)} left`] : []),
   ];
   const speed = [

@@ -217,7 +217,9 @@ describe("a campaign with errors", () => {
     const args = ["--profile", "endless", "--seed", String(seed), "--no-corpus", "--runs", "3"];
     const { status } = await run(...args, "--run-timeout", "500ms");
     expect(status).toBe(4);
-    expect(lastRun().faults).toMatchObject([{ run: 1, message: "the worker died: the run took longer than 0.5 s" }]);
+    expect(lastRun().faults).toMatchObject([
+      { run: 1, message: "the worker died: the run took longer than 0.5 s (--run-timeout)" },
+    ]);
     expect(lastRun().runs).toBe(2);
   });
 

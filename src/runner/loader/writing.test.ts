@@ -52,8 +52,11 @@ test("accepts a directory that already exists", () => {
   expect(() => makeDirectory(folder.at("a", "b"))).not.toThrow();
 });
 
-test("a report may not replace an input file that its option has taken by mistake", () => {
-  const file = folder.at("simulation.ts");
+test.each([
+  ["--json", "simulation.ts"],
+  ["--html", "failure.json"],
+])("%s may not replace the input %s, which it has taken by mistake", (option, name) => {
+  const file = folder.at(name);
   writeFileSync(file, "");
-  expect(() => assertWritable({ "--json": file })).toThrow("it looks like an input file");
+  expect(() => assertWritable({ [option]: file })).toThrow("it looks like an input file");
 });

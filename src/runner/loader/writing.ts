@@ -143,7 +143,7 @@ export function assertWritable(outputs: Readonly<Record<string, string | undefin
     if (file === undefined) continue;
     try {
       // In `run --json simulation.ts`, the option has taken the argument of the command.
-      const isInput = INPUT_FILE.test(file) || (option === "--html" && /\.(?:jsonl?|ndjson|log|txt)$/.test(file));
+      const isInput = INPUT_FILE.test(file) || (option === "--html" && DATA_FILE.test(file));
       if (isInput && REPORT_OPTIONS.includes(option) && existsSync(file))
         throw new Error("it looks like an input file, and this option takes the name of its output");
       probeFile(file);
@@ -156,6 +156,8 @@ export function assertWritable(outputs: Readonly<Record<string, string | undefin
 
 /** Matches the files that users write, and that no report is. */
 export const INPUT_FILE = /\.(?:[cm]?[jt]sx?|go|ya?ml|csv|edn)$/;
+/** Matches files that may be inputs or results, as in `check-history --json history.json`. */
+export const DATA_FILE = /\.(?:jsonl?|ndjson|log|txt)$/;
 const REPORT_OPTIONS = ["--json", "--junit", "--markdown", "--sarif", "--html", "--trace-file"];
 
 /** Creates the directory of a file, and throws if the file cannot be written. */

@@ -115,7 +115,7 @@ function watchRuns(
     const secondsMax = states >= 0 && Date.now() > untilMs ? Math.min(runSecondsMax, OVERTIME_SECONDS) : runSecondsMax;
     if (run < 0 || secondsSince(since) <= secondsMax) return;
     const stuck = `the search found no new state for ${secondsMax} s; a step or a condition probably never returns`;
-    controller.abort(states >= 0 ? stuck : `the run took longer than ${secondsMax} s`);
+    controller.abort(states >= 0 ? stuck : `the run took longer than ${secondsMax} s (--run-timeout)`);
   };
   const timer = setInterval(check, Math.min(1000, runSecondsMax * 250));
   const stop = () => {
