@@ -1,10 +1,26 @@
 /** Decides what the results of users' conditions mean, and refuses those that a mistake has caused. */
+
+import type { Doubts } from "../engine/checkers/doubts.ts";
 import { printable } from "../engine/narration/text.ts";
-import { evaluateCondition, FailedAssertion, isAssertionError, mistake } from "./conditions.ts";
+import { evaluateCondition, FailedAssertion, mistake } from "./conditions.ts";
 import { type EmptyResult, isComplaint, meaningOfEmptyResult } from "./mistakes/condition-source.ts";
 import { FieldProbe, type MissingField } from "./mistakes/missing-fields.ts";
+import { comparedFieldsOf, findNestedFields, IN_LIST } from "./mistakes/nested-fields.ts";
+import { type AnyCondition, withStandIns } from "./mistakes/stand-ins.ts";
 
 const EXPECTED = "expected true, false, or a sentence that says what is wrong";
+const SILENT = "never returned true and has no assertion, so it may check nothing; end it with return true";
+const IDLE = "read no field that a step changes, so it may check nothing; check the ids, roles and calls in it";
+const WRONG_OPERATOR = "looks for an item of a list with in, which finds only indexes; use includes";
+
+/** The behaviour of a condition in one run. */
+interface Observed {
+  /** Whether it has returned only `undefined` or lists. */
+  readonly isSilent: boolean;
+  readonly isIdle: boolean | null;
+  /** The fields that it reads, and that no state has had. */
+  readonly missing: readonly MissingField[];
+}
 
 /** Interprets the results of one condition. It reads the condition's source only if a result is ambiguous. */
 export class ResultReader {
@@ -14,6 +30,7 @@ export class ResultReader {
   readonly #condition: object;
   readonly #place: string | null;
   #ofEmpty: EmptyResult | undefined;
+  #compared: readonly string[] | undefined;
 
   /** @param place the position at which the property was created */
   constructor(name: string, condition: object, place: string | null) {
@@ -28,19 +45,9 @@ export class ResultReader {
    *
    * @throws ConditionError if the condition takes a process for its state
    */
-  probe(seen: readonly unknown[], condition: object): unknown {
-    const holds = condition as (...seen: readonly unknown[]) => unknown;
+  probe(seen: readonly unknown[], condition: AnyCondition): unknown {
     const probe = new FieldProbe();
-    const watched = (...[first, ...rest]: readonly unknown[]) => {
-      try {
-        return holds(Array.isArray(first) ? first.map((process) => probe.watch(process)) : first, ...rest);
-      } catch (error) {
-        if (isAssertionError(error)) throw error;
-        // Some functions, such as structuredClone, refuse a stand-in.
-        return holds(first, ...rest);
-      }
-    };
-    const result = evaluateCondition(this.#name, watched, seen);
+    const result = evaluateCondition(this.#name, withStandIns(condition, probe), seen);
     const missing = probe.missing(this.#place);
     const { name } = missing.find(({ isOfProcess }) => isOfProcess) ?? {};
     if (name !== undefined)
@@ -49,14 +56,33 @@ export class ResultReader {
     return result;
   }
 
-  /** The remark on a run in which the condition may have checked nothing; see `Property.doubt`. */
-  get doubt(): string {
-    return `${this.#subject} counts as untested; check the ids, roles and fields that it looks for`;
-  }
-
-  /** Returns the remark on a run in which no state had a field. */
-  remarkOnField({ name, hint }: MissingField): string {
-    return `${this.#subject} reads state.${name}, which no process had${hint}, so it may check nothing`;
+  /**
+   * Returns the doubts that a run raises or refutes.
+   *
+   * @param seen the arguments of the condition at the end of the run
+   */
+  doubtsAfter({ isSilent, isIdle, missing }: Observed, seen: readonly unknown[]): Doubts {
+    const doubts: Record<string, number> = {};
+    const add = (phrase: string, isRaised: boolean) => {
+      doubts[`${this.#subject} ${phrase}`] = isRaised ? 0 : 1;
+    };
+    add(SILENT, isSilent && this.#ofEmpty !== "holds");
+    if (isIdle !== null) add(IDLE, isIdle);
+    for (const field of this.missingFields!)
+      add(
+        `reads state.${field.name}, which no process had${field.hint}, so it may check nothing`,
+        missing.includes(field),
+      );
+    this.#compared ??= this.#place === null ? [] : comparedFieldsOf(this.#condition);
+    if (this.#compared.length > 0)
+      for (const [name, isFound] of findNestedFields(this.#condition as AnyCondition, this.#compared, seen))
+        add(
+          name === IN_LIST
+            ? WRONG_OPERATOR
+            : `compares the field ${name} of objects that have no such field, so it may check nothing`,
+          !isFound,
+        );
+    return doubts;
   }
 
   /**
@@ -77,14 +103,6 @@ export class ResultReader {
       throw this.refusal(`returns nothing and asserts nothing, so it cannot fail: ${EXPECTED}. Is a return missing?`);
     if (kind === "always" || this.#ofEmpty !== "notFound") return null;
     return `does not hold: ${this.#name} (its condition finds nothing, and so does not return true)`;
-  }
-
-  /** Returns the remarks on a run in which the condition has returned only `undefined` or lists. */
-  remarksOnSilence(): readonly string[] {
-    if (this.#ofEmpty === "holds") return [];
-    return [
-      `${this.#subject} never returned true and has no assertion, so it may check nothing; end it with return true`,
-    ];
   }
 
   /**

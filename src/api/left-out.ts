@@ -8,7 +8,7 @@ const CHAOS_MS_MIN = 100;
 /** Returns the parts that a simulation does without, for the extent of its verdict. */
 export function partsLeftOutOf(options: object): readonly string[] {
   const { machine, request, properties, raft, chaosMs = CHAOS_MS_MIN } = options as Partial<Simulation<MachineTypes>>;
-  const takesRequests = /\.reply\(/.test(String(machine?.step));
+  const takesRequests = /\.reply\(|kind: ?["']reply["'][^{}]*\bresponse\b/.test(String(machine?.step));
   const hasNoCheck =
     machine !== undefined && raft === undefined && properties!.flat().every(({ kind }) => kind === "sometimes");
   return [

@@ -53,7 +53,6 @@ export function always<T extends MachineTypes>(
     kind: "always",
     source: `${name} (always)`,
     dependsOn: "state",
-    doubt: reader.doubt,
     monitor: (context) => monitorCondition(context, "always", name, holds, reader),
   };
 }
@@ -75,7 +74,6 @@ export function eventually<T extends MachineTypes>(
     kind: "eventually",
     source: `${name} (eventually)`,
     dependsOn: "state",
-    doubt: reader.doubt,
     monitor: (context) => monitorCondition(context, "eventually", name, holds, reader),
   };
 }
@@ -93,7 +91,7 @@ export function monitorCondition<T extends MachineTypes>(
   let missing = reader.missingFields;
   const idle = new IdleWatch(holds as never);
   const pending = () => {
-    const watched = idle.watched<typeof holds>();
+    const watched = idle.next();
     const result = missing === null ? reader.probe(seen(), watched) : evaluateCondition(name, watched, seen());
     missing ??= reader.missingFields!;
     if (missing.length > 0)
@@ -102,20 +100,17 @@ export function monitorCondition<T extends MachineTypes>(
     isSilent = isSilent !== false && why === null && (result === undefined || Array.isArray(result));
     return why;
   };
-  const remarks = () => {
-    const reasons = [
-      ...(isSilent === true ? reader.remarksOnSilence() : []),
-      ...(missing ?? []).map((field) => reader.remarkOnField(field)),
-    ];
-    return reasons.length === 0 && !idle.isIdle ? reasons : [...reasons, reader.doubt];
-  };
-  if (kind === "eventually") return { pending, remarks };
+  const doubts = () =>
+    isSilent === undefined
+      ? undefined
+      : reader.doubtsAfter({ isSilent, isIdle: idle.isIdle, missing: missing! }, seen());
+  if (kind === "eventually") return { pending, doubts };
   const check = () => {
     const why = pending();
     if (why !== null) context.violate(why);
   };
   watchHistory(context, check);
-  return { ...concernsOf(context), onStep: check, onBoot: check, remarks };
+  return { ...concernsOf(context), onStep: check, onBoot: check, doubts };
 }
 
 /**

@@ -1,5 +1,7 @@
 /** Runs a single scenario as an assertion, for tests in which fast-check generates and shrinks the scenarios. */
+
 import { workerData } from "node:worker_threads";
+import { openDoubtsOf } from "../engine/checkers/doubts.ts";
 import { runAudited } from "../engine/harness/audit.ts";
 import { fc } from "../engine/harness/fast-check.ts";
 import { candidateFindings } from "../engine/harness/known-findings.ts";
@@ -63,7 +65,7 @@ export class ScenarioAsserter {
     }
     if (result.verdict.kind !== "holds") result = redactResult(result, redactorFor(this.#suite, scenario));
     const { verdict, hash, remarks = [] } = result;
-    if (verdict.kind === "holds") return void (parent ?? this.#printOnce(remarks));
+    if (verdict.kind === "holds") return void (parent ?? this.#printOnce([...remarks, ...openDoubtsOf(result)]));
     // Shrinking must not turn a violation into that of another property, or into an undecided run.
     fc.pre(wanted === undefined || (verdict.kind === "violated" && verdict.violation.property === wanted));
     // A replay checks all properties, and so may end earlier, with another hash.

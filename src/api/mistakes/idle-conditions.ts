@@ -1,55 +1,45 @@
 /** Notices a condition that never gets past its search for a process, as after the renaming of an id or a role. */
 import { isObject } from "../../../models/kernel/index.ts";
-import { isAssertionError } from "../conditions.ts";
-import { type Process, watchProcess } from "./missing-fields.ts";
+import { type AnyCondition, type Process, type ReadListener, withStandIns } from "./stand-ins.ts";
+
+/** Proxies are slow, so after this many calls only one call in this many is watched. */
+const STRIDE = 17;
+
+/** The fields of a process that say nothing about its steps. The reads of the fields of `state` are reported one by one. */
+const NAMES_OF_PROCESS = ["id", "host", "config", "state"];
 
 /** Watches the calls of a condition in one run, until it reads a value that a step could have changed. */
-export class IdleWatch {
+export class IdleWatch implements ReadListener {
   #hasReadName = false;
   #isOver: boolean;
-  readonly #condition: (...seen: never[]) => unknown;
+  #calls = 0;
+  readonly #condition: AnyCondition;
 
-  constructor(condition: (...seen: never[]) => unknown) {
+  constructor(condition: AnyCondition) {
     this.#condition = condition;
     // A condition with further parameters may judge the services or the history instead.
     this.#isOver = condition.length !== 1;
   }
 
-  /** Whether the condition has read nothing but the ids of processes and the names in their configs. */
-  get isIdle(): boolean {
-    return this.#hasReadName && !this.#isOver;
+  /** Whether the condition has read nothing but the ids of processes and their configs. Null if it has read nothing. */
+  get isIdle(): boolean | null {
+    return this.#isOver ? false : this.#hasReadName || null;
   }
 
-  /** Returns the function to call in place of the condition. */
-  watched<F>(): F {
-    return (this.#isOver ? this.#condition : this.#call) as F;
+  /** Returns the function for the next call of the condition. */
+  next(): AnyCondition {
+    const isWatched = !this.#isOver && (++this.#calls < STRIDE || this.#calls % STRIDE === 0);
+    return isWatched ? withStandIns(this.#condition, this) : this.#condition;
   }
 
-  readonly #call = (processes: unknown, ...rest: readonly unknown[]): unknown => {
-    const condition = this.#condition as (...seen: readonly unknown[]) => unknown;
-    try {
-      if (Array.isArray(processes))
-        return condition(
-          processes.map((process) => this.#watch(process)),
-          ...rest,
-        );
-    } catch (error) {
-      if (isAssertionError(error)) throw error;
-      // Some functions, such as structuredClone, refuse a stand-in. The call below repeats any other error.
-    }
+  onRead(process: Process, target: object, name: string): void {
+    const [value, { config }] = [Reflect.get(target, name), process];
+    const isConfigured = typeof value === "string" && isObject(config) && config[name] === value;
+    if (target === process ? NAMES_OF_PROCESS.includes(name) : isConfigured) this.#hasReadName = true;
+    else this.#isOver = true;
+  }
+
+  onUnseenRead(): void {
     this.#isOver = true;
-    return condition(processes, ...rest);
-  };
-
-  #watch(process: Process): Process {
-    const { config } = process;
-    const watched = watchProcess(process, (target, name) => {
-      const value = Reflect.get(target, name);
-      const isConfigured = typeof value === "string" && isObject(config) && config[name] === value;
-      if (target === process ? name === "id" : isConfigured) this.#hasReadName = true;
-      else this.#isOver = true;
-    });
-    if (watched === process) this.#isOver = true;
-    return watched;
   }
 }

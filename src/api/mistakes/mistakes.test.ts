@@ -1,8 +1,10 @@
 // biome-ignore-all lint: the conditions have mistakes on purpose
+
 import assert from "node:assert";
 import { describe, expect, test } from "vitest";
+import { openDoubtsOf } from "../../engine/checkers/doubts.ts";
 import { scenarioOf } from "../../engine/harness/campaign.ts";
-import { always, eventually, runScenario, simulate, sometimes } from "../../index.ts";
+import { always, eventually, runScenario, simulate, sometimes, Turn } from "../../index.ts";
 import { lineOfDroppedProperty } from "./dropped-properties.ts";
 
 type Condition = (nodes: any[]) => any;
@@ -15,13 +17,13 @@ const machine = {
 const options = { machine, processes: { a: {} }, request: () => ({}), faults: [], settleMs: 100, properties: [] };
 const define = (more: object, name = "s") => simulate<any>(name, { ...options, ...more });
 
-/** The verdict of one run with its remarks and situations, or the message of the error. */
+/** The verdict of one run with its doubts and situations, or the message of the error. */
 function outcomeOf(property: () => unknown): string {
   try {
     const suite = define({ properties: [property()] });
     const scenario = scenarioOf(suite, { seed: 1, profile: suite.profiles["smoke"]! }, 0);
-    const { verdict, reached, remarks = [] } = runScenario(suite, scenario);
-    return [verdict.kind, ...reached, ...remarks].join(" ");
+    const result = runScenario(suite, scenario);
+    return [result.verdict.kind, ...result.reached, ...openDoubtsOf(result)].join(" ");
   } catch (error) {
     return String(error);
   }
@@ -96,6 +98,14 @@ test.each([
   expect(outcomeOf(() => ({ id: "p", kind: "always", source: "", monitor: () => monitor }))).toContain(message);
 });
 
+test.each([
+  [() => assert.fail("once"), "violated"],
+  [() => JSON.parse("{"), "throws SyntaxError"],
+])("a condition that fails only once is not given a second try: %#", (fail, outcome) => {
+  let calls = 0;
+  expect(outcomeOf(() => always<any>("p", ((_nodes: unknown) => calls++ > 0 || fail()) as never))).toContain(outcome);
+});
+
 test("each property gets an id of its own, in any script", () => {
   const properties = ["n > 0", "n < 0", "n 0 2", "リーダー は一人", "größer"].map((name) =>
     sometimes(name, () => true),
@@ -139,14 +149,17 @@ test.each([
 
 describe("a simulation that may check nothing", () => {
   const isDoubted = (factory: any, condition: Condition) => {
-    const boot = (_disk: unknown, config: object) => ({ state: { ...config, count: 0, isLost: false }, effects: [] });
+    const boot = (_disk: unknown, config: object) => ({
+      state: { ...config, count: 0, isLost: false, log: [{ term: 2 }, { term: 1 }] },
+      effects: [],
+    });
     const suite = define({
       machine: { ...machine, boot },
       processes: { a: { role: "Broker" } },
       properties: [factory("p", condition)],
     });
-    const { remarks = [] } = runScenario(suite, scenarioOf(suite, { seed: 1, profile: suite.profiles["smoke"]! }, 0));
-    return remarks.includes(suite.properties.find(({ id }) => id === "s/p")!.doubt!);
+    const scenario = scenarioOf(suite, { seed: 1, profile: suite.profiles["smoke"]! }, 0);
+    return openDoubtsOf(runScenario(suite, scenario)).length > 0;
   };
 
   test.each<[any, Condition, boolean]>([
@@ -155,13 +168,28 @@ describe("a simulation that may check nothing", () => {
     [always, (nodes) => !nodes.filter(({ state }) => state.role === "broker").some(isNegative), true],
     [always, (nodes) => !nodes.filter(({ state }) => state.role === "Broker").some(isNegative), false],
     [always, (nodes) => nodes.every(({ state }) => !state.isLost), false],
+    [always, (nodes) => !nodes.filter(({ config }) => config.role === "broker").some(isNegative), true],
+    [always, (nodes) => !nodes.filter(({ config }) => config.role === "Broker").some(isNegative), false],
+    [always, (nodes) => nodes.every(({ id, state }) => id !== "a" || !("error" in state)), false],
+    [always, (nodes) => nodes.every(({ state }) => isZero), true],
+    [always, ([a]) => !(a.id in a.state.log), true],
+    [always, ([a]) => 1 in a.state.log && !(a.id in a.state.log[0]), false],
+    [always, ([a]) => !(0 < a.state.log.lenght), true],
+    [always, ([a]) => !(a.state.log[0].epoch > a.state.log[1].epoch), true],
+    [always, ([a]) => a.state.log[0].term > a.state.log[1].term, false],
+    [always, ([a]) => a.state.log.sort((x: any, y: any) => x.term - y.term)[0].term === 1, false],
+    [always, ([a]) => a.state.log.every((entry: any) => entry.error === undefined && !entry.isLost), false],
     [eventually, (nodes) => nodes.every(({ state }) => state.revision === nodes[0].state.revision), true],
   ])("has a doubt about condition %#", (factory, condition, expected) => {
     expect(isDoubted(factory, condition)).toBe(expected);
   });
 
   test("names the parts that its options leave out", () => {
-    const step = (state: unknown, input: any) => (input.kind === "request" ? machine.step(state) : machine.boot());
+    const step = (state: unknown, input: any) => {
+      const turn = new Turn<any>(input, state);
+      turn.reply(input.id, {});
+      return turn.end();
+    };
     const slips = { machine: { ...machine, step }, request: undefined, chaosMs: 10 };
     expect(define(slips).leftOut).toEqual(["requests", "properties of its own", "faults after the first 10 ms"]);
     expect(define({ properties: [always("p", () => true)] }).leftOut).toBeUndefined();

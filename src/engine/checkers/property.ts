@@ -39,8 +39,6 @@ export interface Property<T extends MachineTypes> {
    * below the results.
    */
   readonly blindSpot?: string;
-  /** The remark that the monitor makes when it may have checked nothing. If all runs have it, the property is untested. */
-  readonly doubt?: string;
   /** Creates a monitor for one run. The monitor's cost per event must not grow with the length of the run. */
   monitor(context: MonitorContext<T>): Monitor<T>;
 }
@@ -113,6 +111,11 @@ export interface Monitor<T extends MachineTypes> extends Observer<T> {
    * the end of the run.
    */
   remarks?(): readonly string[];
+  /**
+   * Returns signs that the property may check nothing, each as a sentence with 0 if this run shows it, or 1 if this run
+   * refutes it. The verdict line mentions those that no run refutes. Called once, at the end of the run.
+   */
+  doubts?(): Readonly<Record<string, number>> | undefined;
   /** Called once at the end of a run, after the system has converged. */
   atEnd?(): void;
 }

@@ -1,5 +1,6 @@
 import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Concerns } from "../simulator/system.ts";
+import { joinDoubts } from "./doubts.ts";
 import type { Monitor, MonitorContext } from "./property.ts";
 
 /** Returns a getter for a value that all monitors of a run share. The value is created on first use in each run. */
@@ -56,7 +57,10 @@ type Hook = (a?: unknown, b?: unknown, c?: unknown, d?: unknown) => void;
 
 /** The names of all event hooks of a monitor. Declared as a record so that a missing hook is a compile error. */
 const HOOKS: Record<
-  Exclude<keyof Monitor<MachineTypes>, "concerns" | "pending" | "exemptions" | "mustRecover" | "isWaiting" | "remarks">,
+  Exclude<
+    keyof Monitor<MachineTypes>,
+    "concerns" | "pending" | "exemptions" | "mustRecover" | "isWaiting" | "remarks" | "doubts"
+  >,
   true
 > = {
   onBoot: true,
@@ -87,6 +91,7 @@ export function combineMonitors<T extends MachineTypes>(first: Monitor<T>, secon
     exemptions: () => [...(first.exemptions?.() ?? []), ...(second.exemptions?.() ?? [])],
     mustRecover: () => [...(first.mustRecover?.() ?? []), ...(second.mustRecover?.() ?? [])],
     isWaiting: () => first.isWaiting?.() === true || second.isWaiting?.() === true,
+    doubts: () => joinDoubts([first.doubts?.(), second.doubts?.()]),
     remarks: () => [...(first.remarks?.() ?? []), ...(second.remarks?.() ?? [])],
   };
   // Define `pending` only if one of the monitors has it, because a run waits for every monitor with this hook.

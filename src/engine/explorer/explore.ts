@@ -1,5 +1,7 @@
 /** Explores all states of a system within bounds. */
+
 import type { MachineTypes } from "../../../models/kernel/index.ts";
+import type { Doubts } from "../checkers/doubts.ts";
 import type { Property } from "../checkers/property.ts";
 import { joinNames } from "../narration/text.ts";
 import { type Allowed, allowedBy, beyondScripts, type Script } from "../simulator/script/schema.ts";
@@ -65,6 +67,7 @@ export interface Explored {
   readonly search: Search;
   /** The ids of the properties that have called `reach`. */
   readonly reached: readonly string[];
+  readonly doubts?: Doubts | undefined;
   /** How many distinct steps have received each kind of message, or have emitted each note. */
   readonly rules: ReadonlyMap<string, number>;
 }
@@ -184,7 +187,7 @@ class Attempt<Op> {
       unjudged: [...this.#judge.unjudged].map(([property, why]) => ({ property, reason: why })),
       remarks: [...this.#remarks, ...this.#assumptions()],
     };
-    return { search, reached: [...this.#judge.reached], rules: rules.processes.rules };
+    return { search, reached: [...this.#judge.reached], doubts: this.#judge.doubts(), rules: rules.processes.rules };
   }
 
   #search(): "complete" | "violated" {

@@ -1,4 +1,5 @@
 import type { MachineTypes } from "../../../models/kernel/index.ts";
+import { type Doubts, joinDoubts } from "../checkers/doubts.ts";
 import type { Monitor, Property } from "../checkers/property.ts";
 import type { ProcessSpec, ProcessView } from "../simulator/system.ts";
 import type { History } from "./histories.ts";
@@ -190,6 +191,11 @@ export class Judge {
     return found;
   }
 
+  /** Returns the doubts of the properties after all the states so far. */
+  doubts(): Doubts | undefined {
+    return joinDoubts([...this.#ofStates, ...this.#liveness].map(({ monitor }) => monitor.doubts?.()));
+  }
+
   /** Sets the views to a state, and returns whether any process is up. */
   #show(space: StateSpace, row: Int32Array): boolean {
     const shown = this.#shown;
@@ -220,7 +226,7 @@ function hasOnlyHooksWithoutInput(
   const isPlain = Object.getPrototypeOf(monitor) === Object.prototype;
   return (
     isPlain &&
-    Object.keys(monitor).every((hook) => hook === "remarks" || allowed.includes(hook)) &&
+    Object.keys(monitor).every((hook) => ["remarks", "doubts"].includes(hook) || allowed.includes(hook)) &&
     onStep === onBoot &&
     !onStep?.length
   );

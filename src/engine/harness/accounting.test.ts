@@ -32,10 +32,8 @@ test.each<[string, Partial<SuiteResult>, Partial<CampaignResult>?]>([
   ["without walks or the corpus", { searches: [MAIN, WALKS], leftOut: ["the corpus"] }],
   ["without the fault crash", { listedFaults: ["kill", "crash"] }],
   ["without liveness", { excused: 22, runsToReach: 100 }],
-  [
-    "with 1 property untested",
-    { properties: [{ id: "a", kind: "always", source: "", doubt: "?" }], remarks: { "?": 20 } },
-  ],
+  ["without liveness", { excused: 20, runsToReach: 100 }],
+  ["with a condition that may check nothing", { doubts: { "?": 0, "!": 1 } }],
   ["with 1 property untested", { properties: [{ id: "rare", kind: "sometimes", source: "", required: true }] }],
 ])("every format says that a campaign holds %s", (extent, changes, campaign = {}) => {
   const result = resultWith(changes, campaign);

@@ -3,6 +3,7 @@
  * is a shortfall, and leaves the campaign undecided. The parts that a small budget leaves out limit the extent of a pass.
  */
 
+import { openDoubtsOf } from "../checkers/doubts.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
 import { joinNames } from "../narration/text.ts";
 import { sumBy } from "../simulator/collections.ts";
@@ -26,8 +27,7 @@ export function shortfallsOf(suite: SuiteResult, campaign: Campaign): readonly s
         ? `the option faults lists ${names}, which could not be injected into this system. Remove ${them}, or add the hosts or connections that such a fault needs`
         : `the option faults lists ${names}, which only run can inject. Verify a simulation without ${them}`,
     );
-  const exemptRuns = suite.excused - (suite.excusedFiles ?? 0);
-  if (isLargeEnough(suite, campaign) && exemptRuns > 0 && exemptRuns >= suite.runs)
+  if (isLargeEnough(suite, campaign) && suite.runs > 0 && isLivenessUnchecked(suite))
     shortfalls.push("every run was exempt from the liveness properties. Use faults from which the system can recover");
   return shortfalls;
 }
@@ -52,19 +52,14 @@ export function isLargeEnough({ runs, runsToReach }: SuiteResult, { shard }: Cam
   return shard.of === 1 && runs >= (runsToReach ?? Number.POSITIVE_INFINITY);
 }
 
-/** Whether every run of a suite was exempt from its `eventually` properties. */
-export function isLivenessUnchecked({ excused, runs, corpus }: SuiteResult): boolean {
-  return excused > 0 && excused >= runs + corpus;
+/** Whether every generated run was exempt from the `eventually` properties, or every file if there was no such run. */
+export function isLivenessUnchecked({ excused, excusedFiles = 0, runs, corpus }: SuiteResult): boolean {
+  return runs > 0 ? excused - excusedFiles >= runs : excused > 0 && excused >= corpus;
 }
 
 /** Returns the required properties that no run has reached, or that had nothing to check in any. */
 export function unreachedPropertiesOf({ properties, reached }: SuiteResult): SuiteResult["properties"] {
   return properties.filter(({ id, required }) => required === true && (reached[id] ?? 0) === 0);
-}
-
-/** Returns the properties that may have checked nothing in any run. They may also be correct, so they fail nothing. */
-function doubtedPropertiesOf({ properties, remarks = {}, runs }: SuiteResult): SuiteResult["properties"] {
-  return properties.filter(({ doubt }) => doubt !== undefined && (remarks[doubt] ?? 0) >= runs);
 }
 
 /**
@@ -87,14 +82,13 @@ export function extentOf({ suites, shard }: Pick<CampaignResult, "suites" | "sha
   const shares = [...ofPlan, ...shareOfRuns(suites.filter(({ faultPoints }) => ofPlan.length === 0 || !faultPoints))];
   const size = shares.length > 0 ? [`for ${joinNames(shares)}`] : [];
   const missing = [...new Set(generated.flatMap(missingPartsOf))];
-  const untested = generated.flatMap((suite) => [
-    ...unreachedPropertiesOf(suite),
-    ...doubtedPropertiesOf(suite),
-  ]).length;
+  const untested = generated.flatMap(unreachedPropertiesOf).length;
   return [
     ...(isVerification({ suites }) ? ["within the bounds of its searches"] : size),
     ...(missing.length > 0 ? [`without ${missing.join(" or ")}`] : []),
     ...(untested > 0 ? [`with ${pluralize(untested, "property", "properties")} untested`] : []),
+    // Such a condition may also be correct, so it fails nothing.
+    ...(generated.flatMap(openDoubtsOf).length > 0 ? ["with a condition that may check nothing"] : []),
   ].join(", ");
 }
 

@@ -93,6 +93,8 @@ export interface RunTotals {
   clients?: ClientTally | undefined;
   /** For each remark (a sentence shown beside the verdict), the number of runs that produced it. */
   remarks?: Record<string, number> | undefined;
+  /** Signs that a property may check nothing, each with the number of runs that refute it. */
+  doubts?: Record<string, number> | undefined;
   /**
    * For each planned fault point (a specific fault at a specific point of an execution), the number of runs that tried
    * it. The keys are in the order of the plan.
@@ -384,7 +386,7 @@ export function addRun(sums: RunTotals, result: RunResult, run?: number): void {
   addCoverage(sums, result, run);
   for (const { reason } of distinctExemptions(result)) addCounts(sums.exemptObjects, { [reason]: 1 });
   const remarks = result.remarks && Object.fromEntries(result.remarks.map((remark) => [remark, 1]));
-  addNotes(sums, { clients: result.clients, remarks });
+  addNotes(sums, { clients: result.clients, remarks, doubts: result.doubts });
   if (result.excuse === null) return;
   sums.excused++;
   const exemption = normalizeMessage(result.excuse);
@@ -418,16 +420,16 @@ export function addTotals(
 }
 
 /**
- * Adds the optional tables of `from` to `to`: searches, client responses, remarks, fault points and workloads. Totals
- * omit the tables that they do not have.
+ * Adds the optional tables of `from` to `to`: searches, client responses, remarks, doubts, fault points and workloads.
+ * Totals omit the tables that they do not have.
  */
 export function addNotes(
   to: RunTotals,
-  from: Pick<RunTotals, "clients" | "remarks" | "faultPoints" | "workloads" | "bySearch">,
+  from: Pick<RunTotals, "clients" | "remarks" | "doubts" | "faultPoints" | "workloads" | "bySearch">,
 ): void {
   if (from.bySearch !== undefined) to.bySearch = addSearchRows(to.bySearch ?? [], from.bySearch);
   if (from.clients !== undefined) to.clients = addTallies(to.clients, from.clients);
-  for (const table of ["remarks", "faultPoints", "workloads"] as const) {
+  for (const table of ["remarks", "doubts", "faultPoints", "workloads"] as const) {
     const counts = from[table];
     if (counts === undefined) continue;
     to[table] ??= {};

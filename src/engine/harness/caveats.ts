@@ -1,5 +1,6 @@
 /** The remarks that reports print beside a verdict. They explain it, and never change it. */
 
+import { openDoubtsOf } from "../checkers/doubts.ts";
 import { pluralize } from "../narration/numbers.ts";
 import { joinNames } from "../narration/text.ts";
 import { isLivenessUnchecked } from "./accounting.ts";
@@ -37,6 +38,7 @@ export function caveatsOf(result: CampaignResult, isBrief = false): readonly str
   for (const suite of suites) {
     const preexisting = preexistingCaveat(suite, result);
     if (preexisting !== null) caveats.push(preexisting);
+    if (suite.runs > 0) caveats.push(...openDoubtsOf(suite).map((doubt) => `${suite.suite}: ${doubt}.`));
     if (suite.campaign !== undefined) caveats.push(`${suite.suite}: ${suite.campaign}.`);
     for (const { noun, omitted } of suite.searches ?? [])
       if (omitted !== undefined) details.push(`${suite.suite}: ${noun}s were left out, because ${omitted}.`);
@@ -89,15 +91,9 @@ function isBlindSpot({ properties }: SuiteResult, remark: string): boolean {
   return properties.some(({ blindSpot }) => blindSpot === remark);
 }
 
-/** The remarks of a suite with their numbers of runs, the most frequent first. A doubt counts only if all runs have it. */
-function remarksOf({
-  remarks = {},
-  properties,
-  runs,
-}: SuiteResult): readonly (readonly [remark: string, runs: number])[] {
-  return Object.entries(remarks)
-    .filter(([remark, count]) => count >= runs || !properties.some(({ doubt }) => doubt === remark))
-    .sort((a, b) => b[1] - a[1]);
+/** The remarks of a suite with their numbers of runs, the most frequent first. */
+function remarksOf({ remarks = {} }: SuiteResult): readonly (readonly [remark: string, runs: number])[] {
+  return Object.entries(remarks).sort((a, b) => b[1] - a[1]);
 }
 
 function unreachedInSearches(suite: SuiteResult): readonly string[] {

@@ -89,10 +89,6 @@ export const SuiteResultSchema = Schema.Struct({
           Schema.Boolean,
           "A `sometimes` property that a campaign of default size must reach in order to pass.",
         ),
-        doubt: optional(
-          Schema.String,
-          "The remark of the runs in which it may have checked nothing, if there were any.",
-        ),
         blindSpot: optional(Schema.String, "The remark with which the property says what it cannot check."),
       }),
     ),
@@ -182,6 +178,7 @@ export const SuiteResultSchema = Schema.Struct({
     "For an operator: how many runs were made once each workload had begun. With 0, its fault points are not known.",
   ),
   clients: optional(ClientTallySchema, "For a program: what its clients and probes were told."),
+  doubts: optional(CountsByName, "Signs that a property may check nothing, and how many runs have refuted each."),
   remarks: optional(CountsByName, "Limits of the verdict, and how many runs each concerns."),
   faults: described(CountsByName, "How many faults were injected, by kind."),
   coverage: described(

@@ -1,4 +1,5 @@
 import type { MachineTypes, Micros, ProcessId, RequestId } from "../../../models/kernel/index.ts";
+import { joinDoubts } from "../checkers/doubts.ts";
 import type { Evidence, Exemption, Monitor, Property } from "../checkers/property.ts";
 import { unreadableReason } from "../checkers/state-format.ts";
 import type { Agenda } from "../simulator/agenda.ts";
@@ -12,6 +13,7 @@ import type { Setup } from "../simulator/system.ts";
 import type { TraceSink } from "../simulator/trace.ts";
 import { noticeEvent } from "../simulator/trace.ts";
 import { World } from "../simulator/world.ts";
+import { applicableProperties, remarksOnComponent } from "./applicable-properties.ts";
 import type { ClientTally } from "./client-tally.ts";
 import { ConditionError } from "./condition-error.ts";
 import { checkHooks } from "./monitor-hooks.ts";
@@ -77,6 +79,8 @@ export interface RunResult {
   readonly clients?: ClientTally;
   /** Sentences to show beside the verdict, without duplicates. Absent if there are none. */
   readonly remarks?: readonly string[];
+  /** Signs that a property may check nothing, each with 1 if this run refutes it. */
+  readonly doubts?: Readonly<Record<string, number>> | undefined;
   /**
    * The scheduler's choices: the lane (queue of events) that it picked at each decision. Empty if events simply ran in
    * time order.
@@ -520,6 +524,7 @@ class Run<T extends MachineTypes> {
     const remarks = [...new Set([...ofSuite, ...ofMonitors, ...ofScript])];
     const faultCounts = Object.fromEntries(world.faultCounts);
     const missed = this.#missed();
+    const doubts = joinDoubts(this.#monitors.map(({ monitor }) => monitor.doubts?.()));
     return {
       verdict: this.#verdict(),
       hash: world.hash.digest(),
@@ -534,6 +539,7 @@ class Run<T extends MachineTypes> {
       ...(missed.length > 0 && { missed }),
       ...(clients !== undefined && { clients }),
       ...(remarks.length > 0 && { remarks }),
+      ...(doubts !== undefined && { doubts }),
       choices: this.#agenda instanceof ChosenAgenda ? this.#agenda.choices : [],
     };
   }
@@ -579,21 +585,4 @@ export function obstacleOf({ excuse, exemptObjects }: Pick<RunResult, "excuse" |
  */
 export function requestId(index: number, number: number): RequestId {
   return number === 0 ? `op${index}` : `op${index}.${number}`;
-}
-
-type PropertiesOfSuite = Pick<AnySuite, "properties" | "propertiesOf">;
-
-/** Returns the properties of a suite that apply to a scenario. Unless it is a component run, that is all of them. */
-export function applicableProperties(suite: PropertiesOfSuite, scenario: Scenario): AnySuite["properties"] {
-  const ids = suite.propertiesOf?.(scenario);
-  return ids === undefined ? suite.properties : suite.properties.filter(({ id }) => ids.includes(id));
-}
-
-/** Returns the remark that names the properties of a component run. Any other scenario has no such remark. */
-export function remarksOnComponent(suite: PropertiesOfSuite, scenario: Scenario): readonly string[] {
-  if (suite.propertiesOf?.(scenario) === undefined) return [];
-  const ids = applicableProperties(suite, scenario).map(({ id }) => id);
-  const checked =
-    ids.length === 0 ? "no property of this suite applies" : `only these properties apply: ${ids.join(", ")}`;
-  return [`one component runs alone on the objects of the scenario, and ${checked}`];
 }

@@ -50,12 +50,11 @@ export function suiteResultOf(
   const reachable = suite.properties.filter(({ kind, required }) => kind === "sometimes" || required === true);
   return {
     suite: suite.name,
-    properties: suite.properties.map(({ id, kind, source, required, blindSpot, doubt }) => ({
+    properties: suite.properties.map(({ id, kind, source, required, blindSpot }) => ({
       id,
       kind,
       source,
       ...(required === true && { required }),
-      ...(doubt !== undefined && sums.remarks?.[doubt] !== undefined && { doubt }),
       ...(blindSpot !== undefined && { blindSpot }),
     })),
     verdict: "unknown",
@@ -116,20 +115,22 @@ function verificationOf(
 }
 
 /**
- * Returns the fields of a suite's result that only some suites have: the counts of client responses, remarks, fault
- * points, workloads and searches. Absent fields are omitted.
+ * Returns the fields of a suite's result that only some suites have: the counts of client responses, remarks, doubts,
+ * fault points, workloads and searches. Absent fields are omitted.
  */
 export function notesOf({
   clients,
   remarks,
+  doubts,
   faultPoints,
   workloads,
   bySearch,
-}: RunTotals): Pick<SuiteResult, "clients" | "remarks" | "faultPoints" | "workloads" | "searches"> {
+}: RunTotals): Pick<SuiteResult, "clients" | "remarks" | "doubts" | "faultPoints" | "workloads" | "searches"> {
   return {
     ...searchFieldsOf(bySearch),
     ...(clients !== undefined && { clients: withoutIdleSample(clients) }),
     ...(remarks !== undefined && { remarks: sortedByKey(remarks) }),
+    ...(doubts !== undefined && { doubts: sortedByKey(doubts) }),
     ...(faultPoints !== undefined && { faultPoints }),
     ...(workloads !== undefined && { workloads }),
   };

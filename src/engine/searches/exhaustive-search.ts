@@ -1,5 +1,7 @@
 /** The exhaustive searches of `verify`. In a campaign, each takes the place of one generated run. */
+
 import type { MachineTypes } from "../../../models/kernel/index.ts";
+import { type Doubts, joinDoubts } from "../checkers/doubts.ts";
 import type { Property } from "../checkers/property.ts";
 import { type Explored, explore } from "../explorer/explore.ts";
 import type { Search } from "../explorer/types.ts";
@@ -35,6 +37,7 @@ export function runSearch(
 ): SearchOutcome {
   const exact = { ...base, clock: { driftMax: 0, skewMaxUs: 0 } };
   const reachedInRuns = new Set<string>();
+  const doubtsOfRuns: (Doubts | undefined)[] = [];
   let found = null as Pick<SearchOutcome, "result" | "scenario"> | null;
   const explored = explore({
     system: () => suite.system(exact),
@@ -44,7 +47,7 @@ export function runSearch(
     bytesMax: plan.bytesMax,
     goesOn,
     isReached: (id) => reachedInRuns.has(id),
-    audit: (script, workload) => runAudited(suite, withScript(exact, script, workload)),
+    audit: (script, workload) => doubtsOfRuns.push(runAudited(suite, withScript(exact, script, workload)).doubts),
     confirm(script, workload) {
       const scenario = withScript(exact, script, workload);
       const result = confirmViolation(suite, scenario, runScenario(suite, scenario));
@@ -56,7 +59,11 @@ export function runSearch(
   const { search, reached } = explored;
   const isReached = ({ id, kind, dependsOn }: Property<MachineTypes>) =>
     kind === "sometimes" || dependsOn === undefined ? reachedInRuns.has(id) : reached.includes(id);
-  const totals = { reached: suite.properties.filter(isReached).map(({ id }) => id), coverage: coverageOf(explored) };
+  const totals = {
+    reached: suite.properties.filter(isReached).map(({ id }) => id),
+    coverage: coverageOf(explored),
+    doubts: joinDoubts([explored.doubts, ...doubtsOfRuns]),
+  };
   return { search, scenario: found?.scenario ?? base, result: { ...(found?.result ?? resultOf(search)), ...totals } };
 }
 

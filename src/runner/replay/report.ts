@@ -1,14 +1,9 @@
+import { applicableProperties, remarksOnComponent } from "../../engine/harness/applicable-properties.ts";
 import { isConditionError, isContractError, type RunError } from "../../engine/harness/condition-error.ts";
 import type { Failure } from "../../engine/harness/failure.ts";
 import type { Finding } from "../../engine/harness/known-findings.ts";
 import { describeAffected } from "../../engine/harness/known-findings.ts";
-import {
-  applicableProperties,
-  distinctExemptions,
-  type RunResult,
-  remarksOnComponent,
-  type Violation,
-} from "../../engine/harness/run.ts";
+import { distinctExemptions, type RunResult, type Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
