@@ -11,7 +11,7 @@ import { type AnyCondition, withStandIns } from "./mistakes/stand-ins.ts";
 const EXPECTED = "expected true, false, or a sentence that says what is wrong";
 const SILENT = "never returned true and has no assertion, so it may check nothing; end it with return true";
 const IDLE = "read no field that a step changes, so it may check nothing; check the ids, roles and calls in it";
-const WRONG_OPERATOR = "looks for an item of a list with in, which finds only indexes; use includes";
+const WRONG_OPERATOR = 'searches a list with the operator "in", which finds only indexes; use includes';
 
 /** The behaviour of a condition in one run. */
 interface Observed {

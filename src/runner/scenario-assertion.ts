@@ -1,7 +1,7 @@
 /** Runs a single scenario as an assertion, for tests in which fast-check generates and shrinks the scenarios. */
 
 import { workerData } from "node:worker_threads";
-import { openDoubtsOf } from "../engine/checkers/doubts.ts";
+import { type Doubts, joinDoubts, openDoubtsOf } from "../engine/checkers/doubts.ts";
 import { runAudited } from "../engine/harness/audit.ts";
 import { fc } from "../engine/harness/fast-check.ts";
 import { candidateFindings } from "../engine/harness/known-findings.ts";
@@ -23,6 +23,8 @@ import { redactError, redactorFor, redactResult } from "./tasks/redaction.ts";
 import { reportError } from "./test-run.ts";
 import { BlockingWorker } from "./workers/blocking.ts";
 
+const RUNS_BEFORE_DOUBTS = 10;
+
 /** A failed run that a worker repeats with the fixes of known findings. */
 interface FailedRun {
   readonly modules: readonly string[];
@@ -35,6 +37,8 @@ interface FailedRun {
 }
 
 export class ScenarioAsserter {
+  #doubts: Doubts | undefined;
+  #heldRuns = 0;
   readonly #suite: AnySuite;
   readonly #modules: readonly string[];
   /** The property that each failed scenario has violated. */
@@ -65,7 +69,8 @@ export class ScenarioAsserter {
     }
     if (result.verdict.kind !== "holds") result = redactResult(result, redactorFor(this.#suite, scenario));
     const { verdict, hash, remarks = [] } = result;
-    if (verdict.kind === "holds") return void (parent ?? this.#printOnce([...remarks, ...openDoubtsOf(result)]));
+    if (verdict.kind === "holds")
+      return void (parent ?? this.#printOnce([...remarks, ...this.#doubtsAfter(result.doubts)]));
     // Shrinking must not turn a violation into that of another property, or into an undecided run.
     fc.pre(wanted === undefined || (verdict.kind === "violated" && verdict.violation.property === wanted));
     // A replay checks all properties, and so may end earlier, with another hash.
@@ -95,6 +100,12 @@ export class ScenarioAsserter {
   #failure(lines: readonly string[], run: Parameters<ReplayCommands["forScenario"]>[0]): Error {
     const replay = new ReplayCommands(this.#suite, { modules: this.#modules }).forScenario(run, false);
     return reportError([...lines, ...(replay === null ? [] : [`Replay: ${replay}`])].map(printable).join("\n"));
+  }
+
+  /** Adds the doubts of a run, and returns the open ones once there have been enough runs to refute them. */
+  #doubtsAfter(doubts: Doubts | undefined): readonly string[] {
+    this.#doubts = joinDoubts([this.#doubts, doubts]);
+    return ++this.#heldRuns < RUNS_BEFORE_DOUBTS ? [] : openDoubtsOf({ doubts: this.#doubts });
   }
 
   #printOnce(remarks: readonly string[]): void {

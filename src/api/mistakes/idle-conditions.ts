@@ -2,7 +2,7 @@
 import { isObject } from "../../../models/kernel/index.ts";
 import { type AnyCondition, type Process, type ReadListener, withStandIns } from "./stand-ins.ts";
 
-/** Proxies are slow, so after this many calls only one call in this many is watched. */
+/** Proxies are slow, so after the first calls of a run the watch takes samples at this interval. */
 const STRIDE = 17;
 
 /** The fields of a process that say nothing about its steps. The reads of the fields of `state` are reported one by one. */

@@ -150,7 +150,7 @@ test.each([
 describe("a simulation that may check nothing", () => {
   const isDoubted = (factory: any, condition: Condition) => {
     const boot = (_disk: unknown, config: object) => ({
-      state: { ...config, count: 0, isLost: false, log: [{ term: 2 }, { term: 1 }] },
+      state: { ...config, count: 0, isLost: false, locks: {}, log: [{ term: 2 }, { term: 1 }] },
       effects: [],
     });
     const suite = define({
@@ -174,6 +174,8 @@ describe("a simulation that may check nothing", () => {
     [always, (nodes) => nodes.every(({ state }) => isZero), true],
     [always, ([a]) => !(a.id in a.state.log), true],
     [always, ([a]) => 1 in a.state.log && !(a.id in a.state.log[0]), false],
+    [always, ([a]) => a.state.locks.x !== "b" && typeof a.state.log[0].error === "undefined", false],
+    [always, ([a]) => !a.state.log.some((entry: any) => entry.count > a.state.count), true],
     [always, ([a]) => !(0 < a.state.log.lenght), true],
     [always, ([a]) => !(a.state.log[0].epoch > a.state.log[1].epoch), true],
     [always, ([a]) => a.state.log[0].term > a.state.log[1].term, false],
@@ -185,11 +187,10 @@ describe("a simulation that may check nothing", () => {
   });
 
   test("names the parts that its options leave out", () => {
-    const step = (state: unknown, input: any) => {
-      const turn = new Turn<any>(input, state);
-      turn.reply(input.id, {});
-      return turn.end();
-    };
+    const step = (state: unknown, input: any) => (input.kind === "request" ? machine.step(state) : machine.boot());
+    const ofPeers = (state: unknown, input: any) =>
+      input.message.kind === "request" ? machine.step(state) : machine.boot();
+    expect(define({ machine: { ...machine, step: ofPeers }, request: undefined }).leftOut).not.toContain("requests");
     const slips = { machine: { ...machine, step }, request: undefined, chaosMs: 10 };
     expect(define(slips).leftOut).toEqual(["requests", "properties of its own", "faults after the first 10 ms"]);
     expect(define({ properties: [always("p", () => true)] }).leftOut).toBeUndefined();

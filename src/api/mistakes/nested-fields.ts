@@ -1,9 +1,9 @@
-/** Notices that a condition compares a field which the objects inside a state do not have, as in `log[i].trem < term`. */
+/** Notices that a condition compares a field which the lists in a state or their items do not have, as in `log[i].trem < term`. */
 import { type AnyCondition, type Process, stepSourceOf } from "./stand-ins.ts";
 
 /** Matches a field before a comparison, and one at the end of its right side. A test for absence does not count. */
 const COMPARED =
-  /\.(\w+)(?=\s*(?:[<>]|[=!]=(?!=?\s*(?:undefined|void|null|true|false|![01]))))|(?:[=!]==?|(?<!=)[<>]=?)\s*(?:[\w.?]|\[[^\]]*\])+\.(\w+)(?![\w(.[]|\s*\?[?.])/g;
+  /\.(\w+)(?=\s*(?:[<>]|[=!]=(?!=?\s*(?:["']?undefined|void|null|true|false|![01]))))|(?:[=!]==?|(?<!=)[<>]=?)\s*(?:[\w.?]|\[[^\]]*\])+\.(\w+)(?![\w(.[]|\s*\?[?.])/g;
 
 /** These fields are too common to be worth a further call of the condition. */
 const FAMILIAR = ["id", "length", "size"];
@@ -33,20 +33,23 @@ export function findNestedFields(
 ): ReadonlyMap<string, boolean> {
   const found = new Map<string, boolean>();
   if (!Array.isArray(processes) || processes.some((process) => stepSourceOf(process) === null)) return found;
-  const copyOf = (value: unknown): unknown => {
-    if (value instanceof Map) return new Map([...value].map(([key, item]) => [key, copyOf(item)]));
+  // Only lists and their items count. Any other object may be a table, whose keys come and go.
+  const copyOf = (value: unknown, isItem = false): unknown => {
+    if (value instanceof Map) return new Map([...value].map(([key, item]) => [key, copyOf(item, true)]));
     if (!Array.isArray(value) && value?.constructor !== Object) return value;
+    const isList = Array.isArray(value);
     const copied = new Set<string | symbol>();
-    return new Proxy(Array.isArray(value) ? [...value] : { ...value }, {
+    return new Proxy(isList ? [...value] : { ...value }, {
       has(target, name) {
-        const isItem = Array.isArray(target) && Number.isNaN(Number(String(name))) && !(name in target);
-        if (isItem && names.includes(IN_LIST)) found.set(IN_LIST, false);
+        const isMisused = isList && Number.isNaN(Number(String(name))) && !(name in target);
+        if (isMisused && names.includes(IN_LIST)) found.set(IN_LIST, false);
         return name in target;
       },
       get(target, name) {
-        if (typeof name === "string" && names.includes(name)) found.set(name, found.get(name) || name in target);
+        if ((isList || isItem) && typeof name === "string" && names.includes(name))
+          found.set(name, found.get(name) || name in target);
         if (Object.hasOwn(target, name) && !copied.has(name))
-          Reflect.set(target, name, copyOf(Reflect.get(target, name)));
+          Reflect.set(target, name, copyOf(Reflect.get(target, name), isList));
         copied.add(name);
         return Reflect.get(target, name);
       },

@@ -1,5 +1,5 @@
 /**
- * Signs that a property may check nothing. One run is too little to judge by, so each sentence is mapped to the number
+ * Signs that a property may check nothing. One run is not enough evidence, so each sentence is mapped to the number
  * of runs that have refuted it. A run without evidence on either side omits the sentence.
  */
 export type Doubts = Readonly<Record<string, number>>;

@@ -112,8 +112,8 @@ export interface Monitor<T extends MachineTypes> extends Observer<T> {
    */
   remarks?(): readonly string[];
   /**
-   * Returns signs that the property may check nothing, each as a sentence with 0 if this run shows it, or 1 if this run
-   * refutes it. The verdict line mentions those that no run refutes. Called once, at the end of the run.
+   * Maps each sign that the property may check nothing to 0 if this run shows it, or to 1 if this run refutes it. The
+   * verdict line mentions the signs that no run refutes. Called once, at the end of the run.
    */
   doubts?(): Readonly<Record<string, number>> | undefined;
   /** Called once at the end of a run, after the system has converged. */

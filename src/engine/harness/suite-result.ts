@@ -1,3 +1,4 @@
+import { openDoubtsOf } from "../checkers/doubts.ts";
 import { sortedByKey } from "../simulator/collections.ts";
 import { FAULT_KINDS } from "../simulator/faults.ts";
 import { addTotals, type BatchCollector, type CampaignPlan, emptyTotals, type RunTotals } from "./campaign.ts";
@@ -80,7 +81,7 @@ export function suiteResultOf(
     ...(suite.engines !== undefined && { engines: suite.engines }),
     ...(suite.binaries !== undefined && { binaries: suite.binaries }),
     ...(suite.campaign !== undefined && { campaign: suite.campaign }),
-    ...notesOf(sums),
+    ...notesOf(sums, plan.shard.of > 1),
     ...(tally.worlds.length > 0 && { smallWorlds: tally.worlds }),
     ...(plan.verification && { verification: verificationOf(plan.verification, tally) }),
     faults: Object.fromEntries(kinds.flatMap((kind) => (faultCounts[kind] ? [[kind, faultCounts[kind]]] : []))),
@@ -118,19 +119,16 @@ function verificationOf(
  * Returns the fields of a suite's result that only some suites have: the counts of client responses, remarks, doubts,
  * fault points, workloads and searches. Absent fields are omitted.
  */
-export function notesOf({
-  clients,
-  remarks,
-  doubts,
-  faultPoints,
-  workloads,
-  bySearch,
-}: RunTotals): Pick<SuiteResult, "clients" | "remarks" | "doubts" | "faultPoints" | "workloads" | "searches"> {
+export function notesOf(
+  { clients, remarks, doubts, faultPoints, workloads, bySearch }: RunTotals,
+  isShard = false,
+): Pick<SuiteResult, "clients" | "remarks" | "doubts" | "faultPoints" | "workloads" | "searches"> {
   return {
     ...searchFieldsOf(bySearch),
     ...(clients !== undefined && { clients: withoutIdleSample(clients) }),
     ...(remarks !== undefined && { remarks: sortedByKey(remarks) }),
-    ...(doubts !== undefined && { doubts: sortedByKey(doubts) }),
+    // A shard also needs its refuted doubts, because they may be open in another shard.
+    ...(doubts !== undefined && (isShard || openDoubtsOf({ doubts }).length > 0) && { doubts: sortedByKey(doubts) }),
     ...(faultPoints !== undefined && { faultPoints }),
     ...(workloads !== undefined && { workloads }),
   };
