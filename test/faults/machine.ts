@@ -1,0 +1,69 @@
+/** Builds the tiny state machines of the pairs. */
+import { type DiskFormat, type Machine, type MachineTypes, Turn } from "../../models/kernel/index.ts";
+import { always } from "../../src/index.ts";
+import type { Pair } from "./pair.ts";
+
+// biome-ignore lint/suspicious/noExplicitAny: each pair has fields of its own
+type Fields = Record<string, any>;
+
+interface Types extends MachineTypes {
+  readonly state: Fields;
+  readonly message: Fields;
+  readonly record: Fields;
+  readonly durable: Fields;
+  readonly config: string;
+}
+
+/**
+ * The behaviour of a process: `boot`, `request`, and a handler for each kind of message and each timer. A handler gets
+ * the fields of its input and of its message. The state starts as the content of the disk.
+ */
+export type Handlers = Readonly<Record<string, (turn: Turn<Types>, state: Fields, input: Fields) => unknown>>;
+
+export const MS = 1000;
+
+/** The common fields of the pairs that all searches decide, and of those that only timed runs decide. */
+export const ALL_SEARCHES = {
+  subjects: ["timed runs", "walks", "verify"],
+  violation: /pair\/invariant/,
+} as const satisfies Partial<Pair>;
+
+/** Each field of a record is a piece, and the name of its first field is its file. */
+const disk: DiskFormat<Types> = {
+  empty: {},
+  write: (durable, record) => ({ ...durable, ...record }),
+  pieces: (record) => Object.entries(record).map(([key, value]) => ({ [key]: value })),
+  file: (record) => Object.keys(record)[0] ?? "",
+};
+
+/**
+ * Returns the options of `simulate` for some processes.
+ *
+ * @param isWrong gets the states of the processes that are up. By default, a state is wrong if it has `isWrong`
+ */
+export function systemOf(
+  processes: Readonly<Record<string, Handlers>>,
+  isWrong = (states: Fields): unknown => Object.values(states).some((state) => state.isWrong),
+) {
+  const handle = (name: string, state: Fields, input: Fields) => {
+    const turn = new Turn<Types>(input as never, state);
+    processes[state.id]![name]?.(turn, state, input);
+    return turn.end();
+  };
+  const machine: Machine<Types> = {
+    boot: (durable, id, reading) => handle("boot", { id, isWrong: false, ...durable }, reading),
+    step: (state, input) =>
+      input.kind === "receive"
+        ? handle(input.message.kind, { ...state }, { ...input, ...input.message })
+        : handle(input.kind === "timer" ? input.name : "request", { ...state }, input),
+    disk,
+  };
+  return {
+    machine,
+    processes: Object.fromEntries(Object.keys(processes).map((id) => [id, id])),
+    bounds: { timers: 4, crashes: 2 },
+    properties: [
+      always<Types>("invariant", (nodes) => !isWrong(Object.fromEntries(nodes.map(({ id, state }) => [id, state])))),
+    ],
+  };
+}

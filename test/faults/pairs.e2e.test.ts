@@ -1,0 +1,4 @@
+import { testPairs } from "./driver.ts";
+import { PAIRS } from "./pairs.ts";
+
+testPairs(PAIRS);

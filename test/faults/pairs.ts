@@ -1,0 +1,6 @@
+import { MACHINE_DISK_PAIRS } from "./machine-disks.ts";
+import type { Pair } from "./pair.ts";
+import { PROGRAM_DISK_PAIRS } from "./program-disks.ts";
+import { PROGRAM_PROCESS_PAIRS } from "./program-processes.ts";
+
+export const PAIRS: readonly Pair[] = [...MACHINE_DISK_PAIRS, ...PROGRAM_DISK_PAIRS, ...PROGRAM_PROCESS_PAIRS];
