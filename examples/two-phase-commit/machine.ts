@@ -47,6 +47,7 @@ export const machine: Machine<TwoPhaseCommit> = {
     empty: {},
     write: (log, { kind, transaction }) => ({ ...log, [transaction]: kind }),
     pieces: (record) => [record],
+    syncsAtBoot: true,
   },
 };
 

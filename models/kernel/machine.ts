@@ -175,11 +175,16 @@ export interface DiskFormat<T extends MachineTypes> {
    * independently of the others, and keeps a prefix of its own records. By default, all records go to one file.
    */
   file?(this: void, record: T["record"]): string;
+  /**
+   * Whether the process syncs its files before it reads them at a start. Otherwise, `boot` after a kill also gets
+   * records that are only in the page cache, and that a power failure can still destroy.
+   */
+  readonly syncsAtBoot?: boolean;
 }
 
 /** A pure state machine. */
 export interface Machine<T extends MachineTypes> {
-  /** Starts the machine, or restarts it after a crash, from the durable content of its disk. */
+  /** Starts the machine, or restarts it after a crash, from the content of its disk. */
   boot(durable: T["durable"], config: T["config"], reading: BootReading): Step<T>;
   /** Handles one input, and returns the new state and the effects. Never mutates its arguments. */
   step(state: T["state"], input: Input<T>): Step<T>;

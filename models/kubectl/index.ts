@@ -14,5 +14,10 @@ export type * from "./types.ts";
 export const kubectl: Machine<KubectlTypes> = {
   boot,
   step,
-  disk: { empty: { started: false }, write: () => ({ started: true }), pieces: (record) => [record] },
+  disk: {
+    empty: { started: false },
+    write: () => ({ started: true }),
+    pieces: (record) => [record],
+    syncsAtBoot: true,
+  },
 };

@@ -30,6 +30,8 @@ export const KERNEL_FORMAT: DiskFormat<ProxyTypes> = {
   empty: EMPTY_KERNEL,
   write: kernelWith,
   pieces: (record) => [record],
+  // The kernel's tables have no page cache. The record `booted` empties them after a power failure.
+  syncsAtBoot: true,
 };
 
 export function kernelWith(kernel: Kernel, record: KernelRecord): Kernel {

@@ -8,6 +8,8 @@ export function raftDisk<App>(): DiskFormat<RaftTypes<App>> {
     empty: { hardState: { currentTerm: 0, votedFor: null }, snapshot: null, log: EMPTY_LOG },
     write: writeRecord,
     pieces: piecesOf,
+    // A member acknowledges entries and repeats a vote that it has found at its start, without writing them again.
+    syncsAtBoot: true,
   };
 }
 

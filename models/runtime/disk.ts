@@ -30,6 +30,7 @@ export const runtimeDisk: DiskFormat<RuntimeTypes> = {
     }
   },
   pieces: (record) => [record],
+  syncsAtBoot: true,
 };
 
 /** Replaces the item with the same id, or appends the new one. */

@@ -22,6 +22,7 @@ export function storeDisk(rules: RaftRules): DiskFormat<MemberTypes> {
     pieces: (record) => (record.kind === "backend" ? [record] : raft.pieces(record)),
     // etcd syncs its backend (db), its snapshots (*.snap) and its log (*.wal) separately.
     file: ({ kind }) => (kind === "backend" || kind === "snapshot" ? kind : "log"),
+    syncsAtBoot: true,
   };
 }
 

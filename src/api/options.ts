@@ -97,6 +97,7 @@ export function checkMachineOptions(simulation: Options): void {
   // Pick out the three fields, because a machine may have more fields, and may inherit these.
   const { boot, step, disk } = simulation["machine"] as Options;
   check(MachineSchema, { boot, step, disk }, "machine");
+  check(Schema.UndefinedOr(Flag), (disk as Options)["syncsAtBoot"], "machine", "disk", "syncsAtBoot");
   refuseMisplacedOptions(simulation);
   const ids = Object.keys(simulation["processes"] as Options);
   checkRequestTo(simulation, ids);

@@ -93,7 +93,7 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
     if (this.#formatters[id] === undefined) {
       this.#code.set(id, logCodeOf(state));
       if (!this.#files.has(id)) this.#files.set(id, new FileNarrator());
-      this.#files.get(id)!.start(process.durable as readonly DiskRecord[]);
+      this.#files.get(id)!.start(process.recovered as readonly DiskRecord[]);
     }
     return [...this.#codeRunBy(id), ...printedBy(process), ...this.#states.tell(id, this.shownState(state), true)];
   }

@@ -74,9 +74,10 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
     this.subject = subject;
     this.#process = process;
     this.shared = shared;
-    const { empty, file } = subject.machine.disk;
+    const { empty, file, syncsAtBoot = false } = subject.machine.disk;
     const disk: DiskFormat<T> = {
       empty,
+      syncsAtBoot,
       write: (durable, record) => this.#useDisk("disk.write", durable, record, durable),
       pieces: (record) => this.#useDisk("disk.pieces", record, undefined, [record]),
     };

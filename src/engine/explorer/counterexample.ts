@@ -22,7 +22,8 @@ export interface Path {
 export function eventsOf(path: Path, ids: readonly string[], rules: Rules): ScriptEvent[] {
   const { constraints, ownOf, lost } = constraintsOf(path, rules);
   const waits = waitsOf(path, constraints, ownOf);
-  const events = path.moves.map((move, i): ScriptEvent[] => {
+  const moves = rules.processes.withInheritedPieces([...path.boots, ...path.moves]).slice(path.boots.length);
+  const events = moves.map((move, i): ScriptEvent[] => {
     const waitUs = waits?.[i] ?? 0;
     return [...(waitUs > 0 ? [{ kind: "wait", ms: waitUs / 1000 } as const] : []), eventOf(move, ids)];
   });

@@ -1,5 +1,5 @@
 /** Finds the part of the state that keeps a search from ending. */
-import type { Local, Message } from "./processes.ts";
+import { type Local, type Message, recoveredOf } from "./processes.ts";
 
 /** A process at one point of a path, with the messages in flight to it. */
 export interface Stage {
@@ -26,7 +26,7 @@ export function growingField(
     };
     const ofProcess: Note = (path, size) => note(`the field ${path} of ${id}`, size);
     measure(local.state?.value, "state", ofProcess, 0);
-    measure(local.durable.value, "durable", ofProcess, 0);
+    measure(recoveredOf(local).value, "durable", ofProcess, 0);
     for (const { message } of messages)
       measure(message, "message", (path, size) => note(`the field ${path} sent to ${id}`, size), 0);
     for (const { name, maxUs } of local.timers) note(`the duration of the timer ${name} of ${id}`, maxUs);

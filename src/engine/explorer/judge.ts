@@ -2,6 +2,7 @@ import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Monitor, Property } from "../checkers/property.ts";
 import type { ProcessSpec, ProcessView } from "../simulator/system.ts";
 import type { History } from "./histories.ts";
+import { recoveredOf } from "./processes.ts";
 import { COLUMN, localColumn, type StateSpace } from "./state-space.ts";
 import { type Exploration, type HistoryView, SearchRestart } from "./types.ts";
 
@@ -24,7 +25,7 @@ class View implements ProcessView<MachineTypes> {
   status: "up" | "down" = "down";
   state: unknown = null;
   /** The disk, in the form that a process of a world has it. */
-  readonly disk = { durable: null as unknown };
+  readonly disk = { durable: null as unknown, recovered: null as unknown };
   readonly #onRead: (field: string) => void;
 
   constructor(
@@ -43,6 +44,11 @@ class View implements ProcessView<MachineTypes> {
   get durable(): unknown {
     this.#onRead("durable");
     return this.disk.durable;
+  }
+
+  get recovered(): unknown {
+    this.#onRead("durable");
+    return this.disk.recovered;
   }
 
   get incarnation(): number {
@@ -196,12 +202,14 @@ export class Judge {
     for (let process = 0; process < shown.length; process++) {
       if (shown[process] === row[localColumn(process)]) continue;
       shown[process] = row[localColumn(process)]!;
-      const { state, durable } = space.localOf(row, process);
+      const local = space.localOf(row, process);
+      const { state, durable } = local;
       const view = this.#views[process]!;
       this.#upCount += (state === null ? 0 : 1) - (view.status === "up" ? 1 : 0);
       view.status = state === null ? "down" : "up";
       view.state = state === null ? null : state.value;
-      view.disk.durable = durable.value;
+      view.disk.recovered = recoveredOf(local).value;
+      view.disk.durable = (state === null ? recoveredOf(local) : durable).value;
     }
     return this.#upCount > 0;
   }

@@ -36,6 +36,12 @@ export interface Local {
   readonly timers: readonly SetTimer[];
   readonly firings: readonly Stimulus[];
   readonly durable: Pooled;
+  /**
+   * The distinct contents that a power failure can make of the records which killed incarnations have left unsynced.
+   * The last one has all those records. The records themselves would grow with each kill, so that no search would end.
+   */
+  readonly inherited: readonly Pooled[];
+  /** The unsynced records of this incarnation. */
   readonly unsynced: readonly Pooled[];
   readonly powerLosses: number;
   readonly origin: Origin | null;
@@ -45,6 +51,8 @@ export interface Local {
   /** The outcome of all steps that do nothing. */
   idle: Outcome | null;
 }
+
+type DiskState = Pick<Local, "durable" | "inherited" | "unsynced">;
 
 /** The messages that one step sends to one process, in order. */
 export interface Batch {
@@ -124,7 +132,10 @@ export class Processes {
   /** Returns a process before its first start. */
   initial(process: number): Local {
     const durable = this.pooled(this.#system.processes[process]!.machine.disk.empty);
-    return this.#local({ process, state: null, timers: NONE, durable, unsynced: NONE, powerLosses: 0 }, null);
+    return this.#local(
+      { process, state: null, timers: NONE, durable, inherited: NONE, unsynced: NONE, powerLosses: 0 },
+      null,
+    );
   }
 
   pooled(value: unknown): Pooled {
@@ -159,6 +170,28 @@ export class Processes {
     return local.crashing[stimulus.id] ?? this.#computeCrashing(local, stimulus);
   }
 
+  /**
+   * Returns the moves of a path from the start, with each `keep` counted as the simulator counts it: in pieces of all
+   * unsynced records, including those of killed incarnations.
+   */
+  withInheritedPieces<Move extends Origin & { readonly outcome: Outcome }>(moves: readonly Move[]): readonly Move[] {
+    if (!moves.some(({ outcome }) => outcome.crash?.kind === "kill")) return moves;
+    const disks = this.#system.processes.map((_, process): DiskState => this.initial(process));
+    return moves.map((move) => {
+      const { local, stimulus, outcome } = move;
+      const { process } = local;
+      const { crash, next } = outcome;
+      if (this.#system.processes[process]!.machine.disk.syncsAtBoot === true) return move;
+      const isStep = local.state === null ? stimulus.kind === "restart" : stimulus.kind !== "stop";
+      const effects = isStep ? this.#step(local, stimulus).effects : NONE;
+      const disk = this.#write(process, disks[process]!, crash ? firstEffects(effects, crash.afterEffects) : effects);
+      const keep = crash?.kind === "crash" ? [...this.#stages(process, disk)].indexOf(next.durable) : -1;
+      this.#takeFailure(local);
+      disks[process] = crash?.kind === "crash" ? next : disk;
+      return keep > 0 ? { ...move, outcome: { ...outcome, crash: { ...crash, keep } } } : move;
+    });
+  }
+
   #computeWhole(local: Local, stimulus: Stimulus): Outcome {
     const { state, effects } = this.#step(local, stimulus);
     const isSame = local.state !== null && hasSameFields(local.state.value, state);
@@ -171,9 +204,9 @@ export class Processes {
       this.#meter.bytes += OUTCOME_BYTES;
     } else if (!isSame || effects.length > 0 || stimulus.kind === "timer" || failure !== null) {
       const origin = { local, stimulus };
-      const { durable, unsynced, timers, batches, replies, started } = this.#carryOut(origin, effects);
+      const { disk, timers, batches, replies, started } = this.#carryOut(origin, effects);
       const next = this.#local(
-        { ...local, state: isSame ? local.state : this.#pooledState(state), timers, durable, unsynced },
+        { ...local, state: isSame ? local.state : this.#pooledState(state), timers, ...disk },
         origin,
       );
       failure ??= this.#takeFailure(local);
@@ -197,15 +230,12 @@ export class Processes {
     // Before the first effect, a crash is like one between steps, except that a client's call has begun.
     const isFirstPoint = stimulus.kind === "stop" || (stimulus.kind === "request" && this.#precision.hasHistory);
     for (const afterEffects of [...(isFirstPoint ? [0] : []), ...this.#crashPoints(local, effects)]) {
-      const { durable, unsynced, batches, replies } = this.#carryOut(origin, firstEffects(effects, afterEffects));
+      const { disk, batches, replies } = this.#carryOut(origin, firstEffects(effects, afterEffects));
       const sent = batches.filter(({ to }) => to !== local.process);
-      for (const { kind, keep, left } of this.#disksAfterCrash(local, durable, unsynced)) {
+      for (const { kind, keep, left } of this.#disksAfterCrash(local, disk)) {
         const powerLosses = local.powerLosses + (kind === "crash" && this.#precision.hasBoots ? 1 : 0);
         const failure = this.#takeFailure(local);
-        const next = this.#local(
-          { ...local, state: null, timers: NONE, durable: left, unsynced: NONE, powerLosses },
-          origin,
-        );
+        const next = this.#local({ ...local, state: null, timers: NONE, ...left, unsynced: NONE, powerLosses }, origin);
         const key = `${next.id} ${sent.map(({ to, id }) => `${to}:${id}`)} ${replies.length} ${failure}`;
         const crash = { kind, ...(keep > 0 && { keep }), afterEffects };
         const outcome = { next, batches: sent, replies, started: NONE, crash, failure, change, isExcluded };
@@ -234,22 +264,57 @@ export class Processes {
     });
   }
 
-  *#disksAfterCrash({ process }: Local, durable: Pooled, unsynced: readonly Pooled[]) {
-    const { disk } = this.#system.processes[process]!.machine;
-    const records = unsynced.map(({ value }) => value);
-    const keeping = (keep: number) =>
-      records.length === 0 ? durable : this.pooled(withPieces(disk, durable.value, records, keep));
+  *#disksAfterCrash({ process }: Local, disk: DiskState) {
     if (this.#allowed.kill !== undefined)
-      yield { kind: "kill", keep: 0, left: keeping(Number.POSITIVE_INFINITY) } as const;
+      yield { kind: "kill", keep: 0, left: this.#diskAfterKill(process, disk) } as const;
     if (this.#allowed.crash === undefined) return;
-    const pieces = records.reduce((sum: number, record) => sum + disk.pieces(record).length, 0);
-    for (let keep = 0; keep <= pieces; keep++) yield { kind: "crash", keep, left: keeping(keep) } as const;
+    let keep = 0;
+    for (const durable of this.#stages(process, disk))
+      yield { kind: "crash", keep: keep++, left: { durable, inherited: NONE } } as const;
   }
 
-  #step({ process, state, durable, powerLosses }: Local, stimulus: Stimulus): Step<MachineTypes> {
+  #diskAfterKill(process: number, disk: DiskState): Omit<DiskState, "unsynced"> {
+    const { durable } = disk;
+    const whole = this.#withAllRecords(process, disk);
+    if (this.#system.processes[process]!.machine.disk.syncsAtBoot === true) return { durable: whole, inherited: NONE };
+    const stages = new Set(this.#allowed.crash === undefined ? NONE : this.#stages(process, disk));
+    const partial = [...stages].filter((stage) => stage !== durable && stage !== whole);
+    return { durable, inherited: partial.length === 0 && whole === durable ? NONE : [...partial, whole] };
+  }
+
+  /** Yields the contents that a power failure can leave. Without inherited records, the n-th has n pieces. */
+  *#stages(process: number, disk: DiskState): Generator<Pooled> {
+    const format = this.#system.processes[process]!.machine.disk;
+    const records = disk.unsynced.map(({ value }) => value);
+    const pieces = records.reduce((sum: number, record) => sum + format.pieces(record).length, 0);
+    yield* [disk.durable, ...disk.inherited];
+    for (let keep = 1; keep <= pieces; keep++)
+      yield this.pooled(withPieces(format, recoveredOf(disk).value, records, keep));
+  }
+
+  #withAllRecords(process: number, disk: DiskState): Pooled {
+    const format = this.#system.processes[process]!.machine.disk;
+    const recovered = recoveredOf(disk);
+    if (disk.unsynced.length === 0) return recovered;
+    return this.pooled(disk.unsynced.reduce((content, { value }) => format.write(content, value), recovered.value));
+  }
+
+  /** Returns a disk after the writes among some effects. */
+  #write(process: number, before: DiskState, effects: readonly Effect<MachineTypes>[]): DiskState {
+    let disk = { durable: before.durable, inherited: before.inherited, unsynced: before.unsynced };
+    for (const effect of effects) {
+      if (effect.kind !== "persist") continue;
+      disk.unsynced = [...disk.unsynced, this.pooled(effect.record)];
+      if (effect.sync) disk = { durable: this.#withAllRecords(process, disk), inherited: NONE, unsynced: NONE };
+    }
+    return disk;
+  }
+
+  #step(local: Local, stimulus: Stimulus): Step<MachineTypes> {
+    const { process, state, powerLosses } = local;
     const { machine, config } = this.#system.processes[process]!;
     if (state !== null) return machine.step(state.value, this.#inputOf(stimulus));
-    const boot = (hostBoots: number) => machine.boot(durable.value, config, { ...this.#clock, hostBoots });
+    const boot = (hostBoots: number) => machine.boot(recoveredOf(local).value, config, { ...this.#clock, hostBoots });
     const step = boot(1 + powerLosses);
     if (this.#precision.hasBoots || this.#allowed.crash === undefined) return step;
     // Few machines read `hostBoots`, and leaving it out of the state saves many states.
@@ -269,8 +334,7 @@ export class Processes {
 
   #carryOut(origin: Origin, effects: readonly Effect<MachineTypes>[]) {
     const { local, stimulus } = origin;
-    const { disk } = this.#system.processes[local.process]!.machine;
-    let { durable, unsynced, timers } = local;
+    let { timers } = local;
     const unset = (name: string) => (timers = timers.filter((timer) => timer.name !== name));
     if (stimulus.kind === "timer") unset(stimulus.name);
     const sent: Message[][] = [];
@@ -285,16 +349,12 @@ export class Processes {
         timers = [...timers, effect].sort((a, b) => (a.name < b.name ? -1 : 1));
         started.push(effect.name);
       }
-      if (effect.kind !== "persist") continue;
-      unsynced = [...unsynced, this.pooled(effect.record)];
-      if (!effect.sync) continue;
-      durable = this.pooled(unsynced.reduce((content, { value }) => disk.write(content, value), durable.value));
-      unsynced = NONE;
     }
     const batches = sent.flatMap((messages, to) =>
       this.#batches[to]!.get(messages.map(({ id }) => id).join(), (id) => ({ id, to, messages })),
     );
-    return { durable, unsynced, timers, batches, replies: replies.length === 0 ? NONE : replies, started };
+    const disk = this.#write(local.process, local, effects);
+    return { disk, timers, batches, replies: replies.length === 0 ? NONE : replies, started };
   }
 
   #send(origin: Origin, to: string, message: unknown, sent: Message[][]): void {
@@ -306,13 +366,11 @@ export class Processes {
     sent[process].push(this.stimuli[process]!.get(`from ${from} ${this.pooled(message).id}`, create) as Message);
   }
 
-  #local(
-    fields: Pick<Local, "process" | "state" | "timers" | "durable" | "unsynced" | "powerLosses">,
-    origin: Origin | null,
-  ) {
-    const { process, state, timers, durable, unsynced, powerLosses } = fields;
+  #local(fields: Pick<Local, "process" | "state" | "timers" | "powerLosses"> & DiskState, origin: Origin | null) {
+    const { process, state, timers, durable, inherited, unsynced, powerLosses } = fields;
     const set = timers.map(({ name, minUs, maxUs }) => `${minUs}-${maxUs}:${name.length}"${name}`);
-    const key = `${state?.id} ${durable.id} ${unsynced.map(({ id }) => id)} ${powerLosses} ${set}`;
+    const disk = `${durable.id} ${inherited.map(({ id }) => id)} ${unsynced.map(({ id }) => id)}`;
+    const key = `${state?.id} ${disk} ${powerLosses} ${set}`;
     return this.locals[process]!.get(key, (id) => {
       const firings = timers.map(({ name }) => this.timer(process, name));
       return {
@@ -322,6 +380,7 @@ export class Processes {
         timers,
         firings,
         durable,
+        inherited,
         unsynced,
         powerLosses,
         origin,
@@ -364,6 +423,11 @@ export class Processes {
     if (stimulus.kind === "timer") return `its step for the timer ${stimulus.name}`;
     return stimulus.kind === "request" ? "its step for a request" : "boot";
   }
+}
+
+/** Returns the durable content, with the records that killed incarnations have left in the page cache. */
+export function recoveredOf({ durable, inherited }: DiskState): Pooled {
+  return inherited.at(-1) ?? durable;
 }
 
 /** Returns the outcome of a step that does nothing, or of an input that finds a process down. */

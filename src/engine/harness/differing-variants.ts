@@ -66,7 +66,13 @@ export function* differingVariants<Key>(
 }
 
 function startAlike(one: readonly ProcessSpec<MachineTypes>[], other: readonly ProcessSpec<MachineTypes>[]): boolean {
-  const startOf = ({ id, host, config, machine }: ProcessSpec<MachineTypes>) => [id, host, config, machine.disk.empty];
+  const startOf = ({ id, host, config, machine }: ProcessSpec<MachineTypes>) => [
+    id,
+    host,
+    config,
+    machine.disk.empty,
+    machine.disk.syncsAtBoot === true,
+  ];
   return deepEqual(one.map(startOf), other.map(startOf));
 }
 
@@ -82,6 +88,7 @@ function recording(machine: AnyMachine, calls: Call[]): AnyMachine {
     step: (state, input) => call((one) => one.step(state, input)),
     disk: {
       empty: machine.disk.empty,
+      syncsAtBoot: machine.disk.syncsAtBoot === true,
       write: (durable, record) => call(({ disk }) => disk.write(durable, record)),
       pieces: (record) => call(({ disk }) => disk.pieces(record)),
       ...(machine.disk.file !== undefined && { file: (record: unknown) => call(({ disk }) => disk.file!(record)) }),

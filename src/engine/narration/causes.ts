@@ -160,7 +160,7 @@ export class CausalityTracker {
 function argumentsOf(what: TraceEntry["what"], process: TracedStep["process"]): TracedStep["given"] {
   if (what.kind === "step") return what;
   const reading = what.kind === "words" && what.notice?.kind === "boot" ? what.notice.reading : undefined;
-  return reading === undefined ? null : { durable: process.durable, reading };
+  return reading === undefined ? null : { durable: process.recovered, reading };
 }
 
 function isReference(value: unknown): value is object {

@@ -27,6 +27,8 @@ export class Disk<T extends MachineTypes> {
   readonly #profile: DiskProfile;
   #key: StreamKey;
   #unsynced: T["record"][] = [];
+  /** The content with the first `count` unsynced records, which ended processes have left in the page cache. */
+  #inherited: { readonly content: T["durable"]; readonly count: number } | null = null;
   #syncs = 0;
   #crashes = 0;
 
@@ -62,10 +64,37 @@ export class Disk<T extends MachineTypes> {
   /** Makes all written records durable. */
   sync(): void {
     const unsynced = this.#unsynced;
-    for (let i = 0; i < unsynced.length; i++) this.durable = this.#format.write(this.durable, unsynced[i]!);
+    this.durable = this.#withAllRecords();
+    this.#inherited = null;
     // Empty the array by popping. Setting its length is slow in V8, and would free the capacity that the next write
     // needs.
     while (unsynced.length > 0) unsynced.pop();
+  }
+
+  /** Handles the end of the process on a host that stays up. Its unsynced records stay in the page cache. */
+  close(): void {
+    // The sync of the next start can happen now. A power failure before that start would leave the same contents as one
+    // in place of this exit.
+    if (this.#format.syncsAtBoot === true) this.sync();
+    else if (this.#unsynced.length > 0)
+      this.#inherited = { content: this.#withAllRecords(), count: this.#unsynced.length };
+  }
+
+  /** The durable content, with the records that ended processes have left in the page cache. A start reads it. */
+  get recovered(): T["durable"] {
+    return this.#inherited === null ? this.durable : this.#inherited.content;
+  }
+
+  /** The number of unsynced records that ended processes have left in the page cache. */
+  get inheritedRecords(): number {
+    return this.#inherited?.count ?? 0;
+  }
+
+  #withAllRecords(): T["durable"] {
+    const unsynced = this.#unsynced;
+    let content = this.recovered;
+    for (let i = this.inheritedRecords; i < unsynced.length; i++) content = this.#format.write(content, unsynced[i]!);
+    return content;
   }
 
   /**
@@ -73,6 +102,7 @@ export class Disk<T extends MachineTypes> {
    * record survive too. With `byFile`, each file has its own prefix.
    */
   losePower(torn: boolean, byFile = false): void {
+    this.#inherited = null;
     if (byFile && this.#losePowerByFile()) return;
     const unsynced = this.#unsynced;
     const crash = this.#crashes++;
@@ -95,6 +125,7 @@ export class Disk<T extends MachineTypes> {
   keepPieces(count: number): void {
     this.durable = withPieces(this.#format, this.durable, this.#unsynced, count);
     this.#unsynced = [];
+    this.#inherited = null;
   }
 
   /** Copies the state of another disk. */
@@ -102,6 +133,7 @@ export class Disk<T extends MachineTypes> {
     const { durable, full, stoppedProcess, slowUs, hung, hangsIn } = other;
     Object.assign(this, { durable, full, stoppedProcess, slowUs, hung, hangsIn });
     this.#unsynced = [...other.#unsynced];
+    this.#inherited = other.#inherited;
     this.#key = other.#key;
     this.#syncs = other.#syncs;
     this.#crashes = other.#crashes;

@@ -291,7 +291,7 @@ export class Executor<T extends MachineTypes> {
     const { disk } = process;
     if (disk.full > 0) {
       this.tell(process, () => "  the disk is full");
-      disk.sync();
+      disk.close();
       disk.stoppedProcess = true;
       this.lose(process, "stops: its disk is full");
       return false;

@@ -32,7 +32,10 @@ export const FaultSchema = Schema.Union([
     ...downtimeFields,
     torn: withDefault(Schema.Boolean, false, "Whether the first lost write is torn: a part of it stays on the disk."),
   }),
-  kind("kill", "The target dies and its host stays up. No write is lost.", { ...targetField, ...downtimeFields }),
+  kind("kill", "The target dies and its host stays up. Unsynced writes stay in the page cache.", {
+    ...targetField,
+    ...downtimeFields,
+  }),
   kind("pause", "The target takes no step. Its clock runs on.", lastingTargetFields),
   kind("slow", "Each step of the target takes longer.", {
     ...lastingTargetFields,

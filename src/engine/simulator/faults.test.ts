@@ -105,6 +105,28 @@ describe("kill", () => {
     expect(journal.of("b")).toEqual(["0 boot"]);
   });
 
+  test.each<[string, Fault]>([
+    ["a kill", { kind: "kill", atMs: 25, target: "a", downMs: 1 }],
+    ["SIGTERM", { kind: "terminate", atMs: 25, target: "a", graceMs: 1, downMs: 1 }],
+    ["a full disk", { kind: "fullDisk", atMs: 21, target: "a", durationMs: 5 }],
+  ])("a power failure after %s can still lose the unsynced writes", (_, exit) => {
+    const config = {
+      onBoot: [setTimer("first", 20_000), setTimer("second", 25_500)],
+      onTimer: { first: [putSync(1), put(2)], second: [put(3)] },
+    };
+    const crash: Fault = { kind: "crash", atMs: 30, target: "a", downMs: 1000, torn: false };
+    expect(disksOf(config, [exit, crash])).toEqual(["1", "12"]);
+  });
+
+  test("a power failure loses the unsynced writes of a process that is still down", () => {
+    const faults: Fault[] = [
+      { kind: "kill", atMs: 5, target: "a", downMs: 10 },
+      { kind: "crash", atMs: 6, target: "b", downMs: 1, torn: true },
+    ];
+    const { journal } = runToys({ a: onceAfter(2, put(1)), b: {} }, faults, 16, { hosts: { a: "h", b: "h" } });
+    expect(journal.of("a").slice(2)).toEqual(["5 crash 1", "15 boot"]);
+  });
+
   test("in the middle of an fsync: the write survives, but the effects after it never happen", () => {
     const kill: Fault = { kind: "kill", atMs: 5, target: "a", downMs: 50 };
     const { journal } = runToys({ a: onceAfter(2, putSync(1), note("durable")) }, [kill], 40, SLOW_SYNC);

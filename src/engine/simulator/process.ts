@@ -134,7 +134,11 @@ export class Process<T extends MachineTypes> implements ProcessView<T> {
   }
 
   get durable(): T["durable"] {
-    return this.disk.durable;
+    return this.status === "up" ? this.disk.durable : this.disk.recovered;
+  }
+
+  get recovered(): T["durable"] {
+    return this.disk.recovered;
   }
 
   /** The timer of that name; it is created on first use. */

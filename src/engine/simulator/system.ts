@@ -210,8 +210,13 @@ export interface ProcessView<T extends MachineTypes> {
   readonly pausedUs?: Micros;
   /** The state of the process's machine. If the process is not up, its last state. */
   readonly state: T["state"];
-  /** The state that would certainly survive a power failure now. */
+  /**
+   * The state that would certainly survive a power failure now. If the process is not up, the state that its next start
+   * would read.
+   */
   readonly durable: T["durable"];
+  /** `durable` with the unsynced records that earlier incarnations have left in the page cache. `boot` gets it. */
+  readonly recovered?: T["durable"];
   readonly config: T["config"];
 }
 

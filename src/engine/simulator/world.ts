@@ -221,7 +221,7 @@ export class World<T extends MachineTypes> {
     const { now, wall } = process.clock.read(this.now);
     const hostBoots = 1 + (this.#powerLosses.get(process.host) ?? 0);
     const reading = { now, wall, hostBoots };
-    const step = process.machine.boot(process.disk.durable, process.config, reading);
+    const step = process.machine.boot(process.disk.recovered, process.config, reading);
     process.state = step.state;
     this.#executor.mark(MARK.start, process.index, this.system.digestState(step.state));
     this.#executor.tell(process, () => "boot", noticeEvent({ kind: "boot", reading }));
@@ -238,11 +238,11 @@ export class World<T extends MachineTypes> {
     this.#executor.cut = cut;
   }
 
-  /** Kills a process while its host stays up. Its unsynced writes are in the host's page cache, and survive. */
+  /** Kills a process while its host stays up. Its unsynced writes stay in the page cache until a sync or a power failure. */
   kill(id: ProcessId, how?: string): void {
     const process = this.process(id);
     if (process.status !== "up") return;
-    process.disk.sync();
+    process.disk.close();
     this.#executor.lose(process, how ?? "killed", how === undefined);
   }
 
@@ -276,8 +276,8 @@ export class World<T extends MachineTypes> {
     for (const process of this.processes) {
       if (process.host !== host) continue;
       process.hasPower = false;
+      if (process.status === "up" || process.disk.inheritedRecords > 0) process.disk.losePower(torn, byFile);
       if (process.status !== "up") continue;
-      process.disk.losePower(torn, byFile);
       this.#executor.lose(process, torn ? "power lost, last write torn" : "power lost", true);
     }
   }

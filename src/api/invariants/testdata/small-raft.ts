@@ -76,7 +76,12 @@ export const smallRaft: Machine<SmallRaft> = {
       effects.unshift({ kind: "persist", record: { term, votedFor, log }, sync: true });
     return { state, effects };
   },
-  disk: { empty: { term: 0, votedFor: null, log: [] }, write: (_, record) => record, pieces: (record) => [record] },
+  disk: {
+    empty: { term: 0, votedFor: null, log: [] },
+    write: (_, record) => record,
+    pieces: (record) => [record],
+    syncsAtBoot: true,
+  },
 };
 
 const termAt = ({ log }: State, index: number) => log[index - 1]?.term ?? 0;

@@ -40,5 +40,5 @@ export const store: Machine<Store> = {
     const more = [...items, input.body.item];
     return write(more, reply(more), { kind: "send", to: "b", message: more });
   },
-  disk: { empty: [], write: (_, items) => items, pieces: (items) => [items] },
+  disk: { empty: [], write: (_, items) => items, pieces: (items) => [items], syncsAtBoot: true },
 };

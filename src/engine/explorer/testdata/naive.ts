@@ -176,8 +176,9 @@ export class NaiveExplorer {
   }
 
   #step({ nodes }: State, { process, input }: Event) {
-    const { state, disk } = nodes[process]!;
-    if (input === "boot") return this.#machine.boot(disk, process, { now: 0, wall: 0, hostBoots: 1 });
+    const { state, disk, unsynced } = nodes[process]!;
+    if (input === "boot")
+      return this.#machine.boot(unsynced.flat().at(-1) ?? disk, process, { now: 0, wall: 0, hostBoots: 1 });
     return state === null ? null : this.#machine.step(state, input as Input<MachineTypes>);
   }
 
@@ -230,11 +231,15 @@ export class NaiveExplorer {
     const { faults, connected } = this.#case;
     const { disk, unsynced } = before.nodes[process]!;
     const stages = [disk, ...unsynced.flat()];
-    const disks = faults.includes("crash") ? stages : faults.includes("kill") ? stages.slice(-1) : [];
+    const cached = unsynced.flat().filter((stage, i, all) => all.lastIndexOf(stage) === i);
+    const disks = [
+      ...(faults.includes("crash") ? stages.map((stage) => ({ disk: stage, unsynced: [] })) : []),
+      ...(faults.includes("kill") ? [{ disk, unsynced: cached }] : []),
+    ];
     return this.#spend(before, "crashes").flatMap((spent) =>
       disks.map((left) => {
         const to = copy(spent);
-        to.nodes[process] = { state: null, timers: [], disk: left, unsynced: [] };
+        to.nodes[process] = { state: null, timers: [], ...left };
         to.network = to.network.filter((one) => one.to !== process || !(connected || one.from === process));
         const broken = to.calls.filter(({ host, end }) => host === process && end === "open");
         for (const call of broken) call.end = "broken";

@@ -112,7 +112,7 @@ describe("a crash within a step", () => {
     const scenario = scripted(suite, { allows: ALL, events: [{ ...ask, interruptedBy }] });
     let disk: unknown;
     const tell = ({ process }: TraceEntry) => {
-      if (process?.id === "a") disk = process.durable;
+      if (process?.id === "a") disk = process.recovered;
     };
     runScenario(suite, scenario, { trace: { tell } });
     const { lines } = traced(suite, scenario);

@@ -109,12 +109,12 @@ function brokenRules(suite: AnySuite, scenario: Scenario, isConnected: boolean):
     const notice = noticeKindOf(what);
     if (notice === "heal") healUs = now;
     if (view === null) return;
-    const { id, clock, durable } = view as Process<MachineTypes>;
+    const { id, clock, recovered } = view as Process<MachineTypes>;
     if (notice === "boot") {
       down.delete(id);
       bootUs.set(id, now);
       arrivedUs.set(id, 0);
-      rule(has("crash") || String(durable) === String(written.get(id)), "a write is lost");
+      rule(has("crash") || String(recovered) === String(written.get(id)), "a write is lost");
     } else if (notice === "exit") {
       rule(healUs === Infinity && has(text() === "killed" ? "kill" : "crash"), "a process ends");
       down.add(id);

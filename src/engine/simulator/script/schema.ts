@@ -8,7 +8,7 @@ const Count = integer(0, 1_000_000);
 const crashFields = {
   kind: described(
     Schema.Literals(["crash", "kill"]),
-    "`crash`: the host loses power. `kill`: only the process dies, and no write is lost.",
+    "`crash`: the host loses power. `kill`: only the process dies, and unsynced writes stay in the page cache.",
   ),
   keep: optional(Count, "For `crash`: how many pieces of the unsynced records reach the disk. Left out: none."),
 };
