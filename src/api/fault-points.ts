@@ -14,6 +14,8 @@ export interface FaultFreeRun {
   readonly points: readonly EffectPoint[];
   /** Timer durations in milliseconds, one per order of magnitude. Faults last a fraction or a multiple of one. */
   readonly timersMs: readonly number[];
+  /** For each process that has written, the times of its writes in milliseconds. */
+  readonly writes?: ReadonlyMap<ProcessId, readonly number[]>;
   /** The number of events in the run. */
   readonly events?: number;
 }
@@ -32,11 +34,17 @@ const TIMERS_MS = [20, 200];
 export function observeFaultFreeRun(suite: AnySuite, scenario: Scenario, other?: TraceSink): FaultFreeRun {
   const points = new Map<string, EffectPoint>();
   const timers: number[] = [];
+  const writes = new Map<ProcessId, number[]>();
   const tell = (entry: TraceEntry<MachineTypes>) => {
     other?.tell(entry);
     const { what } = entry;
     if (what.kind !== "effect") return;
     const { effect } = what;
+    if (effect.kind === "persist") {
+      const { id } = entry.process!;
+      if (!writes.has(id)) writes.set(id, []);
+      writes.get(id)!.push(Math.floor(entry.atUs / 1000));
+    }
     if (effect.kind === "setTimer") timers.push((effect.minUs + effect.maxUs) / 2000);
     const subject = effect.kind === "send" ? effect.message : effect.kind === "persist" ? effect.record : null;
     const detail = (subject as { readonly kind?: unknown } | null)?.kind;
@@ -44,7 +52,7 @@ export function observeFaultFreeRun(suite: AnySuite, scenario: Scenario, other?:
   };
   const { events } = runAudited({ ...suite, properties: [] }, scenario, { trace: { tell } });
   const timersMs = scalesOf(timers, scenario.phases.chaosMs / 4);
-  return { points: [...points.values()], timersMs: timersMs.length > 0 ? timersMs : TIMERS_MS, events };
+  return { points: [...points.values()], timersMs: timersMs.length > 0 ? timersMs : TIMERS_MS, writes, events };
 }
 
 /**

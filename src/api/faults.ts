@@ -130,6 +130,7 @@ function contextOf(kind: Fault["kind"], scope: FaultScope, chaosMs: number): Omi
     diskTarget: target,
     points: ids === scope.ids ? points : faultPointsIn(points, ids),
     clockRates: [0.9, 1.1],
+    isNetworkOrderly: true,
     ...(graceMs !== undefined && { graceMs }),
   };
 }

@@ -18,8 +18,10 @@ import { type RunGenerator, requestsAndFaults } from "./faults.ts";
 import { withInvariants } from "./invariants/options.ts";
 import { raftResolver } from "./invariants/raft/index.ts";
 import type { RaftOption } from "./invariants/raft/status.ts";
+import { type LongRunPlan, planLongRuns, withLongRuns } from "./long-runs.ts";
 import { toKebabCase, withIdsIn } from "./names.ts";
 import { checkMachineOptions } from "./options.ts";
+import { withWriteFaults } from "./write-faults.ts";
 
 /** Kinds of fault that are injected unless a simulation names its own. */
 const DEFAULT_FAULTS: readonly Fault["kind"][] = ["crash", "kill", "partition", "pause", "storm", "clog"];
@@ -59,7 +61,7 @@ export interface Simulation<T extends MachineTypes> {
    * Whether messages arrive in order and at most once, as over TCP. By default, they may be reordered and duplicated.
    */
   readonly connected?: boolean;
-  /** How long faults and requests go on, in milliseconds of virtual time [5000]. */
+  /** How long faults and requests go on, in milliseconds of virtual time [5000, and longer in runs that outlast a timer]. */
   readonly chaosMs?: number;
   /** The time limit for liveness properties after the faults have ended, in milliseconds [10,000]. */
   readonly settleMs?: number;
@@ -175,6 +177,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
   let faultFree: FaultFreeRun | null = null;
   const observe = () =>
     (faultFree ??= observeFaultFreeRun(suite, scenarioWith({ workload: workload.faultFree(chaosMs) }), generator));
+  let longRuns: LongRunPlan | undefined;
   const suite: SimulationSuite<T> = {
     name: id,
     summary: name,
@@ -186,7 +189,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
     })),
     rules: [],
     ...recorded,
-    arbitrary(profile) {
+    arbitrary(profile, _given, campaign) {
       const observed = observe();
       const {
         faults: kinds = DEFAULT_FAULTS,
@@ -197,7 +200,13 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
         faultTargets === undefined ? observed : { ...observed, points: faultPointsIn(observed.points, faultTargets) };
       const scope = { ids: faultTargets ?? ids, asked, roles, kinds, habits: faultFreeRun };
       const runs = generator?.arbitrary(profile, scope, (within) => workload.arbitrary(within));
-      return (runs ?? requestsAndFaults(profile, scope, workload.arbitrary(profile))).map(scenarioWith);
+      if (runs !== undefined) return runs.map(scenarioWith);
+      const ordinary = (within: Profile) =>
+        withWriteFaults(requestsAndFaults(within, scope, workload.arbitrary(within)).map(scenarioWith), scope);
+      // The first run is never a long one, because `verify` takes its time limits from it.
+      if (campaign?.run === 0) return ordinary(profile);
+      longRuns ??= planLongRuns(suite, ordinary(suite.profiles["quick"]!), simulation.chaosMs !== undefined);
+      return withLongRuns(ordinary(profile), longRuns);
     },
     contradiction: () => null,
     system: ({ seed, system }): System<T> => ({
@@ -220,7 +229,10 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
     perform: (world, operation, index) => workload.perform(world, operation, index),
     probe() {},
     excuse: () => null,
-    remarks: ({ system }) => [...(generator?.remarks() ?? []), ...(simulation.remarks?.(system?.engines ?? {}) ?? [])],
+    remarks: ({ system }) => [
+      ...(generator?.remarks() ?? longRuns?.remarks ?? []),
+      ...(simulation.remarks?.(system?.engines ?? {}) ?? []),
+    ],
     *simplify(scenario) {
       const { phases } = scenario;
       if (phases.observeMs) yield { ...scenario, phases: { ...phases, observeMs: 0 } };

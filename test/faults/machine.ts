@@ -22,11 +22,28 @@ export type Handlers = Readonly<Record<string, (turn: Turn<Types>, state: Fields
 
 export const MS = 1000;
 
-/** The common fields of the pairs that all searches decide, and of those that only timed runs decide. */
+/** The common fields of the pairs that all searches decide. */
 export const ALL_SEARCHES = {
   subjects: ["timed runs", "walks", "verify"],
   violation: /pair\/invariant/,
 } as const satisfies Partial<Pair>;
+
+export const TIMED_RUNS = { ...ALL_SEARCHES, subjects: ["timed runs"] } as const satisfies Partial<Pair>;
+
+/** Returns the handlers of a process that acts at a fixed interval. The input has the number `n` of the tick. */
+export function every(ms: number, act: Handlers[string], boot?: Handlers[string]): Handlers {
+  return {
+    boot(turn, state, input) {
+      boot?.(turn, state, input);
+      turn.setTimer("tick", ms * MS);
+    },
+    tick(turn, state, input) {
+      state.ticks = (state.ticks ?? 0) + 1;
+      act(turn, state, { ...input, n: state.ticks });
+      turn.setTimer("tick", ms * MS);
+    },
+  };
+}
 
 /** Each field of a record is a piece, and the name of its first field is its file. */
 const disk: DiskFormat<Types> = {

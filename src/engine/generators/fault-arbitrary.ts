@@ -53,6 +53,8 @@ export interface FaultContext {
   readonly points: readonly EffectPoint[];
   /** Possible rates of a clock; 1 is normal speed. */
   readonly clockRates: readonly number[];
+  /** Whether the network duplicates and reorders no messages by itself, so that `link` faults have to. */
+  readonly isNetworkOrderly?: boolean;
   /** The time from SIGTERM to SIGKILL. Default: {@link DEFAULT_GRACE_MS}. */
   readonly graceMs?: number;
 }
@@ -107,7 +109,13 @@ export function faultArbitrary(kind: Fault["kind"], context: FaultContext): Arbi
         }),
       );
     case "link":
-      return fc.record({ kind: fc.constant(kind), ...link, loss: rate, delayMs: fc.constantFrom(0, 10, 100) });
+      return fc.record({
+        kind: fc.constant(kind),
+        ...link,
+        loss: rate,
+        delayMs: fc.constantFrom(0, 10, 100),
+        ...(context.isNetworkOrderly && { duplicate: rate, reorder: rate }),
+      });
     case "clog":
       return fc.record({ kind: fc.constant(kind), ...link });
     case "storm":

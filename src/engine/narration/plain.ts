@@ -22,7 +22,11 @@ export class PlainNarrator implements Narrator<MachineTypes> {
   }
 
   tellStart({ process }: TraceEntry): readonly NarratedLine[] {
-    return process === null ? [] : this.#states.tell(process.id, process.state, true);
+    if (process === null) return [];
+    const { id, state, durable, recovered = durable } = process;
+    const what = "reads unsynced records from the page cache";
+    const cached = recovered === durable ? [] : [{ who: id, what, weight: WEIGHT.turn, about: [] }];
+    return [...cached, ...this.#states.tell(id, state, true)];
   }
 
   tell({ what, process }: TraceEntry): readonly NarratedLine[] {

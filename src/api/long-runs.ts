@@ -1,0 +1,123 @@
+/** Lengthens some runs of a state machine, so that their requests and faults outlast its long timers. */
+import type { MachineTypes } from "../../models/kernel/index.ts";
+import { weighted } from "../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc, sampleArbitrary } from "../engine/harness/fast-check.ts";
+import { runScenario } from "../engine/harness/run.ts";
+import type { Scenario } from "../engine/harness/scenario.ts";
+import type { AnySuite } from "../engine/harness/suite.ts";
+import { formatMicros, joinNames, printable } from "../engine/narration/text.ts";
+import { durationMsOf, type Fault } from "../engine/simulator/faults.ts";
+import type { TraceEntry } from "../engine/simulator/trace.ts";
+
+/** The limits on a timer that runs outlast, and on the events of such a run's fault phase. */
+const [TIMER_MS_MAX, EVENTS_MAX] = [3_600_000, 300_000];
+/** The share of long runs, in percent. It falls as they become more costly than ordinary runs. */
+const PERCENT = { min: 3, max: 40 };
+/** The number of events that cost as much as the generation of a run and its share of walks. */
+const OVERHEAD_EVENTS = 2000;
+/** The ratio of a gap to its timer, which leaves room for a slow clock. */
+const MARGIN = 1.25;
+/** The numbers of ordinary and of long runs that look for timers, and the events of each. */
+const SAMPLES = { ordinary: 8, long: 2, eventsMax: 5000 };
+/** The time for liveness grows by this multiple of the gaps, because a backoff may have grown during them. */
+const SETTLE_FACTOR = 3;
+
+export interface LongRunPlan {
+  /** The durations that runs outlast, each with the percentage of long runs that its cost allows. */
+  readonly timers: readonly { readonly ms: number; readonly percent: number }[];
+  readonly remarks: readonly string[];
+}
+
+/**
+ * Finds the timers that the faults of ordinary runs are too short for. It tries a few runs, because some timers start
+ * only after a fault or after another long timer.
+ *
+ * @param isFixed whether the user has chosen the length of the fault phase
+ */
+export function planLongRuns(suite: AnySuite, ordinary: Arbitrary<Scenario>, isFixed: boolean): LongRunPlan {
+  const samples = Array.from({ length: SAMPLES.ordinary }, (_, i) => sampleArbitrary(fc.noBias(ordinary), 0, i));
+  const { chaosMs } = samples[0]!.phases;
+  const longest = new Map<string, number>();
+  const tell = ({ what }: TraceEntry<MachineTypes>) => {
+    if (what.kind !== "effect" || what.effect.kind !== "setTimer") return;
+    const { name, maxUs } = what.effect;
+    if (Number.isFinite(maxUs) && maxUs / 1000 > (longest.get(name) ?? chaosMs / 4)) longest.set(name, maxUs / 1000);
+  };
+  /** Runs a scenario, and returns its events per millisecond. */
+  const observe = (scenario: Scenario) => {
+    try {
+      const options = { trace: { tell }, eventsMax: SAMPLES.eventsMax };
+      const { events, virtualUs } = runScenario({ ...suite, properties: [] }, scenario, options);
+      return (1000 * events) / Math.max(1, virtualUs);
+    } catch {
+      // The runs of the campaign report a machine's errors, each with its scenario.
+      return 0;
+    }
+  };
+  for (const sample of samples) observe(sample);
+  let eventsPerMs = 0;
+  for (const sample of isFixed || longest.size === 0 ? [] : samples.slice(0, SAMPLES.long)) {
+    const gapMs = gapFor(Math.min(TIMER_MS_MAX, Math.max(...longest.values())));
+    eventsPerMs = Math.max(eventsPerMs, observe(withGap({ ...sample, faults: [] }, chaosMs, gapMs, false)));
+  }
+  const eventsFor = (ms: number) => 2 * gapFor(ms) * eventsPerMs;
+  const timers: LongRunPlan["timers"][number][] = [];
+  const missed: string[] = [];
+  for (const [name, ms] of [...longest].sort(([, a], [, b]) => b - a)) {
+    if (isFixed || ms > TIMER_MS_MAX || eventsFor(ms) > EVENTS_MAX) {
+      if (ms > chaosMs) missed.push(`${printable(name)} (${formatMicros(ms * 1000)})`);
+    } else if (timers.every((longer) => longer.ms >= 2 * ms)) {
+      const affordable = (PERCENT.max * (OVERHEAD_EVENTS + chaosMs * eventsPerMs)) / eventsFor(ms);
+      timers.push({ ms, percent: Math.round(Math.min(PERCENT.max, Math.max(PERCENT.min, affordable))) });
+    }
+  }
+  const names = `${missed.length === 1 ? "timer" : "timers"} ${joinNames(missed, 4)}`;
+  const remark = `no request or fault outlasts the ${names}. A longer chaosMs makes room for that`;
+  return { timers, remarks: missed.length === 0 ? [] : [remark] };
+}
+
+const gapFor = (timerMs: number) => Math.ceil(MARGIN * timerMs);
+
+/** Inserts one or two gaps into some of the runs. Without long timers, the runs stay as they are. */
+export function withLongRuns<S extends Scenario>(ordinary: Arbitrary<S>, { timers }: LongRunPlan): Arbitrary<S> {
+  if (timers.length === 0) return ordinary;
+  const rest = timers.reduce((sum, { percent }) => sum + 100 - percent, 0);
+  const timerMs = weighted([rest, 0], ...timers.map(({ ms, percent }) => [percent, ms] as const));
+  const gap = fc.record({ position: fc.nat(), hasFaults: fc.boolean() });
+  const choices = fc.record({ timerMs, first: gap, second: fc.option(gap, { freq: 2 }), isShort: fc.boolean() });
+  return fc.tuple(ordinary, fc.noBias(choices)).map(([scenario, { timerMs, first, second, isShort }]) => {
+    if (timerMs === 0) return scenario;
+    const insert = (into: S, { position, hasFaults }: typeof first, gapMs: number) => {
+      const starts = hasFaults && into.faults.length > 0 ? into.faults : [{ atMs: 0 }, ...into.workload];
+      return withGap(into, starts[position % starts.length]!.atMs, gapMs, hasFaults);
+    };
+    // After a gap that is a little too short, the timer fires among the requests and faults.
+    const shortMs = Math.max(0, Math.round(timerMs - scenario.phases.chaosMs / 2));
+    const before = second === null ? scenario : insert(scenario, second, isShort ? shortMs : gapFor(timerMs));
+    return insert(before, first, gapFor(timerMs));
+  });
+}
+
+/**
+ * Postpones the requests and faults that come after `atMs`.
+ *
+ * @param hasFaults whether the faults that are active at that time last through the gap
+ */
+function withGap<S extends Scenario>(scenario: S, atMs: number, gapMs: number, hasFaults: boolean): S {
+  const postpone = <Action extends { readonly atMs: number }>(action: Action) =>
+    action.atMs > atMs ? { ...action, atMs: action.atMs + gapMs } : action;
+  const lengthen = (fault: Fault): Fault => {
+    const ms = durationMsOf(fault);
+    if (!hasFaults || ms === null || fault.atMs > atMs || fault.atMs + ms < atMs) return fault;
+    return { ...fault, ["downMs" in fault ? "downMs" : "durationMs"]: ms + gapMs };
+  };
+  const { phases } = scenario;
+  const settleMs = Math.max(phases.settleMs, Math.min(24 * TIMER_MS_MAX, phases.settleMs + SETTLE_FACTOR * gapMs));
+  return {
+    ...scenario,
+    workload: scenario.workload.map(postpone),
+    faults: scenario.faults.map(lengthen).map(postpone),
+    // With `observeMs`, a run polls its liveness properties sparsely late in a long wait.
+    phases: { ...phases, chaosMs: phases.chaosMs + gapMs, settleMs, observeMs: 0 },
+  };
+}
