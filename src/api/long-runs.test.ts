@@ -1,8 +1,10 @@
 import { expect, test } from "vitest";
 import { type Handlers, MS, systemOf } from "../../test/faults/machine.ts";
-import { scenarioOf } from "../engine/harness/campaign.ts";
+import { BatchCollector, emptyTotals, scenarioOf } from "../engine/harness/campaign.ts";
 import { decode } from "../engine/harness/schema.ts";
 import type { AnySuite } from "../engine/harness/suite.ts";
+import { suiteResultOf } from "../engine/harness/suite-result.ts";
+import { runBatch } from "../engine/searches/batch.ts";
 import { machineSuite } from "./simulate.ts";
 
 function generate(a: Handlers, options = {}) {
@@ -10,9 +12,10 @@ function generate(a: Handlers, options = {}) {
   const plan = { seed: 1, profile: suite.profiles["quick"]! };
   const scenarios = Array.from({ length: 12 }, (_, run) => scenarioOf(suite, plan, run));
   for (const scenario of scenarios) expect(decode(suite.schema, scenario, "a scenario")).toEqual(scenario);
+  expect(suite.remarks!(scenarios[0]!)).toEqual([]);
   return {
     longestMs: Math.max(...scenarios.map(({ phases }) => phases.chaosMs)),
-    remarks: suite.remarks!(scenarios[0]!),
+    remarks: suite.remarks!(scenarios[1]!),
   };
 }
 
@@ -43,4 +46,13 @@ test.each([
     longestMs: 5000,
     remarks: [expect.stringContaining("no request or fault outlasts the timer sweep (")],
   });
+});
+
+test("the result says that runs have left out a timer", () => {
+  const suite: AnySuite = machineSuite("timers", systemOf({ a: { boot: set("sweep", 86_400_000) } }));
+  const plan = { suite: suite.name, seed: 1, profile: suite.profiles["quick"]!, runs: 2, shard: { index: 0, of: 1 } };
+  const tally = new BatchCollector();
+  tally.add(runBatch(suite, plan, [0, 1]));
+  const facts = { tally, corpus: emptyTotals(), violations: [], wallSeconds: 1, plannedRuns: 2 };
+  expect(suiteResultOf(suite, plan, facts).leftOut).toEqual(["the longest timers"]);
 });

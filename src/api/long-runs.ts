@@ -22,6 +22,8 @@ const SAMPLES = { ordinary: 8, long: 2, eventsMax: 5000 };
 /** The time for liveness grows by this multiple of the gaps, because a backoff may have grown during them. */
 const SETTLE_FACTOR = 3;
 
+const MISSED = "no request or fault outlasts the";
+
 export interface LongRunPlan {
   /** The durations that runs outlast, each with the percentage of long runs that its cost allows. */
   readonly timers: readonly { readonly ms: number; readonly percent: number }[];
@@ -72,8 +74,13 @@ export function planLongRuns(suite: AnySuite, ordinary: Arbitrary<Scenario>, isF
     }
   }
   const names = `${missed.length === 1 ? "timer" : "timers"} ${joinNames(missed, 4)}`;
-  const remark = `no request or fault outlasts the ${names}. A longer chaosMs makes room for that`;
+  const remark = `${MISSED} ${names}. A longer chaosMs makes room for that`;
   return { timers, remarks: missed.length === 0 ? [] : [remark] };
+}
+
+/** Returns the part that a verdict must name if runs have remarked on a timer. */
+export function timersLeftOutBy(remarks: readonly string[]): readonly string[] {
+  return remarks.some((remark) => remark.startsWith(MISSED)) ? ["the longest timers"] : [];
 }
 
 const gapFor = (timerMs: number) => Math.ceil(MARGIN * timerMs);

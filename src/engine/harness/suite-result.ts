@@ -48,6 +48,7 @@ export function suiteResultOf(
   // A suite may inject its own kinds of fault, in addition to those of the simulator.
   const kinds = [...new Set([...FAULT_KINDS, ...Object.keys(faultCounts).toSorted()])];
   const reachable = suite.properties.filter(({ kind, required }) => kind === "sometimes" || required === true);
+  const leftOut = [...(suite.leftOut ?? []), ...(suite.leftOutBy?.(Object.keys(sums.remarks ?? {})) ?? [])];
   return {
     suite: suite.name,
     properties: suite.properties.map(({ id, kind, source, required, blindSpot, doubt }) => ({
@@ -67,7 +68,7 @@ export function suiteResultOf(
     mended: [],
     knownFindings: [],
     ...facts,
-    ...(suite.leftOut !== undefined && { leftOut: [...suite.leftOut, ...(facts.leftOut ?? [])] }),
+    ...(leftOut.length > 0 && { leftOut: [...leftOut, ...(facts.leftOut ?? [])] }),
     events,
     virtualSeconds: virtualUs / 1e6,
     eventsPerSecond: eventsPerSecond(events, facts.wallSeconds),

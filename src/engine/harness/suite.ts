@@ -213,6 +213,8 @@ export interface Suite<
   readonly listedFaults?: readonly Fault["kind"][];
   /** The usual parts of a test that the suite's options leave out, such as `requests`. A pass names them. */
   readonly leftOut?: readonly string[];
+  /** Returns further such parts, which only the remarks of the runs reveal. */
+  leftOutBy?(remarks: readonly string[]): readonly string[];
   /** For each service that has several implementations, the one in use, keyed by host. Recorded in results. */
   readonly engines?: Readonly<Record<ProcessId, string>>;
   /** A sentence about the kind of campaign, for a suite that has several kinds. Reports show it beside the verdict. */
