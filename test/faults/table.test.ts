@@ -14,6 +14,10 @@ const ONLY_PROGRAMS: readonly string[] = [...CONNECTION_FAULTS, "corrupt", "disk
 const kindsWithoutPair = (subject: Subject) =>
   FAULT_KINDS.filter((kind) => !PAIRS.some(({ fault, subjects }) => fault === kind && subjects.includes(subject)));
 
+test("each kind of fault has a pair", () => {
+  expect(FAULT_KINDS.filter((kind) => !PAIRS.some(({ fault }) => fault === kind))).toEqual([]);
+});
+
 test("each kind of fault of state machines has a pair for timed runs", () => {
   expect(kindsWithoutPair("timed runs").filter((kind) => !ONLY_PROGRAMS.includes(kind))).toEqual([]);
 });
