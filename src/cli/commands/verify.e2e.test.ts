@@ -22,7 +22,7 @@ async function command(args: string) {
 
 test("each suite gets its own verdict, and a saved failure file stays as it is", async () => {
   // Each suite ends by itself. The default of 30 s would cut `toggles` short on a slow machine.
-  const { status, text } = await command("toggles ends throws hangs broken --run-timeout 5s --time 10m");
+  const { status, text } = await command("toggles ends throws hangs broken --run-timeout 5s --time 10m --verbose");
   const { suites, violations } = reports.json<CampaignResult>("last-run.json");
   expect(
     suites.map(({ verdict }) => verdict),
@@ -34,7 +34,7 @@ test("each suite gets its own verdict, and a saved failure file stays as it is",
 
   const file = reports.at("failures", violations[0]!.scenarioFile!.split("/").at(-1)!);
   writeFileSync(file, "edited");
-  const again = await command("broken --bounds timers=5 --bounds timers=6 --no-coverage");
+  const again = await command("broken --bounds timers=5 --bounds timers=6 --no-coverage --verbose");
   expect(again.text).toMatch(/not verified for \S*timers=6\S* the search did not finish/);
   expect(readFileSync(file, "utf8")).toBe("edited");
 });
