@@ -1,8 +1,8 @@
-/** Describes the TCP connections of a program to the faults that break one of them. */
+/** Describes the TCP connections of a program to the faults that break one of them, and to its peers when it ends. */
 import type { Micros } from "../../models/kernel/index.ts";
-import type { OpenConnection, ProcessView } from "../engine/simulator/system.ts";
+import type { OpenConnection, ProcessView, System } from "../engine/simulator/system.ts";
 import { type ProgramTypes, realmOfState } from "./sandbox/node/machine.ts";
-import type { Breakage } from "./sandbox/node/realm/tcp.ts";
+import type { Breakage, Gone } from "./sandbox/node/realm/tcp.ts";
 
 /** How long a connection must have had no traffic to count as idle. Real timeouts are longer than most runs. */
 const IDLE_US = 500_000;
@@ -23,3 +23,11 @@ export function connectionsOf(
     };
   });
 }
+
+/** Closes the connections of a killed program as Linux does: only unread data causes a reset (RFC 2525, 2.17). */
+export const closeConnections: NonNullable<System<ProgramTypes>["reset"]> = (_ended, told, last): Gone => {
+  const { state, inbox } = last!;
+  const buffered = realmOfState(state).connections.filter(({ peer, hasUnread }) => peer === told && hasUnread);
+  const queued = inbox.filter(({ kind }) => kind === "data");
+  return { kind: "gone", unread: [...new Set([...buffered, ...queued].map(({ connection }) => connection!))] };
+};

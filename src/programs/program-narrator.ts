@@ -148,7 +148,7 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
       case "reset":
         return told("resets the connection", WEIGHT.change);
       case "gone":
-        return told("has ended, and its connections are reset", WEIGHT.change);
+        return told(`has ended, and its connections are ${"unread" in message ? "closed" : "reset"}`, WEIGHT.change);
       default:
         return told(message.kind, WEIGHT.plumbing);
     }

@@ -11,7 +11,7 @@ import type { World } from "../engine/simulator/world.ts";
 import type { ClientBehaviour } from "./clients/client.ts";
 import { clientAssertions } from "./clients/runner.ts";
 import { programWorkload } from "./clients/workload.ts";
-import { connectionsOf } from "./connections.ts";
+import { closeConnections, connectionsOf } from "./connections.ts";
 import { staysUp } from "./deployment/exits.ts";
 import type { DeploymentOptions } from "./deployment/options.ts";
 import { assertionsIn, binariesOf, remarksOnBuilds } from "./go-programs.ts";
@@ -128,7 +128,10 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
     properties: guardProperties(
       mayExit ? properties : [...properties, staysUp],
       beside.filter((name) => isBuiltIn(services[name]!)),
-      (process) => ((hasClients || probe !== undefined) && ids.includes(process.id) ? remarksOnPorts(process) : []),
+      (process) => [
+        ...((hasClients || probe !== undefined) && ids.includes(process.id) ? remarksOnPorts(process) : []),
+        ...remarksOnLoopback(process),
+      ],
     ),
     // Services start before the programs that need them.
     ids: [...beside, ...ids],
@@ -154,12 +157,14 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
               ...applySettings({ ...simulation, env: {}, args: [], port: undefined }, id, ids),
               env: stringifyValues(service.env),
             };
+      const peers = [...ids, ...beside];
       const config = {
         id,
         program: file,
         root,
         seed,
-        peers: [...ids, ...beside],
+        peers,
+        socketPeers: { programs: peers, remote: simulation.localhost?.includes(id) ? [] : peers },
         ...(goPeers.length > 0 && { goPeers }),
         ...settings,
         ...((service === undefined || !simulation.localhost?.includes(id)) && { services: local }),
@@ -172,7 +177,7 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
       retransmits: () => true,
       isDatagram: ({ kind }) => kind === "datagram",
       refusal: connectionRefusal,
-      reset: () => ({ kind: "gone" }),
+      reset: closeConnections,
       connectionsOf,
       digestState: digestProgram,
     },
@@ -216,6 +221,13 @@ function remarksOnPorts({ state, config }: ProcessView<ProgramTypes>): readonly 
   return [
     `the program listens on the ports ${joinNames(ports.map(String))}, and requests go to the first; the option port chooses another`,
   ];
+}
+
+function remarksOnLoopback({ id, state }: ProcessView<ProgramTypes>): readonly string[] {
+  return (state === null ? [] : realmOfState(state).status.hiddenPorts).map(
+    (port) =>
+      `${id} refuses connections to port ${port}, because it listens only on localhost; listen on 0.0.0.0, or list the host in the option localhost`,
+  );
 }
 
 function checkName(option: string, name: string, ids: readonly ProcessId[]): void {

@@ -354,11 +354,12 @@ export class Executor<T extends MachineTypes> {
     for (const event of process.inbox)
       if (event.kind === EVENT.request)
         for (const observer of this.dispatch.requestsLost) observer.onRequestLost!(process, event.from);
+    const inbox = process.inbox.filter(({ kind }) => kind === EVENT.deliver).map(({ payload }) => payload);
     process.lose();
     this.mark(MARK.end, process.index, process.incarnation);
     this.tell(process, () => how, noticeEvent({ kind: "exit", isByFault }));
     for (const observer of this.dispatch.crashes) observer.onCrash!(process);
-    this.network.hangUp(process, this.#processes.values());
+    this.network.hangUp(process, this.#processes.values(), inbox);
   }
 
   /** Adds an event to the trace hash. */

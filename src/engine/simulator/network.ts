@@ -138,13 +138,13 @@ export class Network<T extends MachineTypes> {
    * Resets the connections of a process that has exited, as the kernel does if the host is still up. Peers get the
    * reset after the messages that the process had already sent.
    */
-  hangUp(ended: Process<T>, processes: Iterable<Process<T>>): void {
+  hangUp(ended: Process<T>, processes: Iterable<Process<T>>, inbox: readonly T["message"][] = []): void {
     if (this.#system.reset === undefined || !ended.hasPower) return;
     for (const other of processes) {
       if (other === ended || other.status !== "up") continue;
       const link = this.#links[other.index]![ended.index];
       if (link === undefined || !link.connection || link.sent === 0) continue;
-      const message = this.#system.reset(ended.id, other.id);
+      const message = this.#system.reset(ended.id, other.id, { state: ended.state, inbox });
       if (message !== null) this.send(ended, other, message);
     }
   }

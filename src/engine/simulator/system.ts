@@ -45,8 +45,14 @@ export interface System<T extends MachineTypes> {
    * Returns the "connection reset" message that the process `told` gets when `ended` exits while its host stays up.
    * Only processes that have sent to `ended` over a connection get it. If this method is omitted or returns null, they
    * wait for their timeout.
+   *
+   * @param last the last state of `ended`, and the messages that had arrived while it was stalled
    */
-  reset?(ended: ProcessId, told: ProcessId): T["message"] | null;
+  reset?(
+    ended: ProcessId,
+    told: ProcessId,
+    last?: { readonly state: T["state"]; readonly inbox: readonly T["message"][] },
+  ): T["message"] | null;
   /**
    * Returns the open connections of a running process to others, the most recently used first. If this method is
    * omitted, the faults `reset` and `halfOpen` find no target.

@@ -11,11 +11,11 @@ import type {
 import type { AccountName } from "../../../../models/machinery/users.ts";
 import { programMachine } from "../../../programs/sandbox/machine.ts";
 import {
-  connectionRefusal,
   digestProgram,
   type ProgramConfig,
   type ProgramTypes,
   type ProgramView,
+  refusalsOf,
 } from "../../../programs/sandbox/node/machine.ts";
 import { SIMULATED, tokenOf } from "./service-account.ts";
 
@@ -72,9 +72,7 @@ export const containerMachine: Machine<ContainerTypes> = {
       const response = { error: "the program does not run" };
       return { state: idle, effects: [{ kind: "reply", id: input.id, response }] };
     }
-    const refusal = input.kind === "receive" ? connectionRefusal(input.message) : null;
-    if (input.kind !== "receive" || refusal === null) return { state: idle, effects: [] };
-    return { state: idle, effects: [{ kind: "send", to: input.from, message: refusal }] };
+    return { state: idle, effects: refusalsOf(input) };
   },
   disk: programMachine.disk as unknown as DiskFormat<ContainerTypes>,
 };

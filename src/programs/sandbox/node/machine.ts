@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import vm from "node:vm";
-import type { ClockReading, Effect, Machine, Micros, ProcessId, Step } from "../../../../models/kernel/index.ts";
+import type { ClockReading, Effect, Input, Machine, Micros, ProcessId, Step } from "../../../../models/kernel/index.ts";
 import { hashText } from "../../../engine/simulator/hash.ts";
 import { shareCounters } from "../../../instrumentation/counters.ts";
 import { callAddon } from "./addons.ts";
@@ -15,6 +15,7 @@ import type { Duration } from "./realm/durations.ts";
 import type { Callback, Host } from "./realm/host.ts";
 import type { createKernel } from "./realm/kernel.ts";
 import type { ProgramStatus } from "./realm/lifecycle.ts";
+import type { SocketPeers } from "./realm/sockets.ts";
 import type { ConnectionEnd } from "./realm/tcp.ts";
 import { captureCallSites, describeFrames, locateStackLine } from "./stack-frames.ts";
 import { withoutWarnings } from "./surface.ts";
@@ -74,6 +75,7 @@ export interface ProgramConfig {
    * encryption.
    */
   readonly goPeers?: readonly ProcessId[];
+  readonly socketPeers?: SocketPeers;
   /** If false, goroutines still run in a seeded order, but none loses virtual time at a lock or a channel. */
   readonly delaysGoroutines?: boolean;
   /** The texts of files that are on the host from its start, by their paths. */
@@ -228,6 +230,7 @@ export class Realm {
         peers,
         services,
         gateway: config.gateway,
+        socketPeers: config.socketPeers,
         port: config.port,
         env,
         library,
@@ -404,8 +407,8 @@ export const nodeProgram: Machine<ProgramTypes> = {
   step(state, input) {
     const { kind } = input;
     const realm = realmOfState(state);
-    // A program that has ended takes nothing any more.
-    if (state.exitCode !== null) return { state: { ...state, printed: [] }, effects: [] };
+    // A program that has ended takes nothing any more, but its host still refuses packets.
+    if (state.exitCode !== null) return { state: { ...state, printed: [] }, effects: refusalsOf(input) };
     if (kind === "receive") return realm.take(kind, input, input.from, input.message);
     if (kind === "request") return realm.take(kind, input, input.id, input.body);
     return realm.take(kind, input);
@@ -425,6 +428,13 @@ export const nodeProgram: Machine<ProgramTypes> = {
  * packet needs no reply.
  */
 export function connectionRefusal({ kind, connection, side }: ProgramTypes["message"]): ProgramTypes["message"] | null {
-  if (connection === undefined || kind === "reset") return null;
+  if (connection === undefined || kind === "reset" || kind === "refused" || kind === "window") return null;
   return { kind: "refused", connection, side: side === "client" ? "server" : "client" };
+}
+
+/** Returns the effects with which a host answers an input for a program that is not running. */
+export function refusalsOf(input: Input<ProgramTypes>): readonly Effect<ProgramTypes>[] {
+  if (input.kind !== "receive" || input.message.kind === "end" || input.message.kind === "break") return [];
+  const message = connectionRefusal(input.message);
+  return message === null ? [] : [{ kind: "send", to: input.from, message }];
 }

@@ -137,7 +137,7 @@ describe("a program", () => {
     );
     world.schedule(50_000, () => world.kill("n2"));
     world.run(100_000);
-    expect(printed).toEqual(["n1: hello from n2", "n1: ECONNRESET", "n1: ECONNREFUSED"]);
+    expect(printed).toEqual(["n1: hello from n2", "n1: UND_ERR_SOCKET", "n1: ECONNREFUSED"]);
   });
 
   test("gets datagrams, but none that was sent while it was cut off", () => {

@@ -71,7 +71,8 @@ export function fileCalls(kernel: Kernel): Calls {
     return 0;
   }
   function write(memory: Memory, to: Descriptor, vector: number, total: number, at?: bigint): number {
-    const bytes = memory.bytes(memory.uint32(vector), memory.uint32(vector + 4));
+    const length = memory.uint32(vector + 4);
+    const bytes = memory.bytes(memory.uint32(vector), to.fit?.(length) ?? length);
     if (at === undefined) to.write(bytes);
     else (to as OpenFile).writeAt(Number(at), bytes);
     memory.setUint32(total, bytes.length);

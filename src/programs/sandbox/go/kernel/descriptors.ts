@@ -11,6 +11,11 @@ export interface Descriptor {
    * for data.
    */
   read(length: number): Buffer | null;
+  /**
+   * Returns how many of `length` bytes may be written now, or fails with EAGAIN. A descriptor without this method takes
+   * any number.
+   */
+  fit?(length: number): number;
   /** Writes all of `bytes`, never just a part. The buffer is valid only during the call. */
   write(bytes: Buffer): void;
   /**

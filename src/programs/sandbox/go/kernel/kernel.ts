@@ -96,7 +96,7 @@ export class Kernel {
     const after = (us: number, run: () => void) =>
       void this.#tasks.push({ dueUs: this.clock.now + Math.ceil(us), run });
     const send = (to: ProcessId, message: Message) => void this.#effects.push({ kind: "send", to, message });
-    const shared = { id, peers, services, gateway: config.gateway, uv: UV_ERRNO };
+    const shared = { id, peers, services, gateway: config.gateway, socketPeers: config.socketPeers, uv: UV_ERRNO };
     this.network = { ...assignAddresses(shared), later: (run) => after(0, run), send };
     this.#tcp = createTcp(
       shared,
@@ -134,6 +134,7 @@ export class Kernel {
     return {
       isListening: this.#clientListener !== undefined,
       ports: this.#tcp.ports(),
+      hiddenPorts: this.#tcp.hiddenPorts(),
       told: this.#told,
       hasCrashed: this.hasCrashed,
     };

@@ -21,9 +21,7 @@ export abstract class Socket implements Descriptor {
   readonly type = FILE_TYPE.socket;
   local: Endpoint = { address: ANY, port: 0 };
   remote: Endpoint = { address: ANY, port: 0 };
-  /**
-   * The error number of the attempt to connect, or of the failure that broke the connection. 0 if there is no error.
-   */
+  /** The error number of the attempt to connect, or 0 if there is no error. */
   errno = 0;
   /** Whether the peer is another Go program, and so performs a real TLS handshake. Other simulated peers do not. */
   hasTls = false;
@@ -42,24 +40,30 @@ class Connection extends Socket {
   constructor(handle: Handle) {
     super();
     this.#handle = handle;
-    handle.tell = (_bytes, errno) => {
-      this.errno = errno;
-    };
   }
 
   read(length: number): Buffer | null {
     const bytes = takeBytes(this.#handle.arrived, length);
-    if (bytes === null && this.errno !== 0) throw new SystemError(this);
+    if (bytes === null) return null;
+    this.#handle.countRead(bytes.length);
+    const errno = length > 0 && bytes.length === 0 ? this.#handle.takeError() : 0;
+    if (errno !== 0) throw new SystemError({ errno });
     return bytes;
   }
 
+  fit(length: number): number {
+    const { room } = this.#handle;
+    return room === 0 && length > 0 ? fail("EAGAIN") : Math.min(length, room);
+  }
+
   write(bytes: Buffer): void {
-    if (this.#handle.write({ oncomplete() {} }, bytes) !== 0) fail("EPIPE");
+    const errno = this.#handle.write({ oncomplete() {} }, bytes);
+    if (errno !== 0) throw new SystemError({ errno });
   }
 
   isReady(direction: "read" | "write"): boolean {
     if (this.errno === ERRNO.EINPROGRESS) return false;
-    return direction === "write" || this.errno !== 0 || this.#handle.arrived.length > 0;
+    return (direction === "write" ? this.#handle.room : this.#handle.arrived.length) > 0;
   }
 
   endWriting(): void {

@@ -3,6 +3,7 @@ import type { CodeModule, LoadedModule } from "../modules/program.ts";
 import type { ShippedFile } from "../modules/project.ts";
 import type { RequestKind } from "../modules/resolver.ts";
 import type { HOST_SERVICES } from "../platform.ts";
+import type { SocketPeers } from "./sockets.ts";
 
 export type Callback = (...args: unknown[]) => unknown;
 export type Members = Record<string, unknown>;
@@ -20,6 +21,7 @@ export type Host = typeof HOST_SERVICES & {
   readonly peers: readonly string[];
   readonly services: Readonly<Record<string, readonly string[]>>;
   readonly gateway: readonly string[] | undefined;
+  readonly socketPeers: SocketPeers | undefined;
   readonly env: Readonly<Record<string, string>>;
   /** The modules of Node's library as functions of this realm, by name. */
   readonly library: Readonly<Record<string, Callback>>;

@@ -454,6 +454,7 @@ export function createKernel(host: Host) {
       JSON.stringify({
         isListening: tcp.clientPort(host.port) !== undefined,
         ports: tcp.ports(),
+        hiddenPorts: tcp.hiddenPorts(),
         told,
         hasCrashed,
       } satisfies ProgramStatus),

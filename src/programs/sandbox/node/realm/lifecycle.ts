@@ -11,6 +11,8 @@ export interface ProgramStatus {
   readonly isListening: boolean;
   /** The TCP ports on which the process listens, in the order in which it has opened them. */
   readonly ports: readonly number[];
+  /** The ports that have refused a connection, because they are open only on a loopback address. */
+  readonly hiddenPorts: readonly number[];
   /** The kind of the last message that the process received from a supervisor, or null if it has received none. */
   readonly told: SupervisorMessage["kind"] | null;
   /** Whether an uncaught error has ended the process. */

@@ -21,6 +21,19 @@ export const LOCAL_PEERS = "localhost:peers";
 
 export const isLoopback = (address: string) => address === "127.0.0.1" || address === "::1";
 
+/** The hosts for which a process's sockets have the limits of real ones. A model, such as the API server, is not among them. */
+export interface SocketPeers {
+  /** The hosts that run programs. A connection with one of them has limited buffers. */
+  readonly programs: readonly string[];
+  /** The hosts whose packets to this host's own address do not reach a socket on a loopback address. */
+  readonly remote: readonly string[];
+}
+
+/** Whether a socket's address hides it from a packet that `sender` has sent to the host's own address. */
+export function isHiddenFrom(sender: string, { address = "" }: SocketHandle, peers: SocketPeers | undefined): boolean {
+  return (isLoopback(address) || address.startsWith("127.")) && peers?.remote.includes(sender) === true;
+}
+
 export function assignAddresses(
   host: Pick<Host, "peers" | "services" | "gateway">,
 ): Pick<Network<never>, "addresses" | "names" | "addressOf"> {

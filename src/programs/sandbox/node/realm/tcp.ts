@@ -1,17 +1,24 @@
+import { FlowControl } from "./flow-control.ts";
 import type { Host } from "./host.ts";
-import { FIRST_EPHEMERAL_PORT, isLoopback, LOCAL_PEERS, type Network, SocketHandle } from "./sockets.ts";
+import { FIRST_EPHEMERAL_PORT, isHiddenFrom, isLoopback, LOCAL_PEERS, type Network, SocketHandle } from "./sockets.ts";
 
 type Side = "client" | "server";
 type Payload =
   | { readonly kind: "connect"; readonly port: number; readonly from: number; readonly host?: string }
   | { readonly kind: "data"; readonly text: string }
+  /** The sender has read this many more bytes, so the receiver may write as many. */
+  | { readonly kind: "window"; readonly bytes: number }
   | { readonly kind: "accept" | "refused" | "reset" | "end" };
 
-/**
- * A message of the simulated TCP. `side` is the receiver's side of the connection. `gone` means that the sender has
- * exited, or has restarted after a power failure.
- */
-export type Segment = (Payload & { readonly connection: string; readonly side: Side }) | { readonly kind: "gone" };
+/** The message that its sender has ended, or has restarted after a power failure. */
+export interface Gone {
+  readonly kind: "gone";
+  /** The connections that are reset, because they had unread data. The others end cleanly. If omitted, all are reset. */
+  readonly unread?: readonly string[];
+}
+
+/** A message of the simulated TCP. `side` is the receiver's side of the connection. */
+export type Segment = (Payload & { readonly connection: string; readonly side: Side }) | Gone;
 
 /**
  * What a fault tells a process about one of its connections: it is `reset`, it becomes half-open and `silent`, or it
@@ -33,7 +40,11 @@ export interface ConnectionEnd {
   readonly usedUs: number;
   /** Whether it has sent something, and has received nothing since. */
   readonly isWaiting: boolean;
+  readonly hasUnread: boolean;
 }
+
+/** The most that libuv reads at once. */
+const READ_BYTES_MAX = 65_536;
 
 interface Request {
   oncomplete(status: number, ...more: unknown[]): void;
@@ -45,13 +56,13 @@ interface Request {
  * messages in order and retransmits lost ones.
  */
 export function createTcp(
-  host: Pick<Host, "id" | "services" | "gateway" | "uv">,
+  host: Pick<Host, "id" | "services" | "gateway" | "socketPeers" | "uv">,
   network: Network<Segment>,
   random: () => number,
   newSerial: () => string,
   nowUs: () => number,
 ) {
-  const { id, services, gateway, uv: UV } = host;
+  const { id, services, gateway, socketPeers, uv: UV } = host;
   const { addresses, names, later, send } = network;
   // The fields of streamBaseState.
   const READ_BYTES_OR_ERROR = 0;
@@ -64,9 +75,12 @@ export function createTcp(
   const listening = new Map<number, TCP>();
   /** The connection endpoints that belong to this process, by connection and side. */
   const ends = new Map<string, TCP>();
+  /** The ports that have refused a connection, because they are open only on a loopback address. */
+  const hiddenPorts = new Set<number>();
   let ports = FIRST_EPHEMERAL_PORT;
   // These are not fields of the handle, because a program that logs a socket prints its fields.
   const usedUs = new WeakMap<TCP, number>();
+  const dialedLoopback = new WeakSet<TCP>();
   const keptAlive = new WeakSet<TCP>();
   /** The ends whose peers have forgotten them. `retransmits` is a silent one that has written since. */
   const halfOpen = new WeakMap<TCP, "silent" | "retransmits" | "answers">();
@@ -138,6 +152,12 @@ export function createTcp(
      */
     isWaiting = false;
     isServer: boolean;
+    readonly #flow = new FlowControl();
+    /** The rest of a write that waits for room. Node begins no other write before this one completes. */
+    #blocked: { readonly request: Request; readonly bytes: Buffer } | null = null;
+    #hasPeerEnded = false;
+    /** The error of a reset, until a read or a write has returned it. */
+    #error = 0;
     // Set when it connects or is accepted.
     declare connection: string;
     declare side: Side;
@@ -155,6 +175,25 @@ export function createTcp(
     }
     get key() {
       return `${this.connection}/${this.side}`;
+    }
+    get hasUnread() {
+      return this.arrived.some((bytes) => bytes !== null);
+    }
+    get #hasFlowControl() {
+      return this.peer === id || socketPeers?.programs.includes(this.peer) === true;
+    }
+    /** The number of bytes that a write can take without blocking. A write that fails never blocks. */
+    get room() {
+      return this.#hasFlowControl && !this.hasEnded ? this.#flow.room : Number.POSITIVE_INFINITY;
+    }
+    get writeQueueSize() {
+      return this.#blocked?.bytes.length ?? 0;
+    }
+    /** Returns the error of a reset, or 0. As on Linux, only one call gets that error. */
+    takeError() {
+      const error = this.#error;
+      this.#error = 0;
+      return error;
     }
 
     // ---- Listening and connecting
@@ -186,6 +225,7 @@ export function createTcp(
       const own = { port: ++ports, side: "client", connection: `${id}:${newSerial()}` };
       Object.assign(this, own, { peer, peerPort: port, connecting: request });
       ends.set(this.key, this);
+      if (local !== undefined) dialedLoopback.add(this);
       const name = behindGateway(address);
       this.push({ kind: "connect", port, from: this.port, ...(name !== undefined && { host: name }) });
       if (others.length > 0) unanswered.set(this.key, new Set([peer, ...others]));
@@ -211,13 +251,31 @@ export function createTcp(
         later(() => breakEnd({ how: "reset", connection: this.connection, side: this.side }));
       else halfOpen.set(this, "retransmits");
     }
-    write(_request: Request, bytes: Buffer) {
-      if (this.hasEnded) return UV.UV_EPIPE;
+    write(request: Request, bytes: Buffer) {
+      if (this.hasEnded) return this.takeError() || UV.UV_EPIPE;
       this.bytesWritten += bytes.length;
-      if (bytes.length > 0) this.push({ kind: "data", text: bytes.toString("latin1") });
+      this.#writeSome(request, bytes);
       streamBaseState[BYTES_WRITTEN] = bytes.length;
-      streamBaseState[LAST_WRITE_WAS_ASYNC] = 0;
+      streamBaseState[LAST_WRITE_WAS_ASYNC] = Number(this.#blocked !== null);
       return 0;
+    }
+    #writeSome(request: Request, bytes: Buffer) {
+      const count = Math.min(bytes.length, this.room);
+      this.#flow.room -= count;
+      if (count > 0) this.push({ kind: "data", text: bytes.toString("latin1", 0, count) });
+      this.#blocked = count < bytes.length ? { request, bytes: bytes.subarray(count) } : null;
+    }
+    addRoom(bytes: number) {
+      this.#flow.room += bytes;
+      const blocked = this.#blocked;
+      if (blocked === null) return;
+      this.#writeSome(blocked.request, blocked.bytes);
+      if (this.#blocked === null) blocked.request.oncomplete(0);
+    }
+    #failBlockedWrite(code: number) {
+      const { request } = this.#blocked!;
+      this.#blocked = null;
+      later(() => request.oncomplete(code));
     }
     writeBuffer(request: Request, bytes: Buffer) {
       return this.write(request, bytes);
@@ -258,10 +316,11 @@ export function createTcp(
     // ---- Closing
 
     close(done?: () => void) {
+      if (this.#blocked !== null) this.#failBlockedWrite(UV.UV_ECANCELED);
       if (listening.get(this.port) === this) listening.delete(this.port);
       else if (this.connection !== undefined && !this.isClosed) {
-        // Data that nobody will read makes the kernel reset the connection.
-        if (this.arrived.some((bytes) => bytes !== null)) this.abort();
+        // Data that nobody will read makes the kernel reset the connection (RFC 2525, 2.17).
+        if (this.hasUnread) this.abort();
         else this.end();
         ends.delete(this.key);
         unanswered.delete(this.key);
@@ -292,13 +351,29 @@ export function createTcp(
       return 0;
     }
     take(bytes: Buffer | null) {
+      if (this.#hasPeerEnded) return;
+      this.#hasPeerEnded = bytes === null;
       this.isWaiting = false;
       usedUs.set(this, nowUs());
       this.arrived.push(bytes);
       this.deliver();
     }
     deliver() {
-      while (this.reading && this.arrived.length > 0) this.tell(this.arrived.shift()!, UV.UV_EOF);
+      while (this.reading && this.arrived.length > 0) {
+        let bytes = this.arrived.shift() as Buffer | null;
+        if (bytes !== null && bytes.length > READ_BYTES_MAX) {
+          this.arrived.unshift(bytes.subarray(READ_BYTES_MAX));
+          bytes = bytes.subarray(0, READ_BYTES_MAX);
+        }
+        if (bytes !== null) this.countRead(bytes.length);
+        this.tell(bytes, (bytes === null && this.takeError()) || UV.UV_EOF);
+      }
+    }
+    /** Counts bytes that the program has read, which makes room for the peer's writes. */
+    countRead(count: number) {
+      const bytes = this.#flow.countRead(count);
+      if (bytes > 0 && this.#hasFlowControl && !this.#hasPeerEnded && !halfOpen.has(this))
+        send(this.peer, { kind: "window", bytes, connection: this.connection, side: other(this.side) });
     }
     /** Makes the socket read into the given buffer. This implements the `onread` option of a socket. */
     useUserBuffer(buffer: Uint8Array) {
@@ -332,14 +407,21 @@ export function createTcp(
       this.hasEnded = true;
       const request = this.connecting;
       this.connecting = null;
-      if (request) request.oncomplete(code, this, request, false, false);
-      else if (!this.isClosed) this.tell(null, code);
+      if (request) return request.oncomplete(code, this, request, false, false);
+      // The data that has arrived stays readable. After a clean end, only writes notice a reset.
+      if (!this.#hasPeerEnded) this.#error = UV.UV_ECONNRESET;
+      this.take(null);
+      if (this.#blocked !== null) this.#failBlockedWrite(this.takeError() || UV.UV_EPIPE);
     }
   }
 
   function accept(from: string, { port, from: peerPort, connection }: Segment & { kind: "connect" }) {
     const server = listening.get(port);
-    if (server === undefined) return send(from, { kind: "refused", connection, side: "client" });
+    const dialer = ends.get(`${connection}/client`);
+    const isLocal = from === id && (dialer === undefined || dialedLoopback.has(dialer));
+    const isHidden = server !== undefined && !isLocal && isHiddenFrom(from, server, socketPeers);
+    if (isHidden) hiddenPorts.add(port);
+    if (server === undefined || isHidden) return send(from, { kind: "refused", connection, side: "client" });
     const end = Object.assign(new TCP(0), { connection, side: "server", peer: from, peerPort, port });
     ends.set(end.key, end);
     end.push({ kind: "accept" });
@@ -347,14 +429,22 @@ export function createTcp(
     server.onconnection(0, end);
   }
 
+  function onGone(from: string, { unread }: Gone) {
+    for (const [port, owner] of localOwners) if (owner === from) localOwners.delete(port);
+    for (const end of [...ends.values()]) {
+      if (unanswered.has(end.key)) onCandidate(end, from, false);
+      else if (end.peer === from && !halfOpen.has(end)) {
+        // The data that fills the buffers is unread too, even if it is still on its way.
+        const isClean = unread?.includes(end.connection) === false && !end.connecting && end.room > 0;
+        if (isClean) end.take(null);
+        else end.fail(UV.UV_ECONNRESET);
+      }
+    }
+  }
+
   function receive(from: string, message: Segment) {
     if (message.kind === "connect") return accept(from, message);
-    if (message.kind === "gone") {
-      for (const end of [...ends.values()])
-        if (unanswered.has(end.key)) onCandidate(end, from, false);
-        else if (end.peer === from && !halfOpen.has(end)) end.fail(UV.UV_ECONNRESET);
-      return;
-    }
+    if (message.kind === "gone") return onGone(from, message);
     const { kind, connection, side } = message;
     const end = ends.get(`${connection}/${side}`);
     if (end !== undefined && halfOpen.has(end)) return;
@@ -366,6 +456,7 @@ export function createTcp(
     } else if (kind === "accept") end.connected();
     else if (kind === "refused") end.fail(UV.UV_ECONNREFUSED);
     else if (kind === "reset") end.fail(UV.UV_ECONNRESET);
+    else if (message.kind === "window") end.addRoom(message.bytes);
     else end.take(message.kind === "data" ? Buffer.from(message.text, "latin1") : null);
   }
 
@@ -386,8 +477,8 @@ export function createTcp(
       [...ends.values()]
         .filter((end) => end.peer !== id && !end.connecting && !halfOpen.has(end))
         .map((end) => {
-          const { peer, connection, side, isWaiting } = end;
-          return { peer, connection, side, isWaiting, usedUs: usedUs.get(end)! };
+          const { peer, connection, side, isWaiting, hasUnread } = end;
+          return { peer, connection, side, isWaiting, hasUnread, usedUs: usedUs.get(end)! };
         })
         .sort((a, b) => b.usedUs - a.usedUs),
     /**
@@ -396,14 +487,15 @@ export function createTcp(
      */
     clientPort: (wanted?: number) => [...listening.keys()].find((port) => port === (wanted ?? port)),
     ports: () => [...listening.keys()],
+    hiddenPorts: () => [...hiddenPorts],
     /** Whether a socket keeps the event loop alive. */
     isAlive: () =>
       [...listening.values(), ...ends.values()].some(
-        (one) => one.hasRef() && (one.isServer || one.reading || Boolean(one.connecting)),
+        (one) => one.hasRef() && (one.isServer || one.reading || Boolean(one.connecting) || one.writeQueueSize > 0),
       ),
-    /** Resets all connections and stops listening. Called when the process exits. */
+    /** Closes all connections and stops listening. Called when the process exits. */
     closeAll() {
-      for (const end of [...ends.values()]) end.abort();
+      for (const end of [...ends.values()]) end.close();
       listening.clear();
     },
     bindings: {

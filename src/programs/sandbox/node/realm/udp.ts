@@ -1,5 +1,5 @@
 import { bytesOf, type Host } from "./host.ts";
-import { FIRST_EPHEMERAL_PORT, isLoopback, LOCAL_PEERS, type Network, SocketHandle } from "./sockets.ts";
+import { FIRST_EPHEMERAL_PORT, isHiddenFrom, isLoopback, LOCAL_PEERS, type Network, SocketHandle } from "./sockets.ts";
 
 export interface Datagram {
   readonly kind: "datagram";
@@ -10,7 +10,10 @@ export interface Datagram {
 }
 
 /** Replaces Node's binding to UDP. A datagram may be lost, arrive twice, or overtake an earlier one. */
-export function createUdp({ id, services, uv: UV }: Host, { addresses, names, later, send }: Network<Datagram>) {
+export function createUdp(
+  { id, services, socketPeers, uv: UV }: Host,
+  { addresses, names, later, send }: Network<Datagram>,
+) {
   /** The largest payload of a datagram. */
   const BYTES_MAX = 65_507;
   /** Sockets by port. */
@@ -104,6 +107,7 @@ export function createUdp({ id, services, uv: UV }: Host, { addresses, names, la
     receive(sender: string, { port, from, text, group }: Datagram) {
       const socket = bound.get(port);
       if (socket === undefined || !socket.isReceiving || (group !== undefined && !socket.groups.has(group))) return;
+      if (sender !== id && isHiddenFrom(sender, socket, socketPeers)) return;
       const { peer } = socket;
       if (peer !== undefined && (peer.port !== from || names.get(peer.address) !== sender)) return;
       const bytes = Buffer.from(text, "latin1");
