@@ -82,6 +82,8 @@ const SystemSchema = Schema.Struct({
    * representable in microseconds.
    */
   calendarStartMs: Schema.optionalKey(integer(0, 4_000_000_000_000)),
+  /** Whether a restarted program gets another process ID, as under a supervisor. In a container, it keeps its ID. */
+  newProcessIds: Schema.optionalKey(Schema.Boolean),
 });
 
 type SimulationScenario = Scenario<typeof SystemSchema.Type, ClientRequest>;
@@ -143,7 +145,7 @@ export interface SuiteDefinition<T extends MachineTypes> extends Omit<Simulation
    * Returns the config of a process, given the scenario's seed and, for a service with several implementations, the
    * name of the one that the scenario uses (`engine`).
    */
-  configOf(id: ProcessId, seed: number, engine?: string): T["config"];
+  configOf(id: ProcessId, seed: number, engine?: string, newProcessIds?: boolean): T["config"];
   /** Overrides the simulator's defaults. */
   readonly system?: Partial<System<T>>;
   /** Creates the supervisor of a run, which starts and restarts its processes. Called once per run. */
@@ -167,8 +169,14 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
   });
   const { engines = {}, calendarStartMs } = simulation;
   const recorded = Object.keys(engines).length > 0 && { engines };
-  const scenarioWith = (parts: object): SimulationScenario => {
-    const system = { ...recorded, ...(calendarStartMs !== undefined && { calendarStartMs }) };
+  const scenarioWith = ({
+    system: drawn,
+    ...parts
+  }: {
+    readonly system?: object;
+    readonly workload?: unknown;
+  }): SimulationScenario => {
+    const system = { ...recorded, ...(calendarStartMs !== undefined && { calendarStartMs }), ...drawn };
     const defaults = { suite: id, phases: { chaosMs, settleMs }, system };
     return decode(schema, { ...defaults, ...parts }, `a scenario of ${name}`) as SimulationScenario;
   };
@@ -205,7 +213,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
         id: process,
         host: process,
         machine,
-        config: simulation.configOf(process, seed, system?.engines?.[process]),
+        config: simulation.configOf(process, seed, system?.engines?.[process], system?.newProcessIds),
       })),
       calendarStartUs: (system?.calendarStartMs ?? 0) * 1000,
       connected: () => simulation.connected === true,
@@ -224,6 +232,8 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
     *simplify(scenario) {
       const { phases } = scenario;
       if (phases.observeMs) yield { ...scenario, phases: { ...phases, observeMs: 0 } };
+      const { newProcessIds, ...system } = scenario.system;
+      if (newProcessIds) yield { ...scenario, system };
       yield* workload.simplify?.(scenario) ?? [];
     },
     simplifyOperation: (operation) => (workload.simplifyOperation?.(operation) ?? []) as Iterable<ClientRequest>,

@@ -56,7 +56,7 @@ export function deployedProgram(simulation: ProgramSimulation): SuiteDefinition<
     [option]: { ...services, ...Object.fromEntries(hosts) },
   });
   // A command-line tool from node_modules needs the project root of the tested program.
-  const { root } = definition.configOf("n1", 0);
+  const { root, goPeers = [] } = definition.configOf("n1", 0);
   for (const { program } of jobs.values()) prepareProgram(program, undefined, root);
   const supervision = (): Supervision<ProgramTypes> => ({
     sigterm: { kind: "sigterm" },
@@ -71,13 +71,16 @@ export function deployedProgram(simulation: ProgramSimulation): SuiteDefinition<
     calendarStartMs: CALENDAR_START_MS,
     faults: simulation.faults ?? FAULTS,
     workload: waitingForAnswers(definition.workload!),
-    configOf(id, seed, engine) {
-      const config = definition.configOf(id, seed, engine);
+    configOf(id, ...rest) {
+      const config = definition.configOf(id, ...rest);
       return jobs.has(id) ? { ...config, root, args: jobs.get(id)!.args ?? [] } : config;
     },
     supervision,
-    generator: programRuns({ chaosMs, settleMs }, { deployed: nodes, ...(graceMs !== undefined && { graceMs }) }, [
-      ...jobs.keys(),
-    ]),
+    generator: programRuns(
+      { chaosMs, settleMs },
+      { deployed: nodes, ...(graceMs !== undefined && { graceMs }) },
+      [...jobs.keys()],
+      goPeers,
+    ),
   };
 }

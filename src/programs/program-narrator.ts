@@ -130,6 +130,8 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
       return [{ who, what: asked, weight: WEIGHT.turn, about: [input.id] }];
     }
     const { from, message } = input;
+    if (message.kind === "goroutinePaused")
+      return [{ who, what: `a goroutine pauses in ${short(message.text!)}`, weight: WEIGHT.turn, about: [] }];
     if (from === who) return [];
     const told = (words: string, weight: Weight): readonly NarratedLine[] => [
       { who: from, whom: who, what: words, weight, about: [], alike: `${from} ${who} ${words.replace(/\d+/g, "0")}` },

@@ -17,6 +17,7 @@ import type { DeploymentOptions } from "./deployment/options.ts";
 import { assertionsIn, binariesOf, remarksOnBuilds } from "./go-programs.ts";
 import { ProgramNarrator } from "./program-narrator.ts";
 import { applySettings, type ProgramSettings, stringifyValues } from "./program-settings.ts";
+import { goroutinePause } from "./sandbox/go/kernel/pauses.ts";
 import { programMachine } from "./sandbox/machine.ts";
 import {
   connectionRefusal,
@@ -147,7 +148,7 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
         return limit === undefined ? [] : [`${name} ${limit}`];
       }),
     ],
-    configOf(id, seed, engine) {
+    configOf(id, seed, engine, newProcessIds) {
       const service = services[id];
       const { file, root } = bundles.get(id) ?? own;
       const settings =
@@ -166,6 +167,7 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
         peers,
         socketPeers: { programs: peers, remote: simulation.localhost?.includes(id) ? [] : peers },
         ...(goPeers.length > 0 && { goPeers }),
+        ...(newProcessIds === true && { newProcessIds }),
         ...settings,
         ...((service === undefined || !simulation.localhost?.includes(id)) && { services: local }),
       };
@@ -179,6 +181,7 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
       refusal: connectionRefusal,
       reset: closeConnections,
       connectionsOf,
+      goroutinePause,
       digestState: digestProgram,
     },
     more: {

@@ -113,6 +113,7 @@ function describeFault({ fault, targets, others }: FaultEvent): readonly [start:
     case "kill":
       return [`${target} is killed, and stays down for ${time}`];
     case "pause":
+      if (fault.goroutine !== undefined) return [`one goroutine of ${target} is paused for up to ${time}`];
       return [`${target} is paused for ${time}`];
     case "slow":
       return [`${target} is slow for ${time}: each step takes ${formatMicros(fault.stepUs)}`, healed];

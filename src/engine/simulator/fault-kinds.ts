@@ -33,7 +33,13 @@ export const FaultSchema = Schema.Union([
     torn: withDefault(Schema.Boolean, false, "Whether the first lost write is torn: a part of it stays on the disk."),
   }),
   kind("kill", "The target dies and its host stays up. No write is lost.", { ...targetField, ...downtimeFields }),
-  kind("pause", "The target takes no step. Its clock runs on.", lastingTargetFields),
+  kind("pause", "The target takes no step. Its clock runs on.", {
+    ...lastingTargetFields,
+    goroutine: optional(
+      integer(1, 1_000_000),
+      "Pauses only one goroutine of a Go program: the one that begins the n-th lock or channel operation during the fault.",
+    ),
+  }),
   kind("slow", "Each step of the target takes longer.", {
     ...lastingTargetFields,
     stepUs: described(integer(1, 10_000_000), "How much longer, in microseconds."),
@@ -198,6 +204,7 @@ export function injectProcessFault<T extends MachineTypes>(
       return () => world.boot(id);
     case "pause":
       if (!isUp) return null;
+      if (fault.goroutine !== undefined) return pauseGoroutine(world, id, fault.goroutine);
       world.pause(id);
       return () => {
         if (process.incarnation === incarnation) world.unpause(id);
@@ -227,6 +234,17 @@ export function injectProcessFault<T extends MachineTypes>(
       clock.offsetUs += Math.round(fault.byMs * 1000);
       return () => {};
   }
+}
+
+function pauseGoroutine<T extends MachineTypes>(world: World<T>, id: ProcessId, nth: number): HealFault | null {
+  const process = world.process(id);
+  const { incarnation } = process;
+  const messages = world.system.goroutinePause?.(process, nth, world.faultCounts.get("pause") ?? 0) ?? null;
+  if (messages === null) return null;
+  world.signal(id, messages.begin);
+  return () => {
+    if (process.incarnation === incarnation) world.signal(id, messages.end);
+  };
 }
 
 /**

@@ -61,6 +61,17 @@ export interface System<T extends MachineTypes> {
    */
   connectionsOf?(process: ProcessView<T>, nowUs: Micros): readonly OpenConnection<T>[];
   /**
+   * Returns the messages that begin and end the pause of one goroutine, or null if the process has no goroutines.
+   *
+   * @param nth the number of the lock or channel operation before which the goroutine pauses
+   * @param id a number that no other pause of the run has
+   */
+  goroutinePause?(
+    process: ProcessView<T>,
+    nth: number,
+    id: number,
+  ): Readonly<Record<"begin" | "end", T["message"]>> | null;
+  /**
    * Whether a process can still receive and send this message while its fsync hangs. All other inputs and effects wait,
    * in order. By default, everything waits.
    */

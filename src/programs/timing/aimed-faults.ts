@@ -55,6 +55,42 @@ export function withConnectionFaults(
 }
 
 /**
+ * Adds pauses of single goroutines to a third of the runs. In half of those, the run's other pauses also hold only one
+ * goroutine, so that such a pause sometimes outlasts a long timer.
+ *
+ * @param ids the hosts that run Go programs and may fail
+ */
+export function withGoroutinePauses(
+  actions: Actions,
+  scope: FaultScope,
+  ids: readonly string[],
+  chaosMs: number,
+): Arbitrary<Actions> {
+  if (ids.length === 0 || !scope.kinds.includes("pause")) return fc.constant(actions);
+  const goroutine = fc.constantFrom(3, 10, 100).chain((max) => fc.integer({ min: 1, max }));
+  const anywhere = fc.record({ atMs: fc.nat(chaosMs), target: fc.constantFrom(...ids) });
+  const beforeRequests = actions.workload.flatMap(({ atMs, to = "" }) =>
+    ids.includes(to) ? { atMs: Math.max(0, atMs - 1), target: to } : [],
+  );
+  const pause = fc
+    .tuple(
+      beforeRequests.length === 0 ? anywhere : fc.oneof(anywhere, fc.constantFrom(...beforeRequests)),
+      fc.constantFrom(...scope.habits.timersMs).chain((ms) => fc.integer({ min: ms, max: 6 * ms })),
+      goroutine,
+    )
+    .map(([where, durationMs, goroutine]): Fault => ({ kind: "pause", ...where, durationMs, goroutine }));
+  const changed = fc
+    .tuple(fc.array(pause, { minLength: 1, maxLength: 6 }), fc.boolean(), goroutine)
+    .map(([added, narrows, goroutine]) => {
+      const others = actions.faults.map((fault) =>
+        narrows && fault.kind === "pause" && ids.includes(fault.target) ? { ...fault, goroutine } : fault,
+      );
+      return { ...actions, faults: inTimeOrder([...others, ...added], chaosMs) };
+    });
+  return fc.oneof({ weight: 2, arbitrary: fc.constant(actions) }, { weight: 1, arbitrary: changed });
+}
+
+/**
  * Adds a long fault during a request, and postpones all later requests and faults by `gapMs`. The fault lasts through
  * the gap and beyond it, so later requests find that a lock has expired while its holder is still unavailable.
  *

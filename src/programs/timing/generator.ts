@@ -7,7 +7,13 @@ import type { Profile } from "../../engine/harness/suite.ts";
 import { formatMicros } from "../../engine/narration/text.ts";
 import { CONNECTION_FAULTS } from "../../engine/simulator/connection-faults.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
-import { type Actions, withAimedFault, withConnectionFaults, withLongFault } from "./aimed-faults.ts";
+import {
+  type Actions,
+  withAimedFault,
+  withConnectionFaults,
+  withGoroutinePauses,
+  withLongFault,
+} from "./aimed-faults.ts";
 import { TimingObserver } from "./observer.ts";
 import { type GivenPhases, type LongRun, planTime } from "./plan.ts";
 
@@ -35,11 +41,13 @@ function remarkOnUnseen({ chaosMs }: GivenPhases): string {
  * that length have had their effect.
  *
  * @param jobs the processes that run the setup programs
+ * @param goHosts the processes that run Go programs
  */
 export function programRuns(
   given: GivenPhases,
   deployment: Pick<FaultScope, "deployed" | "graceMs">,
   jobs: readonly ProcessId[],
+  goHosts: readonly ProcessId[],
 ): RunGenerator<ProgramTypes> {
   const observer = new TimingObserver(jobs);
   let remarks: readonly string[] = [];
@@ -53,6 +61,7 @@ export function programRuns(
       const ofConnections = basic.kinds.filter((kind) => CONNECTION_FAULTS.includes(kind));
       const kinds = basic.kinds.filter((kind) => !ofConnections.includes(kind));
       const scope = { ...basic, ...deployment, kinds, habits: withTimers(basic.habits, plan.shortMs) };
+      const pausable = goHosts.filter((id) => scope.ids.includes(id));
       const isOnly = kinds.length === 0;
       const withBroken = (actions: Actions, chaosMs: number) =>
         ofConnections.length > 0 && (timing.hasConnections || isOnly)
@@ -69,8 +78,18 @@ export function programRuns(
             if (scope.kinds.length === 0) return fc.constant(actions);
             return fc.oneof(fc.constant(actions), withAimedFault(actions, scope, timing.requests, windowMs));
           };
-          const all = more().chain((changed) => withBroken(changed, phases.chaosMs));
-          return fc.noBias(all).map((changed) => ({ ...drawn, ...changed, phases }));
+          const all = more()
+            .chain((changed) => withBroken(changed, phases.chaosMs))
+            .chain((changed) => withGoroutinePauses(changed, scope, pausable, phases.chaosMs));
+          return fc.noBias(fc.tuple(all, fc.boolean(), fc.nat(PARTS - 1))).map(([changed, newProcessIds, part]) => {
+            const waitsMs = plan.waits.filter(({ share }) => part < share * PARTS).map((wait) => wait.observeMs);
+            return {
+              ...drawn,
+              ...changed,
+              phases: { ...phases, observeMs: Math.max(observeMs, ...waitsMs) },
+              ...(newProcessIds && { system: { newProcessIds } }),
+            };
+          });
         });
       };
       const long = plan.longRuns.map((one) => [Math.ceil(one.share * PARTS), one] as const);

@@ -35,3 +35,13 @@ test("a very long duration is named, unless chaosMs has room for it", () => {
   expect(remarks).toEqual([]);
   expect(longRuns[0]!.gapMs).toBeGreaterThan(3_600_000);
 });
+
+test.each([
+  [0, 0.4],
+  [100, 0.2],
+  [5000, 0.04],
+])("with %d steps in an idle second, a share of %d of the runs outlasts a lock", (idleCost, expected) => {
+  const { longRuns, waits } = planOf([lock], {}, idleCost);
+  const outlasting = [...longRuns, ...waits].filter(({ observeMs }) => observeMs > lock.ms);
+  expect(outlasting.reduce((sum, { share }) => sum + share, 0)).toBeCloseTo(expected);
+});

@@ -37,6 +37,11 @@ export interface TimePlan {
    */
   readonly shortMs: readonly number[];
   readonly longRuns: readonly LongRun[];
+  /**
+   * The fractions of all runs that go on after the faults until a long duration has passed once. That costs a quarter of
+   * a long run, and makes up for long runs that are rare or missing because the program polls.
+   */
+  readonly waits: readonly Omit<LongRun, "gapMs">[];
   readonly settleMs: number;
   /**
    * Warnings for the user about the programs' timeouts and other durations that no fault outlasts, or that the runs do
@@ -71,6 +76,14 @@ const SERVICE_WEIGHT = 4;
  * it the next time, and act the time after.
  */
 const PERIODS_OBSERVED = 3;
+/**
+ * The bounds of the fraction of runs that outlast a long duration. Between them, the waits add `cost` times the cost of
+ * the ordinary runs.
+ */
+const WAIT_SHARE = { min: 0.04, max: 0.2, cost: 0.5 };
+
+/** Returns the time after which a duration has passed on every clock. */
+const outlasting = (ms: number) => Math.ceil(ms * 1.1) + 20;
 
 /**
  * Plans, from the timeouts and deadlines that a fault-free run has shown, which runs to extend so that a fault outlasts
@@ -83,9 +96,10 @@ export function planTime({ durations, runCost, idleCost }: Timing, windowMs: num
   const missed = new Map<string, Duration[]>();
   const miss = (sentence: string, duration: Duration) =>
     missed.set(sentence, [...(missed.get(sentence) ?? []), duration]);
-  const candidates = distinct(durations.filter((one) => !isShort(one))).flatMap((duration) => {
+  const long = distinct(durations.filter((one) => !isShort(one)));
+  const candidates = long.flatMap((duration) => {
     const { ms, what } = duration;
-    const neededMs = Math.ceil(ms * 1.1) + 20;
+    const neededMs = outlasting(ms);
     const gapMs = given.chaosMs === undefined || neededMs <= given.chaosMs * 0.9 ? neededMs : 0;
     const observeMs = Math.min(PERIODS_OBSERVED * neededMs, given.settleMs ?? Number.POSITIVE_INFINITY);
     const extraCost = (idleCost * ((given.chaosMs === undefined ? gapMs : 0) + observeMs)) / 1000;
@@ -101,13 +115,25 @@ export function planTime({ durations, runCost, idleCost }: Timing, windowMs: num
     return [{ ms, gapMs, observeMs, weight, costFactor: Math.min(1, runCost / Math.max(1, extraCost)) }];
   });
   const weights = candidates.reduce((sum, { weight }) => sum + weight, 0);
+  const longRuns = candidates.map(({ gapMs, observeMs, weight, costFactor }) => ({
+    gapMs,
+    observeMs,
+    share: (LONG_SHARE * weight * costFactor) / weights,
+  }));
+  const waits = long.flatMap(({ ms }) => {
+    const observeMs = outlasting(ms);
+    const cost = (idleCost * observeMs) / 1000;
+    // A remark has named such a duration already.
+    if (ms > Math.min(LONGEST_MS, given.settleMs ?? ms) || cost > COST_MAX.steps) return [];
+    const affordable = (WAIT_SHARE.cost * runCost) / Math.max(1, cost);
+    const planned = longRuns.reduce((sum, run) => sum + (run.observeMs >= ms ? run.share : 0), 0);
+    const share = Math.min(WAIT_SHARE.max, Math.max(WAIT_SHARE.min, affordable)) - planned;
+    return share > 0 ? [{ observeMs: Math.min(observeMs, given.settleMs ?? observeMs), share }] : [];
+  });
   return {
     shortMs: durations.filter(isShort).map(({ ms }) => ms),
-    longRuns: candidates.map(({ gapMs, observeMs, weight, costFactor }) => ({
-      gapMs,
-      observeMs,
-      share: (LONG_SHARE * weight * costFactor) / weights,
-    })),
+    longRuns,
+    waits,
     settleMs: given.settleMs ?? Math.max(SETTLE_MS, ...candidates.map(({ ms }) => PERIODS_OBSERVED * ms)),
     remarks: [...missed].map(([sentence, list]) => sentence.replace("%", joinNames(list.map(describe), 4))),
   };

@@ -91,7 +91,8 @@ export class Execution implements Tenant {
       if (journal !== null) {
         this.#run();
         this.#journal = null;
-        if (!this.#hasGap) this.#keepSnapshot(journal);
+        // A snapshot that holds a new process ID would fit no other start.
+        if (!this.#hasGap && !this.kernel.hasReadNewPid) this.#keepSnapshot(journal);
       }
       this.kernel.clock.goLive();
       this.#observations = isRepeated ? null : observationsOf(this.#config);

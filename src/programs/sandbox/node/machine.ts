@@ -11,6 +11,7 @@ import { ModuleFunctions } from "./modules/program.ts";
 import { findShipped } from "./modules/project.ts";
 import { type Gap, withheldGap } from "./modules/withheld.ts";
 import { HOST_SERVICES, NODE_LIBRARY } from "./platform.ts";
+import { newProcessId } from "./program-config.ts";
 import type { Duration } from "./realm/durations.ts";
 import type { Callback, Host } from "./realm/host.ts";
 import type { createKernel } from "./realm/kernel.ts";
@@ -76,6 +77,8 @@ export interface ProgramConfig {
    */
   readonly goPeers?: readonly ProcessId[];
   readonly socketPeers?: SocketPeers;
+  /** Whether each restart has another process ID. */
+  readonly newProcessIds?: boolean;
   /** If false, goroutines still run in a seeded order, but none loses virtual time at a lock or a channel. */
   readonly delaysGoroutines?: boolean;
   /** The texts of files that are on the host from its start, by their paths. */
@@ -198,7 +201,7 @@ export class Realm {
   /** The last observed state as JSON, used to detect changes. */
   #seen = "";
 
-  constructor(config: ProgramConfig, seed: number) {
+  constructor(config: ProgramConfig, seed: number, pid = 1) {
     const {
       id,
       program: file,
@@ -237,6 +240,7 @@ export class Realm {
         args,
         main: program.main,
       },
+      pid,
       timerSlackMs: seedOfRun % 4 === 0 ? 16 : 1,
       drain: () => void evaluate(DRAIN),
       shippedFile: (path) => findShipped(files, program.project, path, reportGap),
@@ -402,7 +406,7 @@ export const nodeProgram: Machine<ProgramTypes> = {
   boot(records, config, { now, wall, hostBoots }) {
     let seed = config.seed * 31 + hostBoots * 7919 + now;
     for (let i = 0; i < config.id.length; i++) seed = Math.imul(seed, 31) + config.id.charCodeAt(i);
-    return new Realm(config, seed).boot({ now, wall }, { records, hostBoots });
+    return new Realm(config, seed, newProcessId(config, now)).boot({ now, wall }, { records, hostBoots });
   },
   step(state, input) {
     const { kind } = input;

@@ -10,3 +10,11 @@ export function isProgramConfig(config: unknown): config is ProgramConfig {
 export function runsGo({ program }: Pick<ProgramConfig, "program">): boolean {
   return program.endsWith(".wasm");
 }
+
+/** Linux reserves the IDs below 300, and has none above 2²² (`pid_max` in proc(5)). */
+const PID = { min: 300, max: 2 ** 22 };
+
+/** Returns the ID of a process that starts at this time, or undefined if it has the ID of the run's first processes. */
+export function newProcessId({ newProcessIds }: ProgramConfig, startUs: number): number | undefined {
+  return newProcessIds === true && startUs > 0 ? PID.min + (Math.floor(startUs) % (PID.max - PID.min)) : undefined;
+}

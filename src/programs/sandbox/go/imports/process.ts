@@ -6,6 +6,8 @@ import { type Memory, textAt } from "../wasm/memory.ts";
 /** Thrown from an import to unwind the program's stack. The program never resumes afterwards. */
 export const STOPPED = new Error("the program has stopped");
 
+/** The process ID that Go itself reports on WASI. */
+const USUAL_PID = 3;
 const EXECUTABLE = "/app/main";
 /** Go's garbage collector does not run until the heap reaches this size. Most runs end before that. */
 const HEAP_MINIMUM_BYTES = 48n << 20n;
@@ -51,6 +53,12 @@ export function processCalls(kernel: Kernel): Calls {
       memory.setUint64(to, clock === 0 ? kernel.clock.wallNs() : kernel.clock.monotonicNs());
     },
     random_get: (memory, to: number, length: number) => memory.setBytes(to, kernel.entropy(length)),
+    pid() {
+      kernel.hasReadNewPid = kernel.newPid !== undefined;
+      return kernel.newPid ?? USUAL_PID;
+    },
+    may_pause: () => Number(kernel.pauses.isArmed),
+    pauses: (_memory, goroutine: number) => Number(kernel.pauses.reach(goroutine, kernel.host.frames)),
     sched_yield() {},
     proc_exit(_memory, code: number) {
       kernel.exitCode = code & 0xff;

@@ -4,6 +4,7 @@ import { randomBits, randomUniform, type StreamKey, streamKey } from "../../../.
 import type { HttpAnswer } from "../../node/http.ts";
 import type { BootDisk, ProgramConfig, ProgramTypes } from "../../node/machine.ts";
 import type { ShippedFile } from "../../node/modules/project.ts";
+import { newProcessId } from "../../node/program-config.ts";
 import { createDisk, type DiskRecord } from "../../node/realm/disk.ts";
 import type { ProgramStatus, SupervisorMessage } from "../../node/realm/lifecycle.ts";
 import { assignAddresses, type Network } from "../../node/realm/sockets.ts";
@@ -14,11 +15,17 @@ import { createDevice, type Descriptor, Descriptors, NO_BYTES } from "./descript
 import { fail, SystemError, UV_ERRNO } from "./errors.ts";
 import { Files } from "./files.ts";
 import { Output } from "./output.ts";
+import { GoroutinePauses, type PauseMessage } from "./pauses.ts";
 import { isDrawOfPrime, primeNear } from "./primes.ts";
 import { RequestSocket } from "./requests.ts";
 import { type Listener, Sockets } from "./sockets.ts";
 
-type Message = Segment | Breakage | SupervisorMessage | { readonly kind: "durable"; readonly serial: number };
+type Message =
+  | Segment
+  | Breakage
+  | PauseMessage
+  | SupervisorMessage
+  | { readonly kind: "durable"; readonly serial: number };
 
 /** The services that the simulated kernel needs from the code that runs the program. */
 export interface KernelHost {
@@ -53,6 +60,10 @@ export class Kernel {
   readonly network: Network<Segment>;
   readonly files: Files;
   readonly sockets: Sockets;
+  readonly pauses: GoroutinePauses;
+  /** The process ID, unless it is the usual one. */
+  readonly newPid: number | undefined;
+  hasReadNewPid = false;
   /**
    * The events to deliver to the program: signal numbers, and the addresses of goroutines whose calls have completed.
    */
@@ -88,6 +99,7 @@ export class Kernel {
     const start = `${id}/${hostBoots}/${reading.now}`;
     this.config = config;
     this.host = host;
+    this.newPid = newProcessId(config, reading.now);
     this.clock = new Clock(reading);
     this.#key = streamKey(config.seed, `kernel/${start}`);
     this.#entropyKeys = { initial: streamKey(id, "initializers"), live: streamKey(config.seed, `entropy/${start}`) };
@@ -105,6 +117,7 @@ export class Kernel {
       () => `${this.clock.now}.${++this.#serial}`,
       () => this.clock.now,
     );
+    this.pauses = new GoroutinePauses(this.events, (message) => send(id, message));
     this.sockets = new Sockets(id, goPeers, this.network, this.#tcp);
 
     const disk = createDisk(
@@ -220,6 +233,7 @@ export class Kernel {
       this.#told = message.kind;
       if (message.kind === "sigterm") this.events.push(SIGTERM);
     } else if (message.kind === "break") this.#tcp.breakEnd(message);
+    else if ("pause" in message) this.pauses.receive(message);
     else if ("connection" in message || message.kind === "gone") this.#tcp.receive(from, message as Segment);
   }
 

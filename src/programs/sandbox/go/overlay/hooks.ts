@@ -35,7 +35,11 @@ const RUNTIME: readonly Hook[] = [
   ),
   atStart("runtime/panic.go", "startpanic_m", "simHostCrash()"),
   replacing("runtime/time.go", /^type timer struct \{$/m, "$& simDuration int64"),
-  atStart("runtime/time.go", "modify", "if t.simDuration = period; period == 0 { t.simDuration = when - nanotime() }"),
+  atStart(
+    "runtime/time.go",
+    "modify",
+    "if t.simDuration = period; period == 0 { t.simDuration = when - nanotime(); when += simTimerDelay(t.simDuration) }",
+  ),
   ...["time_runtimeNow", "time_runtimeNano"].map((name) => atStart("runtime/time.go", name, "simPoll()")),
   atStart("sync/mutex.go", "Lock", "simBeforeLock()"),
   atStart("sync/rwmutex.go", "RLock", "simBeforeLock()"),
@@ -57,6 +61,7 @@ const SYSTEM: readonly Hook[] = [
   replacing("syscall/syscall_wasip1.go", /return "wasip1", nil/, 'return SimLookUp("hostname", ""), nil'),
   replacing("syscall/syscall_wasip1.go", /ProcExit\(128 \+ int32\(signum\)\)/, "return simKill(signum)"),
   replacing("syscall/syscall_wasip1.go", /s := errorstr\[e\]/, "s := simLinuxText(e, errorstr[e])"),
+  atStart("syscall/syscall_wasip1.go", "Getpid", "return int(simHostPid())"),
   atStart("os/pipe_wasm.go", "Pipe", "return simPipe()"),
   atStart("os/executable_wasm.go", "executable", "return simExecutable(), nil"),
 ];

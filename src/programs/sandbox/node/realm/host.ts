@@ -16,6 +16,7 @@ export type Later = (fn: () => void) => void;
  */
 export type Host = typeof HOST_SERVICES & {
   readonly id: string;
+  readonly pid: number;
   readonly seed: number;
   readonly timerSlackMs: number;
   readonly peers: readonly string[];

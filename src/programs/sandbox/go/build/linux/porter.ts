@@ -4,6 +4,7 @@ import type { PackageFailure } from "../compiler-errors.ts";
 import type { Overlay } from "../overlay.ts";
 import { importsIn, packageClauseIn } from "../source.ts";
 import { type GoPackage, isBelow, LINUX, type Toolchain, WASI } from "../toolchain.ts";
+import { lacksSdkOutput, SDK_OUTPUT } from "./antithesis.ts";
 import {
   isUnusedImport,
   portedName,
@@ -73,6 +74,12 @@ export class Porter {
    * ported.
    */
   portEvident(packages: readonly GoPackage[]): boolean {
+    const sdk = packages.find((one) => lacksSdkOutput(one) && one.Dir !== undefined);
+    if (sdk !== undefined && !this.#ported.has(sdk.ImportPath)) {
+      this.#ported.add(sdk.ImportPath);
+      this.#overlay.write(join(this.#changeableFolderOf(sdk), "emit.go"), SDK_OUTPUT);
+      return true;
+    }
     const isEvident = ({ ImportPath, Error: error }: GoPackage) =>
       ALWAYS_PORTED.includes(ImportPath) || error?.Err.includes("build constraints exclude all Go files") === true;
     return this.#port(packages.filter(isEvident));
