@@ -35,6 +35,7 @@ export interface RunGenerator<T extends MachineTypes> {
     profile: Profile,
     scope: FaultScope,
     workload: (profile: Profile) => Arbitrary<readonly ClientOperation[]>,
+    runNumber?: number,
   ): Arbitrary<object>;
   /** Returns remarks about cases that the generated runs cannot cover. */
   remarks(): readonly string[];

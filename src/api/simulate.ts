@@ -84,6 +84,8 @@ const SystemSchema = Schema.Struct({
   calendarStartMs: Schema.optionalKey(integer(0, 4_000_000_000_000)),
   /** Whether a restarted program gets another process ID, as under a supervisor. In a container, it keeps its ID. */
   newProcessIds: Schema.optionalKey(Schema.Boolean),
+  /** Whether a program goes on during an asynchronous fsync, even if no fault delays its disk. */
+  concurrentSyncs: Schema.optionalKey(Schema.Boolean),
 });
 
 type SimulationScenario = Scenario<typeof SystemSchema.Type, ClientRequest>;
@@ -194,7 +196,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
     })),
     rules: [],
     ...recorded,
-    arbitrary(profile) {
+    arbitrary(profile, _given, campaign) {
       const observed = observe();
       const {
         faults: kinds = DEFAULT_FAULTS,
@@ -204,7 +206,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       const faultFreeRun =
         faultTargets === undefined ? observed : { ...observed, points: faultPointsIn(observed.points, faultTargets) };
       const scope = { ids: faultTargets ?? ids, asked, roles, kinds, habits: faultFreeRun };
-      const runs = generator?.arbitrary(profile, scope, (within) => workload.arbitrary(within));
+      const runs = generator?.arbitrary(profile, scope, (within) => workload.arbitrary(within), campaign?.run);
       return (runs ?? requestsAndFaults(profile, scope, workload.arbitrary(profile))).map(scenarioWith);
     },
     contradiction: () => null,
@@ -216,6 +218,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
         config: simulation.configOf(process, seed, system?.engines?.[process], system?.newProcessIds),
       })),
       calendarStartUs: (system?.calendarStartMs ?? 0) * 1000,
+      ...(system?.concurrentSyncs === true && { concurrentSyncs: true }),
       connected: () => simulation.connected === true,
       ...PLAIN_DATA,
       resolve: simulation.raft === undefined ? () => null : raftResolver(simulation.raft),
@@ -232,8 +235,10 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
     *simplify(scenario) {
       const { phases } = scenario;
       if (phases.observeMs) yield { ...scenario, phases: { ...phases, observeMs: 0 } };
-      const { newProcessIds, ...system } = scenario.system;
-      if (newProcessIds) yield { ...scenario, system };
+      for (const name of ["newProcessIds", "concurrentSyncs"] as const) {
+        const { [name]: isSet, ...system } = scenario.system;
+        if (isSet) yield { ...scenario, system };
+      }
       yield* workload.simplify?.(scenario) ?? [];
     },
     simplifyOperation: (operation) => (workload.simplifyOperation?.(operation) ?? []) as Iterable<ClientRequest>,

@@ -40,14 +40,18 @@ const PEERS = fileWith(`
     }, 200);
   }`);
 
-function seenAfter(fault: object, env = {}) {
+function seenAfter(fault: object, env = {}, ...others: object[]) {
   let seen: unknown[] = [];
   const keeps = eventually("exports are kept", (hosts) => {
     seen = hosts.map(({ state }) => (state as { exports: { seen: string[] } }).exports.seen.join(", "));
     return true;
   });
   const suite: AnySuite = programSuite("peers", { program: PEERS, nodes: 2, env, properties: [keeps as never] });
-  const scenario = { suite: "peers", phases: { chaosMs: 6000 }, faults: [{ target: "n2", atMs: 1500, ...fault }] };
+  const scenario = {
+    suite: "peers",
+    phases: { chaosMs: 6000 },
+    faults: [{ target: "n2", atMs: 1500, ...fault }, ...others],
+  };
   runScenario(suite, decode(suite.schema, scenario, "it"));
   return seen;
 }
@@ -68,6 +72,36 @@ test.each([
   [{ ...HALF_OPEN, target: "n1" }, {}, "", ""],
 ])("%j with %j: the server sees %j, and the client %j", (fault, env, server, client) => {
   expect(seenAfter(fault, env)).toEqual([server, client]);
+});
+
+test("a kill resets only the connection whose data has arrived during a pause", () => {
+  const kill = { kind: "kill", target: "n1", atMs: 3500, downMs: 100 };
+  const pause = { kind: "pause", target: "n1", atMs: 1500, durationMs: 3000 };
+  expect(seenAfter(kill, { WRITES: "[2000]" })[1]).toBe("");
+  expect(seenAfter(kill, { WRITES: "[2000]" }, pause)[1]).toBe("2 ECONNRESET at 3");
+});
+
+test.each([
+  [[], []],
+  [["n1"], ["tcp", "udp"]],
+])("with localhost: %j, sockets on 127.0.0.1 hear %j from another host", (localhost, expected) => {
+  const program = fileWith(`
+    const net = require("node:net");
+    const heard = (module.exports = new Set());
+    net.createServer(() => heard.add("tcp")).listen(7000, "127.0.0.1");
+    require("node:dgram").createSocket("udp4", () => heard.add("udp")).bind(7000, "127.0.0.1");
+    if (process.env.HOSTNAME === "n2") {
+      setTimeout(() => net.connect(7000, "n1").on("error", () => {}), 100);
+      setTimeout(() => require("node:dgram").createSocket("udp4").send("x", 7000, "n1"), 500);
+    }`);
+  const hears = eventually("n1 hears", ([n1]) => String((n1!.state as ProgramView).exports) === String(expected));
+  const suite: AnySuite = programSuite("local", { program, nodes: 2, localhost, properties: [hears as never] });
+  const { verdict, remarks } = runScenario(
+    suite,
+    decode(suite.schema, { suite: "local", phases: { chaosMs: 1000 } }, "it"),
+  );
+  expect(verdict.kind).toBe("holds");
+  expect(String(remarks).includes("n1 refuses connections to port 7000")).toBe(expected.length === 0);
 });
 
 // The ledger books the lines of one connection together, at its "commit".

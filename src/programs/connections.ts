@@ -27,7 +27,14 @@ export function connectionsOf(
 /** Closes the connections of a killed program as Linux does: only unread data causes a reset (RFC 2525, 2.17). */
 export const closeConnections: NonNullable<System<ProgramTypes>["reset"]> = (_ended, told, last): Gone => {
   const { state, inbox } = last!;
-  const buffered = realmOfState(state).connections.filter(({ peer, hasUnread }) => peer === told && hasUnread);
+  const buffered = realmOfState(state).connections.filter(({ peer, resetsAtClose }) => peer === told && resetsAtClose);
   const queued = inbox.filter(({ kind }) => kind === "data");
   return { kind: "gone", unread: [...new Set([...buffered, ...queued].map(({ connection }) => connection!))] };
 };
+
+/** A refused packet resets both ends of its connection. Otherwise one end would wait forever, even while it connects. */
+export function noticeOfRefusal(message: ProgramTypes["message"]): ProgramTypes["message"] | null {
+  const { kind, text: _, ...end } = message;
+  if (kind === "connect") return null;
+  return ["accept", "data", "end"].includes(kind) ? { kind: "reset", ...end } : message;
+}

@@ -11,7 +11,7 @@ import type { World } from "../engine/simulator/world.ts";
 import type { ClientBehaviour } from "./clients/client.ts";
 import { clientAssertions } from "./clients/runner.ts";
 import { programWorkload } from "./clients/workload.ts";
-import { closeConnections, connectionsOf } from "./connections.ts";
+import { closeConnections, connectionsOf, noticeOfRefusal } from "./connections.ts";
 import { staysUp } from "./deployment/exits.ts";
 import type { DeploymentOptions } from "./deployment/options.ts";
 import { assertionsIn, binariesOf, remarksOnBuilds } from "./go-programs.ts";
@@ -179,6 +179,7 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
       retransmits: () => true,
       isDatagram: ({ kind }) => kind === "datagram",
       refusal: connectionRefusal,
+      noticeOfRefusal,
       reset: closeConnections,
       connectionsOf,
       goroutinePause,

@@ -9,6 +9,7 @@ import {
   type Send,
 } from "../../../models/kernel/index.ts";
 import type { Agenda } from "./agenda.ts";
+import { BackgroundSyncs } from "./background-syncs.ts";
 import { RuleCoverage } from "./coverage.ts";
 import { ObserverDispatch } from "./dispatch.ts";
 import { FaultPoints } from "./fault-points.ts";
@@ -47,6 +48,7 @@ export class Executor<T extends MachineTypes> {
   readonly lanes: Lanes;
   readonly network: Network<T>;
   readonly points: FaultPoints;
+  readonly syncs: BackgroundSyncs<T>;
   readonly coverage: RuleCoverage;
   readonly hash = new RollingHash();
   readonly #system: System<T>;
@@ -70,6 +72,9 @@ export class Executor<T extends MachineTypes> {
     this.network = new Network(system, agenda, this.lanes, options);
     this.points = new FaultPoints((message) => messageDetail(system, message), system.messageGroup?.bind(system));
     this.coverage = new RuleCoverage(options.faultKinds);
+    this.syncs = new BackgroundSyncs((us, action) =>
+      agenda.push(agenda.now + us, new WorldEvent<T>(EVENT.action, this.lanes.scenario, null, 0, "", action)),
+    );
     this.#timers = new Timers(agenda, this.lanes);
   }
 
@@ -283,8 +288,16 @@ export class Executor<T extends MachineTypes> {
     const to = this.#processes.get(effect.to);
     if (to === undefined) return;
     this.dispatch.send(process, effect.to, effect.message, this.#system.messageKind(effect.message));
+    if (to === process && this.syncs.begun.delete(process)) {
+      this.#sendAfterSync(process, effect.message);
+      return;
+    }
     const outcome = this.network.send(process, to, effect.message);
     if (outcome !== "onItsWay" && this.#trace !== null) this.#traceOutcome(process, to.id, outcome);
+  }
+
+  #sendAfterSync(process: Process<T>, message: T["message"]): void {
+    this.syncs.wait(process, () => this.network.send(process, process, message));
   }
 
   #persist(process: Process<T>, effect: Persist<T["record"]>): boolean {
@@ -298,6 +311,10 @@ export class Executor<T extends MachineTypes> {
     }
     disk.write(effect.record);
     if (!effect.sync) return true;
+    if ((this.#system.concurrentSyncs || disk.hung > 0 || disk.slowUs > 0) && "isBackground" in effect) {
+      this.syncs.begun.add(process);
+      return true;
+    }
     if (disk.hung > 0) {
       disk.hangsIn = process.incarnation;
       process.stalls |= STALL.disk;
@@ -351,6 +368,7 @@ export class Executor<T extends MachineTypes> {
   /** Terminates a process. Its memory and timers are lost, and so are the requests in its inbox. */
   lose(process: Process<T>, how: string, isByFault = false): void {
     this.#timers.drop(process);
+    this.syncs.begun.delete(process);
     for (const event of process.inbox)
       if (event.kind === EVENT.request)
         for (const observer of this.dispatch.requestsLost) observer.onRequestLost!(process, event.from);

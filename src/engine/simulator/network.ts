@@ -75,7 +75,9 @@ export class Network<T extends MachineTypes> {
     const way = link.connection && this.#system.isDatagram?.(message) === true ? this.#datagrams(link) : link;
     if (way.connection && (to.status !== "up" || link.refusals > 0)) {
       this.#refuse(from, to, link, message);
-      return "refused";
+      const notice = to.status === "up" ? (this.#system.noticeOfRefusal?.(message) ?? null) : null;
+      if (notice === null) return "refused";
+      message = notice;
     }
     const profile = this.calm ? this.#reliableProfile : this.#profile;
     const due = arrivalTime(way, profile, now);

@@ -41,6 +41,8 @@ export interface System<T extends MachineTypes> {
    * without power sends none. If this method is omitted or returns null, the sender waits for its timeout.
    */
   refusal?(message: T["message"]): T["message"] | null;
+  /** Returns the message that a running process gets in place of one that the fault `refuse` stops. By default, it gets none. */
+  noticeOfRefusal?(message: T["message"]): T["message"] | null;
   /**
    * Returns the "connection reset" message that the process `told` gets when `ended` exits while its host stays up.
    * Only processes that have sent to `ended` over a connection get it. If this method is omitted or returns null, they
@@ -60,6 +62,11 @@ export interface System<T extends MachineTypes> {
    * @param nowUs the time on the process's monotonic clock
    */
   connectionsOf?(process: ProcessView<T>, nowUs: Micros): readonly OpenConnection<T>[];
+  /**
+   * Whether a program goes on during every fsync of one of its threads. Otherwise it does so only while a fault delays
+   * its disk.
+   */
+  readonly concurrentSyncs?: boolean;
   /**
    * Returns the messages that begin and end the pause of one goroutine, or null if the process has no goroutines.
    *

@@ -350,6 +350,7 @@ export class World<T extends MachineTypes> {
     const process = this.process(id);
     if (process.disk.letGo(process.incarnation))
       this.#executor.stall(process, STALL.disk, process.disk.syncLatencyUs());
+    this.#executor.syncs.release();
   }
 
   link(from: ProcessId, to: ProcessId): Link {

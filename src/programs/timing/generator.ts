@@ -22,6 +22,8 @@ import { type GivenPhases, type LongRun, planTime } from "./plan.ts";
  * between kinds. Weights must be integers.
  */
 const PARTS = 100_000;
+/** The fractional parts of its multiples are spread evenly, so even a short campaign gets its share of the waits. */
+const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 
 /**
  * The remark that warns the user that faults may be too short for some of the programs' timeouts. Faults are fitted
@@ -54,7 +56,7 @@ export function programRuns(
   return {
     tell: (entry) => observer.tell(entry),
     remarks: () => remarks,
-    arbitrary(profile, basic, workload) {
+    arbitrary(profile, basic, workload, runNumber) {
       const { timing } = observer;
       const plan = planTime(timing, profile.chaosMsMax, given);
       remarks = [...plan.remarks, ...(basic.kinds.length > 0 ? [remarkOnUnseen(given)] : [])];
@@ -62,6 +64,7 @@ export function programRuns(
       const kinds = basic.kinds.filter((kind) => !ofConnections.includes(kind));
       const scope = { ...basic, ...deployment, kinds, habits: withTimers(basic.habits, plan.shortMs) };
       const pausable = goHosts.filter((id) => scope.ids.includes(id));
+      const spread = runNumber === undefined ? undefined : ((runNumber + 1) * GOLDEN_RATIO) % 1;
       const isOnly = kinds.length === 0;
       const withBroken = (actions: Actions, chaosMs: number) =>
         ofConnections.length > 0 && (timing.hasConnections || isOnly)
@@ -81,15 +84,19 @@ export function programRuns(
           const all = more()
             .chain((changed) => withBroken(changed, phases.chaosMs))
             .chain((changed) => withGoroutinePauses(changed, scope, pausable, phases.chaosMs));
-          return fc.noBias(fc.tuple(all, fc.boolean(), fc.nat(PARTS - 1))).map(([changed, newProcessIds, part]) => {
-            const waitsMs = plan.waits.filter(({ share }) => part < share * PARTS).map((wait) => wait.observeMs);
-            return {
-              ...drawn,
-              ...changed,
-              phases: { ...phases, observeMs: Math.max(observeMs, ...waitsMs) },
-              ...(newProcessIds && { system: { newProcessIds } }),
-            };
-          });
+          return fc
+            .noBias(fc.tuple(all, fc.boolean(), fc.nat(PARTS - 1), fc.boolean()))
+            .map(([changed, newProcessIds, part, concurrentSyncs]) => {
+              const waitsMs = plan.waits
+                .filter(({ share }) => (spread ?? part / PARTS) < share)
+                .map((wait) => wait.observeMs);
+              return {
+                ...drawn,
+                ...changed,
+                phases: { ...phases, observeMs: Math.max(observeMs, ...waitsMs) },
+                system: { ...(newProcessIds && { newProcessIds }), ...(concurrentSyncs && { concurrentSyncs }) },
+              };
+            });
         });
       };
       const long = plan.longRuns.map((one) => [Math.ceil(one.share * PARTS), one] as const);

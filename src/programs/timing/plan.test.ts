@@ -43,5 +43,5 @@ test.each([
 ])("with %d steps in an idle second, a share of %d of the runs outlasts a lock", (idleCost, expected) => {
   const { longRuns, waits } = planOf([lock], {}, idleCost);
   const outlasting = [...longRuns, ...waits].filter(({ observeMs }) => observeMs > lock.ms);
-  expect(outlasting.reduce((sum, { share }) => sum + share, 0)).toBeCloseTo(expected);
+  expect(Math.max(...outlasting.map(({ share }) => share))).toBeCloseTo(expected);
 });

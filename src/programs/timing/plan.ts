@@ -127,8 +127,8 @@ export function planTime({ durations, runCost, idleCost }: Timing, windowMs: num
     if (ms > Math.min(LONGEST_MS, given.settleMs ?? ms) || cost > COST_MAX.steps) return [];
     const affordable = (WAIT_SHARE.cost * runCost) / Math.max(1, cost);
     const planned = longRuns.reduce((sum, run) => sum + (run.observeMs >= ms ? run.share : 0), 0);
-    const share = Math.min(WAIT_SHARE.max, Math.max(WAIT_SHARE.min, affordable)) - planned;
-    return share > 0 ? [{ observeMs: Math.min(observeMs, given.settleMs ?? observeMs), share }] : [];
+    const share = Math.min(WAIT_SHARE.max, Math.max(WAIT_SHARE.min, affordable));
+    return share > planned ? [{ observeMs: Math.min(observeMs, given.settleMs ?? observeMs), share }] : [];
   });
   return {
     shortMs: durations.filter(isShort).map(({ ms }) => ms),

@@ -112,6 +112,23 @@ describe.skipIf(!HAS_GO)("a Go program", () => {
     expect([printed[0], blocker()]).toMatchObject(["started", { name: "example.com/small.fast" }]);
   });
 
+  test("reports the assertions of a release of Antithesis' SDK that needs cgo", () => {
+    const sdk = "github.com/antithesishq/antithesis-sdk-go";
+    const folder = moduleWith({
+      "go.mod": `module example.com/small\n\ngo 1.26\n\nrequire ${sdk} v0.4.3-default-no-op\n`,
+      "go.sum": `${sdk} v0.4.3-default-no-op h1:+OSa/t11TFhqfrX0EOSqQBDJ0YlpmK0rDSiB19dg9M0=
+${sdk} v0.4.3-default-no-op/go.mod h1:IUpT2DPAKh6i/YhSbt6Gl3v2yvUZjmKncl7U91fup7E=
+`,
+      "main.go": `package main\nimport "${sdk}/assert"\nfunc main() { assert.Always(false, "it fails", nil) }\n`,
+    });
+    expect(run("", { program: folder }).printed.at(-1)).toMatch(/^\{"antithesis_assert".*"it fails"/);
+  });
+
+  test("lets time pass while a timer sets itself again at once", () => {
+    const { printed, blocker } = run("rearm");
+    expect([printed, blocker()]).toEqual([["expired"], null]);
+  });
+
   test("finds the factors of an RSA key at the first draw, and gets no primes otherwise", () => {
     const [one, again, other] = [1, 1, 2].map(
       (seed) => run("rsa", { seed, env: { GODEBUG: "cryptocustomrand=1" } }).printed,

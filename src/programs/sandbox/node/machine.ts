@@ -432,13 +432,13 @@ export const nodeProgram: Machine<ProgramTypes> = {
  * packet needs no reply.
  */
 export function connectionRefusal({ kind, connection, side }: ProgramTypes["message"]): ProgramTypes["message"] | null {
-  if (connection === undefined || kind === "reset" || kind === "refused" || kind === "window") return null;
+  if (connection === undefined || kind === "reset" || kind === "window") return null;
   return { kind: "refused", connection, side: side === "client" ? "server" : "client" };
 }
 
 /** Returns the effects with which a host answers an input for a program that is not running. */
 export function refusalsOf(input: Input<ProgramTypes>): readonly Effect<ProgramTypes>[] {
-  if (input.kind !== "receive" || input.message.kind === "end" || input.message.kind === "break") return [];
+  if (input.kind !== "receive" || ["end", "refused", "break"].includes(input.message.kind)) return [];
   const message = connectionRefusal(input.message);
   return message === null ? [] : [{ kind: "send", to: input.from, message }];
 }

@@ -42,8 +42,10 @@ export function streamCalls({ descriptors, sockets }: Kernel): Calls {
     },
     sock_accept(memory, fd: number, _flags: number, to: number) {
       const socket = descriptors.getAs(fd, Listener, "EINVAL").backlog.shift();
+      socket?.setAbortive?.(false);
       return socket === undefined ? ERRNO.EAGAIN : memory.setUint32(to, descriptors.add(socket));
     },
+    linger: (_memory, fd: number, seconds: number) => socketAt(fd).setAbortive?.(seconds === 0),
     sock_shutdown(_memory, fd: number, how: number) {
       if (how & SHUTS_WRITING) socketAt(fd).endWriting();
     },

@@ -1,5 +1,6 @@
 import { constants } from "node:fs";
 import type { ClockReading, Effect, Micros, ProcessId } from "../../../../../models/kernel/index.ts";
+import type { BackgroundSync } from "../../../../engine/simulator/background-syncs.ts";
 import { randomBits, randomUniform, type StreamKey, streamKey } from "../../../../engine/simulator/random.ts";
 import type { HttpAnswer } from "../../node/http.ts";
 import type { BootDisk, ProgramConfig, ProgramTypes } from "../../node/machine.ts";
@@ -222,7 +223,8 @@ export class Kernel {
   #sync(record: DiskRecord, then: () => void): void {
     const message: Message = { kind: "durable", serial: ++this.#serial };
     this.#durable.set(message.serial, then);
-    this.#trailing.push({ kind: "persist", record, sync: true }, { kind: "send", to: this.config.id, message });
+    const persist: BackgroundSync<DiskRecord> = { kind: "persist", record, sync: true, isBackground: true };
+    this.#trailing.push(persist, { kind: "send", to: this.config.id, message });
   }
 
   #receive(from: ProcessId, message: Message): void {

@@ -26,6 +26,8 @@ export abstract class Socket implements Descriptor {
   /** Whether the peer is another Go program, and so performs a real TLS handshake. Other simulated peers do not. */
   hasTls = false;
 
+  /** Chooses whether a close resets the connection. */
+  setAbortive?(isAbortive: boolean): void;
   abstract read(length: number): Buffer | null;
   abstract write(bytes: Buffer): void;
   abstract isReady(direction: "read" | "write"): boolean;
@@ -66,7 +68,12 @@ class Connection extends Socket {
     return (direction === "write" ? this.#handle.room : this.#handle.arrived.length) > 0;
   }
 
+  override setAbortive(isAbortive: boolean): void {
+    this.#handle.setAbortive(isAbortive);
+  }
+
   endWriting(): void {
+    if (this.#handle.isDisconnected) fail("ENOTCONN");
     this.#handle.end();
   }
 
@@ -135,6 +142,7 @@ export class Sockets {
     });
     handle.onconnection = (_status, end) => {
       const from = end.peer === this.#id ? LOOPBACK : (this.#network.addresses[end.peer] ?? UNNAMED_PEER);
+      end.setAbortive(true);
       listener.backlog.push(this.#describe(new Connection(end), end, from));
     };
     this.listeners.add(listener);

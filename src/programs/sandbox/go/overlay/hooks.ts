@@ -75,7 +75,8 @@ const NETWORK: readonly Hook[] = [
   ),
   replacing("net/fd_fake.go", /netfd = newFD\("tcp", d\)/, "$&; netfd.simReadEnds()"),
   replacing("net/fd_fake.go", /"fd_(read|write)"/g, '"$1"'),
-  // Options of sockets are accepted, and change nothing.
+  atStart("net/sockopt_fake.go", "setLinger", "simHostLinger(int32(fd.pfd.Sysfd), int32(sec))"),
+  // Other options of sockets are accepted, and change nothing.
   ...["net/sockopt_fake.go", "net/tcpsockopt_stub.go"].map((file) =>
     replacing(file, /return (syscall\.ENOPROTOOPT)/g, "_ = $1; return nil"),
   ),

@@ -1,4 +1,5 @@
 import type { Effect, MachineTypes } from "../../../../../models/kernel/index.ts";
+import type { BackgroundSync } from "../../../../engine/simulator/background-syncs.ts";
 import type { HttpAnswer, HttpHeaders, HttpRequest } from "../http.ts";
 import { createBindings } from "./bindings.ts";
 import { installClock } from "./clock.ts";
@@ -176,8 +177,9 @@ export function createKernel(host: Host) {
    * of the completion through a message to itself.
    */
   function sync(record: DiskRecord, then: () => void) {
+    const persist: BackgroundSync<DiskRecord> = { kind: "persist", record, sync: true, isBackground: true };
     durable.set(++serial, carry(then));
-    trailing.push({ kind: "persist", record, sync: true });
+    trailing.push(persist);
     trailing.push({ kind: "send", to: id, message: { kind: "durable", serial } });
   }
   const disk = createDisk(host, { errors: requireModule("internal/errors"), clock, random, after, record, sync }, gaps);

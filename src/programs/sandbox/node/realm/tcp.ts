@@ -40,7 +40,7 @@ export interface ConnectionEnd {
   readonly usedUs: number;
   /** Whether it has sent something, and has received nothing since. */
   readonly isWaiting: boolean;
-  readonly hasUnread: boolean;
+  readonly resetsAtClose: boolean;
 }
 
 /** The most that libuv reads at once. */
@@ -156,6 +156,8 @@ export function createTcp(
     /** The rest of a write that waits for room. Node begins no other write before this one completes. */
     #blocked: { readonly request: Request; readonly bytes: Buffer } | null = null;
     #hasPeerEnded = false;
+    /** Whether a close resets the connection: `SO_LINGER` is 0, or the program has not accepted the connection. */
+    #isAbortive = false;
     /** The error of a reset, until a read or a write has returned it. */
     #error = 0;
     // Set when it connects or is accepted.
@@ -176,8 +178,15 @@ export function createTcp(
     get key() {
       return `${this.connection}/${this.side}`;
     }
-    get hasUnread() {
-      return this.arrived.some((bytes) => bytes !== null);
+    /** Whether the connection was reset, or has ended in both directions. */
+    get isDisconnected() {
+      return this.hasEnded && this.#hasPeerEnded;
+    }
+    setAbortive(isAbortive: boolean) {
+      this.#isAbortive = isAbortive;
+    }
+    get resetsAtClose() {
+      return this.#isAbortive || this.arrived.some((bytes) => bytes !== null);
     }
     get #hasFlowControl() {
       return this.peer === id || socketPeers?.programs.includes(this.peer) === true;
@@ -320,7 +329,7 @@ export function createTcp(
       if (listening.get(this.port) === this) listening.delete(this.port);
       else if (this.connection !== undefined && !this.isClosed) {
         // Data that nobody will read makes the kernel reset the connection (RFC 2525, 2.17).
-        if (this.hasUnread) this.abort();
+        if (this.resetsAtClose) this.abort();
         else this.end();
         ends.delete(this.key);
         unanswered.delete(this.key);
@@ -359,6 +368,8 @@ export function createTcp(
       this.deliver();
     }
     deliver() {
+      // After a short read from a connection that was reset, libuv reports a clean end without reading again.
+      let wasShort = false;
       while (this.reading && this.arrived.length > 0) {
         let bytes = this.arrived.shift() as Buffer | null;
         if (bytes !== null && bytes.length > READ_BYTES_MAX) {
@@ -366,7 +377,8 @@ export function createTcp(
           bytes = bytes.subarray(0, READ_BYTES_MAX);
         }
         if (bytes !== null) this.countRead(bytes.length);
-        this.tell(bytes, (bytes === null && this.takeError()) || UV.UV_EOF);
+        this.tell(bytes, (bytes === null && !wasShort && this.takeError()) || UV.UV_EOF);
+        wasShort = bytes !== null && bytes.length < READ_BYTES_MAX;
       }
     }
     /** Counts bytes that the program has read, which makes room for the peer's writes. */
@@ -477,8 +489,8 @@ export function createTcp(
       [...ends.values()]
         .filter((end) => end.peer !== id && !end.connecting && !halfOpen.has(end))
         .map((end) => {
-          const { peer, connection, side, isWaiting, hasUnread } = end;
-          return { peer, connection, side, isWaiting, hasUnread, usedUs: usedUs.get(end)! };
+          const { peer, connection, side, isWaiting, resetsAtClose } = end;
+          return { peer, connection, side, isWaiting, resetsAtClose, usedUs: usedUs.get(end)! };
         })
         .sort((a, b) => b.usedUs - a.usedUs),
     /**

@@ -5,7 +5,7 @@ func init() {
 	modes["nothing"] = func() {}
 	modes["process"], modes["random"], modes["order"], modes["signals"] = process, random, order, signals
 	modes["sleep"], modes["panic"], modes["deadlock"] = sleep, crash, deadlock
-	modes["busy"] = busy
+	modes["busy"], modes["rearm"] = busy, rearm
 	modes["spin"], modes["poll"], modes["recurse"], modes["hoard"] = spin, poll, recurse, hoard
 	modes["udp"], modes["exec"] = udp, execute
 	modes["files"], modes["mmap"], modes["note"] = files, mmap, writeNote

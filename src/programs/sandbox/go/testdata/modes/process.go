@@ -121,3 +121,10 @@ func garbage() {
 		fmt.Printf("%d:%p ", i, block)
 	}
 }
+
+func rearm() {
+	var timer *time.Timer
+	timer = time.AfterFunc(time.Millisecond, func() { timer.Reset(time.Nanosecond) })
+	time.Sleep(time.Second)
+	fmt.Println("expired")
+}
