@@ -149,7 +149,9 @@ export interface SuiteDefinition<T extends MachineTypes> extends Omit<Simulation
   /** Creates the supervisor of a run, which starts and restarts its processes. Called once per run. */
   supervision?(): Supervision<T>;
   readonly generator?: RunGenerator<T>;
-  readonly more?: Partial<Pick<SimulationSuite<T>, "probe" | "narrator" | "binaries" | "exploration" | "bounds">>;
+  readonly more?: Partial<
+    Pick<SimulationSuite<T>, "probe" | "excuse" | "narrator" | "binaries" | "exploration" | "bounds">
+  >;
   readonly walks?: Omit<Walks<ClientRequest>, "runEvents" | "arbitrary">;
 }
 

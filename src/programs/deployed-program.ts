@@ -4,9 +4,10 @@ import type { Supervision } from "../engine/simulator/system.ts";
 import { noCrashLoop } from "./deployment/crash-loops.ts";
 import type { SetupProgram } from "./deployment/options.ts";
 import { setupOf } from "./deployment/setup.ts";
-import { type ProgramSimulation, programSuiteDefinition } from "./program.ts";
+import { builtInOf, type ProgramSimulation, programSuiteDefinition } from "./program.ts";
 import { applySettings, stringifyValues } from "./program-settings.ts";
 import { CALENDAR_START_MS } from "./sandbox/calendar.ts";
+import { diskStateOf } from "./sandbox/disk-state.ts";
 import { firstUnsupportedCallOrStall, type ProgramTypes, realmOfState } from "./sandbox/node/machine.ts";
 import { prepareProgram } from "./sandbox/programs.ts";
 import { programRuns } from "./timing/generator.ts";
@@ -60,8 +61,13 @@ export function deployedProgram(simulation: ProgramSimulation): SuiteDefinition<
   for (const { program } of jobs.values()) prepareProgram(program, undefined, root);
   const supervision = (): Supervision<ProgramTypes> => ({
     sigterm: { kind: "sigterm" },
-    // After an unsupported call the run is undecided, so further restarts would only cost time.
-    restarts: ({ state, config }) => isRestarted(state.exitCode!) && firstUnsupportedCallOrStall(config) === null,
+    restarts({ state: { exitCode }, config }) {
+      const disk = diskStateOf(config);
+      disk.hasRefusedDamage ||= exitCode !== 0 && disk.isDamaged && !disk.hasReturnedError;
+      const awaitsDisk = exitCode !== 0 && disk.hasReturnedError && simulation.restart !== "never";
+      // After an unsupported call the run is undecided, so further restarts would only cost time.
+      return (isRestarted(exitCode!) || awaitsDisk) && firstUnsupportedCallOrStall(config) === null;
+    },
     isReady: ({ state }) => realmOfState(state).status.isListening,
     ...(simulation.startInOrder === true && { startOrder: [...Object.keys(services), ...nodes] }),
     ...(jobs.size > 0 && { setup: setupOf(Object.keys(services), jobs) }),
@@ -76,8 +82,11 @@ export function deployedProgram(simulation: ProgramSimulation): SuiteDefinition<
       return jobs.has(id) ? { ...config, root, args: jobs.get(id)!.args ?? [] } : config;
     },
     supervision,
-    generator: programRuns({ chaosMs, settleMs }, { deployed: nodes, ...(graceMs !== undefined && { graceMs }) }, [
-      ...jobs.keys(),
-    ]),
+    generator: programRuns(
+      { chaosMs, settleMs },
+      { deployed: nodes, ...(graceMs !== undefined && { graceMs }) },
+      [...jobs.keys()],
+      builtInOf(services),
+    ),
   };
 }

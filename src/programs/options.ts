@@ -134,6 +134,7 @@ export const PROGRAM_FIELDS: FieldsOf<ProgramSimulation> = {
   services: optional(ServicesSchema),
   neighbours: optional(ServicesSchema),
   localhost: optional(listOf('a list of services or hosts, such as ["db"]', expecting("a name", Schema.String))),
+  fileSystem: optional(Schema.Literals(["journaling", "posix"])),
   mayExit: optional(Flag),
   startInOrder: optional(Flag),
   restart: optional(Schema.Literals(["on-failure", "always", "never"])),

@@ -7,12 +7,13 @@ import { StateNarrator } from "../engine/narration/state-changes.ts";
 import { truncate, truncateMiddle, withoutColors } from "../engine/narration/text.ts";
 import type { ProcessView } from "../engine/simulator/system.ts";
 import type { TraceEntry } from "../engine/simulator/trace.ts";
-import { FileNarrator } from "./file-narrator.ts";
+import { FileNarrator } from "./disk/file-narrator.ts";
+import { diskStateOf } from "./sandbox/disk-state.ts";
 import { describeItem, type LogEntry, type OutputItem, readOutput } from "./sandbox/go/output/index.ts";
 import { shortNameOf } from "./sandbox/go/output/stack.ts";
 import type { CodeLog } from "./sandbox/node/code-log.ts";
 import { type HttpRequest, logCodeOf, type ProgramTypes } from "./sandbox/node/machine.ts";
-import type { DiskRecord } from "./sandbox/node/realm/disk.ts";
+import type { DiskRecord } from "./sandbox/node/realm/disk-records.ts";
 import type { MessageFormatter } from "./sandbox/service.ts";
 
 export type MessageFormatters = Readonly<Record<ProcessId, MessageFormatter | undefined>>;
@@ -70,8 +71,7 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
     if (what.kind === "lost") return [];
     if (what.kind === "effect") {
       const { effect } = what;
-      const ofFiles = effect.kind === "persist" && this.#files.get(who)?.tell(effect.record as DiskRecord);
-      if (ofFiles) return [{ who, what: ofFiles, weight: WEIGHT.detail, about: [] }];
+      if (effect.kind === "persist") return this.#files.get(who)?.tell(effect.record as DiskRecord) ?? [];
       if (effect.kind !== "reply" || effect.id.startsWith("look")) return [];
       const { response } = effect;
       const answer = "error" in response ? `fails: ${response.error}` : `${response.status} ${short(response.body)}`;
@@ -92,10 +92,16 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
     // A host with a formatter is a database, whose code is not the user's.
     if (this.#formatters[id] === undefined) {
       this.#code.set(id, logCodeOf(state));
-      if (!this.#files.has(id)) this.#files.set(id, new FileNarrator());
-      this.#files.get(id)!.start(process.durable as readonly DiskRecord[]);
+      if (!this.#files.has(id)) this.#files.set(id, new FileNarrator(id));
+      diskStateOf(process.config).isNarrated = true;
     }
-    return [...this.#codeRunBy(id), ...printedBy(process), ...this.#states.tell(id, this.shownState(state), true)];
+    const files = this.#files.get(id)?.start(process.durable as readonly DiskRecord[]) ?? [];
+    return [
+      ...files,
+      ...this.#codeRunBy(id),
+      ...printedBy(process),
+      ...this.#states.tell(id, this.shownState(state), true),
+    ];
   }
 
   #codeRunBy(who: ProcessId): readonly NarratedLine[] {

@@ -14,6 +14,7 @@ import { programWorkload } from "./clients/workload.ts";
 import { connectionsOf } from "./connections.ts";
 import { staysUp } from "./deployment/exits.ts";
 import type { DeploymentOptions } from "./deployment/options.ts";
+import { diskExemption, programStorage } from "./disk/storage.ts";
 import { assertionsIn, binariesOf, remarksOnBuilds } from "./go-programs.ts";
 import { ProgramNarrator } from "./program-narrator.ts";
 import { applySettings, type ProgramSettings, stringifyValues } from "./program-settings.ts";
@@ -79,8 +80,13 @@ export interface ProgramSimulation extends ProgramSettings, DeploymentOptions {
    */
   readonly faults?: readonly Fault["kind"][];
   /**
+   * The guarantees of the disk in a power failure: those that ext4 and XFS have in common, or only those of POSIX
+   * [journaling].
+   */
+  readonly fileSystem?: "journaling" | "posix";
+  /**
    * Whether a program may exit by itself, in which case a supervisor restarts it if it has failed. By default, an exit
-   * is a violation, except after SIGTERM.
+   * is a violation, except after SIGTERM or a disk fault.
    */
   readonly mayExit?: boolean;
   /**
@@ -117,6 +123,7 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
   const bundles = new Map(beside.map((name) => [name, prepareProgram(services[name]!.program)]));
   const programs = [own, ...bundles.values()];
   const goPeers = [...ids, ...beside].filter((id) => isGo(bundles.get(id) ?? own));
+  const builtIn = builtInOf(services);
   const properties = [
     ...[...simulation.properties, ...assertionsIn(own)].map((property) => onNodes(property, ids)),
     ...(client === undefined ? [] : [clientAssertions]),
@@ -125,10 +132,8 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
     ...rest,
     settleMs,
     machine: programMachine,
-    properties: guardProperties(
-      mayExit ? properties : [...properties, staysUp],
-      beside.filter((name) => isBuiltIn(services[name]!)),
-      (process) => ((hasClients || probe !== undefined) && ids.includes(process.id) ? remarksOnPorts(process) : []),
+    properties: guardProperties(mayExit ? properties : [...properties, staysUp], builtIn, (process) =>
+      (hasClients || probe !== undefined) && ids.includes(process.id) ? remarksOnPorts(process) : [],
     ),
     // Services start before the programs that need them.
     ids: [...beside, ...ids],
@@ -174,6 +179,7 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
       refusal: connectionRefusal,
       reset: () => ({ kind: "gone" }),
       connectionsOf,
+      storage: programStorage(simulation.fileSystem ?? "journaling", builtIn),
       digestState: digestProgram,
     },
     more: {
@@ -182,6 +188,7 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
         if (probe === undefined || poll % PROBE_POLLS !== 0) return;
         for (const id of ids) world.request(id, `look${poll}.${id}`, { look: probe });
       },
+      excuse: ({ processes }) => diskExemption(processes),
       narrator: () => new ProgramNarrator(formatters),
     },
   };
@@ -245,6 +252,8 @@ function onNodes(property: Property<ProgramTypes>, ids: readonly ProcessId[]): P
  */
 const PROBE_POLLS = 5;
 
-function isBuiltIn({ program }: Service): boolean {
-  return String(program).startsWith(new URL("./sandbox/", import.meta.url).href);
+/** Returns the names of the services that are part of seatrial. */
+export function builtInOf(services: Readonly<Record<ProcessId, Service>>): readonly ProcessId[] {
+  const folder = new URL("./sandbox/", import.meta.url).href;
+  return Object.keys(services).filter((name) => String(services[name]!.program).startsWith(folder));
 }

@@ -32,6 +32,7 @@ export const FileSchema = Schema.Struct({
   ...COMMON_FILE_FIELDS,
   startInOrder: optional(Schema.Boolean, "Whether the hosts start one after the other."),
   localhost: optional(Texts, "The hosts and services whose ports the program also finds on localhost."),
+  fileSystem: optional(Schema.Literals(["journaling", "posix"]), "The guarantees of the disk in a power failure."),
   mayExit: optional(Schema.Boolean, "Whether a supervisor restarts the program when it fails."),
   restart: optional(Schema.Literals(["on-failure", "always", "never"]), "When the supervisor restarts it."),
   graceMs: optional(Milliseconds, "The time from SIGTERM to SIGKILL."),

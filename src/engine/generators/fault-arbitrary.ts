@@ -117,6 +117,10 @@ export function faultArbitrary(kind: Fault["kind"], context: FaultContext): Arbi
     case "fullDisk":
     case "hungDisk":
       return merged(onDisk, fc.record({ kind: fc.constant(kind), durationMs }));
+    case "diskError": {
+      const calls = fc.constantFrom("sync", "write", "read");
+      return merged(onDisk, fc.record({ kind: fc.constant(kind), durationMs, calls }));
+    }
     case "corrupt":
       return merged(onDisk, fc.record({ kind: fc.constant(kind) }));
     case "partial":

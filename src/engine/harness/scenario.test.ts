@@ -33,6 +33,7 @@ const LEAST: Record<(typeof FAULT_KINDS)[number], object> = {
   terminate: { target: "m1", graceMs: 5, downMs: 5 },
   rollingRestart: { order: ["m1", "m2"], graceMs: 5, downMs: 5 },
   reset: { target: "m1" },
+  diskError: { target: "m1", durationMs: 5 },
   halfOpen: { target: "m1", durationMs: 5 },
 };
 

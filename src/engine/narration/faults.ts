@@ -141,6 +141,8 @@ function describeFault({ fault, targets, others }: FaultEvent): readonly [start:
       return [`no fsync of ${target} returns for ${time}`, healed];
     case "fullDisk":
       return [`${target}'s disk is full for ${time}`, healed];
+    case "diskError":
+      return [`${target}'s disk fails for ${time}: ${fault.calls}s return EIO`, healed];
     case "corrupt":
       return [`a record on ${target}'s disk is corrupted`];
     case "clockRate":

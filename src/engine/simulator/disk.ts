@@ -1,5 +1,6 @@
 import type { DiskFormat, MachineTypes, Micros } from "../../../models/kernel/index.ts";
-import { randomHeavyTail, randomInt, type StreamKey } from "./random.ts";
+import { randomHeavyTail, randomInt, randomUniform, type StreamKey } from "./random.ts";
+import type { DiskRewrite } from "./storage.ts";
 import type { DiskProfile } from "./system.ts";
 
 const SALT = { sync: 0, survivors: 1, torn: 2, files: 3 } as const;
@@ -85,6 +86,20 @@ export class Disk<T extends MachineTypes> {
     }
     for (const record of kept) this.durable = this.#format.write(this.durable, record);
     unsynced.length = 0;
+  }
+
+  /** The content with all unsynced records. */
+  get cached(): T["durable"] {
+    return this.#unsynced.reduce((content, record) => this.#format.write(content, record), this.durable);
+  }
+
+  /** Replaces the durable content, and empties the page cache. */
+  rewrite(change: DiskRewrite<T>): void {
+    const crash = this.#crashes++;
+    let draws = 0;
+    const random = () => randomUniform(this.#key, draws++, SALT.files + crash);
+    this.durable = change(this.durable, this.#unsynced, random);
+    this.keepPieces(0);
   }
 
   get unsyncedPieces(): number {

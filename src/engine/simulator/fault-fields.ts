@@ -12,7 +12,7 @@ export const PointSchema = described(
     ),
     detail: optional(
       Schema.String,
-      "The kind of the message, record or response, the suite's name for the message, or the name of the timer or note. Left out: any.",
+      "The kind of the message, record or response, the suite's name for the message, the first words of a program's file call, or the name of the timer or note. Left out: any.",
     ),
     nth: withDefault(integer(1, 1_000_000), 1, "Which of these effects it is, counted from `atMs` on."),
     edge: withDefault(
@@ -56,6 +56,10 @@ export const targetField = {
   ),
 };
 export const lastingTargetFields = { ...targetField, ...durationFields };
+export const diskErrorFields = {
+  ...lastingTargetFields,
+  afterCalls: optional(integer(0, 1_000_000), "How many of a program's affected calls still succeed. Left out: 0."),
+};
 export const connectionFields = {
   ...targetField,
   connection: withDefault(

@@ -7,6 +7,7 @@ import * as Schema from "effect/Schema";
 import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
 import {
   connectionFields,
+  diskErrorFields,
   downtimeFields,
   durationFields,
   lastingTargetFields,
@@ -71,12 +72,12 @@ export const FaultSchema = Schema.Union([
   }),
   kind(
     "fullDisk",
-    "The target's disk is full. The target stops at its next write, and starts again when there is room.",
-    lastingTargetFields,
+    "The target's disk is full. A program gets ENOSPC. Any other target stops at its next write, and starts again when there is room.",
+    diskErrorFields,
   ),
   kind(
     "corrupt",
-    "A record on the target's disk is corrupted. The target crashes, a checksum reveals the damage, and the target never starts again. Injected only if the system must tolerate that loss.",
+    "A record on the target's disk is corrupted. The target crashes, a checksum reveals the damage, and the target never starts again. Injected only if the system must tolerate that loss. A program instead restarts with a damaged or truncated file.",
     targetField,
   ),
   kind("clockRate", "The clocks of the target's host run at another rate.", {
@@ -133,6 +134,10 @@ export const FaultSchema = Schema.Union([
     "An idle TCP connection that the target has opened is reset only at its other end, as by a load balancer. The target learns of it after the fault, and only if it writes or uses TCP keep-alive.",
     { ...connectionFields, ...durationFields },
   ),
+  kind("diskError", "File calls of a program fail with EIO.", {
+    ...diskErrorFields,
+    calls: withDefault(Schema.Literals(["sync", "write", "read"]), "sync", "The calls that fail."),
+  }),
 ]);
 
 export type Fault = typeof FaultSchema.Type;
@@ -169,6 +174,16 @@ export function affectsHost({ kind }: ProcessFault): boolean {
   return HOST_FAULTS.has(kind);
 }
 
+/** Kills a process and damages one of its files. Returns false, and does neither, if the disk must be spared. */
+function damageFiles<T extends MachineTypes>(world: World<T>, id: ProcessId): boolean {
+  const process = world.process(id);
+  const damage = world.system.storage!.damage(process, process.disk.cached, world.processes);
+  if (damage === null) return false;
+  world.kill(id);
+  process.disk.rewrite(damage);
+  return true;
+}
+
 /**
  * Injects a fault into one process. Returns the function that heals it, or null if the fault does not apply to the
  * process.
@@ -203,6 +218,7 @@ export function injectProcessFault<T extends MachineTypes>(
         if (process.incarnation === incarnation) world.unpause(id);
       };
     case "corrupt":
+      if (world.system.storage !== undefined) return isUp && damageFiles(world, id) ? reboot : null;
       return process.status !== "dead" && world.corrupt(id) ? reboot : null;
     case "slow":
       process.stepCostUs += fault.stepUs;
@@ -212,11 +228,15 @@ export function injectProcessFault<T extends MachineTypes>(
       disk.slowUs += slowUs;
       return () => (disk.slowUs -= slowUs);
     }
-    case "fullDisk":
+    case "diskError":
+    case "fullDisk": {
+      const heal = world.system.storage?.failCalls(process, fault) ?? null;
+      if (heal !== null || fault.kind === "diskError") return heal;
       disk.full++;
       return () => {
         if (--disk.full === 0 && disk.stoppedProcess) world.boot(id);
       };
+    }
     case "hungDisk":
       disk.hung++;
       return () => world.releaseDisk(id);

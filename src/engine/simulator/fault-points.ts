@@ -9,7 +9,7 @@ export interface FaultPoint {
   readonly effect: Effect<MachineTypes>["kind"];
   /**
    * The name that the effect must match: the kind or detail of a message, the kind of a record, or the name of a timer
-   * or note. Null matches any.
+   * or note. A record with a field `call` also matches the first words of that field. Null matches any.
    */
   readonly detail: string | null;
   /**
@@ -17,6 +17,8 @@ export interface FaultPoint {
    */
   readonly nth: number;
   readonly edge: "before" | "after";
+  /** Whether the fault ends the process that reaches the point. */
+  readonly isFatal?: boolean;
   readonly fire: (process: ProcessId) => void;
 }
 
@@ -62,13 +64,27 @@ export class FaultPoints {
       const armed = all[i]!;
       const { point } = armed;
       if (point.edge !== edge) continue;
-      if (point.process !== null && point.process !== process) continue;
-      if (point.effect !== effect.kind || point.except === process) continue;
-      if (point.detail !== null && !this.#isCalled(effect, point.detail)) continue;
+      if (!this.#matches(point, process, effect)) continue;
       if (--armed.left > 0) continue;
       this.#disarm(armed);
       point.fire(process);
     }
+  }
+
+  /** Whether a fault will end a process at one of the writes among these effects. */
+  endsAtWrite(process: ProcessId, effects: readonly Effect<MachineTypes>[]): boolean {
+    return this.#armed.some(
+      ({ point, left }) =>
+        point.isFatal === true &&
+        point.effect === "persist" &&
+        effects.filter((effect) => this.#matches(point, process, effect)).length >= left,
+    );
+  }
+
+  #matches(point: FaultPoint, process: ProcessId, effect: Effect<MachineTypes>): boolean {
+    if (point.process !== null && point.process !== process) return false;
+    if (point.effect !== effect.kind || point.except === process) return false;
+    return point.detail === null || this.#isCalled(effect, point.detail);
   }
 
   #disarm(armed: object): void {
@@ -77,6 +93,10 @@ export class FaultPoints {
 
   #isCalled(effect: Effect<MachineTypes>, detail: string): boolean {
     if (detailOf(effect) === detail) return true;
+    if (effect.kind === "persist") {
+      const call = (effect.record as { readonly call?: unknown } | null)?.call;
+      return typeof call === "string" && `${call} `.startsWith(`${detail} `);
+    }
     if (effect.kind !== "send") return false;
     return this.#messageDetail(effect.message) === detail || this.#messageGroup(effect.message) === detail;
   }

@@ -49,11 +49,16 @@ export class FaultInjector<T extends MachineTypes> {
 
   /** Schedules the injection of each fault at its time. */
   schedule(faults: readonly Fault[]): void {
-    for (const [index, fault] of faults.entries())
-      this.#world.schedule(this.#world.originUs + Math.round(fault.atMs * 1000), () => {
-        if (fault.on === undefined) this.#injectAndScheduleEnd(fault, index, null);
-        else armFaultPoint(this.#world, fault.on, (self) => this.#injectAndScheduleEnd(fault, index, self));
-      });
+    const world = this.#world;
+    for (const [index, fault] of faults.entries()) {
+      const { on, atMs } = fault;
+      const inject = (self: string | null) => this.#injectAndScheduleEnd(fault, index, self);
+      const begin = () => (on === undefined ? inject(null) : armFaultPoint(world, on, inject, endsOwnProcess(fault)));
+      // A program creates its files in its first step, which comes before the actions of time 0.
+      const awaitsFirstCalls = atMs === 0 && on?.effect === "persist" && on.detail !== undefined;
+      if (awaitsFirstCalls && world.system.storage !== undefined) begin();
+      else world.schedule(world.originUs + Math.round(atMs * 1000), begin);
+    }
   }
 
   /**
@@ -173,6 +178,12 @@ export class FaultInjector<T extends MachineTypes> {
   }
 }
 
+/** Whether a fault at once ends the process that reaches its point. */
+function endsOwnProcess(fault: Fault): boolean {
+  const isFatal = ["kill", "crash", "crashByFile", "corrupt"].includes(fault.kind);
+  return isFatal && "target" in fault && (fault.target === "self" || fault.target === fault.on?.process);
+}
+
 /** The time from the injection of a fault to its end; null for a kind without a duration. */
 export function durationMsOf(fault: Fault): number | null {
   return "downMs" in fault ? fault.downMs : "durationMs" in fault ? fault.durationMs : null;
@@ -186,10 +197,11 @@ export function armFaultPoint<T extends MachineTypes>(
   world: World<T>,
   on: FaultPointSpec,
   fire: (process: string) => void,
+  isFatal = false,
 ): void {
   const process = on.process === undefined ? null : world.resolve(on.process);
   if (on.process !== undefined && process === null) return;
   const { effect, detail = null, nth, edge } = on;
   const except = on.except === undefined ? undefined : world.resolve(on.except)?.id;
-  world.points.arm({ process: process?.id ?? null, except, effect, detail, nth, edge, fire });
+  world.points.arm({ process: process?.id ?? null, except, effect, detail, nth, edge, isFatal, fire });
 }

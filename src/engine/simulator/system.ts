@@ -1,5 +1,6 @@
 import type { Input, Machine, MachineTypes, Micros, ProcessId, RequestId } from "../../../models/kernel/index.ts";
 import type { Secrets } from "./secrets.ts";
+import type { Storage } from "./storage.ts";
 
 export type { ClockProfile, DiskProfile, NetworkProfile } from "./profiles.ts";
 
@@ -59,6 +60,8 @@ export interface System<T extends MachineTypes> {
    * in order. By default, everything waits.
    */
   passesDisk?(message: T["message"]): boolean;
+  /** The disk faults of processes that have a file system. By default, a disk is a log of records. */
+  readonly storage?: Storage<T>;
   /** The supervision settings, for systems whose processes handle signals and may exit. */
   readonly supervision?: Supervision<T>;
   /** Returns the kind of a message. Observers subscribe to messages by this name in their `concerns`. */

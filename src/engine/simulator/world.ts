@@ -275,6 +275,7 @@ export class World<T extends MachineTypes> {
     this.#powerLosses.set(host, (this.#powerLosses.get(host) ?? 0) + 1);
     for (const process of this.processes) {
       if (process.host !== host) continue;
+      if (this.system.storage !== undefined) process.disk.rewrite(this.system.storage.losePower(process, torn));
       process.hasPower = false;
       if (process.status !== "up") continue;
       process.disk.losePower(torn, byFile);

@@ -2,6 +2,7 @@ import type { ProcessId } from "../../../models/kernel/index.ts";
 import type { Property } from "../../engine/checkers/property.ts";
 import { truncate } from "../../engine/narration/text.ts";
 import type { ProcessView } from "../../engine/simulator/system.ts";
+import { hasStoppedForDisk } from "../disk/storage.ts";
 import { evidenceOfPanic, exitMessageOf } from "../program-output.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
 import { hasEndedByItself } from "./ending.ts";
@@ -20,9 +21,10 @@ export const staysUp: Property<ProgramTypes> = {
     /** The last lines that each process printed. A program may print its error in one step and exit in a later one. */
     const lastPrinted = new Map<ProcessId, readonly string[]>();
     let hasHadFault = false;
-    const check = ({ id, state }: ProcessView<ProgramTypes>) => {
+    const check = (process: ProcessView<ProgramTypes>) => {
+      const { id, state } = process;
       if (state.printed.length > 0) lastPrinted.set(id, state.printed);
-      if (!hasEndedByItself(state)) return;
+      if (!hasEndedByItself(state) || hasStoppedForDisk(process)) return;
       const printed = lastPrinted.get(id) ?? [];
       const why = truncate(exitMessageOf(printed), EXIT_MESSAGE_MAX).replace(/\.$/, "");
       const advice = hasHadFault ? "If a supervisor restarts it, set mayExit" : "No fault had been injected yet";

@@ -1,4 +1,5 @@
 import type { Machine } from "../../../models/kernel/index.ts";
+import { diskStateOf } from "./disk-state.ts";
 import { GoProcess } from "./go/process.ts";
 import { nodeProgram, type ProgramTypes } from "./node/machine.ts";
 import { runsGo } from "./node/program-config.ts";
@@ -7,7 +8,12 @@ import { runsGo } from "./node/program-config.ts";
 export const programMachine: Machine<ProgramTypes> = {
   ...nodeProgram,
   boot(records, config, reading) {
-    if (!runsGo(config)) return nodeProgram.boot(records, config, reading);
-    return new GoProcess(config, reading, { records, hostBoots: reading.hostBoots }).boot();
+    const disk = diskStateOf(config);
+    disk.restart();
+    const step = runsGo(config)
+      ? new GoProcess(config, reading, { records, hostBoots: reading.hostBoots }).boot()
+      : nodeProgram.boot(records, config, reading);
+    disk.earlyLinesLeft = 0;
+    return step;
   },
 };

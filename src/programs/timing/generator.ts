@@ -8,6 +8,7 @@ import { formatMicros } from "../../engine/narration/text.ts";
 import { CONNECTION_FAULTS } from "../../engine/simulator/connection-faults.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
 import { type Actions, withAimedFault, withConnectionFaults, withLongFault } from "./aimed-faults.ts";
+import { canAffect, withFileFaults } from "./file-faults.ts";
 import { TimingObserver } from "./observer.ts";
 import { type GivenPhases, type LongRun, planTime } from "./plan.ts";
 
@@ -35,11 +36,13 @@ function remarkOnUnseen({ chaosMs }: GivenPhases): string {
  * that length have had their effect.
  *
  * @param jobs the processes that run the setup programs
+ * @param builtIn seatrial's own databases, at whose file calls no fault is aimed
  */
 export function programRuns(
   given: GivenPhases,
   deployment: Pick<FaultScope, "deployed" | "graceMs">,
   jobs: readonly ProcessId[],
+  builtIn: readonly ProcessId[],
 ): RunGenerator<ProgramTypes> {
   const observer = new TimingObserver(jobs);
   let remarks: readonly string[] = [];
@@ -51,7 +54,10 @@ export function programRuns(
       const plan = planTime(timing, profile.chaosMsMax, given);
       remarks = [...plan.remarks, ...(basic.kinds.length > 0 ? [remarkOnUnseen(given)] : [])];
       const ofConnections = basic.kinds.filter((kind) => CONNECTION_FAULTS.includes(kind));
-      const kinds = basic.kinds.filter((kind) => !ofConnections.includes(kind));
+      const kinds = basic.kinds.filter(
+        (kind) => !ofConnections.includes(kind) && canAffect(kind, basic, observer.fileCalls),
+      );
+      const fileCalls = observer.fileCalls.filter(({ process }) => !builtIn.includes(process));
       const scope = { ...basic, ...deployment, kinds, habits: withTimers(basic.habits, plan.shortMs) };
       const isOnly = kinds.length === 0;
       const withBroken = (actions: Actions, chaosMs: number) =>
@@ -69,7 +75,9 @@ export function programRuns(
             if (scope.kinds.length === 0) return fc.constant(actions);
             return fc.oneof(fc.constant(actions), withAimedFault(actions, scope, timing.requests, windowMs));
           };
-          const all = more().chain((changed) => withBroken(changed, phases.chaosMs));
+          const all = more()
+            .chain((changed) => withBroken(changed, phases.chaosMs))
+            .chain((changed) => withFileFaults(changed, scope, fileCalls, phases.chaosMs));
           return fc.noBias(all).map((changed) => ({ ...drawn, ...changed, phases }));
         });
       };

@@ -4,6 +4,7 @@ import { noticeKindOf } from "../../engine/simulator/trace.ts";
 import { type ProgramTypes, realmOfState } from "../sandbox/node/machine.ts";
 import type { Duration } from "../sandbox/node/realm/durations.ts";
 import { DatabaseTraffic } from "./database-traffic.ts";
+import type { FileCall } from "./file-faults.ts";
 
 /** Measurements of a host's work on one request, from receiving it until answering it. */
 export interface RequestSpan {
@@ -45,6 +46,7 @@ export class TimingObserver {
   readonly #traffic = new DatabaseTraffic();
   /** How far each process's wall clock is ahead of virtual time. */
   readonly #skewsUs = new Map<ProcessId, number>();
+  readonly #fileCalls = new Map<string, FileCall>();
   #starts = 0;
   #idleSteps = 0;
   #hasConnections = false;
@@ -52,6 +54,10 @@ export class TimingObserver {
   /** @param jobs the processes of the setup, whose timers end with them */
   constructor(jobs: readonly ProcessId[]) {
     this.#jobs = jobs;
+  }
+
+  get fileCalls(): readonly FileCall[] {
+    return [...this.#fileCalls.values()];
   }
 
   get timing(): Timing {
@@ -80,6 +86,7 @@ export class TimingObserver {
       this.#add(realmOfState(process.state).durations);
     if (what.kind !== "effect") return;
     const { effect } = what;
+    if (effect.kind === "persist" && effect.record.call !== undefined) this.#countCall(process.id, effect.record.call);
     if (effect.kind === "send" && effect.message.kind === "connect" && effect.to !== process.id)
       this.#hasConnections ||= !this.#jobs.includes(process.id);
     if (effect.kind === "send" && effect.message.kind === "data") {
@@ -100,6 +107,11 @@ export class TimingObserver {
     if (!answered) return;
     this.#open.delete(effect.id);
     this.#requests.push({ ms: (atUs - answered.atUs) / 1000, writes: answered.writes });
+  }
+
+  #countCall(process: ProcessId, name: string): void {
+    const key = `${process} ${name}`;
+    this.#fileCalls.set(key, { process, name, count: (this.#fileCalls.get(key)?.count ?? 0) + 1 });
   }
 
   #add(durations: readonly Duration[]): void {

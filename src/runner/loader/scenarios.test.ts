@@ -109,9 +109,9 @@ describe("a scenario file", () => {
       "invalid.yaml:4:11: system.colour: unknown field: expected one of counters, limit",
       'invalid.yaml:5:18: network.loss: expected number, not "lots"',
       "invalid.yaml:7:5: faults[0].downMs: this field is required",
-      'invalid.yaml:8:11: faults[1].kind: expected one of crash, kill, pause, slow, partition, link, clog, storm, slowDisk, fullDisk, corrupt, clockRate, clockJump, partial, refuse, hungDisk, crashByFile, terminate, rollingRestart, reset, halfOpen, not "crsh" (did you mean crash?)',
-      "invalid.yaml:10:5: faults[2]: the field kind is missing: expected one of crash, kill, pause, slow, partition, link, clog, storm, slowDisk, fullDisk, corrupt, clockRate, clockJump, partial, refuse, hungDisk, crashByFile, terminate, rollingRestart, reset, halfOpen",
-      "invalid.yaml:11:5: faults[3]: expected an object whose kind is one of crash, kill, pause, slow, partition, link, clog, storm, slowDisk, fullDisk, corrupt, clockRate, clockJump, partial, refuse, hungDisk, crashByFile, terminate, rollingRestart, reset, halfOpen, not 7",
+      'invalid.yaml:8:11: faults[1].kind: expected one of crash, kill, pause, slow, partition, link, clog, storm, slowDisk, fullDisk, corrupt, clockRate, clockJump, partial, refuse, hungDisk, crashByFile, terminate, rollingRestart, reset, halfOpen, diskError, not "crsh" (did you mean crash?)',
+      "invalid.yaml:10:5: faults[2]: the field kind is missing: expected one of crash, kill, pause, slow, partition, link, clog, storm, slowDisk, fullDisk, corrupt, clockRate, clockJump, partial, refuse, hungDisk, crashByFile, terminate, rollingRestart, reset, halfOpen, diskError",
+      "invalid.yaml:11:5: faults[3]: expected an object whose kind is one of crash, kill, pause, slow, partition, link, clog, storm, slowDisk, fullDisk, corrupt, clockRate, clockJump, partial, refuse, hungDisk, crashByFile, terminate, rollingRestart, reset, halfOpen, diskError, not 7",
       "invalid.yaml:13:5: workload[0].atMs: this field is required",
       'invalid.yaml:15:12: expect.verdict: expected one of holds, violated, not "hold" (did you mean holds?)',
     ]);

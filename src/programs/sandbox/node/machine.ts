@@ -3,6 +3,7 @@ import vm from "node:vm";
 import type { ClockReading, Effect, Machine, Micros, ProcessId, Step } from "../../../../models/kernel/index.ts";
 import { hashText } from "../../../engine/simulator/hash.ts";
 import { shareCounters } from "../../../instrumentation/counters.ts";
+import { diskStateOf } from "../disk-state.ts";
 import { callAddon } from "./addons.ts";
 import { compileScript, programOf } from "./bundle.ts";
 import { CodeLog } from "./code-log.ts";
@@ -16,7 +17,7 @@ import type { Callback, Host } from "./realm/host.ts";
 import type { createKernel } from "./realm/kernel.ts";
 import type { ProgramStatus } from "./realm/lifecycle.ts";
 import type { ConnectionEnd } from "./realm/tcp.ts";
-import { captureCallSites, describeFrames, locateStackLine } from "./stack-frames.ts";
+import { callerLine, captureCallSites, describeFrames, locateStackLine } from "./stack-frames.ts";
 import { withoutWarnings } from "./surface.ts";
 import { POLL_TICKS, type Stall, Watchdog } from "./watchdog.ts";
 
@@ -150,7 +151,7 @@ export interface ProgramTypes {
   };
   readonly request: HttpRequest | { readonly look: HttpRequest };
   readonly response: HttpAnswer;
-  readonly record: { readonly op: string; readonly dropped?: readonly number[] };
+  readonly record: { readonly op: string; readonly call?: string };
   readonly durable: readonly ProgramTypes["record"][];
   readonly config: ProgramConfig;
   /**
@@ -237,6 +238,7 @@ export class Realm {
       timerSlackMs: seedOfRun % 4 === 0 ? 16 : 1,
       drain: () => void evaluate(DRAIN),
       shippedFile: (path) => findShipped(files, program.project, path, reportGap),
+      diskMonitor: diskStateOf(config).monitor(() => watchdog.without(() => callerLine(file, root))),
       resolveModule(request, from, kind) {
         const found = program.resolve(request, from, kind);
         const withheld = found === null ? program.project.withheldModule(request, from) : null;
@@ -412,10 +414,8 @@ export const nodeProgram: Machine<ProgramTypes> = {
   },
   disk: {
     empty: [],
-    write(records, record) {
-      const dropped = new Set(record.dropped ?? []);
-      return [...(dropped.size === 0 ? records : records.filter((_, i) => !dropped.has(i))), record];
-    },
+    write: (records, record) => [...records, record],
+    // `System.storage` tears the writes of programs.
     pieces: (record) => [record],
   },
 };

@@ -45,3 +45,13 @@ export function describeFrames(program: string, root: string, sites: readonly No
   // A recursion has each of its frames once.
   return [...new Set(frames)];
 }
+
+/** Returns `file:line` of the innermost frame of the current stack that is in a program's files or packages. */
+export function callerLine(program: string, root: string): string | undefined {
+  for (const site of captureCallSites()) {
+    const [file, line, column] = [site.getFileName() ?? "", site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1];
+    const place = programOf(program, root).locate(file, line, column);
+    if (place !== null) return place.replace(/^\/app\/|:\d+$/g, "");
+  }
+  return undefined;
+}

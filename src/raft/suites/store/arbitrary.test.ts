@@ -123,14 +123,13 @@ describe("a generated scenario", () => {
 });
 
 describe("generated scenarios differ in kind", () => {
-  test.each(FAULT_KINDS.filter((kind) => !["terminate", "rollingRestart", "reset", "halfOpen"].includes(kind)))(
-    "%s is in some, and not in all",
-    (kind) => {
-      const having = share(({ faults }) => faults.some((fault) => fault.kind === kind));
-      expect(having).toBeGreaterThan(0.05);
-      expect(having).toBeLessThan(0.9);
-    },
-  );
+  test.each(
+    FAULT_KINDS.filter((kind) => !["terminate", "rollingRestart", "reset", "halfOpen", "diskError"].includes(kind)),
+  )("%s is in some, and not in all", (kind) => {
+    const having = share(({ faults }) => faults.some((fault) => fault.kind === kind));
+    expect(having).toBeGreaterThan(0.05);
+    expect(having).toBeLessThan(0.9);
+  });
 
   test.each([
     "put",

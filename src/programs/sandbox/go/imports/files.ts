@@ -72,10 +72,12 @@ export function fileCalls(kernel: Kernel): Calls {
   }
   function write(memory: Memory, to: Descriptor, vector: number, total: number, at?: bigint): number {
     const bytes = memory.bytes(memory.uint32(vector), memory.uint32(vector + 4));
-    if (at === undefined) to.write(bytes);
-    else (to as OpenFile).writeAt(Number(at), bytes);
-    memory.setUint32(total, bytes.length);
-    if (!(to instanceof OpenFile)) return 0;
+    if (!(to instanceof OpenFile)) {
+      to.write(bytes);
+      memory.setUint32(total, bytes.length);
+      return 0;
+    }
+    memory.setUint32(total, at === undefined ? to.write(bytes) : to.writeAt(Number(at), bytes));
     updateMappings(memory);
     return to.options.syncs ? startSync(to) : 0;
   }

@@ -52,13 +52,15 @@ function statusOf(fields: ArrayLike<number | bigint>): FileStatus {
 /** Gives a Go program access to the same simulated disk that Node programs use. Paths are absolute. */
 export class Files {
   readonly binding: Disk["binding"];
+  readonly syncLater: Disk["syncLater"];
   readonly opened = new Set<OpenFile>();
   /** The memory mappings of files, by their addresses in the program's memory. */
   readonly mappings = new Map<number, Mapping>();
   /** The file writes that have not yet been copied into the memory mappings. */
   readonly changes: FileChange[] = [];
 
-  constructor({ binding }: Disk) {
+  constructor({ binding, syncLater }: Disk) {
+    this.syncLater = syncLater;
     this.binding = binding;
   }
 
@@ -131,21 +133,20 @@ export class OpenFile implements Descriptor {
     return bytes;
   }
 
-  write(bytes: Buffer): void {
-    this.position = this.writeAt(this.position, bytes) + bytes.length;
+  write(bytes: Buffer): number {
+    const count = this.writeAt(this.position, bytes);
+    this.position = this.options.appends && count > 0 ? this.status().size : this.position + count;
+    return count;
   }
 
-  /**
-   * Writes `bytes` at `position`, or at the end of the file in append mode. Returns the offset at which they were
-   * written.
-   */
+  /** Writes `bytes` at `position`, or at the end of the file in append mode. Returns how many of them were written. */
   writeAt(position: number, bytes: Buffer): number {
     if (!this.options.writes) fail("EBADF");
     const { size, inode } = this.status();
     const at = this.options.appends ? size : position;
-    this.#files.binding.writeBuffer(this.#fd, bytes, 0, bytes.length, at);
-    if (this.#files.mappings.size > 0) this.#files.changes.push({ inode, at, bytes });
-    return at;
+    const count = this.#files.binding.writeBuffer(this.#fd, bytes, 0, bytes.length, at);
+    if (this.#files.mappings.size > 0) this.#files.changes.push({ inode, at, bytes: bytes.subarray(0, count) });
+    return count;
   }
 
   truncate(to: number): void {
@@ -158,7 +159,7 @@ export class OpenFile implements Descriptor {
 
   /** Calls back in a later step, when all writes so far are durable. */
   sync(oncomplete: () => void): void {
-    Reflect.apply(this.#files.binding.fsync, undefined, [this.#fd, { oncomplete }]);
+    this.#files.syncLater(this.#fd, oncomplete);
   }
 
   /**

@@ -1,14 +1,16 @@
 import { constants } from "node:fs";
 import type { ClockReading, Effect, Micros, ProcessId } from "../../../../../models/kernel/index.ts";
 import { randomBits, randomUniform, type StreamKey, streamKey } from "../../../../engine/simulator/random.ts";
+import { diskStateOf } from "../../disk-state.ts";
 import type { HttpAnswer } from "../../node/http.ts";
 import type { BootDisk, ProgramConfig, ProgramTypes } from "../../node/machine.ts";
 import type { ShippedFile } from "../../node/modules/project.ts";
-import { createDisk, type DiskRecord } from "../../node/realm/disk.ts";
+import { createDisk } from "../../node/realm/disk.ts";
+import type { DiskRecord } from "../../node/realm/disk-records.ts";
 import type { ProgramStatus, SupervisorMessage } from "../../node/realm/lifecycle.ts";
 import { assignAddresses, type Network } from "../../node/realm/sockets.ts";
 import { type Breakage, type ConnectionEnd, createTcp, type Segment } from "../../node/realm/tcp.ts";
-import type { GoFrame } from "../output/stack.ts";
+import { culpritsOf, type GoFrame } from "../output/stack.ts";
 import { Clock } from "./clock.ts";
 import { createDevice, type Descriptor, Descriptors, NO_BYTES } from "./descriptors.ts";
 import { fail, SystemError, UV_ERRNO } from "./errors.ts";
@@ -110,6 +112,10 @@ export class Kernel {
     const disk = createDisk(
       { uv: UV_ERRNO, constants: { fs: constants }, shippedFile: host.shippedFile },
       {
+        monitor: diskStateOf(config).monitor(() => {
+          const [caller] = this.clock.isLive ? culpritsOf(host.frames()) : [];
+          return caller && `${caller.file}:${caller.line}`;
+        }),
         ...{ errors: { UVException: SystemError }, clock: this.clock, random, after },
         record: (record, sync = false) => void this.#effects.push({ kind: "persist", record, sync }),
         sync: (record, then) => this.#sync(record, then),

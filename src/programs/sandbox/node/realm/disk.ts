@@ -1,50 +1,26 @@
+import type { DiskMonitor, DiskRecord, FallibleCall } from "./disk-records.ts";
 import type { Gaps } from "./gaps.ts";
-import { bytesOf, type Callback, type Host, type Library, nothing } from "./host.ts";
+import { bytesOf, type Callback, type Library, nothing } from "./host.ts";
+import { createInodes, type DiskHost, type Inode, ROOT } from "./inodes.ts";
 import { createWatchers } from "./watchers.ts";
 
 export type Path = string | Buffer;
 /** An offset in a file. If it is absent or negative, the call uses the open file's current position. */
 type Position = number | bigint | null | undefined;
 
-export type DiskRecord =
-  | { readonly op: "node"; readonly node: number; readonly type: number; readonly to?: string | undefined }
-  | { readonly op: "entry"; readonly directory: number; readonly name: string; readonly node: number | null }
-  /**
-   * Records a copy-on-write: a file or folder that came with the program is about to change, and gets the inode number
-   * `node`.
-   */
-  | { readonly op: "copy"; readonly directory: number; readonly name: string; readonly node: number }
-  | { readonly op: "write"; readonly node: number; readonly at: number; readonly text: string }
-  | { readonly op: "size"; readonly node: number; readonly size: number }
-  | { readonly op: "sync"; readonly node: number }
-  | { readonly op: "boot"; readonly hostBoots: number }
-  | { readonly op: "settled"; readonly dropped: readonly number[] };
-
-interface Inode {
-  i: number;
-  readonly type: number;
-  /** The target of a symbolic link. */
-  readonly to?: string | undefined;
-  /**
-   * For a directory, the entries that the program has changed, as inode numbers by name. A null value means that the
-   * program removed an entry that came with it. The field is null if this is not a directory.
-   */
-  readonly entries: Map<string, number | null> | null;
-  /**
-   * The path of this inode among the files that came with the program. A directory also contains the entries of the
-   * directory at that path.
-   */
-  origin?: string;
-  /**
-   * The parent directory and name of a project file that the program has not changed yet. The first change copies the
-   * file to the simulated disk (copy-on-write), and clears this field. Only after that does the file have disk records.
-   */
-  place?: { readonly parent: Inode; readonly name: string } | undefined;
-  data: Buffer;
-  size: number;
-  links: number;
-  atMs: number;
+/** The path that a call concerns, and for an open file the line of the program that has opened it. */
+interface Target {
+  readonly path: string;
+  readonly line?: string | undefined;
 }
+
+interface OpenFile extends Target {
+  readonly node: Inode;
+  readonly flags: number;
+  at: number;
+}
+
+const BLOCK_BYTES = 4096;
 
 /** The result of looking a path up. The root has no parent. */
 type Lookup = { node: Inode | undefined; parent: Inode | null; name: string; path: string };
@@ -64,6 +40,7 @@ export interface Operation<Args extends unknown[], Result> {
 interface DiskServices {
   readonly errors: Pick<Library["internal/errors"], "UVException">;
   readonly clock: { readonly wall: number };
+  readonly monitor: DiskMonitor;
   random(): number;
   after(us: number, fn: () => void): void;
   record(record: DiskRecord, isSynced?: boolean): void;
@@ -71,79 +48,47 @@ interface DiskServices {
   sync(record: DiskRecord, then: () => void): void;
 }
 
-type DiskHost = Pick<Host, "uv" | "shippedFile"> & { readonly constants: Pick<Host["constants"], "fs"> };
-
 export type Disk = ReturnType<typeof createDisk>;
 
 /**
  * Creates the simulated disk, which serves programs in any language. Its interface is that of Node's fs binding, so
- * Node's own `fs` runs on top of it. Every change is stored as a record. After a crash, the disk is rebuilt from the
- * records, and some unsynced records may be lost. The files that came with the program form a lower layer, and are
- * copied on write.
+ * Node's own `fs` runs on top of it. Every change is stored as a record. Each start rebuilds the disk from the
+ * records. The files that came with the program form a lower layer, and are copied on write.
  */
 export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Gaps, "unsupported">) {
-  const { errors, clock, random, after, record, sync } = services;
+  const { errors, clock, random, after, record, sync, monitor } = services;
   const { O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_WRONLY, O_RDWR, S_IFDIR, S_IFREG, S_IFLNK } = host.constants.fs;
-  const ROOT = 0;
-  const nodes = new Map<number | undefined, Inode>();
-  const files = new Map<number, { readonly node: Inode; readonly appends: boolean; at: number }>();
-  const shipped = new Map<string, Inode | undefined>();
+  const { O_SYNC, O_DSYNC, O_DIRECTORY } = host.constants.fs;
+  const { inode, childOf, namesIn, contentOf, apply, nextNode, hasFiles } = createInodes(host, gaps);
+  const files = new Map<number, OpenFile>();
   /** Standard output and standard error, by their descriptors. */
   const outputs = new Map<number, (bytes: Buffer) => unknown>();
-  /** Whether the program has changed any file. */
-  let hasFiles = false;
   let workingDirectory = "/app";
-  let nextNode = 1;
+  let serial = 0;
+  let fallibleCalls = 0;
+  /** The asynchronous call that is being performed: the line that has made it, and the fsync that it must await. */
+  let background: { readonly line: string | undefined; sync?: DiskRecord } | null = null;
   let nextFile = 3;
   const fail = (code: string, syscall: string, path?: Path, dest?: Path): never => {
     throw new errors.UVException({ errno: host.uv[`UV_${code}`], syscall, path, dest });
   };
-  // A record of an earlier start may name a file that the project no longer has.
-  const inode = (i?: number | null) =>
-    nodes.get(i ?? undefined) ?? gaps.unsupported("a project that changes during a run");
+  const callerLine = (target?: Target) =>
+    (background === null ? monitor.callerLine() : background.line) ?? target?.line;
+  /** Returns the fields that mark a record as a call. Its name omits the words with digits, which often vary. */
+  const stamp = (verb: string, target: Target) => ({
+    serial: ++serial,
+    call: `file ${verb} ${target.path.replace(/[a-z]*\d[a-z\d]*/gi, "*")}`,
+    atMs: clock.wall / 1000,
+    line: callerLine(target),
+  });
+  /** Returns the error code that an injected fault gives to a call, or null. */
+  const injectedError = (call: FallibleCall) => monitor.errorOf(call, ++fallibleCalls);
+  function failIf(code: string | null, syscall: string, target: Target): void {
+    if (code === null) return;
+    record({ op: "error", code, syscall, path: target.path, line: callerLine(target) });
+    fail(code, syscall, "flags" in target ? undefined : target.path);
+  }
 
-  /**
-   * Returns the inode for an entry of `parent` that came with the program, or undefined if there is none. Such files
-   * are on the disk of every host.
-   */
-  function shippedChild(parent: Inode, name: string): Inode | undefined {
-    if (parent.origin === undefined) return undefined;
-    const origin = `${parent.origin}/${name}`;
-    if (!shipped.has(origin)) {
-      const file = host.shippedFile(origin);
-      const common = {
-        i: 1e9 + shipped.size,
-        origin,
-        place: { parent, name },
-        data: Buffer.alloc(0),
-        links: 1,
-        atMs: 0,
-      };
-      const ofKind =
-        file?.kind === "file"
-          ? { type: S_IFREG, size: file.size, entries: null }
-          : { type: S_IFDIR, size: 0, entries: new Map() };
-      shipped.set(origin, file && { ...common, ...ofKind });
-    }
-    return shipped.get(origin);
-  }
-  function childOf(parent: Inode, name: string): Inode | undefined {
-    const i = parent.entries!.get(name);
-    return i === undefined ? shippedChild(parent, name) : nodes.get(i ?? undefined);
-  }
-  function namesIn(directory: Inode): string[] {
-    const below = directory.origin === undefined ? undefined : host.shippedFile(directory.origin || "/");
-    const names = new Set([...directory.entries!.keys(), ...(below?.kind === "folder" ? below.list() : [])]);
-    return [...names].filter((name) => directory.entries!.get(name) !== null).sort();
-  }
-  /**
-   * Returns the content of a file. The caller must not modify it, because all processes share the bytes of a file that
-   * came with the program.
-   */
-  function contentOf(node: Inode): Buffer {
-    const file = node.place === undefined ? undefined : host.shippedFile(node.origin!);
-    return (file?.kind === "file" ? file.read() : node.data).subarray(0, node.size);
-  }
   /**
    * Prepares a file or folder to be changed, and returns the inode number by which disk records refer to it. A file
    * that came with the program is first copied to the simulated disk (copy-on-write).
@@ -151,52 +96,11 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
   function writable(node: Inode): number {
     if (node.place !== undefined) {
       const directory = writable(node.place.parent);
-      change({ op: "copy", directory, name: node.place.name, node: nextNode });
+      change({ op: "copy", directory, name: node.place.name, node: nextNode(), size: node.size });
     }
     return node.i;
   }
 
-  const resize = (node: Inode, size: number) => {
-    if (size > node.data.length) {
-      const grown = Buffer.alloc(Math.max(size, node.data.length * 2));
-      node.data.copy(grown, 0, 0, node.size);
-      node.data = grown;
-    }
-    if (size < node.size) node.data.fill(0, size, node.size);
-    node.size = size;
-  };
-  function apply(change: DiskRecord) {
-    const atMs = clock.wall / 1000;
-    if (change.op === "node") {
-      const { node: i, type, to } = change;
-      const entries = type === S_IFDIR ? new Map<string, number | null>() : null;
-      nodes.set(i, { i, type, to, data: Buffer.alloc(0), size: 0, entries, links: 0, atMs });
-      nextNode = Math.max(nextNode, i + 1);
-      hasFiles ||= type === S_IFREG;
-    } else if (change.op === "copy") {
-      const parent = inode(change.directory);
-      const node = shippedChild(parent, change.name) ?? inode(null);
-      const data = Buffer.from(contentOf(node));
-      nodes.set(change.node, Object.assign(node, { i: change.node, data, size: data.length, place: undefined }));
-      parent.entries!.set(change.name, node.i);
-      nextNode = Math.max(nextNode, node.i + 1);
-      hasFiles = true;
-    } else if (change.op === "entry") {
-      const { directory, name, node } = change;
-      const parent = inode(directory);
-      const before = childOf(parent, name);
-      if (node !== null) inode(node).links++;
-      if (before !== undefined) before.links--;
-      parent.entries!.set(name, node);
-      if (directory === ROOT && node !== null && (name === "app" || before?.origin === `/${name}`))
-        inode(node).origin ??= `/${name}`;
-    } else if (change.op === "write") {
-      const node = inode(change.node);
-      resize(node, Math.max(node.size, change.at + change.text.length));
-      node.data.write(change.text, change.at, "latin1");
-      node.atMs = atMs;
-    } else if (change.op === "size") resize(inode(change.node), change.size);
-  }
   const watchers: ReturnType<typeof createWatchers<Inode>> = createWatchers<Inode>(
     (fn) => after(0, fn),
     (path) => (binding.existsSync(path) ? existing(path, "watch").node : host.uv.UV_ENOENT),
@@ -207,16 +111,20 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
     record(op);
     if (op.op === "write" || op.op === "size") watchers.contentChanged(inode(op.node));
   };
-  function setEntry({ parent, name, node: before, path }: Lookup, node: number | null) {
+  /** @param old the name that a rename removes */
+  function setEntry({ parent, name, node: before, path }: Lookup, node: number | null, old?: Lookup) {
     const directory = writable(parent ?? fail("EBUSY", "open", path));
     // An open file can still be written when it has lost its name.
     if (before !== undefined && [...files.values()].some((file) => file.node === before)) writable(before);
-    change({ op: "entry", directory, name, node });
+    const from = old && { directory: writable(old.parent!), name: old.name };
+    const verb = old ? "rename" : node === null ? "remove" : "create";
+    change({ op: "entry", directory, name, node, from, ...stamp(verb, { path }) });
     watchers.entryChanged(parent!, name, before);
+    if (old) watchers.entryChanged(old.parent!, old.name, old.node);
   }
   const make = (type: number, to?: string) => {
-    const node = nextNode;
-    change({ op: "node", node, type, to });
+    const node = nextNode();
+    change({ op: "node", node, type, to, atMs: clock.wall / 1000 });
     return node;
   };
 
@@ -231,7 +139,7 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
   function find(given: Path, syscall: string, follow = true, depth = 0): Lookup {
     const parts = partsOf(String(given));
     const path = `/${parts.join("/")}`;
-    let node = nodes.get(ROOT);
+    let node: Inode | undefined = inode(ROOT);
     let parent: Inode | null = null;
     let name = "";
     for (const [k, part] of parts.entries()) {
@@ -251,6 +159,7 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
     return { ...found, node: found.node ?? fail("ENOENT", syscall, path) };
   };
   const opened = (fd: number, syscall: string) => files.get(fd) ?? fail("EBADF", syscall);
+  const isWritable = (flags: number) => (flags & (O_WRONLY | O_RDWR)) !== 0;
   const isAt = (position: Position) => position !== null && position !== undefined && Number(position) >= 0;
 
   function open(path: Path, flags: number, _mode: number) {
@@ -259,29 +168,72 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
     if (node && flags & O_CREAT && flags & O_EXCL) fail("EEXIST", "open", path);
     if (!node) {
       if (!(flags & O_CREAT)) fail("ENOENT", "open", path);
+      failIf(injectedError("grow"), "open", found);
       node = inode(make(S_IFREG));
       setEntry(found, node.i);
     }
-    if (node.entries && flags & (O_WRONLY | O_RDWR)) fail("EISDIR", "open", path);
-    if (flags & O_TRUNC && node.size > 0) change({ op: "size", node: writable(node), size: 0 });
-    files.set(nextFile, { node, at: 0, appends: Boolean(flags & O_APPEND) });
+    if (node.entries && (isWritable(flags) || flags & (O_CREAT | O_TRUNC))) fail("EISDIR", "open", path);
+    if (!node.entries && flags & O_DIRECTORY) fail("ENOTDIR", "open", path);
+    const file = { node, flags, at: 0, path: found.path, line: isWritable(flags) ? callerLine() : undefined };
+    if (flags & O_TRUNC && node.size > 0) truncate(file, 0);
+    else if (flags & O_TRUNC && found.node) setTime(file, clock.wall / 1e6);
+    files.set(nextFile, file);
     return nextFile++;
   }
+  function truncate(file: OpenFile, size: number) {
+    change({ op: "size", node: writable(file.node), size, ...stamp("truncate", file) });
+  }
+  function setTime(target: Target & { readonly node: Inode }, seconds: number) {
+    change({ op: "time", node: writable(target.node), ...stamp("touch", target), atMs: seconds * 1000 });
+  }
+  /** Begins an fsync, and returns the record whose storage completes it. */
+  function beginSync(file: OpenFile, syscall: string): DiskRecord {
+    const code = injectedError("sync");
+    const fields = { node: file.node.i, ...stamp("sync", file) };
+    if (code !== null) record({ op: "failedSync", ...fields });
+    failIf(code, syscall, file);
+    return { op: "sync", ...fields };
+  }
+  /** Makes the present call wait for an fsync. After a synchronous call, all later effects of the process wait. */
+  function awaitSync(file: OpenFile, syscall: string): void {
+    if (background === null) record(beginSync(file, syscall), true);
+    else background.sync = beginSync(file, syscall);
+  }
+  /** Returns the number of bytes that were written. As in write(2), a full disk may take only some of them. */
   function write(fd: number, bytes: Buffer, position: Position) {
     if (outputs.has(fd)) {
       outputs.get(fd)!(bytes);
       return bytes.length;
     }
     const file = opened(fd, "write");
-    const at = file.appends ? file.node.size : isAt(position) ? Number(position) : file.at;
-    if (bytes.length > 0) change({ op: "write", node: writable(file.node), at, text: bytes.toString("latin1") });
-    if (!isAt(position)) file.at = at + bytes.length;
-    return bytes.length;
+    const { node, flags } = file;
+    if (!isWritable(flags)) fail("EBADF", "write");
+    if (bytes.length === 0) return 0;
+    const at = flags & O_APPEND ? node.size : isAt(position) ? Number(position) : file.at;
+    const code = injectedError(at + bytes.length > node.size ? "grow" : "write");
+    const room = Math.ceil(node.size / BLOCK_BYTES) * BLOCK_BYTES - at;
+    const isShort = code === "ENOSPC" && room > 0 && room < bytes.length;
+    if (!isShort) failIf(code, "write", file);
+    const text = bytes.toString("latin1", 0, isShort ? room : bytes.length);
+    change({ op: "write", node: writable(node), at, text, ...stamp("write", file) });
+    if (flags & (O_SYNC | O_DSYNC)) awaitSync(file, "write");
+    if (!isAt(position)) file.at = at + text.length;
+    return text.length;
+  }
+  function writeAll(fd: number, bytes: Buffer): void {
+    for (let done = 0; done < bytes.length; ) done += write(fd, bytes.subarray(done), null);
+  }
+  function readable(fd: number): OpenFile {
+    const file = opened(fd, "read");
+    if (file.flags & O_WRONLY) fail("EBADF", "read");
+    if (file.node.entries) fail("EISDIR", "read");
+    // The files that came with the program are not on the disk that fails.
+    if (file.node.place === undefined && file.node.size > 0) failIf(injectedError("read"), "read", file);
+    return file;
   }
   function read(fd: number, buffer: Uint8Array, offset: number, length: number, position: Position) {
-    const file = opened(fd, "read");
+    const file = readable(fd);
     const at = isAt(position) ? Number(position) : file.at;
-    if (file.node.entries) fail("EISDIR", "read");
     const count = Math.max(0, Math.min(length, file.node.size - at));
     if (count > 0) contentOf(file.node).copy(bytesOf(buffer), offset, at, at + count);
     if (!isAt(position)) file.at += count;
@@ -291,6 +243,7 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
     if (!recursive) {
       const found = find(path, "mkdir");
       if (found.node) fail("EEXIST", "mkdir", path);
+      failIf(injectedError("grow"), "mkdir", found);
       return void setEntry(found, make(S_IFDIR));
     }
     let first: string | undefined;
@@ -312,15 +265,22 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
     setEntry(found, null);
   }
   function rename(from: Path, to: Path) {
-    const [old, next] = [existing(from, "rename", false), find(to, "rename", false)];
-    if (next.node?.entries && namesIn(next.node).length > 0) fail("ENOTEMPTY", "rename", from, to);
-    if (next.node === old.node) return;
-    setEntry(next, writable(old.node));
-    setEntry(old, null);
+    const [old, next] = [find(from, "rename", false), find(to, "rename", false)];
+    const refuse = (code: string) => fail(code, "rename", from, to);
+    const node = old.node ?? refuse("ENOENT");
+    if (next.node === node) return;
+    if (old.parent === null) refuse("EBUSY");
+    if (next.path.startsWith(`${old.path}/`)) refuse("EINVAL");
+    if (old.path.startsWith(`${next.path}/`)) refuse("ENOTEMPTY");
+    if (next.node && !next.node.entries !== !node.entries) refuse(node.entries ? "ENOTDIR" : "EISDIR");
+    if (next.node?.entries && namesIn(next.node).length > 0) refuse("ENOTEMPTY");
+    failIf(injectedError("write"), "rename", old);
+    setEntry(next, writable(node), old);
   }
   function link(path: Path, syscall: string, node: () => number) {
     const found = find(path, syscall, false);
     if (found.node) fail("EEXIST", syscall, path);
+    failIf(injectedError("grow"), syscall, found);
     setEntry(found, node());
   }
   function stat({ type, i, size, links, atMs }: Inode, big: boolean) {
@@ -347,8 +307,9 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
     }
   };
   const readText = (fd: number) => {
-    const { node, at } = opened(fd, "read");
-    if (node.entries) fail("EISDIR", "read");
+    const file = readable(fd);
+    const { node, at } = file;
+    file.at = Math.max(at, node.size);
     return contentOf(node).toString("utf8", at);
   };
 
@@ -361,9 +322,8 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
    * Wraps `act` as an operation of the fs binding, which can answer synchronously, by callback or by promise.
    *
    * @param arity the number of arguments before the one that selects how to answer
-   * @param syncs whether `act` returns the number of an inode that has to become durable
    */
-  function operation<Args extends unknown[], Result>(arity: number, act: (...args: Args) => Result, syncs = false) {
+  function operation<Args extends unknown[], Result>(arity: number, act: (...args: Args) => Result) {
     return ((...all: unknown[]) => {
       const answer = all[arity] as typeof PROMISE | { oncomplete: Callback } | undefined;
       const perform = () => {
@@ -374,21 +334,21 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
           throw error;
         }
       };
-      if (answer === undefined) {
-        const result = perform();
-        // The process's next effects wait for the disk.
-        return syncs ? record({ op: "sync", node: Number(result) }, true) : result;
-      }
+      if (answer === undefined) return perform();
+      const call: NonNullable<typeof background> = { line: monitor.callerLine() };
       // Threads do the work, so concurrent calls may be done in any order.
       const work = (resolve: (result?: Result) => void, reject: Callback) =>
         after(duration(), () => {
           let result: Result | undefined;
           try {
+            background = call;
             result = perform();
           } catch (error) {
+            background = null;
             return void reject(error);
           }
-          if (syncs) sync({ op: "sync", node: Number(result) }, () => resolve());
+          background = null;
+          if (call.sync) sync(call.sync, () => resolve(result));
           else resolve(result);
         });
       if (answer === PROMISE) return new Promise(work);
@@ -438,11 +398,12 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
     writeString: operation(4, (fd: number, text: string, at: Position, encoding: BufferEncoding) =>
       write(fd, Buffer.from(text, encoding), at),
     ),
-    ftruncate: operation(2, (fd: number, size: number = 0) =>
-      change({ op: "size", node: writable(opened(fd, "ftruncate").node), size }),
-    ),
-    fsync: operation(1, (fd: number) => (outputs.has(fd) ? ROOT : opened(fd, "fsync").node.i), true),
-    fdatasync: operation(1, (fd: number) => opened(fd, "fdatasync").node.i, true),
+    ftruncate: operation(2, (fd: number, size: number = 0) => {
+      const file = opened(fd, "ftruncate");
+      truncate(isWritable(file.flags) ? file : fail("EINVAL", "ftruncate"), size);
+    }),
+    fsync: operation(1, (fd: number) => (outputs.has(fd) ? undefined : awaitSync(opened(fd, "fsync"), "fsync"))),
+    fdatasync: operation(1, (fd: number) => awaitSync(opened(fd, "fdatasync"), "fdatasync")),
     mkdir: operation(3, mkdir),
     rmdir: operation(1, (path: Path) => remove(path, "rmdir", true)),
     unlink: operation(1, (path: Path) => remove(path, "unlink", false)),
@@ -457,10 +418,13 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
     copyFile: operation(3, (from: Path, to: Path, mode: number) => {
       const { node } = existing(from, "copyfile");
       const flags = O_CREAT | O_TRUNC | O_WRONLY | (mode & 1 ? O_EXCL : 0);
-      withOpen(to, flags, 0, (fd) => write(fd, contentOf(node), 0));
+      withOpen(to, flags, 0, (fd) => writeAll(fd, contentOf(node)));
     }),
     symlink: operation(3, (to: Path, path: Path) => link(path, "symlink", () => make(S_IFLNK, String(to)))),
-    link: operation(2, (from: Path, path: Path) => link(path, "link", () => writable(existing(from, "link").node))),
+    link: operation(2, (from: Path, path: Path) => {
+      const { node } = existing(from, "link", false);
+      link(path, "link", () => (node.entries ? fail("EPERM", "link", from, path) : writable(node)));
+    }),
     readlink: operation(
       2,
       (path: Path) => existing(path, "readlink", false).node.to ?? fail("EINVAL", "readlink", path),
@@ -470,10 +434,8 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
     stat: operation(2, (path: Path, big: boolean) => stat(existing(path, "stat").node, big)),
     lstat: operation(2, (path: Path, big: boolean) => stat(existing(path, "lstat", false).node, big)),
     fstat: operation(2, (fd: number, big: boolean) => stat(opened(fd, "fstat").node, big)),
-    utimes: operation(3, (path: Path, _accessed: number, changed: number) => {
-      existing(path, "utime").node.atMs = changed * 1000;
-    }),
-    futimes: operation(3, nothing),
+    utimes: operation(3, (path: Path, _accessed: number, changed: number) => setTime(existing(path, "utime"), changed)),
+    futimes: operation(3, (fd: number, _accessed: number, changed: number) => setTime(opened(fd, "futime"), changed)),
     chmod: operation(2, (path: Path) => void existing(path, "chmod")),
     fchmod: operation(2, nothing),
     chown: operation(3, nothing),
@@ -495,7 +457,7 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
     },
     /** Returns whether `path` is a file that the program has created or changed. Used by the module loader. */
     hasWritten: (path: string): boolean => {
-      const node = hasFiles && binding.existsSync(path) ? find(path, "access").node : undefined;
+      const node = hasFiles() && binding.existsSync(path) ? find(path, "access").node : undefined;
       return node?.type === S_IFREG && node.place === undefined;
     },
     internalModuleStat: (...args: Path[]) => {
@@ -507,7 +469,7 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
     },
     readFileUtf8: (path: Path | number, flags: number) => withOpen(path, flags, 0, readText),
     writeFileUtf8: (path: Path | number, text: string, flags: number, mode: number) =>
-      void withOpen(path, flags, mode, (fd) => write(fd, Buffer.from(text), null)),
+      void withOpen(path, flags, mode, (fd) => writeAll(fd, Buffer.from(text))),
   };
 
   /** Gives a process its working directory, and descriptors for its standard streams. */
@@ -525,31 +487,22 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
     operation,
     fail,
     connect,
-    /**
-     * Rebuilds the disk by replaying its records. After a power failure, each file loses some of its last unsynced
-     * writes.
-     *
-     * @returns whether there was a power failure
-     */
+    /** Starts an fsync that either fails at once, or calls `then` in a later step. */
+    syncLater(fd: number, then: () => void): void {
+      const begun = beginSync(opened(fd, "fsync"), "fsync");
+      after(duration(), () => sync(begun, then));
+    },
+    /** Rebuilds the disk by replaying its records, and returns whether there was a power failure. */
     mount(records: readonly DiskRecord[], hostBoots: number) {
       const lostPower = (records.findLast((op) => op.op === "boot")?.hostBoots ?? hostBoots) < hostBoots;
-      const settled = records.findLastIndex(({ op }) => op === "settled");
-      const synced = new Map<number, number>();
-      const torn = new Set<number>();
-      const dropped: number[] = [];
-      for (const [k, op] of records.entries()) if (op.op === "sync") synced.set(op.node, k);
       apply({ op: "node", node: ROOT, type: S_IFDIR });
       inode(ROOT).origin = "";
-      for (const [k, op] of records.entries()) {
-        const mayBeLost =
-          lostPower && (op.op === "write" || op.op === "size") && k > Math.max(synced.get(op.node) ?? -1, settled);
-        if (mayBeLost && (torn.has(op.node) || random() < 0.5)) {
-          torn.add(op.node);
-          dropped.push(k);
-        } else apply(op);
+      for (const op of records) {
+        apply(op);
+        serial = Math.max(serial, op.serial ?? 0);
       }
-      if (lostPower) record({ op: "settled", dropped }, true);
-      record({ op: "boot", hostBoots });
+      // After a power failure, the start waits for the recovery of the file system.
+      record({ op: "boot", hostBoots }, lostPower);
       for (const name of ["app", "data", "tmp"])
         if (!inode(ROOT).entries!.get(name)) change({ op: "entry", directory: ROOT, name, node: make(S_IFDIR) });
       return lostPower;

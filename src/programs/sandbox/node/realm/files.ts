@@ -116,7 +116,8 @@ export function createFiles(host: Host, { binding, operation, fail }: Disk, { un
 
   const writeFile = (path: Path, flags: number, mode: number, data: Uint8Array) =>
     withFile(path, flags, mode, async (fd) => {
-      await binding.writeBuffer(fd, data, 0, data.byteLength, null, PROMISE);
+      for (let done = 0; done < data.byteLength; )
+        done += await binding.writeBuffer(fd, data, done, data.byteLength - done, null, PROMISE);
     });
 
   /** Opens a directory for reading. The first read returns all entries, as alternating names and types. */

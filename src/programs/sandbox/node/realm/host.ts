@@ -3,6 +3,7 @@ import type { CodeModule, LoadedModule } from "../modules/program.ts";
 import type { ShippedFile } from "../modules/project.ts";
 import type { RequestKind } from "../modules/resolver.ts";
 import type { HOST_SERVICES } from "../platform.ts";
+import type { DiskMonitor } from "./disk-records.ts";
 
 export type Callback = (...args: unknown[]) => unknown;
 export type Members = Record<string, unknown>;
@@ -36,6 +37,7 @@ export type Host = typeof HOST_SERVICES & {
   readonly main: string;
   readonly args: readonly string[];
   readonly port: number | undefined;
+  readonly diskMonitor: DiskMonitor;
   shippedFile(path: string): ShippedFile | undefined;
   /**
    * Resolves the import specifier `request` in the module `from` to the path of a module, or returns null if there is

@@ -2,7 +2,8 @@ import type { Effect, MachineTypes } from "../../../../../models/kernel/index.ts
 import type { HttpAnswer, HttpHeaders, HttpRequest } from "../http.ts";
 import { createBindings } from "./bindings.ts";
 import { installClock } from "./clock.ts";
-import { createDisk, type DiskRecord } from "./disk.ts";
+import { createDisk } from "./disk.ts";
+import type { DiskRecord } from "./disk-records.ts";
 import { createDns } from "./dns.ts";
 import { isHousekeeping, trackDurations } from "./durations.ts";
 import { createFiles } from "./files.ts";
@@ -180,7 +181,8 @@ export function createKernel(host: Host) {
     trailing.push({ kind: "persist", record, sync: true });
     trailing.push({ kind: "send", to: id, message: { kind: "durable", serial } });
   }
-  const disk = createDisk(host, { errors: requireModule("internal/errors"), clock, random, after, record, sync }, gaps);
+  const errors = requireModule("internal/errors");
+  const disk = createDisk(host, { errors, clock, random, after, record, sync, monitor: host.diskMonitor }, gaps);
   const files = createFiles(host, disk, gaps);
   Object.assign(binding.bindings, { fs: Object.assign(disk.binding, files.fs), fs_dir: files.directories });
 

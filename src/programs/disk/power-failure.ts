@@ -1,0 +1,183 @@
+/** Draws the state in which a power failure leaves a program's disk. `docs/reference/disk.md` lists the rules. */
+import { joinNames } from "../../engine/narration/text.ts";
+import type { DiskRecord } from "../sandbox/node/realm/disk-records.ts";
+import {
+  blockOf,
+  type Change,
+  Durability,
+  type FileSystem,
+  isChange,
+  SECTOR_BYTES,
+  splitWrite,
+  subjectsOf,
+  type Write,
+} from "./durability.ts";
+import { FileTree } from "./file-tree.ts";
+
+interface PowerFailure {
+  readonly fileSystem: FileSystem;
+  /** The unit in which data is lost: single sectors, whole writes, or only the last writes of each file. */
+  readonly loses: "sectors" | "writes" | "lastWrites";
+  random(this: void): number;
+}
+
+/** A change that has not reached the disk. For a write, `sectors` has the lost parts. */
+interface Loss {
+  readonly change: Change;
+  readonly sectors: Write[];
+  readonly isAfterFailedSync: boolean;
+}
+
+/** Says for one item after the other whether it is lost. */
+type LossPattern = () => boolean;
+
+/**
+ * Returns the records that are left after a power failure, and whether it has lost writes whose fsync had failed.
+ *
+ * @param records all records of the disk, without those of unfinished fsyncs
+ */
+export function losePower(records: readonly DiskRecord[], failure: PowerFailure) {
+  const settled = records.slice(0, records.findLastIndex(({ op }) => op === "settled") + 1);
+  const { kept, losses } = new Writeback(settled, records.slice(settled.length), failure);
+  const tree = new FileTree(records);
+  kept.push({ op: "settled", cause: "power failure", losses: describeLosses(losses, tree) });
+  return { records: kept, isDamaged: losses.some(({ isAfterFailedSync }) => isAfterFailedSync) };
+}
+
+/** Divides the records in the page cache into those that have reached the disk and those that have not. */
+class Writeback {
+  readonly kept: DiskRecord[];
+  readonly losses: Loss[] = [];
+  readonly #failure: PowerFailure;
+  readonly #durability: Durability;
+  readonly #tree: FileTree;
+  readonly #metadataPattern: LossPattern;
+  readonly #dataPatterns = new Map<number, LossPattern>();
+  /** The sectors, names and sizes that have missed a change, and therefore miss all later ones. */
+  readonly #stale = new Set<string>();
+  /** The offsets at which files have missed a truncation. Later data behind them was in other blocks. */
+  readonly #limits = new Map<number, number>();
+  #hasJournalEnded = false;
+
+  constructor(settled: readonly DiskRecord[], cached: readonly DiskRecord[], failure: PowerFailure) {
+    const { fileSystem, loses, random } = failure;
+    this.kept = [...settled];
+    this.#tree = new FileTree(settled);
+    this.#failure = failure;
+    this.#durability = new Durability(cached, fileSystem);
+    const unsynced = new Set(cached.filter(isChange).filter((change) => !this.#durability.isDurable(change)));
+    const units = new Map<number, number>();
+    let metadata = 0;
+    for (const change of unsynced)
+      if (change.op === "write") units.set(change.node, (units.get(change.node) ?? 0) + this.#unitsOf(change).length);
+      else metadata++;
+    this.#metadataPattern = random() < 0.4 ? () => false : drawPattern(metadata, fileSystem === "journaling", random);
+    for (const [node, count] of units) this.#dataPatterns.set(node, drawPattern(count, loses === "lastWrites", random));
+    for (const record of cached)
+      if (!isChange(record) || !unsynced.has(record)) this.#keep(record);
+      else if (record.op === "write") this.#writeData(record);
+      else this.#writeMetadata(record);
+  }
+
+  #keep(record: DiskRecord): void {
+    this.kept.push(record);
+    this.#tree.apply(record);
+  }
+
+  /** Returns the groups of sectors that are kept or lost together. */
+  #unitsOf(write: Write): readonly (readonly Write[])[] {
+    const sectors = splitWrite(write, SECTOR_BYTES);
+    const isDivided = this.#failure.loses === "sectors" || this.#durability.isAbandoned(write);
+    return isDivided ? sectors.map((sector) => [sector]) : [sectors];
+  }
+
+  #writeMetadata(change: Change): void {
+    const subjects = subjectsOf(change);
+    if (!this.#metadataPattern() && !subjects.some((subject) => this.#stale.has(subject)))
+      return void this.#keep(change);
+    this.#hasJournalEnded = this.#failure.fileSystem === "journaling";
+    for (const subject of subjects) this.#stale.add(subject);
+    if (change.op === "size") this.#limits.set(change.node, Math.min(change.size, this.#limitOf(change.node)));
+    this.losses.push({ change, sectors: [], isAfterFailedSync: false });
+  }
+
+  /** The offset up to which a file can take data. A file grows only through the journal. */
+  #limitOf(node: number): number {
+    const limit = this.#limits.get(node) ?? Number.POSITIVE_INFINITY;
+    return this.#hasJournalEnded ? Math.min(limit, this.#tree.sizeOf(node)) : limit;
+  }
+
+  #writeData(write: Write): void {
+    const { node } = write;
+    const isAfterFailedSync = this.#durability.isAbandoned(write);
+    const isBlocked = (sector: Write) =>
+      this.#stale.has(blockOf(sector, SECTOR_BYTES)) || endOf(sector) > this.#limitOf(node);
+    const [kept, lost]: [Write[], Write[]] = [[], []];
+    for (const unit of this.#unitsOf(write)) {
+      const isMissed = this.#dataPatterns.get(node)!() || unit.some(isBlocked);
+      const isLost = isMissed && !this.#durability.isRewritten(unit[0]!);
+      for (const sector of unit) (isLost ? lost : kept).push(sector);
+    }
+    for (const part of joinAdjacent(kept)) this.#keep(part);
+    if (lost.length === 0) return;
+    for (const sector of lost) this.#stale.add(blockOf(sector, SECTOR_BYTES));
+    this.losses.push({ change: write, sectors: lost, isAfterFailedSync });
+    // POSIX lets the new size of a file reach the disk without the data.
+    const { fileSystem, random } = this.#failure;
+    if (fileSystem === "posix" && endOf(write) > this.#tree.sizeOf(node) && !this.#limits.has(node) && random() < 0.5)
+      this.#keep({ op: "size", node, size: endOf(write) });
+  }
+}
+
+/**
+ * Draws which of `count` items are lost: the last ones, all, one, or each by chance. Chance alone would almost never
+ * leave a long file with a single defect.
+ */
+function drawPattern(count: number, isInOrder: boolean, random: () => number): LossPattern {
+  const [shape, position] = [random(), random()];
+  let next = 0;
+  if (shape < 0.15) return () => true;
+  if (shape < 0.45 || isInOrder) return () => next++ >= Math.floor(position * (count + 1));
+  return shape < 0.8 ? () => next++ === Math.floor(position * count) : () => random() < 0.5;
+}
+
+const endOf = ({ at, text }: Write) => at + text.length;
+
+function joinAdjacent(writes: readonly Write[]): readonly Write[] {
+  const joined: Write[] = [];
+  for (const write of writes) {
+    const last = joined.at(-1);
+    if (last === undefined || endOf(last) !== write.at) joined.push(write);
+    else joined[joined.length - 1] = { ...last, text: last.text + write.text };
+  }
+  return joined;
+}
+
+/** Describes the losses, with one text for all writes of a line to a file. */
+function describeLosses(losses: readonly Loss[], tree: FileTree): readonly string[] {
+  const sectorsByText = new Map<string, Write[][]>();
+  for (const { change, sectors, isAfterFailedSync } of losses) {
+    const origin = change.line === undefined ? "" : `, ${change.op === "write" ? "written" : "made"} at ${change.line}`;
+    const text = `${describeChange(change, tree)}${origin}${isAfterFailedSync ? ", whose fsync had failed" : ""}`;
+    if (!sectorsByText.has(text)) sectorsByText.set(text, []);
+    sectorsByText.get(text)!.push(sectors);
+  }
+  return [...sectorsByText].map(([text, sectors]) => {
+    const ranges = new Set(joinAdjacent(sectors.flat()).map((part) => `${part.at} to ${endOf(part) - 1}`));
+    return ranges.size === 0 ? text : `bytes ${joinNames([...ranges], 4)} of ${text}`;
+  });
+}
+
+function describeChange(change: Change, tree: FileTree): string {
+  switch (change.op) {
+    case "write":
+      return tree.pathOf(change.node);
+    case "size":
+      return `the truncation of ${tree.pathOf(change.node)}`;
+    case "time":
+      return `the new modification time of ${tree.pathOf(change.node)}`;
+    case "entry":
+      if (change.from !== undefined) return `the rename of ${tree.pathAt(change.from)} to ${tree.pathAt(change)}`;
+      return `the ${change.node === null ? "removal" : "creation"} of ${tree.pathAt(change)}`;
+  }
+}

@@ -1,0 +1,142 @@
+import type { DiskRecord, Place } from "./disk-records.ts";
+import type { Gaps } from "./gaps.ts";
+import type { Host } from "./host.ts";
+
+export const ROOT = 0;
+
+export interface Inode {
+  i: number;
+  readonly type: number;
+  /** The target of a symbolic link. */
+  readonly to?: string | undefined;
+  /**
+   * For a directory, the entries that the program has changed, as inode numbers by name. A null value means that the
+   * program removed an entry that came with it. The field is null if this is not a directory.
+   */
+  readonly entries: Map<string, number | null> | null;
+  /**
+   * The path of this inode among the files that came with the program. A directory also contains the entries of the
+   * directory at that path.
+   */
+  origin?: string;
+  /**
+   * The parent directory and name of a project file that the program has not changed yet. The first change copies the
+   * file to the simulated disk (copy-on-write), and clears this field. Only after that does the file have disk records.
+   */
+  place?: { readonly parent: Inode; readonly name: string } | undefined;
+  data: Buffer;
+  size: number;
+  links: number;
+  atMs: number;
+}
+
+export type DiskHost = Pick<Host, "uv" | "shippedFile"> & { readonly constants: Pick<Host["constants"], "fs"> };
+
+/** Creates the files and directories of a disk as the page cache has them. Only `apply` changes them. */
+export function createInodes(host: DiskHost, gaps: Pick<Gaps, "unsupported">) {
+  const { S_IFDIR, S_IFREG } = host.constants.fs;
+  const nodes = new Map<number | undefined, Inode>();
+  const shipped = new Map<string, Inode | undefined>();
+  let hasFiles = false;
+  let nextNode = 1;
+  // A record of an earlier start may name a file that the project no longer has.
+  const inode = (i?: number | null) =>
+    nodes.get(i ?? undefined) ?? gaps.unsupported("a project that changes during a run");
+
+  /**
+   * Returns the inode for an entry of `parent` that came with the program, or undefined if there is none. Such files
+   * are on the disk of every host.
+   */
+  function shippedChild(parent: Inode, name: string): Inode | undefined {
+    if (parent.origin === undefined) return undefined;
+    const origin = `${parent.origin}/${name}`;
+    if (!shipped.has(origin)) {
+      const file = host.shippedFile(origin);
+      const common = {
+        i: 1e9 + shipped.size,
+        origin,
+        place: { parent, name },
+        data: Buffer.alloc(0),
+        links: 1,
+        atMs: 0,
+      };
+      const ofKind =
+        file?.kind === "file"
+          ? { type: S_IFREG, size: file.size, entries: null }
+          : { type: S_IFDIR, size: 0, entries: new Map() };
+      shipped.set(origin, file && { ...common, ...ofKind });
+    }
+    return shipped.get(origin);
+  }
+  function childOf(parent: Inode, name: string): Inode | undefined {
+    const i = parent.entries!.get(name);
+    return i === undefined ? shippedChild(parent, name) : nodes.get(i ?? undefined);
+  }
+  function namesIn(directory: Inode): string[] {
+    const below = directory.origin === undefined ? undefined : host.shippedFile(directory.origin || "/");
+    const names = new Set([...directory.entries!.keys(), ...(below?.kind === "folder" ? below.list() : [])]);
+    return [...names].filter((name) => directory.entries!.get(name) !== null).sort();
+  }
+  /**
+   * Returns the content of a file. The caller must not modify it, because all processes share the bytes of a file that
+   * came with the program.
+   */
+  function contentOf(node: Inode): Buffer {
+    const file = node.place === undefined ? undefined : host.shippedFile(node.origin!);
+    return (file?.kind === "file" ? file.read() : node.data).subarray(0, node.size);
+  }
+
+  const resize = (node: Inode, size: number) => {
+    if (size > node.data.length) {
+      const grown = Buffer.alloc(Math.max(size, node.data.length * 2));
+      node.data.copy(grown, 0, 0, node.size);
+      node.data = grown;
+    }
+    if (size < node.size) node.data.fill(0, size, node.size);
+    node.size = size;
+  };
+  function setEntry({ directory, name }: Place, node: number | null, atMs: number | undefined) {
+    const parent = inode(directory);
+    const before = childOf(parent, name);
+    if (node !== null) inode(node).links++;
+    if (before !== undefined) before.links--;
+    parent.entries!.set(name, node);
+    if (directory === ROOT && node !== null && (name === "app" || before?.origin === `/${name}`))
+      inode(node).origin ??= `/${name}`;
+    parent.atMs = atMs ?? parent.atMs;
+  }
+  function apply(change: DiskRecord) {
+    if (change.op === "node") {
+      const { node: i, type, to, atMs = 0 } = change;
+      const entries = type === S_IFDIR ? new Map<string, number | null>() : null;
+      nodes.set(i, { i, type, to, data: Buffer.alloc(0), size: 0, entries, links: 0, atMs });
+      nextNode = Math.max(nextNode, i + 1);
+      hasFiles ||= type === S_IFREG;
+    } else if (change.op === "copy") {
+      const parent = inode(change.directory);
+      const node = shippedChild(parent, change.name) ?? inode(null);
+      const data = Buffer.from(contentOf(node));
+      nodes.set(change.node, Object.assign(node, { i: change.node, data, size: data.length, place: undefined }));
+      parent.entries!.set(change.name, node.i);
+      nextNode = Math.max(nextNode, node.i + 1);
+      hasFiles = true;
+    } else if (change.op === "entry") {
+      setEntry(change, change.node, change.atMs);
+      if (change.from !== undefined) setEntry(change.from, null, change.atMs);
+    } else if (change.op === "write" || change.op === "size" || change.op === "time") {
+      const node = inode(change.node);
+      node.atMs = change.atMs ?? node.atMs;
+      if (change.op === "size") resize(node, change.size);
+      if (change.op !== "write") return;
+      resize(node, Math.max(node.size, change.at + change.text.length));
+      node.data.write(change.text, change.at, "latin1");
+    } else if (change.op === "flip") inode(change.node).data[change.at] ^= change.mask;
+  }
+
+  return {
+    ...{ inode, childOf, namesIn, contentOf, apply },
+    nextNode: () => nextNode,
+    /** Whether the program has changed any file. */
+    hasFiles: () => hasFiles,
+  };
+}
