@@ -95,7 +95,7 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
       if (!this.#files.has(id)) this.#files.set(id, new FileNarrator(id));
       diskStateOf(process.config).isNarrated = true;
     }
-    const files = this.#files.get(id)?.start(process.durable as readonly DiskRecord[]) ?? [];
+    const files = this.#files.get(id)?.start(process.recovered as readonly DiskRecord[]) ?? [];
     return [
       ...files,
       ...this.#codeRunBy(id),

@@ -28,6 +28,8 @@ export class Disk<T extends MachineTypes> {
   readonly #profile: DiskProfile;
   #key: StreamKey;
   #unsynced: T["record"][] = [];
+  /** The content with the first `count` unsynced records, which ended processes have left in the page cache. */
+  #inherited: { readonly content: T["durable"]; readonly count: number } | null = null;
   #syncs = 0;
   #crashes = 0;
 
@@ -63,10 +65,37 @@ export class Disk<T extends MachineTypes> {
   /** Makes all written records durable. */
   sync(): void {
     const unsynced = this.#unsynced;
-    for (let i = 0; i < unsynced.length; i++) this.durable = this.#format.write(this.durable, unsynced[i]!);
+    this.durable = this.#withAllRecords();
+    this.#inherited = null;
     // Empty the array by popping. Setting its length is slow in V8, and would free the capacity that the next write
     // needs.
     while (unsynced.length > 0) unsynced.pop();
+  }
+
+  /** Handles the end of the process on a host that stays up. Its unsynced records stay in the page cache. */
+  close(): void {
+    // The sync of the next start can happen now. A power failure before that start would leave the same contents as one
+    // in place of this exit.
+    if (this.#format.syncsAtBoot === true) this.sync();
+    else if (this.#unsynced.length > 0)
+      this.#inherited = { content: this.#withAllRecords(), count: this.#unsynced.length };
+  }
+
+  /** The durable content, with the records that ended processes have left in the page cache. A start reads it. */
+  get recovered(): T["durable"] {
+    return this.#inherited === null ? this.durable : this.#inherited.content;
+  }
+
+  /** The number of unsynced records that ended processes have left in the page cache. */
+  get inheritedRecords(): number {
+    return this.#inherited?.count ?? 0;
+  }
+
+  #withAllRecords(): T["durable"] {
+    const unsynced = this.#unsynced;
+    let content = this.recovered;
+    for (let i = this.inheritedRecords; i < unsynced.length; i++) content = this.#format.write(content, unsynced[i]!);
+    return content;
   }
 
   /**
@@ -74,6 +103,7 @@ export class Disk<T extends MachineTypes> {
    * record survive too. With `byFile`, each file has its own prefix.
    */
   losePower(torn: boolean, byFile = false): void {
+    this.#inherited = null;
     if (byFile && this.#losePowerByFile()) return;
     const unsynced = this.#unsynced;
     const crash = this.#crashes++;
@@ -90,7 +120,7 @@ export class Disk<T extends MachineTypes> {
 
   /** The content with all unsynced records. */
   get cached(): T["durable"] {
-    return this.#unsynced.reduce((content, record) => this.#format.write(content, record), this.durable);
+    return this.#withAllRecords();
   }
 
   /** Replaces the durable content, and empties the page cache. */
@@ -110,6 +140,7 @@ export class Disk<T extends MachineTypes> {
   keepPieces(count: number): void {
     this.durable = withPieces(this.#format, this.durable, this.#unsynced, count);
     this.#unsynced = [];
+    this.#inherited = null;
   }
 
   /** Copies the state of another disk. */
@@ -117,6 +148,7 @@ export class Disk<T extends MachineTypes> {
     const { durable, full, stoppedProcess, slowUs, hung, hangsIn } = other;
     Object.assign(this, { durable, full, stoppedProcess, slowUs, hung, hangsIn });
     this.#unsynced = [...other.#unsynced];
+    this.#inherited = other.#inherited;
     this.#key = other.#key;
     this.#syncs = other.#syncs;
     this.#crashes = other.#crashes;
