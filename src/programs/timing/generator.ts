@@ -14,6 +14,7 @@ import {
   withGoroutinePauses,
   withLongFault,
 } from "./aimed-faults.ts";
+import { canAffect, withFileFaults } from "./file-faults.ts";
 import { TimingObserver } from "./observer.ts";
 import { type GivenPhases, type LongRun, planTime } from "./plan.ts";
 
@@ -43,12 +44,14 @@ function remarkOnUnseen({ chaosMs }: GivenPhases): string {
  * that length have had their effect.
  *
  * @param jobs the processes that run the setup programs
+ * @param builtIn seatrial's own databases, at whose file calls no fault is aimed
  * @param goHosts the processes that run Go programs
  */
 export function programRuns(
   given: GivenPhases,
   deployment: Pick<FaultScope, "deployed" | "graceMs">,
   jobs: readonly ProcessId[],
+  builtIn: readonly ProcessId[],
   goHosts: readonly ProcessId[],
 ): RunGenerator<ProgramTypes> {
   const observer = new TimingObserver(jobs);
@@ -61,7 +64,10 @@ export function programRuns(
       const plan = planTime(timing, profile.chaosMsMax, given);
       remarks = [...plan.remarks, ...(basic.kinds.length > 0 ? [remarkOnUnseen(given)] : [])];
       const ofConnections = basic.kinds.filter((kind) => CONNECTION_FAULTS.includes(kind));
-      const kinds = basic.kinds.filter((kind) => !ofConnections.includes(kind));
+      const kinds = basic.kinds.filter(
+        (kind) => !ofConnections.includes(kind) && canAffect(kind, basic, observer.fileCalls),
+      );
+      const fileCalls = observer.fileCalls.filter(({ process }) => !builtIn.includes(process));
       const scope = { ...basic, ...deployment, kinds, habits: withTimers(basic.habits, plan.shortMs) };
       const pausable = goHosts.filter((id) => scope.ids.includes(id));
       const spread = runNumber === undefined ? undefined : ((runNumber + 1) * GOLDEN_RATIO) % 1;
@@ -83,6 +89,7 @@ export function programRuns(
           };
           const all = more()
             .chain((changed) => withBroken(changed, phases.chaosMs))
+            .chain((changed) => withFileFaults(changed, scope, fileCalls, phases.chaosMs))
             .chain((changed) => withGoroutinePauses(changed, scope, pausable, phases.chaosMs));
           return fc
             .noBias(fc.tuple(all, fc.boolean(), fc.nat(PARTS - 1), fc.boolean()))
