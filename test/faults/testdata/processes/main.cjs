@@ -1,3 +1,4 @@
+// @ts-nocheck
 // Each mode has a bug if BUG is set. main.go has the same modes, and describes them.
 const fs = require("node:fs");
 

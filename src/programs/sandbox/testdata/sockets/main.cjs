@@ -1,3 +1,4 @@
+// @ts-nocheck
 // Makes socket calls on request: see ../../sockets.e2e.test.ts.
 const { once } = require("node:events");
 const net = require("node:net");
