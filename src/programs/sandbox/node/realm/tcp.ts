@@ -50,6 +50,18 @@ interface Request {
   oncomplete(status: number, ...more: unknown[]): void;
 }
 
+/** The state of one end's two streams of bytes. A program that logs a socket does not print it. */
+class StreamState {
+  readonly flow = new FlowControl();
+  /** The rest of a write that waits for room. Node begins no other write before this one completes. */
+  blocked: { readonly request: Request; readonly bytes: Buffer } | null = null;
+  hasPeerEnded = false;
+  /** Whether a close resets the connection: `SO_LINGER` is 0, or the program has not accepted the connection. */
+  isAbortive = false;
+  /** The error of a reset, until a read or a write has returned it. */
+  error = 0;
+}
+
 /**
  * Creates the simulated TCP, which serves programs in any language. Its interface is that of Node's binding, so Node's
  * own `net` and `http` run on top of it. It needs no acknowledgements or timers, because the simulator delivers
@@ -152,14 +164,7 @@ export function createTcp(
      */
     isWaiting = false;
     isServer: boolean;
-    readonly #flow = new FlowControl();
-    /** The rest of a write that waits for room. Node begins no other write before this one completes. */
-    #blocked: { readonly request: Request; readonly bytes: Buffer } | null = null;
-    #hasPeerEnded = false;
-    /** Whether a close resets the connection: `SO_LINGER` is 0, or the program has not accepted the connection. */
-    #isAbortive = false;
-    /** The error of a reset, until a read or a write has returned it. */
-    #error = 0;
+    declare readonly stream: StreamState;
     // Set when it connects or is accepted.
     declare connection: string;
     declare side: Side;
@@ -173,6 +178,7 @@ export function createTcp(
 
     constructor(type: number) {
       super();
+      Object.defineProperty(this, "stream", { value: new StreamState() });
       this.isServer = type === 1;
     }
     get key() {
@@ -180,28 +186,28 @@ export function createTcp(
     }
     /** Whether the connection was reset, or has ended in both directions. */
     get isDisconnected() {
-      return this.hasEnded && this.#hasPeerEnded;
+      return this.hasEnded && this.stream.hasPeerEnded;
     }
     setAbortive(isAbortive: boolean) {
-      this.#isAbortive = isAbortive;
+      this.stream.isAbortive = isAbortive;
     }
     get resetsAtClose() {
-      return this.#isAbortive || this.arrived.some((bytes) => bytes !== null);
+      return this.stream.isAbortive || this.arrived.some((bytes) => bytes !== null);
     }
-    get #hasFlowControl() {
+    get hasFlowControl() {
       return this.peer === id || socketPeers?.programs.includes(this.peer) === true;
     }
     /** The number of bytes that a write can take without blocking. A write that fails never blocks. */
     get room() {
-      return this.#hasFlowControl && !this.hasEnded ? this.#flow.room : Number.POSITIVE_INFINITY;
+      return this.hasFlowControl && !this.hasEnded ? this.stream.flow.room : Number.POSITIVE_INFINITY;
     }
     get writeQueueSize() {
-      return this.#blocked?.bytes.length ?? 0;
+      return this.stream.blocked?.bytes.length ?? 0;
     }
     /** Returns the error of a reset, or 0. As on Linux, only one call gets that error. */
     takeError() {
-      const error = this.#error;
-      this.#error = 0;
+      const error = this.stream.error;
+      this.stream.error = 0;
       return error;
     }
 
@@ -263,27 +269,27 @@ export function createTcp(
     write(request: Request, bytes: Buffer) {
       if (this.hasEnded) return this.takeError() || UV.UV_EPIPE;
       this.bytesWritten += bytes.length;
-      this.#writeSome(request, bytes);
+      this.writeSome(request, bytes);
       streamBaseState[BYTES_WRITTEN] = bytes.length;
-      streamBaseState[LAST_WRITE_WAS_ASYNC] = Number(this.#blocked !== null);
+      streamBaseState[LAST_WRITE_WAS_ASYNC] = Number(this.stream.blocked !== null);
       return 0;
     }
-    #writeSome(request: Request, bytes: Buffer) {
+    writeSome(request: Request, bytes: Buffer) {
       const count = Math.min(bytes.length, this.room);
-      this.#flow.room -= count;
+      this.stream.flow.room -= count;
       if (count > 0) this.push({ kind: "data", text: bytes.toString("latin1", 0, count) });
-      this.#blocked = count < bytes.length ? { request, bytes: bytes.subarray(count) } : null;
+      this.stream.blocked = count < bytes.length ? { request, bytes: bytes.subarray(count) } : null;
     }
     addRoom(bytes: number) {
-      this.#flow.room += bytes;
-      const blocked = this.#blocked;
+      this.stream.flow.room += bytes;
+      const blocked = this.stream.blocked;
       if (blocked === null) return;
-      this.#writeSome(blocked.request, blocked.bytes);
-      if (this.#blocked === null) blocked.request.oncomplete(0);
+      this.writeSome(blocked.request, blocked.bytes);
+      if (this.stream.blocked === null) blocked.request.oncomplete(0);
     }
-    #failBlockedWrite(code: number) {
-      const { request } = this.#blocked!;
-      this.#blocked = null;
+    failBlockedWrite(code: number) {
+      const { request } = this.stream.blocked!;
+      this.stream.blocked = null;
       later(() => request.oncomplete(code));
     }
     writeBuffer(request: Request, bytes: Buffer) {
@@ -325,7 +331,7 @@ export function createTcp(
     // ---- Closing
 
     close(done?: () => void) {
-      if (this.#blocked !== null) this.#failBlockedWrite(UV.UV_ECANCELED);
+      if (this.stream.blocked !== null) this.failBlockedWrite(UV.UV_ECANCELED);
       if (listening.get(this.port) === this) listening.delete(this.port);
       else if (this.connection !== undefined && !this.isClosed) {
         // Data that nobody will read makes the kernel reset the connection (RFC 2525, 2.17).
@@ -360,8 +366,8 @@ export function createTcp(
       return 0;
     }
     take(bytes: Buffer | null) {
-      if (this.#hasPeerEnded) return;
-      this.#hasPeerEnded = bytes === null;
+      if (this.stream.hasPeerEnded) return;
+      this.stream.hasPeerEnded = bytes === null;
       this.isWaiting = false;
       usedUs.set(this, nowUs());
       this.arrived.push(bytes);
@@ -383,8 +389,8 @@ export function createTcp(
     }
     /** Counts bytes that the program has read, which makes room for the peer's writes. */
     countRead(count: number) {
-      const bytes = this.#flow.countRead(count);
-      if (bytes > 0 && this.#hasFlowControl && !this.#hasPeerEnded && !halfOpen.has(this))
+      const bytes = this.stream.flow.countRead(count);
+      if (bytes > 0 && this.hasFlowControl && !this.stream.hasPeerEnded && !halfOpen.has(this))
         send(this.peer, { kind: "window", bytes, connection: this.connection, side: other(this.side) });
     }
     /** Makes the socket read into the given buffer. This implements the `onread` option of a socket. */
@@ -421,9 +427,9 @@ export function createTcp(
       this.connecting = null;
       if (request) return request.oncomplete(code, this, request, false, false);
       // The data that has arrived stays readable. After a clean end, only writes notice a reset.
-      if (!this.#hasPeerEnded) this.#error = UV.UV_ECONNRESET;
+      if (!this.stream.hasPeerEnded) this.stream.error = UV.UV_ECONNRESET;
       this.take(null);
-      if (this.#blocked !== null) this.#failBlockedWrite(this.takeError() || UV.UV_EPIPE);
+      if (this.stream.blocked !== null) this.failBlockedWrite(this.takeError() || UV.UV_EPIPE);
     }
   }
 
