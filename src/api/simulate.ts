@@ -84,6 +84,10 @@ const SystemSchema = Schema.Struct({
    * representable in microseconds.
    */
   calendarStartMs: Schema.optionalKey(integer(0, 4_000_000_000_000)),
+  /** Whether a restarted program gets another process ID, as under a supervisor. In a container, it keeps its ID. */
+  newProcessIds: Schema.optionalKey(Schema.Boolean),
+  /** Whether a program goes on during an asynchronous fsync, even if no fault delays its disk. */
+  concurrentSyncs: Schema.optionalKey(Schema.Boolean),
 });
 
 type SimulationScenario = Scenario<typeof SystemSchema.Type, ClientRequest>;
@@ -145,13 +149,15 @@ export interface SuiteDefinition<T extends MachineTypes> extends Omit<Simulation
    * Returns the config of a process, given the scenario's seed and, for a service with several implementations, the
    * name of the one that the scenario uses (`engine`).
    */
-  configOf(id: ProcessId, seed: number, engine?: string): T["config"];
+  configOf(id: ProcessId, seed: number, engine?: string, newProcessIds?: boolean): T["config"];
   /** Overrides the simulator's defaults. */
   readonly system?: Partial<System<T>>;
   /** Creates the supervisor of a run, which starts and restarts its processes. Called once per run. */
   supervision?(): Supervision<T>;
   readonly generator?: RunGenerator<T>;
-  readonly more?: Partial<Pick<SimulationSuite<T>, "probe" | "narrator" | "binaries" | "exploration" | "bounds">>;
+  readonly more?: Partial<
+    Pick<SimulationSuite<T>, "probe" | "excuse" | "narrator" | "binaries" | "exploration" | "bounds">
+  >;
   readonly walks?: Omit<Walks<ClientRequest>, "runEvents" | "arbitrary">;
 }
 
@@ -169,8 +175,14 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
   });
   const { engines = {}, calendarStartMs } = simulation;
   const recorded = Object.keys(engines).length > 0 && { engines };
-  const scenarioWith = (parts: object): SimulationScenario => {
-    const system = { ...recorded, ...(calendarStartMs !== undefined && { calendarStartMs }) };
+  const scenarioWith = ({
+    system: drawn,
+    ...parts
+  }: {
+    readonly system?: object;
+    readonly workload?: unknown;
+  }): SimulationScenario => {
+    const system = { ...recorded, ...(calendarStartMs !== undefined && { calendarStartMs }), ...drawn };
     const defaults = { suite: id, phases: { chaosMs, settleMs }, system };
     return decode(schema, { ...defaults, ...parts }, `a scenario of ${name}`) as SimulationScenario;
   };
@@ -201,7 +213,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       const faultFreeRun =
         faultTargets === undefined ? observed : { ...observed, points: faultPointsIn(observed.points, faultTargets) };
       const scope = { ids: faultTargets ?? ids, asked, roles, kinds, habits: faultFreeRun };
-      const runs = generator?.arbitrary(profile, scope, (within) => workload.arbitrary(within));
+      const runs = generator?.arbitrary(profile, scope, (within) => workload.arbitrary(within), campaign?.run);
       if (runs !== undefined) return runs.map(scenarioWith);
       const ordinary = (within: Profile) =>
         withWriteFaults(requestsAndFaults(within, scope, workload.arbitrary(within)).map(scenarioWith), scope);
@@ -219,9 +231,10 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
         id: process,
         host: process,
         machine,
-        config: simulation.configOf(process, seed, system?.engines?.[process]),
+        config: simulation.configOf(process, seed, system?.engines?.[process], system?.newProcessIds),
       })),
       calendarStartUs: (system?.calendarStartMs ?? 0) * 1000,
+      ...(system?.concurrentSyncs === true && { concurrentSyncs: true }),
       connected: () => simulation.connected === true,
       ...PLAIN_DATA,
       resolve: simulation.raft === undefined ? () => null : raftResolver(simulation.raft),
@@ -242,6 +255,10 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
     *simplify(scenario) {
       const { phases } = scenario;
       if (phases.observeMs) yield { ...scenario, phases: { ...phases, observeMs: 0 } };
+      for (const name of ["newProcessIds", "concurrentSyncs"] as const) {
+        const { [name]: isSet, ...system } = scenario.system;
+        if (isSet) yield { ...scenario, system };
+      }
       yield* workload.simplify?.(scenario) ?? [];
     },
     simplifyOperation: (operation) => (workload.simplifyOperation?.(operation) ?? []) as Iterable<ClientRequest>,

@@ -1,8 +1,8 @@
-/** Describes the TCP connections of a program to the faults that break one of them. */
+/** Describes the TCP connections of a program to the faults that break one of them, and to its peers when it ends. */
 import type { Micros } from "../../models/kernel/index.ts";
-import type { OpenConnection, ProcessView } from "../engine/simulator/system.ts";
+import type { OpenConnection, ProcessView, System } from "../engine/simulator/system.ts";
 import { type ProgramTypes, realmOfState } from "./sandbox/node/machine.ts";
-import type { Breakage } from "./sandbox/node/realm/tcp.ts";
+import type { Breakage, Gone } from "./sandbox/node/realm/tcp.ts";
 
 /** How long a connection must have had no traffic to count as idle. Real timeouts are longer than most runs. */
 const IDLE_US = 500_000;
@@ -22,4 +22,19 @@ export function connectionsOf(
       ...(isIdleClient && { halfOpen: { begin: own("silent"), end: own("answers") } }),
     };
   });
+}
+
+/** Closes the connections of a killed program as Linux does: only unread data causes a reset (RFC 2525, 2.17). */
+export const closeConnections: NonNullable<System<ProgramTypes>["reset"]> = (_ended, told, last): Gone => {
+  const { state, inbox } = last!;
+  const buffered = realmOfState(state).connections.filter(({ peer, resetsAtClose }) => peer === told && resetsAtClose);
+  const queued = inbox.filter(({ kind }) => kind === "data");
+  return { kind: "gone", unread: [...new Set([...buffered, ...queued].map(({ connection }) => connection!))] };
+};
+
+/** A refused packet resets both ends of its connection. Otherwise one end would wait forever, even while it connects. */
+export function noticeOfRefusal(message: ProgramTypes["message"]): ProgramTypes["message"] | null {
+  const { kind, text: _, ...end } = message;
+  if (kind === "connect") return null;
+  return ["accept", "data", "end"].includes(kind) ? { kind: "reset", ...end } : message;
 }

@@ -11,12 +11,14 @@ import type { World } from "../engine/simulator/world.ts";
 import type { ClientBehaviour } from "./clients/client.ts";
 import { clientAssertions } from "./clients/runner.ts";
 import { programWorkload } from "./clients/workload.ts";
-import { connectionsOf } from "./connections.ts";
+import { closeConnections, connectionsOf, noticeOfRefusal } from "./connections.ts";
 import { staysUp } from "./deployment/exits.ts";
 import type { DeploymentOptions } from "./deployment/options.ts";
+import { diskExemption, programStorage } from "./disk/storage.ts";
 import { assertionsIn, binariesOf, remarksOnBuilds } from "./go-programs.ts";
 import { ProgramNarrator } from "./program-narrator.ts";
 import { applySettings, type ProgramSettings, stringifyValues } from "./program-settings.ts";
+import { goroutinePause } from "./sandbox/go/kernel/pauses.ts";
 import { programMachine } from "./sandbox/machine.ts";
 import {
   connectionRefusal,
@@ -79,8 +81,13 @@ export interface ProgramSimulation extends ProgramSettings, DeploymentOptions {
    */
   readonly faults?: readonly Fault["kind"][];
   /**
+   * The guarantees of the disk in a power failure: those that ext4 and XFS have in common, or only those of POSIX
+   * [journaling].
+   */
+  readonly fileSystem?: "journaling" | "posix";
+  /**
    * Whether a program may exit by itself, in which case a supervisor restarts it if it has failed. By default, an exit
-   * is a violation, except after SIGTERM.
+   * is a violation, except after SIGTERM or a disk fault.
    */
   readonly mayExit?: boolean;
   /**
@@ -117,6 +124,7 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
   const bundles = new Map(beside.map((name) => [name, prepareProgram(services[name]!.program)]));
   const programs = [own, ...bundles.values()];
   const goPeers = [...ids, ...beside].filter((id) => isGo(bundles.get(id) ?? own));
+  const builtIn = builtInOf(services);
   const properties = [
     ...[...simulation.properties, ...assertionsIn(own)].map((property) => onNodes(property, ids)),
     ...(client === undefined ? [] : [clientAssertions]),
@@ -125,11 +133,10 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
     ...rest,
     settleMs,
     machine: programMachine,
-    properties: guardProperties(
-      mayExit ? properties : [...properties, staysUp],
-      beside.filter((name) => isBuiltIn(services[name]!)),
-      (process) => ((hasClients || probe !== undefined) && ids.includes(process.id) ? remarksOnPorts(process) : []),
-    ),
+    properties: guardProperties(mayExit ? properties : [...properties, staysUp], builtIn, (process) => [
+      ...((hasClients || probe !== undefined) && ids.includes(process.id) ? remarksOnPorts(process) : []),
+      ...remarksOnLoopback(process),
+    ]),
     // Services start before the programs that need them.
     ids: [...beside, ...ids],
     ...(spared.length > 0 && { struck: [...beside, ...ids].filter((id) => !spared.includes(id)) }),
@@ -144,7 +151,7 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
         return limit === undefined ? [] : [`${name} ${limit}`];
       }),
     ],
-    configOf(id, seed, engine) {
+    configOf(id, seed, engine, newProcessIds) {
       const service = services[id];
       const { file, root } = bundles.get(id) ?? own;
       const settings =
@@ -154,13 +161,16 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
               ...applySettings({ ...simulation, env: {}, args: [], port: undefined }, id, ids),
               env: stringifyValues(service.env),
             };
+      const peers = [...ids, ...beside];
       const config = {
         id,
         program: file,
         root,
         seed,
-        peers: [...ids, ...beside],
+        peers,
+        socketPeers: { programs: peers, remote: simulation.localhost?.includes(id) ? [] : peers },
         ...(goPeers.length > 0 && { goPeers }),
+        ...(newProcessIds === true && { newProcessIds }),
         ...settings,
         ...((service === undefined || !simulation.localhost?.includes(id)) && { services: local }),
       };
@@ -172,8 +182,11 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
       retransmits: () => true,
       isDatagram: ({ kind }) => kind === "datagram",
       refusal: connectionRefusal,
-      reset: () => ({ kind: "gone" }),
+      noticeOfRefusal,
+      reset: closeConnections,
       connectionsOf,
+      storage: programStorage(simulation.fileSystem ?? "journaling", builtIn),
+      goroutinePause,
       digestState: digestProgram,
     },
     more: {
@@ -182,6 +195,7 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
         if (probe === undefined || poll % PROBE_POLLS !== 0) return;
         for (const id of ids) world.request(id, `look${poll}.${id}`, { look: probe });
       },
+      excuse: ({ processes }) => diskExemption(processes),
       narrator: () => new ProgramNarrator(formatters),
     },
   };
@@ -218,6 +232,13 @@ function remarksOnPorts({ state, config }: ProcessView<ProgramTypes>): readonly 
   ];
 }
 
+function remarksOnLoopback({ id, state }: ProcessView<ProgramTypes>): readonly string[] {
+  return (state === null ? [] : realmOfState(state).status.hiddenPorts).map(
+    (port) =>
+      `${id} refuses connections to port ${port}, because it listens only on localhost; listen on 0.0.0.0, or list the host in the option localhost`,
+  );
+}
+
 function checkName(option: string, name: string, ids: readonly ProcessId[]): void {
   if (ids.includes(name)) throw new Error(`${option}: ${name} is the name of a host that runs the program`);
   if (!/^[a-z][a-z0-9-]*$/.test(name))
@@ -245,6 +266,8 @@ function onNodes(property: Property<ProgramTypes>, ids: readonly ProcessId[]): P
  */
 const PROBE_POLLS = 5;
 
-function isBuiltIn({ program }: Service): boolean {
-  return String(program).startsWith(new URL("./sandbox/", import.meta.url).href);
+/** Returns the names of the services that are part of seatrial. */
+export function builtInOf(services: Readonly<Record<ProcessId, Service>>): readonly ProcessId[] {
+  const folder = new URL("./sandbox/", import.meta.url).href;
+  return Object.keys(services).filter((name) => String(services[name]!.program).startsWith(folder));
 }

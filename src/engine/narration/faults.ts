@@ -113,6 +113,7 @@ function describeFault({ fault, targets, others }: FaultEvent): readonly [start:
     case "kill":
       return [`${target} is killed, and stays down for ${time}`];
     case "pause":
+      if (fault.goroutine !== undefined) return [`one goroutine of ${target} is paused for up to ${time}`];
       return [`${target} is paused for ${time}`];
     case "slow":
       return [`${target} is slow for ${time}: each step takes ${formatMicros(fault.stepUs)}`, healed];
@@ -141,6 +142,8 @@ function describeFault({ fault, targets, others }: FaultEvent): readonly [start:
       return [`no fsync of ${target} returns for ${time}`, healed];
     case "fullDisk":
       return [`${target}'s disk is full for ${time}`, healed];
+    case "diskError":
+      return [`${target}'s disk fails for ${time}: ${fault.calls}s return EIO`, healed];
     case "corrupt":
       return [`a record on ${target}'s disk is corrupted`];
     case "clockRate":

@@ -7,6 +7,7 @@ import * as Schema from "effect/Schema";
 import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
 import {
   connectionFields,
+  diskErrorFields,
   downtimeFields,
   durationFields,
   lastingTargetFields,
@@ -36,7 +37,13 @@ export const FaultSchema = Schema.Union([
     ...targetField,
     ...downtimeFields,
   }),
-  kind("pause", "The target takes no step. Its clock runs on.", lastingTargetFields),
+  kind("pause", "The target takes no step. Its clock runs on.", {
+    ...lastingTargetFields,
+    goroutine: optional(
+      integer(1, 1_000_000),
+      "Pauses only one goroutine of a Go program: the one that begins the n-th lock or channel operation during the fault.",
+    ),
+  }),
   kind("slow", "Each step of the target takes longer.", {
     ...lastingTargetFields,
     stepUs: described(integer(1, 10_000_000), "How much longer, in microseconds."),
@@ -74,12 +81,12 @@ export const FaultSchema = Schema.Union([
   }),
   kind(
     "fullDisk",
-    "The target's disk is full. The target stops at its next write, and starts again when there is room.",
-    lastingTargetFields,
+    "The target's disk is full. A program gets ENOSPC. Any other target stops at its next write, and starts again when there is room.",
+    diskErrorFields,
   ),
   kind(
     "corrupt",
-    "A record on the target's disk is corrupted. The target crashes, a checksum reveals the damage, and the target never starts again. Injected only if the system must tolerate that loss.",
+    "A record on the target's disk is corrupted. The target crashes, a checksum reveals the damage, and the target never starts again. Injected only if the system must tolerate that loss. A program instead restarts with a damaged or truncated file.",
     targetField,
   ),
   kind("clockRate", "The clocks of the target's host run at another rate.", {
@@ -136,6 +143,10 @@ export const FaultSchema = Schema.Union([
     "An idle TCP connection that the target has opened is reset only at its other end, as by a load balancer. The target learns of it after the fault, and only if it writes or uses TCP keep-alive.",
     { ...connectionFields, ...durationFields },
   ),
+  kind("diskError", "File calls of a program fail with EIO.", {
+    ...diskErrorFields,
+    calls: withDefault(Schema.Literals(["sync", "write", "read"]), "sync", "The calls that fail."),
+  }),
 ]);
 
 export type Fault = typeof FaultSchema.Type;
@@ -172,6 +183,16 @@ export function affectsHost({ kind }: ProcessFault): boolean {
   return HOST_FAULTS.has(kind);
 }
 
+/** Kills a process and damages one of its files. Returns false, and does neither, if the disk must be spared. */
+function damageFiles<T extends MachineTypes>(world: World<T>, id: ProcessId): boolean {
+  const process = world.process(id);
+  const damage = world.system.storage!.damage(process, process.disk.cached, world.processes);
+  if (damage === null) return false;
+  world.kill(id);
+  process.disk.rewrite(damage);
+  return true;
+}
+
 /**
  * Injects a fault into one process. Returns the function that heals it, or null if the fault does not apply to the
  * process.
@@ -201,11 +222,13 @@ export function injectProcessFault<T extends MachineTypes>(
       return () => world.boot(id);
     case "pause":
       if (!isUp) return null;
+      if (fault.goroutine !== undefined) return pauseGoroutine(world, id, fault.goroutine);
       world.pause(id);
       return () => {
         if (process.incarnation === incarnation) world.unpause(id);
       };
     case "corrupt":
+      if (world.system.storage !== undefined) return isUp && damageFiles(world, id) ? reboot : null;
       return process.status !== "dead" && world.corrupt(id) ? reboot : null;
     case "slow":
       process.stepCostUs += fault.stepUs;
@@ -215,11 +238,15 @@ export function injectProcessFault<T extends MachineTypes>(
       disk.slowUs += slowUs;
       return () => (disk.slowUs -= slowUs);
     }
-    case "fullDisk":
+    case "diskError":
+    case "fullDisk": {
+      const heal = world.system.storage?.failCalls(process, fault) ?? null;
+      if (heal !== null || fault.kind === "diskError") return heal;
       disk.full++;
       return () => {
         if (--disk.full === 0 && disk.stoppedProcess) world.boot(id);
       };
+    }
     case "hungDisk":
       disk.hung++;
       return () => world.releaseDisk(id);
@@ -230,6 +257,17 @@ export function injectProcessFault<T extends MachineTypes>(
       clock.offsetUs += Math.round(fault.byMs * 1000);
       return () => {};
   }
+}
+
+function pauseGoroutine<T extends MachineTypes>(world: World<T>, id: ProcessId, nth: number): HealFault | null {
+  const process = world.process(id);
+  const { incarnation } = process;
+  const messages = world.system.goroutinePause?.(process, nth, world.faultCounts.get("pause") ?? 0) ?? null;
+  if (messages === null) return null;
+  world.signal(id, messages.begin);
+  return () => {
+    if (process.incarnation === incarnation) world.signal(id, messages.end);
+  };
 }
 
 /**

@@ -75,7 +75,9 @@ export class Network<T extends MachineTypes> {
     const way = link.connection && this.#system.isDatagram?.(message) === true ? this.#datagrams(link) : link;
     if (way.connection && (to.status !== "up" || link.refusals > 0)) {
       this.#refuse(from, to, link, message);
-      return "refused";
+      const notice = to.status === "up" ? (this.#system.noticeOfRefusal?.(message) ?? null) : null;
+      if (notice === null) return "refused";
+      message = notice;
     }
     const profile = this.calm ? this.#reliableProfile : this.#profile;
     const due = arrivalTime(way, profile, now);
@@ -138,13 +140,13 @@ export class Network<T extends MachineTypes> {
    * Resets the connections of a process that has exited, as the kernel does if the host is still up. Peers get the
    * reset after the messages that the process had already sent.
    */
-  hangUp(ended: Process<T>, processes: Iterable<Process<T>>): void {
+  hangUp(ended: Process<T>, processes: Iterable<Process<T>>, inbox: readonly T["message"][] = []): void {
     if (this.#system.reset === undefined || !ended.hasPower) return;
     for (const other of processes) {
       if (other === ended || other.status !== "up") continue;
       const link = this.#links[other.index]![ended.index];
       if (link === undefined || !link.connection || link.sent === 0) continue;
-      const message = this.#system.reset(ended.id, other.id);
+      const message = this.#system.reset(ended.id, other.id, { state: ended.state, inbox });
       if (message !== null) this.send(ended, other, message);
     }
   }

@@ -1,5 +1,6 @@
 import type { Input, Machine, MachineTypes, Micros, ProcessId, RequestId } from "../../../models/kernel/index.ts";
 import type { Secrets } from "./secrets.ts";
+import type { Storage } from "./storage.ts";
 
 export type { ClockProfile, DiskProfile, NetworkProfile } from "./profiles.ts";
 
@@ -41,12 +42,20 @@ export interface System<T extends MachineTypes> {
    * without power sends none. If this method is omitted or returns null, the sender waits for its timeout.
    */
   refusal?(message: T["message"]): T["message"] | null;
+  /** Returns the message that a running process gets in place of one that the fault `refuse` stops. By default, it gets none. */
+  noticeOfRefusal?(message: T["message"]): T["message"] | null;
   /**
    * Returns the "connection reset" message that the process `told` gets when `ended` exits while its host stays up.
    * Only processes that have sent to `ended` over a connection get it. If this method is omitted or returns null, they
    * wait for their timeout.
+   *
+   * @param last the last state of `ended`, and the messages that had arrived while it was stalled
    */
-  reset?(ended: ProcessId, told: ProcessId): T["message"] | null;
+  reset?(
+    ended: ProcessId,
+    told: ProcessId,
+    last?: { readonly state: T["state"]; readonly inbox: readonly T["message"][] },
+  ): T["message"] | null;
   /**
    * Returns the open connections of a running process to others, the most recently used first. If this method is
    * omitted, the faults `reset` and `halfOpen` find no target.
@@ -55,10 +64,28 @@ export interface System<T extends MachineTypes> {
    */
   connectionsOf?(process: ProcessView<T>, nowUs: Micros): readonly OpenConnection<T>[];
   /**
+   * Whether a program goes on during every fsync of one of its threads. Otherwise it does so only while a fault delays
+   * its disk.
+   */
+  readonly concurrentSyncs?: boolean;
+  /**
+   * Returns the messages that begin and end the pause of one goroutine, or null if the process has no goroutines.
+   *
+   * @param nth the number of the lock or channel operation before which the goroutine pauses
+   * @param id a number that no other pause of the run has
+   */
+  goroutinePause?(
+    process: ProcessView<T>,
+    nth: number,
+    id: number,
+  ): Readonly<Record<"begin" | "end", T["message"]>> | null;
+  /**
    * Whether a process can still receive and send this message while its fsync hangs. All other inputs and effects wait,
    * in order. By default, everything waits.
    */
   passesDisk?(message: T["message"]): boolean;
+  /** The disk faults of processes that have a file system. By default, a disk is a log of records. */
+  readonly storage?: Storage<T>;
   /** The supervision settings, for systems whose processes handle signals and may exit. */
   readonly supervision?: Supervision<T>;
   /** Returns the kind of a message. Observers subscribe to messages by this name in their `concerns`. */

@@ -275,6 +275,7 @@ export class World<T extends MachineTypes> {
     this.#powerLosses.set(host, (this.#powerLosses.get(host) ?? 0) + 1);
     for (const process of this.processes) {
       if (process.host !== host) continue;
+      if (this.system.storage !== undefined) process.disk.rewrite(this.system.storage.losePower(process, torn));
       process.hasPower = false;
       if (process.status === "up" || process.disk.inheritedRecords > 0) process.disk.losePower(torn, byFile);
       if (process.status !== "up") continue;
@@ -350,6 +351,7 @@ export class World<T extends MachineTypes> {
     const process = this.process(id);
     if (process.disk.letGo(process.incarnation))
       this.#executor.stall(process, STALL.disk, process.disk.syncLatencyUs());
+    this.#executor.syncs.release();
   }
 
   link(from: ProcessId, to: ProcessId): Link {

@@ -1,8 +1,9 @@
 import { readFileSync } from "node:fs";
 import vm from "node:vm";
-import type { ClockReading, Effect, Machine, Micros, ProcessId, Step } from "../../../../models/kernel/index.ts";
+import type { ClockReading, Effect, Input, Machine, Micros, ProcessId, Step } from "../../../../models/kernel/index.ts";
 import { hashText } from "../../../engine/simulator/hash.ts";
 import { shareCounters } from "../../../instrumentation/counters.ts";
+import { diskStateOf } from "../disk-state.ts";
 import { callAddon } from "./addons.ts";
 import { compileScript, programOf } from "./bundle.ts";
 import { CodeLog } from "./code-log.ts";
@@ -11,12 +12,14 @@ import { ModuleFunctions } from "./modules/program.ts";
 import { findShipped } from "./modules/project.ts";
 import { type Gap, withheldGap } from "./modules/withheld.ts";
 import { HOST_SERVICES, NODE_LIBRARY } from "./platform.ts";
+import { newProcessId } from "./program-config.ts";
 import type { Duration } from "./realm/durations.ts";
 import type { Callback, Host } from "./realm/host.ts";
 import type { createKernel } from "./realm/kernel.ts";
 import type { ProgramStatus } from "./realm/lifecycle.ts";
+import type { SocketPeers } from "./realm/sockets.ts";
 import type { ConnectionEnd } from "./realm/tcp.ts";
-import { captureCallSites, describeFrames, locateStackLine } from "./stack-frames.ts";
+import { callerLine, captureCallSites, describeFrames, locateStackLine } from "./stack-frames.ts";
 import { withoutWarnings } from "./surface.ts";
 import { POLL_TICKS, type Stall, Watchdog } from "./watchdog.ts";
 
@@ -74,6 +77,9 @@ export interface ProgramConfig {
    * encryption.
    */
   readonly goPeers?: readonly ProcessId[];
+  readonly socketPeers?: SocketPeers;
+  /** Whether each restart has another process ID. */
+  readonly newProcessIds?: boolean;
   /** If false, goroutines still run in a seeded order, but none loses virtual time at a lock or a channel. */
   readonly delaysGoroutines?: boolean;
   /** The texts of files that are on the host from its start, by their paths. */
@@ -150,7 +156,7 @@ export interface ProgramTypes {
   };
   readonly request: HttpRequest | { readonly look: HttpRequest };
   readonly response: HttpAnswer;
-  readonly record: { readonly op: string; readonly dropped?: readonly number[] };
+  readonly record: { readonly op: string; readonly call?: string };
   readonly durable: readonly ProgramTypes["record"][];
   readonly config: ProgramConfig;
   /**
@@ -196,7 +202,7 @@ export class Realm {
   /** The last observed state as JSON, used to detect changes. */
   #seen = "";
 
-  constructor(config: ProgramConfig, seed: number) {
+  constructor(config: ProgramConfig, seed: number, pid = 1) {
     const {
       id,
       program: file,
@@ -228,15 +234,18 @@ export class Realm {
         peers,
         services,
         gateway: config.gateway,
+        socketPeers: config.socketPeers,
         port: config.port,
         env,
         library,
         args,
         main: program.main,
       },
+      pid,
       timerSlackMs: seedOfRun % 4 === 0 ? 16 : 1,
       drain: () => void evaluate(DRAIN),
       shippedFile: (path) => findShipped(files, program.project, path, reportGap),
+      diskMonitor: diskStateOf(config).monitor(() => watchdog.without(() => callerLine(file, root))),
       resolveModule(request, from, kind) {
         const found = program.resolve(request, from, kind);
         const withheld = found === null ? program.project.withheldModule(request, from) : null;
@@ -399,23 +408,21 @@ export const nodeProgram: Machine<ProgramTypes> = {
   boot(records, config, { now, wall, hostBoots }) {
     let seed = config.seed * 31 + hostBoots * 7919 + now;
     for (let i = 0; i < config.id.length; i++) seed = Math.imul(seed, 31) + config.id.charCodeAt(i);
-    return new Realm(config, seed).boot({ now, wall }, { records, hostBoots });
+    return new Realm(config, seed, newProcessId(config, now)).boot({ now, wall }, { records, hostBoots });
   },
   step(state, input) {
     const { kind } = input;
     const realm = realmOfState(state);
-    // A program that has ended takes nothing any more.
-    if (state.exitCode !== null) return { state: { ...state, printed: [] }, effects: [] };
+    // A program that has ended takes nothing any more, but its host still refuses packets.
+    if (state.exitCode !== null) return { state: { ...state, printed: [] }, effects: refusalsOf(input) };
     if (kind === "receive") return realm.take(kind, input, input.from, input.message);
     if (kind === "request") return realm.take(kind, input, input.id, input.body);
     return realm.take(kind, input);
   },
   disk: {
     empty: [],
-    write(records, record) {
-      const dropped = new Set(record.dropped ?? []);
-      return [...(dropped.size === 0 ? records : records.filter((_, i) => !dropped.has(i))), record];
-    },
+    write: (records, record) => [...records, record],
+    // `System.storage` tears the writes of programs.
     pieces: (record) => [record],
   },
 };
@@ -425,6 +432,13 @@ export const nodeProgram: Machine<ProgramTypes> = {
  * packet needs no reply.
  */
 export function connectionRefusal({ kind, connection, side }: ProgramTypes["message"]): ProgramTypes["message"] | null {
-  if (connection === undefined || kind === "reset") return null;
+  if (connection === undefined || kind === "reset" || kind === "window") return null;
   return { kind: "refused", connection, side: side === "client" ? "server" : "client" };
+}
+
+/** Returns the effects with which a host answers an input for a program that is not running. */
+export function refusalsOf(input: Input<ProgramTypes>): readonly Effect<ProgramTypes>[] {
+  if (input.kind !== "receive" || ["end", "refused", "break"].includes(input.message.kind)) return [];
+  const message = connectionRefusal(input.message);
+  return message === null ? [] : [{ kind: "send", to: input.from, message }];
 }

@@ -1,24 +1,34 @@
 import { constants } from "node:fs";
 import type { ClockReading, Effect, Micros, ProcessId } from "../../../../../models/kernel/index.ts";
+import type { BackgroundSync } from "../../../../engine/simulator/background-syncs.ts";
 import { randomBits, randomUniform, type StreamKey, streamKey } from "../../../../engine/simulator/random.ts";
+import { diskStateOf } from "../../disk-state.ts";
 import type { HttpAnswer } from "../../node/http.ts";
 import type { BootDisk, ProgramConfig, ProgramTypes } from "../../node/machine.ts";
 import type { ShippedFile } from "../../node/modules/project.ts";
-import { createDisk, type DiskRecord } from "../../node/realm/disk.ts";
+import { newProcessId } from "../../node/program-config.ts";
+import { createDisk } from "../../node/realm/disk.ts";
+import type { DiskRecord } from "../../node/realm/disk-records.ts";
 import type { ProgramStatus, SupervisorMessage } from "../../node/realm/lifecycle.ts";
 import { assignAddresses, type Network } from "../../node/realm/sockets.ts";
 import { type Breakage, type ConnectionEnd, createTcp, type Segment } from "../../node/realm/tcp.ts";
-import type { GoFrame } from "../output/stack.ts";
+import { culpritsOf, type GoFrame } from "../output/stack.ts";
 import { Clock } from "./clock.ts";
 import { createDevice, type Descriptor, Descriptors, NO_BYTES } from "./descriptors.ts";
 import { fail, SystemError, UV_ERRNO } from "./errors.ts";
 import { Files } from "./files.ts";
 import { Output } from "./output.ts";
+import { GoroutinePauses, type PauseMessage } from "./pauses.ts";
 import { isDrawOfPrime, primeNear } from "./primes.ts";
 import { RequestSocket } from "./requests.ts";
 import { type Listener, Sockets } from "./sockets.ts";
 
-type Message = Segment | Breakage | SupervisorMessage | { readonly kind: "durable"; readonly serial: number };
+type Message =
+  | Segment
+  | Breakage
+  | PauseMessage
+  | SupervisorMessage
+  | { readonly kind: "durable"; readonly serial: number };
 
 /** The services that the simulated kernel needs from the code that runs the program. */
 export interface KernelHost {
@@ -53,6 +63,10 @@ export class Kernel {
   readonly network: Network<Segment>;
   readonly files: Files;
   readonly sockets: Sockets;
+  readonly pauses: GoroutinePauses;
+  /** The process ID, unless it is the usual one. */
+  readonly newPid: number | undefined;
+  hasReadNewPid = false;
   /**
    * The events to deliver to the program: signal numbers, and the addresses of goroutines whose calls have completed.
    */
@@ -88,6 +102,7 @@ export class Kernel {
     const start = `${id}/${hostBoots}/${reading.now}`;
     this.config = config;
     this.host = host;
+    this.newPid = newProcessId(config, reading.now);
     this.clock = new Clock(reading);
     this.#key = streamKey(config.seed, `kernel/${start}`);
     this.#entropyKeys = { initial: streamKey(id, "initializers"), live: streamKey(config.seed, `entropy/${start}`) };
@@ -96,7 +111,7 @@ export class Kernel {
     const after = (us: number, run: () => void) =>
       void this.#tasks.push({ dueUs: this.clock.now + Math.ceil(us), run });
     const send = (to: ProcessId, message: Message) => void this.#effects.push({ kind: "send", to, message });
-    const shared = { id, peers, services, gateway: config.gateway, uv: UV_ERRNO };
+    const shared = { id, peers, services, gateway: config.gateway, socketPeers: config.socketPeers, uv: UV_ERRNO };
     this.network = { ...assignAddresses(shared), later: (run) => after(0, run), send };
     this.#tcp = createTcp(
       shared,
@@ -105,11 +120,16 @@ export class Kernel {
       () => `${this.clock.now}.${++this.#serial}`,
       () => this.clock.now,
     );
+    this.pauses = new GoroutinePauses(this.events, (message) => send(id, message));
     this.sockets = new Sockets(id, goPeers, this.network, this.#tcp);
 
     const disk = createDisk(
       { uv: UV_ERRNO, constants: { fs: constants }, shippedFile: host.shippedFile },
       {
+        monitor: diskStateOf(config).monitor(() => {
+          const [caller] = this.clock.isLive ? culpritsOf(host.frames()) : [];
+          return caller && `${caller.file}:${caller.line}`;
+        }),
         ...{ errors: { UVException: SystemError }, clock: this.clock, random, after },
         record: (record, sync = false) => void this.#effects.push({ kind: "persist", record, sync }),
         sync: (record, then) => this.#sync(record, then),
@@ -134,6 +154,7 @@ export class Kernel {
     return {
       isListening: this.#clientListener !== undefined,
       ports: this.#tcp.ports(),
+      hiddenPorts: this.#tcp.hiddenPorts(),
       told: this.#told,
       hasCrashed: this.hasCrashed,
     };
@@ -208,7 +229,8 @@ export class Kernel {
   #sync(record: DiskRecord, then: () => void): void {
     const message: Message = { kind: "durable", serial: ++this.#serial };
     this.#durable.set(message.serial, then);
-    this.#trailing.push({ kind: "persist", record, sync: true }, { kind: "send", to: this.config.id, message });
+    const persist: BackgroundSync<DiskRecord> = { kind: "persist", record, sync: true, isBackground: true };
+    this.#trailing.push(persist, { kind: "send", to: this.config.id, message });
   }
 
   #receive(from: ProcessId, message: Message): void {
@@ -219,6 +241,7 @@ export class Kernel {
       this.#told = message.kind;
       if (message.kind === "sigterm") this.events.push(SIGTERM);
     } else if (message.kind === "break") this.#tcp.breakEnd(message);
+    else if ("pause" in message) this.pauses.receive(message);
     else if ("connection" in message || message.kind === "gone") this.#tcp.receive(from, message as Segment);
   }
 

@@ -3,6 +3,8 @@ import type { CodeModule, LoadedModule } from "../modules/program.ts";
 import type { ShippedFile } from "../modules/project.ts";
 import type { RequestKind } from "../modules/resolver.ts";
 import type { HOST_SERVICES } from "../platform.ts";
+import type { DiskMonitor } from "./disk-records.ts";
+import type { SocketPeers } from "./sockets.ts";
 
 export type Callback = (...args: unknown[]) => unknown;
 export type Members = Record<string, unknown>;
@@ -15,11 +17,13 @@ export type Later = (fn: () => void) => void;
  */
 export type Host = typeof HOST_SERVICES & {
   readonly id: string;
+  readonly pid: number;
   readonly seed: number;
   readonly timerSlackMs: number;
   readonly peers: readonly string[];
   readonly services: Readonly<Record<string, readonly string[]>>;
   readonly gateway: readonly string[] | undefined;
+  readonly socketPeers: SocketPeers | undefined;
   readonly env: Readonly<Record<string, string>>;
   /** The modules of Node's library as functions of this realm, by name. */
   readonly library: Readonly<Record<string, Callback>>;
@@ -36,6 +40,7 @@ export type Host = typeof HOST_SERVICES & {
   readonly main: string;
   readonly args: readonly string[];
   readonly port: number | undefined;
+  readonly diskMonitor: DiskMonitor;
   shippedFile(path: string): ShippedFile | undefined;
   /**
    * Resolves the import specifier `request` in the module `from` to the path of a module, or returns null if there is
