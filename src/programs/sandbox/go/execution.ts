@@ -103,6 +103,7 @@ export class Execution implements Tenant {
     }
     if (this.printedBeforeStall !== null) return [];
     this.#counters.collect(this.#config.program, this.#instance.memory);
+    this.kernel.files.mappings.store(this.#instance.memory);
     return this.kernel.finish();
   }
 

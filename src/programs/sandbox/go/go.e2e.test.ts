@@ -169,7 +169,7 @@ describe.skipIf(!HAS_GO)("a Go program", () => {
   });
 
   test("sees its writes in a mapped file", () => {
-    expect(run("mmap").printed.slice(0, 2)).toEqual(["before", "after!"]);
+    expect(run("mmap").printed.slice(0, 4)).toEqual(["before", "after!", "stored", "stored 10737418240"]);
   });
 
   test("uses sockets as on Linux", () => {
@@ -248,7 +248,7 @@ describe.skipIf(!HAS_GO)("what cannot be simulated", () => {
   test.each([
     ["udp", { kind: "gap", name: "UDP" }, "udp"],
     ["exec", { kind: "gap", name: "child processes" }, "execute"],
-    ["mmap", { kind: "gap", name: "a writable shared mmap" }, "mmap"],
+    ["mmap", { kind: "gap", name: "more than 64 MiB of a file in an mmap of 1 GiB or more" }, "mmap"],
     ["recurse", { kind: "gap", name: "a very deep recursion" }, "recurse"],
     ["hoard", { kind: "gap", name: "more than 1 GiB of memory" }, "hoard"],
     ["spin", { kind: "stall" }, "spin"],

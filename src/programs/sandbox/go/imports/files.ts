@@ -3,6 +3,7 @@ import { type Descriptor, FILE_TYPE } from "../kernel/descriptors.ts";
 import { ERRNO, fail } from "../kernel/errors.ts";
 import { type FileStatus, OpenFile, type OpenOptions } from "../kernel/files.ts";
 import type { Kernel } from "../kernel/kernel.ts";
+import type { FileHandle } from "../kernel/mappings.ts";
 import type { Calls } from "../wasm/instance.ts";
 import { type Memory, textAt } from "../wasm/memory.ts";
 
@@ -12,6 +13,8 @@ const FOLLOWS_LINK = 1;
 const NONBLOCK = 4;
 /** The flags of `flock` and `mmap`, with their Linux values. The overlay uses the same values. */
 const [LOCK_SH, LOCK_EX, LOCK_NB, PROT_WRITE, MAP_SHARED] = [1, 2, 4, 2, 1];
+/** The overlay's flag for a mapping of which only the beginning has memory. */
+const MAP_PARTIAL = 1 << 30;
 
 /**
  * A path as WASI passes it: the descriptor of a directory, and the address and length of a path relative to that
@@ -22,7 +25,7 @@ type PathArgs = [fd: number, at: number, length: number];
 /** Returns the WebAssembly imports that operate on descriptors of any kind, and on the disk. */
 export function fileCalls(kernel: Kernel): Calls {
   const { descriptors, files, devices, clock } = kernel;
-  const { binding } = files;
+  const { binding, mappings } = files;
   descriptors.add(files.open("/", openOptions(FOLLOWS_LINK, 0, 0n, 0)));
   const fileAt = (fd: number) => descriptors.getAs(fd, OpenFile, "ESPIPE");
   const pathAt = (memory: Memory, ...[fd, at, length]: PathArgs) =>
@@ -46,7 +49,7 @@ export function fileCalls(kernel: Kernel): Calls {
    * sync completes.
    */
   let syncing = { goroutine: 0 };
-  function startSync(file: OpenFile): number {
+  function startSync(file: FileHandle): number {
     const call = { goroutine: 0 };
     syncing = call;
     file.sync(() => kernel.events.push(call.goroutine));
@@ -54,12 +57,8 @@ export function fileCalls(kernel: Kernel): Calls {
   }
 
   function updateMappings(memory: Memory): void {
-    for (const { inode, at, bytes } of files.changes.splice(0))
-      for (const [address, { offset, length, ...mapping }] of files.mappings) {
-        const [start, end] = [Math.max(at, offset), Math.min(at + bytes.length, offset + length)];
-        if (mapping.inode === inode && start < end)
-          memory.setBytes(address + start - offset, bytes.subarray(start - at, end - at));
-      }
+    mappings.load(memory);
+    if (mappings.isOutgrown) kernel.unsupported("more than 64 MiB of a file in an mmap of 1 GiB or more");
   }
 
   // Go always passes a vector of one buffer.
@@ -79,10 +78,10 @@ export function fileCalls(kernel: Kernel): Calls {
     }
     memory.setUint32(total, at === undefined ? to.write(bytes) : to.writeAt(Number(at), bytes));
     updateMappings(memory);
-    return to.options.syncs ? startSync(to) : 0;
+    return to.options.syncs ? startSync(to.handle) : 0;
   }
 
-  return {
+  const calls: Calls = {
     fd_read: (memory, fd: number, vector: number, _count: number, total: number) =>
       read(memory, vector, total, (length) => descriptors.get(fd).read(length)),
     fd_pread: (memory, fd: number, vector: number, _count: number, at: bigint, total: number) =>
@@ -99,7 +98,7 @@ export function fileCalls(kernel: Kernel): Calls {
       file.position = position < 0 ? fail("EINVAL") : position;
       memory.setUint64(to, BigInt(position));
     },
-    fd_sync: (_memory, fd: number) => startSync(descriptors.getAs(fd, OpenFile, "EINVAL")),
+    fd_sync: (_memory, fd: number) => startSync(descriptors.getAs(fd, OpenFile, "EINVAL").handle),
     wait(_memory, goroutine: number) {
       syncing.goroutine = goroutine;
     },
@@ -144,6 +143,7 @@ export function fileCalls(kernel: Kernel): Calls {
         to,
         descriptors.add(devices.get(path) ?? files.open(path, openOptions(lookup, how, rights, flags))),
       );
+      updateMappings(memory);
     },
     path_filestat_get(memory, fd: number, lookup: number, at: number, length: number, to: number) {
       const path = pathAt(memory, fd, at, length);
@@ -182,12 +182,33 @@ export function fileCalls(kernel: Kernel): Calls {
     },
     map(memory, fd: number, from: bigint, to: number, length: number, protection: number, flags: number) {
       const [file, offset] = [descriptors.getAs(fd, OpenFile, "ENODEV"), Number(from)];
-      if (flags & MAP_SHARED && protection & PROT_WRITE) kernel.unsupported("a writable shared mmap");
-      memory.setBytes(to, file.readAt(offset, length));
-      if (flags & MAP_SHARED) files.mappings.set(to, { inode: file.status().inode, offset, length });
+      const isShared = (flags & MAP_SHARED) !== 0;
+      const writes = isShared && (protection & PROT_WRITE) !== 0;
+      if (!file.options.reads || (writes && !file.options.writes)) fail("EACCES");
+      if (file.type === FILE_TYPE.directory) fail("ENODEV");
+      const isPartial = (flags & MAP_PARTIAL) !== 0;
+      mappings.add(memory, { file: file.handle, address: to, offset, length, isShared, writes, isPartial });
+      try {
+        updateMappings(memory);
+      } catch (error) {
+        mappings.remove(to);
+        throw error;
+      }
     },
-    unmap: (_memory, address: number) => void files.mappings.delete(address),
+    unmap: (_memory, address: number) => mappings.remove(address),
+    sync_map(_memory, address: number) {
+      const file = mappings.fileAt(address);
+      return file === undefined ? 0 : startSync(file);
+    },
   };
+  // Any call may reveal what the program has stored in mapped memory, if only by acknowledging it to a peer.
+  const afterStores =
+    (call: Calls[string]): Calls[string] =>
+    (memory, ...args) => {
+      mappings.store(memory);
+      return call(memory, ...args);
+    };
+  return Object.fromEntries(Object.entries(calls).map(([name, call]) => [name, afterStores(call)]));
 }
 
 type OpenArgs = [how: number, rights: bigint, inheritedRights: bigint, flags: number, to: number];

@@ -3,6 +3,7 @@ import { posix } from "node:path";
 import type { Disk } from "../../node/realm/disk.ts";
 import { type Descriptor, FILE_TYPE, NO_BYTES } from "./descriptors.ts";
 import { fail } from "./errors.ts";
+import { type FileHandle, Mappings } from "./mappings.ts";
 
 export interface FileStatus {
   readonly type: number;
@@ -25,20 +26,6 @@ export interface OpenOptions {
   readonly followsLink: boolean;
 }
 
-/** A memory mapping (`mmap`): a copy of a part of a file in the program's memory. */
-export interface Mapping {
-  readonly inode: number;
-  readonly offset: number;
-  readonly length: number;
-}
-
-/** A write to a file, recorded so that it can be copied into the program's memory mappings (`mmap`) of that file. */
-export interface FileChange {
-  readonly inode: number;
-  readonly at: number;
-  readonly bytes: Buffer;
-}
-
 const { O_APPEND, O_CREAT, O_EXCL, O_RDWR, O_TRUNC, S_IFDIR, S_IFLNK, S_IFMT } = constants;
 const TYPES = { [S_IFDIR]: FILE_TYPE.directory, [S_IFLNK]: FILE_TYPE.link };
 
@@ -52,15 +39,12 @@ function statusOf(fields: ArrayLike<number | bigint>): FileStatus {
 /** Gives a Go program access to the same simulated disk that Node programs use. Paths are absolute. */
 export class Files {
   readonly binding: Disk["binding"];
-  readonly syncLater: Disk["syncLater"];
+  readonly handleOf: Disk["handleOf"];
   readonly opened = new Set<OpenFile>();
-  /** The memory mappings of files, by their addresses in the program's memory. */
-  readonly mappings = new Map<number, Mapping>();
-  /** The file writes that have not yet been copied into the memory mappings. */
-  readonly changes: FileChange[] = [];
+  readonly mappings = new Mappings();
 
-  constructor({ binding, syncLater }: Disk) {
-    this.syncLater = syncLater;
+  constructor({ binding, handleOf }: Disk) {
+    this.handleOf = handleOf;
     this.binding = binding;
   }
 
@@ -80,13 +64,17 @@ export class Files {
       options.truncates && O_TRUNC,
     ].reduce<number>((all, flag) => all | Number(flag), 0);
     const file = new OpenFile(this, this.binding.open(path, flags, 0), this.binding.realpath(path), options);
+    if (options.truncates) this.mappings.invalidate(file.handle, 0, Number.POSITIVE_INFINITY);
     this.opened.add(file);
     return file;
   }
 
   rename(from: string, to: string): void {
-    const { realpath } = this.binding;
-    const [old, next] = [from, to].map((path) => posix.join(realpath(posix.dirname(path)), posix.basename(path)));
+    const folderOf = (path: string) => {
+      const folder = this.binding.realpath(posix.dirname(path));
+      return this.status(folder, false).type === FILE_TYPE.directory ? folder : fail("ENOTDIR");
+    };
+    const [old, next] = [from, to].map((path) => posix.join(folderOf(path), posix.basename(path)));
     this.binding.rename(from, to);
     for (const file of this.opened)
       if (`${file.path}/`.startsWith(`${old}/`)) file.path = next + file.path.slice(old!.length);
@@ -96,6 +84,7 @@ export class Files {
 export class OpenFile implements Descriptor {
   readonly type: number;
   readonly options: OpenOptions;
+  readonly handle: FileHandle;
   /** The file's path, with symbolic links resolved. It is kept because the disk lists a directory by its path. */
   path: string;
   position = 0;
@@ -108,6 +97,7 @@ export class OpenFile implements Descriptor {
   constructor(files: Files, fd: number, path: string, options: OpenOptions) {
     this.#files = files;
     this.#fd = fd;
+    this.handle = files.handleOf(fd);
     this.path = path;
     this.options = options;
     this.type = this.status().type;
@@ -142,24 +132,18 @@ export class OpenFile implements Descriptor {
   /** Writes `bytes` at `position`, or at the end of the file in append mode. Returns how many of them were written. */
   writeAt(position: number, bytes: Buffer): number {
     if (!this.options.writes) fail("EBADF");
-    const { size, inode } = this.status();
+    const { size } = this.status();
     const at = this.options.appends ? size : position;
     const count = this.#files.binding.writeBuffer(this.#fd, bytes, 0, bytes.length, at);
-    if (this.#files.mappings.size > 0) this.#files.changes.push({ inode, at, bytes: bytes.subarray(0, count) });
+    this.#files.mappings.invalidate(this.handle, at, at + count);
     return count;
   }
 
   truncate(to: number): void {
     if (!this.options.writes || to < 0) fail("EINVAL");
-    const { size, inode } = this.status();
+    const { size } = this.status();
     this.#files.binding.ftruncate(this.#fd, to);
-    if (to < size && this.#files.mappings.size > 0)
-      this.#files.changes.push({ inode, at: to, bytes: Buffer.alloc(size - to) });
-  }
-
-  /** Calls back in a later step, when all writes so far are durable. */
-  sync(oncomplete: () => void): void {
-    this.#files.syncLater(this.#fd, oncomplete);
+    this.#files.mappings.invalidate(this.handle, Math.min(size, to), Math.max(size, to));
   }
 
   /**

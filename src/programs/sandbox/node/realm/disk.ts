@@ -29,7 +29,7 @@ export const PROMISE = Symbol("kUsePromises");
 
 /**
  * A file operation of Node's fs binding. An extra argument after `Args` selects how the result is delivered, such as by
- * promise. `false` after that argument makes the call return undefined instead of throwing.
+ * promise. `false` after that argument makes the call return undefined for a missing file.
  */
 export interface Operation<Args extends unknown[], Result> {
   (...args: Args): Result;
@@ -163,7 +163,7 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
   const isAt = (position: Position) => position !== null && position !== undefined && Number(position) >= 0;
 
   function open(path: Path, flags: number, _mode: number) {
-    const found = find(path, "open");
+    const found = find(path, "open", !(flags & O_CREAT && flags & O_EXCL));
     let { node } = found;
     if (node && flags & O_CREAT && flags & O_EXCL) fail("EEXIST", "open", path);
     if (!node) {
@@ -241,7 +241,7 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
   }
   function mkdir(path: Path, _mode?: number, recursive?: boolean) {
     if (!recursive) {
-      const found = find(path, "mkdir");
+      const found = find(path, "mkdir", false);
       if (found.node) fail("EEXIST", "mkdir", path);
       failIf(injectedError("grow"), "mkdir", found);
       return void setEntry(found, make(S_IFDIR));
@@ -287,7 +287,7 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
     const time = [Math.floor(atMs / 1000), Math.floor((atMs % 1000) * 1e6)];
     const mode = type | (type === S_IFDIR ? 0o755 : 0o644);
     // The order of `struct stat`: device, mode, links, user, group, rdev, block size, inode, size, blocks, four times.
-    const fields = [1, mode, Math.max(1, links), 1000, 1000, 0, 4096, i, size, Math.ceil(size / 512)];
+    const fields = [1, mode, i === ROOT ? 1 : links, 1000, 1000, 0, 4096, i, size, Math.ceil(size / 512)];
     fields.push(...time, ...time, ...time, ...time);
     return big ? BigInt64Array.from(fields, BigInt) : Float64Array.from(fields);
   }
@@ -330,7 +330,8 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
         try {
           return act(...(all.slice(0, arity) as Args));
         } catch (error) {
-          if (all[arity + 1] === false) return undefined; // throwIfNoEntry: false
+          const isMissing = [host.uv.UV_ENOENT, host.uv.UV_ENOTDIR].includes((error as { errno: number }).errno);
+          if (isMissing && all[arity + 1] === false) return undefined; // throwIfNoEntry: false
           throw error;
         }
       };
@@ -417,8 +418,18 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
     }),
     copyFile: operation(3, (from: Path, to: Path, mode: number) => {
       const { node } = existing(from, "copyfile");
-      const flags = O_CREAT | O_TRUNC | O_WRONLY | (mode & 1 ? O_EXCL : 0);
-      withOpen(to, flags, 0, (fd) => writeAll(fd, contentOf(node)));
+      withOpen(to, O_CREAT | O_WRONLY | (mode & 1 ? O_EXCL : 0), 0, (fd) => {
+        const file = opened(fd, "copyfile");
+        if (file.node === node) return;
+        try {
+          if (file.node.size > 0) truncate(file, 0);
+          writeAll(fd, node.entries ? fail("EISDIR", "copyfile", from, to) : contentOf(node));
+        } catch (error) {
+          // libuv removes the destination of a copy that has failed.
+          remove(to, "copyfile", false);
+          throw error;
+        }
+      });
     }),
     symlink: operation(3, (to: Path, path: Path) => link(path, "symlink", () => make(S_IFLNK, String(to)))),
     link: operation(2, (from: Path, path: Path) => {
@@ -487,10 +498,23 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
     operation,
     fail,
     connect,
-    /** Starts an fsync that either fails at once, or calls `then` in a later step. */
-    syncLater(fd: number, then: () => void): void {
-      const begun = beginSync(opened(fd, "fsync"), "fsync");
-      after(duration(), () => sync(begun, then));
+    /** Returns the operations on an open file that Go needs. They outlive the descriptor, as a memory mapping does. */
+    handleOf(fd: number) {
+      const file = opened(fd, "open");
+      return {
+        content: () => contentOf(file.node),
+        /** Records stores to mapped memory. Their order is unknown, so they have no name at which a fault could aim. */
+        store(at: number, bytes: Buffer): void {
+          const text = bytes.toString("latin1");
+          change({ op: "write", node: writable(file.node), at, text, serial: ++serial, atMs: clock.wall / 1000 });
+        },
+        /** Starts an fsync that either fails at once, or calls `then` in a later step. */
+        sync(then: () => void): void {
+          const begun = beginSync(file, "fsync");
+          after(duration(), () => sync(begun, then));
+        },
+        inode: () => file.node.i,
+      };
     },
     /** Rebuilds the disk by replaying its records, and returns whether there was a power failure. */
     mount(records: readonly DiskRecord[], hostBoots: number) {

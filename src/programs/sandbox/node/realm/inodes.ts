@@ -109,7 +109,7 @@ export function createInodes(host: DiskHost, gaps: Pick<Gaps, "unsupported">) {
     if (change.op === "node") {
       const { node: i, type, to, atMs = 0 } = change;
       const entries = type === S_IFDIR ? new Map<string, number | null>() : null;
-      nodes.set(i, { i, type, to, data: Buffer.alloc(0), size: 0, entries, links: 0, atMs });
+      nodes.set(i, { i, type, to, data: Buffer.alloc(0), size: Buffer.byteLength(to ?? ""), entries, links: 0, atMs });
       nextNode = Math.max(nextNode, i + 1);
       hasFiles ||= type === S_IFREG;
     } else if (change.op === "copy") {

@@ -44,12 +44,15 @@ func files() {
 func mmap() {
 	file := must(os.Create("/data/mapped"))
 	must(file.WriteString("before"))
-	mapped := must(syscall.Mmap(int(file.Fd()), 0, 4096, syscall.PROT_READ, syscall.MAP_SHARED))
+	mapped := must(syscall.Mmap(int(file.Fd()), 0, 10<<30, syscall.PROT_READ, syscall.MAP_SHARED))
 	fmt.Println(string(mapped[:6]))
 	must(file.WriteAt([]byte("after!"), 0))
 	fmt.Println(string(mapped[:6]))
+	copy(must(syscall.Mmap(int(file.Fd()), 0, 4096, syscall.PROT_WRITE, syscall.MAP_SHARED)), "stored")
+	fmt.Println(string(must(os.ReadFile("/data/mapped"))))
+	fmt.Println(string(mapped[:6]), len(mapped))
+	fmt.Println(file.Truncate(65 << 20))
 	check(syscall.Munmap(mapped))
-	fmt.Println(errorOf(syscall.Mmap(int(file.Fd()), 0, 4096, syscall.PROT_WRITE, syscall.MAP_SHARED)))
 }
 
 func writeNote() { check(os.WriteFile("/data/note", append(note, 'x'), 0o600)) }
