@@ -7,7 +7,7 @@ import { setupOf } from "./deployment/setup.ts";
 import { builtInOf, type ProgramSimulation, programSuiteDefinition } from "./program.ts";
 import { applySettings, stringifyValues } from "./program-settings.ts";
 import { CALENDAR_START_MS } from "./sandbox/calendar.ts";
-import { diskStateOf } from "./sandbox/disk-state.ts";
+import { diskStateOf } from "./sandbox/node/disk-state.ts";
 import { firstUnsupportedCallOrStall, type ProgramTypes, realmOfState } from "./sandbox/node/machine.ts";
 import { prepareProgram } from "./sandbox/programs.ts";
 import { programRuns } from "./timing/generator.ts";

@@ -8,10 +8,10 @@ import { truncate, truncateMiddle, withoutColors } from "../engine/narration/tex
 import type { ProcessView } from "../engine/simulator/system.ts";
 import type { TraceEntry } from "../engine/simulator/trace.ts";
 import { FileNarrator } from "./disk/file-narrator.ts";
-import { diskStateOf } from "./sandbox/disk-state.ts";
 import { describeItem, type LogEntry, type OutputItem, readOutput } from "./sandbox/go/output/index.ts";
 import { shortNameOf } from "./sandbox/go/output/stack.ts";
 import type { CodeLog } from "./sandbox/node/code-log.ts";
+import { diskStateOf } from "./sandbox/node/disk-state.ts";
 import { type HttpRequest, logCodeOf, type ProgramTypes } from "./sandbox/node/machine.ts";
 import type { DiskRecord } from "./sandbox/node/realm/disk-records.ts";
 import type { MessageFormatter } from "./sandbox/service.ts";

@@ -120,7 +120,7 @@ export class Executor<T extends MachineTypes> {
     const step = process.machine.step(before, input);
     process.state = step.state;
     if (this.points.any && this.#system.storage !== undefined && this.points.endsAtWrite(process.id, step.effects))
-      process.state = this.#system.storage.interruptedState(before);
+      process.state = this.#system.storage.interruptedState(before, step.state);
     this.events++;
     this.mark(event.kind, process.index, this.#system.digestState(step.state));
     if (this.#trace !== null) this.#traceStep(process, event, input, before);

@@ -17,8 +17,8 @@ export interface FaultPoint {
    */
   readonly nth: number;
   readonly edge: "before" | "after";
-  /** Whether the fault ends the process that reaches the point. */
-  readonly isFatal?: boolean;
+  /** The process that the fault ends, if any. `self` is the one that reaches the point. */
+  readonly victim?: string | undefined;
   readonly fire: (process: ProcessId) => void;
 }
 
@@ -75,7 +75,7 @@ export class FaultPoints {
   endsAtWrite(process: ProcessId, effects: readonly Effect<MachineTypes>[]): boolean {
     return this.#armed.some(
       ({ point, left }) =>
-        point.isFatal === true &&
+        (point.victim === "self" || point.victim === process) &&
         point.effect === "persist" &&
         effects.filter((effect) => this.#matches(point, process, effect)).length >= left,
     );

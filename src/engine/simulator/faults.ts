@@ -53,7 +53,7 @@ export class FaultInjector<T extends MachineTypes> {
     for (const [index, fault] of faults.entries()) {
       const { on, atMs } = fault;
       const inject = (self: string | null) => this.#injectAndScheduleEnd(fault, index, self);
-      const begin = () => (on === undefined ? inject(null) : armFaultPoint(world, on, inject, endsOwnProcess(fault)));
+      const begin = () => (on === undefined ? inject(null) : armFaultPoint(world, on, inject, victimOf(fault)));
       // A program creates its files in its first step, which comes before the actions of time 0.
       const awaitsFirstCalls = atMs === 0 && on?.effect === "persist" && on.detail !== undefined;
       if (awaitsFirstCalls && world.system.storage !== undefined) begin();
@@ -178,10 +178,9 @@ export class FaultInjector<T extends MachineTypes> {
   }
 }
 
-/** Whether a fault at once ends the process that reaches its point. */
-function endsOwnProcess(fault: Fault): boolean {
-  const isFatal = ["kill", "crash", "crashByFile", "corrupt"].includes(fault.kind);
-  return isFatal && "target" in fault && (fault.target === "self" || fault.target === fault.on?.process);
+/** Returns the target that a fault ends at once, if it has one. */
+function victimOf(fault: Fault): string | undefined {
+  return "downMs" in fault && !("graceMs" in fault) ? fault.target : undefined;
 }
 
 /** The time from the injection of a fault to its end; null for a kind without a duration. */
@@ -197,11 +196,11 @@ export function armFaultPoint<T extends MachineTypes>(
   world: World<T>,
   on: FaultPointSpec,
   fire: (process: string) => void,
-  isFatal = false,
+  victim?: string,
 ): void {
   const process = on.process === undefined ? null : world.resolve(on.process);
   if (on.process !== undefined && process === null) return;
   const { effect, detail = null, nth, edge } = on;
   const except = on.except === undefined ? undefined : world.resolve(on.except)?.id;
-  world.points.arm({ process: process?.id ?? null, except, effect, detail, nth, edge, isFatal, fire });
+  world.points.arm({ process: process?.id ?? null, except, effect, detail, nth, edge, victim, fire });
 }

@@ -24,5 +24,5 @@ export interface Storage<T extends MachineTypes> {
    * Returns the state that properties see after a step in whose middle the process is about to die. The state at the
    * end of that step would show the results of code that never ran.
    */
-  interruptedState(before: T["state"]): T["state"];
+  interruptedState(before: T["state"], after: T["state"]): T["state"];
 }

@@ -112,9 +112,10 @@ class Writeback {
     const isAfterFailedSync = this.#durability.isAbandoned(write);
     const isBlocked = (sector: Write) =>
       this.#stale.has(blockOf(sector, SECTOR_BYTES)) || endOf(sector) > this.#limitOf(node);
+    const hasFailedWhole = isAfterFailedSync && this.#failure.random() < 0.75;
     const [kept, lost]: [Write[], Write[]] = [[], []];
     for (const unit of this.#unitsOf(write)) {
-      const isMissed = this.#dataPatterns.get(node)!() || unit.some(isBlocked);
+      const isMissed = hasFailedWhole || this.#dataPatterns.get(node)!() || unit.some(isBlocked);
       const isLost = isMissed && !this.#durability.isRewritten(unit[0]!);
       for (const sector of unit) (isLost ? lost : kept).push(sector);
     }

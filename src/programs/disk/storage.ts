@@ -1,7 +1,7 @@
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import type { Storage } from "../../engine/simulator/storage.ts";
 import type { ProcessView } from "../../engine/simulator/system.ts";
-import { diskStateOf } from "../sandbox/disk-state.ts";
+import { diskStateOf } from "../sandbox/node/disk-state.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
 import type { DiskRecord } from "../sandbox/node/realm/disk-records.ts";
 import { planDamage } from "./damage.ts";
@@ -44,7 +44,8 @@ export function programStorage(fileSystem: FileSystem, builtIn: readonly Process
       faults.add(active);
       return () => void faults.delete(active);
     },
-    interruptedState: (before) => ({ ...before, printed: [] }),
+    // An exit stays visible, because the faults may end before the process reaches the point.
+    interruptedState: (before, after) => (after.exitCode === null ? { ...before, printed: [] } : after),
   };
 }
 

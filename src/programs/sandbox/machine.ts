@@ -1,6 +1,6 @@
 import type { Machine } from "../../../models/kernel/index.ts";
-import { diskStateOf } from "./disk-state.ts";
 import { GoProcess } from "./go/process.ts";
+import { diskStateOf } from "./node/disk-state.ts";
 import { nodeProgram, type ProgramTypes } from "./node/machine.ts";
 import { runsGo } from "./node/program-config.ts";
 

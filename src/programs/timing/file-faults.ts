@@ -74,6 +74,8 @@ function refine(fault: Fault): Arbitrary<Fault> {
 }
 
 function aim(fault: Fault, atMs: number, point: Omit<FaultPointSpec, "effect">): Fault {
+  // Damage concerns stored data, and not a call in progress.
+  if (fault.kind === "corrupt") return { ...fault, atMs };
   return { ...fault, atMs, target: "self", on: { ...point, effect: "persist" } } as Fault;
 }
 
@@ -110,10 +112,13 @@ function duringRecovery(restart: Arbitrary<Fault>, second: Arbitrary<Fault>, { p
 /** Generates a fault that may leave data only in the page cache, and a power failure at one of the next calls. */
 function beforePowerFailure(fault: Arbitrary<Fault>, crash: Arbitrary<Fault>, { process }: FileCall, chaosMs: number) {
   const nth = fc.integer({ min: 1, max: 4 });
-  return fc
-    .tuple(fault, crash, fc.nat(chaosMs), nth, nth)
-    .map(([fault, crash, atMs, first, later]) => [
-      aim(fault, atMs, { process, detail: ANY_CALL, nth: first, edge: "before" }),
-      aim(crash, atMs, { process, detail: ANY_CALL, nth: first + later, edge: "before" }),
-    ]);
+  const point = { process, detail: ANY_CALL, edge: "before" } as const;
+  return fc.tuple(fault, crash, fc.nat(chaosMs), nth, nth).map(([fault, crash, atMs, first, later]) => {
+    if (fault.kind !== "diskError")
+      return [aim(fault, atMs, { ...point, nth: first }), aim(crash, atMs, { ...point, nth: first + later })];
+    // The program needs time to get past the failed fsync.
+    const startMs = Math.floor(atMs / 2);
+    const failure = { ...fault, atMs: startMs, calls: "sync", afterCalls: 0 } as const;
+    return [failure, aim(crash, startMs + fault.durationMs, { ...point, nth: 1 + later })];
+  });
 }

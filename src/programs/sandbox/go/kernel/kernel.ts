@@ -1,7 +1,7 @@
 import { constants } from "node:fs";
 import type { ClockReading, Effect, Micros, ProcessId } from "../../../../../models/kernel/index.ts";
 import { randomBits, randomUniform, type StreamKey, streamKey } from "../../../../engine/simulator/random.ts";
-import { diskStateOf } from "../../disk-state.ts";
+import { diskStateOf } from "../../node/disk-state.ts";
 import type { HttpAnswer } from "../../node/http.ts";
 import type { BootDisk, ProgramConfig, ProgramTypes } from "../../node/machine.ts";
 import type { ShippedFile } from "../../node/modules/project.ts";

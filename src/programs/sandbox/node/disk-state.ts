@@ -1,5 +1,5 @@
-import type { DiskErrorFault } from "../../engine/simulator/storage.ts";
-import type { DiskMonitor, FallibleCall } from "./node/realm/disk-records.ts";
+import type { DiskErrorFault } from "../../../engine/simulator/storage.ts";
+import type { DiskMonitor, FallibleCall } from "./realm/disk-records.ts";
 
 /** A narrator learns of a process only after its first step, so this many calls of that step always get their line. */
 const EARLY_LINES_MAX = 16;
