@@ -17,7 +17,13 @@ function perform(open, [name, path, other, flags, number]) {
   const n = Number(number);
   const fd = open[n % open.length] ?? 9999;
   return {
-    open: () => open.push(fs.openSync(path, [...flags].reduce((all, flag) => all | FLAGS[flag], 0))),
+    open: () =>
+      open.push(
+        fs.openSync(
+          path,
+          [...flags].reduce((all, flag) => all | FLAGS[flag], 0),
+        ),
+      ),
     close: () => fs.closeSync(open.pop() ?? fd),
     write: () => fs.writeSync(fd, flags),
     pwrite: () => fs.writeSync(fd, flags, n),
