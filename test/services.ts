@@ -19,14 +19,14 @@ export function writeProgram(source: string): string {
 }
 
 /** Runs a program beside a service, which is called `db`, on a network without faults. */
-export function startBeside(service: Service, source: string, nodes = 1) {
+export function startBeside(service: Service, source: string, nodes = 1, seed = 1) {
   const program = writeProgram(source);
   const suite = createSuite(
     "beside",
     programSuiteDefinition({ program, nodes, services: { db: service }, properties: [] }),
   );
-  const world = new World<ProgramTypes>(suite.system({ seed: 1 } as never), {
-    seed: 1,
+  const world = new World<ProgramTypes>(suite.system({ seed } as never), {
+    seed,
     network: EVEN_NETWORK,
     disk: { syncMinUs: 1000, syncJitterUs: 0, tailDoublingsMax: 0 },
     clock: { driftMax: 0, skewMaxUs: 0 },

@@ -24,7 +24,8 @@ var (
 
 // openStorage reads a member's disk. If that is empty, the first voters begin with the same snapshot.
 func openStorage(path string, voters []uint64) *storage {
-	s := &storage{raft.NewMemoryStorage(), kv.Must(bolt.Open(path, 0o600, nil))}
+	open := func(path string) (*bolt.DB, error) { return bolt.Open(path, 0o600, nil) }
+	s := &storage{raft.NewMemoryStorage(), kv.OpenDatabase(path, open)}
 	stored := raft.Ready{HardState: &pb.HardState{}, Snapshot: &pb.Snapshot{}}
 	s.update(func(state, log *bolt.Bucket) {
 		kv.Check(proto.Unmarshal(state.Get(hardKey), stored.HardState))

@@ -42,7 +42,7 @@ func main() {
 	config.ShutdownOnRemove = false
 
 	kv.Check(os.MkdirAll("data", 0o700))
-	store := kv.Must(raftboltdb.NewBoltStore("data/raft.db"))
+	store := kv.OpenDatabase("data/raft.db", raftboltdb.NewBoltStore)
 	var votes raft.StableStore = store
 	if bug == "forgets-votes" {
 		votes = raft.NewInmemStore()

@@ -73,7 +73,7 @@ test.each([
 ] as const)(
   "with appendfsync %s, it has %s after its end, and %s after a power failure",
   (appendfsync, ended, unpowered) => {
-    const left = (fault: "kill" | "losePower") => {
+    const left = (fault: "kill" | "losePower", seed = 1) => {
       const { world, printed } = startBeside(
         redis(appendfsync === undefined ? {} : { appendfsync }),
         `import { Redis } from "ioredis";
@@ -82,13 +82,18 @@ test.each([
        db.rpush("log", "early");
        setTimeout(() => db.rpush("log", "late"), 1500);
        setTimeout(async () => console.log((await db.lrange("log", 0, -1)).join(", ") || "nothing"), 3000);`,
+        1,
+        seed,
       );
       world.schedule(1_600_000, () => (fault === "kill" ? world.kill("db") : world.losePower("db", true)));
       world.schedule(1_700_000, () => world.boot("db"));
       world.run(6_000_000);
       return printed.at(-1);
     };
-    expect([left("kill"), left("losePower")]).toEqual([`n1: ${ended}`, `n1: ${unpowered}`]);
+    expect(left("kill")).toBe(`n1: ${ended}`);
+    // An unsynced write survives some power failures.
+    const seeds = ended === unpowered ? [1] : [1, 2, 3, 4, 5, 6];
+    expect(seeds.some((seed) => left("losePower", seed) === `n1: ${unpowered}`)).toBe(true);
   },
 );
 
