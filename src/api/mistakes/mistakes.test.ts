@@ -4,7 +4,7 @@ import assert from "node:assert";
 import { describe, expect, test } from "vitest";
 import { openDoubtsOf } from "../../engine/checkers/doubts.ts";
 import { scenarioOf } from "../../engine/harness/campaign.ts";
-import { always, eventually, runScenario, simulate, sometimes, Turn } from "../../index.ts";
+import { always, eventually, runScenario, simulate, sometimes } from "../../index.ts";
 import { lineOfDroppedProperty } from "./dropped-properties.ts";
 
 type Condition = (nodes: any[]) => any;
@@ -171,7 +171,7 @@ describe("a simulation that may check nothing", () => {
     [always, (nodes) => !nodes.filter(({ config }) => config.role === "broker").some(isNegative), true],
     [always, (nodes) => !nodes.filter(({ config }) => config.role === "Broker").some(isNegative), false],
     [always, (nodes) => nodes.every(({ id, state }) => id !== "a" || !("error" in state)), false],
-    [always, (nodes) => nodes.every(({ state }) => isZero), true],
+    [always, (nodes) => nodes.every(({ state: _ }) => isZero), true],
     [always, ([a]) => !(a.id in a.state.log), true],
     [always, ([a]) => 1 in a.state.log && !(a.id in a.state.log[0]), false],
     [always, ([a]) => a.state.locks.x !== "b" && typeof a.state.log[0].error === "undefined", false],
