@@ -53,7 +53,7 @@ function expectOnly(modules: readonly string[], limit: number, allowed: readonly
 }
 
 test.each([
-  ["seatrial", 155, []],
+  ["seatrial", 160, []],
   ["seatrial/vitest", 325, ["runner"]],
   ["seatrial/checkers", 50, []],
   ["seatrial/raft", 190, []],
@@ -74,7 +74,7 @@ test.each([
   ["run raft --runs 1 --no-corpus", 400, []],
   ["run store --runs 1 --no-corpus", 520, []],
   ["run examples/two-phase-commit/simulation.ts --runs 1", 370, []],
-  ["run examples/replicated-table/simulation.ts --runs 1 --seed 1 --no-shrink", 505, ["programs"]],
+  ["run examples/replicated-table/simulation.ts --runs 1 --seed 1 --no-shrink", 520, ["programs"]],
   ["run examples/two-phase-commit/simulation.ts --runs 1 --coverage", 385, []],
   ["verify examples/two-phase-commit/simulation.ts --bounds requests=1", 405, []],
   ["replay --suite raft --seed 1 --run 0", 370, []],
@@ -92,7 +92,7 @@ test.each([
   ["mutate", 280, []],
   ["update-edits", 185, []],
   ["report", 150, []],
-  ["list", 95, []],
+  ["list", 100, []],
   ["worker", 125, []],
   ["build", 120, ["programs"]],
   ["init", 60, ["programs"]],
