@@ -90,7 +90,7 @@ test("list prints suites and kinds of fault, as text and as JSON", async () => {
   ];
   const listed = JSON.parse(await outputOf(["list", "--json", ...SUITES]));
   expect(listed).toMatchObject({ suites });
-  expect(listed.faults).toHaveLength(21);
+  expect(listed.faults).toHaveLength(22);
 });
 
 test.each(["scenario", "failure", "result", "bugs", "bug"])("schema %s is a JSON Schema", async (what) => {

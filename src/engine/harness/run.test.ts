@@ -115,7 +115,7 @@ describe("a run that holds", () => {
     expect(result.reached).toEqual(["toy/a", "toy/b"]);
     expect(result.faultCounts).toEqual({ kill: 2, storm: 1 });
     expect(result.struck).toEqual(result.faultCounts);
-    expect(result.coverage.beat!.length).toBe(22);
+    expect(result.coverage.beat!.length).toBe(23);
   });
 });
 
