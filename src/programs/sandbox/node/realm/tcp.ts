@@ -81,6 +81,7 @@ export function createTcp(
   const ARRAY_BUFFER_OFFSET = 1;
   const BYTES_WRITTEN = 2;
   const LAST_WRITE_WAS_ASYNC = 3;
+  const LAST_WRITE_ERROR = 4;
   const streamBaseState = new Int32Array(5);
 
   /** Listening sockets, by port. */
@@ -292,30 +293,36 @@ export function createTcp(
       this.stream.blocked = null;
       later(() => request.oncomplete(code));
     }
-    writeBuffer(request: Request, bytes: Buffer) {
-      return this.write(request, bytes);
+    /** Newer releases of Node pass no request, and expect to get one if the write blocks. */
+    dispatchWrite(given: Request | null, bytes: Buffer) {
+      const request = given ?? { writeStatus: null, oncomplete() {} };
+      const error = this.write(request, bytes);
+      return given === null && this.stream.blocked?.request === request ? request : error;
     }
-    writeUtf8String(request: Request, text: string) {
-      return this.write(request, Buffer.from(text, "utf8"));
+    writeBuffer(request: Request | null, bytes: Buffer) {
+      return this.dispatchWrite(request, bytes);
     }
-    writeLatin1String(request: Request, text: string) {
-      return this.write(request, Buffer.from(text, "latin1"));
+    writeUtf8String(request: Request | null, text: string) {
+      return this.dispatchWrite(request, Buffer.from(text, "utf8"));
     }
-    writeAsciiString(request: Request, text: string) {
-      return this.write(request, Buffer.from(text, "latin1"));
+    writeLatin1String(request: Request | null, text: string) {
+      return this.dispatchWrite(request, Buffer.from(text, "latin1"));
     }
-    writeUcs2String(request: Request, text: string) {
-      return this.write(request, Buffer.from(text, "utf16le"));
+    writeAsciiString(request: Request | null, text: string) {
+      return this.dispatchWrite(request, Buffer.from(text, "latin1"));
+    }
+    writeUcs2String(request: Request | null, text: string) {
+      return this.dispatchWrite(request, Buffer.from(text, "utf16le"));
     }
     /**
      * Writes several chunks at once. Unless `areAllBuffers` is set, each chunk in the list is followed by its encoding.
      */
-    writev(request: Request, chunks: readonly (Buffer | string)[], areAllBuffers: boolean) {
+    writev(request: Request | null, chunks: readonly (Buffer | string)[], areAllBuffers: boolean) {
       const parts = chunks.flatMap((chunk, i) => {
         if (!areAllBuffers && i % 2 === 1) return [];
         return [typeof chunk === "string" ? Buffer.from(chunk, chunks[i + 1] as BufferEncoding) : chunk];
       });
-      return this.write(request, Buffer.concat(parts));
+      return this.dispatchWrite(request, Buffer.concat(parts));
     }
     shutdown(request: Request) {
       this.end();
@@ -522,6 +529,7 @@ export function createTcp(
         kArrayBufferOffset: ARRAY_BUFFER_OFFSET,
         kBytesWritten: BYTES_WRITTEN,
         kLastWriteWasAsync: LAST_WRITE_WAS_ASYNC,
+        kLastWriteErr: LAST_WRITE_ERROR,
         streamBaseState,
         WriteWrap: class WriteWrap {},
         ShutdownWrap: class ShutdownWrap {},
