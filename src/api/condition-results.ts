@@ -6,7 +6,7 @@ import { evaluateCondition, FailedAssertion, mistake } from "./conditions.ts";
 import { type EmptyResult, isComplaint, meaningOfEmptyResult } from "./mistakes/condition-source.ts";
 import { FieldProbe, type MissingField } from "./mistakes/missing-fields.ts";
 import { comparedFieldsOf, findNestedFields, IN_LIST } from "./mistakes/nested-fields.ts";
-import { type AnyCondition, withStandIns } from "./mistakes/stand-ins.ts";
+import { type AnyCondition, withProxies } from "./mistakes/proxies.ts";
 
 const EXPECTED = "expected true, false, or a sentence that says what is wrong";
 const SILENT = "never returned true and has no assertion, so it may check nothing; end it with return true";
@@ -47,7 +47,7 @@ export class ResultReader {
    */
   probe(seen: readonly unknown[], condition: AnyCondition): unknown {
     const probe = new FieldProbe();
-    const result = evaluateCondition(this.#name, withStandIns(condition, probe), seen);
+    const result = evaluateCondition(this.#name, withProxies(condition, probe), seen);
     const missing = probe.missing(this.#place);
     const { name } = missing.find(({ isOfProcess }) => isOfProcess) ?? {};
     if (name !== undefined)

@@ -1,9 +1,9 @@
 /** Notices a condition that never gets past its search for a process, as after the renaming of an id or a role. */
 import { isObject } from "../../../models/kernel/index.ts";
-import { type AnyCondition, type Process, type ReadListener, withStandIns } from "./stand-ins.ts";
+import { type AnyCondition, type Process, type ReadListener, withProxies } from "./proxies.ts";
 
 /** Proxies are slow, so after the first calls of a run the watch takes samples at this interval. */
-const STRIDE = 17;
+const SAMPLING_INTERVAL = 17;
 
 /** The fields of a process that say nothing about its steps. The reads of the fields of `state` are reported one by one. */
 const NAMES_OF_PROCESS = ["id", "host", "config", "state"];
@@ -28,8 +28,8 @@ export class IdleWatch implements ReadListener {
 
   /** Returns the function for the next call of the condition. */
   next(): AnyCondition {
-    const isWatched = !this.#isOver && (++this.#calls < STRIDE || this.#calls % STRIDE === 0);
-    return isWatched ? withStandIns(this.#condition, this) : this.#condition;
+    const isWatched = !this.#isOver && (++this.#calls < SAMPLING_INTERVAL || this.#calls % SAMPLING_INTERVAL === 0);
+    return isWatched ? withProxies(this.#condition, this) : this.#condition;
   }
 
   onRead(process: Process, target: object, name: string): void {

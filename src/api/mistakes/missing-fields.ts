@@ -1,7 +1,8 @@
 /** Notices that a condition reads a field which does not exist. `state.rol === "leader"` finds no leader, and so never two. */
 
 import { didYouMean } from "../../engine/narration/nearest.ts";
-import { type Process, type ReadListener, stepSourceOf } from "./stand-ins.ts";
+import { GuardedMachine } from "../contract/guard.ts";
+import type { Process, ReadListener } from "./proxies.ts";
 import { readCode } from "./syntax.ts";
 
 export interface MissingField {
@@ -19,7 +20,7 @@ export class FieldProbe implements ReadListener {
   onRead(process: Process, target: object, name: string): void {
     const [state, isOfProcess] = [process.state as object, target === process];
     if (name in target || (isOfProcess && !(name in state))) return;
-    this.#step = stepSourceOf(process)!;
+    if (process.machine instanceof GuardedMachine) this.#step = String(process.machine.subject.machine.step);
     this.#missing.set(name, { name, isOfProcess, hint: didYouMean(name, Object.keys(state)) });
   }
 

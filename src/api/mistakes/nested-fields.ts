@@ -1,12 +1,13 @@
 /** Notices that a condition compares a field which the lists in a state or their items do not have, as in `log[i].trem < term`. */
-import { type AnyCondition, type Process, stepSourceOf } from "./stand-ins.ts";
+import { GuardedMachine } from "../contract/guard.ts";
+import type { AnyCondition, Process } from "./proxies.ts";
 
 /** Matches a field before a comparison, and one at the end of its right side. A test for absence does not count. */
 const COMPARED =
   /\.(\w+)(?=\s*(?:[<>]|[=!]=(?!=?\s*(?:["']?undefined|void|null|true|false|![01]))))|(?:[=!]==?|(?<!=)[<>]=?)\s*(?:[\w.?]|\[[^\]]*\])+\.(\w+)(?![\w(.[]|\s*\?[?.])/g;
 
 /** These fields are too common to be worth a further call of the condition. */
-const FAMILIAR = ["id", "length", "size"];
+const COMMON_FIELDS = ["id", "length", "size"];
 
 /** Stands among the names of fields for the operator `in`, which finds the indexes of a list and not its items. */
 export const IN_LIST = " in ";
@@ -19,7 +20,7 @@ export function comparedFieldsOf(condition: object): readonly string[] {
     return source.endsWith(`state.${name}`, match.index + match[0].length) ? [] : name;
   });
   if (/ in \w+[.[]/.test(source)) names.push(IN_LIST);
-  return [...new Set(names)].filter((name) => !FAMILIAR.includes(name));
+  return [...new Set(names)].filter((name) => !COMMON_FIELDS.includes(name));
 }
 
 /**
@@ -32,7 +33,7 @@ export function findNestedFields(
   [processes, ...rest]: readonly unknown[],
 ): ReadonlyMap<string, boolean> {
   const found = new Map<string, boolean>();
-  if (!Array.isArray(processes) || processes.some((process) => stepSourceOf(process) === null)) return found;
+  if (!Array.isArray(processes) || !processes.every(({ machine }) => machine instanceof GuardedMachine)) return found;
   // Only lists and their items count. Any other object may be a table, whose keys come and go.
   const copyOf = (value: unknown, isItem = false): unknown => {
     if (value instanceof Map) return new Map([...value].map(([key, item]) => [key, copyOf(item, true)]));

@@ -19,17 +19,12 @@ export interface ReadListener {
   onUnseenRead?(): void;
 }
 
-/** Returns the source of the `step` of a user's machine, and null for any other process. */
-export function stepSourceOf({ machine }: Process): string | null {
-  return machine instanceof GuardedMachine ? String(machine.subject.machine.step) : null;
-}
-
 /** Returns a function to call in place of a condition. */
-export function withStandIns(condition: AnyCondition, listener: ReadListener): AnyCondition {
+export function withProxies(condition: AnyCondition, listener: ReadListener): AnyCondition {
   return (processes, ...rest) => {
     try {
-      const standIns = Array.isArray(processes) && processes.map((process) => standInFor(process, listener));
-      if (standIns) return condition(standIns, ...rest);
+      const proxies = Array.isArray(processes) && processes.map((process) => proxyFor(process, listener));
+      if (proxies) return condition(proxies, ...rest);
     } catch (error) {
       // structuredClone and v8.serialize refuse a proxy.
       if (!/could not be cloned/.test(String(error))) throw error;
@@ -39,7 +34,7 @@ export function withStandIns(condition: AnyCondition, listener: ReadListener): A
   };
 }
 
-function standInFor(process: Process, listener: ReadListener): Process {
+function proxyFor(process: Process, listener: ReadListener): Process {
   const { state, machine } = process;
   const unseen = <T>(value: T): T => {
     listener.onUnseenRead?.();
