@@ -63,6 +63,11 @@ export {
   replicasConverge,
   type StatusReader,
 } from "./api/invariants/index.ts";
+// The short form of a machine, and simulations with several machines.
+export { defineMachine, stateOf } from "./api/machines/define-machine.ts";
+export type { ProcessTurn } from "./api/machines/turn.ts";
+export type { DefinedTypes, DisklessMachine, MachineDefinition, TypesOf } from "./api/machines/types.ts";
+export type { SeveralMachines } from "./api/simulate.ts";
 // Models for `linearizable`.
 export { type KvOp, kvModel } from "./engine/checkers/models/kv.ts";
 export {

@@ -3,9 +3,10 @@ import { relative } from "node:path";
 import process from "node:process";
 import * as Schema from "effect/Schema";
 import type { MachineTypes } from "../models/kernel/index.ts";
+import type { Machines } from "./api/machines/types.ts";
 import { currentTestFile } from "./api/mistakes/unused-simulations.ts";
 import { BOUNDS_FORM, check, checkArgument, Flag, isBounds, listOf, matching } from "./api/options.ts";
-import type { Simulation, SimulationSuite } from "./api/simulate.ts";
+import type { MachineOptions, SimulatedTypes, Simulation, SimulationSuite } from "./api/simulate.ts";
 import type { Bounds } from "./engine/explorer/types.ts";
 import { loadingState } from "./engine/harness/registry.ts";
 import type { CampaignResult } from "./engine/harness/result.ts";
@@ -40,6 +41,7 @@ export {
   type Client,
   casRegisterModel,
   commands,
+  defineMachine,
   fc,
   historyOf,
   kvModel,
@@ -50,6 +52,7 @@ export {
   redis,
   registerModel,
   replicasConverge,
+  stateOf,
   watchHistory,
   withInput,
 } from "./index.ts";
@@ -85,23 +88,19 @@ export interface TestOptions {
  * counterexample, shows what led to the violation, and saves it in `reports/failures`. If the variable `SEATRIAL_BASE`
  * names a Git revision, a violation that this revision has too is only printed, as with `seatrial run --base`.
  */
-export function simulate(
+export function simulate<None extends never>(
   name: string,
-  simulation: ProgramSimulation,
+  simulation: ProgramSimulation | None,
   options?: TestOptions,
 ): SimulationSuite<ProgramTypes>;
-export function simulate<T extends MachineTypes>(
+export function simulate<T extends MachineTypes, M extends Machines = never>(
   name: string,
-  simulation: Simulation<T>,
+  simulation: MachineOptions<T, M>,
   options?: TestOptions,
-): SimulationSuite<T>;
-export function simulate(
-  name: string,
-  simulation: Simulation<MachineTypes> | ProgramSimulation,
-  options: TestOptions = {},
-): AnySuite {
+): SimulationSuite<SimulatedTypes<T, M>>;
+export function simulate(name: string, simulation: object, options: TestOptions = {}): AnySuite {
   checkOptions("simulate", { ...COMMON_FIELDS, guided: optional(Flag) }, options);
-  const suite = defineSimulation(name, simulation, simulate);
+  const suite = defineSimulation(name, simulation as Simulation<MachineTypes>, simulate);
   defineTest(name, 600, async (module) => {
     const runs = Number(options.runs ?? defaultTestRuns(suite));
     await assertResult(suite, module, await runTest(suite, { ...options, ...settingsOf(options), runs, module }));

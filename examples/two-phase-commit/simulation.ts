@@ -6,7 +6,7 @@ type Process = RunningProcess<TwoPhaseCommit>;
 const participants = ["a", "b", "c"];
 const participant = { peers: ["coordinator"], isCoordinator: false };
 
-export const suite = simulate<TwoPhaseCommit>("two-phase commit", {
+export const suite = simulate("two-phase commit", {
   machine,
   processes: {
     coordinator: { peers: participants, isCoordinator: true },

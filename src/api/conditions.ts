@@ -75,3 +75,13 @@ export function conditionError(message: string, cause: unknown): ConditionError 
   if (cause instanceof Error && cause.stack !== undefined) error.stack = cause.stack;
   return error;
 }
+
+/**
+ * The result of an overload that nobody can call, and that each function which makes a property has. If a generic
+ * overload returns a function, TypeScript checks a call only after it has inferred the types of the surrounding call.
+ * A condition inside `simulate` therefore gets the types of the machine.
+ */
+export type Deferred<T> = { (): T; id: never; kind: never; source: never; monitor: never };
+
+/** The parameters of that overload. No call has so many arguments, so no error message names it. */
+export type NoCall = [never, never, never, never, never];

@@ -5,6 +5,7 @@ import { Milliseconds, renderPath, validate } from "../engine/harness/schema.ts"
 import { printable } from "../engine/narration/text.ts";
 import { FAULT_KINDS } from "../engine/simulator/faults.ts";
 import { isArbitrary } from "./clients/generated.ts";
+import { definitionOf, mayTakeRequests, processesOf } from "./contract/processes.ts";
 import { isRaftOption, RAFT_OPTION_FORMS } from "./invariants/raft/status.ts";
 import type { Simulation } from "./simulate.ts";
 
@@ -73,9 +74,16 @@ export function isBounds(value: unknown): boolean {
   return isPlainObject(value) && validate(BoundsSchema, { ...all, ...value }).kind === "fits";
 }
 
-export const MACHINE_FIELDS: FieldsOf<Simulation<MachineTypes>> = {
-  machine: matching("a machine with boot, step and disk", isPlainObject),
-  processes: recordOf("the config of each process, by name", Schema.Unknown),
+const AnyMachine = matching("a result of defineMachine, or a machine with boot and step", isPlainObject);
+const isListOfNames = (value: unknown) =>
+  Array.isArray(value) && value.every((id, i) => typeof id === "string" && value.indexOf(id) === i);
+
+const MACHINE_FIELDS: FieldsOf<Simulation<MachineTypes>> = {
+  machine: AnyMachine,
+  processes: matching(
+    "the config of each process, by name, or a list of different names",
+    (value) => isPlainObject(value) || isListOfNames(value),
+  ),
   ...COMMON_FIELDS,
   connected: optional(Flag),
   raft: optional(RaftReader),
@@ -85,7 +93,22 @@ export const MACHINE_FIELDS: FieldsOf<Simulation<MachineTypes>> = {
   ),
 };
 
-const MachineSchema = Schema.Struct({ boot: Callback, step: Callback, disk: matching("a disk format", isPlainObject) });
+/** The options of a simulation with `machines`. */
+export const MIXED_FIELDS = {
+  ...MACHINE_FIELDS,
+  machine: optional(matching("either machine or machines, but not both", () => false)),
+  machines: recordOf("the machine of each process, by name", AnyMachine),
+  processes: optional(recordOf("the configs of processes, by name", Schema.Unknown)),
+};
+
+const MachineSchema = Schema.Struct({
+  boot: Callback,
+  step: Callback,
+  disk: optional(matching("a disk format", isPlainObject)),
+});
+
+/** The parts of the argument of `defineMachine`. */
+const DEFINITION_KEYS = ["state", "durable", "syncsAtBoot", "start", "receive", "timer", "request"];
 
 /**
  * Checks the options of a simulation of a machine as TypeScript would: many simulations are plain JavaScript.
@@ -93,36 +116,61 @@ const MachineSchema = Schema.Struct({ boot: Callback, step: Callback, disk: matc
  * @throws Error that names each wrong option and what was expected
  */
 export function checkMachineOptions(simulation: Options): void {
-  check(Schema.Struct(MACHINE_FIELDS), simulation);
-  // Pick out the three fields, because a machine may have more fields, and may inherit these.
-  const { boot, step, disk } = simulation["machine"] as Options;
-  check(MachineSchema, { boot, step, disk }, "machine");
-  check(Schema.UndefinedOr(Flag), (disk as Options)["syncsAtBoot"], "machine", "disk", "syncsAtBoot");
+  check(Schema.Struct("machines" in simulation ? MIXED_FIELDS : MACHINE_FIELDS), simulation);
+  for (const [path, machine] of machinesIn(simulation)) checkMachine(machine, path);
   refuseMisplacedOptions(simulation);
-  const ids = Object.keys(simulation["processes"] as Options);
+  const members = processesOf(simulation);
+  const ids = members.map(({ id }) => id);
+  if ("machines" in simulation) {
+    const configs = Object.fromEntries(ids.map((id) => [id, optional(Schema.Unknown)]));
+    check(Schema.Struct(configs), simulation["processes"] ?? {}, "processes");
+  }
   checkRequestTo(simulation, ids);
+  const serving = members.filter(mayTakeRequests).map(({ id }) => id);
+  const asked = (simulation["requestTo"] ?? (serving.length > 0 ? serving : ids)) as readonly string[];
+  const unable = asked.find((id) => !serving.includes(id));
+  if (simulation["request"] !== undefined && unable !== undefined)
+    throw new Error(printable(`request: the machine of ${unable} has no handler for requests`));
   const { symmetric = [] } = simulation;
   check(Schema.Array(Schema.Array(Schema.Literals(ids))), symmetric, "symmetric");
   const twice = (symmetric as string[][]).flat().find((id, i, all) => all.indexOf(id) < i);
   if (twice !== undefined) throw new Error(printable(`symmetric: names ${twice} twice`));
 }
 
-/** Refuses options of the simulation that are inside `machine` or `processes`, where any field is allowed. */
+/** Returns the machines of a simulation, each with its path among the options. */
+function machinesIn({ machine, machines }: Options): readonly (readonly [readonly string[], Options])[] {
+  if (machines === undefined) return [[["machine"], machine as Options]];
+  return Object.entries(machines as Options).map(([id, one]) => [["machines", id], one as Options]);
+}
+
+function checkMachine(machine: Options, path: readonly string[]): void {
+  // Pick out the three fields, because a machine may have more fields, and may inherit these.
+  const { boot, step, disk } = machine;
+  const isOwnStep = typeof step === "function" && definitionOf({ step }) === undefined;
+  const stray = (isOwnStep ? (disk === undefined ? ["durable"] : []) : DEFINITION_KEYS).find((key) => key in machine);
+  if (stray !== undefined)
+    throw new Error(printable(`${renderPath([...path, stray])}: has no effect here; pass it to defineMachine`));
+  check(MachineSchema, { boot, step, disk }, ...path);
+  check(Schema.UndefinedOr(Flag), (disk as Options | undefined)?.["syncsAtBoot"], ...path, "disk", "syncsAtBoot");
+}
+
+/** Refuses options of the simulation that are inside a machine or `processes`, where any field is allowed. */
 function refuseMisplacedOptions(simulation: Options): void {
-  const { machine, processes, properties } = simulation as {
-    machine: Options;
-    processes: Options;
-    properties: unknown[];
-  };
+  const { processes = {}, properties } = simulation as { processes?: Options; properties: unknown[] };
   const configs = Object.entries(processes).map(([id, config]) => [`processes.${id}`, config] as const);
-  for (const [path, part] of [["machine", machine], ["processes", processes], ...configs] as const) {
+  const ignored = configs.find(
+    ([, config]) => isPlainObject(config) && isFunction(config["step"]) && definitionOf(config as never),
+  );
+  if (ignored !== undefined) throw new Error(printable(`${ignored[0]}: is a machine; move it to the option machines`));
+  const machines = machinesIn(simulation).map(([path, machine]) => [path.join("."), machine] as const);
+  for (const [path, part] of [...machines, ["processes", processes], ...configs] as const) {
     if (!isPlainObject(part)) continue;
     const isReadByPart = (key: string) =>
       Object.values(part).some((one) => isFunction(one) && String(one).includes(`.${key}`));
     for (const [key, value] of Object.entries(part)) {
       const hasProperty = [value].flat().some((one) => isProperty(one) && !properties.includes(one));
       const isOption =
-        (part === machine || part === processes) &&
+        !path.startsWith("processes.") &&
         Object.hasOwn(COMMON_FIELDS, key) &&
         simulation[key] === undefined &&
         validate(COMMON_FIELDS[key as keyof typeof COMMON_FIELDS], value).kind === "fits" &&

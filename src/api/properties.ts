@@ -3,6 +3,7 @@ import type { Monitor, MonitorContext, Property } from "../engine/checkers/prope
 import type { ProcessView } from "../engine/simulator/system.ts";
 import { type ClientHistory, type HistoryContext, historyOf, watchHistory } from "./clients/history.ts";
 import { ResultReader } from "./condition-results.ts";
+import type { Deferred, NoCall } from "./conditions.ts";
 import { checkCondition, evaluateCondition, FailedAssertion } from "./conditions.ts";
 import { placeOfCall } from "./contract/places.ts";
 import { mistakeInSource } from "./mistakes/condition-source.ts";
@@ -34,6 +35,7 @@ export type Condition<T extends MachineTypes> = (...seen: ConditionArguments<T>)
 // biome-ignore lint/suspicious/noConfusingVoidType: a bare `void` would also accept a promise
 export type ConditionOrAssertion<T extends MachineTypes> = (...seen: ConditionArguments<T>) => ConditionResult | void;
 
+export function always<T>(...none: NoCall): Deferred<T>;
 /**
  * A safety property: an invariant that is checked after every step of every process, and after every answer.
  *
@@ -57,6 +59,7 @@ export function always<T extends MachineTypes>(
   };
 }
 
+export function eventually<T>(...none: NoCall): Deferred<T>;
 /**
  * A liveness property: it must become true after the faults have ended, and stay true.
  *
@@ -113,6 +116,7 @@ export function monitorCondition<T extends MachineTypes>(
   return { ...concernsOf(context), onStep: check, onBoot: check, doubts };
 }
 
+export function sometimes<T>(...none: NoCall): Deferred<T>;
 /**
  * A situation that some run must reach. If none does, the simulation has not tested what it was meant to test, and a
  * campaign of default size is undecided.

@@ -12,6 +12,7 @@ import type { Workload } from "./clients/operations.ts";
 import type { ClientRequest } from "./clients/requests.ts";
 import { machineWorkload, type Requests } from "./clients/workload.ts";
 import { createGuard, withNoProcessThrows } from "./contract/index.ts";
+import { mayTakeRequests, processesOf } from "./contract/processes.ts";
 import { machineExploration } from "./exploration.ts";
 import { type FaultFreeRun, faultPointsIn, observeFaultFreeRun } from "./fault-points.ts";
 import { type RunGenerator, requestsAndFaults } from "./faults.ts";
@@ -19,6 +20,7 @@ import { withInvariants } from "./invariants/options.ts";
 import { raftResolver } from "./invariants/raft/index.ts";
 import type { RaftOption } from "./invariants/raft/status.ts";
 import { type LongRunPlan, planLongRuns, timersLeftOutBy, withLongRuns } from "./long-runs.ts";
+import type { CombinedTypes, DisklessMachine, TypesOf, Widened } from "./machines/types.ts";
 import { toKebabCase, withIdsIn } from "./names.ts";
 import { checkMachineOptions } from "./options.ts";
 import { withWriteFaults } from "./write-faults.ts";
@@ -38,9 +40,9 @@ export const PLAIN_DATA: Pick<System<MachineTypes>, "messageKind" | "digestMessa
 /** A machine and its properties. Only `machine`, `processes` and `properties` are needed. */
 export interface Simulation<T extends MachineTypes> {
   /** The pure state machine that each process runs. */
-  readonly machine: Machine<T>;
-  /** The config of each process, by name. */
-  readonly processes: Readonly<Record<ProcessId, T["config"]>>;
+  readonly machine: Machine<T> | DisklessMachine<T>;
+  /** The names of the processes, or the config of each process by name. */
+  readonly processes: Readonly<Record<ProcessId, T["config"]>> | readonly ProcessId[];
   /** Safety and liveness properties: `always`, `eventually` and `sometimes`, or ones with their own monitors. */
   readonly properties: readonly Property<T>[];
   /**
@@ -53,7 +55,7 @@ export interface Simulation<T extends MachineTypes> {
    * requests.
    */
   readonly request?: Requests<T["request"]>;
-  /** The processes that clients send requests to. Defaults to all processes. */
+  /** The processes that clients send requests to. Defaults to all processes that can handle them. */
   readonly requestTo?: readonly ProcessId[];
   /** Kinds of fault to inject (`seatrial list` shows them). */
   readonly faults?: readonly Fault["kind"][];
@@ -76,6 +78,29 @@ export interface Simulation<T extends MachineTypes> {
    */
   readonly symmetric?: readonly (readonly ProcessId[])[];
 }
+
+/** The options that replace `machine` and `processes` if the processes have different machines. */
+export interface SeveralMachines<M> {
+  /** The machine of each process, by name. */
+  readonly machines: M;
+  /** The configs of those processes that need one. */
+  readonly processes?: NoInfer<{ readonly [Id in keyof M]?: TypesOf<M[Id]>["config"] }>;
+}
+
+/** The types of a simulation: `T` for the option `machine`, or those of the `machines` in `M`. */
+export type SimulatedTypes<T extends MachineTypes, M> = [M] extends [never] ? T : CombinedTypes<NoInfer<M>>;
+
+/** The argument of `simulate`. One overload takes both forms, because TypeScript explains only why the last one fails. */
+export type MachineOptions<T extends MachineTypes, M> = (
+  | Pick<Simulation<T>, "machine" | "processes">
+  | SeveralMachines<M>
+) &
+  Omit<Simulation<SimulatedTypes<T, M>>, "machine" | "processes" | "request"> & {
+    // TypeScript widens the result of a function without parameters before it knows the machine.
+    readonly request?: NoInfer<
+      Requests<SimulatedTypes<T, M>["request"]> | (() => Widened<SimulatedTypes<T, M>["request"]>)
+    >;
+  };
 
 const SystemSchema = Schema.Struct({
   engines: Schema.optionalKey(Schema.Record(Schema.String, Schema.String)),
@@ -103,10 +128,12 @@ export type SimulationSuite<T extends MachineTypes> = Suite<
 /** Checks the options of a simulation of a pure machine, and creates its suite. */
 export function machineSuite<T extends MachineTypes>(name: string, simulation: Simulation<T>): SimulationSuite<T> {
   checkMachineOptions({ ...simulation });
-  const { processes, ...rest } = withInvariants(simulation);
-  const ids = Object.keys(processes);
+  const rest = withInvariants(simulation);
+  const members = processesOf<T>(simulation);
+  const ids = members.map(({ id }) => id);
+  const serving = members.filter(mayTakeRequests).map(({ id }) => id);
   const properties = withNoProcessThrows(rest.properties);
-  const { request, requestTo = ids, faults = DEFAULT_FAULTS, symmetric = [], bounds } = rest;
+  const { request, requestTo = serving, faults = DEFAULT_FAULTS, symmetric = [], bounds } = rest;
   const asked = request === undefined ? [] : requestTo;
   const workload = machineWorkload<T>({ ids, asked }, request);
   const more = {
@@ -119,16 +146,21 @@ export function machineSuite<T extends MachineTypes>(name: string, simulation: S
     operation: workload.nextRequest as Walks<ClientRequest>["operation"],
     isWholeWorkload: workload.isWholeWorkload,
   };
-  const suite = createSuite(name, { ...rest, properties, ids, workload, walks, more, configOf: (id) => processes[id] });
+  const configOf = (id: ProcessId) => members[ids.indexOf(id)]!.config;
+  // The guard gives each process its own machine.
+  const machine = members[0]?.machine as Machine<T>;
+  const own = { machine, requestTo: request === undefined ? (rest.requestTo ?? ids) : asked, configOf };
+  const suite = createSuite(name, { ...rest, ...own, properties, ids, workload, walks, more });
   if (ids.length === 0) throw new Error("processes: expected one or more processes, such as { a: {} }");
   const { system } = suite;
-  const guard = createGuard(rest.machine, ids);
+  const guard = createGuard(members);
   // Change the suite in place, because its own methods refer to it.
   return Object.assign(suite, { isAudited: true, system: (scenario: SimulationScenario) => guard(system(scenario)) });
 }
 
 /** The parts from which a suite is built, whether its processes run a machine or a program. */
 export interface SuiteDefinition<T extends MachineTypes> extends Omit<Simulation<T>, "processes"> {
+  readonly machine: Machine<T>;
   readonly ids: readonly ProcessId[];
   /** The processes into which faults are injected. Defaults to all processes. */
   readonly struck?: readonly ProcessId[];

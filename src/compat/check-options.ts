@@ -7,6 +7,6 @@ import { checkProgramOptions } from "../programs/options.ts";
 export function checkOptions(simulation: Options): void {
   if ("cluster" in simulation) checkClusterOptions(simulation);
   else if ("program" in simulation) checkProgramOptions(simulation);
-  else if ("machine" in simulation) checkMachineOptions(simulation);
+  else if ("machine" in simulation || "machines" in simulation) checkMachineOptions(simulation);
   else rejectUnknownKind(simulation);
 }

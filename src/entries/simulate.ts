@@ -7,10 +7,17 @@ import * as Schema from "effect/Schema";
 import type { MachineTypes } from "../../models/kernel/index.ts";
 import { placeOfCall } from "../api/contract/places.ts";
 import { partsLeftOutOf } from "../api/left-out.ts";
+import type { Machines } from "../api/machines/types.ts";
 import { refuseDroppedProperties } from "../api/mistakes/dropped-properties.ts";
 import { expectUse } from "../api/mistakes/unused-simulations.ts";
-import { check, MACHINE_FIELDS } from "../api/options.ts";
-import { machineSuite, type Simulation, type SimulationSuite } from "../api/simulate.ts";
+import { check, MIXED_FIELDS } from "../api/options.ts";
+import {
+  type MachineOptions,
+  machineSuite,
+  type SimulatedTypes,
+  type Simulation,
+  type SimulationSuite,
+} from "../api/simulate.ts";
 import { registerSimulation } from "../engine/harness/registry.ts";
 import type { AnySuite } from "../engine/harness/suite.ts";
 import type { ClusterSimulation, OperatorSuite } from "../kubernetes/operators/cluster/suite.ts";
@@ -28,8 +35,13 @@ import { loadOperators, loadPrograms } from "./products.ts";
  *       request: (n) => ({ method: "PUT", path: `/k${n % 2}`, body: `v${n}` }),
  *       properties: [eventually("agree", (nodes) => differenceBetween(nodes))],
  *     });
+ *
+ * @typeParam None never given; it makes TypeScript choose an overload before it infers the argument of conditions
  */
-export function simulate(name: string, simulation: ProgramSimulation): SimulationSuite<ProgramTypes>;
+export function simulate<None extends never>(
+  name: string,
+  simulation: ProgramSimulation | None,
+): SimulationSuite<ProgramTypes>;
 /**
  * Simulates a Kubernetes cluster with kubectl users, and runs an unmodified operator or another program that uses its
  * API.
@@ -55,27 +67,26 @@ export function simulate<T extends OperatorTypes>(name: string, simulation: Clus
  * Runs processes through crashes, partitions and lost messages, and checks their properties. `npx seatrial run FILE`
  * runs all simulations that a file defines.
  *
- *     simulate<TwoPhaseCommit>("two-phase commit", {
- *       machine,
- *       processes: { coordinator: { participants }, a: {}, b: {} },
+ *     simulate("two-phase commit", {
+ *       machines: { coordinator, a: participant, b: participant },
  *       request: (n) => ({ kind: "begin", transaction: `t${n}` }),
- *       requestTo: ["coordinator"],
  *       properties: [always("atomic", (nodes) => splitOutcome(nodes))],
  *     });
  *
- * @typeParam T the types of the machine; name them, so that requests and properties are checked
+ * The options are those of {@link Simulation} and {@link SeveralMachines}.
+ *
+ * @typeParam T the types of the machine, which are inferred
  * @param name what is simulated, in a few words
  * @returns the suite, for whoever wants to run it from code
  */
-export function simulate<T extends MachineTypes>(name: string, simulation: Simulation<T>): SimulationSuite<T>;
-export function simulate(
+export function simulate<T extends MachineTypes, M extends Machines = never>(
   name: string,
-  simulation: Simulation<MachineTypes> | ProgramSimulation | ClusterSimulation,
-  ...more: unknown[]
-): AnySuite {
+  simulation: MachineOptions<T, M>,
+): SimulationSuite<SimulatedTypes<T, M>>;
+export function simulate(name: string, simulation: object, ...more: unknown[]): AnySuite {
   if (more.some((one) => one !== undefined))
     throw new Error('simulate: expected two arguments; only the simulate of "seatrial/vitest" takes runs and a seed');
-  return defineSimulation(name, simulation, simulate);
+  return defineSimulation(name, simulation as Simulation<MachineTypes>, simulate);
 }
 
 /** @param called the function that the user has called: this module's `simulate`, or that of `seatrial/vitest` */
@@ -104,13 +115,13 @@ function suiteFor(
   const options = { ...simulation };
   if ("cluster" in options) return loadOperators().clusterSimulationSuite(name, simulation as ClusterSimulation);
   if ("program" in options) return loadPrograms().programSuite(name, simulation as ProgramSimulation);
-  if ("machine" in options) return machineSuite(name, simulation as Simulation<MachineTypes>);
+  if ("machine" in options || "machines" in options) return machineSuite(name, simulation as Simulation<MachineTypes>);
   return rejectUnknownKind(options);
 }
 
 /** Throws the error for options without `program`, `machine` or `cluster`. It names the one that is misspelt. */
 export function rejectUnknownKind(options: object): never {
-  const all = Object.keys({ ...loadPrograms().PROGRAM_FIELDS, ...MACHINE_FIELDS, ...loadOperators().CLUSTER_FIELDS });
+  const all = Object.keys({ ...loadPrograms().PROGRAM_FIELDS, ...MIXED_FIELDS, ...loadOperators().CLUSTER_FIELDS });
   check(Schema.Struct(Object.fromEntries(all.map((option) => [option, Schema.optional(Schema.Unknown)]))), options);
   throw new Error("program: missing; expected the main file of a program, or else a machine or a cluster");
 }

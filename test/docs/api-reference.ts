@@ -91,9 +91,11 @@ function sourceLink({ path }: Module, root: string): string {
 }
 
 function renderExport(name: string, declarations: readonly Declaration[]): string[] {
-  // The implementation of overloads is not a signature that users can call.
+  // Users can call neither the implementation of overloads, nor an overload that only guides inference.
   const hasOverloads = declarations.some(({ node }) => node.type === "TSDeclareFunction");
-  const visible = declarations.filter(({ node }) => !hasOverloads || node.type !== "FunctionDeclaration");
+  const visible = declarations
+    .filter(({ node }) => !hasOverloads || node.type !== "FunctionDeclaration")
+    .filter(({ module, node }) => !sourceOf(module, node).includes(": NoCall)"));
   const parts = visible.flatMap((declaration) => [
     renderBlock("ts", signatureOf(declaration)),
     renderDoc(docOf(declaration.statement)),

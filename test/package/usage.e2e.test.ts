@@ -57,6 +57,27 @@ test("a simulation in TypeScript runs with the paths of the project, and its typ
   node(join(PROJECT_ROOT, "node_modules", "typescript", "bin", "tsc"), "--project", ".");
 });
 
+test("a JavaScript simulation imports TypeScript in a project without a tsconfig.json", async () => {
+  const plain = await InstalledProject.create();
+  // Node cannot strip an enum.
+  plain.write(
+    "machine.ts",
+    `import { defineMachine } from "seatrial";
+     enum Role { Follower }
+     export const machine = defineMachine({ state: { role: Role.Follower } });`,
+  );
+  plain.write("all.mjs", 'export * from "./machine.ts";');
+  plain.write(
+    "simulation.mjs",
+    `import { always, simulate } from "seatrial";
+     import { machine } from "./all.mjs";
+     const follows = always("follows", (nodes) => nodes.every(({ state }) => state.role === 0));
+     simulate("idle", { machine, processes: ["a"], properties: [follows] });`,
+  );
+  const { stdout, stderr } = plain.seatrial(["run", "simulation.mjs", "--runs", "3", "--seed", "1", "--workers", "1"]);
+  expect(stdout + stderr).toContain("HOLDS");
+});
+
 test("the first simulation of a project runs as it is written", () => {
   const server = 'require("node:http").createServer((_, response) => response.end("hello")).listen(80);';
   project.write("src/server.js", server);

@@ -14,13 +14,14 @@ import { ConditionError, type ContractError } from "../../engine/harness/conditi
 import { truncate, withoutColors } from "../../engine/narration/text.ts";
 import { copySelected, deepCopy, isReference, pathTo, referrersIn, shapeOf } from "./objects.ts";
 import { type Arguments, contractError, describeCall, type FunctionName, locate, placeIn, show } from "./places.ts";
+import { NO_DISK, running, type UserProcess } from "./processes.ts";
 import { type Addresses, effectProblem, RETURNS_PROMISE, stepProblem } from "./results.ts";
 import { Snapshot } from "./snapshot.ts";
 import { EXTREMES, silently, traps, type Use, withOtherValues } from "./traps.ts";
 
-/** A user's machine, and the facts about it that outlast a run. */
+/** A user's machines, and the facts about them that outlast a run. */
 export interface Subject<T extends MachineTypes> extends Addresses {
-  readonly machine: Machine<T>;
+  readonly members: ReadonlyMap<ProcessId, UserProcess<T>>;
   readonly requests: Set<unknown>;
   /** Opaque objects that no call has created, such as a function in a config. A state may hold them. */
   readonly constants: WeakSet<object>;
@@ -68,13 +69,17 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
   /** Whether this process's state is opaque. It then changes in place, and all that enters or leaves it is copied. */
   isLive = false;
   readonly subject: Subject<T>;
+  readonly member: UserProcess<T>;
+  readonly #format: DiskFormat<T>;
   readonly #process: ProcessId;
 
   constructor(subject: Subject<T>, process: ProcessId, shared: Shared) {
     this.subject = subject;
     this.#process = process;
     this.shared = shared;
-    const { empty, file, syncsAtBoot = false } = subject.machine.disk;
+    this.member = subject.members.get(process)!;
+    this.#format = this.member.machine.disk ?? (NO_DISK as unknown as DiskFormat<T>);
+    const { empty, file, syncsAtBoot = false } = this.#format;
     const disk: DiskFormat<T> = {
       empty,
       syncsAtBoot,
@@ -132,7 +137,7 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
   }
 
   #useDisk<R>(name: FunctionName, a: unknown, b: unknown, fallback: R): R {
-    if (typeof Reflect.get(this.subject.machine.disk, name.slice("disk.".length)) !== "function")
+    if (typeof Reflect.get(this.#format, name.slice("disk.".length)) !== "function")
       throw contractError(`${this.#process} writes to its disk, but machine.${name} is not a function`, null);
     const outcome = this.call(name, a, b, undefined);
     if (!(outcome instanceof Thrown)) return outcome as R;
@@ -141,18 +146,21 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
   }
 
   #invoke(name: FunctionName, a: unknown, b: unknown, c: unknown): unknown {
-    const { machine } = this.subject;
+    const { machine } = this.member;
+    const outer = running.process;
+    running.process = this.member;
     const wasArmed = traps.isArmed;
     traps.isArmed = true;
     try {
       if (name === "step") return machine.step(a, b as Input<T>);
-      if (name === "disk.write") return machine.disk.write(a, b);
+      if (name === "disk.write") return this.#format.write(a, b);
       if (name === "boot") return machine.boot(a, b, c as BootReading);
-      return name === "disk.pieces" ? machine.disk.pieces(a) : machine.disk.file!(a);
+      return name === "disk.pieces" ? this.#format.pieces(a) : this.#format.file!(a);
     } catch (error) {
       return new Thrown(error);
     } finally {
       traps.isArmed = wasArmed;
+      running.process = outer;
     }
   }
 
@@ -257,7 +265,7 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
     if (problem !== null) this.#refuse(name, [a, b, c], problem, result);
     const { state, effects } = result as Step<T>;
     for (let i = 0; i < effects.length; i++) {
-      const ofEffect = effectProblem(effects[i], this.subject);
+      const ofEffect = effectProblem(effects[i], this.subject, this.member.machine.disk !== undefined);
       if (ofEffect !== null) this.#refuse(name, [a, b, c], ofEffect, result, i);
     }
     if (effects.length === 0) return { state, effects: NO_EFFECTS };

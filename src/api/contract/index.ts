@@ -1,5 +1,5 @@
 /** Enforces the machine contract on users' machines. */
-import type { Machine, MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
+import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Property } from "../../engine/checkers/property.ts";
 import { hashData } from "../../engine/simulator/hash.ts";
 import type { System } from "../../engine/simulator/system.ts";
@@ -7,6 +7,7 @@ import { beginAudit } from "./audit.ts";
 import { GuardedMachine, Shared, type Subject } from "./guard.ts";
 import { contentsOf, isReference, pathTo, referrersIn, shapeOf } from "./objects.ts";
 import { contractError } from "./places.ts";
+import type { UserProcess } from "./processes.ts";
 import { installTraps } from "./traps.ts";
 
 export { GuardedMachine } from "./guard.ts";
@@ -44,12 +45,11 @@ const CONDITION_CHECKS = 2000;
 
 /** Returns a function that gives each process of a system a new {@link GuardedMachine}, and the system its audit. */
 export function createGuard<T extends MachineTypes>(
-  machine: Machine<T>,
-  ids: readonly ProcessId[],
+  members: readonly UserProcess<T>[],
 ): (system: System<T>) => System<T> {
   const subject: Subject<T> = {
-    machine,
-    processes: new Set(ids),
+    members: new Map(members.map((member) => [member.id, member])),
+    processes: new Set(members.map(({ id }) => id)),
     requests: new Set(),
     constants: new WeakSet(),
     reusesEffects: false,

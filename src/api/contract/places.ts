@@ -8,7 +8,7 @@ export type FunctionName = "boot" | "step" | "disk.write" | "disk.pieces" | "dis
 /** The arguments of a call. Those that the function does not take are undefined. */
 export type Arguments = readonly [unknown, unknown, unknown];
 
-const OWN_FRAME = /api[\\/]contract[\\/][\w-]+\.[jt]s:|kernel[\\/]turn\.[jt]s:/;
+const OWN_FRAME = /api[\\/](?:contract|machines)[\\/][\w-]+\.[jt]s:|kernel[\\/]turn\.[jt]s:/;
 const GUARD_FRAME = /api[\\/]contract[\\/]guard\.[jt]s:/;
 const LIBRARY_FRAME = /^node:|[\\/]node_modules[\\/]/;
 const VALUE_LENGTH_MAX = 200;

@@ -31,7 +31,7 @@ export function stepProblem(result: unknown, before: unknown): string | null {
 }
 
 /** Returns the problem with an effect, or null. */
-export function effectProblem(value: unknown, { processes, requests }: Addresses): string | null {
+export function effectProblem(value: unknown, { processes, requests }: Addresses, hasDisk: boolean): string | null {
   if (typeof value !== "object" || value === null) return `has the effect ${show(value)}, which is not an object`;
   const effect = value as Fields;
   switch (effect["kind"]) {
@@ -39,6 +39,7 @@ export function effectProblem(value: unknown, { processes, requests }: Addresses
       if (!processes.has(effect["to"] as string)) return receiverProblem(effect["to"], [...processes]);
       return effect["message"] !== undefined || "message" in effect ? null : lacks(effect, "message");
     case "persist":
+      if (!hasDisk) return "writes a record, but its machine has no disk";
       return effect["record"] !== undefined || "record" in effect ? null : lacks(effect, "record");
     case "setTimer":
       return effect["name"] === undefined ? lacks(effect, "name") : rangeProblem(effect);

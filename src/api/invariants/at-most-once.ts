@@ -1,9 +1,11 @@
 import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Property } from "../../engine/checkers/property.ts";
 import { truncate } from "../../engine/narration/text.ts";
+import type { Deferred, NoCall } from "../conditions.ts";
 import { type ConditionArguments, monitorCondition } from "../properties.ts";
 import { guardFunction, type InvariantOptions, identityOf, itemsOf, nameIn, propertyMistake } from "./functions.ts";
 
+export function atMostOnce<T>(...none: NoCall): Deferred<T>;
 /**
  * A safety property: no item appears twice in a list of effects, such as payments, mails, or numbers that clients were
  * given.
@@ -15,6 +17,10 @@ import { guardFunction, type InvariantOptions, identityOf, itemsOf, nameIn, prop
  *
  * @param effects lists the effects so far; returns null or undefined if they cannot be read now
  */
+export function atMostOnce<T extends MachineTypes>(
+  effects: (...seen: ConditionArguments<T>) => Iterable<unknown> | null | undefined,
+  options?: InvariantOptions,
+): Property<T>;
 export function atMostOnce<T extends MachineTypes>(
   effects: (...seen: ConditionArguments<T>) => Iterable<unknown> | null | undefined,
   options: InvariantOptions = {},

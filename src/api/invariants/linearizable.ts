@@ -6,6 +6,7 @@ import type { Evidence, MonitorContext, Property } from "../../engine/checkers/p
 import { isProgramConfig } from "../../engine/harness/sandbox.ts";
 import { quoteValue } from "../../engine/narration/text.ts";
 import { type ClientCall, type HistoryEntry, historyOf, type RecordedOperation } from "../clients/history.ts";
+import type { Deferred, NoCall } from "../conditions.ts";
 import { guardFunction, type InvariantOptions, nameIn, propertyMistake } from "./functions.ts";
 import { type Attempt, type Model, modelOfAttempts, normalizeOperation, type OperationFor } from "./models.ts";
 
@@ -33,6 +34,7 @@ const STATUSES_ABOUT_STATE: readonly unknown[] = [404, 409, 412];
 /** The number of calls that the evidence shows from the end of the longest linearization found. */
 const CALLS_SHOWN = 8;
 
+export function linearizable<T>(...none: NoCall): Deferred<T>;
 /**
  * A safety property: the calls of all clients can be put into one order that respects time, and in which the model
  * gives every answer (Herlihy and Wing 1990). It is checked at the end of a run.
@@ -47,6 +49,14 @@ const CALLS_SHOWN = 8;
  * @typeParam Given inferred; it keeps the literal types of the operations, such as their `kind`
  * @param operationOf a function of a call, or `{ operation: FUNCTION }` for the operations that clients have recorded
  */
+export function linearizable<T extends MachineTypes, State, Op, const Given extends OperationFor<Op>>(
+  model: Model<State, Op>,
+  operationOf:
+    | OperationOf<ClientCall<T>, Given>
+    // biome-ignore lint/suspicious/noExplicitAny: only the user knows what a client records under each name
+    | { readonly operation: OperationOf<RecordedOperation<any, any>, Given> },
+  options?: LinearizableOptions<T>,
+): Property<T>;
 export function linearizable<T extends MachineTypes, State, Op, const Given extends OperationFor<Op>>(
   model: Model<State, Op>,
   operationOf:

@@ -2,9 +2,11 @@ import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Property } from "../../engine/checkers/property.ts";
 import { truncate } from "../../engine/narration/text.ts";
 import { type AnswerOf, type ClientCall, historyOf } from "../clients/history.ts";
+import type { Deferred, NoCall } from "../conditions.ts";
 import { type ConditionArguments, monitorCondition } from "../properties.ts";
 import { guardFunction, type InvariantOptions, identityOf, itemsOf, nameIn } from "./functions.ts";
 
+export function noLostWrites<T>(...none: NoCall): Deferred<T>;
 /**
  * A liveness property: after the faults, the system still has every write that it has acknowledged. Use it for writes
  * that are never overwritten or deleted, such as orders; use `linearizable` for others.
@@ -15,6 +17,11 @@ import { guardFunction, type InvariantOptions, identityOf, itemsOf, nameIn } fro
  *   the call is not a write
  * @param stored returns these values for all writes that the system has now; nothing if they cannot be read yet
  */
+export function noLostWrites<T extends MachineTypes>(
+  writeOf: (call: ClientCall<T> & { readonly answer: AnswerOf<T> }) => unknown,
+  stored: (...seen: ConditionArguments<T>) => Iterable<unknown> | null | undefined,
+  options?: InvariantOptions,
+): Property<T>;
 export function noLostWrites<T extends MachineTypes>(
   writeOf: (call: ClientCall<T> & { readonly answer: AnswerOf<T> }) => unknown,
   stored: (...seen: ConditionArguments<T>) => Iterable<unknown> | null | undefined,

@@ -1,8 +1,9 @@
 /** Validates and adds the ready-made and built-in properties, before `simulate` creates a suite. */
-import type { Machine, MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
+import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Property } from "../../engine/checkers/property.ts";
 import { type ProcessSample, unreadableReason } from "../../engine/checkers/state-format.ts";
 import { printable } from "../../engine/narration/text.ts";
+import { NO_DISK, processesOf, running } from "../contract/processes.ts";
 import { raftInvariants } from "./raft/index.ts";
 import type { RaftOption } from "./raft/status.ts";
 import { needsProbe } from "./replicas-converge.ts";
@@ -12,8 +13,6 @@ interface Options {
   readonly properties: readonly Property<MachineTypes>[];
   readonly raft?: RaftOption<MachineTypes>;
   readonly faults?: readonly string[];
-  readonly machine?: Machine<MachineTypes>;
-  readonly processes?: Readonly<Record<ProcessId, unknown>>;
   readonly nodes?: number;
   readonly probe?: unknown;
   readonly look?: unknown;
@@ -29,7 +28,7 @@ interface Options {
  */
 export function withInvariants<S extends object>(simulation: S, samples?: readonly ProcessSample[]): S {
   const options = simulation as Options;
-  const { properties, raft, faults, processes = {}, nodes = Object.keys(processes).length } = options;
+  const { properties, raft, faults, nodes = processesOf(options).length } = options;
   const unreadable = unreadableReason(properties, () => samples ?? samplesOf(options));
   if (unreadable !== null) throw new Error(printable(`properties: ${unreadable}`));
   if (properties.some(needsProbe) && (options.probe ?? options.look) === undefined)
@@ -42,11 +41,15 @@ export function withInvariants<S extends object>(simulation: S, samples?: readon
  * Returns sample processes, for checking that the properties can read their states. Returns none for a program, because
  * its state is never that of a model.
  */
-function samplesOf({ machine, processes = {} }: Options): readonly ProcessSample[] {
-  if (machine === undefined) return [];
+function samplesOf(options: Options): readonly ProcessSample[] {
   const reading = { now: 0, wall: 0, hostBoots: 1 };
-  return Object.values(processes).map((config) => ({
-    config,
-    state: machine.boot(machine.disk.empty, config, reading).state,
-  }));
+  return processesOf(options).map((process) => {
+    const { machine, config } = process;
+    running.process = process;
+    try {
+      return { config, state: machine.boot((machine.disk ?? NO_DISK).empty, config, reading).state };
+    } finally {
+      running.process = null;
+    }
+  });
 }

@@ -3,6 +3,7 @@ import type { Property } from "../../engine/checkers/property.ts";
 import type { ProgramState } from "../../engine/harness/sandbox.ts";
 import { isProgramConfig } from "../../engine/harness/sandbox.ts";
 import { truncate } from "../../engine/narration/text.ts";
+import type { Deferred, NoCall } from "../conditions.ts";
 import { type RunningProcess, runningProcesses } from "../properties.ts";
 import { hasExited } from "./exited.ts";
 import { guardFunction, type InvariantOptions, identityOf, nameIn, propertyMistake } from "./functions.ts";
@@ -18,6 +19,7 @@ export function needsProbe({ monitor }: { readonly monitor: object }): boolean {
 /** The content of a replica, or the reason why it is not known yet. */
 type Content = { readonly identity: string; readonly isEmpty: boolean } | { readonly pending: string };
 
+export function replicasConverge<T>(...none: NoCall): Deferred<T>;
 /**
  * A liveness property: after the faults, all running processes have the same content. The order of fields, and of the
  * entries in a `Map` or a `Set`, does not matter; the order in a list does.
@@ -27,6 +29,10 @@ type Content = { readonly identity: string; readonly isEmpty: boolean } | { read
  * @param contentOf returns the content of one process. Defaults to a program's answer to `probe`, which must have a
  *   status below 500.
  */
+export function replicasConverge<T extends MachineTypes>(
+  contentOf?: (node: RunningProcess<T>) => unknown,
+  options?: InvariantOptions,
+): Property<T>;
 export function replicasConverge<T extends MachineTypes>(
   contentOf?: (node: RunningProcess<T>) => unknown,
   options: InvariantOptions = {},

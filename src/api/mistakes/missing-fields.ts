@@ -2,6 +2,7 @@
 
 import { didYouMean } from "../../engine/narration/nearest.ts";
 import { GuardedMachine } from "../contract/guard.ts";
+import { definitionOf } from "../contract/processes.ts";
 import type { Process, ReadListener } from "./proxies.ts";
 import { readCode } from "./syntax.ts";
 
@@ -20,7 +21,10 @@ export class FieldProbe implements ReadListener {
   onRead(process: Process, target: object, name: string): void {
     const [state, isOfProcess] = [process.state as object, target === process];
     if (name in target || (isOfProcess && !(name in state))) return;
-    if (process.machine instanceof GuardedMachine) this.#step = String(process.machine.subject.machine.step);
+    // The handlers of `defineMachine` cannot add a field.
+    if (process.machine instanceof GuardedMachine && this.#missing.size === 0)
+      for (const { machine } of process.machine.subject.members.values())
+        if (definitionOf(machine) === undefined) this.#step += `${machine.step}\n`;
     this.#missing.set(name, { name, isOfProcess, hint: didYouMean(name, Object.keys(state)) });
   }
 

@@ -6,7 +6,7 @@ import { isSimulationFile } from "./simulation-file.ts";
 import { UsageError } from "./usage-error.ts";
 
 /** The options of `simulate` and of campaigns that a copy of a suite would ignore. */
-const OPTIONS = ["faults", "request", "machine", "processes", "chaosMs", "settleMs", "runs", "seed"];
+const OPTIONS = ["faults", "request", "machine", "machines", "processes", "chaosMs", "settleMs", "runs", "seed"];
 /** The fields that copies of suites usually replace. After a typo, the copy would keep the original value. */
 const REPLACED = ["properties", "propertiesOf", "arbitrary", "system", "profiles", "perform", "excuse"];
 

@@ -8,7 +8,7 @@ import { InstalledProject } from "../../../test/package.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
 
 /** The `skipFiles` of docs/guides/debugging.md, as regular expressions. */
-const SKIPPED = ["^node:", "/src/engine/", "/src/api/"];
+const SKIPPED = ["^node:", "/src/engine/", "/src/api/", "/models/kernel/"];
 const WAITING = "waiting for a debugger";
 
 const RAFT = "suite: raft\nsystem: { voters: 3 }\nphases: { chaosMs: 10 }\n";
@@ -98,7 +98,7 @@ describe.each([
     ]);
     const place = await stepIntoMachine(debuggee);
     expect(place.url).toMatch(/two-phase-commit\/machine\.ts$/);
-    expect(sourceAt(place)).toContain("= new Turn(input, { peers, isCoordinator, log, votes })");
+    expect(sourceAt(place)).toContain("turn.state.votes = ");
     expect(await debuggee.finish()).toBe(0);
     expect(debuggee.output.match(/stops before event 2/g)).toHaveLength(1);
     expect(debuggee.output).not.toContain(WAITING);

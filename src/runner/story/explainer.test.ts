@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { type Machine, Turn } from "../../../models/kernel/index.ts";
+import { defineMachine } from "../../api/machines/define-machine.ts";
 import { always, eventually } from "../../api/properties.ts";
 import { machineSuite } from "../../api/simulate.ts";
 import type { Property } from "../../engine/checkers/property.ts";
@@ -95,6 +96,22 @@ describe("the story of a user's machine", () => {
     expect(text).toContain(`token hops=2 [sent in passOn (${placeOf("turn.send(")})]`);
     expect(text).toContain(`false → true [finish (${placeOf("isDone = true")})]`);
     expect(checkedAt).toContain(placeOf("const neverDone"));
+  });
+
+  test("names the lines of the handlers of defineMachine", () => {
+    const defined = defineMachine({
+      state: { flags: { isDone: false } },
+      durable: ["flags"],
+      request: (turn) => turn.broadcast({ kind: "token" }, ["c"]),
+      receive: {
+        token({ state }) {
+          state.flags.isDone ||= true;
+        },
+      },
+    });
+    const { text } = explain(neverDone, defined as never);
+    expect(text).toContain(`[sent in request (${placeOf("turn.broadcast(")})]`);
+    expect(text).toContain(`false → true [token (${placeOf("isDone ||= true")})]`);
   });
 
   test("names the line of a change if the machine has its Turn from another copy of seatrial", async () => {

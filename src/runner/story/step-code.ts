@@ -169,12 +169,20 @@ class Watcher {
         Object.defineProperty(this, "state", { get: () => state, set, enumerable: true });
       },
     });
+    // After a handler, `defineMachine` ends the turn and compares the fields. Those reads are not the user's.
+    const { end } = prototype as Turn<MachineTypes>;
+    const stop = () => (this.#isWatching = false);
+    Reflect.set(prototype, "end", function (this: Turn<MachineTypes>) {
+      if ("save" in this && "peers" in this) stop();
+      return end.call(this);
+    });
     this.#isWatching = true;
     try {
       return step();
     } finally {
       this.#isWatching = false;
       Reflect.deleteProperty(prototype, "state");
+      Reflect.set(prototype, "end", end);
     }
   }
 

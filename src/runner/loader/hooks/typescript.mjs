@@ -1,6 +1,6 @@
 // Lets Node.js load TypeScript, both from a checkout of seatrial and from users' projects. The published package is
 // already compiled, and starts sooner.
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import module from "node:module";
 import { dirname, join } from "node:path";
 import process from "node:process";
@@ -99,7 +99,7 @@ function chooseOnDemand(specifier, context, nextResolve) {
  */
 export async function acceptProjectOf(file) {
   const tsconfig = tsconfigAbove(dirname(file));
-  const hasTypeScript = tsconfig !== undefined || /\.[cm]?tsx?$/.test(file);
+  const hasTypeScript = tsconfig !== undefined || leadsToTypeScript(file, new Set());
   if (!hasTypeScript && !isCheckout && isInstalledFor(file)) return;
   await preloadEntry();
   if (tsconfig === OWN_TSCONFIG) return register(tsconfig);
@@ -107,6 +107,31 @@ export async function acceptProjectOf(file) {
   if (!hasHooks) registerHooks("./project-hooks.mjs");
   hasHooks = true;
   if (hasTypeScript || isCheckout) await register(tsconfig ?? false);
+}
+
+const TYPESCRIPT = /\.[cm]?tsx?$/;
+const IMPORTED = /\b(?:from|import)\s*(?:\(\s*)?["'`]([^"'`\n]+)["'`]/g;
+
+/**
+ * Whether a module is TypeScript, or may import it through the project's own modules. A parser would take longer to
+ * load than tsx, and a wrong yes only costs that time.
+ *
+ * @type {(file: string, seen: Set<string>) => boolean}
+ */
+function leadsToTypeScript(file, seen) {
+  if (TYPESCRIPT.test(file)) return true;
+  if (seen.has(file) || !/\.[cm]?js$/.test(file) || !existsSync(file)) return false;
+  seen.add(file);
+  return [...readFileSync(file, "utf8").matchAll(IMPORTED)].some(([, specifier = ""]) => {
+    if (/^(?:seatrial(?:\/|$)|node:)/.test(specifier)) return false;
+    try {
+      const path = module.createRequire(file).resolve(specifier);
+      return !/[\\/]node_modules[\\/]/.test(path) && leadsToTypeScript(path, seen);
+    } catch {
+      // TypeScript lets `./machine.js` and `./machine` stand for `./machine.ts`.
+      return specifier.startsWith(".");
+    }
+  });
 }
 
 /**

@@ -1,0 +1,61 @@
+/** The processes of a simulation of machines. A machine learns here which one it is running for. */
+import type { Machine, MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
+
+/** The facts about a process that never change. */
+export interface ProcessIdentity<Config = unknown> {
+  readonly id: ProcessId;
+  /** The ids of all other processes, in the order of their declaration. */
+  readonly peers: readonly ProcessId[];
+  readonly config: Config;
+}
+
+/** A process of a simulation, with the user's machine. */
+export interface UserProcess<T extends MachineTypes> extends ProcessIdentity<T["config"]> {
+  readonly machine: Omit<Machine<T>, "disk"> & { readonly disk?: Machine<T>["disk"] | undefined };
+}
+
+/** A machine in another package of a workspace may import another copy of seatrial, so all copies share the variable. */
+const KEY = Symbol.for("seatrial.running");
+const globals = globalThis as { [KEY]?: { process: ProcessIdentity | null } };
+globals[KEY] ??= { process: null };
+
+/** The process whose machine the guard is calling. */
+export const running = globals[KEY];
+
+/** The disk of a machine that has declared none. The guard refuses writes to it. */
+export const NO_DISK: Machine<MachineTypes>["disk"] = { empty: null, write: () => null, pieces: () => [] };
+
+/** The key under which `defineMachine` keeps its argument. It is on `step`, so a machine that replaces `step` loses it. */
+export const DEFINITION = Symbol.for("seatrial.definition");
+
+/** Returns the argument of `defineMachine`, or undefined for any other machine. */
+export function definitionOf({ step }: { readonly step: object }): { readonly request?: unknown } | undefined {
+  return Reflect.get(step, DEFINITION);
+}
+
+/** The options that say which processes a simulation has. */
+interface ProcessOptions<T extends MachineTypes> {
+  readonly machine?: UserProcess<T>["machine"];
+  readonly machines?: Readonly<Record<ProcessId, UserProcess<T>["machine"]>>;
+  readonly processes?: Readonly<Record<ProcessId, unknown>> | readonly ProcessId[];
+}
+
+/** Returns the processes of a simulation with valid options. A program or a cluster has none. */
+export function processesOf<T extends MachineTypes>(simulation: object): readonly UserProcess<T>[] {
+  const { machine, machines, processes = {} } = simulation as ProcessOptions<T>;
+  if (machine === undefined && machines === undefined) return [];
+  const configs = new Map(Array.isArray(processes) ? processes.map((id) => [id, {}]) : Object.entries(processes));
+  const ids = machines === undefined ? [...configs.keys()] : Object.keys(machines);
+  return ids.map((id) => ({
+    id,
+    peers: Object.freeze(ids.filter((other) => other !== id)),
+    config: configs.has(id) ? configs.get(id) : {},
+    machine: machine ?? machines![id]!,
+  }));
+}
+
+/** Whether a process may handle requests. Only the definition of a machine can show that it does not. */
+export function mayTakeRequests({ machine }: UserProcess<MachineTypes>): boolean {
+  const definition = definitionOf(machine);
+  return definition === undefined || definition.request !== undefined;
+}

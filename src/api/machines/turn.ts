@@ -1,0 +1,160 @@
+import { difference } from "../../../models/kernel/contract.ts";
+import {
+  type ClockReading,
+  type Draft,
+  type MachineTypes,
+  type ProcessId,
+  Turn,
+} from "../../../models/kernel/index.ts";
+import { didYouMean } from "../../engine/narration/nearest.ts";
+import { printable } from "../../engine/narration/text.ts";
+import { deepCopy, pathTo, shapeOf } from "../contract/objects.ts";
+import { contractError, currentPlace, show } from "../contract/places.ts";
+import { type ProcessIdentity, running } from "../contract/processes.ts";
+
+export type Fields = Record<string, unknown>;
+
+/** The parts of a machine's definition against which its turns check their effects. */
+export interface TurnRules {
+  readonly durable: readonly string[];
+  checkTimer(name: string): void;
+}
+
+/** The first argument of the handlers of `defineMachine`: a `Turn` that knows its process, and writes fields to disk. */
+export class ProcessTurn<T extends MachineTypes> extends Turn<T> {
+  /** The state. A handler may assign its fields, change them in place, or replace it. */
+  declare state: Draft<T["state"]>;
+  readonly #rules: TurnRules;
+
+  constructor(clock: ClockReading, state: T["state"], rules: TurnRules) {
+    super(clock, state);
+    this.#rules = rules;
+  }
+
+  /** The id of this process. */
+  get id(): ProcessId {
+    return runningProcess().id;
+  }
+
+  /** The ids of all other processes. */
+  get peers(): readonly ProcessId[] {
+    return runningProcess().peers;
+  }
+
+  /** The config of this process, from the option `processes`. */
+  get config(): T["config"] {
+    return runningProcess().config;
+  }
+
+  /** Sends a message to several processes, by default to all others. */
+  broadcast(message: T["message"], to: readonly ProcessId[] = this.peers): void {
+    if (!Array.isArray(to)) refuse(`broadcasts to ${show(to)}: expected a message, and then a list of processes`);
+    for (let i = 0; i < to.length; i++) this.send(to[i]!, message);
+  }
+
+  /** Writes the present values of some fields in one atomic record, and syncs. The next start restores them. */
+  save(...fields: (keyof T["state"] & string)[]): void {
+    this.persist(this.#recordOf(fields), true);
+  }
+
+  /** Like `save`, but a power failure may lose the record until the next sync. */
+  write(...fields: (keyof T["state"] & string)[]): void {
+    this.persist(this.#recordOf(fields), false);
+  }
+
+  /** Makes all earlier writes durable before the next effect. */
+  sync(): void {
+    this.persist({}, true);
+  }
+
+  /** Writes values for some fields to the disk, without changing the state. */
+  override persist(record: T["record"], sync: boolean): void {
+    if (typeof record !== "object" || record === null) refuse(`writes ${show(record)}: expected fields of its state`);
+    for (const field in record) {
+      if (!Object.hasOwn(this.state, field)) refuseField("writes", field, this.state);
+      if (this.#rules.durable.includes(field))
+        refuse(`writes ${show(field)} itself, which has no effect while that field is listed in durable`);
+    }
+    super.persist(copyValue(record), sync);
+  }
+
+  override setTimer(name: string, minUs: number, maxUs: number = minUs): void {
+    this.#rules.checkTimer(name);
+    super.setTimer(name, minUs, maxUs);
+  }
+
+  override cancelTimer(name: string): void {
+    this.#rules.checkTimer(name);
+    super.cancelTimer(name);
+  }
+
+  #recordOf(fields: readonly string[]): Fields {
+    if (fields.length === 0) refuse('writes no field: expected names, as in save("term")');
+    const record: Fields = {};
+    for (const field of fields) record[field] = (this.state as Fields)[field];
+    return record;
+  }
+}
+
+export function runningProcess(): ProcessIdentity {
+  return (
+    running.process ??
+    refuse("reads id, peers or turn.config, which only simulate provides. Use state: ({ config }) => … instead")
+  );
+}
+
+/** Throws the error for a mistake of the running machine. */
+export function refuse(problem: string): never {
+  const owner = running.process === null ? "the machine" : `the machine of ${running.process.id}`;
+  throw contractError(printable(`${owner} ${problem}`), currentPlace());
+}
+
+export function refuseField(verb: string, field: string, state: object): never {
+  refuse(`${verb} ${show(field)}, which is no field of its initial state${didYouMean(field, Object.keys(state))}`);
+}
+
+/** Below this depth, the slower functions that can handle cycles take over. */
+const DEPTH_MAX = 8;
+
+/** Copies a value, so that no later change in place reaches the copy. */
+export function copyValue<V>(value: V, depth = 0): V {
+  if (typeof value !== "object" || value === null) return value;
+  const shape = depth < DEPTH_MAX ? shapeOf(value) : null;
+  if (shape === "array") {
+    const copy = (value as unknown[]).slice();
+    for (let i = 0; i < copy.length; i++) if (typeof copy[i] === "object") copy[i] = copyValue(copy[i], depth + 1);
+    return copy as V;
+  }
+  if (shape === "plain" && Object.getPrototypeOf(value) !== null) {
+    const copy = { ...value } as Fields;
+    for (const key in copy) if (typeof copy[key] === "object") copy[key] = copyValue(copy[key], depth + 1);
+    return copy as V;
+  }
+  if (pathTo(value, "", hasPrivateContents) !== null)
+    refuse(
+      "has an object with private contents in a field that is copied. Keep it off the disk, and make state a function",
+    );
+  return deepCopy(value);
+}
+
+/** `verify` passes the time as an object that converts to a number. */
+function hasPrivateContents(part: unknown): boolean {
+  return typeof part === "object" && part !== null && shapeOf(part) === "opaque" && !(Symbol.toPrimitive in part);
+}
+
+/** Whether a value still has the contents of a result of {@link copyValue}. */
+export function equalsCopy(value: unknown, copy: unknown, depth = 0): boolean {
+  if (typeof value !== "object" || typeof copy !== "object" || value === null || copy === null)
+    return Object.is(value, copy);
+  const shape = depth < DEPTH_MAX ? shapeOf(value) : null;
+  if (shape === "array" && Array.isArray(copy)) {
+    const items = value as unknown[];
+    return items.length === copy.length && items.every((item, i) => equalsCopy(item, copy[i], depth + 1));
+  }
+  if (shape !== "plain" || shapeOf(copy) !== "plain") return difference(value, copy, "") === null;
+  const keys = Object.keys(copy);
+  let count = 0;
+  for (const key in value)
+    if (key !== keys[count++] || !equalsCopy((value as Fields)[key], (copy as Fields)[key], depth + 1)) return false;
+  return count === keys.length;
+}
