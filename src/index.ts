@@ -45,6 +45,7 @@ export {
   watchHistory,
 } from "./api/clients/history.ts";
 export type { Requests } from "./api/clients/workload.ts";
+export { choose } from "./api/contract/choice.ts";
 // Ready-made properties, and the status types that the `raft` option reads.
 export {
   atMostOnce,
@@ -63,6 +64,7 @@ export {
   replicasConverge,
   type StatusReader,
 } from "./api/invariants/index.ts";
+export { everyStep, inFlight, leadsTo, type MessageInFlight, remembering } from "./api/temporal.ts";
 // Models for `linearizable`.
 export { type KvOp, kvModel } from "./engine/checkers/models/kv.ts";
 export {

@@ -24,6 +24,7 @@ import {
   verifyInTest,
 } from "./runner/test-run.ts";
 
+export { choose } from "./api/contract/choice.ts";
 export {
   always,
   type Condition,
@@ -34,6 +35,7 @@ export {
   type RunningProcess as Running,
   sometimes,
 } from "./api/properties.ts";
+export { everyStep, inFlight, leadsTo, type MessageInFlight, remembering } from "./api/temporal.ts";
 export { type AssertScenarioOptions, assertScenario, type ScenariosOptions, scenarios } from "./entries/scenarios.ts";
 export {
   atMostOnce,

@@ -1,4 +1,5 @@
 /** Makes a user's machine explorable by `verify`. */
+
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { Exploration, HistoryView, PossibleRequest } from "../engine/explorer/types.ts";
 import { pluralize } from "../engine/narration/numbers.ts";
@@ -8,6 +9,8 @@ import { HOST_DOWN, PROCESS_ENDED } from "./clients/calls.ts";
 import { type Generated, isArbitrary, ValueSource } from "./clients/generated.ts";
 import { type ClientCall, type ClientHistory, Ledger, provideHistory } from "./clients/history.ts";
 import type { ClientStart, Requests } from "./clients/workload.ts";
+import { evaluateCondition, mistake } from "./conditions.ts";
+import { type RunningProcess, runningProcesses } from "./properties.ts";
 
 /** The number of values of an arbitrary among which the search looks for different kinds of request. */
 const SAMPLES = 200;
@@ -15,7 +18,10 @@ const SHAPES_MAX = 6;
 
 export function machineExploration(
   request: Requests<unknown> | undefined,
-  settings: { readonly faults: readonly Fault["kind"][] } & Pick<Exploration, "asked" | "symmetric">,
+  settings: { readonly faults: readonly Fault["kind"][] } & Pick<
+    Exploration,
+    "asked" | "symmetric" | "clockStepsMs" | "isInScope"
+  >,
 ): Exploration<ClientStart> {
   let samples: readonly (readonly Generated[])[] | undefined;
   const samplesOf = () =>
@@ -47,6 +53,20 @@ export function machineExploration(
         return (known ?? last[0]!).history;
       });
     },
+  };
+}
+
+/** Returns the user's state constraint in the form that the explorer takes. */
+export function scopeOf<T extends MachineTypes>(
+  constraint: ((processes: readonly RunningProcess<T>[]) => boolean) | undefined,
+): Exploration["isInScope"] {
+  if (constraint === undefined) return undefined;
+  return (processes) => {
+    const answer = evaluateCondition("constraint", constraint, [
+      runningProcesses(processes) as readonly RunningProcess<T>[],
+    ]);
+    if (typeof answer !== "boolean") throw mistake("constraint: expected a function that returns true or false");
+    return answer;
   };
 }
 

@@ -80,6 +80,13 @@ export const MACHINE_FIELDS: FieldsOf<Simulation<MachineTypes>> = {
   connected: optional(Flag),
   raft: optional(RaftReader),
   bounds: optional(matching(BOUNDS_FORM, (value) => [value].flat().every(isBounds))),
+  constraint: optional(Callback),
+  clockStepsMs: optional(
+    listOf(
+      "a list of durations",
+      matching("milliseconds above 0, up to a week", (ms) => Schema.is(Milliseconds)(ms) && ms > 0),
+    ),
+  ),
   symmetric: optional(
     listOf('a list of groups, such as [["a", "b"]]', listOf("a list of names", expecting("a name", Schema.String))),
   ),

@@ -86,7 +86,25 @@ export function monitorCondition<T extends MachineTypes>(
   holds: ConditionOrAssertion<T>,
   reader = new ResultReader(name, holds, null),
 ): Monitor<T> {
-  const seen = argumentsIn(context);
+  const { pending, check, doubts } = watchCondition(context, kind, name, holds, reader, argumentsIn(context));
+  if (kind === "eventually") return { pending, doubts };
+  watchHistory(context, check);
+  return { ...concernsOf(context), onStep: check, onBoot: check, doubts };
+}
+
+/**
+ * Returns the functions that evaluate a condition in one run, and that collect the signs of a mistake in it.
+ *
+ * @param seen returns the present arguments of the condition
+ */
+export function watchCondition<T extends MachineTypes>(
+  context: MonitorContext<T>,
+  kind: "always" | "eventually",
+  name: string,
+  holds: object,
+  reader: ResultReader,
+  seen: () => readonly unknown[],
+) {
   let isSilent: boolean | undefined;
   let missing = reader.missingFields;
   const idle = new IdleWatch(holds as never);
@@ -104,13 +122,11 @@ export function monitorCondition<T extends MachineTypes>(
     isSilent === undefined
       ? undefined
       : reader.doubtsAfter({ isSilent, isIdle: idle.isIdle, missing: missing! }, seen());
-  if (kind === "eventually") return { pending, doubts };
   const check = () => {
     const why = pending();
     if (why !== null) context.violate(why);
   };
-  watchHistory(context, check);
-  return { ...concernsOf(context), onStep: check, onBoot: check, doubts };
+  return { pending, check, doubts };
 }
 
 /**
@@ -170,7 +186,7 @@ function concernsOf<T extends MachineTypes>({ view }: ConditionContext<T>): Pick
 }
 
 /** Returns a function that gives the present arguments of a monitor's condition. */
-function argumentsIn<T extends MachineTypes>(context: ConditionContext<T>): () => ConditionArguments<T> {
+export function argumentsIn<T extends MachineTypes>(context: ConditionContext<T>): () => ConditionArguments<T> {
   let history: ClientHistory<T> | undefined;
   return () => {
     const { processes, neighbours, view } = context;
@@ -195,7 +211,7 @@ function isRunning<T extends MachineTypes>({ status, state }: ProcessView<T>): b
 }
 
 /** Checks the arguments with which the user has called `factory`. */
-function readerOf(
+export function readerOf(
   factory: (...given: never[]) => unknown,
   name: string,
   condition: object,

@@ -12,7 +12,7 @@ import type { Workload } from "./clients/operations.ts";
 import type { ClientRequest } from "./clients/requests.ts";
 import { machineWorkload, type Requests } from "./clients/workload.ts";
 import { createGuard, withNoProcessThrows } from "./contract/index.ts";
-import { machineExploration } from "./exploration.ts";
+import { machineExploration, scopeOf } from "./exploration.ts";
 import { type FaultFreeRun, faultPointsIn, observeFaultFreeRun } from "./fault-points.ts";
 import { type RunGenerator, requestsAndFaults } from "./faults.ts";
 import { withInvariants } from "./invariants/options.ts";
@@ -21,6 +21,7 @@ import type { RaftOption } from "./invariants/raft/status.ts";
 import { type LongRunPlan, planLongRuns, timersLeftOutBy, withLongRuns } from "./long-runs.ts";
 import { toKebabCase, withIdsIn } from "./names.ts";
 import { checkMachineOptions } from "./options.ts";
+import type { RunningProcess } from "./properties.ts";
 import { withWriteFaults } from "./write-faults.ts";
 
 /** Kinds of fault that are injected unless a simulation names its own. */
@@ -75,6 +76,13 @@ export interface Simulation<T extends MachineTypes> {
    * seatrial checks that the machine treats them alike. For the properties it checks that only in small searches.
    */
   readonly symmetric?: readonly (readonly ProcessId[])[];
+  /**
+   * For `verify`: a state constraint, as in TLC. The search checks a state for which it is false, but does not go on
+   * from there. Runs and walks are not limited by it.
+   */
+  readonly constraint?: (processes: readonly RunningProcess<T>[]) => boolean;
+  /** For `verify` of a machine that reads its clock: the steps in which time can pass without a timer [one hour]. */
+  readonly clockStepsMs?: readonly number[];
 }
 
 const SystemSchema = Schema.Struct({
@@ -106,11 +114,17 @@ export function machineSuite<T extends MachineTypes>(name: string, simulation: S
   const { processes, ...rest } = withInvariants(simulation);
   const ids = Object.keys(processes);
   const properties = withNoProcessThrows(rest.properties);
-  const { request, requestTo = ids, faults = DEFAULT_FAULTS, symmetric = [], bounds } = rest;
+  const { request, requestTo = ids, faults = DEFAULT_FAULTS, symmetric = [], bounds, clockStepsMs } = rest;
   const asked = request === undefined ? [] : requestTo;
   const workload = machineWorkload<T>({ ids, asked }, request);
   const more = {
-    exploration: machineExploration(request, { faults, asked, symmetric }) as Exploration<ClientRequest>,
+    exploration: machineExploration(request, {
+      faults,
+      asked,
+      symmetric,
+      clockStepsMs,
+      isInScope: scopeOf(rest.constraint),
+    }) as Exploration<ClientRequest>,
 
     ...(bounds !== undefined && { bounds: [bounds].flat() }),
   };

@@ -97,7 +97,7 @@ export function selfCheckOption(): Option {
 export function boundsOption(text: string, before: readonly Partial<Bounds>[] | undefined): Partial<Bounds>[] {
   const limits = text.split(",").map((part) => {
     const [, name, value] =
-      /^\s*(requests|timers|crashes|duplicates|messages)=(\d{1,6}|unlimited)\s*$/.exec(part) ?? [];
+      /^\s*(requests|timers|crashes|duplicates|messages|deviations)=(\d{1,6}|unlimited)\s*$/.exec(part) ?? [];
     if (name === undefined)
       throw new InvalidArgumentError(
         "Expected limits such as requests=2,timers=3,crashes=1,duplicates=0,messages=unlimited.",

@@ -12,6 +12,8 @@ import {
 } from "../../../models/kernel/index.ts";
 import { ConditionError, type ContractError } from "../../engine/harness/condition-error.ts";
 import { truncate, withoutColors } from "../../engine/narration/text.ts";
+import type { Picker } from "../../engine/simulator/choices.ts";
+import { type Choosing, choosing } from "./choice.ts";
 import { copySelected, deepCopy, isReference, pathTo, referrersIn, shapeOf } from "./objects.ts";
 import { type Arguments, contractError, describeCall, type FunctionName, locate, placeIn, show } from "./places.ts";
 import { type Addresses, effectProblem, RETURNS_PROMISE, stepProblem } from "./results.ts";
@@ -37,6 +39,7 @@ export class Shared {
   failure: string | null = null;
   opaqueReason: string | null = null;
   changesParts = false;
+  picker: Picker | null = null;
   /** Called after a function of the disk has thrown, because no hook of a monitor follows those calls. */
   onDiskFailure: (() => void) | null = null;
   /** Called after each call during an audit. */
@@ -69,11 +72,13 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
   isLive = false;
   readonly subject: Subject<T>;
   readonly #process: ProcessId;
+  readonly #choosing: Choosing;
 
   constructor(subject: Subject<T>, process: ProcessId, shared: Shared) {
     this.subject = subject;
     this.#process = process;
     this.shared = shared;
+    this.#choosing = { process, shared, input: shared, position: 0 };
     const { empty, file, syncsAtBoot = false } = subject.machine.disk;
     const disk: DiskFormat<T> = {
       empty,
@@ -119,6 +124,7 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
   /** Calls a function of the machine with all checks. Returns its result, or a {@link Thrown}. */
   call(name: FunctionName, a: unknown, b: unknown, c: unknown): unknown {
     traps.wasRead = false;
+    this.#chooseFor(name, b, c);
     let outcome = this.#isolate(name, a, b, c);
     if (traps.deferred !== null) this.#refuseDeferred(name, [a, b, c]);
     if (traps.wasRead && !this.#isLiveStep(name)) this.#checkSources(name, [a, b, c], outcome);
@@ -140,10 +146,19 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
     return fallback;
   }
 
+  /** Makes all repetitions of a call, also on copies of its arguments, take the same choices. */
+  #chooseFor(name: FunctionName, b: unknown, c: unknown): void {
+    this.#choosing.input = (name === "boot" ? c : b) as object;
+  }
+
   #invoke(name: FunctionName, a: unknown, b: unknown, c: unknown): unknown {
     const { machine } = this.subject;
     const wasArmed = traps.isArmed;
+    const outer = choosing.current;
     traps.isArmed = true;
+    // If a machine is built from another guarded machine, the outer guard makes all choices.
+    choosing.current = outer ?? (name === "step" || name === "boot" ? this.#choosing : null);
+    this.#choosing.position = 0;
     try {
       if (name === "step") return machine.step(a, b as Input<T>);
       if (name === "disk.write") return machine.disk.write(a, b);
@@ -153,6 +168,7 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
       return new Thrown(error);
     } finally {
       traps.isArmed = wasArmed;
+      choosing.current = outer;
     }
   }
 
@@ -302,6 +318,7 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
    */
   repeat(name: "step" | "boot", given: Arguments, watch: (argument: unknown) => unknown): Step<T> | null {
     if (this.#isLiveStep(name)) return null;
+    this.#chooseFor(name, given[1], given[2]);
     const [a, b, c] = given.map((argument) => watch(deepCopy(argument)));
     const outcome = silently(() => this.#invoke(name, a, b, c));
     return outcome instanceof Thrown ? null : (outcome as Step<T>);
@@ -309,6 +326,7 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
 
   /** Repeats a call to find the line of an effect, or else some line of the function. */
   locate(name: FunctionName, [a, b, c]: Arguments, effect?: number): string | null {
+    this.#chooseFor(name, b, c);
     const copies: Arguments = [this.#isLiveStep(name) ? a : deepCopy(a), deepCopy(b), deepCopy(c)];
     const place = silently(() => locate((given) => ignoreRejection(this.#invoke(name, ...given)), copies, effect));
     traps.deferred = null;
@@ -329,7 +347,7 @@ export function sourceError(call: string, uses: readonly Use[], found: string): 
   const sources = [...new Set(uses.map(({ source }) => source))];
   const random = uses.find(({ source }) => /random/i.test(source));
   const advice = random
-    ? "For a random delay, give setTimer a range; take other choices from a request or the config"
+    ? "For a random delay, give setTimer a range; for other choices, call choose"
     : "Read the time from input.now or input.wall";
   return contractError(`${call} depends on ${sources.join(" or ")} (${found}). ${advice}`, (random ?? uses[0]!).place);
 }

@@ -1,6 +1,8 @@
 /** Enforces the machine contract on users' machines. */
+
 import type { Machine, MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
 import type { Property } from "../../engine/checkers/property.ts";
+import type { Picker } from "../../engine/simulator/choices.ts";
 import { hashData } from "../../engine/simulator/hash.ts";
 import type { System } from "../../engine/simulator/system.ts";
 import { beginAudit } from "./audit.ts";
@@ -63,7 +65,10 @@ export function createGuard<T extends MachineTypes>(
       return { id, host, machine: new GuardedMachine(subject, id, shared), config };
     });
     const audit = () => beginAudit(subject, shared, new Map(processes.map((one) => [one.id, one.machine])));
-    return Object.assign(system, { processes, digestState, digestMessage, beginAudit: audit });
+    const pickWith = (picker: Picker) => {
+      shared.picker = picker;
+    };
+    return Object.assign(system, { processes, pickWith, digestState, digestMessage, beginAudit: audit });
   };
 }
 

@@ -24,11 +24,17 @@ export interface Property<T extends MachineTypes> {
    */
   readonly required?: boolean;
   /**
-   * Says that the monitor has no memory, so that `verify` can judge the property exactly. `state`: each answer depends
+   * Says what the monitor depends on, so that `verify` can judge the property exactly. `state`: each answer depends
    * only on the present processes and the clients' history. `history`: on the history alone. The monitor may only have
    * `pending`, or `atEnd` for `history`, or one function without parameters as both `onStep` and `onBoot`.
+   *
+   * `memory`: the monitor keeps all that it remembers in {@link Monitor.memory}. It may have `onBoot`, `onStep`,
+   * `onSend`, `onCrash` and `pending`. Unless it has `onSend`, it must not read inputs, effects or the states of processes
+   * that are down, and must not count steps that change no state.
    */
-  readonly dependsOn?: "state" | "history";
+  readonly dependsOn?: "state" | "history" | "memory";
+  /** For `verify`: an `eventually` property may become pending again and again, but must not stay so for ever. */
+  readonly recurs?: boolean;
   /**
    * Says that the monitor's `atEnd` checks safety, and is right even if the system has not converged. It then also runs
    * after a liveness violation, and its own violation takes precedence. `dependsOn: "history"` implies this.
@@ -85,6 +91,8 @@ export interface Exemption {
 
 /** Watches one run for one property. */
 export interface Monitor<T extends MachineTypes> extends Observer<T> {
+  /** With `dependsOn: "memory"`: plain data that the hooks may change. `verify` replaces it between their calls. */
+  memory?: unknown;
   /**
    * For `eventually` properties: returns the reason why the property does not hold yet, or null if it holds. Polled
    * after the faults are healed.

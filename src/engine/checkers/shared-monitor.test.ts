@@ -18,7 +18,10 @@ const HOOKS = Object.keys({
   atEnd: true,
   pending: true,
 } satisfies Record<
-  Exclude<keyof Monitor<ToyTypes>, "concerns" | "exemptions" | "mustRecover" | "isWaiting" | "remarks" | "doubts">,
+  Exclude<
+    keyof Monitor<ToyTypes>,
+    "concerns" | "memory" | "exemptions" | "mustRecover" | "isWaiting" | "remarks" | "doubts"
+  >,
   true
 >) as (keyof Observer<ToyTypes>)[];
 

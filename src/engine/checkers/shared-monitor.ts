@@ -59,7 +59,7 @@ type Hook = (a?: unknown, b?: unknown, c?: unknown, d?: unknown) => void;
 const HOOKS: Record<
   Exclude<
     keyof Monitor<MachineTypes>,
-    "concerns" | "pending" | "exemptions" | "mustRecover" | "isWaiting" | "remarks" | "doubts"
+    "concerns" | "memory" | "pending" | "exemptions" | "mustRecover" | "isWaiting" | "remarks" | "doubts"
   >,
   true
 > = {

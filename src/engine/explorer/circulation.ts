@@ -1,6 +1,6 @@
 /** Finds the messages that may cause each other for ever, without any timer. */
 import { cyclicComponents, graphOf } from "./cycles.ts";
-import type { Local, Message, Processes } from "./processes.ts";
+import { alternativesOf, type Local, type Message, type Processes } from "./processes.ts";
 
 /**
  * Returns the messages that lie on a cycle of causes among the known steps. Only steps that can repeat count, so a
@@ -11,7 +11,9 @@ export function circulatingMessages({ locals, stimuli }: Processes): ReadonlySet
   const deliveriesOf = ({ whole, process, idle }: Local) =>
     whole.flatMap((outcome, id) => {
       const message = stimuli[process]!.items[id]!;
-      return message.kind === "message" && outcome !== idle ? [{ message, outcome: outcome! }] : [];
+      return message.kind === "message" && outcome !== idle
+        ? alternativesOf(outcome!).map((one) => ({ message, outcome: one }))
+        : [];
     });
   for (const { items } of locals) {
     const graph = graphOf(items.map((local) => deliveriesOf(local).map(({ outcome }) => outcome.next.id)));

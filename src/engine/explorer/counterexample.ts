@@ -20,28 +20,33 @@ export interface Path {
 
 /** Returns the events of a script that takes a path. The n-th request is the operation with the index n. */
 export function eventsOf(path: Path, ids: readonly string[], rules: Rules): ScriptEvent[] {
-  const { constraints, ownOf, lost } = constraintsOf(path, rules);
+  const { constraints, ownOf, lost, positions } = constraintsOf(path, rules);
   const waits = waitsOf(path, constraints, ownOf);
   const moves = rules.processes.withInheritedPieces([...path.boots, ...path.moves]).slice(path.boots.length);
   const events = moves.map((move, i): ScriptEvent[] => {
     const waitUs = waits?.[i] ?? 0;
-    return [...(waitUs > 0 ? [{ kind: "wait", ms: waitUs / 1000 } as const] : []), eventOf(move, ids)];
+    const event = eventOf(move, ids);
+    // The times in the simulator's messages differ a little from those of the search.
+    const position = rules.timeline !== null && event.kind === "deliver" && { position: positions[i]! };
+    return [...(waitUs > 0 ? [{ kind: "wait", ms: waitUs / 1000 } as const] : []), { ...event, ...position }];
   });
-  if (path.disturbed === undefined || rules.allowed.loss === undefined) return events.flat();
+  const chooses = path.boots.flatMap(({ outcome }) => outcome.picks);
+  const start = chooses.length === 0 ? [] : [{ kind: "start", chooses } as const];
+  if (path.disturbed === undefined || rules.allowed.loss === undefined) return [...start, ...events.flat()];
   const losses: ScriptEvent[] =
     path.kept?.length || lost.length === 0
       ? lost.map((message) => ({ kind: "lose", ...nameOf(message, ids) }))
       : [{ kind: "lose" }];
-  return events.toSpliced(path.disturbed, 0, losses).flat();
+  return [...start, ...events.toSpliced(path.disturbed, 0, losses).flat()];
 }
 
 function nameOf({ from, process, message }: Message, ids: readonly string[]) {
   return { from: ids[from]!, to: ids[process]!, message: dataOf(message) };
 }
 
-export function eventOf({ stimulus, outcome: { crash } }: Move, ids: readonly string[]): ScriptEvent {
+export function eventOf({ stimulus, outcome: { crash, picks } }: Move, ids: readonly string[]): ScriptEvent {
   const process = ids[stimulus.process]!;
-  const interruption = crash === null ? {} : { interruptedBy: crash };
+  const interruption = { ...(picks.length > 0 && { chooses: picks }), ...(crash !== null && { interruptedBy: crash }) };
   switch (stimulus.kind) {
     case "message":
       return { kind: "deliver", ...nameOf(stimulus, ids), ...interruption };
@@ -55,7 +60,14 @@ export function eventOf({ stimulus, outcome: { crash } }: Move, ids: readonly st
       const { afterEffects: _, ...fields } = crash!;
       return { ...fields, process };
     }
+    default:
+      return { kind: "wait", ms: gapBefore(stimulus) / 1000 };
   }
+}
+
+/** Returns the time that a script lets pass for an event. */
+function gapBefore(stimulus: Stimulus): number {
+  return stimulus.kind === "wait" ? stimulus.durationUs : stimulus.kind === "timer" ? 0 : GAP_US;
 }
 
 /** The constraint that the moment `later` is at least `us` after the moment `earlier`. The moment 0 is the start. */
@@ -66,6 +78,8 @@ interface Waiting {
   readonly process: number;
   readonly timer: string | null;
   readonly message: Message | null;
+  /** For a message: how many were sent on its link before it. */
+  readonly position?: number;
   readonly since: number;
   readonly minUs: number;
   readonly maxUs: number;
@@ -89,13 +103,13 @@ function waitsOf(path: Path, constraints: readonly Constraint[], ownOf: readonly
   }
   return path.moves.map(({ stimulus }, i) => {
     const unforced = Math.max(...ownOf[i]!.map(([, earlier, us]) => times[earlier]! + us));
-    return times[i + 1]! === unforced ? 0 : times[i + 1]! - times[i]! - (stimulus.kind === "timer" ? 0 : GAP_US);
+    return times[i + 1]! === unforced ? 0 : times[i + 1]! - times[i]! - gapBefore(stimulus);
   });
 }
 
 /**
- * Returns all constraints; for each move, those that the simulator meets without being told to wait; and the messages
- * that are lost when the disturbances end.
+ * Returns all constraints; for each move, those that the simulator meets without being told to wait; the messages
+ * that are lost when the disturbances end; and for each delivery, the position of its message on its link.
  */
 function constraintsOf({ boots, moves, disturbed, kept = [] }: Path, { allowed, isConnected, inboxes }: Rules) {
   const isUp: boolean[] = [];
@@ -103,6 +117,13 @@ function constraintsOf({ boots, moves, disturbed, kept = [] }: Path, { allowed, 
   const constraints: Constraint[] = [];
   const ownOf: Constraint[][] = [];
   const firstSent = new Map<Stimulus, number>();
+  const links = new Map<string, Message[]>();
+  const linkOf = ({ from, process }: Message) => {
+    const key = `${from} ${process}`;
+    if (!links.has(key)) links.set(key, []);
+    return links.get(key)!;
+  };
+  const positions: number[] = [];
   let waiting: Waiting[] = [];
   const record = ({ stimulus: { process }, outcome }: Move, since: number) => {
     const stays = (one: Waiting) =>
@@ -122,6 +143,7 @@ function constraintsOf({ boots, moves, disturbed, kept = [] }: Path, { allowed, 
           process: to,
           timer: null,
           message,
+          position: linkOf(message).push(message) - 1,
           since,
           minUs: 0,
           maxUs: isUrgent ? LATENCY_MAX_US : Number.POSITIVE_INFINITY,
@@ -147,6 +169,7 @@ function constraintsOf({ boots, moves, disturbed, kept = [] }: Path, { allowed, 
         ? one.process === stimulus.process && one.timer === stimulus.name
         : one.message === stimulus;
     const taken = waiting.find(isTaken);
+    if (stimulus.kind === "message") positions[i] = taken?.position ?? linkOf(stimulus).indexOf(stimulus);
     // On an ordered link, a delivery loses the messages before it.
     const isOvertaken = ({ process, message }: Waiting) =>
       inboxes.kind === "lossy" &&
@@ -155,7 +178,7 @@ function constraintsOf({ boots, moves, disturbed, kept = [] }: Path, { allowed, 
       message.from === taken!.message?.from;
     const position = taken === undefined ? -1 : waiting.indexOf(taken);
     waiting = waiting.filter((one, at) => at > position || (at < position && !isOvertaken(one)));
-    const own: Constraint[] = [[now, i, stimulus.kind === "timer" ? 0 : GAP_US]];
+    const own: Constraint[] = [[now, i, gapBefore(stimulus)]];
     if (stimulus.kind === "timer") own.push([now, taken!.since, taken!.minUs]);
     ownOf.push(own);
     constraints.push(...own);
@@ -167,11 +190,12 @@ function constraintsOf({ boots, moves, disturbed, kept = [] }: Path, { allowed, 
     for (const { process, since, maxUs } of waiting)
       if (
         Number.isFinite(maxUs) &&
-        (allowed.pause === undefined || (process === stimulus.process && stimulus.kind !== "stop"))
+        (allowed.pause === undefined ||
+          (process === stimulus.process && stimulus.kind !== "stop" && stimulus.kind !== "wait"))
       )
         constraints.push([since, arrival, afterUs - maxUs]);
     record(move, now);
   }
   if (disturbed === moves.length) endDisturbances();
-  return { constraints, ownOf, lost };
+  return { constraints, ownOf, lost, positions };
 }

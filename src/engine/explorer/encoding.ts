@@ -3,19 +3,19 @@
  * calculation with it, and storing it, is noticed.
  */
 export class UnknownNumber {
-  readonly #onUse: (isStored: boolean) => void;
+  readonly #onUse: () => void;
 
-  constructor(onUse: (isStored: boolean) => void) {
+  constructor(onUse: () => void) {
     this.#onUse = onUse;
   }
 
   [Symbol.toPrimitive](): number {
-    this.#onUse(false);
+    this.#onUse();
     return 1;
   }
 
   toJSON(): number {
-    this.#onUse(true);
+    this.#onUse();
     return 1;
   }
 }

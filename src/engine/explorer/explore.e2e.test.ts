@@ -1,6 +1,14 @@
 import { expect, test } from "vitest";
 import { twoPhaseCommit } from "../../../test/fixtures/protocols/two-phase-commit.mjs";
-import { agreesWithNaive, agreesWithWalks, compare, symmetricCases, timedCases } from "./testdata/comparisons.ts";
+import {
+  agreesWhenOrderly,
+  agreesWithMemory,
+  agreesWithNaive,
+  agreesWithWalks,
+  compare,
+  symmetricCases,
+  timedCases,
+} from "./testdata/comparisons.ts";
 import { search } from "./testdata/search.ts";
 import { cases } from "./testdata/tables.ts";
 
@@ -21,6 +29,8 @@ const VERDICTS = ["safety complete", "safety violated", "liveness complete", "li
 test.each([
   ["the naive explorer", agreesWithNaive, cases, 130, VERDICTS],
   ["the naive explorer, with symmetry", agreesWithNaive, symmetricCases, 50, [...VERDICTS, "symmetric", "asymmetric"]],
+  ["the naive explorer, with a bound on deviations", agreesWhenOrderly, cases, 30, ["fewer"]],
+  ["the naive explorer, with a memory", agreesWithMemory, cases, 20, ["equal"]],
   ["walks", agreesWithWalks, cases, 40, ["violated"]],
   ["walks, with timers of fixed durations", agreesWithWalks, timedCases, 60, ["violated"]],
 ])("the explorer agrees with %s", (_, comparison, arbitrary, numRuns, frequent) => {

@@ -162,22 +162,15 @@ describe("time", () => {
     expect(search(suite, { timers: 1, requests: 1 }).verdict).not.toBe("verified");
   });
 
-  test("a machine that reads the clock is not verified, and the line is named", () => {
-    const rules: Rules = (turn, name) => {
-      if (name === "b request") turn.state["isLate"] = turn.now > 5 * MS;
-    };
-    const { end, reason } = search(example(rules, [below(1)], { request: () => 0 }), { requests: 1 });
-    expect(end).toBe("unsupported");
-    expect(reason).toMatch(/^b uses the time in its step for a request \(at .*explore\.test\.ts.*:\d+/);
-  });
-
-  test("a machine that stores the time is not verified", () => {
-    const rules: Rules = (turn) => {
-      turn.state["last"] = turn.wall;
-    };
+  test.each<Rules>([
+    (turn) => Object.assign(turn.state, { isLate: turn.now > 5 * MS }),
+    (turn) => Object.assign(turn.state, { last: turn.wall }),
+    (turn) => Object.assign(turn.state, { text: turn.wall.toFixed() }),
+  ])("any use of the clock makes the verdict state its assumption (%#)", (rules) => {
     expect(search(example(rules, [below(1)]), {})).toMatchObject({
-      end: "unsupported",
-      reason: expect.stringContaining("stores the time"),
+      verdict: "verified",
+      cutBy: expect.arrayContaining(["timers"]),
+      remarks: [expect.stringContaining("all clocks are assumed to agree")],
     });
   });
 

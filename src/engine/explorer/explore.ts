@@ -7,6 +7,7 @@ import { joinNames } from "../narration/text.ts";
 import { type Allowed, allowedBy, beyondScripts, type Script } from "../simulator/script/schema.ts";
 import type { System } from "../simulator/system.ts";
 import { eventOf, eventsOf, type Path } from "./counterexample.ts";
+import { Deviations } from "./deviations.ts";
 import { Folds } from "./folds.ts";
 import { growingField } from "./growth.ts";
 import { Histories } from "./histories.ts";
@@ -16,14 +17,17 @@ import { checkLiveness } from "./liveness.ts";
 import { MemoryMeter } from "./pool.ts";
 import { type Local, Processes, type Stimulus } from "./processes.ts";
 import { EXCEPTION, SafetySearch, type SearchContext } from "./safety.ts";
-import { StateSpace } from "./state-space.ts";
+import { localColumn, StateSpace } from "./state-space.ts";
 import { StateStore } from "./state-store.ts";
 import { Symmetry } from "./symmetry.ts";
+import { Timeline } from "./timeline.ts";
+import type { Track } from "./tracks.ts";
 import {
   BOUND_NAMES,
   type Bounds,
   EXACT_TIMERS,
   type Exploration,
+  limitOf,
   type Precision,
   type Search,
   SearchRestart,
@@ -86,6 +90,8 @@ export function explore<Op>(options: ExploreOptions<Op>): Explored {
     hasAllSteps: false,
     hasAliases: false,
     isTimed: false,
+    hasClock: false,
+    hasSends: false,
     usesSymmetry: options.exploration.symmetric.length > 0,
     hasAllDuplicates: options.mayExceedDuplicates || options.bounds.duplicates === "unlimited",
   };
@@ -121,7 +127,24 @@ class Attempt<Op> {
     const ids = system.processes.map(({ id }) => id);
     const allowed = allowedBy(exploration.faults);
     const isConnected = system.connected?.(ids[0]!, ids.at(-1)!) === true;
-    const kind = networkKindOf(allowed, isConnected, precision);
+    // The monitors get a system of their own, so that they cannot take the exceptions of the explored machines.
+    this.#judge = new Judge(options.system().processes, properties, exploration);
+    const deviations = limitOf(options.bounds.deviations);
+    const isOrderly = deviations < Number.POSITIVE_INFINITY;
+    // The tracks that rule moves out come first, so that no monitor sees such a move.
+    const tracks: Track[] = [];
+    const nextColumn = () => localColumn(ids.length) + tracks.length;
+    if (isOrderly) tracks.push(new Deviations(nextColumn(), deviations, meter));
+    const timeline = precision.hasClock ? new Timeline(nextColumn(), meter, exploration.clockStepsMs) : null;
+    if (timeline !== null) tracks.push(timeline);
+    const memories = this.#judge.createTracks(nextColumn(), meter);
+    tracks.push(...memories);
+    const hasSends = memories.some(({ seesAllDeliveries }) => seesAllDeliveries);
+    if (hasSends !== precision.hasSends) throw new SearchRestart({ hasSends });
+    // Each duplicate would read a later time, or put another answer in flight.
+    if ((hasSends || timeline !== null) && !isOrderly && precision.hasAllDuplicates && options.mayExceedDuplicates)
+      throw new SearchRestart({ hasAllDuplicates: false });
+    const kind = networkKindOf(allowed, isConnected, precision.hasAllDuplicates && !isOrderly);
     const folds = exploration.fold === undefined ? null : new Folds(exploration.fold, meter);
     const processes = new Processes(system, allowed, precision, meter, exploration, folds);
     const requests: (readonly Stimulus[])[][] = ids.map(() => []);
@@ -139,12 +162,15 @@ class Attempt<Op> {
       histories: precision.hasHistory ? new Histories(ids, meter) : null,
       folds,
       zones: precision.isTimed ? new Zones(meter) : null,
+      tracks,
+      timeline,
       allowed,
       bounds: {
         ...options.bounds,
+        ...(isOrderly && precision.hasAllDuplicates && { duplicates: "unlimited" }),
         ...(kind !== "unordered" && { duplicates: kind === "persistent" ? "unlimited" : 0 }),
         ...((allowed.crash ?? allowed.kill) === undefined && { crashes: 0 }),
-        ...(kind === "reliable" && { messages: "unlimited" }),
+        ...((kind === "reliable" || isOrderly) && { messages: "unlimited" }),
         ...(exploration.asked.length === 0 && { requests: 0 }),
       },
       isConnected,
@@ -156,8 +182,6 @@ class Attempt<Op> {
       requestsTo: (process, n) => (requests[process]![n] ??= requestsOf(process, n)),
     });
     if (kind === "persistent") this.#space.onNewDelivery = (local, message) => this.#checkRepeats(local, message);
-    // The monitors get a system of their own, so that they cannot take the exceptions of the explored machines.
-    this.#judge = new Judge(options.system().processes, properties, exploration);
   }
 
   run(): Explored {
@@ -175,12 +199,14 @@ class Attempt<Op> {
     const { rules, isCut } = this.#space;
     const { statesMax } = this.#options;
     const isSafetyOnly = this.#isSafe && (end === "time" || end === "memory" || end === "size");
+    const beyondConstraint = this.#safety?.beyondConstraint ?? 0;
     const search: Search = {
       bounds: rules.bounds,
       end: isSafetyOnly ? "complete" : end,
       ...(isSafetyOnly && { safetyOnly: { end, statesMax: Number.isFinite(statesMax) ? statesMax : null } }),
       ...(reason !== "" && { reason }),
-      states: this.#safety?.store.size ?? 0,
+      ...(beyondConstraint > 0 && { beyondConstraint }),
+      states: (this.#safety?.store.size ?? 0) - beyondConstraint,
       transitions: this.#safety?.transitions ?? 0,
       depth: this.#safety?.depth ?? 0,
       cutBy: BOUND_NAMES.filter((_, i) => isCut[i]),
@@ -223,19 +249,22 @@ class Attempt<Op> {
     // A run evaluates conditions between the starts of the processes too.
     if (context.confirm({ boots: [], moves: [] })) return "violated";
     const groups = exploration.symmetric.map((group) => group.map((id) => ids.indexOf(id)));
-    const symmetry = this.#precision.usesSymmetry ? new Symmetry(space, groups, ids, meter, bytesMax) : null;
+    const usesSymmetry = this.#precision.usesSymmetry && space.rules.tracks.length === 0 && !judge.hasConstraint;
+    const symmetry = usesSymmetry ? new Symmetry(space, groups, ids, meter, bytesMax) : null;
     this.#symmetry = symmetry;
     const safety = new SafetySearch(space, new StateStore(space.columns, meter, bytesMax), symmetry, context);
     this.#safety = safety;
     if (safety.run()) return "violated";
+    if (safety.beyondConstraint === safety.store.size)
+      throw new SearchStop("unsupported", "the constraint is false as soon as the processes have started");
     // The search makes each step only once, so it cannot notice by itself that a step depends on hidden data.
     for (const share of AUDITED_SHARES) {
-      const moves = safety.movesTo(Math.floor(share * (safety.store.size - 1)));
-      this.#options.audit(...this.#scriptOf({ boots: safety.boots, moves, disturbed: moves.length }));
+      const { boots, moves } = safety.pathTo(Math.floor(share * (safety.store.size - 1)));
+      this.#options.audit(...this.#scriptOf({ boots, moves, disturbed: moves.length }));
     }
     // One whole run without faults gives the monitors with a memory their final checks.
     const kept = space.inFlight(safety.store.load(0));
-    if (context.confirm({ boots: safety.boots, moves: [], disturbed: 0, kept })) return "violated";
+    if (context.confirm({ ...safety.pathTo(0), disturbed: 0, kept })) return "violated";
     const isOnlyForSafety = (exploration.constraint ?? exploration.fold) !== undefined;
     if (isOnlyForSafety)
       for (const id of judge.awaited) judge.unjudged.set(id, "the search has a state constraint or a fold");
@@ -278,7 +307,8 @@ class Attempt<Op> {
 
   #doubt({ property, explanation }: Suspicion): void {
     // Most likely a timer has fired too early.
-    if (!this.#precision.isTimed) throw new SearchRestart({ isTimed: true, usesSymmetry: false });
+    if (!this.#precision.isTimed && !this.#precision.hasClock)
+      throw new SearchRestart({ isTimed: true, usesSymmetry: false });
     const id = property === EXCEPTION ? this.#options.properties[0]!.id : property;
     const reason = `it fails in a state that the simulator does not confirm, probably because of time (${explanation})`;
     if (!this.#judge.unjudged.has(id)) this.#judge.unjudged.set(id, reason);
@@ -305,6 +335,7 @@ class Attempt<Op> {
   #assumptions(): readonly string[] {
     const { exploration } = this.#options;
     const { isTimed } = this.#precision;
+    const { timeline } = this.#space.rules;
     const isTrusted = this.#symmetry !== null && !(this.#symmetry.safe.isExact && this.#symmetry.live.isExact);
     const beyond = beyondScripts(exploration.faults);
     const groups = exploration.symmetric.map((group) => joinNames(group));
@@ -312,6 +343,7 @@ class Attempt<Op> {
       ...exploration.remarks,
       ...(beyond.length > 0 ? [`only run injects these faults: ${beyond.join(", ")}`] : []),
       ...(isTimed ? [EXACT_TIMERS] : []),
+      ...(timeline === null ? [] : [timeline.assumption]),
       ...(isTrusted
         ? [`the properties are assumed to judge the states of these processes alike: ${groups.join("; ")}`]
         : []),
@@ -319,11 +351,7 @@ class Attempt<Op> {
   }
 }
 
-function networkKindOf(
-  { loss, disorder }: Allowed,
-  isConnected: boolean,
-  { hasAllDuplicates }: Precision,
-): NetworkKind {
+function networkKindOf({ loss, disorder }: Allowed, isConnected: boolean, hasAllDuplicates: boolean): NetworkKind {
   if (disorder === undefined || isConnected) return loss === undefined ? "reliable" : "lossy";
   return hasAllDuplicates ? "persistent" : "unordered";
 }

@@ -1,10 +1,13 @@
-import type { MachineTypes } from "../../../models/kernel/index.ts";
+import type { Effect, MachineTypes } from "../../../models/kernel/index.ts";
 import { type Doubts, joinDoubts } from "../checkers/doubts.ts";
 import type { Monitor, Property } from "../checkers/property.ts";
 import type { ProcessSpec, ProcessView } from "../simulator/system.ts";
 import type { History } from "./histories.ts";
-import { recoveredOf } from "./processes.ts";
+import { Memories } from "./memories.ts";
+import type { MemoryMeter } from "./pool.ts";
+import { isStep, recoveredOf } from "./processes.ts";
 import { COLUMN, localColumn, type StateSpace } from "./state-space.ts";
+import type { Transition } from "./tracks.ts";
 import { type Exploration, type HistoryView, SearchRestart } from "./types.ts";
 
 /** A property that does not hold in a state, which the simulator has yet to confirm. */
@@ -25,6 +28,7 @@ class View implements ProcessView<MachineTypes> {
   readonly machine: unknown;
   status: "up" | "down" = "down";
   state: unknown = null;
+  effects: readonly Effect<MachineTypes>[] = [];
   /** The disk, in the form that a process of a world has it. */
   readonly disk = { durable: null as unknown, recovered: null as unknown };
   readonly #onRead: (field: string) => void;
@@ -58,12 +62,13 @@ class View implements ProcessView<MachineTypes> {
   }
 }
 
-interface Watched {
+export interface Watched {
   readonly id: string;
+  readonly recurs: boolean;
   readonly monitor: Monitor<MachineTypes>;
 }
 
-/** Evaluates the properties that have no memory in the states of a search. */
+/** Evaluates the properties in the states of a search. */
 export class Judge {
   readonly reached = new Set<string>();
   /** The properties that cannot be judged exactly, each with the reason. */
@@ -72,6 +77,8 @@ export class Judge {
   readonly newlyReached: string[] = [];
   /** The ids of the liveness properties. */
   readonly awaited: readonly string[];
+  /** The ids of those among them that may become pending again and again. */
+  readonly recurring: readonly string[];
   /** Whether {@link check} has any property to evaluate. */
   readonly hasConditions: boolean;
   readonly #views: readonly View[];
@@ -83,6 +90,9 @@ export class Judge {
   readonly #giveUp: (reason: string) => void;
   readonly #ofHistory: readonly Watched[];
   readonly #liveness: readonly Watched[];
+  readonly #withMemory: readonly Watched[];
+  readonly #memories = new Map<Watched, Memories>();
+  readonly #isInScope: Exploration["isInScope"];
   #history: HistoryView | null = null;
   #isHistoryRead = false;
   #current = "";
@@ -107,7 +117,8 @@ export class Judge {
     const watch = (wanted: (property: Property<MachineTypes>) => boolean) =>
       properties.filter(wanted).flatMap((property): readonly Watched[] => {
         const monitor = this.#monitorOf(property, giveUp);
-        if (hasOnlyHooksWithoutInput(monitor, property)) return [{ id: property.id, monitor }];
+        if (hasSupportedHooks(monitor, property))
+          return [{ id: property.id, recurs: property.recurs === true, monitor }];
         if (property.kind !== "sometimes") this.unjudged.set(property.id, "its monitor observes single events");
         return [];
       });
@@ -116,6 +127,12 @@ export class Judge {
     this.#ofStates = watch(({ dependsOn, kind }) => dependsOn === "state" && kind !== "eventually");
     this.#liveness = watch(({ dependsOn, kind }) => dependsOn !== undefined && kind === "eventually");
     this.#ofHistory = watch(({ dependsOn, kind }) => dependsOn === "history" && kind !== "eventually");
+    this.#withMemory = [
+      ...watch(({ dependsOn, kind }) => dependsOn === "memory" && kind === "always"),
+      ...this.#liveness.filter(({ id }) => properties.some((one) => one.id === id && one.dependsOn === "memory")),
+    ];
+    this.#isInScope = exploration.isInScope;
+    this.recurring = this.#liveness.filter(({ recurs }) => recurs).map(({ id }) => id);
     this.#ofStates = this.#ofStates.filter(({ monitor }) => monitor.onBoot !== undefined);
     this.hasConditions = this.#ofStates.length + this.#ofHistory.length > 0;
     this.awaited = this.#liveness.map(({ id }) => id);
@@ -128,6 +145,69 @@ export class Judge {
     if (!this.#ofHistory.some(({ id }) => id === this.#current))
       this.#giveUp("it reads startMs or endMs; to compare the order of calls, use invokedAt and returnedAt");
   };
+
+  /** Creates a track for each monitor that has a memory, in the columns from `first` on. */
+  createTracks(first: number, meter: MemoryMeter): readonly Memories[] {
+    for (const [i, watched] of this.#withMemory.entries())
+      this.#memories.set(watched, new Memories(first + i, this, watched, meter));
+    return [...this.#memories.values()];
+  }
+
+  get hasConstraint(): boolean {
+    return this.#isInScope !== undefined;
+  }
+
+  /** Whether a state is within the constraint. */
+  isInScope(space: StateSpace, row: Int32Array): boolean {
+    if (this.#isInScope === undefined) return true;
+    this.#show(space, row);
+    return this.#isInScope(this.#views);
+  }
+
+  /** Calls the hooks of a monitor with a memory, as a run does for the same move. Returns its violation, or null. */
+  showStep({ id, monitor }: Watched, transition: Transition): Suspicion | null {
+    const { space, row, next, local, stimulus, outcome } = transition;
+    const { histories, processes } = space.rules;
+    const { replies, effects, crash, stepped, atUs } = outcome;
+    const view = this.#views[local.process]!;
+    let shown = historyOf(space, row);
+    const showHistory = (history: History | null) => {
+      shown = history;
+      this.#history = history && { steps: history.steps, unitMs: 1, onTimeRead: this.#onTimeRead };
+    };
+    const afterReplies = (count: number) =>
+      histories?.after(historyOf(space, row)!, {
+        stimulus,
+        replies: replies.slice(0, count),
+        wasDown: false,
+        isDown: false,
+      }) ?? null;
+    // A run tells a monitor about the end of a call through `watchHistory`, with the same check as after a step.
+    const endCall = (history: History | null) => {
+      if (history === shown) return;
+      showHistory(history);
+      if (monitor.onStep?.length === 0) (monitor.onStep as () => void)();
+    };
+    this.#current = id;
+    this.#suspicion = null;
+    if (isStep(transition)) {
+      this.#show(space, row);
+      if (view.status === "down") this.#upCount++;
+      Object.assign(view, { status: "up", state: stepped!.value, effects });
+      this.#shown[local.process] = -1;
+      showHistory(afterReplies(0));
+      if (local.state === null) monitor.onBoot?.(view);
+      else monitor.onStep?.(view, local.state.value, view.state, processes.inputOf(stimulus, atUs));
+      for (const effect of effects.slice(0, crash?.afterEffects))
+        if (effect.kind === "send") monitor.onSend?.(view, effect.to, effect.message);
+      for (let count = 1; count <= replies.length; count++) endCall(afterReplies(count));
+    }
+    this.#show(space, next);
+    endCall(historyOf(space, next));
+    if (crash !== null) monitor.onCrash?.(view);
+    if (histories === null && this.#isHistoryRead) throw new SearchRestart({ hasHistory: true });
+    return this.#suspicion;
+  }
 
   /** Looks for a `sometimes` property again, because the simulator has not reached it on the same path. */
   forgetReach(id: string): void {
@@ -180,14 +260,21 @@ export class Judge {
     return this.#suspicion;
   }
 
-  /** Returns the first liveness property whose condition is false in a state, or null. */
-  pending(space: StateSpace, row: Int32Array): Suspicion | null {
+  /**
+   * Returns the first liveness property whose condition is false in a state, or null.
+   *
+   * @param recurring the id of the only property to evaluate. By default, all that are not {@link recurring} are
+   */
+  pending(space: StateSpace, row: Int32Array, recurring?: string): Suspicion | null {
     const history = historyOf(space, row);
     if (!this.#show(space, row)) return null;
     let found: Suspicion | null = null;
     for (let i = 0; i < (history === null ? 1 : UNITS_MS.length); i++) {
       this.#history = history && { steps: history.steps, unitMs: UNITS_MS[i]!, onTimeRead: this.#onTimeRead };
-      for (const { id, monitor } of this.#liveness) {
+      for (const watched of this.#liveness) {
+        const { id, recurs, monitor } = watched;
+        if (recurring === undefined ? recurs : id !== recurring) continue;
+        this.#memories.get(watched)?.restore(row);
         this.#current = id;
         const explanation = monitor.pending?.() ?? null;
         if (explanation !== null) found ??= { property: id, explanation };
@@ -199,7 +286,11 @@ export class Judge {
 
   /** Returns the doubts of the properties after all the states so far. */
   doubts(): Doubts | undefined {
-    return joinDoubts([...this.#ofStates, ...this.#liveness].map(({ monitor }) => monitor.doubts?.()));
+    return joinDoubts(
+      [...new Set([...this.#ofStates, ...this.#liveness, ...this.#withMemory])].map(({ monitor }) =>
+        monitor.doubts?.(),
+      ),
+    );
   }
 
   /** Sets the views to a state, and returns whether any process is up. */
@@ -223,21 +314,19 @@ export class Judge {
 
 /**
  * Whether a monitor is of the form that a search can evaluate in any state: one check without parameters after each
- * step and start, or a check at the end of the history, or a liveness condition.
+ * step and start, or a check at the end of the history, or a liveness condition. One with a memory may see steps.
  */
-function hasOnlyHooksWithoutInput(
-  monitor: Monitor<MachineTypes>,
-  { kind, dependsOn }: Property<MachineTypes>,
-): boolean {
+function hasSupportedHooks(monitor: Monitor<MachineTypes>, { kind, dependsOn }: Property<MachineTypes>): boolean {
   const { onStep, onBoot } = monitor;
-  const allowed = kind === "eventually" ? ["pending"] : dependsOn === "history" ? ["atEnd"] : ["onStep", "onBoot"];
-  const isPlain = Object.getPrototypeOf(monitor) === Object.prototype;
-  return (
-    isPlain &&
-    Object.keys(monitor).every((hook) => ["remarks", "doubts"].includes(hook) || allowed.includes(hook)) &&
-    onStep === onBoot &&
-    !onStep?.length
-  );
+  const hasOnly = (...hooks: readonly string[]) =>
+    Object.getPrototypeOf(monitor) === Object.prototype &&
+    Object.keys(monitor).every((hook) => ["remarks", "doubts", ...hooks].includes(hook));
+  if (dependsOn === "memory")
+    return hasOnly("memory", "onBoot", "onStep", "onSend", "onCrash", ...(kind === "eventually" ? ["pending"] : []));
+  if (kind === "eventually") return hasOnly("pending");
+  return dependsOn === "history"
+    ? hasOnly("atEnd")
+    : hasOnly("onStep", "onBoot") && onStep === onBoot && !onStep?.length;
 }
 
 function historyOf({ rules }: StateSpace, row: Int32Array): History | null {

@@ -28,6 +28,9 @@ export type LivenessResult =
 /** Messages can circle for ever, so that timers which wait for a quiet network would never fire. */
 type Busy = { readonly kind: "busy" };
 
+/** The states after the faults do not end, although nothing is pending in the latest ones. */
+type Endless = { readonly kind: "endless"; readonly reason: string };
+
 interface Setting extends SearchContext {
   readonly safety: SafetySearch;
   readonly ids: readonly string[];
@@ -42,7 +45,8 @@ interface Setting extends SearchContext {
 const ASSUMED_ORDER = {
   eager: "",
   patient: ", and that messages arrive before the next timer fires",
-  ordered: ", and that messages arrive before the next timer fires; with a bound on messages, in one fixed order",
+  ordered:
+    ", and that messages arrive before the next timer fires; with a bound on messages or deviations, in one fixed order",
 } as const;
 const TIMED = "liveness relies on the durations of timers, and assumes that messages take no time after the faults";
 const FEW_CIRCULATE =
@@ -54,6 +58,8 @@ const FIRST_LOOK = 1024;
 const GROWTHS_MAX = { untimed: 12, timed: 24 };
 /** The estimated size of an edge, while its region is explored. */
 const EDGE_BYTES = 80;
+/** The number of states that cost as much as one run in the simulator. */
+const STATES_PER_RUN = 200;
 /** The number of unconfirmed cycles after which the timed check gives up. */
 const DOUBTS_MAX = 20;
 
@@ -63,24 +69,53 @@ const DOUBTS_MAX = 20;
  * timers get their durations.
  */
 export function checkLiveness(setting: Setting): LivenessResult {
-  const { bounds, allowed, processes } = setting.safety.space.rules;
-  // With a bound on messages, the orders after the faults would be far more than all states before.
-  const phase = bounds.messages === "unlimited" ? "patient" : "ordered";
+  const { bounds, allowed, processes, timeline } = setting.safety.space.rules;
+  if (timeline !== null) return checkByRuns(setting, "the time keeps growing");
+  // With a bound on messages or deviations, the orders after the faults would be far more than all states before.
+  const phase =
+    bounds.messages === "unlimited" && (bounds.deviations ?? "unlimited") === "unlimited" ? "patient" : "ordered";
   const circulating = allowed.loss === undefined ? new Set<Message>() : circulatingMessages(processes);
   let result = new FairSearch(setting, circulating, phase, false).run();
-  if (result.kind === "unsure") {
+  if (result.kind === "unsure" || result.kind === "endless") {
     // Interchangeable processes may still have timers of different durations.
     if (setting.symmetry !== null) throw new SearchRestart({ usesSymmetry: false });
     result = new FairSearch(setting, circulating, phase, true).run();
   }
-  if (result.kind !== "busy") return result;
-  return new FairSearch(setting, circulating, "eager", false).run() as LivenessResult;
+  if (result.kind === "busy") result = new FairSearch(setting, circulating, "eager", false).run();
+  return result.kind === "endless" ? checkByRuns(setting, result.reason) : (result as LivenessResult);
+}
+
+/** Without cycles, liveness can only be bounded: from each combination of the processes' states, a run must converge. */
+function checkByRuns({ safety, meter, bytesMax, statesMax, confirm, poll }: Setting, reason: string): LivenessResult {
+  const { space, store } = safety;
+  const { tracks, allowed } = space.rules;
+  const columns: number[] = [COLUMN.history, ...tracks.filter((one) => one.outlastsFaults).map(({ column }) => column)];
+  for (let process = 0; process < space.count; process++)
+    columns.push(localColumn(process), ...(allowed.loss === undefined ? [inboxColumn(process)] : []));
+  const starts = new StateStore(columns.length, meter, bytesMax);
+  for (let index = 0; index < store.size; index++) {
+    const row = store.load(index);
+    starts.add(
+      Int32Array.from(columns, (column) => row[column]!),
+      index,
+    );
+    if (starts.size * STATES_PER_RUN > statesMax) throw new SearchStop("size");
+  }
+  for (let start = 0; start < starts.size; start++) {
+    const path = safety.pathTo(starts.parentOf(start));
+    if (confirm({ ...path, disturbed: path.moves.length })) return { kind: "violated" };
+    poll(start);
+  }
+  const remark = `${reason}, so liveness is checked by one run from each state of the processes, which must converge in time`;
+  return { kind: "holds", remarks: [remark] };
 }
 
 /** The states that follow from one start and from no earlier one. Their indexes begin at `first`. */
 interface Region extends Graph {
   readonly first: number;
   readonly moves: readonly Move[];
+  /** The nodes that have no edges only because they lie outside the constraint. */
+  readonly outside: ReadonlySet<number>;
 }
 
 class FairSearch {
@@ -114,7 +149,7 @@ class FairSearch {
     this.#leftOf = setting.ids.map(() => []);
   }
 
-  run(): LivenessResult | Busy {
+  run(): LivenessResult | Busy | Endless {
     const { safety } = this.#setting;
     const start = new Int32Array(this.#space.columns);
     for (let index = 0; index < safety.store.size; index++) {
@@ -162,6 +197,7 @@ class FairSearch {
     const { inboxes, allowed } = this.#setting.safety.space.rules;
     start.fill(0);
     start[COLUMN.history] = row[COLUMN.history]!;
+    for (const { column, outlastsFaults } of space.rules.tracks) if (outlastsFaults) start[column] = row[column]!;
     for (let process = 0; process < space.count; process++) {
       const id = row[inboxColumn(process)]!;
       const left = this.#leftOf[process]!;
@@ -186,19 +222,31 @@ class FairSearch {
   }
 
   /** Explores all that follows from a new start. Returns null to go on with the next one. */
-  #explore(first: number): LivenessResult | Busy | null {
+  #explore(first: number): LivenessResult | Busy | Endless | null {
     const store = this.#store;
-    const { confirm, ids } = this.#setting;
-    const region = { first, starts: [] as number[], targets: [] as number[], moves: [] as Move[] };
+    const { confirm, ids, judge } = this.#setting;
+    const region = {
+      first,
+      starts: [] as number[],
+      targets: [] as number[],
+      moves: [] as Move[],
+      outside: new Set<number>(),
+    };
     for (let at = first, look = FIRST_LOOK; at < store.size; at++) {
       if (at % 256 === 0) this.#poll(region.moves.length);
       if (at - first === look && this.#setting.watchesGrowth) {
         look *= 2;
         const part = growingPartOf(this.#space, store, at, ids, GROWTHS_MAX[this.#isTimed ? "timed" : "untimed"]);
         if (part !== null && confirm(this.#pathTo(first, region))) return { kind: "violated" };
-        if (part !== null) return { kind: "unsure", property: null, reason: `${part} keeps growing after the faults` };
+        if (part !== null) return this.#resultOfGrowth(at, `${part} keeps growing after the faults`);
       }
       region.starts.push(region.targets.length);
+      if (!judge.isInScope(this.#space, store.load(at))) {
+        // An execution that leaves the constraint has no cycle, so a run must show that it still converges.
+        region.outside.add(at - first);
+        if (this.#isPending(at) && confirm(this.#pathTo(at, region))) return { kind: "violated" };
+        continue;
+      }
       let failing = null as Move | null;
       this.#space.expand(store.load(at), 0, (next, local, stimulus, outcome) => {
         if (outcome.failure !== null) failing ??= { local, stimulus, outcome };
@@ -218,10 +266,28 @@ class FairSearch {
     return this.#judge(region);
   }
 
+  #isPending(index: number): boolean {
+    const { judge } = this.#setting;
+    return [undefined, ...judge.recurring].some(
+      (id) => judge.pending(this.#space, this.#store.load(index), id) !== null,
+    );
+  }
+
+  /** Growth is harmless if the properties hold in the later half of the path to a state. Otherwise it may be a livelock. */
+  #resultOfGrowth(index: number, reason: string): LivenessResult | Endless {
+    const { judge } = this.#setting;
+    const chain = chainTo(this.#store, index);
+    const later = chain.slice(chain.length >> 1);
+    const holds = (at: number, id?: string) => judge.pending(this.#space, this.#store.load(at), id) === null;
+    const isHarmless =
+      later.every((at) => holds(at)) && judge.recurring.every((id) => later.some((at) => holds(at, id)));
+    return isHarmless ? { kind: "endless", reason } : { kind: "unsure", property: null, reason };
+  }
+
   #judge(region: Region): LivenessResult | Busy | null {
     const { first, starts } = region;
     const rowOf = (node: number) => this.#store.load(first + node);
-    const pending = (row: Int32Array) => this.#setting.judge.pending(this.#space, row);
+    const { judge } = this.#setting;
     const components = cyclicComponents(region, () => true);
     const { phase } = this.#space.rules;
     if (phase !== "eager" && components.length > 0) {
@@ -229,7 +295,21 @@ class FairSearch {
       if (circling.some((node) => phase === "ordered" || this.#space.deadlinesOf(rowOf(node)).length > 0))
         return { kind: "busy" };
     }
-    for (let node = 0; node + 1 < starts.length; node++) if (starts[node] === starts[node + 1]) components.push([node]);
+    const ends: number[][] = [];
+    for (let node = 0; node + 1 < starts.length; node++)
+      if (starts[node] === starts[node + 1] && !region.outside.has(node)) ends.push([node]);
+    let result = this.#tryComponents(region, [...components, ...ends]);
+    for (const id of judge.recurring) {
+      // Such a property is violated only by a cycle in all of whose states it is pending.
+      const open = new Set(components.flat().filter((node) => judge.pending(this.#space, rowOf(node), id) !== null));
+      result ??= this.#tryComponents(region, [...cyclicComponents(region, (node) => open.has(node)), ...ends], id);
+    }
+    return result;
+  }
+
+  #tryComponents(region: Region, components: number[][], recurring?: string): LivenessResult | null {
+    const rowOf = (node: number) => this.#store.load(region.first + node);
+    const pending = (row: Int32Array) => this.#setting.judge.pending(this.#space, row, recurring);
     for (const component of components.sort((a, b) => a[0]! - b[0]!)) {
       component.sort((a, b) => a - b);
       for (const node of component) {
@@ -300,10 +380,10 @@ class FairSearch {
   #pathTo(index: number, { first, starts, targets, moves }: Region): Path {
     const { safety } = this.#setting;
     const chain = chainTo(this.#store, index);
-    const before = safety.movesTo(-1 - this.#store.parentOf(first));
+    const { boots, moves: before } = safety.pathTo(-1 - this.#store.parentOf(first));
     const after = chain.slice(1).map((at, i) => moves[targets.indexOf(at - first, starts[chain[i]! - first])]!);
     const kept = this.#space.inFlight(this.#store.load(first));
-    return { boots: safety.boots, moves: [...before, ...after], disturbed: before.length, kept };
+    return { boots, moves: [...before, ...after], disturbed: before.length, kept };
   }
 }
 

@@ -1,9 +1,11 @@
 /** The states of single processes, and their steps. Each pair of a state and an input is stepped only once. */
+
 import type { ClockReading, Effect, Input, MachineTypes, SetTimer, Step } from "../../../models/kernel/index.ts";
 import { withPieces } from "../simulator/disk.ts";
 import { firstEffects } from "../simulator/script/agenda.ts";
 import type { Allowed, Interruption } from "../simulator/script/schema.ts";
 import { messageDetail, type System } from "../simulator/system.ts";
+import { Combinations } from "./combinations.ts";
 import { Encoder, UnknownNumber } from "./encoding.ts";
 import type { Change, Folds } from "./folds.ts";
 import { type MemoryMeter, Pool, type Pooled } from "./pool.ts";
@@ -16,6 +18,9 @@ export type Stimulus = { readonly id: number; readonly process: number } & (
   /** `choice` is the position of the request among the alternatives for the number `n`. */
   | { readonly kind: "request"; readonly n: number; readonly choice: number; readonly body: unknown }
   | { readonly kind: "restart" | "stop" }
+  /** The moves of tracks, in which no process takes a step. */
+  | { readonly kind: "wait"; readonly durationUs: number }
+  | { readonly kind: "hold" | "isolate" }
 );
 
 export type Message = Extract<Stimulus, { readonly kind: "message" }>;
@@ -48,6 +53,8 @@ export interface Local {
   /** The outcomes that are known so far, by the id of the stimulus: of whole steps, and of steps with a crash. */
   readonly whole: (Outcome | undefined)[];
   readonly crashing: (readonly Outcome[] | undefined)[];
+  /** In place of `whole`, for the stimuli whose steps read the clock: the outcomes by the time. */
+  timed: (Map<number, Outcome> | undefined)[] | null;
   /** The outcome of all steps that do nothing. */
   idle: Outcome | null;
 }
@@ -74,16 +81,26 @@ export interface Outcome {
   readonly change: Change | null;
   /** Whether the step leaves the state constraint, and so is no transition. */
   readonly isExcluded: boolean;
+  /** The machine's state after the step, even if a crash interrupts its effects. */
+  readonly stepped: Pooled | null;
+  /** All effects that the step has returned. They are kept only if a property observes them. */
+  readonly effects: readonly Effect<MachineTypes>[];
+  /** The time that the step has read from its clock, or null. */
+  readonly atUs: number | null;
+  /** The indexes of the values that the step has chosen. */
+  readonly picks: readonly number[];
+  /** The outcome of the same whole step with the next combination of choices, or null. */
+  alternative: Outcome | null;
 }
 
 const OTHER_BOOTS = [2, 3, 4, 1000];
-/** Matches the first frame of a stack that has a line, below the conversion of an {@link UnknownNumber}. */
-const CALLER = /toPrimitive[\s\S]*?\n\s+at (.*:\d+:\d+\)?)/;
 const NONE: readonly never[] = [];
 /** The estimated sizes of an outcome, and of an entry in a table of outcomes. */
 const [OUTCOME_BYTES, ENTRY_BYTES] = [200, 32];
 
 export class Processes {
+  /** The time for the next steps that read the clock. */
+  nowUs = 0;
   /** For each process, its states and its stimuli. */
   readonly locals: readonly Pool<Local>[];
   readonly stimuli: readonly Pool<Stimulus>[];
@@ -101,8 +118,11 @@ export class Processes {
   readonly #batches: readonly Pool<Batch>[];
   readonly #indexes: ReadonlyMap<string, number>;
   readonly #clock: ClockReading;
-  /** The use that the present step has made of the clock. */
-  #clockUse: Error | "stored" | null = null;
+  /** Whether the present step has used the unknown time in {@link #clock}. */
+  #isClockUsed = false;
+  readonly #combinations = new Combinations();
+  /** The crashes of the steps that read the clock, by the outcome of the whole step. */
+  readonly #timedCrashes = new Map<Outcome, readonly Outcome[]>();
 
   constructor(
     system: System<MachineTypes>,
@@ -125,7 +145,8 @@ export class Processes {
     this.stimuli = system.processes.map(() => new Pool(meter));
     this.#batches = system.processes.map(() => new Pool(meter));
     this.#indexes = new Map(system.processes.map(({ id }, index) => [id, index]));
-    const time = new UnknownNumber((isStored) => (this.#clockUse ??= isStored ? "stored" : new Error()));
+    system.pickWith?.(this.#combinations.picker);
+    const time = new UnknownNumber(() => (this.#isClockUsed = true));
     this.#clock = { now: time, wall: time } as unknown as ClockReading;
   }
 
@@ -160,7 +181,7 @@ export class Processes {
     return this.stimuli[process]!.get(`${n} ${choice}`, (id) => ({ id, process, kind: "request", n, choice, body }));
   }
 
-  /** Returns the outcome of a step that no crash interrupts. */
+  /** Returns the outcome of a step that no crash interrupts. If the step has choices, it is the first alternative. */
   whole(local: Local, stimulus: Stimulus): Outcome {
     return local.whole[stimulus.id] ?? this.#computeWhole(local, stimulus);
   }
@@ -182,8 +203,7 @@ export class Processes {
       const { process } = local;
       const { crash, next } = outcome;
       if (this.#system.processes[process]!.machine.disk.syncsAtBoot === true) return move;
-      const isStep = local.state === null ? stimulus.kind === "restart" : stimulus.kind !== "stop";
-      const effects = isStep ? this.#step(local, stimulus).effects : NONE;
+      const effects = isStep(move) ? this.#step(local, stimulus, outcome).effects : NONE;
       const disk = this.#write(process, disks[process]!, crash ? firstEffects(effects, crash.afterEffects) : effects);
       const keep = crash?.kind === "crash" ? [...this.#stages(process, disk)].indexOf(next.durable) : -1;
       this.#takeFailure(local);
@@ -193,9 +213,46 @@ export class Processes {
   }
 
   #computeWhole(local: Local, stimulus: Stimulus): Outcome {
-    const { state, effects } = this.#step(local, stimulus);
+    let byTime = local.timed?.[stimulus.id];
+    if (byTime === undefined) {
+      this.#isClockUsed = false;
+      const outcome = this.#computeAlternatives(local, stimulus, null);
+      if (!this.#isClockUsed) {
+        local.whole[stimulus.id] = outcome;
+        return outcome;
+      }
+      if (!this.#precision.hasClock) throw new SearchRestart({ hasClock: true, isTimed: false });
+      byTime = new Map();
+      local.timed ??= [];
+      local.timed[stimulus.id] = byTime;
+      this.#meter.bytes += OUTCOME_BYTES;
+    }
+    if (!byTime.has(this.nowUs)) byTime.set(this.nowUs, this.#computeAlternatives(local, stimulus, this.nowUs));
+    return byTime.get(this.nowUs)!;
+  }
+
+  /** Takes a step with each combination of its choices, and returns the first outcome. */
+  #computeAlternatives(local: Local, stimulus: Stimulus, atUs: number | null): Outcome {
+    const first = this.#computeOutcome(local, stimulus, atUs, NONE);
+    for (let last = first, tried = 1; last.picks.length > 0; tried++) {
+      const picks = this.#combinations.next(tried, this.#system.processes[local.process]!.id);
+      if (picks === null) break;
+      last.alternative = this.#computeOutcome(local, stimulus, atUs, picks);
+      last = last.alternative;
+    }
+    return first;
+  }
+
+  #computeOutcome(local: Local, stimulus: Stimulus, atUs: number | null, given: readonly number[]): Outcome {
+    const { state, effects } = this.#step(local, stimulus, { atUs, picks: given });
+    const { picks } = this.#combinations;
     const isSame = local.state !== null && hasSameFields(local.state.value, state);
     let failure = this.#takeFailure(local);
+    // The stand-in for the time has no methods, so a step may throw only because it reads the clock.
+    if (failure !== null && atUs === null) {
+      this.#step(local, stimulus, { atUs: this.nowUs, picks });
+      this.#isClockUsed ||= this.#takeFailure(local) === null;
+    }
     const isExcluded = failure === null && local.state !== null && this.#constraint?.(state) === false;
     if (!isExcluded) this.#countRules(stimulus, effects);
     let outcome = idleOutcome(local);
@@ -212,18 +269,44 @@ export class Processes {
       failure ??= this.#takeFailure(local);
       const isIdle = next === local && batches.length + replies.length + started.length === 0 && failure === null;
       const change = this.#folds?.changeOf(local.state, next.state!) ?? null;
-      if (!isIdle) outcome = { next, batches, replies, started, crash: null, failure, change, isExcluded };
+      const kept = this.#precision.hasSends ? effects : NONE;
+      if (!isIdle)
+        outcome = {
+          next,
+          batches,
+          replies,
+          started,
+          crash: null,
+          failure,
+          change,
+          isExcluded,
+          stepped: next.state,
+          effects: kept,
+          atUs,
+          picks,
+          alternative: null,
+        };
       if (!isIdle) this.#meter.bytes += OUTCOME_BYTES;
     }
-    this.#checkUses(local, stimulus);
+    this.#checkUses(local);
     this.#meter.bytes += ENTRY_BYTES;
-    local.whole[stimulus.id] = outcome;
-    return outcome;
+    return outcome.picks.length === picks.length && outcome.atUs === atUs ? outcome : { ...outcome, atUs, picks };
   }
 
   #computeCrashing(local: Local, stimulus: Stimulus): readonly Outcome[] {
-    const { change, isExcluded } = stimulus.kind === "stop" ? idleOutcome(local) : this.whole(local, stimulus);
-    const effects = stimulus.kind === "stop" || isExcluded ? NONE : this.#step(local, stimulus).effects;
+    const first = stimulus.kind === "stop" ? idleOutcome(local) : this.whole(local, stimulus);
+    const known = this.#timedCrashes.get(first);
+    if (known !== undefined) return known;
+    const outcomes = alternativesOf(first).flatMap((whole) => this.#crashesIn(local, stimulus, whole));
+    this.#meter.bytes += ENTRY_BYTES + outcomes.length * OUTCOME_BYTES;
+    const list = outcomes.length === 0 ? NONE : outcomes;
+    if (first.atUs === null) local.crashing[stimulus.id] = list;
+    else this.#timedCrashes.set(first, list);
+    return list;
+  }
+
+  #crashesIn(local: Local, stimulus: Stimulus, whole: Outcome): readonly Outcome[] {
+    const effects = stimulus.kind === "stop" || whole.isExcluded ? NONE : this.#step(local, stimulus, whole).effects;
     this.#takeFailure(local);
     const outcomes = new Map<string, Outcome>();
     const origin = { local, stimulus };
@@ -238,14 +321,11 @@ export class Processes {
         const next = this.#local({ ...local, state: null, timers: NONE, ...left, unsynced: NONE, powerLosses }, origin);
         const key = `${next.id} ${sent.map(({ to, id }) => `${to}:${id}`)} ${replies.length} ${failure}`;
         const crash = { kind, ...(keep > 0 && { keep }), afterEffects };
-        const outcome = { next, batches: sent, replies, started: NONE, crash, failure, change, isExcluded };
+        const outcome = { ...whole, next, batches: sent, replies, started: NONE, crash, failure, alternative: null };
         if (!outcomes.has(key)) outcomes.set(key, outcome);
       }
     }
-    this.#meter.bytes += ENTRY_BYTES + outcomes.size * OUTCOME_BYTES;
-    const list = outcomes.size === 0 ? NONE : [...outcomes.values()];
-    local.crashing[stimulus.id] = list;
-    return list;
+    return [...outcomes.values()];
   }
 
   /**
@@ -260,7 +340,8 @@ export class Processes {
     return effects.flatMap((effect, i) => {
       const next = effects.slice(i + 1).find(isVisible);
       if (!isVisible(effect) || (next === undefined && effect.kind !== "persist")) return [];
-      return effect.kind === "send" && next?.kind === "send" && this.#allowed.loss !== undefined ? [] : [i + 1];
+      const isLikeLoss = this.#allowed.loss !== undefined && !this.#precision.hasSends;
+      return effect.kind === "send" && next?.kind === "send" && isLikeLoss ? [] : [i + 1];
     });
   }
 
@@ -310,11 +391,13 @@ export class Processes {
     return disk;
   }
 
-  #step(local: Local, stimulus: Stimulus): Step<MachineTypes> {
+  #step(local: Local, stimulus: Stimulus, { atUs, picks }: Pick<Outcome, "atUs" | "picks">): Step<MachineTypes> {
+    this.#combinations.begin(picks);
     const { process, state, powerLosses } = local;
     const { machine, config } = this.#system.processes[process]!;
-    if (state !== null) return machine.step(state.value, this.#inputOf(stimulus));
-    const boot = (hostBoots: number) => machine.boot(recoveredOf(local).value, config, { ...this.#clock, hostBoots });
+    if (state !== null) return machine.step(state.value, this.inputOf(stimulus, atUs));
+    const boot = (hostBoots: number) =>
+      machine.boot(recoveredOf(local).value, config, { ...this.#clockAt(atUs), hostBoots });
     const step = boot(1 + powerLosses);
     if (this.#precision.hasBoots || this.#allowed.crash === undefined) return step;
     // Few machines read `hostBoots`, and leaving it out of the state saves many states.
@@ -324,8 +407,12 @@ export class Processes {
     return step;
   }
 
-  #inputOf(stimulus: Stimulus): Input<MachineTypes> {
-    const { now, wall } = this.#clock;
+  #clockAt(atUs: number | null): ClockReading {
+    return atUs === null ? this.#clock : { now: atUs, wall: atUs + (this.#system.calendarStartUs ?? 0) };
+  }
+
+  inputOf(stimulus: Stimulus, atUs: number | null): Input<MachineTypes> {
+    const { now, wall } = this.#clockAt(atUs);
     if (stimulus.kind === "timer") return { kind: "timer", now, wall, name: stimulus.name };
     if (stimulus.kind === "request") return { kind: "request", now, wall, id: `op${stimulus.n}`, body: stimulus.body };
     const { from, message } = stimulus as Message;
@@ -386,6 +473,7 @@ export class Processes {
         origin,
         whole: [],
         crashing: [],
+        timed: null,
         idle: null,
       };
     });
@@ -402,27 +490,24 @@ export class Processes {
   }
 
   /** Throws if the last step depends on something that this search leaves out. */
-  #checkUses({ process }: Local, stimulus: Stimulus): void {
-    const { id, machine } = this.#system.processes[process]!;
-    if (this.#clockUse !== null) {
-      const place = this.#clockUse === "stored" ? undefined : this.#clockUse.stack?.match(CALLER)?.[1];
-      const use = `${this.#clockUse === "stored" ? "stores" : "uses"} the time in ${this.#describe(stimulus)}`;
-      const where = place === undefined ? "" : ` (at ${place})`;
-      throw new SearchStop(
-        "unsupported",
-        `${id} ${use}${where}, so it has infinitely many states. Only run can test it`,
-      );
-    }
+  #checkUses({ process }: Local): void {
+    const { machine } = this.#system.processes[process]!;
     const { opaqueReason, changesParts } = machine as ReportingMachine;
     if (typeof opaqueReason === "string") throw new SearchStop("unsupported", opaqueReason);
     if (changesParts === true && !this.#precision.hasAliases) throw new SearchRestart({ hasAliases: true });
   }
+}
 
-  #describe(stimulus: Stimulus): string {
-    if (stimulus.kind === "message") return `its step for the message ${messageDetail(this.#system, stimulus.message)}`;
-    if (stimulus.kind === "timer") return `its step for the timer ${stimulus.name}`;
-    return stimulus.kind === "request" ? "its step for a request" : "boot";
-  }
+/** Whether a machine takes a step or starts in a move. */
+export function isStep({ local, stimulus: { kind } }: Origin): boolean {
+  return local.state === null ? kind === "restart" : kind === "message" || kind === "timer" || kind === "request";
+}
+
+/** Returns the outcomes of a whole step, one for each combination of its choices. */
+export function alternativesOf(first: Outcome): readonly Outcome[] {
+  const all = [first];
+  for (let next = first.alternative; next !== null; next = next.alternative) all.push(next);
+  return all;
 }
 
 /** Returns the durable content, with the records that killed incarnations have left in the page cache. */
@@ -441,6 +526,11 @@ export function idleOutcome(local: Local): Outcome {
     failure: null,
     change: null,
     isExcluded: false,
+    stepped: local.state,
+    effects: NONE,
+    atUs: null,
+    picks: NONE,
+    alternative: null,
   };
   return local.idle;
 }

@@ -2,7 +2,7 @@ import type { Path } from "./counterexample.ts";
 import { growingField } from "./growth.ts";
 import type { Judge, Suspicion } from "./judge.ts";
 import type { Local, Outcome, Stimulus } from "./processes.ts";
-import { COLUMN, inboxColumn, type Move, type StateSpace } from "./state-space.ts";
+import { COLUMN, inboxColumn, isSilent, type Move, type StateSpace } from "./state-space.ts";
 import type { StateStore } from "./state-store.ts";
 import type { Swap, Symmetry } from "./symmetry.ts";
 import { SearchRestart, SearchStop } from "./types.ts";
@@ -51,9 +51,10 @@ const [SLEEP_CHUNK_BITS, SLEEP_CHUNK] = [14, 1 << 14];
 export class SafetySearch {
   transitions = 0;
   depth = 0;
+  /** The number of stored states that lie outside the constraint. */
+  beyondConstraint = 0;
   readonly space: StateSpace;
   readonly store: StateStore;
-  readonly boots: readonly Move[];
   readonly #symmetry: Symmetry | null;
   readonly #context: SearchContext;
   readonly #hasSleepSets: boolean;
@@ -70,16 +71,17 @@ export class SafetySearch {
   #asleepNow = 0;
 
   constructor(space: StateSpace, store: StateStore, symmetry: Symmetry | null, context: SearchContext) {
-    const { row, boots } = space.initial();
+    const { row, boots } = space.initial(0);
     this.space = space;
     this.store = store;
-    this.boots = boots;
     this.#symmetry = symmetry;
     this.#context = context;
     this.#hasSleepSets =
       symmetry === null &&
       space.rules.zones === null &&
       space.rules.folds === null &&
+      space.rules.tracks.length === 0 &&
+      !context.judge.hasConstraint &&
       !space.rules.restartsAtOnce &&
       !space.rules.hasAllSteps &&
       space.rules.bounds.messages === "unlimited" &&
@@ -87,15 +89,32 @@ export class SafetySearch {
     this.#scratch = new Int32Array(space.columns);
     this.#sampled = context.judge.unjudged.size > 0 ? boots.map(({ outcome }) => outcome.next.id) : null;
     symmetry?.checkInitial(row);
-    store.add(row, -1);
-    const suspicion = space.suspicionIn(row) ?? context.judge.check(space, row);
-    if (suspicion !== null) context.doubt(suspicion);
+  }
+
+  /** Stores and checks the initial states. Returns true at a violation. */
+  #start(): boolean {
+    const { store, space } = this;
+    const { judge, poll, confirm, doubt } = this.#context;
+    for (let number = 0, count = space.initialCount; number < count; number++) {
+      if (number % 256 === 255) poll();
+      const { row, boots } = space.initial(number);
+      const failure = boots.find(({ outcome }) => outcome.failure !== null)?.outcome.failure;
+      if (!failure) store.add(this.#normalized(row), -1 - number);
+      const suspicion = failure
+        ? { property: EXCEPTION, explanation: failure }
+        : (space.suspicionIn(row) ?? this.#check(row));
+      if (count > 1 && (suspicion !== null || judge.newlyReached.splice(0).length > 0) && confirm({ boots, moves: [] }))
+        return true;
+      if (suspicion !== null) doubt(suspicion);
+    }
+    return false;
   }
 
   /** Returns true at the first violation that the simulator confirms, and false once all states are explored. */
   run(): boolean {
     const { store, space } = this;
-    for (let levelEnd = 1; this.#at < store.size; this.#at++) {
+    if (this.#start()) return true;
+    for (let levelEnd = store.size; this.#at < store.size; this.#at++) {
       const at = this.#at;
       if (at === levelEnd) {
         levelEnd = store.size;
@@ -104,7 +123,9 @@ export class SafetySearch {
       if (at % 256 === 0) this.#context.poll();
       this.#asleepNow = this.#asleep[at >>> SLEEP_CHUNK_BITS]?.[at & (SLEEP_CHUNK - 1)] ?? 0;
       if ((at & (SLEEP_CHUNK - 1)) === SLEEP_CHUNK - 1) this.#asleep[at >>> SLEEP_CHUNK_BITS] = null;
-      space.expand(store.load(at), this.#asleepNow, this.#visit);
+      const row = store.load(at);
+      if (this.#context.judge.isInScope(space, row)) space.expand(row, this.#asleepNow, this.#visit);
+      else this.beyondConstraint++;
       if (this.#toRun.length > 0 && this.#runInSimulator()) return true;
     }
     this.#symmetry?.checkAllSteps(() => this.#context.poll());
@@ -132,7 +153,9 @@ export class SafetySearch {
   };
 
   /** Whether a run evaluates conditions after a move. It does so after a step, and when a client's call ends. */
-  #isEvaluated(next: Int32Array, { kind }: Stimulus, outcome: Outcome): boolean {
+  #isEvaluated(next: Int32Array, stimulus: Stimulus, outcome: Outcome): boolean {
+    const { kind } = stimulus;
+    if (kind === "wait" || isSilent(stimulus)) return false;
     if (outcome.next.state !== null) return true;
     if (outcome.crash === null) return kind === "request";
     const { histories } = this.space.rules;
@@ -195,7 +218,8 @@ export class SafetySearch {
     for (const { move, suspicion } of this.#toRun.splice(0)) {
       const doubts = suspicion === null ? 0 : (this.#doubts.get(suspicion.property) ?? 0);
       if (doubts >= DOUBTS_MAX) continue;
-      const path = { boots: this.boots, moves: [...this.movesTo(this.#at), move] };
+      const { boots, moves } = this.pathTo(this.#at);
+      const path = { boots, moves: isSilent(move.stimulus) ? moves : [...moves, move] };
       if (suspicion !== null && this.#context.collect !== null) {
         if (this.#context.collect(suspicion, path)) return true;
         continue;
@@ -219,10 +243,17 @@ export class SafetySearch {
   }
 
   /** Returns a shortest path to a state. States keep only their parent, so each move is found again by expanding that. */
-  movesTo(index: number): readonly Move[] {
+  pathTo(index: number): Path {
     const { store, space } = this;
-    let moves: Move[] = [];
     const chain = chainTo(store, index);
+    const { row, boots } = space.initial(-1 - store.parentOf(chain[0]!));
+    let moves = [...boots];
+    const apply = (swaps: readonly Swap[]) => {
+      for (const swap of swaps) moves = moves.map((move) => swap.move(move));
+    };
+    const atStart: Swap[] = [];
+    this.#normalized(row, atStart);
+    apply(atStart);
     for (let i = 1; i < chain.length; i++) {
       const wanted = store.load(chain[i]!).slice();
       let isFound = false;
@@ -230,11 +261,11 @@ export class SafetySearch {
         const applied: Swap[] = [];
         if (isFound || outcome.failure !== null || !isSameRow(this.#normalized(next, applied), wanted)) return;
         isFound = true;
-        moves.push({ local, stimulus, outcome });
-        for (const swap of applied) moves = moves.map((move) => swap.move(move));
+        if (!isSilent(stimulus)) moves.push({ local, stimulus, outcome });
+        apply(applied);
       });
     }
-    return moves;
+    return { boots: moves.splice(0, boots.length).sort((a, b) => a.local.process - b.local.process), moves };
   }
 
   /** Names the part of the state that has grown most often on the way to the latest state, or returns null. */

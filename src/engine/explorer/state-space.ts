@@ -1,18 +1,29 @@
 /** The global states of a system, as rows of integers, and the transitions between them. */
+
 import { GAP_US, LATENCY_MAX_US } from "../simulator/script/agenda.ts";
 import type { Allowed } from "../simulator/script/schema.ts";
 import type { Folds } from "./folds.ts";
 import type { Histories } from "./histories.ts";
 import type { Inboxes } from "./inboxes.ts";
 import type { Suspicion } from "./judge.ts";
-import { idleOutcome, type Local, type Message, type Outcome, type Processes, type Stimulus } from "./processes.ts";
-import { type Bounds, limitOf } from "./types.ts";
+import {
+  alternativesOf,
+  idleOutcome,
+  type Local,
+  type Message,
+  type Outcome,
+  type Processes,
+  type Stimulus,
+} from "./processes.ts";
+import type { Timeline } from "./timeline.ts";
+import { IMPOSSIBLE, type Track, type Transition } from "./tracks.ts";
+import { BOUND_NAMES, type Bounds, limitOf } from "./types.ts";
 import type { Deadline, Zones } from "./zones.ts";
 
 /**
  * The columns that all processes share, at the start of a row. The counters stay 0 for a bound that is unlimited. Then
  * come two columns for each process: the id of its state, and the id of its inbox. In a search with a fold, `history`
- * holds the id of the fold's value.
+ * holds the id of the fold's value. The columns of the tracks come last.
  */
 export const COLUMN = { requests: 0, timers: 1, crashes: 2, duplicates: 3, history: 4, zone: 5 } as const;
 export const SHARED_COLUMNS = 6;
@@ -45,6 +56,9 @@ export interface Rules {
   readonly folds: Folds | null;
   /** Null if any timer may fire at any time. */
   readonly zones: Zones | null;
+  readonly tracks: readonly Track[];
+  /** The track of the time, if a machine reads its clock. */
+  readonly timeline: Timeline | null;
   readonly allowed: Allowed;
   readonly bounds: Bounds;
   /** Whether messages to a process are lost when it is down or goes down, as over TCP. */
@@ -74,7 +88,7 @@ export class StateSpace {
   readonly count: number;
   readonly columns: number;
   /** For each bound, in the order of `BOUND_NAMES`, whether it has kept a transition from happening. */
-  readonly isCut = [false, false, false, false, false];
+  readonly isCut = BOUND_NAMES.map(() => false);
   /** Called once for each delivery that changes a process. */
   onNewDelivery: ((local: Local, stimulus: Stimulus) => void) | null = null;
   readonly #limits: readonly number[];
@@ -83,18 +97,24 @@ export class StateSpace {
   /** For each process, its states by id. */
   readonly #locals: readonly (readonly Local[])[];
   readonly #mayCrash: boolean;
+  /** The tracks that apply in this phase. */
+  readonly #tracks: readonly Track[];
+  readonly #hasAllDeliveries: boolean;
   readonly #next: Int32Array;
   #row: Int32Array;
+  #boots: readonly (readonly Move[])[] | undefined;
   #visit: Visitor = () => {};
 
   constructor(rules: Rules) {
     const { bounds, allowed, processes } = rules;
     this.rules = rules;
     this.count = processes.locals.length;
-    this.columns = localColumn(this.count);
+    this.columns = localColumn(this.count) + rules.tracks.length;
     this.#limits = [bounds.requests, bounds.timers, bounds.crashes, bounds.duplicates].map(limitOf);
     this.#messagesMax = limitOf(bounds.messages);
     this.#isDisturbed = rules.phase === "disturbed";
+    this.#tracks = rules.tracks.filter(({ outlastsFaults }) => this.#isDisturbed || outlastsFaults);
+    this.#hasAllDeliveries = rules.hasAllSteps || this.#tracks.some(({ seesAllDeliveries }) => seesAllDeliveries);
     this.#locals = processes.locals.map(({ items }) => items);
     this.#mayCrash = (allowed.crash ?? allowed.kill) !== undefined;
     this.#next = new Int32Array(this.columns);
@@ -105,22 +125,44 @@ export class StateSpace {
     return this.#locals[process]![row[localColumn(process)]!]!;
   }
 
-  /** Returns the state in which all processes have started, and the moves that start them. */
-  initial(): { readonly row: Int32Array; readonly boots: readonly Move[] } {
-    const { processes, zones } = this.rules;
-    const row = new Int32Array(this.columns);
-    const boots: Move[] = [];
-    for (let process = 0; process < this.count; process++) row[localColumn(process)] = processes.initial(process).id;
-    for (let process = 0; process < this.count; process++) {
-      const [local, stimulus] = [this.localOf(row, process), processes.signal(process, "restart")];
-      const outcome = processes.whole(local, stimulus);
-      boots.push({ local, stimulus, outcome });
-      row[localColumn(process)] = outcome.next.id;
-      this.#deliver(row, outcome);
-      this.#fold(row, outcome);
+  /** The number of initial states: one for each combination of the choices that the processes make when they start. */
+  get initialCount(): number {
+    return this.#firstBoots().reduce((product, { length }) => product * length, 1);
+  }
+
+  /** Returns a state in which all processes have started, and the moves that start them. */
+  initial(number: number): { readonly row: Int32Array; readonly boots: readonly Move[] } {
+    const { zones } = this.rules;
+    let rest = number;
+    const boots = this.#firstBoots().map((all) => {
+      const boot = all[rest % all.length]!;
+      rest = Math.floor(rest / all.length);
+      return boot;
+    });
+    const next = new Int32Array(this.columns);
+    for (const { local } of boots) next[localColumn(local.process)] = local.id;
+    for (const { local, stimulus, outcome } of boots) {
+      const row = next.slice();
+      next[localColumn(local.process)] = outcome.next.id;
+      this.#deliver(next, outcome);
+      this.#fold(next, outcome);
+      this.#track({ space: this, row, next, local, stimulus, outcome, leavesCopy: false, isInitial: true });
+      if (outcome.failure !== null) break;
     }
-    if (zones !== null) row[COLUMN.zone] = zones.starting(this.deadlinesOf(row)).id;
-    return { row, boots };
+    if (zones !== null) next[COLUMN.zone] = zones.starting(this.deadlinesOf(next)).id;
+    return { row: next, boots };
+  }
+
+  /** Returns the alternatives for the first start of each process. */
+  #firstBoots(): readonly (readonly Move[])[] {
+    const { processes } = this.rules;
+    this.#boots ??= this.#locals
+      .map((_, process) => processes.initial(process))
+      .map((local) => {
+        const stimulus = processes.signal(local.process, "restart");
+        return alternativesOf(processes.whole(local, stimulus)).map((outcome) => ({ local, stimulus, outcome }));
+      });
+    return this.#boots;
   }
 
   /**
@@ -149,10 +191,35 @@ export class StateSpace {
       else if (!isAsleep || hasCrashes || histories !== null) {
         this.#expandDeliveries(local, isAsleep, hasCrashes);
         if (mayFire) this.#expandTimers(local, isAsleep, hasCrashes);
-        if (hasCrashes) this.#emitCrashes(local, this.rules.processes.signal(process, "stop"), -1, -1);
+        if (hasCrashes) this.#stop(local);
       }
       if (hasRequests) this.#expandRequests(local, hasCrashes);
     }
+    if (this.#tracks.length > 0) this.#expandTracks();
+  }
+
+  #expandTracks(): void {
+    for (const track of this.#tracks)
+      for (const stimulus of track.movesIn?.(this, this.#row) ?? []) {
+        const local = this.localOf(this.#row, stimulus.process);
+        const counter = stimulus.kind === "wait" ? COLUMN.timers : -1;
+        if (this.#prepare(stimulus)) this.#emit(local, stimulus, idleOutcome(local), -1, counter);
+      }
+  }
+
+  /** Returns whether the tracks admit a stimulus in the present state, and sets the clock for its step. */
+  #prepare(stimulus: Stimulus): boolean {
+    const tracks = this.#tracks;
+    if (tracks.length === 0) return true;
+    for (let i = 0; i < tracks.length; i++) if (tracks[i]!.admits?.(this, this.#row, stimulus) === false) return false;
+    const { processes, timeline } = this.rules;
+    if (timeline !== null) processes.nowUs = timeline.readingFor(this.#row, stimulus);
+    return true;
+  }
+
+  #stop(local: Local): void {
+    const stimulus = this.rules.processes.signal(local.process, "stop");
+    if (this.#prepare(stimulus)) this.#emitCrashes(local, stimulus, -1, -1);
   }
 
   /** Whether a move commutes with such moves of other processes, unless it sends them something. */
@@ -179,12 +246,12 @@ export class StateSpace {
     for (let process = 0; process < this.count; process++) {
       const { messages, left } = inboxes.deliveriesOf(process, this.#row[inboxColumn(process)]!);
       const at = messages.findIndex(({ from }) => from === process);
-      if (at < 0) continue;
+      if (at < 0 || !this.#prepare(messages[at]!)) continue;
       const local = this.localOf(this.#row, process);
       this.isCut[MESSAGES] = true;
       this.#emit(local, messages[at]!, processes.whole(local, messages[at]!), left[at]!, -1);
       if (hasCrashes) this.#emitCrashes(local, messages[at]!, left[at]!, -1);
-      if (hasCrashes) this.#emitCrashes(local, processes.signal(process, "stop"), -1, -1);
+      if (hasCrashes) this.#stop(local);
       return true;
     }
     return false;
@@ -218,30 +285,34 @@ export class StateSpace {
   #expandDown(local: Local, hasCrashes: boolean): void {
     const { processes, inboxes } = this.rules;
     const stimulus = processes.signal(local.process, "restart");
-    this.#emit(local, stimulus, processes.whole(local, stimulus), -1, -1);
-    if (hasCrashes) this.#emitCrashes(local, stimulus, -1, -1);
+    if (this.#prepare(stimulus)) {
+      this.#emit(local, stimulus, processes.whole(local, stimulus), -1, -1);
+      if (hasCrashes) this.#emitCrashes(local, stimulus, -1, -1);
+    }
     // Any other network can lose a message at any time.
     if (inboxes.kind !== "reliable") return;
     const { messages, left } = inboxes.deliveriesOf(local.process, this.#row[inboxColumn(local.process)]!);
-    for (const [i, message] of messages.entries()) this.#emit(local, message, idleOutcome(local), left[i]!, -1);
+    for (const [i, message] of messages.entries())
+      if (this.#prepare(message)) this.#emit(local, message, idleOutcome(local), left[i]!, -1);
   }
 
   #expandDeliveries(local: Local, isAsleep: boolean, hasCrashes: boolean): void {
-    const { processes, inboxes, hasAllSteps } = this.rules;
+    const { processes, inboxes } = this.rules;
     const inbox = this.#row[inboxColumn(local.process)]!;
     if (inbox === 0) return;
     const { messages, left } = inboxes.deliveriesOf(local.process, inbox);
     for (let i = 0; i < messages.length; i++) {
       const message = messages[i]!;
+      if (!this.#prepare(message)) continue;
       const known = local.whole[message.id];
       const outcome = known ?? processes.whole(local, message);
       const isOnNetwork = message.from !== local.process;
       if (known === undefined && isOnNetwork) this.onNewDelivery?.(local, message);
       // A delivery that does nothing leads nowhere new, if the message need not arrive anyway.
-      const isUseless = outcome === local.idle && isOnNetwork && inboxes.kind !== "reliable" && !hasAllSteps;
+      const isUseless = outcome === local.idle && isOnNetwork && inboxes.kind !== "reliable" && !this.#hasAllDeliveries;
       if (isUseless && !hasCrashes) continue;
       const mayStay = isOnNetwork && inboxes.kind === "unordered" && this.#isWithin(COLUMN.duplicates);
-      if (!isUseless && (!isAsleep || outcome.replies.length > 0)) {
+      if (!isUseless && (!isAsleep || mayReply(outcome))) {
         this.#emit(local, message, outcome, left[i]!, -1);
         if (mayStay) this.#emit(local, message, outcome, inbox, COLUMN.duplicates);
       }
@@ -254,8 +325,9 @@ export class StateSpace {
   #expandTimers(local: Local, isAsleep: boolean, hasCrashes: boolean): void {
     const { firings } = local;
     for (let i = 0; i < firings.length; i++) {
+      if (!this.#prepare(firings[i]!)) continue;
       const outcome = this.rules.processes.whole(local, firings[i]!);
-      if (!isAsleep || outcome.replies.length > 0) this.#emit(local, firings[i]!, outcome, -1, COLUMN.timers);
+      if (!isAsleep || mayReply(outcome)) this.#emit(local, firings[i]!, outcome, -1, COLUMN.timers);
       if (hasCrashes) this.#emitCrashes(local, firings[i]!, -1, COLUMN.timers);
     }
   }
@@ -263,6 +335,7 @@ export class StateSpace {
   #expandRequests(local: Local, hasCrashes: boolean): void {
     const n = this.#row[COLUMN.requests]!;
     for (const request of this.rules.requestsTo(local.process, n)) {
+      if (!this.#prepare(request)) continue;
       const outcome = local.state === null ? idleOutcome(local) : this.rules.processes.whole(local, request);
       if (outcome === local.idle && this.rules.skipsIdleRequests) continue;
       this.#emit(local, request, outcome, -1, COLUMN.requests);
@@ -275,13 +348,18 @@ export class StateSpace {
       this.#emit(local, stimulus, outcome, inbox, counter);
   }
 
+  #emit(local: Local, stimulus: Stimulus, first: Outcome, inbox: number, counter: number): void {
+    for (let outcome: Outcome | null = first; outcome !== null; outcome = outcome.alternative)
+      this.#emitOne(local, stimulus, outcome, inbox, counter);
+  }
+
   /**
    * Builds a successor, and visits it unless it is impossible or beyond the bounds.
    *
    * @param inbox the id of the process's inbox without the delivered message, or -1
    * @param counter the column of the counter that the move raises, or -1
    */
-  #emit(local: Local, stimulus: Stimulus, outcome: Outcome, inbox: number, counter: number): void {
+  #emitOne(local: Local, stimulus: Stimulus, outcome: Outcome, inbox: number, counter: number): void {
     if (outcome.isExcluded) return;
     const { histories, zones } = this.rules;
     const row = this.#row;
@@ -303,7 +381,13 @@ export class StateSpace {
         next[COLUMN.history] = histories.after(histories.pool.items[row[COLUMN.history]!]!, step).id;
     }
     this.#fold(next, outcome);
-    if (zones !== null && !this.#passTime(next, stimulus, outcome)) return;
+    if (zones !== null && !isSilent(stimulus) && !this.#passTime(next, stimulus, outcome)) return;
+    if (this.#tracks.length > 0) {
+      if (isChanged && counter >= 0 && !this.#isWithin(counter)) return;
+      const leavesCopy = counter === COLUMN.duplicates;
+      if (!this.#track({ space: this, row, next, local, stimulus, outcome, leavesCopy, isInitial: false })) return;
+      for (const { column } of this.#tracks) isChanged ||= next[column] !== row[column];
+    }
     isChanged ||= next[inboxColumn(process)] !== row[inboxColumn(process)] || counter === COLUMN.requests;
     isChanged ||= next[COLUMN.history] !== row[COLUMN.history] || next[COLUMN.zone] !== row[COLUMN.zone];
     if (!isChanged && !this.rules.hasAllSteps) return;
@@ -317,13 +401,27 @@ export class StateSpace {
     else this.#lose(surplus, 0, 0, { local, stimulus, outcome });
   }
 
+  /** Sets the columns of the tracks in a successor. Returns false if one of them rules the move out. */
+  #track(transition: Transition): boolean {
+    for (const track of this.#tracks) {
+      const id = track.after(transition);
+      if (id === IMPOSSIBLE) return false;
+      transition.next[track.column] = id;
+    }
+    return true;
+  }
+
   #fold(row: Int32Array, { change }: Outcome): void {
     if (change !== null) row[COLUMN.history] = this.rules.folds!.after(row[COLUMN.history]!, change);
   }
 
-  /** Returns the violation that the fold has found on the way to a state, or null. */
+  /** Returns the violation that the fold or a track has found on the way to a state, or null. */
   suspicionIn(row: Int32Array): Suspicion | null {
     const { folds } = this.rules;
+    for (let i = 0; i < this.#tracks.length; i++) {
+      const suspicion = this.#tracks[i]!.suspicionIn?.(row);
+      if (suspicion) return suspicion;
+    }
     return folds === null ? null : folds.suspicionOf(row[COLUMN.history]!);
   }
 
@@ -432,4 +530,13 @@ export class StateSpace {
     if (result !== null) next[COLUMN.zone] = result.id;
     return result !== null;
   }
+}
+
+/** Whether a move only steers the search, and is no event of a run. */
+export function isSilent({ kind }: Stimulus): boolean {
+  return kind === "hold" || kind === "isolate";
+}
+
+function mayReply({ replies, alternative }: Outcome): boolean {
+  return replies.length > 0 || alternative !== null;
 }

@@ -7,7 +7,15 @@
 import type { History } from "./histories.ts";
 import { Orbits } from "./orbits.ts";
 import type { MemoryMeter } from "./pool.ts";
-import { idleOutcome, type Local, type Message, type Origin, type Outcome, type Stimulus } from "./processes.ts";
+import {
+  alternativesOf,
+  idleOutcome,
+  type Local,
+  type Message,
+  type Origin,
+  type Outcome,
+  type Stimulus,
+} from "./processes.ts";
 import { COLUMN, inboxColumn, localColumn, type Move, SHARED_COLUMNS, type StateSpace } from "./state-space.ts";
 import { SearchRestart } from "./types.ts";
 
@@ -66,9 +74,11 @@ export class Swap {
     const { processes } = this.#space.rules;
     const image = { local: this.#local(local), stimulus: this.#stimulus(stimulus) };
     if (local.state === null && stimulus.kind !== "restart") return { ...image, outcome: idleOutcome(image.local) };
-    if (outcome.crash === null) return { ...image, outcome: processes.whole(image.local, image.stimulus) };
-    const position = processes.crashing(local, stimulus).indexOf(outcome);
-    return { ...image, outcome: processes.crashing(image.local, image.stimulus)[position]! };
+    const outcomesOf = (of: Origin) =>
+      outcome.crash === null
+        ? alternativesOf(processes.whole(of.local, of.stimulus))
+        : processes.crashing(of.local, of.stimulus);
+    return { ...image, outcome: outcomesOf(image)[outcomesOf({ local, stimulus }).indexOf(outcome)]! };
   }
 
   /** Takes the swapped version of a step, and records the images of all that the step leads to. */
@@ -77,7 +87,11 @@ export class Swap {
     const [imageLocal, imageStimulus] = [this.#local(local), this.#stimulus(stimulus)];
     if (stimulus.kind === "timer" && !imageLocal.firings.includes(imageStimulus)) this.refuse("set different timers");
     const whole = local.whole[stimulus.id];
-    if (whole !== undefined) this.#link(whole, processes.whole(imageLocal, imageStimulus));
+    if (whole !== undefined) {
+      const [all, images] = [alternativesOf(whole), alternativesOf(processes.whole(imageLocal, imageStimulus))];
+      if (images.length !== all.length) this.refuse("have different choices");
+      for (const [i, outcome] of all.entries()) this.#link(outcome, images[i]!);
+    }
     const crashing = local.crashing[stimulus.id];
     if (crashing === undefined) return;
     const images = processes.crashing(imageLocal, imageStimulus);
@@ -132,7 +146,7 @@ export class Swap {
       case "request":
         return rules.requestsTo(process, stimulus.n)[stimulus.choice] ?? this.refuse("do not both get requests");
       default:
-        return rules.processes.signal(process, stimulus.kind);
+        return rules.processes.signal(process, stimulus.kind as "restart" | "stop");
     }
   }
 

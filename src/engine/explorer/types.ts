@@ -17,14 +17,15 @@ export const BoundsSchema = Schema.Struct({
     Schema.Union([integer(1, 1000), Schema.Literal("unlimited")]),
     "How many messages are in flight at once. With a limit, a message to the sender itself arrives before anything else happens.",
   ),
+  deviations: optional(CountOrUnlimited, "How often an execution deviates from orderly delivery. Left out: unlimited."),
 });
 
-/** The limits of an exhaustive search. Orders, delays and losses of messages have no limit. */
+/** The limits of an exhaustive search. Only `deviations` limits the orders, delays and losses of messages. */
 export type Bounds = typeof BoundsSchema.Type;
 
-export const BOUND_NAMES = ["requests", "timers", "crashes", "duplicates", "messages"] as const;
+export const BOUND_NAMES = ["requests", "timers", "crashes", "duplicates", "messages", "deviations"] as const;
 
-export function limitOf(bound: number | "unlimited"): number {
+export function limitOf(bound: number | "unlimited" = "unlimited"): number {
   return bound === "unlimited" ? Number.POSITIVE_INFINITY : bound;
 }
 
@@ -41,6 +42,10 @@ export const SearchSchema = Schema.Struct({
   transitions: Schema.Int,
   depth: described(Schema.Int, "The number of events in the longest of all shortest paths."),
   cutBy: described(Schema.Array(Schema.Literals(BOUND_NAMES)), "The bounds that kept some event from happening."),
+  beyondConstraint: optional(
+    Schema.Int,
+    "The number of further states that were checked, but lie outside the constraint.",
+  ),
   safetyOnly: optional(
     Schema.Struct({ end: End, statesMax: Schema.NullOr(Schema.Int) }),
     "Set if the search is complete for safety, but its check of liveness was stopped: why, and its limit on states.",
@@ -136,6 +141,10 @@ export interface Exploration<Op = unknown> {
    * and is not judged. Liveness is then not judged either.
    */
   readonly constraint?: (state: unknown) => boolean;
+  /** A constraint on whole states. The search checks a state outside it, but does not go on from there. */
+  readonly isInScope?: ((processes: readonly ProcessView<MachineTypes>[]) => boolean) | undefined;
+  /** The steps in which time can pass without a timer, if a machine reads its clock. */
+  readonly clockStepsMs?: readonly number[] | undefined;
   /** With a fold, no property may read the history of the clients, and liveness is not judged. */
   readonly fold?: Fold;
   /**
@@ -188,6 +197,10 @@ export interface Precision {
   readonly hasAliases: boolean;
   /** Whether timers keep their durations. Otherwise any timer may fire at any time, which is much cheaper. */
   readonly isTimed: boolean;
+  /** Whether the time is a part of the state, because a machine reads its clock. */
+  readonly hasClock: boolean;
+  /** Whether a property observes each message that a step sends. */
+  readonly hasSends: boolean;
   readonly usesSymmetry: boolean;
   /** Whether the search tries unlimited duplicates, whatever the bounds say. That needs fewer states than a limit. */
   readonly hasAllDuplicates: boolean;

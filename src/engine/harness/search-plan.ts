@@ -15,7 +15,7 @@ export interface SearchPlan {
   readonly scope?: string;
 }
 
-type Widened = Exclude<keyof Bounds, "duplicates">;
+type Widened = Exclude<keyof Bounds, "duplicates" | "deviations">;
 
 export interface PlannedSearch {
   readonly bounds: Bounds;
@@ -84,8 +84,15 @@ export function searchCount(plan: SearchPlan): number {
  */
 export function plannedSearch(plan: SearchPlan, run: number): PlannedSearch {
   if (plan.given.length > 0) {
-    const { requests = 0, timers = 0, crashes = 0, duplicates, messages = "unlimited" } = plan.given[run]!;
-    const bounds = { requests, timers, crashes, duplicates: duplicates ?? 0, messages };
+    const { requests = 0, timers = 0, crashes = 0, duplicates, messages = "unlimited", deviations } = plan.given[run]!;
+    const bounds = {
+      requests,
+      timers,
+      crashes,
+      duplicates: duplicates ?? 0,
+      messages,
+      ...(deviations !== undefined && { deviations }),
+    };
     return { bounds, mayExceedDuplicates: duplicates === undefined, statesMax: Number.POSITIVE_INFINITY };
   }
   const ladder = ladderOf(plan);

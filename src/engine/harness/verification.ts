@@ -13,7 +13,9 @@ const [COMPLETE_MAX, STOPPED_MAX] = [4, 1];
 
 /** Formats bounds as the option `--bounds` takes them. Unlimited duplicates and messages are the default. */
 export function describeBounds(bounds: Bounds): string {
-  const shown = BOUND_NAMES.filter((name) => bounds[name] !== "unlimited" || name === "timers" || name === "crashes");
+  const shown = BOUND_NAMES.filter(
+    (name) => (bounds[name] ?? "unlimited") !== "unlimited" || name === "timers" || name === "crashes",
+  );
   return shown.map((name) => `${name}=${bounds[name]}`).join(",");
 }
 
@@ -206,8 +208,9 @@ function coversSearch(one: Search, other: Search): boolean {
   );
 }
 
-function describeComplete({ bounds, states, cutBy, unjudged, safetyOnly }: Search): string {
-  const cut = cutBy.length === 0 ? "no bound cut the search" : `cut by ${cutBy.join(", ")}`;
+function describeComplete({ bounds, states, cutBy, unjudged, safetyOnly, beyondConstraint }: Search): string {
+  const limits = [...cutBy, ...(beyondConstraint ? ["the constraint"] : [])];
+  const cut = limits.length === 0 ? "no bound cut the search" : `cut by ${limits.join(", ")}`;
   const done = safetyOnly ? "safety verified, but not liveness," : "verified";
   return `${unjudged.length > 0 ? "explored" : done} for ${describeBounds(bounds)}: ${pluralize(states, "state")}; ${cut}`;
 }

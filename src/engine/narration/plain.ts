@@ -1,5 +1,6 @@
 import type { Input, MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
 import { isObject } from "../../../models/kernel/index.ts";
+import { pickedFor } from "../simulator/choices.ts";
 import type { TraceEntry } from "../simulator/trace.ts";
 import { type NarratedLine, type Narrator, WEIGHT } from "./narrator.ts";
 import { StateNarrator } from "./state-changes.ts";
@@ -21,12 +22,13 @@ export class PlainNarrator implements Narrator<MachineTypes> {
     return state;
   }
 
-  tellStart({ process }: TraceEntry): readonly NarratedLine[] {
+  tellStart({ process, what: start }: TraceEntry): readonly NarratedLine[] {
     if (process === null) return [];
     const { id, state, durable, recovered = durable } = process;
     const what = "reads unsynced records from the page cache";
     const cached = recovered === durable ? [] : [{ who: id, what, weight: WEIGHT.turn, about: [] }];
-    return [...cached, ...this.#states.tell(id, state, true)];
+    const reading = start.kind === "words" && start.notice?.kind === "boot" ? start.notice.reading : undefined;
+    return [...cached, ...choiceLines(id, reading), ...this.#states.tell(id, state, true)];
   }
 
   tell({ what, process }: TraceEntry): readonly NarratedLine[] {
@@ -34,7 +36,8 @@ export class PlainNarrator implements Narrator<MachineTypes> {
     const { id } = process;
     if (what.kind === "lost")
       return [{ who: id, whom: what.to, what: `(lost) ${valueText(this.#sent)}`, weight: WEIGHT.detail, about: [] }];
-    if (what.kind === "step") return [inputLine(id, what.input), ...this.#states.tell(id, process.state)];
+    if (what.kind === "step")
+      return [inputLine(id, what.input), ...choiceLines(id, what.input), ...this.#states.tell(id, process.state)];
     if (what.kind !== "effect") return [];
     const { effect } = what;
     switch (effect.kind) {
@@ -60,6 +63,13 @@ function inputLine(id: ProcessId, input: Input<MachineTypes>): NarratedLine {
   if (input.kind === "receive")
     return { who: input.from, whom: id, what: valueText(input.message), weight: WEIGHT.detail, about: [] };
   return { who: id, what: `is asked ${input.id}: ${valueText(input.body)}`, weight: WEIGHT.change, about: [input.id] };
+}
+
+function choiceLines(id: ProcessId, input: object | undefined): readonly NarratedLine[] {
+  const values = pickedFor(input).map(({ value }) => valueText(value));
+  return values.length === 0
+    ? []
+    : [{ who: id, what: `chooses ${values.join(", then ")}`, weight: WEIGHT.change, about: [] }];
 }
 
 /** Formats a message or request as its kind followed by its fields: `append term=3 entries=[…]`. */

@@ -94,7 +94,7 @@ export function* walksOf(suite: AnySuite, base: Scenario, steps: number, operati
       runScenario(walked, withScript(base, script, workload as Operation[]), { director });
     const walker = new Walker<MachineTypes>(key, prefix, scope);
     watch.walker = walker;
-    frontier.trail = { moves: walker.moves, workload: walker.workload };
+    frontier.trail = { moves: walker.moves, workload: walker.workload, startKey: walker.startKey };
     const judged = run(walker, walker);
     const { verdict } = judged;
     // A liveness property may rely on operations that every timed run has.
@@ -151,7 +151,7 @@ function walkedSuite(suite: AnySuite, base: Scenario, frontier: Frontier, watch:
     monitor(context) {
       const monitor = property.monitor(context);
       const { onStep } = monitor;
-      if (property.dependsOn === undefined || onStep === undefined) return monitor;
+      if ((property.dependsOn ?? "memory") === "memory" || onStep === undefined) return monitor;
       const hooks: typeof monitor = {
         onStep(process, before, after, input) {
           if (watch.walker?.isRepeating !== true) onStep.call(monitor, process, before, after, input);

@@ -34,6 +34,8 @@ export interface Agenda<P extends ScheduledItem> {
    * item when it is taken.
    */
   remove?(item: P): void;
+  /** Decides a choice among `count` values within a step. By default, it gets the index that was `drawn` at random. */
+  pick?(count: number, drawn: number): number;
 }
 
 const ARITY = 4;

@@ -123,6 +123,7 @@ export class Executor<T extends MachineTypes> {
     const input = this.#input(process, event);
     this.#trace?.beforeEvent?.(this.events + 1, this.#agenda.now, process, input);
     const step = process.machine.step(before, input);
+    process.effects = step.effects;
     process.state = step.state;
     if (this.points.any && this.#system.storage !== undefined && this.points.endsAtWrite(process.id, step.effects))
       process.state = this.#system.storage.interruptedState(before, step.state);

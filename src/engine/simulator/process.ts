@@ -2,7 +2,7 @@ import type { Effect, Machine, MachineTypes, Micros, ProcessId, TimerName } from
 import type { ScheduledItem } from "./agenda.ts";
 import { drawClock, type HostClock } from "./clock.ts";
 import { Disk } from "./disk.ts";
-import { type StreamKey, streamKey } from "./random.ts";
+import { randomInt, type StreamKey, streamKey } from "./random.ts";
 import type { DiskProfile, ProcessSpec, ProcessView, System } from "./system.ts";
 import type { WorldOptions } from "./world-options.ts";
 
@@ -96,6 +96,7 @@ export class Process<T extends MachineTypes> implements ProcessView<T> {
   /** Whether the process's host is up, even if the process is not. */
   hasPower = true;
   state: T["state"] = null;
+  effects: readonly Effect<T>[] = [];
   /**
    * The reasons why the process currently cannot run (disk, CPU or pause), as bits of {@link STALL}. While any is set,
    * effects wait in `pending` and inputs in `inbox`.
@@ -116,6 +117,8 @@ export class Process<T extends MachineTypes> implements ProcessView<T> {
   heldBefore = false;
   readonly inbox: WorldEvent<T>[] = [];
   #seed: string | number;
+  #picks = 0;
+  #pickKey: StreamKey | null = null;
   /**
    * How often each timer was set before the last crash. The count continues after a restart, so that the timer never
    * repeats its random draws.
@@ -157,9 +160,16 @@ export class Process<T extends MachineTypes> implements ProcessView<T> {
     return timer.key;
   }
 
-  /** Switches all later random draws of this process, for its timers and its disk, to another seed. */
+  /** Draws the index for the next choice that the machine makes among `count` values. */
+  drawPick(count: number): number {
+    this.#pickKey ??= streamKey(this.#seed, `choice/${this.id}`);
+    return randomInt(this.#pickKey, this.#picks++, 0, 0, count - 1);
+  }
+
+  /** Switches all later random draws of this process, for its timers, choices and disk, to another seed. */
   reseed(seed: string | number): void {
     this.#seed = seed;
+    this.#pickKey = null;
     for (const timer of this.timers) timer.key = null;
     this.disk.reseed(streamKey(seed, `disk/${this.id}`));
   }

@@ -1,4 +1,13 @@
-import type { Input, Machine, MachineTypes, Micros, ProcessId, RequestId } from "../../../models/kernel/index.ts";
+import type {
+  Effect,
+  Input,
+  Machine,
+  MachineTypes,
+  Micros,
+  ProcessId,
+  RequestId,
+} from "../../../models/kernel/index.ts";
+import type { Picker } from "./choices.ts";
 import type { Secrets } from "./secrets.ts";
 import type { Storage } from "./storage.ts";
 
@@ -111,6 +120,8 @@ export interface System<T extends MachineTypes> {
   readonly pageTabs?: readonly string[];
   /** Starts to record the calls of the machines, before a run. Only users' machines have an audit. */
   beginAudit?(): Audit;
+  /** Hands the choices within steps to a world or a search. Only users' machines have choices. */
+  pickWith?(picker: Picker): void;
   /** Returns a 32-bit hash of a message's content, for the trace hash. */
   digestMessage(message: T["message"]): number;
   /** Returns a 32-bit hash of a state's content, for the trace hash. */
@@ -244,6 +255,8 @@ export interface ProcessView<T extends MachineTypes> {
   readonly durable: T["durable"];
   /** `durable` with the unsynced records that earlier incarnations have left in the page cache. `boot` gets it. */
   readonly recovered?: T["durable"];
+  /** The effects that its last step or boot has returned. A crash may keep some of them from happening. */
+  readonly effects?: readonly Effect<T>[];
   readonly config: T["config"];
 }
 

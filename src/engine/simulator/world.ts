@@ -50,6 +50,10 @@ export class World<T extends MachineTypes> {
     this.points = this.#executor.points;
     this.hash = this.#executor.hash;
     this.network = this.#executor.network;
+    system.pickWith?.((id, count) => {
+      const drawn = this.process(id).drawPick(count);
+      return this.#agenda.pick?.(count, drawn) ?? drawn;
+    });
   }
 
   /**
@@ -222,6 +226,7 @@ export class World<T extends MachineTypes> {
     const hostBoots = 1 + (this.#powerLosses.get(process.host) ?? 0);
     const reading = { now, wall, hostBoots };
     const step = process.machine.boot(process.disk.recovered, process.config, reading);
+    process.effects = step.effects;
     process.state = step.state;
     this.#executor.mark(MARK.start, process.index, this.system.digestState(step.state));
     this.#executor.tell(process, () => "boot", noticeEvent({ kind: "boot", reading }));

@@ -22,12 +22,16 @@ export interface Move {
   readonly shape: number;
   readonly newer: number;
   readonly crash: Crash | null;
+  /** The key from which the choices within its step are drawn. */
+  pickKey: StreamKey;
 }
 
 /** The moves and the operations of a walk. Both lists grow while it runs. */
 export interface Trail {
   readonly moves: readonly Move[];
   readonly workload: readonly object[];
+  /** The key from which the choices in the first starts of the processes are drawn. */
+  readonly startKey?: StreamKey | undefined;
 }
 
 /** The moves that a walk repeats, with a change somewhere among them. */
@@ -50,7 +54,17 @@ export function moveOf<T extends MachineTypes>(choice: Choice<T>, agenda: Script
       for (let i = messages.length - 1; i >= 0 && messages[i] !== pending && messages[i]!.sentAfter >= sentAfter; i--)
         if (messages[i]!.event.lane === event.lane && shapeOfMessage(messages[i]!) === shape) newer++;
       const sender = world.process(event.from).index;
-      return { kind: "deliver", process: event.process!.index, sender, which: number, sentAfter, shape, newer, crash };
+      return {
+        kind: "deliver",
+        process: event.process!.index,
+        sender,
+        which: number,
+        sentAfter,
+        shape,
+        newer,
+        crash,
+        pickKey: 0,
+      };
     }
     case "operation":
       return otherMove(choice.kind, choice.process, choice.index, choice.crash);
@@ -70,7 +84,17 @@ function otherMove(
   which: Move["which"],
   crash: Crash | null,
 ): Move {
-  return { kind, process: process?.index ?? -1, sender: -1, which, sentAfter: 0, shape: 0, newer: 0, crash };
+  return {
+    kind,
+    process: process?.index ?? -1,
+    sender: -1,
+    which,
+    sentAfter: 0,
+    shape: 0,
+    newer: 0,
+    crash,
+    pickKey: 0,
+  };
 }
 
 /**
@@ -148,16 +172,16 @@ const CHANGE_BITS = 4;
  */
 export function drawPrefix(
   key: StreamKey,
-  { moves: all, workload }: Trail,
+  { moves: all, workload, startKey }: Trail,
   count: number,
   processes: readonly number[],
 ): Prefix {
   const moves = randomUniform(key, 1, 4) < SLICED_SHARE ? causalPast(all, count, processes) : all.slice(0, count);
   if (moves.length < 2 || randomUniform(key, 2, 4) >= DELETING_SHARE)
-    return { moves, workload, changedAt: moves.length };
+    return { moves, workload, startKey, changedAt: moves.length };
   const changedAt = randomInt(key, 3, 4, 0, moves.length - 2);
   const size = Math.min(1 << randomInt(key, 4, 4, 0, CHANGE_BITS), moves.length - 1 - changedAt);
-  return { moves: moves.toSpliced(changedAt, size), workload, changedAt };
+  return { moves: moves.toSpliced(changedAt, size), workload, startKey, changedAt };
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { MachineTypes, Micros, ProcessId } from "../../../models/kernel/index.ts";
 import type { Process, Timer } from "../simulator/process.ts";
-import { randomBits, randomUniform, type StreamKey } from "../simulator/random.ts";
+import { randomBits, randomInt, randomUniform, type StreamKey } from "../simulator/random.ts";
 import type { Choice, Crash, CrashInStep, Director, Pending, ScriptedAgenda } from "../simulator/script/agenda.ts";
 import { nameOf, targetOf } from "../simulator/script/player.ts";
 import type { World } from "../simulator/world.ts";
@@ -43,6 +43,9 @@ export class Walker<T extends MachineTypes> implements Director<T> {
   /** The operations that the walk has performed. */
   readonly workload: object[] = [];
   readonly moves: Move[] = [];
+  readonly startKey: StreamKey;
+  /** The number of choices that machines have made since the last move. */
+  #picks = 0;
   readonly #prefix: Prefix;
   /** The number of the moves of the prefix that are done. */
   #repeated = 0;
@@ -75,6 +78,7 @@ export class Walker<T extends MachineTypes> implements Director<T> {
   constructor(key: StreamKey, prefix: Prefix, { operationOf, untilUs }: WalkScope) {
     this.#key = key;
     this.#prefix = prefix;
+    this.startKey = prefix.startKey ?? key;
     this.#operationOf = operationOf;
     this.#untilUs = untilUs;
     this.#settings = settingsOf(key);
@@ -92,16 +96,27 @@ export class Walker<T extends MachineTypes> implements Director<T> {
     return this.#left < 0;
   }
 
+  pick(count: number): number {
+    return randomInt(this.moves.at(-1)?.pickKey ?? this.startKey, this.#picks++, 5, 0, count - 1);
+  }
+
   next(agenda: ScriptedAgenda<T>, world: World<T>): Choice<T> | null {
     if (this.#left < 0) return null;
     let choice = this.#nextOfPrefix(agenda, world);
+    const { moves } = this.#prefix;
+    // Half of the walks let the machine choose again in the last step of their prefix.
+    const isNew = choice === null || (this.#repeated === moves.length && randomUniform(this.#key, 0, 7) < 0.5);
+    const repeated = isNew ? undefined : moves[this.#repeated - 1];
     if (choice === null) {
       this.#isRepeating = false;
       if (this.#eventsMax === 0) this.#begin(agenda, world);
       if (this.#left > 0 && world.events < this.#eventsMax) choice = this.#choose(agenda, world);
     }
     if (choice !== null) {
-      this.moves.push(moveOf(choice, agenda, world));
+      const move = moveOf(choice, agenda, world);
+      move.pickKey = repeated?.pickKey ?? randomBits(this.#key, this.moves.length, 6) >> 2;
+      this.moves.push(move);
+      this.#picks = 0;
       return choice;
     }
     this.#left = -1;

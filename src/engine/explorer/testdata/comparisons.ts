@@ -1,8 +1,10 @@
 /** Compares the explorer with the naive explorer and with the simulator, on generated machines. */
+
 import { deepStrictEqual, ok } from "node:assert/strict";
 import fc from "fast-check";
 import type { MachineTypes } from "../../../../models/kernel/index.ts";
 import { always, type ConditionArguments, eventually } from "../../../api/properties.ts";
+import { remembering } from "../../../api/temporal.ts";
 import type { Property } from "../../checkers/property.ts";
 import { runScenario } from "../../harness/run.ts";
 import type { Operation } from "../../harness/scenario.ts";
@@ -183,6 +185,38 @@ export function agreesWithNaive(one: Case, draw: number, count: Count): void {
   const isViolated = recurring.some((view) => pending.has(view));
   deepStrictEqual([pending, liveness.end, liveness.unjudged], [pending, isViolated ? "violated" : "complete", []]);
   count(`liveness ${liveness.end}`);
+}
+
+/** Checks that a bound on deviations invents no view, and loses none if each event of a shortest path may deviate. */
+export function agreesWhenOrderly(given: Case, _draw: number, count: Count): void {
+  const one = { ...given, bounds: { ...given.bounds, messages: "unlimited" as const } };
+  const naive = new NaiveExplorer(one, STATES_MAX);
+  const viewsWith = (deviations: number) => exploredViews({ ...one, bounds: { ...one.bounds, deviations } }).views;
+  const [orderly, views] = [viewsWith(0), viewsWith(3)];
+  deepStrictEqual(
+    [...views].filter((view) => !naive.views.has(view)),
+    [],
+  );
+  const eventsMax = one.bounds.crashes === 0 && one.bounds.duplicates === 0 ? 3 : 1;
+  deepStrictEqual(
+    [...naive.distances].filter(([view, at]) => at > 0 && at <= eventsMax && /\d/.test(view) && !views.has(view)),
+    [],
+  );
+  count(orderly.size < views.size ? "fewer" : "as many");
+}
+
+/** Checks that a property with a memory sees exactly the views that one without does. */
+export function agreesWithMemory(given: Case, _draw: number, count: Count): void {
+  const one = { ...given, readsHistory: false, bounds: { ...given.bounds, crashes: 0 } };
+  const views = new Set<string>();
+  let isIgnored = false;
+  const record = onView(one, (view) => isIgnored || views.add(view).size > 0);
+  const property = remembering<MachineTypes, object>("records", {}, (nodes) => record(nodes, {}, undefined as never));
+  exploreCase(one, property, (isSimulating) => {
+    isIgnored = isSimulating;
+  });
+  deepStrictEqual([...views].sort(), [...new NaiveExplorer(one, STATES_MAX).views].sort());
+  count("equal");
 }
 
 /** Checks that `verify` finds or doubts each view that a walk reaches within the bounds, and counts its verdicts. */

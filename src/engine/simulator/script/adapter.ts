@@ -19,6 +19,8 @@ export class ScriptAdapter<T extends MachineTypes> implements Director<T> {
   readonly #replaces: boolean;
   #at = 0;
   #inserted = 0;
+  /** The player of the last event, which decides the choices in it. */
+  #player: ScriptPlayer<T>;
 
   /** @param draw returns a random integer from 0 to `count - 1` */
   constructor(events: readonly ScriptEvent[], workload: readonly object[], draw: (count: number) => number) {
@@ -26,11 +28,18 @@ export class ScriptAdapter<T extends MachineTypes> implements Director<T> {
     this.#workload = workload;
     this.#draw = draw;
     this.#replaces = draw(2) === 0;
+    this.#player = new ScriptPlayer(events, workload);
+  }
+
+  pick(count: number, drawn: number): number {
+    return this.#player.pick(count, drawn);
   }
 
   next(agenda: ScriptedAgenda<T>, world: World<T>): Choice<T> | null {
-    const play = (event: ScriptEvent | undefined) =>
-      event === undefined ? null : new ScriptPlayer<T>([event], this.#workload).next(agenda, world);
+    const play = (event: ScriptEvent | undefined) => {
+      this.#player = new ScriptPlayer<T>(event === undefined ? [] : [event], this.#workload);
+      return this.#player.next(agenda, world);
+    };
     while (this.#at <= this.#events.length) {
       const event = this.#events[this.#at];
       const choice = play(event) ?? (this.#replaces ? play(this.#renamed(event, agenda, world)) : null);

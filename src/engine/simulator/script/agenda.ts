@@ -84,6 +84,8 @@ export type Choice<T extends MachineTypes> =
 export interface Director<T extends MachineTypes> {
   /** Returns the next event, or null if there is none. It must be possible now, and allowed by `agenda.allowed`. */
   next(agenda: ScriptedAgenda<T>, world: World<T>): Choice<T> | null;
+  /** Decides a machine's choice among `count` values, in the last event or else in the first starts of the processes. */
+  pick?(count: number, drawn: number): number;
 }
 
 const NOTHING_ALLOWED = allowedBy([]);
@@ -174,6 +176,10 @@ export class ScriptedAgenda<T extends MachineTypes> implements Agenda<WorldEvent
     pending.latestUs = mayWait ? Number.POSITIVE_INFINITY : pending.earliestUs + LATENCY_MAX_US;
     this.messages.push(pending);
     if (!mayWait) this.#deadlines.push(pending);
+  }
+
+  pick(count: number, drawn: number): number {
+    return this.#byTime === null ? (this.#director.pick?.(count, drawn) ?? drawn) : drawn;
   }
 
   remove(event: WorldEvent<T>): void {

@@ -13,12 +13,19 @@ export class ScriptPlayer<T extends MachineTypes> implements Director<T> {
   readonly #workload: readonly object[];
   readonly #isLoop: boolean;
   #at = 0;
+  /** The indexes that the present event lists for the choices that are yet to come. */
+  #picks: number[] = [];
 
   /** @param isLoop whether to repeat the events for as long as any of them is possible */
   constructor(events: readonly ScriptEvent[], workload: readonly object[], isLoop = false) {
     this.#events = events;
     this.#workload = workload;
     this.#isLoop = isLoop;
+    if (events[0]?.kind === "start") this.#picks = picksOf(events[this.#at++]!);
+  }
+
+  pick(count: number, drawn: number): number {
+    return (this.#picks.shift() ?? drawn) % count;
   }
 
   /** Whether an event was impossible when its turn came. */
@@ -33,7 +40,9 @@ export class ScriptPlayer<T extends MachineTypes> implements Director<T> {
   next(agenda: ScriptedAgenda<T>, world: World<T>): Choice<T> | null {
     const events = this.#events;
     for (const end = this.#isLoop ? this.#at + events.length : events.length; this.#at < end; ) {
-      const choice = this.#choiceOf(events[this.#at++ % events.length]!, agenda, world);
+      const event = events[this.#at++ % events.length]!;
+      const choice = this.#choiceOf(event, agenda, world);
+      this.#picks = picksOf(event);
       if (choice !== null && (!this.#isLoop || choice.kind === "take")) return choice;
       this.#hasSkipped = true;
     }
@@ -74,8 +83,14 @@ export class ScriptPlayer<T extends MachineTypes> implements Director<T> {
       }
       case "wait":
         return { kind: "wait", durationUs: Math.round(event.ms * 1000) };
+      case "start":
+        return null;
     }
   }
+}
+
+function picksOf(event: ScriptEvent): number[] {
+  return "chooses" in event ? [...event.chooses] : [];
 }
 
 /** Returns the process to which an operation is sent, or null if it names none. */
@@ -102,15 +117,17 @@ function findMessage<T extends MachineTypes>(
   delivered: readonly Pending<T>[],
   { system }: World<T>,
 ): Pending<T> | undefined {
-  const { message, nth = 1, duplicate = false } = wanted;
+  const { message, nth = 1, duplicate = false, position } = wanted;
   for (const list of duplicate ? [delivered, inFlight] : [inFlight, delivered]) {
     const equal = equalMessages(wanted, list);
     if (equal.length > 0) return equal[nth - 1] ?? equal.at(-1);
   }
   const kind = system.messageKind(message);
   let [best, bestScore] = [undefined as Pending<T> | undefined, 0];
-  for (const one of duplicate ? [...inFlight, ...delivered] : inFlight) {
+  for (const one of duplicate || position !== undefined ? [...inFlight, ...delivered] : inFlight) {
     if (!isOnLink(wanted, one) || system.messageKind(one.event.payload) !== kind) continue;
+    if (one.number === position) return one;
+    if (one.status !== "waiting" && !duplicate) continue;
     const score = similarity(message, dataOf(one.event.payload));
     if (score >= bestScore) [best, bestScore] = [one, score];
   }

@@ -8,7 +8,7 @@ import type { ScriptEvent } from "./schema.ts";
 /** Passes on the choices of another director, and writes them down as the events of a script. */
 export class ScriptRecorder<T extends MachineTypes> implements Director<T> {
   readonly #director: Director<T>;
-  readonly #recorded: { readonly event: ScriptEvent; readonly crash: CrashInStep | null }[] = [];
+  readonly #recorded: { event: ScriptEvent; readonly crash: CrashInStep | null }[] = [];
 
   constructor(director: Director<T>) {
     this.#director = director;
@@ -21,6 +21,14 @@ export class ScriptRecorder<T extends MachineTypes> implements Director<T> {
         ? event
         : { ...event, interruptedBy: { ...crashFields(crash), afterEffects: crash.effectsDone(0) } },
     );
+  }
+
+  pick(count: number, drawn: number): number {
+    const index = this.#director.pick?.(count, drawn) ?? drawn;
+    if (this.#recorded.length === 0) this.#recorded.push({ event: { kind: "start" }, crash: null });
+    const last = this.#recorded.at(-1)!;
+    if (last.event.kind !== "lose") last.event = { ...last.event, chooses: [...(last.event.chooses ?? []), index] };
+    return index;
   }
 
   next(agenda: ScriptedAgenda<T>, world: World<T>): Choice<T> | null {

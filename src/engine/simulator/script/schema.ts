@@ -13,7 +13,15 @@ const crashFields = {
   keep: optional(Count, "For `crash`: how many pieces of the unsynced records reach the disk. Left out: none."),
 };
 
+const choosesField = {
+  chooses: optional(
+    Schema.Array(Count),
+    "For each call of `choose`, the index of its value, from 0. Left out: at random.",
+  ),
+};
+
 const interruption = {
+  ...choosesField,
   interruptedBy: optional(
     Schema.Struct({
       ...crashFields,
@@ -41,6 +49,7 @@ const ScriptEventSchema = Schema.Union([
     to: described(Schema.String, RECEIVER),
     message: described(Schema.Json, MESSAGE),
     ...nthField,
+    position: optional(Count, "How many messages were sent on its link before it. It decides among similar messages."),
     duplicate: optional(Schema.Boolean, "Whether it is a copy of a message that has arrived before."),
     ...interruption,
   }),
@@ -54,14 +63,15 @@ const ScriptEventSchema = Schema.Union([
     ...interruption,
   }),
   event("restart", "A process that is down starts again.", { ...processField, ...interruption }),
-  described(Schema.Struct({ ...crashFields, ...processField }), "A process stops between two steps."),
+  described(Schema.Struct({ ...crashFields, ...processField, ...choosesField }), "A process stops between two steps."),
   event("lose", "Messages in flight are lost: one, or without further fields all of them.", {
     from: optional(Schema.String, SENDER),
     to: optional(Schema.String, RECEIVER),
     message: optional(Schema.Json, MESSAGE),
     ...nthField,
   }),
-  event("wait", "Time passes.", { ms: described(Milliseconds, "How long, in milliseconds.") }),
+  event("wait", "Time passes.", { ms: described(Milliseconds, "How long, in milliseconds."), ...choosesField }),
+  event("start", "As the first event: the choices that the processes make when they first start.", choosesField),
 ]);
 
 export const ScriptSchema = described(

@@ -62,7 +62,7 @@ function withRealMessage(event: ScriptEvent, { messages, repeatable }: Agenda): 
 
 /** Names the events of a path, without its waits. */
 export function describeSteps([{ events }, workload]: Scripted<RaftOperation>): string[] {
-  const describe = (event: Exclude<ScriptEvent, { readonly kind: "wait" | "lose" }>): string => {
+  const describe = (event: Exclude<ScriptEvent, { readonly kind: "wait" | "lose" | "start" }>): string => {
     if (event.kind === "deliver")
       return `${event.to} receives ${(event.message as unknown as WorldMessage).kind} from ${event.from}`;
     if (event.kind === "timer") return `the ${event.name} timer of ${event.process} fires`;
@@ -70,7 +70,7 @@ export function describeSteps([{ events }, workload]: Scripted<RaftOperation>): 
     return `${event.process} ${event.kind === "restart" ? "restarts" : "crashes"}`;
   };
   return events.flatMap((event) =>
-    event.kind === "wait" || event.kind === "lose"
+    event.kind === "wait" || event.kind === "lose" || event.kind === "start"
       ? []
       : `${describe(event)}${"interruptedBy" in event ? ", and a crash interrupts the step" : ""}`,
   );

@@ -1,0 +1,265 @@
+/** The forms of property that look at more than one state. They apply to state machines. */
+import { difference } from "../../models/kernel/contract.ts";
+import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
+import type { Monitor, MonitorContext, Property } from "../engine/checkers/property.ts";
+import { printable } from "../engine/narration/text.ts";
+import type { ProcessView } from "../engine/simulator/system.ts";
+import { watchHistory } from "./clients/history.ts";
+import { evaluateCondition, FailedAssertion, mistake } from "./conditions.ts";
+import { GuardedMachine } from "./contract/index.ts";
+import {
+  argumentsIn,
+  type ConditionArguments,
+  type ConditionOrAssertion,
+  type RunningProcess,
+  readerOf,
+  runningProcesses,
+  watchCondition,
+} from "./properties.ts";
+
+type Processes<T extends MachineTypes> = readonly RunningProcess<T>[];
+type Result = ReturnType<ConditionOrAssertion<MachineTypes>>;
+
+/** A message that has been sent, and not yet received. */
+export interface MessageInFlight<T extends MachineTypes> {
+  readonly from: ProcessId;
+  readonly to: ProcessId;
+  readonly message: T["message"];
+}
+
+/**
+ * A safety property of each step that changes a state, like `[][A]_vars` in TLA+. Both lists have the same processes in
+ * the same order. Crashes and starts are not steps. For a refinement, map both lists to the abstract state.
+ *
+ *     everyStep("terms never fall", (before, after) => after.every(({ state }, i) => state.term >= before[i].state.term))
+ */
+export function everyStep<T extends MachineTypes>(
+  name: string,
+  holds: (before: Processes<T>, after: Processes<T>) => Result,
+  ...more: never[]
+): Property<T> {
+  const reader = readerOf(everyStep, name, holds, more);
+  return safetyProperty(name, "every step", (context) => {
+    let seen: readonly unknown[] = [];
+    const { check, doubts } = watchCondition(context, "always", name, holds, reader, () => seen);
+    return {
+      doubts,
+      onStep(process, before, after) {
+        if (!hasChanged(context, process, before, after)) return;
+        const now = runningProcesses(context.processes);
+        seen = [now.map((one) => (one === process ? withState(process, before) : one)), now];
+        context.reach();
+        check();
+      },
+    };
+  });
+}
+
+/**
+ * A safety property that remembers the past, like a history variable in TLA+. The condition is called once all
+ * processes have started, and then after each restart and each step that changes a state.
+ *
+ *     remembering("one leader per term", {}, (nodes, leaderOf) =>
+ *       nodes.every(({ id, state }) => state.role !== "leader" || (leaderOf[state.term] ??= id) === id))
+ *
+ * @param initial an object, a list, a Map or a Set. Each run has its own copy, which the condition changes in place
+ */
+export function remembering<T extends MachineTypes, Memory extends object>(
+  name: string,
+  initial: Memory,
+  holds: (processes: Processes<T>, memory: Memory) => Result,
+  ...more: never[]
+): Property<T> {
+  if (typeof initial !== "object" || initial === null || !isCopyable(initial))
+    throw mistake(
+      printable(`${JSON.stringify(name)}: expected plain data such as {} as the memory, and then a function`),
+    );
+  const reader = readerOf(remembering, name, holds, more);
+  return safetyProperty(name, "always", (context) => {
+    const seen = () => [runningProcesses(context.processes), monitor.memory.value];
+    const { check, doubts } = watchCondition(context, "always", name, holds, reader, seen);
+    const monitor: Remembering<T, { value: Memory }> = {
+      memory: { hasStarted: false, value: structuredClone(initial) },
+      doubts,
+      onBoot(process) {
+        if (!hasStarted(context, monitor, process)) return;
+        context.reach();
+        check();
+      },
+      onStep(process, before, after) {
+        if (hasChanged(context, process, before, after)) check();
+      },
+    };
+    return monitor;
+  });
+}
+
+/**
+ * A safety property of the processes and the messages in flight. A message is in flight from the step that sends it
+ * until it is first received. A lost message stays in the list, because no process can tell a loss from a delay.
+ *
+ *     inFlight("one token", (nodes, messages) => nodes.filter(hasToken).length + messages.length <= 1)
+ */
+export function inFlight<T extends MachineTypes>(
+  name: string,
+  holds: (processes: Processes<T>, messages: readonly MessageInFlight<T>[]) => Result,
+  ...more: never[]
+): Property<T> {
+  const reader = readerOf(inFlight, name, holds, more);
+  return safetyProperty(name, "always", (context) => {
+    const ids = context.processes.map(({ id }) => id);
+    const linkOf = (from: ProcessId, to: ProcessId) =>
+      monitor.memory.links[ids.indexOf(from) * ids.length + ids.indexOf(to)]!;
+    const seen = () => [runningProcesses(context.processes), monitor.memory.links.flat()];
+    const { check, doubts } = watchCondition(context, "always", name, holds, reader, seen);
+    // A condition sees the new state at once, so the messages must count at once too, even if they wait for a sync.
+    const addSent = ({ id: from, index, effects = [] }: ProcessView<T>) => {
+      for (const effect of effects) {
+        if (effect.kind !== "send") continue;
+        linkOf(from, effect.to).push({ from, to: effect.to, message: effect.message });
+        monitor.memory.unsent[index]!.push(effect.to);
+        context.reach();
+      }
+    };
+    const monitor: Remembering<T, { links: MessageInFlight<T>[][]; unsent: ProcessId[][] }> = {
+      memory: { hasStarted: false, links: ids.flatMap(() => ids.map(() => [])), unsent: ids.map(() => []) },
+      doubts,
+      onBoot(process) {
+        addSent(process);
+        if (hasStarted(context, monitor, process)) check();
+      },
+      onStep(process, _before, _after, input) {
+        if (input.kind === "receive") {
+          const link = linkOf(input.from, process.id);
+          const at = link.findIndex(({ message }) => isEqual(message, input.message));
+          if (at >= 0) link.splice(at, 1);
+        }
+        addSent(process);
+        check();
+      },
+      onSend({ index }) {
+        monitor.memory.unsent[index]!.shift();
+      },
+      onCrash({ id, index }) {
+        for (const to of monitor.memory.unsent[index]!.splice(0)) linkOf(id, to).pop();
+      },
+    };
+    return monitor;
+  });
+}
+
+/**
+ * A liveness property, like `P ~> Q` in TLA+: whenever `trigger` is true, `goal` is true then or later. Unlike with
+ * `eventually`, the goal need not stay true.
+ *
+ *     leadsTo("a gets the lock", ([a]) => a.state.phase === "waiting", ([a]) => a.state.phase === "holding")
+ */
+export function leadsTo<T extends MachineTypes>(
+  name: string,
+  trigger: (...seen: ConditionArguments<T>) => boolean,
+  goal: (...seen: ConditionArguments<T>) => boolean,
+  ...more: never[]
+): Property<T> {
+  const [isTriggered, isReached] = [trigger, goal].map((condition) => {
+    const reader = readerOf(leadsTo, name, condition, more);
+    return (seen: ConditionArguments<T>) => {
+      const answer = evaluateCondition(name, condition, seen);
+      // As in `eventually`, a sentence or a failed assertion says why the condition is false.
+      return !(answer instanceof FailedAssertion) && typeof answer !== "string" && reader.isReached(answer);
+    };
+  });
+  const monitorOf = (context: MonitorContext<T>) => {
+    const seen = argumentsIn(context);
+    const check = () => {
+      const { memory } = monitor;
+      if (memory.goal === "none" && isTriggered!(seen())) {
+        memory.goal = "open";
+        context.reach();
+      }
+      if ((memory.goal === "open" || memory.goal === "awaited") && isReached!(seen()))
+        memory.goal = memory.goal === "open" ? "none" : "reached";
+    };
+    // A busy system may always have some goal open. So a run waits for the first one that is open after the faults.
+    const monitor: Remembering<T, { goal: "none" | "open" | "awaited" | "reached" }> = {
+      memory: { hasStarted: false, goal: "none" },
+      onBoot(process) {
+        if (hasStarted(context, monitor, process)) check();
+      },
+      onStep: check,
+      pending() {
+        const { memory } = monitor;
+        if (memory.goal === "open") memory.goal = "awaited";
+        return memory.goal === "awaited" ? "its first condition has been true, and its second one not since" : null;
+      },
+    };
+    watchHistory(context, check);
+    return monitor;
+  };
+  return { ...safetyProperty(name, "leads to", monitorOf), kind: "eventually", recurs: true };
+}
+
+type Remembering<T extends MachineTypes, Memory> = Monitor<T> & { memory: Memory & { hasStarted: boolean } };
+
+/** Such a property is required to have had something to check: a step, a message, or its trigger. */
+function safetyProperty<T extends MachineTypes>(
+  name: string,
+  form: string,
+  create: Property<T>["monitor"],
+): Property<T> {
+  return {
+    id: name,
+    kind: "always",
+    source: `${name} (${form})`,
+    dependsOn: "memory",
+    required: true,
+    monitor(context) {
+      if (guardOf(context.processes[0]) === null)
+        throw mistake(
+          printable(`${JSON.stringify(name)}: this form of property applies only to a simulation of machines`),
+        );
+      return create(context);
+    },
+  };
+}
+
+function guardOf(process: object | undefined): GuardedMachine<MachineTypes> | null {
+  const { machine } = (process ?? {}) as { readonly machine?: unknown };
+  return machine instanceof GuardedMachine ? machine : null;
+}
+
+/** Whether all processes have started once, given the one that starts now. They first start in their order. */
+function hasStarted<T extends MachineTypes>(
+  { processes }: MonitorContext<T>,
+  { memory }: Remembering<T, object>,
+  process: ProcessView<T>,
+): boolean {
+  memory.hasStarted ||= process === processes.at(-1);
+  return memory.hasStarted;
+}
+
+function hasChanged<T extends MachineTypes>(
+  context: MonitorContext<T>,
+  process: ProcessView<T>,
+  before: unknown,
+  after: unknown,
+): boolean {
+  const { isLive, opaqueReason } = guardOf(process)!;
+  if (isLive) context.undecided(`it must compare states, but ${opaqueReason}`);
+  return !isLive && !isEqual(before, after);
+}
+
+function withState<T extends MachineTypes>(process: ProcessView<T>, state: unknown): RunningProcess<T> {
+  return { ...process, state };
+}
+
+function isEqual(one: unknown, other: unknown): boolean {
+  return difference(one, other, "") === null;
+}
+
+function isCopyable(value: object): boolean {
+  try {
+    return isEqual(value, structuredClone(value));
+  } catch {
+    return false;
+  }
+}
