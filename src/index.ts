@@ -45,6 +45,9 @@ export {
   watchHistory,
 } from "./api/clients/history.ts";
 export type { Requests } from "./api/clients/workload.ts";
+export { choose } from "./api/contract/choice.ts";
+// The short form of a machine, and simulations with several machines.
+export { defineMachine, stateOf } from "./api/define-machine.ts";
 // Ready-made properties, and the status types that the `raft` option reads.
 export {
   atMostOnce,
@@ -63,11 +66,10 @@ export {
   replicasConverge,
   type StatusReader,
 } from "./api/invariants/index.ts";
-// The short form of a machine, and simulations with several machines.
-export { defineMachine, stateOf } from "./api/machines/define-machine.ts";
 export type { ProcessTurn } from "./api/machines/turn.ts";
 export type { DefinedTypes, DisklessMachine, MachineDefinition, TypesOf } from "./api/machines/types.ts";
 export type { SeveralMachines } from "./api/simulate.ts";
+export { everyStep, inFlight, leadsTo, type MessageInFlight, remembering } from "./api/temporal.ts";
 // Models for `linearizable`.
 export { type KvOp, kvModel } from "./engine/checkers/models/kv.ts";
 export {

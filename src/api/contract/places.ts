@@ -8,7 +8,8 @@ export type FunctionName = "boot" | "step" | "disk.write" | "disk.pieces" | "dis
 /** The arguments of a call. Those that the function does not take are undefined. */
 export type Arguments = readonly [unknown, unknown, unknown];
 
-const OWN_FRAME = /api[\\/](?:contract|machines)[\\/][\w-]+\.[jt]s:|kernel[\\/]turn\.[jt]s:/;
+const OWN_FRAME =
+  /api[\\/](?:contract|machines)[\\/][\w-]+\.[jt]s:|api[\\/]define-machine\.[jt]s:|kernel[\\/]turn\.[jt]s:/;
 const GUARD_FRAME = /api[\\/]contract[\\/]guard\.[jt]s:/;
 const LIBRARY_FRAME = /^node:|[\\/]node_modules[\\/]/;
 const VALUE_LENGTH_MAX = 200;

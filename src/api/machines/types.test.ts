@@ -4,8 +4,12 @@ import {
   atMostOnce,
   defineMachine,
   eventually,
+  everyStep,
+  inFlight,
+  leadsTo,
   noLostWrites,
   type ProgramTypes,
+  remembering,
   replicasConverge,
   simulate,
   sometimes,
@@ -61,6 +65,14 @@ test("types are inferred without type arguments", () => {
           expectTypeOf(stateOf(nodes, "a")).toEqualTypeOf<{ value: number } | undefined>();
           expectTypeOf(nodes[0]!.state.value).toEqualTypeOf<number | undefined>();
         }),
+        everyStep("typed", (before) => expectTypeOf(stateOf(before, "a")!.value).toEqualTypeOf<number>()),
+        remembering("typed", { n: 0 }, (nodes, { n }) => n < stateOf(nodes, "a")!.value),
+        inFlight("typed", (_nodes, [first]) => expectTypeOf(first!.message).toEqualTypeOf<Message>()),
+        leadsTo(
+          "typed",
+          ([node]) => node!.state.value === 1,
+          ([node]) => node!.state.needed === 1,
+        ),
         noLostWrites(
           ({ request }) => expectTypeOf(request).toEqualTypeOf<{ value: number }>(),
           () => [],

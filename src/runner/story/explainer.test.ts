@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { type Machine, Turn } from "../../../models/kernel/index.ts";
-import { defineMachine } from "../../api/machines/define-machine.ts";
+import { defineMachine } from "../../api/define-machine.ts";
 import { always, eventually } from "../../api/properties.ts";
 import { machineSuite } from "../../api/simulate.ts";
 import type { Property } from "../../engine/checkers/property.ts";

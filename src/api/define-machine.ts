@@ -1,13 +1,25 @@
 /** Builds a machine from an initial state and handlers. */
 import * as Schema from "effect/Schema";
-import type { ClockReading, Input, Machine, MachineTypes, ProcessId, Step } from "../../../models/kernel/index.ts";
-import { didYouMean } from "../../engine/narration/nearest.ts";
-import { printable } from "../../engine/narration/text.ts";
-import type { GuardedMachine } from "../contract/guard.ts";
-import { referrersIn } from "../contract/objects.ts";
-import { show } from "../contract/places.ts";
-import { DEFINITION, type ProcessIdentity } from "../contract/processes.ts";
-import { RETURNS_PROMISE } from "../contract/results.ts";
+import type { ClockReading, Input, Machine, MachineTypes, ProcessId, Step } from "../../models/kernel/index.ts";
+import { didYouMean } from "../engine/narration/nearest.ts";
+import { printable } from "../engine/narration/text.ts";
+import { choosing } from "./contract/choice.ts";
+import type { GuardedMachine } from "./contract/guard.ts";
+import { referrersIn } from "./contract/objects.ts";
+import { show } from "./contract/places.ts";
+import { DEFINITION, type ProcessIdentity } from "./contract/processes.ts";
+import { RETURNS_PROMISE } from "./contract/results.ts";
+import {
+  copyValue,
+  equalsCopy,
+  type Fields,
+  ProcessTurn,
+  refuse,
+  refuseField,
+  runningProcess,
+  type TurnRules,
+} from "./machines/turn.ts";
+import type { DeclaredTypes, DefinedTypes, MachineDefinition, StateOf, Unchecked } from "./machines/types.ts";
 import {
   Callback,
   check,
@@ -18,18 +30,7 @@ import {
   isPlainObject,
   listOf,
   matching,
-} from "../options.ts";
-import {
-  copyValue,
-  equalsCopy,
-  type Fields,
-  ProcessTurn,
-  refuse,
-  refuseField,
-  runningProcess,
-  type TurnRules,
-} from "./turn.ts";
-import type { DeclaredTypes, DefinedTypes, MachineDefinition, StateOf, Unchecked } from "./types.ts";
+} from "./options.ts";
 
 type Types = DefinedTypes<Fields>;
 type Handler = (turn: ProcessTurn<Types>, value: unknown, source: unknown) => unknown;
@@ -94,8 +95,8 @@ export function defineMachine(definition: MachineDefinition<Fields, object>): Ma
       const fresh = typeof initial === "function" ? initial(identityWith(config)) : copyValue(initial);
       if (!isLiteral(fresh)) refuse(`has the initial state ${show(fresh)}, which is not a plain object`);
       for (const field of durable) if (!Object.hasOwn(fresh, field)) refuseField("lists as durable", field, fresh);
-      // The function may choose other values at the next start.
-      const unwritten = typeof initial === "function" ? durable.filter((field) => !Object.hasOwn(disk, field)) : [];
+      // A function that has called `choose` may give other values at the next start.
+      const unwritten = choosing.current?.position ? durable.filter((field) => !Object.hasOwn(disk, field)) : [];
       return take(rules, { ...fresh, ...copyValue(disk) }, clock, start, undefined, undefined, unwritten);
     },
     step: Object.assign(step, { [DEFINITION]: definition }),

@@ -1,18 +1,19 @@
 // biome-ignore-all lint/suspicious/noExplicitAny: these machines have mistakes that the compiler would refuse
 import { describe, expect, test } from "vitest";
-import { alternatingBit } from "../../../test/fixtures/protocol-cases/alternating-bit.mjs";
-import { killThenPowerFailure } from "../../../test/fixtures/protocol-cases/kill-then-power-failure.mjs";
-import { leasePromotion } from "../../../test/fixtures/protocol-cases/lease-promotion.mjs";
-import { sameKeyNeverTwice } from "../../../test/fixtures/protocol-cases/same-key-never-twice.mjs";
-import { waitsForAll } from "../../../test/fixtures/protocol-cases/waits-for-all.mjs";
-import { walFenceCollected } from "../../../test/fixtures/protocol-cases/wal-fence-collected.mjs";
-import { search, suiteOf } from "../../engine/explorer/testdata/search.ts";
-import { runScenario } from "../../engine/harness/run.ts";
-import { decode } from "../../engine/harness/schema.ts";
-import { partsLeftOutOf } from "../left-out.ts";
-import { always } from "../properties.ts";
+import { alternatingBit } from "../../test/fixtures/protocol-cases/alternating-bit.mjs";
+import { killThenPowerFailure } from "../../test/fixtures/protocol-cases/kill-then-power-failure.mjs";
+import { leasePromotion } from "../../test/fixtures/protocol-cases/lease-promotion.mjs";
+import { sameKeyNeverTwice } from "../../test/fixtures/protocol-cases/same-key-never-twice.mjs";
+import { waitsForAll } from "../../test/fixtures/protocol-cases/waits-for-all.mjs";
+import { walFenceCollected } from "../../test/fixtures/protocol-cases/wal-fence-collected.mjs";
+import { search, suiteOf } from "../engine/explorer/testdata/search.ts";
+import { runScenario } from "../engine/harness/run.ts";
+import { decode } from "../engine/harness/schema.ts";
+import { choose } from "./contract/choice.ts";
 import { defineMachine, stateOf } from "./define-machine.ts";
-import type { MachineDefinition } from "./types.ts";
+import { partsLeftOutOf } from "./left-out.ts";
+import type { MachineDefinition } from "./machines/types.ts";
+import { always } from "./properties.ts";
 
 type Definition = MachineDefinition<any, object>;
 
@@ -65,6 +66,13 @@ describe("the disk", () => {
       },
     });
     expect(effects).toEqual([written({ log: [{ n: 1 }] }, false), written({}), written({ term: 0, log: [] })]);
+  });
+
+  test("keeps an initial value that was chosen", () => {
+    const machine = defineMachine({ state: () => ({ vote: choose([1, 2]) }), durable: ["vote"] });
+    const [process] = suiteOf({ machine, processes: ["a"], properties: [] }).system({}).processes;
+    expect(process!.machine.boot({}, {}, { ...clock }).effects).toEqual([written({ vote: 1 })]);
+    expect(process!.machine.boot({ vote: 2 }, {}, { ...clock })).toEqual({ state: { vote: 2 }, effects: [] });
   });
 
   test("is restored before start", () => {
@@ -158,7 +166,15 @@ test("both forms of machine run together", () => {
   expect(run({ machines: { a, b }, properties }).verdict.kind).toBe("violated");
 });
 
-test.each([alternatingBit, leasePromotion, sameKeyNeverTwice, waitsForAll, walFenceCollected])(
+test("the alternating bit protocol needs ordered links", () => {
+  const verdictOf = (simulation: any) => search(suiteOf(simulation), { ...simulation.bounds, requests: 2 }).verdict;
+  expect([alternatingBit(), alternatingBit({ fixed: true })].map(verdictOf)).toEqual([
+    "refines-the-handshake",
+    "verified",
+  ]);
+});
+
+test.each([leasePromotion, sameKeyNeverTwice, waitsForAll, walFenceCollected])(
   "the protocol $name holds without faults",
   (protocol) => expect(run(protocol({ fixed: true })).verdict.kind).toBe("holds"),
 );
