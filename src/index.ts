@@ -104,6 +104,7 @@ export {
 } from "./engine/harness/schema.ts";
 export type { AnySuite, Profile, Settle, Suite, SuiteOf } from "./engine/harness/suite.ts";
 // The simulated world.
+export type { FailureAssumption } from "./engine/simulator/failures.ts";
 export { hashText } from "./engine/simulator/hash.ts";
 export type { Observer, ProcessSpec, ProcessView, System } from "./engine/simulator/system.ts";
 export { World } from "./engine/simulator/world.ts";

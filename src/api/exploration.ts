@@ -20,7 +20,7 @@ export function machineExploration(
   request: Requests<unknown> | undefined,
   settings: { readonly faults: readonly Fault["kind"][] } & Pick<
     Exploration,
-    "asked" | "symmetric" | "clockStepsMs" | "isInScope"
+    "asked" | "isTcp" | "symmetric" | "clockStepsMs" | "isInScope"
   >,
 ): Exploration<ClientStart> {
   let samples: readonly (readonly Generated[])[] | undefined;

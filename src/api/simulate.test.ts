@@ -144,7 +144,7 @@ test.each([
   [{ cluster: {}, program: "a.js", probe: {}, look: {}, properties: [] }, "look: is the older name of probe"],
   [{ machine: {}, processes: {}, properties: [] }, "machine.boot: expected a function"],
   [{ machine, properties: [] }, "processes: this field is required: expected the config of each process"],
-  [{ machine, processes: {}, properties: [], connected: 1 }, "connected: expected true or false"],
+  [{ machine, processes: {}, properties: [], connected: 1 }, 'connected: expected true, false or "tcp"'],
   [{ cluster: "k8s/", properties: [] }, "cluster: expected an object"],
   [{ cluster: { manifests: 1 }, properties: [] }, "cluster.manifests: expected paths or URLs"],
   [{ cluster: {}, nodes: 3, properties: [] }, "nodes: is about a program beside the cluster"],

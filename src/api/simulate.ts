@@ -5,6 +5,7 @@ import type { Bounds, Exploration } from "../engine/explorer/types.ts";
 import { Observation, type Scenario, scenarioFields } from "../engine/harness/scenario.ts";
 import { decode, integer, withDefault } from "../engine/harness/schema.ts";
 import type { Profile, Suite, Walks } from "../engine/harness/suite.ts";
+import type { FailureAssumption } from "../engine/simulator/failures.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import { hashData } from "../engine/simulator/hash.ts";
 import type { Supervision, System } from "../engine/simulator/system.ts";
@@ -14,6 +15,7 @@ import { machineWorkload, type Requests } from "./clients/workload.ts";
 import { createGuard, withNoProcessThrows } from "./contract/index.ts";
 import { mayTakeRequests, processesOf } from "./contract/processes.ts";
 import { machineExploration, scopeOf } from "./exploration.ts";
+import { failureRulesOf, findForbiddenLoss, withFailures } from "./failures.ts";
 import { type FaultFreeRun, faultPointsIn, observeFaultFreeRun } from "./fault-points.ts";
 import { type RunGenerator, requestsAndFaults } from "./faults.ts";
 import { withInvariants } from "./invariants/options.ts";
@@ -61,9 +63,15 @@ export interface Simulation<T extends MachineTypes> {
   /** Kinds of fault to inject (`seatrial list` shows them). */
   readonly faults?: readonly Fault["kind"][];
   /**
-   * Whether messages arrive in order and at most once, as over TCP. By default, they may be reordered and duplicated.
+   * The assumptions about which processes fail, such as `[{ of: ["a", "b", "c"], atMost: 1, forever: true }]`. By default,
+   * any number may be down at once, and all restart.
    */
-  readonly connected?: boolean;
+  readonly failures?: readonly FailureAssumption[];
+  /**
+   * With `true`, messages arrive in order and at most once, but any may be lost. With `"tcp"`, they are lost only when their
+   * connection breaks, and its ends then receive `{ kind: "connectionReset" }`. By default, they may be reordered and duplicated.
+   */
+  readonly connected?: boolean | "tcp";
   /** How long faults and requests go on, in milliseconds of virtual time [5000, and longer in runs that outlast a timer]. */
   readonly chaosMs?: number;
   /** The time limit for liveness properties after the faults have ended, in milliseconds [10,000]. */
@@ -150,6 +158,7 @@ export function machineSuite<T extends MachineTypes>(name: string, simulation: S
       asked,
       symmetric,
       clockStepsMs,
+      isTcp: rest.connected === "tcp",
       isInScope: scopeOf(rest.constraint),
     }) as Exploration<ClientRequest>,
 
@@ -212,6 +221,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
   const { machine, ids, request, generator, chaosMs = DEFAULT_CHAOS_MS, settleMs = 10_000 } = simulation;
   const asked = request === undefined && simulation.workload === undefined ? [] : (simulation.requestTo ?? ids);
   const workload: Workload<T> = simulation.workload ?? machineWorkload<T>({ ids, asked }, request);
+  const failures = failureRulesOf(simulation.failures, ids, simulation.faults ?? DEFAULT_FAULTS);
   const schema = Schema.Struct({
     ...scenarioFields,
     suite: Schema.Literal(id),
@@ -248,6 +258,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       ...property,
     })),
     rules: [],
+    ...(failures?.losable.length && { mayStayDown: true }),
     ...recorded,
     arbitrary(profile, _given, campaign) {
       const observed = observe();
@@ -262,7 +273,11 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       const runs = generator?.arbitrary(profile, scope, (within) => workload.arbitrary(within), campaign?.run);
       if (runs !== undefined) return runs.map(scenarioWith);
       const ordinary = (within: Profile) =>
-        withWriteFaults(requestsAndFaults(within, scope, workload.arbitrary(within)).map(scenarioWith), scope);
+        withFailures(
+          withWriteFaults(requestsAndFaults(within, scope, workload.arbitrary(within)).map(scenarioWith), scope),
+          scope,
+          failures,
+        );
       // The first run is never a long one, because `verify` takes its time limits from it.
       if (campaign?.run === 0) return ordinary(profile);
       longRuns ??= planLongRuns(suite, ordinary(suite.profiles["quick"]!), simulation.chaosMs !== undefined);
@@ -271,7 +286,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
         return scenario;
       });
     },
-    contradiction: () => null,
+    contradiction: (scenario) => findForbiddenLoss(scenario, failures),
     system: ({ seed, system }): System<T> => ({
       processes: ids.map((process) => ({
         id: process,
@@ -281,7 +296,9 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       })),
       calendarStartUs: (system?.calendarStartMs ?? 0) * 1000,
       ...(system?.concurrentSyncs === true && { concurrentSyncs: true }),
-      connected: () => simulation.connected === true,
+      connected: () => Boolean(simulation.connected),
+      isTcp: simulation.connected === "tcp",
+      failures,
       ...PLAIN_DATA,
       resolve: simulation.raft === undefined ? () => null : raftResolver(simulation.raft),
       survives: () => false,
@@ -300,6 +317,8 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
     ],
     *simplify(scenario) {
       const { phases } = scenario;
+      for (const i of phases.stayDown.keys())
+        yield { ...scenario, phases: { ...phases, stayDown: phases.stayDown.toSpliced(i, 1) } };
       if (phases.observeMs) yield { ...scenario, phases: { ...phases, observeMs: 0 } };
       for (const name of ["newProcessIds", "concurrentSyncs"] as const) {
         const { [name]: isSet, ...system } = scenario.system;

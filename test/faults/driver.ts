@@ -36,7 +36,8 @@ function testPair(pair: Pair, subject: Subject, seed: number): void {
   const { fault, effect, alongside = [] } = pair;
   const name = `${fault ?? "no fault"}, ${subject}, seed ${seed}: ${effect}`;
   const campaign = (hasBug: boolean, faults: readonly string[], runs: number) => {
-    const suite: AnySuite = simulate("pair", { ...pair.simulation({ hasBug, subject }), faults } as never);
+    const replaced = faults.includes(fault!) ? {} : pair.withoutFault;
+    const suite: AnySuite = simulate("pair", { ...pair.simulation({ hasBug, subject }), ...replaced, faults } as never);
     const searches = [subject === "walks" ? "walks" : "timed-runs"];
     const profile = suite.profiles["quick"]!;
     const plan = { suite: suite.name, profile, seed, runs, shard: { index: 0, of: 1 }, searches };

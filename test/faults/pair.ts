@@ -13,6 +13,8 @@ export interface Pair {
   readonly subjects: readonly Subject[];
   /** Other kinds of fault that all campaigns of the pair have. They must not show the bug by themselves. */
   readonly alongside?: readonly Fault["kind"][];
+  /** Options that replace others in the campaign without the fault, because those would be refused there. */
+  readonly withoutFault?: object;
   /** A pattern for the bug's violation, which is written as `property id: explanation`. */
   readonly violation: RegExp;
   /** Returns the options of `simulate`, without `faults`, for the system with the bug or for its twin. */

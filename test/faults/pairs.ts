@@ -1,3 +1,4 @@
+import { MACHINE_ASSUMPTION_PAIRS } from "./machine-assumptions.ts";
 import { MACHINE_DISK_PAIRS } from "./machine-disks.ts";
 import { MACHINE_NETWORK_PAIRS } from "./machine-networks.ts";
 import { MACHINE_PROCESS_PAIRS } from "./machine-processes.ts";
@@ -9,6 +10,7 @@ export const PAIRS: readonly Pair[] = [
   ...MACHINE_DISK_PAIRS,
   ...MACHINE_NETWORK_PAIRS,
   ...MACHINE_PROCESS_PAIRS,
+  ...MACHINE_ASSUMPTION_PAIRS,
   ...PROGRAM_DISK_PAIRS,
   ...PROGRAM_PROCESS_PAIRS,
 ];

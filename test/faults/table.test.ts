@@ -1,7 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import process from "node:process";
 import { expect, test } from "vitest";
-import { CONNECTION_FAULTS } from "../../src/engine/simulator/connection-faults.ts";
 import { FAULT_KINDS } from "../../src/engine/simulator/faults.ts";
 import { beyondScripts } from "../../src/engine/simulator/script/schema.ts";
 import { SUBJECTS, type Subject } from "./pair.ts";
@@ -9,7 +8,7 @@ import { PAIRS } from "./pairs.ts";
 
 const PAGE = new URL("../../docs/reference/faults.md", import.meta.url);
 /** The kinds that `simulate` injects only into programs. */
-const ONLY_PROGRAMS: readonly string[] = [...CONNECTION_FAULTS, "corrupt", "diskError"];
+const ONLY_PROGRAMS: readonly string[] = ["halfOpen", "diskError"];
 
 const kindsWithoutPair = (subject: Subject) =>
   FAULT_KINDS.filter((kind) => !PAIRS.some(({ fault, subjects }) => fault === kind && subjects.includes(subject)));
@@ -23,7 +22,7 @@ test("each kind of fault of state machines has a pair for timed runs", () => {
 });
 
 test.each(["walks", "verify"] as const)("each kind of fault that scripts have has a pair for %s", (subject) => {
-  expect(kindsWithoutPair(subject)).toEqual(beyondScripts(FAULT_KINDS));
+  expect(kindsWithoutPair(subject)).toEqual(beyondScripts(FAULT_KINDS).filter((kind) => kind !== "reset"));
 });
 
 function renderTable(): string {

@@ -14,6 +14,8 @@ export interface Path {
   readonly disturbed?: number;
   /** The messages that are not lost when the disturbances end. If messages can be lost, all others are. */
   readonly kept?: readonly Message[];
+  /** The processes that could restart when the disturbances end, but stay down. */
+  readonly stayDown?: readonly string[] | undefined;
   /** Moves that lead from the last state back to it. */
   readonly loop?: readonly Move[];
 }
@@ -56,6 +58,8 @@ export function eventOf({ stimulus, outcome: { crash, picks } }: Move, ids: read
       return { kind: "operation", index: stimulus.n, ...interruption };
     case "restart":
       return { kind: "restart", process, ...interruption };
+    case "reset":
+      return { kind: "reset", process, peer: ids[stimulus.peer]! };
     case "stop": {
       const { afterEffects: _, ...fields } = crash!;
       return { ...fields, process };
@@ -111,7 +115,10 @@ function waitsOf(path: Path, constraints: readonly Constraint[], ownOf: readonly
  * Returns all constraints; for each move, those that the simulator meets without being told to wait; the messages
  * that are lost when the disturbances end; and for each delivery, the position of its message on its link.
  */
-function constraintsOf({ boots, moves, disturbed, kept = [] }: Path, { allowed, isConnected, inboxes }: Rules) {
+function constraintsOf(
+  { boots, moves, disturbed, kept = [] }: Path,
+  { allowed, isConnected, inboxes, connections }: Rules,
+) {
   const isUp: boolean[] = [];
   let lost: readonly Message[] = [];
   const constraints: Constraint[] = [];
@@ -136,9 +143,9 @@ function constraintsOf({ boots, moves, disturbed, kept = [] }: Path, { allowed, 
     for (const { name, minUs, maxUs } of outcome.next.timers)
       if (outcome.started.includes(name)) waiting.push({ process, timer: name, message: null, since, minUs, maxUs });
     for (const { to, messages } of outcome.batches)
-      for (const message of isConnected && !isUp[to] ? [] : messages) {
+      for (const message of isConnected && connections === null && !isUp[to] ? [] : messages) {
         if (!firstSent.has(message)) firstSent.set(message, since);
-        const isUrgent = to === process || (allowed.delay ?? allowed.loss) === undefined;
+        const isUrgent = to === message.from || (allowed.delay ?? allowed.loss) === undefined;
         waiting.push({
           process: to,
           timer: null,
@@ -172,7 +179,7 @@ function constraintsOf({ boots, moves, disturbed, kept = [] }: Path, { allowed, 
     if (stimulus.kind === "message") positions[i] = taken?.position ?? linkOf(stimulus).indexOf(stimulus);
     // On an ordered link, a delivery loses the messages before it.
     const isOvertaken = ({ process, message }: Waiting) =>
-      inboxes.kind === "lossy" &&
+      (inboxes.kind === "lossy" || taken!.message?.isReset) &&
       process === taken!.process &&
       message !== null &&
       message.from === taken!.message?.from;
@@ -191,7 +198,7 @@ function constraintsOf({ boots, moves, disturbed, kept = [] }: Path, { allowed, 
       if (
         Number.isFinite(maxUs) &&
         (allowed.pause === undefined ||
-          (process === stimulus.process && stimulus.kind !== "stop" && stimulus.kind !== "wait"))
+          (process === stimulus.process && !["stop", "wait", "reset"].includes(stimulus.kind)))
       )
         constraints.push([since, arrival, afterUs - maxUs]);
     record(move, now);

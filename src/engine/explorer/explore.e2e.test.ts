@@ -5,6 +5,7 @@ import {
   agreesWithMemory,
   agreesWithNaive,
   agreesWithWalks,
+  assumingCases,
   compare,
   symmetricCases,
   timedCases,
@@ -32,6 +33,7 @@ test.each([
   ["the naive explorer, with a bound on deviations", agreesWhenOrderly, cases, 30, ["fewer"]],
   ["the naive explorer, with a memory", agreesWithMemory, cases, 20, ["equal"]],
   ["walks", agreesWithWalks, cases, 40, ["violated"]],
+  ["walks, with TCP and failure assumptions", agreesWithWalks, assumingCases, 24, ["violated"]],
   ["walks, with timers of fixed durations", agreesWithWalks, timedCases, 60, ["violated"]],
 ])("the explorer agrees with %s", (_, comparison, arbitrary, numRuns, frequent) => {
   const tally = compare(comparison, arbitrary, { numRuns, seed: 2 });

@@ -4,10 +4,13 @@ import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Doubts } from "../checkers/doubts.ts";
 import type { Property } from "../checkers/property.ts";
 import { joinNames } from "../narration/text.ts";
-import { type Allowed, allowedBy, beyondScripts, type Script } from "../simulator/script/schema.ts";
+import { STAY_DOWN } from "../simulator/failures.ts";
+import { type Allowed, allowedBy, beyondScripts, type FoundScript } from "../simulator/script/schema.ts";
 import type { System } from "../simulator/system.ts";
+import { Connections } from "./connections.ts";
 import { eventOf, eventsOf, type Path } from "./counterexample.ts";
 import { Deviations } from "./deviations.ts";
+import { Failures } from "./failures.ts";
 import { Folds } from "./folds.ts";
 import { growingField } from "./growth.ts";
 import { Histories } from "./histories.ts";
@@ -36,7 +39,7 @@ import {
 import { Zones } from "./zones.ts";
 
 /** A path as the simulator can run it. */
-export type Scripted<Op> = [script: Omit<Script, "kind">, workload: readonly Op[]];
+export type Scripted<Op> = [script: FoundScript, workload: readonly Op[]];
 
 export interface ExploreOptions<Op> {
   /** Creates the system. Its machines must not change their arguments. */
@@ -49,7 +52,7 @@ export interface ExploreOptions<Op> {
   readonly bytesMax: number;
   readonly statesMax: number;
   /** Runs a script in the simulator, and returns whether it violates a property there. */
-  confirm(script: Omit<Script, "kind">, workload: readonly Op[]): boolean;
+  confirm(script: FoundScript, workload: readonly Op[]): boolean;
   /**
    * If set, gets the path to each state that violates a property, and a function that returns its script. The simulator
    * is not asked, and the search goes on.
@@ -60,7 +63,7 @@ export interface ExploreOptions<Op> {
   /** Whether one of those scripts has reached a `sometimes` property. */
   isReached(this: void, id: string): boolean;
   /** Runs a script only to look for a breach of the machine contract, such as data outside the state. */
-  audit(script: Omit<Script, "kind">, workload: readonly Op[]): void;
+  audit(script: FoundScript, workload: readonly Op[]): void;
   /** Called often, with the number of states so far. Returns false when the time is up. */
   goesOn(states: number): boolean;
   /** Called as often. If it returns true, the search stops as too large. */
@@ -72,6 +75,8 @@ export interface Explored {
   /** The ids of the properties that have called `reach`. */
   readonly reached: readonly string[];
   readonly doubts?: Doubts | undefined;
+  /** The faults that only some searches have, and whose effects this one has covered. */
+  readonly faults: readonly string[];
   /** How many distinct steps have received each kind of message, or have emitted each note. */
   readonly rules: ReadonlyMap<string, number>;
 }
@@ -125,7 +130,7 @@ class Attempt<Op> {
     const system = options.system();
     const meter = this.#meter;
     const ids = system.processes.map(({ id }) => id);
-    const allowed = allowedBy(exploration.faults);
+    const allowed = allowedBy(exploration.faults, exploration.isTcp);
     const isConnected = system.connected?.(ids[0]!, ids.at(-1)!) === true;
     // The monitors get a system of their own, so that they cannot take the exceptions of the explored machines.
     this.#judge = new Judge(options.system().processes, properties, exploration);
@@ -137,6 +142,11 @@ class Attempt<Op> {
     if (isOrderly) tracks.push(new Deviations(nextColumn(), deviations, meter));
     const timeline = precision.hasClock ? new Timeline(nextColumn(), meter, exploration.clockStepsMs) : null;
     if (timeline !== null) tracks.push(timeline);
+    const failures =
+      system.failures && options.bounds.crashes !== 0 ? new Failures(nextColumn(), system.failures, ids, meter) : null;
+    if (failures !== null) tracks.push(failures);
+    const connections = exploration.isTcp === true ? new Connections(nextColumn(), ids.length, meter) : null;
+    if (connections !== null) tracks.push(connections);
     const memories = this.#judge.createTracks(nextColumn(), meter);
     tracks.push(...memories);
     const hasSends = memories.some(({ seesAllDeliveries }) => seesAllDeliveries);
@@ -164,12 +174,14 @@ class Attempt<Op> {
       zones: precision.isTimed ? new Zones(meter) : null,
       tracks,
       timeline,
+      failures,
+      connections,
       allowed,
       bounds: {
         ...options.bounds,
         ...(isOrderly && precision.hasAllDuplicates && { duplicates: "unlimited" }),
         ...(kind !== "unordered" && { duplicates: kind === "persistent" ? "unlimited" : 0 }),
-        ...((allowed.crash ?? allowed.kill) === undefined && { crashes: 0 }),
+        ...((allowed.crash ?? allowed.kill ?? allowed.reset) === undefined && { crashes: 0 }),
         ...((kind === "reliable" || isOrderly) && { messages: "unlimited" }),
         ...(exploration.asked.length === 0 && { requests: 0 }),
       },
@@ -213,7 +225,24 @@ class Attempt<Op> {
       unjudged: [...this.#judge.unjudged].map(([property, why]) => ({ property, reason: why })),
       remarks: [...this.#remarks, ...this.#assumptions()],
     };
-    return { search, reached: [...this.#judge.reached], doubts: this.#judge.doubts(), rules: rules.processes.rules };
+    const faults = end === "complete" ? this.#coveredFaults() : [];
+    return {
+      search,
+      reached: [...this.#judge.reached],
+      faults,
+      doubts: this.#judge.doubts(),
+      rules: rules.processes.rules,
+    };
+  }
+
+  /** For a state machine, `corrupt` is a crash after which the process stays down. */
+  #coveredFaults(): readonly string[] {
+    const { failures, connections } = this.#space.rules;
+    const listed = (kind: string) => this.#options.exploration.faults.filter((one) => one === kind);
+    return [
+      ...(failures?.hasLosses ? [STAY_DOWN, ...listed("corrupt")] : []),
+      ...(connections?.hasResets ? listed("reset") : []),
+    ];
   }
 
   #search(): "complete" | "violated" {
@@ -302,7 +331,11 @@ class Attempt<Op> {
     );
     const loop = path.loop && { loop: path.loop.map((move) => eventOf(move, ids)) };
     const end = path.disturbed === undefined && { endsRun: true };
-    return [{ allows: exploration.faults, events: eventsOf(path, ids, this.#space.rules), ...end, ...loop }, workload];
+    const lost = path.stayDown && { stayDown: path.stayDown };
+    return [
+      { allows: exploration.faults, events: eventsOf(path, ids, this.#space.rules), ...end, ...loop, ...lost },
+      workload,
+    ];
   }
 
   #doubt({ property, explanation }: Suspicion): void {
@@ -337,7 +370,7 @@ class Attempt<Op> {
     const { isTimed } = this.#precision;
     const { timeline } = this.#space.rules;
     const isTrusted = this.#symmetry !== null && !(this.#symmetry.safe.isExact && this.#symmetry.live.isExact);
-    const beyond = beyondScripts(exploration.faults);
+    const beyond = beyondScripts(exploration.faults).filter((kind) => !this.#coveredFaults().includes(kind));
     const groups = exploration.symmetric.map((group) => joinNames(group));
     return [
       ...exploration.remarks,

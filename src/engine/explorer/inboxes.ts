@@ -5,7 +5,7 @@ import type { Batch, Message } from "./processes.ts";
 /**
  * How the network treats messages between two processes. A message to the sender itself is always `reliable`.
  *
- * - `reliable`: they arrive once, in order.
+ * - `reliable`: they arrive once, in order. Only the reset of a TCP connection can lose the messages before it.
  * - `lossy`: they arrive in order. Delivering one loses those before it.
  * - `unordered`: they arrive in any order, or never. Each duplicate counts against a bound.
  * - `persistent`: they stay in the network for ever, and may arrive any number of times. That covers all losses and
@@ -98,7 +98,7 @@ export class Inboxes {
     const messages: Message[] = [];
     const left: number[] = [];
     for (const [i, message] of all.entries()) {
-      const kind = message.from === process ? "reliable" : this.kind;
+      const kind = message.from === process ? "reliable" : message.isReset ? "lossy" : this.kind;
       const isFirstOnLink = all[i - 1]?.from !== message.from;
       // Of equal messages the first is enough, because it leaves the most behind.
       if (messages.includes(message) || (kind === "reliable" && !isFirstOnLink)) continue;

@@ -2,10 +2,12 @@
  * Checks liveness: from every state of a search, once the disturbances end, every fair execution makes the conditions
  * true and keeps them true. An execution is fair if no message and no timer waits in it for ever (weak fairness).
  */
+
 import { allowedBy } from "../simulator/script/schema.ts";
 import { circulatingMessages } from "./circulation.ts";
 import type { Path } from "./counterexample.ts";
 import { cyclicComponents, edgesTo, type Graph } from "./cycles.ts";
+import type { Fates } from "./failures.ts";
 import { Inboxes } from "./inboxes.ts";
 import type { Suspicion } from "./judge.ts";
 import type { MemoryMeter } from "./pool.ts";
@@ -103,11 +105,17 @@ function checkByRuns({ safety, meter, bytesMax, statesMax, confirm, poll }: Sett
   }
   for (let start = 0; start < starts.size; start++) {
     const path = safety.pathTo(starts.parentOf(start));
-    if (confirm({ ...path, disturbed: path.moves.length })) return { kind: "violated" };
+    for (const fates of endingsOf(safety, starts.parentOf(start)))
+      if (confirm({ ...path, disturbed: path.moves.length, stayDown: fates?.lost })) return { kind: "violated" };
     poll(start);
   }
   const remark = `${reason}, so liveness is checked by one run from each state of the processes, which must converge in time`;
   return { kind: "holds", remarks: [remark] };
+}
+
+/** Returns the choices of the processes that stay down after a state. Without failure assumptions, null is the only one. */
+function endingsOf({ space, store }: SafetySearch, index: number): readonly (Fates | null)[] {
+  return space.rules.failures?.endingsOf(space, store.load(index)) ?? [null];
 }
 
 /** The states that follow from one start and from no earlier one. Their indexes begin at `first`. */
@@ -154,12 +162,15 @@ class FairSearch {
     const start = new Int32Array(this.#space.columns);
     for (let index = 0; index < safety.store.size; index++) {
       if (index % 256 === 0) this.#poll(0);
-      for (const kept of this.#survivorsOf(safety.store.load(index))) {
-        const first = this.#store.size;
-        this.#store.add(this.#startOf(safety.store.load(index), kept, start), -1 - index);
-        const result = this.#store.size === first ? null : this.#explore(first);
-        if (result !== null) return result;
-      }
+      for (const fates of endingsOf(safety, index))
+        for (const kept of this.#survivorsOf(safety.store.load(index))) {
+          const first = this.#store.size;
+          this.#startOf(safety.store.load(index), kept, start);
+          if (fates !== null) start[safety.space.rules.failures!.column] = fates.id;
+          this.#store.add(start, -1 - index);
+          const result = this.#store.size === first ? null : this.#explore(first);
+          if (result !== null) return result;
+        }
     }
     const remarks = [
       `liveness assumes that after the faults no message or timer waits for ever${ASSUMED_ORDER[this.#space.rules.phase as Phase]}`,
@@ -383,7 +394,8 @@ class FairSearch {
     const { boots, moves: before } = safety.pathTo(-1 - this.#store.parentOf(first));
     const after = chain.slice(1).map((at, i) => moves[targets.indexOf(at - first, starts[chain[i]! - first])]!);
     const kept = this.#space.inFlight(this.#store.load(first));
-    return { boots, moves: [...before, ...after], disturbed: before.length, kept };
+    const stayDown = this.#space.rules.failures?.fatesIn(this.#store.load(first)).lost;
+    return { boots, moves: [...before, ...after], disturbed: before.length, kept, stayDown };
   }
 }
 

@@ -5,6 +5,7 @@ import { withPieces } from "../simulator/disk.ts";
 import { firstEffects } from "../simulator/script/agenda.ts";
 import type { Allowed, Interruption } from "../simulator/script/schema.ts";
 import { messageDetail, type System } from "../simulator/system.ts";
+import { resetMessage } from "../simulator/tcp.ts";
 import { Combinations } from "./combinations.ts";
 import { Encoder, UnknownNumber } from "./encoding.ts";
 import type { Change, Folds } from "./folds.ts";
@@ -13,13 +14,20 @@ import { type Exploration, type Precision, type ReportingMachine, SearchRestart,
 
 /** Something that can happen to a process. Its `id` is unique among the stimuli of that process. */
 export type Stimulus = { readonly id: number; readonly process: number } & (
-  | { readonly kind: "message"; readonly from: number; readonly message: unknown; origin?: Origin }
+  | {
+      readonly kind: "message";
+      readonly from: number;
+      readonly message: unknown;
+      origin?: Origin;
+      readonly isReset?: true;
+    }
   | { readonly kind: "timer"; readonly name: string }
   /** `choice` is the position of the request among the alternatives for the number `n`. */
   | { readonly kind: "request"; readonly n: number; readonly choice: number; readonly body: unknown }
   | { readonly kind: "restart" | "stop" }
   /** The moves of tracks, in which no process takes a step. */
   | { readonly kind: "wait"; readonly durationUs: number }
+  | { readonly kind: "reset"; readonly peer: number }
   | { readonly kind: "hold" | "isolate" }
 );
 
@@ -179,6 +187,26 @@ export class Processes {
 
   request(process: number, n: number, choice: number, body: unknown): Stimulus {
     return this.stimuli[process]!.get(`${n} ${choice}`, (id) => ({ id, process, kind: "request", n, choice, body }));
+  }
+
+  /** Returns the message that tells a process that its connection to another has broken. */
+  reset(from: number, process: number): Message {
+    const create = (id: number): Message => ({
+      id,
+      process,
+      kind: "message",
+      from,
+      message: resetMessage(),
+      isReset: true,
+    });
+    return this.stimuli[process]!.get(`reset ${from}`, create) as Message;
+  }
+
+  /** @param sent the messages to each process, with a hole for a process that gets none */
+  batchesOf(sent: readonly (readonly Message[])[]): readonly Batch[] {
+    return sent.flatMap((messages, to) =>
+      this.#batches[to]!.get(messages.map(({ id }) => id).join(), (id) => ({ id, to, messages })),
+    );
   }
 
   /** Returns the outcome of a step that no crash interrupts. If the step has choices, it is the first alternative. */
@@ -437,9 +465,7 @@ export class Processes {
         started.push(effect.name);
       }
     }
-    const batches = sent.flatMap((messages, to) =>
-      this.#batches[to]!.get(messages.map(({ id }) => id).join(), (id) => ({ id, to, messages })),
-    );
+    const batches = this.batchesOf(sent);
     const disk = this.#write(local.process, local, effects);
     return { disk, timers, batches, replies: replies.length === 0 ? NONE : replies, started };
   }

@@ -155,7 +155,7 @@ export class SafetySearch {
   /** Whether a run evaluates conditions after a move. It does so after a step, and when a client's call ends. */
   #isEvaluated(next: Int32Array, stimulus: Stimulus, outcome: Outcome): boolean {
     const { kind } = stimulus;
-    if (kind === "wait" || isSilent(stimulus)) return false;
+    if (kind === "wait" || kind === "reset" || isSilent(stimulus)) return false;
     if (outcome.next.state !== null) return true;
     if (outcome.crash === null) return kind === "request";
     const { histories } = this.space.rules;

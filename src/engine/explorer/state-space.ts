@@ -2,6 +2,8 @@
 
 import { GAP_US, LATENCY_MAX_US } from "../simulator/script/agenda.ts";
 import type { Allowed } from "../simulator/script/schema.ts";
+import type { Connections } from "./connections.ts";
+import type { Failures } from "./failures.ts";
 import type { Folds } from "./folds.ts";
 import type { Histories } from "./histories.ts";
 import type { Inboxes } from "./inboxes.ts";
@@ -59,6 +61,9 @@ export interface Rules {
   readonly tracks: readonly Track[];
   /** The track of the time, if a machine reads its clock. */
   readonly timeline: Timeline | null;
+  /** The tracks of the failure assumptions and of TCP, if the system has them. */
+  readonly failures: Failures | null;
+  readonly connections: Connections | null;
   readonly allowed: Allowed;
   readonly bounds: Bounds;
   /** Whether messages to a process are lost when it is down or goes down, as over TCP. */
@@ -144,7 +149,7 @@ export class StateSpace {
     for (const { local, stimulus, outcome } of boots) {
       const row = next.slice();
       next[localColumn(local.process)] = outcome.next.id;
-      this.#deliver(next, outcome);
+      this.#deliver(next, this.rules.connections?.route(this, next, stimulus, outcome, true) ?? outcome);
       this.#fold(next, outcome);
       this.#track({ space: this, row, next, local, stimulus, outcome, leavesCopy: false, isInitial: true });
       if (outcome.failure !== null) break;
@@ -202,7 +207,7 @@ export class StateSpace {
     for (const track of this.#tracks)
       for (const stimulus of track.movesIn?.(this, this.#row) ?? []) {
         const local = this.localOf(this.#row, stimulus.process);
-        const counter = stimulus.kind === "wait" ? COLUMN.timers : -1;
+        const counter = stimulus.kind === "wait" ? COLUMN.timers : stimulus.kind === "reset" ? COLUMN.crashes : -1;
         if (this.#prepare(stimulus)) this.#emit(local, stimulus, idleOutcome(local), -1, counter);
       }
   }
@@ -264,7 +269,8 @@ export class StateSpace {
       const { messages, left } = inboxes.deliveriesOf(process, this.#row[inboxColumn(process)]!);
       if (messages.length === 0) continue;
       const local = this.localOf(this.#row, process);
-      this.#emit(local, messages[0]!, processes.whole(local, messages[0]!), left[0]!, -1);
+      const outcome = local.state === null ? idleOutcome(local) : processes.whole(local, messages[0]!);
+      this.#emit(local, messages[0]!, outcome, left[0]!, -1);
       return true;
     }
     return false;
@@ -275,6 +281,7 @@ export class StateSpace {
       const local = this.localOf(this.#row, process);
       if (local.state !== null) continue;
       const stimulus = this.rules.processes.signal(process, "restart");
+      if (!this.#prepare(stimulus)) continue;
       this.#emit(local, stimulus, this.rules.processes.whole(local, stimulus), -1, -1);
       if (hasCrashes) this.#emitCrashes(local, stimulus, -1, -1);
       return true;
@@ -361,13 +368,14 @@ export class StateSpace {
    */
   #emitOne(local: Local, stimulus: Stimulus, outcome: Outcome, inbox: number, counter: number): void {
     if (outcome.isExcluded) return;
-    const { histories, zones } = this.rules;
+    const { histories, zones, connections } = this.rules;
     const row = this.#row;
     const next = this.#next;
     const { process } = local;
     for (let i = 0; i < next.length; i++) next[i] = row[i]!;
     next[localColumn(process)] = outcome.next.id;
     if (inbox >= 0) next[inboxColumn(process)] = inbox;
+    if (connections !== null) outcome = connections.route(this, next, stimulus, outcome, false);
     if (outcome.crash !== null) this.#clearInbox(next, process);
     let isChanged = this.#deliver(next, outcome) || outcome.next !== local || outcome.failure !== null;
     if (histories !== null) {
@@ -473,7 +481,8 @@ export class StateSpace {
     let isChanged = false;
     for (let i = 0; i < batches.length; i++) {
       const batch = batches[i]!;
-      if (this.rules.isConnected && this.localOf(row, batch.to).state === null) continue;
+      if (this.rules.isConnected && this.rules.connections === null && this.localOf(row, batch.to).state === null)
+        continue;
       const before = row[inboxColumn(batch.to)]!;
       const after = this.rules.inboxes.add(before, batch);
       row[inboxColumn(batch.to)] = after;
@@ -514,7 +523,9 @@ export class StateSpace {
       // The deadline of an inbox is that of its newest message, which is never too early for the others.
       const starts =
         deadline.name === null
-          ? batches.some(({ to }) => to === deadline.process && this.#isUrgent(process, to))
+          ? batches.some(
+              ({ to, messages }) => to === deadline.process && messages.some(({ from }) => this.#isUrgent(from, to)),
+            )
           : deadline.process === process && started.includes(deadline.name);
       return starts ? deadline : positionOf(deadline.process, deadline.name);
     });

@@ -61,7 +61,7 @@ export class Timeline implements Track {
 
   admits(space: StateSpace, row: Int32Array, stimulus: Stimulus): boolean {
     const { kind, process } = stimulus;
-    if (kind === "stop" || kind === "hold" || kind === "isolate") return true;
+    if (kind === "stop" || kind === "reset" || kind === "hold" || kind === "isolate") return true;
     const moment = this.#momentIn(row);
     const atUs = timeOf(moment, stimulus);
     const mayPause = space.rules.allowed.pause !== undefined;

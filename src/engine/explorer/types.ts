@@ -11,7 +11,7 @@ const CountOrUnlimited = Schema.Union([Count, Schema.Literal("unlimited")]);
 export const BoundsSchema = Schema.Struct({
   requests: described(Count, "How many requests clients send."),
   timers: described(CountOrUnlimited, "How often timers fire, in all processes together."),
-  crashes: described(CountOrUnlimited, "How often processes crash or are killed."),
+  crashes: described(CountOrUnlimited, "How often processes crash or are killed, or TCP connections break."),
   duplicates: described(CountOrUnlimited, "How often the network duplicates a message."),
   messages: described(
     Schema.Union([integer(1, 1000), Schema.Literal("unlimited")]),
@@ -123,6 +123,8 @@ export interface Fold<State = unknown, View = unknown, Value = unknown> {
 export interface Exploration<Op = unknown> {
   /** The kinds of fault that may happen. */
   readonly faults: readonly Fault["kind"][];
+  /** Whether the system has TCP connections. One that breaks counts towards the bound on crashes. */
+  readonly isTcp?: boolean;
   /** The processes to which clients send requests. */
   readonly asked: readonly ProcessId[];
   /** Groups of processes that are interchangeable, also for the properties. */

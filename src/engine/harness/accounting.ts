@@ -7,6 +7,7 @@ import { openDoubtsOf } from "../checkers/doubts.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
 import { joinNames } from "../narration/text.ts";
 import { sumBy } from "../simulator/collections.ts";
+import { STAY_DOWN } from "../simulator/failures.ts";
 import type { Fault } from "../simulator/faults.ts";
 import { beyondScripts } from "../simulator/script/schema.ts";
 import { runCount } from "./campaign.ts";
@@ -26,6 +27,12 @@ export function shortfallsOf(suite: SuiteResult, campaign: Campaign): readonly s
       suite.verification === undefined
         ? `the option faults lists ${names}, which could not be injected into this system. Remove ${them}, or add the hosts or connections that such a fault needs`
         : `the option faults lists ${names}, which only run can inject. Verify a simulation without ${them}`,
+    );
+  if (suite.mayStayDown === true && !suite.faults[STAY_DOWN] && suite.runs > 0 && campaign.shard.of === 1)
+    shortfalls.push(
+      suite.verification === undefined
+        ? "the option failures lets processes stay down, but none did in any run. Make more runs"
+        : "the option failures lets processes stay down, but none did in any complete search. That needs the fault crash or kill, and a bound on crashes of at least 1",
     );
   if (isLargeEnough(suite, campaign) && suite.runs > 0 && isLivenessUnchecked(suite))
     shortfalls.push("every run was exempt from the liveness properties. Use faults from which the system can recover");

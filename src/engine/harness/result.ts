@@ -118,6 +118,7 @@ export const SuiteResultSchema = Schema.Struct({
   plannedFiles: optional(Count, "How many corpus files were to run."),
   defaultRuns: optional(Count, "How many runs the suite gets by default. A pass with fewer says so."),
   leftOut: optional(Texts, "The parts that the options have left out, such as `the corpus`."),
+  mayStayDown: optional(Schema.Boolean, "Whether the simulation says that processes may stay down for ever."),
   listedFaults: optional(Texts, "The kinds of fault that the simulation names."),
   ineffectiveFaults: optional(Texts, "Those of them that cannot be injected."),
   runsToReach: optional(Count, "From this many generated runs on, every `required` property must have been reached."),

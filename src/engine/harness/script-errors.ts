@@ -8,19 +8,22 @@ import type { AnySuite } from "./suite.ts";
 export function findScriptError(suite: AnySuite, scenario: Scenario): ValidationError | null {
   const { schedule, workload } = scenario;
   if (schedule.kind !== "script") return null;
-  const ids = suite.system(scenario).processes.map(({ id }) => id);
-  const allowed = allowedBy(schedule.allows);
+  const { processes, isTcp = false } = suite.system(scenario);
+  const ids = processes.map(({ id }) => id);
+  const allowed = allowedBy(schedule.allows, isTcp);
   const performed = new Set<number>();
 
   function errorIn(event: ScriptEvent, isInLoop: boolean): readonly [field: string, message: string] | null {
     const fields: Readonly<Record<string, unknown>> = event;
     if (isInLoop && event.kind !== "deliver" && event.kind !== "timer")
       return ["kind", expectedOneOf(["deliver", "timer"], event.kind)];
-    for (const field of ["process", "from", "to"])
+    for (const field of ["process", "peer", "from", "to"])
       if (field in event && !ids.includes(fields[field] as string))
         return [field, expectedOneOf(ids, String(fields[field]), JSON.stringify(fields[field]))];
     for (const [field, disturbance] of disturbancesOf(event)) {
       if (isInLoop) return [field, "not valid in `loop`, because no fault happens after the heal"];
+      if (allowedBy(kindsAllowing(disturbance), isTcp)[disturbance] === undefined)
+        return [field, `not valid ${isTcp ? "with" : "without"} connected: "tcp"`];
       if (allowed[disturbance] === undefined)
         return [field, `needs ${kindsAllowing(disturbance).join(" or ")} in schedule.allows`];
     }
@@ -48,7 +51,7 @@ export function findScriptError(suite: AnySuite, scenario: Scenario): Validation
 
 /** Yields the disturbances that an event asks for, each with its field. */
 function* disturbancesOf(event: ScriptEvent): Iterable<readonly [field: string, Disturbance]> {
-  if (event.kind === "crash" || event.kind === "kill") yield ["kind", event.kind];
+  if (event.kind === "crash" || event.kind === "kill" || event.kind === "reset") yield ["kind", event.kind];
   if (event.kind === "lose") yield ["kind", "loss"];
   if (event.kind === "deliver" && event.duplicate === true) yield ["duplicate", "disorder"];
   if ("interruptedBy" in event && event.interruptedBy !== undefined) yield ["interruptedBy", event.interruptedBy.kind];

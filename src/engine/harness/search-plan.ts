@@ -26,12 +26,12 @@ export interface PlannedSearch {
 }
 
 export function planSearches(
-  { faults, asked }: Exploration,
+  { faults, asked, isTcp }: Exploration,
   given: readonly Partial<Bounds>[],
   bytesMax: number,
 ): SearchPlan {
-  const { crash, kill, loss } = allowedBy(faults);
-  const matters = { requests: asked.length > 0, timers: true, crashes: crash ?? kill, messages: loss };
+  const { crash, kill, loss, reset } = allowedBy(faults, isTcp);
+  const matters = { requests: asked.length > 0, timers: true, crashes: crash ?? kill ?? reset, messages: loss };
   return {
     given,
     widened: (["requests", "timers", "crashes", "messages"] as const).filter((name) => matters[name]),

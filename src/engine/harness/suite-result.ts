@@ -63,6 +63,7 @@ export function suiteResultOf(
     runs: tally.sums.runs,
     runsToReach: Math.min(plan.profile.runs, suite.profiles["quick"]?.runs ?? plan.profile.runs),
     defaultRuns: suite.profiles["quick"]?.runs ?? plan.profile.runs,
+    ...(suite.mayStayDown === true && { mayStayDown: true }),
     ...(suite.listedFaults !== undefined && { listedFaults: suite.listedFaults }),
     corpus: corpus.runs,
     mended: [],

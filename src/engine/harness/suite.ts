@@ -211,6 +211,8 @@ export interface Suite<
   readonly properties: readonly Property<T>[];
   /** The kinds of fault that the user has asked for by name. One that cannot be injected leaves a campaign undecided. */
   readonly listedFaults?: readonly Fault["kind"][];
+  /** Whether the user has said that processes may stay down. A campaign in which none does is undecided. */
+  readonly mayStayDown?: boolean;
   /** The usual parts of a test that the suite's options leave out, such as `requests`. A pass names them. */
   readonly leftOut?: readonly string[];
   /** Returns further such parts, which only the remarks of the runs reveal. */

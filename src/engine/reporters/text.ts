@@ -234,7 +234,8 @@ function figureLines(suite: SuiteResult, layout: Layout): string[] {
   if (!verbose && suite.verdict === "violated") return lines;
   lines.push(paragraph(describeChecks(suite)));
   const faults = byCount(suite.faults).map(([kind, count]) => `${kind} ${formatCount(count)}`);
-  if (faults.length > 0) lines.push(paragraph(`Faults: ${faults.join(", ")}.`));
+  // A search does not count its faults. It only records the few kinds that it might have lacked.
+  if (faults.length > 0 && suite.verification === undefined) lines.push(paragraph(`Faults: ${faults.join(", ")}.`));
   if (!verbose) return lines;
   if (suite.excused > 0) lines.push(paragraph(describeExemptions(suite)));
   const missed = situationsOf(suite).flatMap(([id, runs]) => (runs === 0 ? id : []));

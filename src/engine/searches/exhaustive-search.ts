@@ -35,7 +35,7 @@ export function runSearch(
   base: Scenario,
   goesOn: (states: number) => boolean,
 ): SearchOutcome {
-  const exact = { ...base, clock: { driftMax: 0, skewMaxUs: 0 } };
+  const exact = { ...base, phases: { ...base.phases, stayDown: [] }, clock: { driftMax: 0, skewMaxUs: 0 } };
   const reachedInRuns = new Set<string>();
   const doubtsOfRuns: (Doubts | undefined)[] = [];
   let found = null as Pick<SearchOutcome, "result" | "scenario"> | null;
@@ -64,7 +64,7 @@ export function runSearch(
     coverage: coverageOf(explored),
     doubts: joinDoubts([explored.doubts, ...doubtsOfRuns]),
   };
-  return { search, scenario: found?.scenario ?? base, result: { ...(found?.result ?? resultOf(search)), ...totals } };
+  return { search, scenario: found?.scenario ?? base, result: { ...(found?.result ?? resultOf(explored)), ...totals } };
 }
 
 /** Returns the rules that a search has taken, in the form of a run's coverage. */
@@ -72,8 +72,14 @@ export function coverageOf({ rules }: Explored): Record<string, number[]> {
   return Object.fromEntries([...rules].map(([rule, count]) => [rule, [count, ...FAULT_KINDS.map(() => 0)]]));
 }
 
-function resultOf(search: Search): RunResult {
-  return { ...resultOfExploration([JSON.stringify(search.bounds), search.states]), events: search.transitions };
+function resultOf({ search, faults }: Explored): RunResult {
+  const faultCounts = Object.fromEntries(faults.map((kind) => [kind, 1]));
+  return {
+    ...resultOfExploration([JSON.stringify(search.bounds), search.states]),
+    events: search.transitions,
+    faultCounts,
+    struck: faultCounts,
+  };
 }
 
 /** Returns the result of an exploration that holds. It has no trace, so its hash is that of its figures. */

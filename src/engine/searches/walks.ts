@@ -9,7 +9,7 @@ import type { AnySuite } from "../harness/suite.ts";
 import { randomBits, randomUniform } from "../simulator/random.ts";
 import type { Director } from "../simulator/script/agenda.ts";
 import { ScriptRecorder } from "../simulator/script/recorder.ts";
-import type { Script } from "../simulator/script/schema.ts";
+import type { FoundScript } from "../simulator/script/schema.ts";
 import { Frontier } from "../walks/frontier.ts";
 import { drawPrefix, NO_PREFIX } from "../walks/prefix.ts";
 import { SignatureReader } from "../walks/signatures.ts";
@@ -53,7 +53,8 @@ export const walks: Strategy = {
 };
 
 /** Returns a scenario without timed faults and operations, in which a script decides what happens. */
-export function withScript(scenario: Scenario, script: Omit<Script, "kind">, workload: readonly Operation[]): Scenario {
+export function withScript(scenario: Scenario, found: FoundScript, workload: readonly Operation[]): Scenario {
+  const { stayDown = scenario.phases.stayDown, ...script } = found;
   return {
     ...scenario,
     schedule: { kind: "script", ...script },
@@ -63,7 +64,7 @@ export function withScript(scenario: Scenario, script: Omit<Script, "kind">, wor
     faults: [],
     workload,
     // The heal follows the last event at once. A timed run with few faults could use its fault phase to converge.
-    phases: { ...scenario.phases, chaosMs: 0, settleMs: scenario.phases.chaosMs + scenario.phases.settleMs },
+    phases: { ...scenario.phases, stayDown, chaosMs: 0, settleMs: scenario.phases.chaosMs + scenario.phases.settleMs },
   };
 }
 
@@ -76,6 +77,7 @@ export function withScript(scenario: Scenario, script: Omit<Script, "kind">, wor
  */
 export function* walksOf(suite: AnySuite, base: Scenario, steps: number, operationsMax: number): Generator<Walk> {
   const { faults: allows, operation, isWholeWorkload } = suite.walks!;
+  const { failures } = suite.system(base);
   const frontier = new Frontier();
   const watch: Watch = { walker: null };
   const walked = walkedSuite(suite, base, frontier, watch);
@@ -89,7 +91,9 @@ export function* walksOf(suite: AnySuite, base: Scenario, steps: number, operati
     const key = randomBits(base.seed, number, 0);
     const start = randomUniform(key, 0, 4) < FRESH_SHARE ? null : frontier.pick(key);
     const prefix = start === null ? NO_PREFIX : drawPrefix(key, start.trail, start.count, start.processes);
-    const script = { allows, events: [], ...((!needsHeal || number % HEAL_EVERY !== 0) && { endsRun: true }) };
+    const endsRun = !needsHeal || number % HEAL_EVERY !== 0;
+    const stayDown = failures && (endsRun ? [] : failures.drawLosses(key));
+    const script = { allows, events: [], stayDown, ...(endsRun && { endsRun }) };
     const run = ({ workload }: Walker<MachineTypes>, director: Director<MachineTypes>) =>
       runScenario(walked, withScript(base, script, workload as Operation[]), { director });
     const walker = new Walker<MachineTypes>(key, prefix, scope);

@@ -14,6 +14,7 @@ export function injectConnectionFault<T extends MachineTypes>(
   fault: ConnectionFault,
   targets: readonly ProcessId[],
 ): { readonly affected: FaultTargets; readonly heal: HealFault } | null {
+  if (world.network.tcp !== null) return fault.kind === "reset" ? resetOfMachine(world, fault, targets[0]) : null;
   const candidates = targets
     .map((id) => world.process(id))
     .filter(({ status }) => status === "up")
@@ -35,4 +36,16 @@ export function injectConnectionFault<T extends MachineTypes>(
     if (end !== null && process.status === "up" && process.incarnation === incarnation) world.signal(id, end);
   };
   return { affected, heal };
+}
+
+function resetOfMachine<T extends MachineTypes>(world: World<T>, fault: ConnectionFault, id: ProcessId | undefined) {
+  if (id === undefined) return null;
+  const process = world.process(id);
+  const peers = world.network.tcp!.peersOf(process.index);
+  if (peers.length === 0) return null;
+  const peer = world.processes[peers[fault.connection % peers.length]!]!;
+  const affected = { targets: [id], others: [peer.id] };
+  world.tell(() => `fault ${fault.kind} from ${id} to ${peer.id}`, { kind: "fault", fault, ...affected });
+  world.network.breakConnection(process, peer);
+  return { affected, heal() {} };
 }

@@ -120,6 +120,7 @@ export class Executor<T extends MachineTypes> {
   #step(process: Process<T>, event: WorldEvent<T>): void {
     const before = process.state;
     const received = event.kind === EVENT.deliver ? this.#countDelivery(event.payload) : null;
+    if (this.network.tcp !== null) this.network.resets.delete(event);
     const input = this.#input(process, event);
     this.#trace?.beforeEvent?.(this.events + 1, this.#agenda.now, process, input);
     const step = process.machine.step(before, input);

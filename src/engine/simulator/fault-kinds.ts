@@ -183,6 +183,13 @@ export function affectsHost({ kind }: ProcessFault): boolean {
   return HOST_FAULTS.has(kind);
 }
 
+const STOPPING_FAULTS = ["crash", "crashByFile", "kill", "corrupt", "fullDisk", "terminate"] as const;
+
+/** Whether a fault has one target, and may stop it if it is a state machine. */
+export function stopsTarget(fault: Fault): fault is Extract<Fault, { kind: (typeof STOPPING_FAULTS)[number] }> {
+  return (STOPPING_FAULTS as readonly string[]).includes(fault.kind);
+}
+
 /** Kills a process and damages one of its files. Returns false, and does neither, if the disk must be spared. */
 function damageFiles<T extends MachineTypes>(world: World<T>, id: ProcessId): boolean {
   const process = world.process(id);
@@ -365,7 +372,7 @@ export function cutLink<T extends MachineTypes>(world: World<T>): (link: Link) =
     link.cuts++;
     return () => {
       link.cuts--;
-      if (link.retransmits) world.network.release(link);
+      if (link.retransmits || world.network.tcp !== null) world.network.release(link);
     };
   };
 }

@@ -1,5 +1,6 @@
 import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
 import { injectConnectionFault } from "./connection-faults.ts";
+import { STAY_DOWN } from "./failures.ts";
 import type { FaultPointSpec } from "./fault-fields.ts";
 import {
   affectsHost,
@@ -13,6 +14,7 @@ import {
   injectProcessFault,
   networkLinks,
   type ProcessFault,
+  stopsTarget,
 } from "./fault-kinds.ts";
 import { Supervisor } from "./supervisor.ts";
 import type { World } from "./world.ts";
@@ -73,12 +75,16 @@ export class FaultInjector<T extends MachineTypes> {
     world.network.calm = true;
     world.points.disarmAll();
     this.supervisor.resetBackoffs();
-    for (const { id, status } of stayDown.flatMap((name) => world.resolveAll(name)))
-      if (status !== "dead" && world.mayLose(id)) world.abandon(id);
+    const hasAssumptions = world.system.failures !== undefined;
+    const named = stayDown.flatMap((name) => world.resolveAll(name));
+    // A process that is down already has missed more, so its loss is the harder test.
+    if (hasAssumptions) named.sort((a, b) => Number(a.status === "up") - Number(b.status === "up"));
+    for (const { id, status } of named) if (status !== "dead" && world.mayLose(id)) world.abandon(id);
     for (const { id, status } of stayApart.flatMap((name) => world.resolveAll(name)))
       if (status !== "dead" && world.mayLose(id)) this.#keepApart(id);
     for (const heal of [...this.#active]) heal();
     for (const { id } of world.processes) world.boot(id);
+    if (hasAssumptions && world.processes.some(({ status }) => status === "dead")) world.countFault(STAY_DOWN);
   }
 
   #keepApart(id: ProcessId): void {
@@ -149,7 +155,7 @@ export class FaultInjector<T extends MachineTypes> {
 
   #deploy(fault: DeploymentFault, affected: FaultTargets, onDone: () => void): HealFault | null {
     const { targets } = affected;
-    if (targets.length === 0) return null;
+    if (!targets.some((id) => this.#world.mayStop(id))) return null;
     const what = { kind: "fault", fault, ...affected } as const;
     this.#world.tell(() => `fault ${fault.kind} is injected into ${targets.join(" ")}`, what);
     return this.supervisor.deploy(fault, targets, onDone);
@@ -162,6 +168,7 @@ export class FaultInjector<T extends MachineTypes> {
   #injectIntoTargets(fault: ProcessFault, targets: readonly ProcessId[]): HealFault | null {
     const heals: HealFault[] = [];
     for (const target of targets) {
+      if (stopsTarget(fault) && !this.#world.mayStop(target)) continue;
       const what = { kind: "fault", fault, targets: [target], others: [] } as const;
       this.#world.tell(() => `fault ${fault.kind} is injected into ${target}`, what);
       const heal = injectProcessFault(this.#world, target, fault);

@@ -100,7 +100,7 @@ export function copyLinkState(link: Link, other: Link): void {
 /** How long a message takes between two processes of one host, through a socket of the kernel. */
 const LOCAL = { minUs: 20, maxUs: 50 } as const;
 
-const SALT = { loss: 0, duplicate: 1, latency: 2, copyLatency: 3, reorder: 4, resend: 5 } as const;
+const SALT = { loss: 0, duplicate: 1, latency: 2, copyLatency: 3, reorder: 4, resend: 5, reset: 20 } as const;
 
 /** A special arrival time, which means that the message is held until its link is no longer cut. */
 export const ARRIVES_AFTER_HEAL = -2;
@@ -160,6 +160,26 @@ function resendDelay(key: StreamKey, number: number, loss: number): Micros {
 function localArrival(link: Link, number: number, nowUs: Micros): Micros {
   const dueUs = nowUs + randomInt(link.key, number, SALT.latency, LOCAL.minUs, LOCAL.maxUs);
   if (dueUs > link.lastDueUs) link.lastDueUs = dueUs;
+  return link.lastDueUs;
+}
+
+/** Decides whether the message just sent on a cut TCP link waits for the heal. Otherwise its connection breaks. */
+export function outlastsCut(link: Link): boolean {
+  return link.cuts > 0 && randomUniform(link.key, link.sent, SALT.reset) < 0.5;
+}
+
+/**
+ * Draws the time at which the receiver of a link learns that its connection has broken. No fault of the link holds that
+ * news back, because it can also come from a timeout in the receiver's own kernel.
+ *
+ * @param mayBeLate whether it may take up to 256 ms longer than a message
+ */
+export function resetArrival(link: Link, profile: NetworkProfile, nowUs: Micros, mayBeLate: boolean): Micros {
+  const number = link.sent++;
+  const { latencyMinUs, latencyJitterUs, tailDoublingsMax } = profile;
+  const latencyUs = latencyMinUs + randomHeavyTail(link.key, number, SALT.latency, latencyJitterUs, tailDoublingsMax);
+  const lateUs = mayBeLate ? 250 << randomInt(link.key, number, SALT.reset + 1, 0, 10) : 0;
+  link.lastDueUs = Math.max(link.lastDueUs, nowUs + latencyUs + lateUs);
   return link.lastDueUs;
 }
 

@@ -1,9 +1,19 @@
 import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
 import type { Agenda } from "./agenda.ts";
 import type { Lanes } from "./lanes.ts";
-import { ARRIVES_AFTER_HEAL, arrivalTime, copyArrival, copyLinkState, isHeldBack, Link } from "./link.ts";
+import {
+  ARRIVES_AFTER_HEAL,
+  arrivalTime,
+  copyArrival,
+  copyLinkState,
+  isHeldBack,
+  Link,
+  outlastsCut,
+  resetArrival,
+} from "./link.ts";
 import { ANY_INCARNATION, EVENT, type EventCopies, type Process, WorldEvent } from "./process.ts";
 import type { NetworkProfile, System } from "./system.ts";
+import { resetMessage, TcpConnections } from "./tcp.ts";
 
 export * from "./link.ts";
 
@@ -13,6 +23,10 @@ export type SendOutcome = "onItsWay" | "lost" | "refused";
 export class Network<T extends MachineTypes> {
   /** While true, the network profile causes no loss, duplication or reordering. Latencies still apply. */
   calm = false;
+  /** The connections of a system that has `isTcp`, and the resets that no process has handled yet. */
+  tcp: TcpConnections | null = null;
+  readonly resets = new Set<WorldEvent<T>>();
+  #areResetsLate = false;
   readonly #system: System<T>;
   readonly #agenda: Agenda<WorldEvent<T>>;
   #seed: string | number;
@@ -38,6 +52,44 @@ export class Network<T extends MachineTypes> {
     const { latencyMinUs, latencyJitterUs, tailDoublingsMax, loss, duplicate, reorder } = network;
     this.#profile = { latencyMinUs, latencyJitterUs, tailDoublingsMax, loss, duplicate, reorder };
     this.#reliableProfile = { latencyMinUs, latencyJitterUs, tailDoublingsMax, loss: 0, duplicate: 0, reorder: 0 };
+  }
+
+  useTcp(processes: readonly Process<T>[]): void {
+    this.tcp = new TcpConnections(processes.length, {
+      isListening: (index) => processes[index]!.status === "up" || processes[index]!.incarnation === 0,
+      hasReset: (from, to) => [...this.resets].some(({ lane }) => lane === this.#lanes.link(from, to)),
+      sendReset: (from, to) => this.#sendReset(processes[from]!, processes[to]!),
+    });
+  }
+
+  /** Breaks a TCP connection as a fault of the network does, so that its ends learn of it at different times. */
+  breakConnection(one: Process<T>, other: Process<T>): void {
+    this.#areResetsLate = true;
+    this.tcp!.reset(one.index, other.index);
+    this.#areResetsLate = false;
+  }
+
+  #sendReset(from: Process<T>, to: Process<T>): void {
+    const link = this.link(from, to);
+    const event = this.#delivery(from, to, to.incarnation, resetMessage());
+    this.#held = this.#held.filter((held) => held.link !== link);
+    this.resets.add(event);
+    this.#agenda.push(resetArrival(link, this.#profile, this.#agenda.now, this.#areResetsLate), event);
+  }
+
+  #sendOverTcp(from: Process<T>, to: Process<T>, link: Link, message: T["message"]): SendOutcome {
+    if (!this.tcp!.admit(from.index, to.index)) return to.status === "up" ? "lost" : "refused";
+    const { now } = this.#agenda;
+    const due = arrivalTime(link, this.calm ? this.#reliableProfile : this.#profile, now);
+    if (link.refusals > 0 || (due < 0 && !outlastsCut(link))) {
+      this.breakConnection(from, to);
+      return link.refusals > 0 ? "refused" : "lost";
+    }
+    const event = this.#delivery(from, to, to.incarnation, message);
+    if (due < 0 || isHeldBack(link, message, now, this.#system) || this.#held.some((held) => held.link === link))
+      this.#held.push({ link, event, atUs: now });
+    else this.#agenda.push(due, event);
+    return "onItsWay";
   }
 
   /** The directed link between two processes. */
@@ -72,6 +124,7 @@ export class Network<T extends MachineTypes> {
       return "onItsWay";
     }
     const link = this.link(from, to);
+    if (this.tcp !== null) return this.#sendOverTcp(from, to, link, message);
     const way = link.connection && this.#system.isDatagram?.(message) === true ? this.#datagrams(link) : link;
     if (way.connection && (to.status !== "up" || link.refusals > 0)) {
       this.#refuse(from, to, link, message);
@@ -123,10 +176,12 @@ export class Network<T extends MachineTypes> {
 
   /** Sends the messages of a link that no fault holds back any more. */
   release(link: Link): void {
-    if (this.#held.length === 0 || (link.retransmits && link.cuts > 0)) return;
-    const free = this.#held.filter(
-      (held) => held.link === link && !isHeldBack(link, held.event.payload, held.atUs, this.#system),
-    );
+    if (this.#held.length === 0 || ((link.retransmits || this.tcp !== null) && link.cuts > 0)) return;
+    const own = this.#held.filter((held) => held.link === link);
+    const free = own
+      .filter(({ event, atUs }) => !isHeldBack(link, event.payload, atUs, this.#system))
+      // Over TCP, a message that stays held also holds all later ones.
+      .filter((held, i) => this.tcp === null || held === own[i]);
     if (free.length === 0) return;
     const gone = new Set(free);
     this.#held = this.#held.filter((entry) => !gone.has(entry));
@@ -141,6 +196,10 @@ export class Network<T extends MachineTypes> {
    * reset after the messages that the process had already sent.
    */
   hangUp(ended: Process<T>, processes: Iterable<Process<T>>, inbox: readonly T["message"][] = []): void {
+    if (this.tcp !== null) {
+      for (const reset of this.resets) if (reset.process === ended) this.resets.delete(reset);
+      this.tcp.hangUp(ended.index);
+    }
     if (this.#system.reset === undefined || !ended.hasPower) return;
     for (const other of processes) {
       if (other === ended || other.status !== "up") continue;

@@ -79,7 +79,8 @@ export class Supervisor<T extends MachineTypes> implements Observer<T> {
   deploy(fault: DeploymentFault, targets: readonly ProcessId[], onDone: () => void): HealFault | null {
     const world = this.#world;
     const left = targets.map((id) => world.process(id));
-    const isStoppable = (process: ProcessView<T>) => process.status === "up" && this.#startOf(process).onEnd === null;
+    const isStoppable = (process: ProcessView<T>) =>
+      process.status === "up" && this.#startOf(process).onEnd === null && world.mayStop(process.id);
     if (!left.some(isStoppable)) return null;
     const isReady = (process: ProcessView<T>) =>
       process.status === "up" && (world.system.supervision?.isReady(process) ?? true);

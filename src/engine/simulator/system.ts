@@ -8,6 +8,7 @@ import type {
   RequestId,
 } from "../../../models/kernel/index.ts";
 import type { Picker } from "./choices.ts";
+import type { FailureRules } from "./failures.ts";
 import type { Secrets } from "./secrets.ts";
 import type { Storage } from "./storage.ts";
 
@@ -36,6 +37,10 @@ export interface System<T extends MachineTypes> {
    * connections, which models datagrams, or senders that reconnect by themselves.
    */
   connected?(from: ProcessId, to: ProcessId): boolean;
+  /** Whether all processes are {@link connected}, and get the message `connectionReset` whenever messages are lost. */
+  readonly isTcp?: boolean;
+  /** The rules of the option `failures` of `simulate`. They take the place of {@link survives}. */
+  readonly failures?: FailureRules | undefined;
   /**
    * Whether two {@link connected} processes retransmit, as TCP does: lost messages arrive later, and those sent during
    * a partition arrive after it. Defaults to false, so processes must retry by themselves.

@@ -3,6 +3,7 @@ import { type Agenda, TimedAgenda } from "./agenda.ts";
 import type { RuleCoverage } from "./coverage.ts";
 import { ObserverDispatch } from "./dispatch.ts";
 import { type EffectCutter, Executor } from "./executor.ts";
+import { failuresOf } from "./failures.ts";
 import type { FaultPoints } from "./fault-points.ts";
 import type { RollingHash } from "./hash.ts";
 import type { Link, Network } from "./network.ts";
@@ -50,6 +51,7 @@ export class World<T extends MachineTypes> {
     this.points = this.#executor.points;
     this.hash = this.#executor.hash;
     this.network = this.#executor.network;
+    if (system.isTcp === true) this.network.useTcp(this.processes);
     system.pickWith?.((id, count) => {
       const drawn = this.process(id).drawPick(count);
       return this.#agenda.pick?.(count, drawn) ?? drawn;
@@ -66,6 +68,7 @@ export class World<T extends MachineTypes> {
   copy(trace?: TraceSink): World<T> {
     const agenda = this.#agenda;
     if (!(agenda instanceof TimedAgenda)) throw new Error("only a world whose events happen in time can be copied");
+    if (this.network.tcp !== null) throw new Error("a world with TCP connections cannot be copied");
     if (this.points.any) throw new Error("a world cannot be copied while faults wait for a point in it");
     const own = new TimedAgenda<WorldEvent<T>>();
     const { trace: _trace, ...options } = this.#options;
@@ -218,6 +221,7 @@ export class World<T extends MachineTypes> {
   /** Starts a process from its disk. Does nothing if the process is up or permanently lost. */
   boot(id: ProcessId): void {
     const process = this.process(id);
+    this.enforceCrashStop(process);
     if (process.status !== "down") return;
     process.status = "up";
     for (const other of this.processes) if (other.host === process.host) other.hasPower = true;
@@ -303,8 +307,19 @@ export class World<T extends MachineTypes> {
     return true;
   }
 
+  /** Whether the failure assumptions let a fault stop this process now. */
+  mayStop(id: ProcessId): boolean {
+    return this.system.failures?.mayStop(id, failuresOf(this.processes)) ?? true;
+  }
+
+  /** Abandons a process that has stopped, if the failure assumptions say that it never restarts. */
+  enforceCrashStop({ id, status, incarnation }: Process<T>): void {
+    if (status === "down" && incarnation > 0 && this.system.failures?.restarts(id) === false) this.abandon(id);
+  }
+
   /** Whether the system must survive the loss of this process in addition to those already lost. */
   mayLose(id: ProcessId): boolean {
+    if (this.system.failures !== undefined) return this.system.failures.mayLose(id, failuresOf(this.processes));
     return this.system.survives(new Set([...this.#lost, id]), this.processes);
   }
 

@@ -3,18 +3,18 @@ import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
 import { EVENT, type Process } from "../simulator/process.ts";
 import { randomInt, randomUniform, type StreamKey } from "../simulator/random.ts";
 import type { Choice, Crash, CrashInStep, Pending, ScriptedAgenda } from "../simulator/script/agenda.ts";
-import { nameOf } from "../simulator/script/player.ts";
+import { nameOf, resetOf } from "../simulator/script/player.ts";
 import type { World } from "../simulator/world.ts";
 import { shapeOf } from "./shapes.ts";
 
 /** A choice in a form that refers to no world, and is much cheaper to make and to repeat than an event of a script. */
 export interface Move {
-  readonly kind: "deliver" | "timer" | "operation" | "restart" | "stop" | "wait" | "lose";
+  readonly kind: "deliver" | "timer" | "operation" | "restart" | "stop" | "wait" | "lose" | "reset";
   /** The index of the process that takes the step, or -1. */
   readonly process: number;
   /** For a message: the index of its sender. */
   readonly sender: number;
-  /** The number of a message on its link, the name of a timer, the index of an operation, or a duration. */
+  /** The number of a message on its link, the name of a timer, the index of an operation or a peer, or a duration. */
   readonly which: number | string;
   /** For a message: the number of moves before it was sent. */
   readonly sentAfter: number;
@@ -71,6 +71,8 @@ export function moveOf<T extends MachineTypes>(choice: Choice<T>, agenda: Script
     case "restart":
     case "stop":
       return otherMove(choice.kind, choice.process, 0, choice.crash);
+    case "reset":
+      return otherMove(choice.kind, choice.process, choice.peer.index, null);
     case "wait":
       return otherMove(choice.kind, null, choice.durationUs, null);
     case "lose":
@@ -128,6 +130,8 @@ export function choiceOf<T extends MachineTypes>(
       return process!.status === "down" ? { kind, process: process!, crash } : null;
     case "stop":
       return process!.status === "up" ? { kind, process: process!, crash: crash! } : null;
+    case "reset":
+      return resetOf(process!, world.processes[which as number]!, world);
     case "wait":
       return { kind, durationUs: which as number };
     case "lose":
@@ -195,7 +199,7 @@ function causalPast(moves: readonly Move[], count: number, processes: readonly n
   const past: Move[] = [];
   for (let i = count - 1; i >= 0; i--) {
     const move = moves[i]!;
-    if (move.process >= 0 && i >= (needed[move.process] ?? 0)) continue;
+    if (move.process >= 0 && move.kind !== "reset" && i >= (needed[move.process] ?? 0)) continue;
     past.push(move);
     if (move.sender >= 0) needed[move.sender] = Math.max(needed[move.sender] ?? 0, move.sentAfter);
   }

@@ -1,7 +1,15 @@
 import type { MachineTypes, Micros, ProcessId } from "../../../models/kernel/index.ts";
 import type { Process, Timer } from "../simulator/process.ts";
 import { randomBits, randomInt, randomUniform, type StreamKey } from "../simulator/random.ts";
-import type { Choice, Crash, CrashInStep, Director, Pending, ScriptedAgenda } from "../simulator/script/agenda.ts";
+import {
+  type Choice,
+  type Crash,
+  type CrashInStep,
+  type Director,
+  type Pending,
+  type ScriptedAgenda,
+  withinAssumptions,
+} from "../simulator/script/agenda.ts";
 import { nameOf, targetOf } from "../simulator/script/player.ts";
 import type { World } from "../simulator/world.ts";
 import { choiceOf, type Move, moveOf, type Prefix, shapeOfMessage } from "./prefix.ts";
@@ -110,7 +118,11 @@ export class Walker<T extends MachineTypes> implements Director<T> {
     if (choice === null) {
       this.#isRepeating = false;
       if (this.#eventsMax === 0) this.#begin(agenda, world);
-      if (this.#left > 0 && world.events < this.#eventsMax) choice = this.#choose(agenda, world);
+      if (this.#left > 0 && world.events < this.#eventsMax) {
+        const drawn = this.#choose(agenda, world);
+        choice = withinAssumptions(drawn, world);
+        if (choice !== drawn) this.#crashesLeft++;
+      }
     }
     if (choice !== null) {
       const move = moveOf(choice, agenda, world);
@@ -130,7 +142,7 @@ export class Walker<T extends MachineTypes> implements Director<T> {
     while (this.#repeated < moves.length) {
       const isExact = this.#repeated < changedAt;
       this.#isRepeating = isExact && this.#repeated + 1 < moves.length;
-      const choice = choiceOf(moves[this.#repeated++]!, isExact, agenda, world);
+      const choice = withinAssumptions(choiceOf(moves[this.#repeated++]!, isExact, agenda, world), world);
       if (choice === null || this.#isTooLate(choice, agenda)) continue;
       return choice.kind === "operation"
         ? { ...choice, index: this.workload.push(workload[choice.index]!) - 1 }
@@ -231,12 +243,14 @@ export class Walker<T extends MachineTypes> implements Director<T> {
       }
       case "late":
       case "duplicate": {
+        // TCP has no duplicates, so resets take their place.
+        if (kind === "duplicate" && agenda.allowed.reset !== undefined) return this.#reset(near, world);
         const message = this.#pickByShape(kind === "late" ? agenda.messages : agenda.repeatable, near);
         return message && this.#take(message, agenda);
       }
       case "crash": {
         const process = near ?? this.#pick(world.processes)!;
-        const crash = process.status === "up" ? this.#crash(agenda) : null;
+        const crash = process.status === "up" && world.mayStop(process.id) ? this.#crash(agenda) : null;
         if (crash !== null) this.#last = process;
         return crash && { kind: "stop", process, crash };
       }
@@ -251,6 +265,12 @@ export class Walker<T extends MachineTypes> implements Director<T> {
         return agenda.now + durationUs > this.#untilUs ? null : { kind, durationUs };
       }
     }
+  }
+
+  #reset(near: Process<T> | null, { processes, network }: World<T>): Choice<T> | null {
+    const process = near ?? this.#pick(processes)!;
+    const peer = this.#pick(network.tcp!.peersOf(process.index));
+    return peer === undefined ? null : { kind: "reset", process, peer: processes[peer]! };
   }
 
   #beforeInput(agenda: ScriptedAgenda<T>): void {

@@ -7,7 +7,8 @@ import { always, type ConditionArguments, eventually } from "../../../api/proper
 import { remembering } from "../../../api/temporal.ts";
 import type { Property } from "../../checkers/property.ts";
 import { runScenario } from "../../harness/run.ts";
-import type { Operation } from "../../harness/scenario.ts";
+import type { Operation, Scenario } from "../../harness/scenario.ts";
+import { linesOf, type ScriptedScenario, withLines } from "../../harness/shrink-script.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { walksOf, withScript } from "../../searches/walks.ts";
 import { explore } from "../explore.ts";
@@ -56,6 +57,20 @@ export const timedCases = fc
   .tuple(cases, fc.noBias(fc.constantFrom<[number, number]>([10, 10], [25, 25], [5, 30], [40, 60])))
   .map(([one, other]): Case => ({ ...one, durations: [[20, 20], other] }));
 
+const ASSUMPTIONS = [[], [{ of: ["p0"], atMost: 0 }], [{ forever: 1 }], [{ restarts: false }]];
+
+/** Cases with failure assumptions, most of them over TCP. */
+export const assumingCases = fc
+  .tuple(cases, fc.noBias(fc.constantFrom(...ASSUMPTIONS)), fc.noBias(fc.nat(3)))
+  .map(
+    ([one, failures, draw]): Case => ({
+      ...one,
+      failures,
+      faults: [...one.faults, "kill"],
+      connected: draw > 0 && "tcp",
+    }),
+  );
+
 /** Returns a view without the names of its processes. */
 function anonymous(view: string): string {
   const [phases = "", ...calls] = view.split(" ");
@@ -85,6 +100,7 @@ function suiteWith(one: Case, property: Property<MachineTypes>): AnySuite {
     request: () => "request",
     faults: one.faults,
     connected: one.connected,
+    failures: one.failures ?? [],
     properties: [property],
     ...(one.broadcasts && { symmetric: [ids] }),
   });
@@ -219,6 +235,15 @@ export function agreesWithMemory(given: Case, _draw: number, count: Count): void
   count("equal");
 }
 
+function beforeSecondFailure(scenario: ScriptedScenario): Scenario {
+  let failures = 0;
+  const lines = linesOf(scenario).filter(({ event }) => {
+    if ("interruptedBy" in event || ["crash", "kill", "reset"].includes(event.kind)) failures++;
+    return failures < 2;
+  });
+  return withLines({ ...scenario, schedule: { ...scenario.schedule, endsRun: true } }, lines, []);
+}
+
 /** Checks that `verify` finds or doubts each view that a walk reaches within the bounds, and counts its verdicts. */
 export function agreesWithWalks(given: Case, draw: number, count: Count): void {
   const bounds = { requests: 1, timers: 3, crashes: 1, duplicates: "unlimited", messages: "unlimited" } as const;
@@ -252,8 +277,14 @@ export function agreesWithWalks(given: Case, draw: number, count: Count): void {
   };
   const suite = suiteWith(one, withinBounds);
   const base = baseOf(suite);
-  for (const walk of walksOf(suite, { ...base, seed: draw, phases: { ...base.phases, settleMs: 0 } }, 600, 8))
+  const shortened: Scenario[] = [];
+  for (const walk of walksOf(suite, { ...base, seed: draw, phases: { ...base.phases, settleMs: 0 } }, 600, 8)) {
     ok(walk.result.verdict.kind === "holds");
+    if (one.connected === "tcp") shortened.push(beforeSecondFailure(walk.scenario() as ScriptedScenario));
+  }
+  // A monitor cannot count broken connections, so such walks are repeated up to the bound.
+  if (one.connected === "tcp") walked.clear();
+  for (const scenario of shortened) runScenario(suite, scenario);
   deepStrictEqual(
     [...walked].filter((view) => !views.has(view)),
     [],

@@ -1,6 +1,8 @@
 /** Small machines that are driven by generated tables. */
+
 import fc from "fast-check";
 import type { Effect, Machine, MachineTypes } from "../../../../models/kernel/index.ts";
+import type { FailureAssumption } from "../../simulator/failures.ts";
 import type { Fault } from "../../simulator/faults.ts";
 import type { Bounds } from "../types.ts";
 
@@ -20,7 +22,8 @@ export interface Case {
   /** For each process, its rules by input and phase. A missing rule ignores the input. */
   readonly tables: readonly (readonly (Rule | null)[])[];
   readonly faults: readonly Fault["kind"][];
-  readonly connected: boolean;
+  readonly connected: boolean | "tcp";
+  readonly failures?: readonly FailureAssumption[];
   readonly bounds: Bounds;
   /** For each timer, its shortest and longest duration in milliseconds. */
   readonly durations: readonly (readonly [number, number])[];
@@ -46,7 +49,8 @@ export const idsOf = ({ tables }: Case) => tables.map((_, index) => `p${index}`)
 export function machineOf(one: Case): Machine<MachineTypes> {
   const ids = idsOf(one);
   const apply = (before: TableState, input: string) => {
-    const rule = one.tables[before.index]![INPUTS.indexOf(input) * PHASES + before.phase];
+    const rule =
+      one.tables[before.index]![INPUTS.indexOf(input.replace("connectionReset", "message 0")) * PHASES + before.phase];
     const state = { ...before, phase: rule?.phase ?? before.phase };
     const effects: Effect<MachineTypes>[] = [];
     for (const action of rule?.actions ?? []) {

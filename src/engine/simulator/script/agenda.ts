@@ -77,6 +77,7 @@ export type Choice<T extends MachineTypes> =
     }
   | { readonly kind: "restart"; readonly process: Process<T>; readonly crash: CrashInStep | null }
   | { readonly kind: "stop"; readonly process: Process<T>; readonly crash: Crash }
+  | { readonly kind: "reset"; readonly process: Process<T>; readonly peer: Process<T> }
   | { readonly kind: "lose"; readonly messages: readonly Pending<T>[] }
   | { readonly kind: "wait"; readonly durationUs: Micros };
 
@@ -86,6 +87,15 @@ export interface Director<T extends MachineTypes> {
   next(agenda: ScriptedAgenda<T>, world: World<T>): Choice<T> | null;
   /** Decides a machine's choice among `count` values, in the last event or else in the first starts of the processes. */
   pick?(count: number, drawn: number): number;
+}
+
+/** Returns a choice without a crash that the failure assumptions forbid now, or null if nothing is left of it. */
+export function withinAssumptions<T extends MachineTypes>(choice: Choice<T> | null, world: World<T>): Choice<T> | null {
+  if (world.system.failures === undefined || choice === null || !("crash" in choice) || choice.crash === null)
+    return choice;
+  const process = choice.kind === "take" ? choice.pending.event.process : choice.process;
+  if (process === null || world.mayStop(process.id)) return choice;
+  return choice.kind === "stop" ? null : { ...choice, crash: null };
 }
 
 const NOTHING_ALLOWED = allowedBy([]);
@@ -112,6 +122,7 @@ export class ScriptedAgenda<T extends MachineTypes> implements Agenda<WorldEvent
   readonly #used = new Set<Fault["kind"]>();
   /** The latest message on each link, by lane. */
   readonly #sent: Pending<T>[] = [];
+  readonly #kinds: readonly Fault["kind"][];
   #choices = 0;
   #world!: World<T>;
   #perform!: (index: number) => void;
@@ -128,6 +139,7 @@ export class ScriptedAgenda<T extends MachineTypes> implements Agenda<WorldEvent
 
   constructor(kinds: readonly Fault["kind"][], director: Director<T>) {
     this.allowed = allowedBy(kinds);
+    this.#kinds = kinds;
     this.#director = director;
   }
 
@@ -135,6 +147,7 @@ export class ScriptedAgenda<T extends MachineTypes> implements Agenda<WorldEvent
   attach(world: World<T>, perform: (index: number) => void): void {
     this.#world = world;
     this.#perform = perform;
+    if (world.system.isTcp === true) this.allowed = allowedBy(this.#kinds, true);
     // A step is one event of a script, so its syncs take no time. A crash can still interrupt them.
     for (const { disk } of world.processes) disk.isInstant = true;
   }
@@ -276,7 +289,8 @@ export class ScriptedAgenda<T extends MachineTypes> implements Agenda<WorldEvent
         for (const message of choice.messages) this.#lose(message);
         continue;
       }
-      this.#chosenCrash = choice.kind === "stop" || choice.kind === "wait" ? null : choice.crash;
+      this.#chosenCrash =
+        choice.kind === "stop" || choice.kind === "wait" || choice.kind === "reset" ? null : choice.crash;
       this.#chosen = this.#pendingOf(choice);
       return this.#chosen;
     }
@@ -285,6 +299,7 @@ export class ScriptedAgenda<T extends MachineTypes> implements Agenda<WorldEvent
   #pendingOf(choice: Exclude<Choice<T>, { readonly kind: "lose" }>): Pending<T> {
     switch (choice.kind) {
       case "take":
+        if (this.#world.network.resets.has(choice.pending.event)) this.#loseBefore(choice.pending);
         return choice.pending.status === "taken" ? this.#duplicate(choice.pending) : choice.pending;
       case "operation":
         return this.#action(GAP_US, choice.process, () => this.#perform(choice.index));
@@ -292,6 +307,8 @@ export class ScriptedAgenda<T extends MachineTypes> implements Agenda<WorldEvent
         return this.#action(GAP_US, choice.process, () => this.#world.boot(choice.process.id));
       case "stop":
         return this.#action(GAP_US, null, () => this.#stop(choice.process, choice.crash, ""));
+      case "reset":
+        return this.#action(GAP_US, null, () => this.#reset(choice.process, choice.peer));
       case "wait":
         return this.#action(choice.durationUs, null, () => {});
     }
@@ -393,6 +410,7 @@ export class ScriptedAgenda<T extends MachineTypes> implements Agenda<WorldEvent
     let victim: Process<T> | null = null;
     let when = "";
     this.#world.cutNextStep((process, effects) => {
+      if (!this.#world.mayStop(process.id)) return effects;
       const done = Math.min(effects.length, crash.effectsDone(effects.length));
       victim = process;
       const next = effects[done];
@@ -406,7 +424,7 @@ export class ScriptedAgenda<T extends MachineTypes> implements Agenda<WorldEvent
   }
 
   #stop(process: Process<T>, { kind, keep }: Crash, when: string): void {
-    if (process.status !== "up") return;
+    if (process.status !== "up" || !this.#world.mayStop(process.id)) return;
     const world = this.#world;
     const { id } = process;
     const pieces = process.disk.unsyncedPieces;
@@ -418,7 +436,25 @@ export class ScriptedAgenda<T extends MachineTypes> implements Agenda<WorldEvent
       process.disk.keepPieces(keep);
       world.losePower(process.id, false);
     }
+    world.enforceCrashStop(process);
     for (const message of this.messages.filter(isForEndedProcess)) this.#discard(message, "removed");
+  }
+
+  #reset(process: Process<T>, peer: Process<T>): void {
+    this.#report("reset", () => `the connection between ${process.id} and ${peer.id} breaks`);
+    this.#world.network.tcp!.reset(process.index, peer.index);
+  }
+
+  /** Loses the messages of a broken connection that are still in flight when its reset arrives. */
+  #loseBefore(reset: Pending<T>): void {
+    const earlier = this.messages.filter(
+      ({ event, number }) => event.lane === reset.event.lane && number < reset.number,
+    );
+    const previous = earlier.findLastIndex(({ event }) => this.#world.network.resets.has(event));
+    for (const message of earlier.slice(previous + 1)) {
+      this.#discard(message, "removed");
+      this.#world.tell(() => `${this.#describe(message)} is lost with its connection`, FAULT_LINE);
+    }
   }
 
   #lose(message: Pending<T>): void {

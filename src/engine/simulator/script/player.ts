@@ -3,7 +3,14 @@ import { canonicalJson } from "../../../../models/kernel/equality.ts";
 import type { MachineTypes } from "../../../../models/kernel/index.ts";
 import type { Process, Timer } from "../process.ts";
 import type { World } from "../world.ts";
-import type { Choice, CrashInStep, Director, Pending, ScriptedAgenda } from "./agenda.ts";
+import {
+  type Choice,
+  type CrashInStep,
+  type Director,
+  type Pending,
+  type ScriptedAgenda,
+  withinAssumptions,
+} from "./agenda.ts";
 import type { Interruption, ScriptEvent } from "./schema.ts";
 
 /** Chooses the events that a script lists, and skips those that are impossible or not allowed. */
@@ -41,7 +48,9 @@ export class ScriptPlayer<T extends MachineTypes> implements Director<T> {
     const events = this.#events;
     for (const end = this.#isLoop ? this.#at + events.length : events.length; this.#at < end; ) {
       const event = events[this.#at++ % events.length]!;
-      const choice = this.#choiceOf(event, agenda, world);
+      const listed = this.#choiceOf(event, agenda, world);
+      const choice = withinAssumptions(listed, world);
+      if (choice !== listed) this.#hasSkipped = true;
       this.#picks = picksOf(event);
       if (choice !== null && (!this.#isLoop || choice.kind === "take")) return choice;
       this.#hasSkipped = true;
@@ -81,12 +90,25 @@ export class ScriptPlayer<T extends MachineTypes> implements Director<T> {
         const one = findMessage(event, all, [], world);
         return one === undefined ? null : { kind: "lose", messages: [one] };
       }
+      case "reset": {
+        const peer = world.processes.find(({ id }) => id === event.peer);
+        return allowed.reset && process && peer ? resetOf(process, peer, world) : null;
+      }
       case "wait":
         return { kind: "wait", durationUs: Math.round(event.ms * 1000) };
       case "start":
         return null;
     }
   }
+}
+
+/** Returns the choice that breaks the connection of two processes, or null if they have none. */
+export function resetOf<T extends MachineTypes>(
+  process: Process<T>,
+  peer: Process<T>,
+  world: World<T>,
+): Choice<T> | null {
+  return world.network.tcp!.isOpen(process.index, peer.index) ? { kind: "reset", process, peer } : null;
 }
 
 function picksOf(event: ScriptEvent): number[] {

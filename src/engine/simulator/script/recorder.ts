@@ -61,6 +61,8 @@ function eventsOf<T extends MachineTypes>(choice: Choice<T>, agenda: ScriptedAge
         const left = agenda.messages.filter((other) => !lost.has(other));
         return { kind: "lose", ...messageFields(one, left) };
       });
+    case "reset":
+      return [{ kind: "reset", process: choice.process.id, peer: choice.peer.id }];
     case "wait":
       return [{ kind: "wait", ms: choice.durationUs / 1000 }];
   }

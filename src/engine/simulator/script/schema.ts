@@ -70,6 +70,11 @@ const ScriptEventSchema = Schema.Union([
     message: optional(Schema.Json, MESSAGE),
     ...nthField,
   }),
+  event("reset", 'The connection between two processes breaks, in a simulation with `connected: "tcp"`.', {
+    ...processField,
+    peer: described(Schema.String, "The id of the process at the other end."),
+    ...choosesField,
+  }),
   event("wait", "Time passes.", { ms: described(Milliseconds, "How long, in milliseconds."), ...choosesField }),
   event("start", "As the first event: the choices that the processes make when they first start.", choosesField),
 ]);
@@ -93,6 +98,8 @@ export const ScriptSchema = described(
 );
 
 export type Script = typeof ScriptSchema.Type;
+/** A script as a search makes it, with the processes that stay down after it. */
+export type FoundScript = Omit<Script, "kind"> & { readonly stayDown?: readonly string[] | undefined };
 export type ScriptEvent = typeof ScriptEventSchema.Type;
 export type Interruption = NonNullable<Extract<ScriptEvent, { readonly kind: "timer" }>["interruptedBy"]>;
 
@@ -107,21 +114,25 @@ const ALLOWED_BY = {
   kill: ["kill"],
 } as const satisfies Record<string, readonly Fault["kind"][]>;
 
-export type Disturbance = keyof typeof ALLOWED_BY;
+/** `reset` breaks a TCP connection. */
+export type Disturbance = keyof typeof ALLOWED_BY | "reset";
 
 /** For each disturbance, the kind of fault that allows it, or undefined if it is not allowed. */
 export type Allowed = Readonly<Record<Disturbance, Fault["kind"] | undefined>>;
 
 export function kindsAllowing(disturbance: Disturbance): readonly Fault["kind"][] {
-  return ALLOWED_BY[disturbance];
+  return disturbance === "reset" ? ["reset", ...ALLOWED_BY.loss] : ALLOWED_BY[disturbance];
 }
 
-export function allowedBy(kinds: readonly Fault["kind"][]): Allowed {
-  const first = (name: Disturbance) => ALLOWED_BY[name].find((kind) => kinds.includes(kind));
+/** Over TCP, a fault that would lose a message delays it or breaks its connection. */
+export function allowedBy(kinds: readonly Fault["kind"][], isTcp = false): Allowed {
+  const first = (name: Disturbance) => kindsAllowing(name).find((kind) => kinds.includes(kind));
+  const reset = isTcp ? first("reset") : undefined;
   return {
-    loss: first("loss"),
-    delay: first("delay"),
-    disorder: first("disorder"),
+    reset,
+    loss: isTcp ? undefined : first("loss"),
+    delay: first("delay") ?? reset,
+    disorder: isTcp ? undefined : first("disorder"),
     pause: first("pause"),
     crash: first("crash"),
     kill: first("kill"),
