@@ -10,6 +10,7 @@ import { runSearch } from "../../src/engine/searches/exhaustive-search.ts";
 import { walksOf } from "../../src/engine/searches/walks.ts";
 import { FAULT_KINDS } from "../../src/engine/simulator/faults.ts";
 import { always, simulate } from "../../src/index.ts";
+import { waitsForAll } from "../fixtures/protocol-cases/waits-for-all.mjs";
 import { sampleSuite } from "../sample-coverage.ts";
 import { scripted } from "../scripts.ts";
 import { every, type Handlers, MS, systemOf } from "./machine.ts";
@@ -121,6 +122,13 @@ test.each([
   expect(search(suite, { crashes: 3 }).verdict).toBe(verdict);
   const phases = { chaosMs: 0, stayDown: ["a", "b", "c"] };
   expect(runScenario(suite, scripted(suite, { events: [] }, { phases })).verdict.kind).toBe(kind);
+});
+
+test("a write that waits for all replicas is violated, and one that waits for a majority is verified", () => {
+  const verdicts = [waitsForAll(), waitsForAll({ fixed: true })].map(
+    (one) => search(suiteOf(one), one.bounds as never).verdict,
+  );
+  expect(verdicts).toEqual(["the-write-completes", "verified"]);
 });
 
 test("a scenario cannot break the assumptions", () => {

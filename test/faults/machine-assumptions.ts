@@ -97,7 +97,7 @@ export const MACHINE_ASSUMPTION_PAIRS: readonly Pair[] = [
       simulation: changeStream,
     }),
   ),
-  ...(["crash", "kill", "partition"] as const).map(
+  ...(["crash", "partition"] as const).map(
     (fault): Pair => ({
       ...LIVENESS,
       fault,

@@ -142,8 +142,10 @@ export class Story {
       const { what } = entry;
       const isRepeated = what.kind === "words" && what.notice?.kind === "exit" && what.notice.isByFault;
       const shown = isRepeated ? lines.slice(1) : lines;
-      this.#scripted.push(...shown.filter(({ weight, event }) => weight > WEIGHT.plumbing && event > 0));
-      if (noticeKindOf(entry.what) === "heal") this.#beforeHeal = this.#scripted.length;
+      // After an empty script, a process stays down before the first event.
+      const isLoss = noticeKindOf(what) === "permanentLoss";
+      this.#scripted.push(...shown.filter(({ weight, event }) => weight > WEIGHT.plumbing && (event > 0 || isLoss)));
+      if (noticeKindOf(what) === "heal" || (isLoss && entry.event === 0)) this.#beforeHeal = this.#scripted.length;
     }
     this.#faults.take(entry, lines);
     this.#citations.take(entry, lines);

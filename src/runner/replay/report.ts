@@ -317,8 +317,12 @@ function compare(
 }
 
 /** The number of faults and operations. */
-export function countActions({ faults, workload, schedule }: Scenario): number {
+export function countActions({ faults, workload, schedule, phases }: Scenario): number {
   const isFault = (event: ScriptEvent) =>
-    "interruptedBy" in event || "duplicate" in event || /crash|kill|lose/.test(event.kind);
-  return faults.length + workload.length + (schedule.kind === "script" ? schedule.events.filter(isFault).length : 0);
+    "interruptedBy" in event || "duplicate" in event || /crash|kill|lose|reset/.test(event.kind);
+  return (
+    faults.length +
+    workload.length +
+    (schedule.kind === "script" ? schedule.events.filter(isFault).length + phases.stayDown.length : 0)
+  );
 }
