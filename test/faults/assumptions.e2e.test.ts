@@ -19,7 +19,7 @@ import { changeStream, quorumWrite, slowJob } from "./machine-assumptions.ts";
 const shard = { index: 0, of: 1 };
 const suiteOf = (options: object): AnySuite => simulate("test", options as never);
 const generated = (suite: AnySuite, run: number) =>
-  scenarioOf(suite, { suite: suite.name, profile: suite.profiles["long"]!, seed: 1, runs: 1000, shard }, run);
+  scenarioOf(suite, { profile: suite.profiles["long"]!, seed: 1 }, run);
 
 /** Each function returns the verdicts of one kind of search. */
 const SEARCHES = {
