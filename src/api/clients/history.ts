@@ -84,7 +84,7 @@ export class Ledger<T extends MachineTypes> {
   /** @param processes all processes of the run; {@link historyOf} finds the ledger through any of them */
   constructor(processes: readonly object[], now: () => Micros) {
     this.#now = now;
-    for (const process of processes) ledgers.set(process, this);
+    for (const process of processes) (process as WithLedger)[LEDGER] = this;
   }
 
   startCall({ id, client, host, request }: Omit<Started<ClientCall<T>>, "answer" | "error">): ClientCall<T> {
@@ -133,7 +133,9 @@ export class Ledger<T extends MachineTypes> {
   }
 }
 
-const ledgers = new WeakMap<object, unknown>();
+/** The key of a process's ledger. A WeakMap would keep each finished run alive until the next full collection. */
+const LEDGER = Symbol("ledger");
+type WithLedger = { [LEDGER]?: unknown };
 
 /** Makes the monitors of these processes get their history from `read`, at the moment at which they look into it. */
 export function provideHistory<T extends MachineTypes>(
@@ -146,7 +148,7 @@ export function provideHistory<T extends MachineTypes>(
     },
     operations: [],
   };
-  for (const process of processes) ledgers.set(process, { history, listeners: [] });
+  for (const process of processes) (process as WithLedger)[LEDGER] = { history, listeners: [] };
 }
 
 /** The part of a monitor's context that is needed to find the history of its run. */
@@ -156,7 +158,7 @@ export interface HistoryContext<T extends MachineTypes> extends Pick<MonitorCont
 }
 
 function ledgerOf<T extends MachineTypes>({ processes: [first] }: HistoryContext<T>): Ledger<T> | undefined {
-  return first && (ledgers.get(first) as Ledger<T> | undefined);
+  return first && ((first as WithLedger)[LEDGER] as Ledger<T> | undefined);
 }
 
 /**

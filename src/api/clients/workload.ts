@@ -86,10 +86,12 @@ export function machineWorkload<T extends MachineTypes>(
   };
 }
 
+const TRACKER = Symbol("tracker");
+
 /** Returns a suite's `clients`, which keep the history, and a function that sends the request of an operation. */
 export function trackedRequests<T extends MachineTypes>() {
-  const trackers = new WeakMap<World<T>, CallTracker<T>>();
-  const trackerOf = (world: World<T>) => trackers.get(world) ?? trackers.set(world, new CallTracker(world)).get(world)!;
+  // A WeakMap would keep each finished run alive until the next full collection.
+  const trackerOf = (world: World<T> & { [TRACKER]?: CallTracker<T> }) => (world[TRACKER] ??= new CallTracker(world));
   return {
     clients: (world: World<T>) => Object.assign(trackerOf(world), { isBusy: () => false, tally: () => undefined }),
     send(world: World<T>, index: number, to: ProcessId, request: RequestOf<T>): void {
