@@ -179,7 +179,9 @@ export class ScriptedAgenda<T extends MachineTypes> implements Agenda<WorldEvent
   }
 
   pick(count: number, drawn: number): number {
-    return this.#byTime === null ? (this.#director.pick?.(count, drawn) ?? drawn) : drawn;
+    // An event that a deadline forces before the chosen one must not use up the values that are meant for that one.
+    const isDirected = this.#byTime === null && this.#chosen === null;
+    return isDirected ? (this.#director.pick?.(count, drawn) ?? drawn) : drawn;
   }
 
   remove(event: WorldEvent<T>): void {

@@ -89,7 +89,7 @@ export class ScriptPlayer<T extends MachineTypes> implements Director<T> {
   }
 }
 
-function picksOf(event: ScriptEvent): number[] {
+export function picksOf(event: ScriptEvent): number[] {
   return "chooses" in event ? [...event.chooses] : [];
 }
 

@@ -2,7 +2,7 @@ import type { MachineTypes } from "../../../../models/kernel/index.ts";
 import { EVENT } from "../process.ts";
 import type { World } from "../world.ts";
 import type { Choice, Crash, CrashInStep, Director, Pending, ScriptedAgenda } from "./agenda.ts";
-import { dataOf, equalMessages, nameOf } from "./player.ts";
+import { dataOf, equalMessages, nameOf, picksOf } from "./player.ts";
 import type { ScriptEvent } from "./schema.ts";
 
 /** Passes on the choices of another director, and writes them down as the events of a script. */
@@ -27,7 +27,7 @@ export class ScriptRecorder<T extends MachineTypes> implements Director<T> {
     const index = this.#director.pick?.(count, drawn) ?? drawn;
     if (this.#recorded.length === 0) this.#recorded.push({ event: { kind: "start" }, crash: null });
     const last = this.#recorded.at(-1)!;
-    if (last.event.kind !== "lose") last.event = { ...last.event, chooses: [...(last.event.chooses ?? []), index] };
+    last.event = { ...last.event, chooses: [...picksOf(last.event), index] } as ScriptEvent;
     return index;
   }
 

@@ -63,14 +63,14 @@ const ScriptEventSchema = Schema.Union([
     ...interruption,
   }),
   event("restart", "A process that is down starts again.", { ...processField, ...interruption }),
-  described(Schema.Struct({ ...crashFields, ...processField, ...choosesField }), "A process stops between two steps."),
+  described(Schema.Struct({ ...crashFields, ...processField }), "A process stops between two steps."),
   event("lose", "Messages in flight are lost: one, or without further fields all of them.", {
     from: optional(Schema.String, SENDER),
     to: optional(Schema.String, RECEIVER),
     message: optional(Schema.Json, MESSAGE),
     ...nthField,
   }),
-  event("wait", "Time passes.", { ms: described(Milliseconds, "How long, in milliseconds."), ...choosesField }),
+  event("wait", "Time passes.", { ms: described(Milliseconds, "How long, in milliseconds.") }),
   event("start", "As the first event: the choices that the processes make when they first start.", choosesField),
 ]);
 
