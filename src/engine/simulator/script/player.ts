@@ -111,7 +111,7 @@ export function resetOf<T extends MachineTypes>(
   return world.network.tcp!.isOpen(process.index, peer.index) ? { kind: "reset", process, peer } : null;
 }
 
-function picksOf(event: ScriptEvent): number[] {
+export function picksOf(event: ScriptEvent): number[] {
   return "chooses" in event ? [...event.chooses] : [];
 }
 

@@ -63,7 +63,7 @@ const ScriptEventSchema = Schema.Union([
     ...interruption,
   }),
   event("restart", "A process that is down starts again.", { ...processField, ...interruption }),
-  described(Schema.Struct({ ...crashFields, ...processField, ...choosesField }), "A process stops between two steps."),
+  described(Schema.Struct({ ...crashFields, ...processField }), "A process stops between two steps."),
   event("lose", "Messages in flight are lost: one, or without further fields all of them.", {
     from: optional(Schema.String, SENDER),
     to: optional(Schema.String, RECEIVER),
@@ -73,9 +73,8 @@ const ScriptEventSchema = Schema.Union([
   event("reset", 'The connection between two processes breaks, in a simulation with `connected: "tcp"`.', {
     ...processField,
     peer: described(Schema.String, "The id of the process at the other end."),
-    ...choosesField,
   }),
-  event("wait", "Time passes.", { ms: described(Milliseconds, "How long, in milliseconds."), ...choosesField }),
+  event("wait", "Time passes.", { ms: described(Milliseconds, "How long, in milliseconds.") }),
   event("start", "As the first event: the choices that the processes make when they first start.", choosesField),
 ]);
 
