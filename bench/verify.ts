@@ -1,4 +1,4 @@
-/** Two-phase commit with eight participants, checked by `verify` and by Stateright on one core. Needs Rust and Linux. */
+/** Two-phase commit with eight participants and Paxos with three clients, checked by `verify` and by Stateright on one core. Needs Rust and Linux. */
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -9,7 +9,8 @@ import type { Figure } from "./benchmarks.ts";
 import { median } from "./peers.ts";
 
 const STATERIGHT = "0.31.0";
-const [PARTICIPANTS, STATES] = [8, 1_745_408];
+const TWO_PHASE = { name: "verify", example: "2pc", count: 8, states: 1_745_408 };
+const PAXOS = { name: "verify Paxos", example: "paxos", count: 3, states: 1_194_428 };
 const ROUNDS = 5;
 
 /** The figures of one search in a process of its own. */
@@ -23,9 +24,10 @@ interface Searched {
 
 export function besideStateright(): readonly Omit<Figure, "ratio">[] {
   const root = cacheDirectory("bench");
-  const example = join(root, "bin", "2pc");
-  if (!existsSync(example)) {
-    const built = spawnSync("cargo", ["install", `stateright@${STATERIGHT}`, "--example", "2pc", "--root", root], {
+  const examples = [TWO_PHASE.example, PAXOS.example];
+  if (!examples.every((example) => existsSync(join(root, "bin", example)))) {
+    const targets = examples.flatMap((example) => ["--example", example]);
+    const built = spawnSync("cargo", ["install", `stateright@${STATERIGHT}`, ...targets, "--root", root], {
       encoding: "utf8",
     });
     if (built.status !== 0)
@@ -38,32 +40,33 @@ export function besideStateright(): readonly Omit<Figure, "ratio">[] {
         },
       ];
   }
-  const search = (count: number) => {
-    const program = fileURLToPath(new URL("./verify-search.mjs", import.meta.url));
-    return JSON.parse(onOneCore(process.execPath, program, `${count}`).output) as Searched;
-  };
-  const rounds = Array.from({ length: ROUNDS }, () => ({
-    ours: search(PARTICIPANTS),
-    theirs: onOneCore(example, "check", `${PARTICIPANTS}`),
-  }));
-  if (rounds.some(({ ours, theirs }) => ours.states !== STATES || !theirs.output.includes(`unique=${STATES}`)))
-    throw new Error("the numbers of states differ");
-  const [ours, theirs] = [
-    median(rounds.map((round) => round.ours.seconds)),
-    median(rounds.map((round) => round.theirs.seconds)),
-  ];
+  const [twoPhase, paxos] = [compare(TWO_PHASE, root), compare(PAXOS, root)];
   // The difference to a smaller search leaves out the memory of compiled code and of the young generation.
-  const smaller = search(PARTICIPANTS - 1);
-  const bytes = (median(rounds.map((round) => round.ours.bytes)) - smaller.bytes) / (STATES - smaller.states);
+  const smaller = search(TWO_PHASE.example, TWO_PHASE.count - 1);
+  const bytes = (twoPhase.bytes - smaller.bytes) / (TWO_PHASE.states - smaller.states);
   return [
-    {
-      name: "verify",
-      value: ours,
-      unit: "s",
-      note: `${(ours / theirs).toFixed(2)} times the ${theirs.toFixed(2)} s of Stateright ${STATERIGHT}`,
-    },
+    twoPhase.figure,
     { name: "verify memory", value: bytes, unit: "bytes a state", note: "growth of the peak resident memory" },
+    paxos.figure,
   ];
+}
+
+function search(example: string, count: number): Searched {
+  const program = fileURLToPath(new URL("./verify-search.mjs", import.meta.url));
+  return JSON.parse(onOneCore(process.execPath, program, `${count}`, example).output) as Searched;
+}
+
+function compare({ name, example, count, states }: typeof PAXOS, root: string) {
+  const rounds = Array.from({ length: ROUNDS }, () => ({
+    ours: search(example, count),
+    theirs: onOneCore(join(root, "bin", example), "check", `${count}`),
+  }));
+  if (rounds.some(({ ours, theirs }) => ours.states !== states || !theirs.output.includes(`unique=${states}`)))
+    throw new Error(`${example}: the numbers of states differ`);
+  const ours = median(rounds.map((round) => round.ours.seconds));
+  const theirs = median(rounds.map((round) => round.theirs.seconds));
+  const note = `${(ours / theirs).toFixed(2)} times the ${theirs.toFixed(2)} s of Stateright ${STATERIGHT}`;
+  return { figure: { name, value: ours, unit: "s", note }, bytes: median(rounds.map((round) => round.ours.bytes)) };
 }
 
 function onOneCore(program: string, ...args: readonly string[]): { readonly output: string; readonly seconds: number } {
