@@ -74,7 +74,7 @@ const COMMON_FIELDS = {
 
 /** The options of a simulation that runs as a test. */
 export interface TestOptions {
-  /** The number of generated runs [100; for a machine whose runs are short, up to 1,000]. */
+  /** The number of generated runs [100; for a machine whose runs are short, up to 1,000; 30 if they show nothing new]. */
   readonly runs?: number;
   /** The seed of the first run [1]. */
   readonly seed?: number;

@@ -13,6 +13,7 @@ import { runScenario } from "../engine/harness/run.ts";
 import type { AnySuite } from "../engine/harness/suite.ts";
 import { printable } from "../engine/narration/text.ts";
 import { NO_COLORS, renderText } from "../engine/reporters/text.ts";
+import { saturates } from "../engine/searches/saturation.ts";
 import { walkStepsPerRun, walksOfSuite } from "../engine/searches/walk-budget.ts";
 import type { Base } from "./base/base.ts";
 import { findingsForWorkers, type KnownFinding, loadFindings } from "./bugs/known-findings.ts";
@@ -37,8 +38,22 @@ const TEST_RUNS = 100;
 /** The budget of a test of a machine, in the steps of its runs and walks, and the most runs that this may give. */
 const [TEST_STEPS, TEST_RUNS_MAX] = [2_500_000, 1000];
 
+/** The runs of a test of a system that soon stops showing anything new. They include one group of walks. */
+const SATURATED_RUNS = 30;
+const saturated = new WeakSet<AnySuite>();
+
 /** Returns the number of generated runs of a test that names none. It depends only on the suite. */
 export function defaultTestRuns(suite: AnySuite): number {
+  try {
+    if (walksOfSuite(suite) !== undefined && saturates(suite)) saturated.add(suite);
+  } catch {
+    // The campaign reports the error, with a way to replay it.
+  }
+  return budgetedRuns(suite);
+}
+
+function budgetedRuns(suite: AnySuite): number {
+  if (saturated.has(suite)) return SATURATED_RUNS;
   const walks = walksOfSuite(suite);
   if (walks === undefined) return TEST_RUNS;
   const runs = TEST_STEPS / (walks.runEvents() + walkStepsPerRun(walks));
@@ -48,7 +63,7 @@ export function defaultTestRuns(suite: AnySuite): number {
 /** The default needs a run without faults. If that throws, the campaign reports the error. */
 function defaultRunsOrLeast(suite: AnySuite): number {
   try {
-    return defaultTestRuns(suite);
+    return budgetedRuns(suite);
   } catch {
     return TEST_RUNS;
   }
