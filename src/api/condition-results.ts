@@ -29,6 +29,8 @@ export class ResultReader {
   readonly #name: string;
   readonly #condition: object;
   readonly #place: string | null;
+  /** The sentence for each phrase. Building a key takes as long as a step of a walk. */
+  readonly #sentences = new Map<string, string>();
   #ofEmpty: EmptyResult | undefined;
   #compared: readonly string[] | undefined;
 
@@ -64,7 +66,8 @@ export class ResultReader {
   doubtsAfter({ isSilent, isIdle, missing }: Observed, seen: readonly unknown[]): Doubts {
     const doubts: Record<string, number> = {};
     const add = (phrase: string, isRaised: boolean) => {
-      doubts[`${this.#subject} ${phrase}`] = isRaised ? 0 : 1;
+      if (!this.#sentences.has(phrase)) this.#sentences.set(phrase, `${this.#subject} ${phrase}`);
+      doubts[this.#sentences.get(phrase)!] = isRaised ? 0 : 1;
     };
     add(SILENT, isSilent && this.#ofEmpty !== "holds");
     if (isIdle !== null) add(IDLE, isIdle);

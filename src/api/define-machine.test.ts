@@ -97,6 +97,21 @@ describe("the disk", () => {
   });
 });
 
+test("walks share a first boot, unless it has made a choice or its state is opaque", () => {
+  const isShared = (state: object) => {
+    const suite = suiteOf({ machine: defineMachine({ state }), processes: ["a"], properties: [] });
+    const boots = new Map();
+    const [first, second] = [suite.system({}), suite.system({})].map((system) => {
+      system.shareBoots!(boots);
+      const { machine, config } = system.processes[0]!;
+      return machine.boot(machine.disk.empty, config, { ...clock });
+    });
+    return first === second;
+  };
+  const states = [{ n: 0 }, () => ({ n: choose([1, 2]) }), () => ({ seen: new WeakSet() })];
+  expect(states.map(isShared)).toEqual([true, false, false]);
+});
+
 test("a handler knows its process, and a timer's key", () => {
   const { effects } = stepOf(
     {

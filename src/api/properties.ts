@@ -92,7 +92,7 @@ export function monitorCondition<T extends MachineTypes>(
   const { pending, check, doubts } = watchCondition(context, kind, name, holds, reader, argumentsIn(context));
   if (kind === "eventually") return { pending, doubts };
   watchHistory(context, check);
-  return { ...concernsOf(context), onStep: check, onBoot: check, doubts };
+  return { onStep: check, onBoot: check, doubts, ...concernsOf(context) };
 }
 
 /**
@@ -170,7 +170,7 @@ export function sometimes<T extends MachineTypes>(
         }
       };
       watchHistory(context, check);
-      return { ...concernsOf(context), onStep: check, onBoot: check };
+      return { onStep: check, onBoot: check, ...concernsOf(context) };
     },
   };
 }

@@ -40,6 +40,8 @@ export class Shared {
   failure: string | null = null;
   opaqueReason: string | null = null;
   changesParts = false;
+  /** The first boot of each process in a group of walks, unless it has made a choice. */
+  boots: Map<ProcessId, { readonly given: Arguments; readonly step: unknown }> | null = null;
   picker: Picker | null = null;
   /** Called after a function of the disk has thrown, because no hook of a monitor follows those calls. */
   onDiskFailure: (() => void) | null = null;
@@ -76,6 +78,7 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
   readonly #format: DiskFormat<T>;
   readonly #process: ProcessId;
   readonly #choosing: Choosing;
+  #hasBooted = false;
 
   constructor(subject: Subject<T>, process: ProcessId, shared: Shared) {
     this.subject = subject;
@@ -116,7 +119,14 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
   }
 
   boot(durable: T["durable"], config: T["config"], reading: BootReading): Step<T> {
+    // A restart must give new objects, because messages in flight may hold parts of the old state.
+    const isFirst = !this.#hasBooted;
+    this.#hasBooted = true;
+    const known = isFirst ? this.shared.boots?.get(this.#process) : undefined;
+    if (known !== undefined && isSameBoot(known.given, durable, config, reading)) return known.step as Step<T>;
     const outcome = this.call("boot", durable, config, reading);
+    if (isFirst && !(outcome instanceof Thrown) && this.#choosing.position === 0)
+      this.shared.boots?.set(this.#process, { given: [durable, config, reading], step: outcome });
     return outcome instanceof Thrown ? { state: null, effects: NO_EFFECTS } : (outcome as Step<T>);
   }
 
@@ -143,7 +153,11 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
   }
 
   #useDisk<R>(name: FunctionName, a: unknown, b: unknown, fallback: R): R {
-    if (typeof Reflect.get(this.#format, name.slice("disk.".length)) !== "function")
+    const format = this.#format;
+    if (
+      typeof (name === "disk.write" ? format.write : name === "disk.pieces" ? format.pieces : format.file) !==
+      "function"
+    )
       throw contractError(`${this.#process} writes to its disk, but machine.${name} is not a function`, null);
     const outcome = this.call(name, a, b, undefined);
     if (!(outcome instanceof Thrown)) return outcome as R;
@@ -266,6 +280,9 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
       typeof part === "function" ? "a function" : `a ${part.constructor?.name || "value"} with private contents`;
     this.shared.opaqueReason ??= `${path} of ${this.#process} is ${what}, which cannot be copied`;
     this.isLive = true;
+    // A live state changes in place, and may hold parts of any first state.
+    this.shared.boots?.clear();
+    this.shared.boots = null;
     return true;
   }
 
@@ -358,6 +375,17 @@ export function sourceError(call: string, uses: readonly Use[], found: string): 
     ? "For a random delay, give setTimer a range; for other choices, call choose"
     : "Read the time from input.now or input.wall";
   return contractError(`${call} depends on ${sources.join(" or ")} (${found}). ${advice}`, (random ?? uses[0]!).place);
+}
+
+function isSameBoot(given: Arguments, durable: unknown, config: unknown, reading: BootReading): boolean {
+  const { now, wall, hostBoots } = given[2] as BootReading;
+  return (
+    given[0] === durable &&
+    given[1] === config &&
+    now === reading.now &&
+    wall === reading.wall &&
+    hostBoots === reading.hostBoots
+  );
 }
 
 function copyOfInput(input: Input<MachineTypes>): Input<MachineTypes> {

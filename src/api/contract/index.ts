@@ -67,7 +67,10 @@ export function createGuard<T extends MachineTypes>(
     const pickWith = (picker: Picker) => {
       shared.picker = picker;
     };
-    return Object.assign(system, { processes, pickWith, digestState, digestMessage, beginAudit: audit });
+    const shareBoots = (boots: Map<string, unknown>) => {
+      shared.boots = boots as Shared["boots"];
+    };
+    return Object.assign(system, { processes, shareBoots, pickWith, digestState, digestMessage, beginAudit: audit });
   };
 }
 

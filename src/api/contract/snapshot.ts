@@ -38,7 +38,8 @@ export class Snapshot {
     objects[count++] = root;
     for (let i = first; i < count; i++) {
       const object = objects[i]!;
-      let shape = shapeOf(object);
+      // Reading a prototype takes longer than recording a small object.
+      let shape: Shape = Array.isArray(object) ? "array" : object.constructor === Object ? "plain" : shapeOf(object);
       if (shape === "opaque") this.hasOpaque = true;
       if (i - first >= UNCHECKED_OBJECTS) {
         seen ??= new Set();
@@ -47,13 +48,21 @@ export class Snapshot {
         else seen.add(object);
       }
       if (shape === "plain") {
+        const countBefore = count;
+        const endBefore = end;
         for (const key in object) {
+          // biome-ignore lint/suspicious/noPrototypeBuiltins: V8 removes only this form of the test from such a loop
+          if (!Object.prototype.hasOwnProperty.call(object, key)) {
+            [shape, count, end] = ["instance", countBefore, endBefore];
+            break;
+          }
           const part = (object as Record<string, unknown>)[key];
           contents[end++] = key;
           contents[end++] = part;
           if (typeof part === "object" ? part !== null : typeof part === "function") objects[count++] = part as object;
         }
-      } else {
+      }
+      if (shape !== "plain") {
         const parts = shape === "array" ? (object as unknown[]) : contentsOf(object, shape);
         for (let j = 0; j < parts.length; j++) {
           const part = parts[j];

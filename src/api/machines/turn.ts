@@ -119,13 +119,12 @@ const DEPTH_MAX = 8;
 /** Copies a value, so that no later change in place reaches the copy. */
 export function copyValue<V>(value: V, depth = 0): V {
   if (typeof value !== "object" || value === null) return value;
-  const shape = depth < DEPTH_MAX ? shapeOf(value) : null;
-  if (shape === "array") {
+  if (depth < DEPTH_MAX && Array.isArray(value)) {
     const copy = (value as unknown[]).slice();
     for (let i = 0; i < copy.length; i++) if (typeof copy[i] === "object") copy[i] = copyValue(copy[i], depth + 1);
     return copy as V;
   }
-  if (shape === "plain" && Object.getPrototypeOf(value) !== null) {
+  if (depth < DEPTH_MAX && Object.getPrototypeOf(value) === Object.prototype) {
     const copy = { ...value } as Fields;
     for (const key in copy) if (typeof copy[key] === "object") copy[key] = copyValue(copy[key], depth + 1);
     return copy as V;
@@ -146,12 +145,12 @@ function hasPrivateContents(part: unknown): boolean {
 export function equalsCopy(value: unknown, copy: unknown, depth = 0): boolean {
   if (typeof value !== "object" || typeof copy !== "object" || value === null || copy === null)
     return Object.is(value, copy);
-  const shape = depth < DEPTH_MAX ? shapeOf(value) : null;
-  if (shape === "array" && Array.isArray(copy)) {
+  if (depth < DEPTH_MAX && Array.isArray(value) && Array.isArray(copy)) {
     const items = value as unknown[];
     return items.length === copy.length && items.every((item, i) => equalsCopy(item, copy[i], depth + 1));
   }
-  if (shape !== "plain" || shapeOf(copy) !== "plain") return difference(value, copy, "") === null;
+  if (depth >= DEPTH_MAX || value.constructor !== Object || copy.constructor !== Object)
+    return difference(value, copy, "") === null;
   const keys = Object.keys(copy);
   let count = 0;
   for (const key in value)

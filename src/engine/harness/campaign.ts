@@ -401,7 +401,8 @@ export function addCoverage(sums: RunTotals, result: RunResult, run?: number): v
   if (run === undefined) return;
   for (const id of result.reached) sums.firstReached[id] = Math.min(sums.firstReached[id] ?? run, run);
   const runIfHit = (count: number) => (count > 0 ? run : -1);
-  for (const [row, counts] of Object.entries(result.coverage)) keepFirstRuns(sums.firstRuns, row, counts.map(runIfHit));
+  for (const row of Object.keys(result.coverage))
+    keepFirstRuns(sums.firstRuns, row, result.coverage[row]!.map(runIfHit));
 }
 
 type Tables = "coverage" | "firstRuns";
@@ -447,11 +448,12 @@ function keepFirstRuns(firstRuns: Record<string, number[]>, row: string, runs: r
 }
 
 export function addCounts(to: Record<string, number>, from: Readonly<Record<string, number>>): void {
-  for (const [name, count] of Object.entries(from)) to[name] = (to[name] ?? 0) + count;
+  for (const name of Object.keys(from)) to[name] = (to[name] ?? 0) + from[name]!;
 }
 
 function addRows(to: Record<string, number[]>, from: Readonly<Record<string, readonly number[]>>): void {
-  for (const [row, counts] of Object.entries(from)) {
+  for (const row of Object.keys(from)) {
+    const counts = from[row]!;
     to[row] ??= counts.map(() => 0);
     const sum = to[row];
     for (let column = 0; column < counts.length; column++) sum[column] = (sum[column] ?? 0) + counts[column]!;

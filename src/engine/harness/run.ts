@@ -1,4 +1,4 @@
-import type { MachineTypes, Micros, ProcessId, RequestId } from "../../../models/kernel/index.ts";
+import type { Draft, MachineTypes, Micros, ProcessId, RequestId } from "../../../models/kernel/index.ts";
 import { joinDoubts } from "../checkers/doubts.ts";
 import type { Evidence, Exemption, Monitor, Property } from "../checkers/property.ts";
 import { unreadableReason } from "../checkers/state-format.ts";
@@ -509,7 +509,8 @@ class Run<T extends MachineTypes> {
   #result(exemption: string | null): RunResult {
     const world = this.#world;
     const clients = this.#clients?.tally();
-    const ofMonitors = this.#monitors.flatMap(({ monitor }) => monitor.remarks?.() ?? []);
+    const ofMonitors: string[] = [];
+    for (const { monitor } of this.#monitors) if (monitor.remarks) ofMonitors.push(...(monitor.remarks() ?? []));
     const isUnchecked =
       this.#player !== null && this.#endsBeforeHeal && this.#awaited.length > 0 && this.#violation === null;
     const ofScript = [
@@ -522,10 +523,12 @@ class Run<T extends MachineTypes> {
       ...remarksOnComponent(this.#suite, this.#scenario),
     ];
     const remarks = [...new Set([...ofSuite, ...ofMonitors, ...ofScript])];
-    const faultCounts = Object.fromEntries(world.faultCounts);
+    const faultCounts: Record<string, number> = {};
+    for (const [kind, count] of world.faultCounts) faultCounts[kind] = count;
     const missed = this.#missed();
     const doubts = joinDoubts(this.#monitors.map(({ monitor }) => monitor.doubts?.()));
-    return {
+    // A walk has few steps, and spreading the optional fields would take as long as several of them.
+    const result: Draft<RunResult> = {
       verdict: this.#verdict(),
       hash: world.hash.digest(),
       events: world.events,
@@ -535,13 +538,14 @@ class Run<T extends MachineTypes> {
       struck: faultCounts,
       coverage: world.coverage.table(),
       excuse: exemption,
-      ...(this.#exemptObjects.length > 0 && { exemptObjects: this.#exemptObjects }),
-      ...(missed.length > 0 && { missed }),
-      ...(clients !== undefined && { clients }),
-      ...(remarks.length > 0 && { remarks }),
-      ...(doubts !== undefined && { doubts }),
       choices: this.#agenda instanceof ChosenAgenda ? this.#agenda.choices : [],
     };
+    if (this.#exemptObjects.length > 0) result.exemptObjects = this.#exemptObjects;
+    if (missed.length > 0) result.missed = missed;
+    if (clients !== undefined) result.clients = clients;
+    if (remarks.length > 0) result.remarks = remarks;
+    if (doubts !== undefined) result.doubts = doubts;
+    return result;
   }
 
   #missed(): readonly MissedAction[] {

@@ -37,7 +37,9 @@ export class BatchBuilder {
 
   addAttempt({ strategy, row }: ChosenSearch, { result, notes, details }: AttemptOutcome): void {
     const sums = this.#sums;
-    const { remarks = [], ...figures } = result;
+    const { remarks = [] } = result;
+    const figures = { ...result };
+    if (result.remarks !== undefined) delete figures.remarks;
     figures.reached = result.reached.filter((id) => this.#isFirst(id));
     if (row.isMain) {
       addRun(sums, figures, this.#run);

@@ -129,6 +129,7 @@ function walkedSuite(suite: AnySuite, base: Scenario, frontier: Frontier, watch:
     kind: "sometimes",
     source: "",
     monitor({ processes }) {
+      reader.forget();
       const atCrash: unknown[] = [];
       const isRead = () => watch.walker?.isRepeating === false && !watch.walker.isOver;
       return {
@@ -160,8 +161,13 @@ function walkedSuite(suite: AnySuite, base: Scenario, frontier: Frontier, watch:
       return withHooks(monitor, hooks, () => true);
     },
   });
+  const boots = new Map<string, unknown>();
   // Hashing the content of every state would take as long as the rest of a walk.
-  const system = () => Object.assign(suite.system(base), { digestState: noDigest, digestMessage: noDigest });
+  const system = () => {
+    const made = Object.assign(suite.system(base), { digestState: noDigest, digestMessage: noDigest });
+    made.shareBoots?.(boots);
+    return made;
+  };
   return { ...suite, system, properties: [...suite.properties.map(outsidePrefix), observer] };
 }
 

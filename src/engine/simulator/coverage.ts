@@ -18,7 +18,6 @@ export class RuleCoverage {
   readonly columns: readonly string[];
   readonly #rows: Row[] = [];
   readonly #byName = new NameTable((name) => this.#addRow(name));
-  readonly #columnOf = new Map<string, number>();
   readonly #zeros: readonly number[];
   readonly #active: number[];
   /**
@@ -29,7 +28,6 @@ export class RuleCoverage {
   /** @param faultKinds the columns beside `none` */
   constructor(faultKinds: readonly string[]) {
     this.columns = ["none", ...faultKinds];
-    for (const [column, name] of this.columns.entries()) this.#columnOf.set(name, column);
     this.#zeros = this.columns.map(() => 0);
     this.#active = this.#zeros.slice();
   }
@@ -39,8 +37,8 @@ export class RuleCoverage {
    * once.
    */
   change(kind: string, by: 1 | -1): void {
-    const column = this.#columnOf.get(kind);
-    if (column === undefined) return;
+    const column = this.columns.indexOf(kind);
+    if (column < 0) return;
     this.#flushRecent();
     this.#active[column]! += by;
     const mask: number[] = [];

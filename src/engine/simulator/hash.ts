@@ -62,6 +62,9 @@ function finish(value: number): number {
   return (h ^ (h >>> 16)) >>> 0;
 }
 
+/** `toString(16)` of a large number takes as long as a step of a machine. */
+const BYTES = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
+
 function hex(value: number): string {
-  return value.toString(16).padStart(8, "0");
+  return BYTES[value >>> 24]! + BYTES[(value >>> 16) & 255]! + BYTES[(value >>> 8) & 255]! + BYTES[value & 255]!;
 }

@@ -120,6 +120,8 @@ export interface System<T extends MachineTypes> {
   readonly pageTabs?: readonly string[];
   /** Starts to record the calls of the machines, before a run. Only users' machines have an audit. */
   beginAudit?(): Audit;
+  /** Lets the machines reuse the first boots of other systems that got the same map. The caller never reads it. */
+  shareBoots?(boots: Map<ProcessId, unknown>): void;
   /** Hands the choices within steps to a world or a search. Only users' machines have choices. */
   pickWith?(picker: Picker): void;
   /** Returns a 32-bit hash of a message's content, for the trace hash. */

@@ -39,6 +39,8 @@ interface Signature {
   walks: number;
   last: Trail;
   picks: number;
+  /** The moves up to its first start. Reading them from there would mostly miss the processor's cache. */
+  fewestMoves: number;
 }
 
 /** A fact, or two facts that hold together. */
@@ -85,7 +87,8 @@ export class Frontier {
     if (known !== undefined) {
       known.last = trail;
       const walks = ++known.walks;
-      const isShortest = trail.moves.length < known.starts[0]!.count;
+      const isShortest = trail.moves.length < known.fewestMoves;
+      if (isShortest) known.fewestMoves = trail.moves.length;
       const at = isShortest ? 0 : walks <= STARTS ? walks - 1 : 1 + ((mix(sum, walks) >>> 1) % walks);
       if (at < STARTS)
         known.starts[Math.min(at, known.starts.length)] = {
@@ -97,7 +100,7 @@ export class Frontier {
     }
     if (this.#signatures.size === SIGNATURES_MAX) return;
     const starts = [{ trail, count: trail.moves.length, processes: [process, other] }];
-    const signature = { starts, walks: 1, last: trail, picks: 0 };
+    const signature = { starts, walks: 1, last: trail, picks: 0, fewestMoves: trail.moves.length };
     this.#signatures.set(sum >> 2, signature);
     this.#add(context, signature);
     const { hashes, count, fresh } = facts;
@@ -131,7 +134,7 @@ export class Frontier {
       let cost = feature.count;
       if (cost >= bestCost) continue;
       for (const { walks, picks } of feature.signatures) cost += MEETING_WEIGHT * walks + picks;
-      cost *= 1 + feature.signatures[0]!.starts[0]!.count / MOVES_PER_COST;
+      cost *= 1 + feature.signatures[0]!.fewestMoves / MOVES_PER_COST;
       if (cost < bestCost) [best, bestCost] = [feature, cost];
     }
     const signature = draw(best.signatures, -1);

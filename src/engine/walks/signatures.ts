@@ -34,16 +34,27 @@ export class SignatureReader<T extends MachineTypes> {
    */
   read(processes: readonly ProcessView<T>[], index: number, before: T["state"], input: Input<T> | null): void {
     const old = this.#summaryOf(index, before);
-    this.#summaries[index] = this.#before;
-    this.#summarized[index] = undefined;
-    this.#before = old;
-    const now = this.#summaryOf(index, processes[index]!.state);
+    const { state } = processes[index]!;
+    if (old.version === this.#states.version && isUnchanged(processes[index]!, before, state))
+      this.#summarized[index] = state;
+    else {
+      this.#summaries[index] = this.#before;
+      this.#summarized[index] = undefined;
+      this.#before = old;
+    }
+    const now = this.#summaryOf(index, state);
     const payload =
       input && (input.kind === "receive" ? input.message : input.kind === "request" ? input.body : input.name);
     if (!this.#readChange(index, shapeOf(payload), old, now)) return;
     for (const other of processes)
       if (other.index !== index && other.status === "up")
         this.#readPair(index, now, other.index, this.#summaryOf(other.index, other.state));
+  }
+
+  /** Drops outdated summaries before a walk, which may begin with the very states of an earlier one. */
+  forget(): void {
+    for (let i = 0; i < this.#summarized.length; i++)
+      if (this.#summaries[i]!.version !== this.#states.version) this.#summarized[i] = undefined;
   }
 
   #summaryOf(index: number, state: unknown): Summary {
@@ -72,9 +83,22 @@ export class SignatureReader<T extends MachineTypes> {
     const facts = this.#facts;
     facts.clear();
     for (let i = 0; i < this.#states.slots; i++) {
+      if (own.types[i] === TYPE.absent && other.types[i] === TYPE.absent) continue;
       const relation = relationOf(own, i, other, i);
       if (relation !== 0) facts.add(mix(i, relation), this.#isChanged[i] === 1);
     }
     this.#frontier.meet(-1, facts, index, otherIndex);
   }
+}
+
+/** Whether a step has certainly left a state as it was. Only the guard of a user's machine rules out changes in place. */
+function isUnchanged(process: object, before: unknown, after: unknown): boolean {
+  if ((process as { readonly machine?: { readonly isLive?: boolean } }).machine?.isLive !== false) return false;
+  if (before === after) return true;
+  if (before?.constructor !== Object || after?.constructor !== Object) return false;
+  const keys = Object.keys(before);
+  let count = 0;
+  for (const key in after)
+    if (key !== keys[count++] || before[key as keyof object] !== after[key as keyof object]) return false;
+  return count === keys.length;
 }

@@ -15,6 +15,8 @@ export const TYPE = { absent: 0, number: 1, text: 2, flag: 3 } as const;
 
 /** The values of one state or message. The same field has the same slot in all summaries of a {@link Layout}. */
 export class Summary {
+  /** The version of the layout when the summary was begun. */
+  version = 0;
   readonly types = new Uint8Array(SLOTS_MAX);
   readonly values = new Float64Array(SLOTS_MAX);
 }
@@ -28,12 +30,20 @@ class Field {
   item: Field | null = null;
   /** The words that the field has had, or null if it is not an enumeration. */
   words: string[] | null = [];
+  /** The keys of the last object in their order, and their fields. Most objects have the same keys. */
+  readonly lastKeys: string[] = [];
+  readonly lastChildren: (Field | null)[] = [];
+  /** The last text, and its hash. */
+  text: string | null = null;
+  hash = 0;
 }
 
 /** Assigns slots to fields as it meets them. A list or a map is summarized by its size and its last item. */
 export class Layout {
   /** The number of slots in use. */
   slots = 0;
+  /** Grows whenever a field turns out to be no enumeration, which changes its type in later summaries. */
+  version = 0;
   readonly #root = new Field();
   readonly #ids: readonly string[];
 
@@ -43,13 +53,14 @@ export class Layout {
   }
 
   summarize(value: unknown, into: Summary): void {
-    into.types.fill(TYPE.absent);
+    into.version = this.version;
+    for (let i = 0; i < this.slots; i++) into.types[i] = TYPE.absent;
     this.#read(value, this.#root, into, 0);
   }
 
   #read(value: unknown, field: Field, into: Summary, depth: number): void {
     if (typeof value === "number") this.#put(field, into, TYPE.number, value);
-    else if (typeof value === "string") this.#put(field, into, this.#typeOf(value, field), hashOf(value));
+    else if (typeof value === "string") this.#readText(value, field, into);
     else if (typeof value === "boolean") this.#put(field, into, TYPE.flag, +value);
     else if (typeof value !== "object" || value === null || depth > DEPTH_MAX) return;
     else if (Array.isArray(value)) this.#readItems(value.length, value[value.length - 1], field, into, depth);
@@ -61,12 +72,14 @@ export class Layout {
   #readObject(object: object, field: Field, into: Summary, depth: number): void {
     let count = 0;
     let last: unknown;
+    const { lastKeys, lastChildren } = field;
+    let position = 0;
     for (const key in object) {
-      let child = field.children.get(key);
-      if (child === undefined) {
-        child = /^\d|\d$/.test(key) || this.#ids.includes(key) || field.children.size > SLOTS_MAX ? null : new Field();
-        if (field.children.size < 1000) field.children.set(key, child);
+      if (position === lastKeys.length || lastKeys[position] !== key) {
+        lastKeys[position] = key;
+        lastChildren[position] = this.#childOf(field, key);
       }
+      const child = lastChildren[position++]!;
       const value: unknown = object[key as keyof object];
       if (child !== null) this.#read(value, child, into, depth + 1);
       else [count, last] = [count + 1, value];
@@ -81,13 +94,32 @@ export class Layout {
     this.#read(last, field.item, into, depth + 1);
   }
 
-  #typeOf(text: string, field: Field): number {
+  #childOf({ children }: Field, key: string): Field | null {
+    let child = children.get(key);
+    if (child === undefined) {
+      child = /^\d|\d$/.test(key) || this.#ids.includes(key) || children.size > SLOTS_MAX ? null : new Field();
+      if (children.size < 1000) children.set(key, child);
+    }
+    return child;
+  }
+
+  #readText(text: string, field: Field, into: Summary): void {
+    if (field.text !== text) {
+      field.text = text;
+      field.hash = hashOf(text);
+      this.#addWord(text, field);
+    }
+    this.#put(field, into, field.words === null ? TYPE.text : TYPE.flag, field.hash);
+  }
+
+  #addWord(text: string, field: Field): void {
     const { words } = field;
-    if (words === null) return TYPE.text;
-    if (words.includes(text)) return TYPE.flag;
+    if (words === null || words.includes(text)) return;
     if (words.length < WORDS_MAX && /^[a-z_ -]{2,}$/i.test(text) && !this.#ids.includes(text)) words.push(text);
-    else field.words = null;
-    return field.words === null ? TYPE.text : TYPE.flag;
+    else {
+      field.words = null;
+      this.version++;
+    }
   }
 
   #put(field: Field, into: Summary, type: number, value: number): void {

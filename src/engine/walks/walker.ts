@@ -268,7 +268,8 @@ export class Walker<T extends MachineTypes> implements Director<T> {
   /** Picks a message to a running process. All shapes are equally likely, however many messages each has. */
   #pickByShape(messages: readonly Pending<T>[], receiver: Process<T> | null): Pending<T> | null {
     const draw = this.#bits();
-    let [best, bestScore] = [null as Pending<T> | null, -1];
+    let best: Pending<T> | null = null;
+    let bestScore = -1;
     for (let i = 0; i < messages.length; i++) {
       const message = messages[i]!;
       const { process } = message.event;
@@ -277,7 +278,9 @@ export class Walker<T extends MachineTypes> implements Director<T> {
         (process === receiver ? 1 << 24 : 0) +
         ((randomBits(draw, shapeOfMessage(message), 0) & 0xfff) << 12) +
         (randomBits(draw, i, 1) & 0xfff);
-      if (score > bestScore) [best, bestScore] = [message, score];
+      if (score <= bestScore) continue;
+      best = message;
+      bestScore = score;
     }
     return best;
   }
@@ -331,7 +334,8 @@ export class Walker<T extends MachineTypes> implements Director<T> {
     const draw = this.#bits();
     let done: number | undefined;
     return {
-      ...crash,
+      kind: crash.kind,
+      keep: crash.keep,
       effectsDone: (count) => (done ??= count === 0 || draw & 1 ? count : 1 + ((draw >>> 1) % count)),
     };
   }
