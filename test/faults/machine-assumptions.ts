@@ -1,11 +1,11 @@
 /** The pairs of the options `failures` and `connected: "tcp"`. */
 import { eventually } from "../../src/index.ts";
-import { ALL_SEARCHES, every, type Handlers, MS, systemOf } from "./machine.ts";
+import { ALL_SEARCHES, every, type Handlers, MS, systemOf, type Types } from "./machine.ts";
 import type { Pair } from "./pair.ts";
 
 const REPLICAS = ["a", "b", "c"];
 
-const completes = eventually("completes", ([first]) => (first!.state as { isDone?: boolean }).isDone === true);
+const completes = eventually<Types>("completes", ([first]) => first!.state.isDone === true);
 
 /** The bug waits for all three replicas, and the twin for two. */
 export function quorumWrite(hasBug: boolean, assumption: object = { forever: true }) {

@@ -6,7 +6,7 @@ import type { Pair } from "./pair.ts";
 // biome-ignore lint/suspicious/noExplicitAny: each pair has fields of its own
 type Fields = Record<string, any>;
 
-interface Types extends MachineTypes {
+export interface Types extends MachineTypes {
   readonly state: Fields;
   readonly message: Fields;
   readonly record: Fields;
