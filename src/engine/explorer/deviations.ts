@@ -7,12 +7,16 @@
  *
  * - holding back the next message, which then arrives at any time at which no message is ready, or never
  * - duplicating a message, whose copy is held back
- * - isolating a process, so that its messages are lost, until any time at which no message is ready
- * - a crash within a step, and every other event out of its turn
+ * - isolating a process, so that its messages are lost, and also ending that isolation
+ * - a crash within a step or while a message is ready
+ * - a timer that overtakes an earlier one, and a step of the clock without a timer
+ *
+ * Any other event that overtakes a ready message or a due timer counts twice. Such events are the most numerous, and
+ * mostly do the same as a message that is held back.
  */
 import { type MemoryMeter, Pool } from "./pool.ts";
 import type { Message, Stimulus } from "./processes.ts";
-import { inboxColumn, type StateSpace } from "./state-space.ts";
+import { inboxColumn, isSilent, type StateSpace } from "./state-space.ts";
 import { IMPOSSIBLE, type Track, type Transition } from "./tracks.ts";
 import { BOUND_NAMES } from "./types.ts";
 
@@ -56,18 +60,20 @@ export class Deviations implements Track {
     const order = this.#orders.items[row[this.column]!]!;
     const { first, isolated, used } = order;
     const { kind, process } = stimulus;
-    if (kind === "isolate" && isolated.includes(process)) return first === undefined;
-    // Only a message makes an isolation visible, so it need not begin before one.
-    if (kind === "isolate" && first?.process !== process && first?.from !== process) return false;
+    if (kind === "isolate") {
+      // Only a message makes an isolation visible, so it need not begin before one.
+      const isInvolved = first?.process === process || first?.from === process;
+      if (isolated.includes(process) ? first !== undefined : !isInvolved) return false;
+    }
     if (kind === "hold" && first === undefined) return false;
-    return this.#isWithin(space, used + (isInTurn(space, row, order, stimulus) ? 0 : 1));
+    return this.#isWithin(space, used + costOf(space, row, order, stimulus));
   }
 
   after({ space, row, next, stimulus, outcome, leavesCopy, isInitial }: Transition): number {
     const order = this.#orders.items[row[this.column]!]!;
     const { kind, process } = stimulus;
     let { used, ready, held, isolated } = order;
-    if (!isInitial && !isInTurn(space, row, order, stimulus)) used++;
+    if (!isInitial) used += costOf(space, row, order, stimulus);
     if (outcome.crash !== null && kind !== "stop") used++;
     if (leavesCopy) used++;
     if (!this.#isWithin(space, used)) return IMPOSSIBLE;
@@ -83,10 +89,14 @@ export class Deviations implements Track {
     const { inboxes } = space.rules;
     const isInFlight = (one: Message) =>
       inboxes.pools[one.process]!.items[next[inboxColumn(one.process)]!]!.messages.includes(one);
-    const getsThrough = ({ from, process: to }: Message) =>
-      (from === to || !(isolated.includes(from) || isolated.includes(to))) &&
-      (isInitial || inboxes.kind === "reliable" || space.localOf(next, to).state !== null);
-    ready = ready.filter((one) => getsThrough(one) && isInFlight(one));
+    const isCutOff = ({ from, process: to }: Message) =>
+      from !== to && (isolated.includes(from) || isolated.includes(to));
+    const isMissed = (one: Message) =>
+      !isInitial && inboxes.kind !== "reliable" && space.localOf(next, one.process).state === null;
+    // With one more deviation, a message to a process that is down can still arrive after the restart.
+    for (const one of ready)
+      if (isCutOff(one) || (isMissed(one) && !this.#isWithin(space, used + 1))) lose(space, next, one);
+    ready = ready.filter((one) => !isCutOff(one) && !isMissed(one) && isInFlight(one));
     held = held.filter(isInFlight).sort((a, b) => a.process - b.process || a.id - b.id);
     const first = ready.find((one) =>
       inboxes.deliveriesOf(one.process, next[inboxColumn(one.process)]!).messages.includes(one),
@@ -107,11 +117,22 @@ export class Deviations implements Track {
   }
 }
 
-function isInTurn({ rules }: StateSpace, row: Int32Array, order: Order, stimulus: Stimulus): boolean {
-  if (order.first !== undefined) return stimulus === order.first;
-  if (stimulus.kind === "message") return order.held.includes(stimulus);
-  if (stimulus.kind === "timer") return rules.timeline?.isNext(row, stimulus) ?? true;
-  return stimulus.kind !== "wait";
+/** Returns the number of deviations that a stimulus counts as. */
+function costOf({ rules }: StateSpace, row: Int32Array, { first, held }: Order, stimulus: Stimulus): number {
+  if (stimulus === first) return 0;
+  if (first !== undefined) return isSilent(stimulus) || stimulus.kind === "stop" ? 1 : 2;
+  if (stimulus.kind === "timer") return rules.timeline?.isNext(row, stimulus) === false ? 1 : 0;
+  if (rules.timeline?.hasDueTimer(row)) return 2;
+  if (stimulus.kind === "message") return held.includes(stimulus) ? 0 : 1;
+  return stimulus.kind === "wait" || stimulus.kind === "isolate" ? 1 : 0;
+}
+
+/** Takes a message out of the network, so that states which differ only in their lost messages are equal. */
+function lose({ rules: { inboxes } }: StateSpace, row: Int32Array, message: Message): void {
+  const { process } = message;
+  const { messages } = inboxes.pools[process]!.items[row[inboxColumn(process)]!]!;
+  const at = messages.lastIndexOf(message);
+  if (at >= 0) row[inboxColumn(process)] = inboxes.of(process, messages.toSpliced(at, 1)).id;
 }
 
 /** Returns a list without the first occurrence of an item. */

@@ -59,6 +59,12 @@ export class Timeline implements Track {
     return own === timers[0] || timers.every((other) => other === own || other.latestUs > own.earliestUs);
   }
 
+  /** Whether the deadline of a timer is the present moment. */
+  hasDueTimer(row: Int32Array): boolean {
+    const { timers, nowUs } = this.#momentIn(row);
+    return timers.some(({ latestUs }) => latestUs === nowUs);
+  }
+
   admits(space: StateSpace, row: Int32Array, stimulus: Stimulus): boolean {
     const { kind, process } = stimulus;
     if (kind === "stop" || kind === "hold" || kind === "isolate") return true;

@@ -192,7 +192,7 @@ export function agreesWhenOrderly(given: Case, _draw: number, count: Count): voi
   const one = { ...given, bounds: { ...given.bounds, messages: "unlimited" as const } };
   const naive = new NaiveExplorer(one, STATES_MAX);
   const viewsWith = (deviations: number) => exploredViews({ ...one, bounds: { ...one.bounds, deviations } }).views;
-  const [orderly, views] = [viewsWith(0), viewsWith(3)];
+  const [orderly, views] = [viewsWith(0), viewsWith(6)];
   deepStrictEqual(
     [...views].filter((view) => !naive.views.has(view)),
     [],
