@@ -5,7 +5,7 @@ import type { Monitor, MonitorContext, Property } from "../engine/checkers/prope
 import { printable } from "../engine/narration/text.ts";
 import type { ProcessView } from "../engine/simulator/system.ts";
 import { watchHistory } from "./clients/history.ts";
-import { evaluateCondition, FailedAssertion, mistake } from "./conditions.ts";
+import { type Deferred, evaluateCondition, FailedAssertion, mistake, type NoCall } from "./conditions.ts";
 import { GuardedMachine } from "./contract/index.ts";
 import {
   argumentsIn,
@@ -27,12 +27,17 @@ export interface MessageInFlight<T extends MachineTypes> {
   readonly message: T["message"];
 }
 
+export function everyStep<T>(...none: NoCall): Deferred<T>;
 /**
  * A safety property of each step that changes a state, like `[][A]_vars` in TLA+. Both lists have the same processes in
  * the same order. Crashes and starts are not steps. For a refinement, map both lists to the abstract state.
  *
  *     everyStep("terms never fall", (before, after) => after.every(({ state }, i) => state.term >= before[i].state.term))
  */
+export function everyStep<T extends MachineTypes>(
+  name: string,
+  holds: (before: Processes<T>, after: Processes<T>) => Result,
+): Property<T>;
 export function everyStep<T extends MachineTypes>(
   name: string,
   holds: (before: Processes<T>, after: Processes<T>) => Result,
@@ -55,6 +60,7 @@ export function everyStep<T extends MachineTypes>(
   });
 }
 
+export function remembering<T>(...none: NoCall): Deferred<T>;
 /**
  * A safety property that remembers the past, like a history variable in TLA+. The condition is called once all
  * processes have started, and then after each restart and each step that changes a state.
@@ -64,6 +70,11 @@ export function everyStep<T extends MachineTypes>(
  *
  * @param initial an object, a list, a Map or a Set. Each run has its own copy, which the condition changes in place
  */
+export function remembering<T extends MachineTypes, Memory extends object>(
+  name: string,
+  initial: Memory,
+  holds: (processes: Processes<T>, memory: Memory) => Result,
+): Property<T>;
 export function remembering<T extends MachineTypes, Memory extends object>(
   name: string,
   initial: Memory,
@@ -94,12 +105,17 @@ export function remembering<T extends MachineTypes, Memory extends object>(
   });
 }
 
+export function inFlight<T>(...none: NoCall): Deferred<T>;
 /**
  * A safety property of the processes and the messages in flight. A message is in flight from the step that sends it
  * until it is first received. A lost message stays in the list, because no process can tell a loss from a delay.
  *
  *     inFlight("one token", (nodes, messages) => nodes.filter(hasToken).length + messages.length <= 1)
  */
+export function inFlight<T extends MachineTypes>(
+  name: string,
+  holds: (processes: Processes<T>, messages: readonly MessageInFlight<T>[]) => Result,
+): Property<T>;
 export function inFlight<T extends MachineTypes>(
   name: string,
   holds: (processes: Processes<T>, messages: readonly MessageInFlight<T>[]) => Result,
@@ -148,12 +164,18 @@ export function inFlight<T extends MachineTypes>(
   });
 }
 
+export function leadsTo<T>(...none: NoCall): Deferred<T>;
 /**
  * A liveness property, like `P ~> Q` in TLA+: whenever `trigger` is true, `goal` is true then or later. Unlike with
  * `eventually`, the goal need not stay true.
  *
  *     leadsTo("a gets the lock", ([a]) => a.state.phase === "waiting", ([a]) => a.state.phase === "holding")
  */
+export function leadsTo<T extends MachineTypes>(
+  name: string,
+  trigger: (...seen: ConditionArguments<T>) => boolean,
+  goal: (...seen: ConditionArguments<T>) => boolean,
+): Property<T>;
 export function leadsTo<T extends MachineTypes>(
   name: string,
   trigger: (...seen: ConditionArguments<T>) => boolean,

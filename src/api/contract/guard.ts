@@ -16,13 +16,14 @@ import type { Picker } from "../../engine/simulator/choices.ts";
 import { type Choosing, choosing } from "./choice.ts";
 import { copySelected, deepCopy, isReference, pathTo, referrersIn, shapeOf } from "./objects.ts";
 import { type Arguments, contractError, describeCall, type FunctionName, locate, placeIn, show } from "./places.ts";
+import { NO_DISK, running, type UserProcess } from "./processes.ts";
 import { type Addresses, effectProblem, RETURNS_PROMISE, stepProblem } from "./results.ts";
 import { Snapshot } from "./snapshot.ts";
 import { EXTREMES, silently, traps, type Use, withOtherValues } from "./traps.ts";
 
-/** A user's machine, and the facts about it that outlast a run. */
+/** A user's machines, and the facts about them that outlast a run. */
 export interface Subject<T extends MachineTypes> extends Addresses {
-  readonly machine: Machine<T>;
+  readonly members: ReadonlyMap<ProcessId, UserProcess<T>>;
   readonly requests: Set<unknown>;
   /** Opaque objects that no call has created, such as a function in a config. A state may hold them. */
   readonly constants: WeakSet<object>;
@@ -71,6 +72,8 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
   /** Whether this process's state is opaque. It then changes in place, and all that enters or leaves it is copied. */
   isLive = false;
   readonly subject: Subject<T>;
+  readonly member: UserProcess<T>;
+  readonly #format: DiskFormat<T>;
   readonly #process: ProcessId;
   readonly #choosing: Choosing;
 
@@ -78,8 +81,10 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
     this.subject = subject;
     this.#process = process;
     this.shared = shared;
+    this.member = subject.members.get(process)!;
+    this.#format = this.member.machine.disk ?? (NO_DISK as unknown as DiskFormat<T>);
+    const { empty, file, syncsAtBoot = false } = this.#format;
     this.#choosing = { process, shared, input: shared, position: 0 };
-    const { empty, file, syncsAtBoot = false } = subject.machine.disk;
     const disk: DiskFormat<T> = {
       empty,
       syncsAtBoot,
@@ -138,7 +143,7 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
   }
 
   #useDisk<R>(name: FunctionName, a: unknown, b: unknown, fallback: R): R {
-    if (typeof Reflect.get(this.subject.machine.disk, name.slice("disk.".length)) !== "function")
+    if (typeof Reflect.get(this.#format, name.slice("disk.".length)) !== "function")
       throw contractError(`${this.#process} writes to its disk, but machine.${name} is not a function`, null);
     const outcome = this.call(name, a, b, undefined);
     if (!(outcome instanceof Thrown)) return outcome as R;
@@ -152,7 +157,9 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
   }
 
   #invoke(name: FunctionName, a: unknown, b: unknown, c: unknown): unknown {
-    const { machine } = this.subject;
+    const { machine } = this.member;
+    const outerProcess = running.process;
+    running.process = this.member;
     const wasArmed = traps.isArmed;
     const outer = choosing.current;
     traps.isArmed = true;
@@ -161,13 +168,14 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
     this.#choosing.position = 0;
     try {
       if (name === "step") return machine.step(a, b as Input<T>);
-      if (name === "disk.write") return machine.disk.write(a, b);
+      if (name === "disk.write") return this.#format.write(a, b);
       if (name === "boot") return machine.boot(a, b, c as BootReading);
-      return name === "disk.pieces" ? machine.disk.pieces(a) : machine.disk.file!(a);
+      return name === "disk.pieces" ? this.#format.pieces(a) : this.#format.file!(a);
     } catch (error) {
       return new Thrown(error);
     } finally {
       traps.isArmed = wasArmed;
+      running.process = outerProcess;
       choosing.current = outer;
     }
   }
@@ -273,7 +281,7 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
     if (problem !== null) this.#refuse(name, [a, b, c], problem, result);
     const { state, effects } = result as Step<T>;
     for (let i = 0; i < effects.length; i++) {
-      const ofEffect = effectProblem(effects[i], this.subject);
+      const ofEffect = effectProblem(effects[i], this.subject, this.member.machine.disk !== undefined);
       if (ofEffect !== null) this.#refuse(name, [a, b, c], ofEffect, result, i);
     }
     if (effects.length === 0) return { state, effects: NO_EFFECTS };
