@@ -2,19 +2,14 @@
 
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { Exploration, HistoryView, PossibleRequest } from "../engine/explorer/types.ts";
-import { pluralize } from "../engine/narration/numbers.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
-import { shapeOf } from "../engine/walks/shapes.ts";
 import { HOST_DOWN, PROCESS_ENDED } from "./clients/calls.ts";
 import { type Generated, isArbitrary, ValueSource } from "./clients/generated.ts";
 import { type ClientCall, type ClientHistory, Ledger, provideHistory } from "./clients/history.ts";
 import type { ClientStart, Requests } from "./clients/workload.ts";
 import { evaluateCondition, mistake } from "./conditions.ts";
 import { type RunningProcess, runningProcesses } from "./properties.ts";
-
-/** The number of values of an arbitrary among which the search looks for different kinds of request. */
-const SAMPLES = 200;
-const SHAPES_MAX = 6;
+import { type RequestValues, requestValuesOf } from "./request-values.ts";
 
 export function machineExploration(
   request: Requests<unknown> | undefined,
@@ -23,9 +18,9 @@ export function machineExploration(
     "asked" | "symmetric" | "clockStepsMs" | "isInScope"
   >,
 ): Exploration<ClientStart> {
-  let samples: readonly (readonly Generated[])[] | undefined;
-  const samplesOf = () =>
-    (samples ??= isArbitrary(request) ? samplesByShape(new ValueSource("request", request, false)) : []);
+  let values: RequestValues | undefined;
+  const valuesOfArbitrary = () =>
+    (values ??= isArbitrary(request) ? requestValuesOf(new ValueSource("request", request, false)) : undefined);
   const possible = (n: number, body: unknown, generated?: Generated): PossibleRequest<ClientStart> => ({
     body,
     operation: (to: ProcessId) => ({ kind: "request", atMs: 0, to, n, ...(generated && { generated }) }),
@@ -33,17 +28,12 @@ export function machineExploration(
   return {
     ...settings,
     get remarks() {
-      const { length } = samplesOf();
-      return length === 0
-        ? []
-        : [`each request is one of ${pluralize(length, "sample")} of the arbitrary, one for each kind`];
+      return isArbitrary(request) ? [valuesOfArbitrary()!.remark] : [];
     },
     requests: (n) =>
       typeof request === "function"
         ? [possible(n, request(n))]
-        : samplesOf()
-            .map((alike) => alike[n % alike.length]!)
-            .map((generated) => possible(n, generated.value, generated)),
+        : (valuesOfArbitrary()?.of(n) ?? []).map((generated) => possible(n, generated.value, generated)),
     provideHistory(processes, read) {
       let last: { readonly view: HistoryView; readonly history: ClientHistory<MachineTypes> }[] = [];
       provideHistory(processes, () => {
@@ -68,18 +58,6 @@ export function scopeOf<T extends MachineTypes>(
     if (typeof answer !== "boolean") throw mistake("constraint: expected a function that returns true or false");
     return answer;
   };
-}
-
-/** Returns different values of an arbitrary, grouped by their kind and flags. */
-function samplesByShape(source: ValueSource): readonly (readonly Generated[])[] {
-  const groups = new Map<number, Map<string, Generated>>();
-  for (let seed = 0; seed < SAMPLES; seed++) {
-    const generated = source.generate(seed);
-    const { value } = generated;
-    const shape = typeof value === "object" ? shapeOf(value) : 0;
-    groups.set(shape, (groups.get(shape) ?? new Map()).set(JSON.stringify(value), generated));
-  }
-  return [...groups.values()].slice(0, SHAPES_MAX).map((alike) => [...alike.values()]);
 }
 
 function historyOfView({ steps, unitMs, onTimeRead }: HistoryView): ClientHistory<MachineTypes> {
