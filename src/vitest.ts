@@ -156,7 +156,7 @@ export function campaign(suite: string, options: CampaignOptions = {}): void {
 
 /** The options of {@link verify}. */
 export interface VerifyOptions {
-  /** The bounds of one search, or of several. By default, those of the simulation. Without any, they are widened. */
+  /** The bounds of one search, or of several. By default, those of the simulation. Without any, they are widened, and runs and walks follow. */
   readonly bounds?: Partial<Bounds> | readonly Partial<Bounds>[];
   /** The time limit in seconds [10 while the bounds are widened, and otherwise 600]. */
   readonly seconds?: number;

@@ -176,7 +176,7 @@ function addVerify(root: Command): Command {
     .command("verify")
     .summary("check all states of your state machine, of Raft or of the controllers within bounds")
     .description(
-      "Explores every order, delay, loss and duplicate of messages, and every timer and crash within bounds. Reports a shortest counterexample, or the bounds within which all properties hold. Without bounds, it widens them until its time is up. The small worlds of raft and control-plane have bounds of their own.",
+      "Explores every order, delay, loss and duplicate of messages, and every timer and crash within bounds. Reports a shortest counterexample, or the bounds within which all properties hold. Without bounds, it widens them, and then makes the runs and walks of run. The small worlds of raft and control-plane have bounds of their own.",
     )
     .argument(
       "[suite...]",

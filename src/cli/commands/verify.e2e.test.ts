@@ -56,7 +56,7 @@ test.skipIf(!HAS_REDIS)("a worker of the queue makes the searches", async () => 
   const { status, text } = await command(
     `grows --bounds timers=2 --bounds timers=3 --no-coverage --queue ${redis.url}`,
   );
-  expect(status, text).toBe(0);
+  expect(status, text).toBe(3);
   expect(text).toMatch(/timers=2\S* 6 states.*timers=3\S* 10 states.*no search reached grows\/\S*negative/);
 });
 

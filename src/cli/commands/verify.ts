@@ -41,6 +41,6 @@ function describePlan({ suite, plan, secondsMax }: SuitePlan): string {
   const how =
     secondsMax === undefined
       ? pluralize(plan.runs, "search", "searches")
-      : `wider and wider bounds for ${formatSeconds(secondsMax)}`;
+      : `wider and wider bounds, then runs and walks, for ${formatSeconds(secondsMax)}`;
   return `${suite.name} (${how})`;
 }

@@ -50,6 +50,8 @@ export interface ExploreOptions<Op> {
   readonly statesMax: number;
   /** Runs a script in the simulator, and returns whether it violates a property there. */
   confirm(script: Omit<Script, "kind">, workload: readonly Op[]): boolean;
+  /** Returns the reason why the last run of `confirm` has no verdict, or null if it has one. */
+  whyUndecided?(): string | null;
   /**
    * If set, gets the path to each state that violates a property, and a function that returns its script. The simulator
    * is not asked, and the search goes on.
@@ -71,6 +73,8 @@ export interface Explored {
   readonly search: Search;
   /** The ids of the properties that have called `reach`. */
   readonly reached: readonly string[];
+  /** Whether some process has reacted to a message, a timer or a request within the bounds. */
+  readonly hasReaction: boolean;
   readonly doubts?: Doubts | undefined;
   /** How many distinct steps have received each kind of message, or have emitted each note. */
   readonly rules: ReadonlyMap<string, number>;
@@ -213,7 +217,13 @@ class Attempt<Op> {
       unjudged: [...this.#judge.unjudged].map(([property, why]) => ({ property, reason: why })),
       remarks: [...this.#remarks, ...this.#assumptions()],
     };
-    return { search, reached: [...this.#judge.reached], doubts: this.#judge.doubts(), rules: rules.processes.rules };
+    return {
+      search,
+      hasReaction: this.#safety?.hasReaction === true,
+      reached: [...this.#judge.reached],
+      doubts: this.#judge.doubts(),
+      rules: rules.processes.rules,
+    };
   }
 
   #search(): "complete" | "violated" {
@@ -272,6 +282,13 @@ class Attempt<Op> {
     this.#isSafe = true;
     const result = checkLiveness({
       ...context,
+      mustConverge: (path) => {
+        if (context.confirm(path)) return true;
+        const why = this.#options.whyUndecided?.();
+        if (why)
+          for (const id of judge.awaited) judge.unjudged.set(id, `a run that must converge has no verdict (${why})`);
+        return false;
+      },
       safety,
       ids,
       meter,

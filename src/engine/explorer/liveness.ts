@@ -32,6 +32,8 @@ type Busy = { readonly kind: "busy" };
 type Endless = { readonly kind: "endless"; readonly reason: string };
 
 interface Setting extends SearchContext {
+  /** Like `confirm`, for a run on which a pass relies. If the run has no verdict, liveness is not verified. */
+  mustConverge(path: Path): boolean;
   readonly safety: SafetySearch;
   readonly ids: readonly string[];
   readonly meter: MemoryMeter;
@@ -86,7 +88,10 @@ export function checkLiveness(setting: Setting): LivenessResult {
 }
 
 /** Without cycles, liveness can only be bounded: from each combination of the processes' states, a run must converge. */
-function checkByRuns({ safety, meter, bytesMax, statesMax, confirm, poll }: Setting, reason: string): LivenessResult {
+function checkByRuns(
+  { safety, meter, bytesMax, statesMax, mustConverge, poll }: Setting,
+  reason: string,
+): LivenessResult {
   const { space, store } = safety;
   const { tracks, allowed } = space.rules;
   const columns: number[] = [COLUMN.history, ...tracks.filter((one) => one.outlastsFaults).map(({ column }) => column)];
@@ -103,7 +108,7 @@ function checkByRuns({ safety, meter, bytesMax, statesMax, confirm, poll }: Sett
   }
   for (let start = 0; start < starts.size; start++) {
     const path = safety.pathTo(starts.parentOf(start));
-    if (confirm({ ...path, disturbed: path.moves.length })) return { kind: "violated" };
+    if (mustConverge({ ...path, disturbed: path.moves.length })) return { kind: "violated" };
     poll(start);
   }
   const remark = `${reason}, so liveness is checked by one run from each state of the processes, which must converge in time`;
@@ -244,7 +249,7 @@ class FairSearch {
       if (!judge.isInScope(this.#space, store.load(at))) {
         // An execution that leaves the constraint has no cycle, so a run must show that it still converges.
         region.outside.add(at - first);
-        if (this.#isPending(at) && confirm(this.#pathTo(at, region))) return { kind: "violated" };
+        if (this.#isPending(at) && this.#setting.mustConverge(this.#pathTo(at, region))) return { kind: "violated" };
         continue;
       }
       let failing = null as Move | null;

@@ -39,6 +39,7 @@ const DOUBTS_MAX = 50;
 const REACH_DOUBTS_MAX = 500;
 /** How often a field must have grown on a path to be named as the cause of a search that does not end. */
 const GROWTHS_MIN = 7;
+const INPUTS: readonly Stimulus["kind"][] = ["message", "timer", "request"];
 const [SLEEP_CHUNK_BITS, SLEEP_CHUNK] = [14, 1 << 14];
 
 /**
@@ -53,6 +54,8 @@ export class SafetySearch {
   depth = 0;
   /** The number of stored states that lie outside the constraint. */
   beyondConstraint = 0;
+  /** Whether some process has reacted to a message, a timer or a request. */
+  hasReaction = false;
   readonly space: StateSpace;
   readonly store: StateStore;
   readonly #symmetry: Symmetry | null;
@@ -135,6 +138,7 @@ export class SafetySearch {
   readonly #visit = (next: Int32Array, local: Local, stimulus: Stimulus, outcome: Outcome): void => {
     const { store } = this;
     this.transitions++;
+    this.hasReaction ||= local.state !== null && outcome !== local.idle && INPUTS.includes(stimulus.kind);
     let suspicion = this.space.suspicionIn(next);
     if (outcome.failure !== null) suspicion = { property: EXCEPTION, explanation: outcome.failure };
     else if (suspicion === null) {

@@ -46,6 +46,7 @@ export const SearchSchema = Schema.Struct({
     Schema.Int,
     "The number of further states that were checked, but lie outside the constraint.",
   ),
+  idle: optional(Schema.String, "Set if the bounds have kept the protocol from working: what did not happen."),
   safetyOnly: optional(
     Schema.Struct({ end: End, statesMax: Schema.NullOr(Schema.Int) }),
     "Set if the search is complete for safety, but its check of liveness was stopped: why, and its limit on states.",

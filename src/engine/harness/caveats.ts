@@ -14,6 +14,7 @@ import {
 import { describeUnreached, describeUntried } from "./fault-plan.ts";
 import { preexistingCaveat } from "./preexisting.ts";
 import type { CampaignResult, SuiteResult } from "./result.ts";
+import { sideSearchesOf } from "./search-results.ts";
 import { problemsOf, unreachedOf } from "./verdict.ts";
 import { describeUnfinished, isVerification, verificationCaveats, worldCaveats } from "./verification.ts";
 
@@ -49,7 +50,7 @@ export function caveatsOf(result: CampaignResult, isBrief = false): readonly str
       const isCutOff = suite.violations.length > 0 || suite.verification.hasErrors === true;
       const sentences = isCutOff
         ? describeUnfinished(suite.verification)
-        : [...verificationCaveats(suite.verification), ...unreachedInSearches(suite)];
+        : [...verificationCaveats(suite.verification), ...describeSampling(suite), ...unreachedInSearches(suite)];
       caveats.push(...sentences.map((sentence) => `${suite.suite}: ${sentence}.`));
       continue;
     }
@@ -96,13 +97,17 @@ function remarksOf({ remarks = {} }: SuiteResult): readonly (readonly [remark: s
   return Object.entries(remarks).sort((a, b) => b[1] - a[1]);
 }
 
-function unreachedInSearches(suite: SuiteResult): readonly string[] {
-  if (suite.runs === 0) return [];
-  const unreached = suite.properties.filter(({ id, kind }) => kind === "sometimes" && (suite.reached[id] ?? 0) === 0);
-  const idle = unreachedOf(suite, false);
+function describeSampling(suite: SuiteResult): readonly string[] {
+  const made = sideSearchesOf([suite]).map(({ attempts, noun }) => pluralize(attempts, noun));
+  if (suite.verification?.sampled === undefined || made.length === 0) return [];
+  return [`without bounds, ${joinNames(made)} found no ${suite.knownFindings.length > 0 ? "new " : ""}violation`];
+}
+
+function unreachedInSearches({ runs, properties, reached, verification }: SuiteResult): readonly string[] {
+  const unreached = properties.filter(({ id, kind }) => kind === "sometimes" && (reached[id] ?? 0) === 0);
+  if (runs === 0 || unreached.length === 0) return [];
   return [
-    ...(unreached.length > 0 ? [`no search reached ${joinNames(unreached.map(({ id }) => id))}`] : []),
-    ...(idle.length > 0 ? [`no search had anything to check for ${joinNames(idle)}`] : []),
+    `no ${verification!.isWidening ? "complete " : ""}search reached ${joinNames(unreached.map(({ id }) => id))}`,
   ];
 }
 

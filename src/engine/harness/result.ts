@@ -106,6 +106,10 @@ export const SuiteResultSchema = Schema.Struct({
       searches: Schema.Array(SearchSchema),
       worlds: optional(Count, "For a suite with small worlds: how many of them were to be explored."),
       scope: optional(Schema.String, "For such a suite: which of its properties they check."),
+      sampled: optional(
+        Schema.Struct({ reached: described(Texts, "The properties that they reached.") }),
+        "Set if generated runs and walks followed the searches. Any violation or error is then theirs.",
+      ),
       hasErrors: optional(Schema.Boolean, "Whether a search ended with an error. No property counts as verified then."),
       unfinished: optional(
         Schema.Array(BoundsSchema),

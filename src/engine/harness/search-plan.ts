@@ -39,19 +39,39 @@ export function planSearches(
   };
 }
 
-const COUNTS = [0, 1, 2, 3, 4, 5, 6, 8, 12, 16, 24, 32, 64];
+/** The two kinds of search that widening makes: with every order of messages, or with a bound on deviations. */
+export const FAMILIES = ["exhaustive", "orderly"] as const;
+export type Family = (typeof FAMILIES)[number];
 
 /** The values through which each bound is widened. */
 const VALUES: Readonly<Record<Widened, readonly (number | "unlimited")[]>> = {
-  requests: COUNTS.slice(1, 10),
+  requests: [1, 2, 3, 5, 8, 16],
   // Any limit cuts the search of a machine with a periodic timer, even if its states are few.
-  timers: [...COUNTS, "unlimited"],
-  crashes: [0, 1, 2, 3, 4, "unlimited"],
+  timers: [0, 1, 2, 4, 8, 24, "unlimited"],
+  crashes: [0, 1, 2, 4, "unlimited"],
   messages: [1, 2, 3, "unlimited"],
 };
 
 /** The limit on the states of a search in the first round, its factor from round to round, and the number of rounds. */
 const [FIRST_STATES_MAX, ROUND_FACTOR, ROUNDS] = [25_000, 4, 9];
+
+type Step = readonly [requests: number, timers: number, crashes: number, duplicates: number, deviations: number];
+
+/**
+ * The bounds of the orderly searches. Each series spends its states on one thing, and ends at its first search that is
+ * too large. The steps are coarse, because a breadth-first search finds a bug without having to finish.
+ */
+// biome-ignore format: a table
+const SERIES: Readonly<Record<string, readonly Step[]>> = {
+  timers: [[2, 1, 0, 0, 1], [2, 4, 0, 0, 1], [2, 24, 0, 0, 1], [3, 64, 0, 0, 1], [4, 64, 0, 0, 2]],
+  crashes: [[2, 1, 1, 0, 0], [2, 2, 1, 0, 1], [3, 4, 2, 0, 1], [4, 12, 3, 1, 2]],
+  deviations: [[3, 0, 0, 1, 1], [3, 0, 0, 1, 2], [3, 2, 0, 1, 2], [3, 3, 0, 2, 3], [4, 6, 1, 2, 4]],
+  requests: [[5, 2, 0, 0, 0], [5, 4, 1, 0, 0], [8, 8, 2, 0, 0], [16, 24, 2, 0, 1]],
+};
+const STEPS = Object.values(SERIES).flat();
+
+/** The limit on the states of an orderly search in each round. The first round only picks out the cheap searches. */
+const ORDERLY_STATES_MAX = [10_000, 120_000, 600_000, 3_000_000, 15_000_000, 75_000_000];
 
 /** A combination of bounds: for each widened bound, the position of its value. */
 type Rung = readonly number[];
@@ -75,7 +95,16 @@ function ladderOf({ widened }: SearchPlan): readonly Rung[] {
 
 /** The number of runs of a plan. Widening skips most of them. */
 export function searchCount(plan: SearchPlan): number {
-  return plan.given.length > 0 ? plan.given.length : ROUNDS * ladderOf(plan).length;
+  return plan.given.length > 0 ? plan.given.length : firstOrderlyRun(plan) + ORDERLY_STATES_MAX.length * STEPS.length;
+}
+
+/** The run numbers of the orderly searches follow those of the exhaustive ones. */
+function firstOrderlyRun(plan: SearchPlan): number {
+  return ROUNDS * ladderOf(plan).length;
+}
+
+function familyOf({ bounds }: Search): Family {
+  return bounds.deviations === undefined ? "exhaustive" : "orderly";
 }
 
 /**
@@ -95,6 +124,15 @@ export function plannedSearch(plan: SearchPlan, run: number): PlannedSearch {
     };
     return { bounds, mayExceedDuplicates: duplicates === undefined, statesMax: Number.POSITIVE_INFINITY };
   }
+  const orderly = run - firstOrderlyRun(plan);
+  if (orderly >= 0) {
+    const [requests, timers, crashes, duplicates, deviations] = STEPS[orderly % STEPS.length]!;
+    return {
+      bounds: { requests, timers, crashes, duplicates, messages: "unlimited", deviations },
+      mayExceedDuplicates: false,
+      statesMax: ORDERLY_STATES_MAX[Math.floor(orderly / STEPS.length)]!,
+    };
+  }
   const ladder = ladderOf(plan);
   const statesMax = FIRST_STATES_MAX * ROUND_FACTOR ** Math.floor(run / ladder.length);
   return { bounds: boundsOf(plan, ladder[run % ladder.length]!), mayExceedDuplicates: true, statesMax };
@@ -107,26 +145,54 @@ function boundsOf({ widened }: SearchPlan, rung: Rung): Bounds {
   return { requests: 0, timers: 0, crashes: 0, messages: "unlimited", duplicates, ...values };
 }
 
-/**
- * Returns the first run from `first` on whose search is worth making, or {@link searchCount} if there is none. Returns
- * null if the answer depends on a running search.
- *
- * @param running the run numbers of the searches that have begun and not ended
- */
-export function nextSearch(
-  plan: SearchPlan,
-  first: number,
-  made: readonly Search[],
-  running: readonly number[],
-): number | null {
-  if (plan.given.length > 0) return first;
-  const { length } = ladderOf(plan);
-  for (let run = first; run < searchCount(plan); run++) {
-    // The same bounds need this later round only if the running search turns out to be too large.
-    if (running.some((other) => other % length === run % length)) return null;
-    if (isWorthMaking(plan, run, made, running)) return run;
+/** The searches of a plan so far. */
+export interface SearchLog {
+  readonly made: readonly Search[];
+  /** The run numbers of the searches that have begun. */
+  readonly begun: readonly number[];
+  /** Those of them that have not ended. */
+  readonly running: readonly number[];
+}
+
+/** Returns the next run of a family that is worth making. Returns null if there is none, or a running search must end first. */
+export function nextSearch(plan: SearchPlan, family: Family, log: SearchLog): number | null {
+  const { begun, running } = log;
+  if (plan.given.length > 0) return begun.length < plan.given.length ? begun.length : null;
+  if (family === "orderly") {
+    const runs = Object.values(SERIES).flatMap((steps) => nextOfSeries(plan, steps, log) ?? []);
+    return runs.length === 0 ? null : Math.min(...runs);
   }
-  return searchCount(plan);
+  const { length } = ladderOf(plan);
+  const isOwn = (run: number) => run < ROUNDS * length;
+  const [made, active] = [log.made.filter((search) => familyOf(search) === family), running.filter(isOwn)];
+  for (let run = (begun.findLast(isOwn) ?? -1) + 1; isOwn(run); run++) {
+    // The same bounds need this later round only if the running search turns out to be too large.
+    if (active.some((other) => other % length === run % length)) return null;
+    if (isWorthMaking(plan, run, made, active)) return run;
+  }
+  return null;
+}
+
+/** Returns the run for the first bounds of a series that no search has covered, in the first round that may suffice. */
+function nextOfSeries(plan: SearchPlan, steps: readonly Step[], { made, begun, running }: SearchLog): number | null {
+  for (const step of steps) {
+    const runs = ORDERLY_STATES_MAX.map(
+      (_, round) => firstOrderlyRun(plan) + round * STEPS.length + STEPS.indexOf(step),
+    );
+    const { bounds } = plannedSearch(plan, runs[0]!);
+    if (made.some((search) => search.end === "complete" && covers(search, bounds))) continue;
+    const narrower = made.filter((search) => isNarrower(search.bounds, bounds));
+    const isStuck = narrower.some(({ end }) => end !== "complete" && end !== "size");
+    if (isStuck || runs.some((run) => running.includes(run))) return null;
+    const statesMin = Math.max(0, ...narrower.map(({ states }) => states));
+    return runs.find((run, round) => ORDERLY_STATES_MAX[round]! > statesMin && !begun.includes(run)) ?? null;
+  }
+  return null;
+}
+
+/** Whether no bound exceeds that of the others. Duplicates do not count, because a search may exceed their bound. */
+function isNarrower(bounds: Bounds, others: Bounds): boolean {
+  return BOUND_NAMES.every((name) => name === "duplicates" || limitOf(bounds[name]) <= limitOf(others[name]));
 }
 
 /** A search is not worth making if earlier searches cover it, or show that it is too large. */
@@ -141,16 +207,14 @@ function isWorthMaking(plan: SearchPlan, run: number, made: readonly Search[], r
     );
   };
   const isRunning = (one: Rung) => running.some((other) => ladder[other % ladder.length]!.join() === one.join());
-  const isWithin = (tried: Bounds) =>
-    BOUND_NAMES.every((name) => name === "duplicates" || limitOf(tried[name]) <= limitOf(bounds[name]));
   const hasFailed = ({ end, states, bounds: tried }: Search) =>
-    end !== "complete" && (end !== "size" || states >= statesMax) && isWithin(tried);
+    end !== "complete" && (end !== "size" || states >= statesMax) && isNarrower(tried, bounds);
   // If liveness has run out of time, memory or this round's states within narrower bounds, no search is repeated for it.
   const isLivenessStuck = made.some(
     ({ safetyOnly, bounds: tried }) =>
       safetyOnly !== undefined &&
       (safetyOnly.end !== "size" || (safetyOnly.statesMax ?? 0) >= statesMax) &&
-      isWithin(tried),
+      isNarrower(tried, bounds),
   );
   const isDone = (search: Search) =>
     search.end === "complete" && covers(search, bounds) && (isLivenessStuck || !search.safetyOnly);
@@ -177,6 +241,9 @@ export function covers({ bounds, cutBy }: Search, other: Bounds): boolean {
 }
 
 /** Whether a search makes all wider ones pointless. */
-export function isFinal({ end, cutBy, safetyOnly }: Search): boolean {
-  return end === "unsupported" || (end === "complete" && cutBy.length === 0 && safetyOnly === undefined);
+export function isFinal(search: Search): boolean {
+  const { end, cutBy, safetyOnly } = search;
+  // An orderly search checks liveness for only one order of the messages.
+  const isWhole = cutBy.length === 0 && safetyOnly === undefined && familyOf(search) === "exhaustive";
+  return end === "unsupported" || (end === "complete" && isWhole);
 }

@@ -155,7 +155,7 @@ function mergeViolations(rows: readonly ViolationRow[]): readonly ViolationRow[]
   return [...groupBy(rows.toSorted(byRun), keyOf).values()].map(joinRows);
 }
 
-function mergeFindings(rows: readonly KnownFindingRow[]): readonly KnownFindingRow[] {
+export function mergeFindings(rows: readonly KnownFindingRow[]): readonly KnownFindingRow[] {
   return [...groupBy(rows, ({ id }) => id).values()].map((same) => ({
     ...same[0]!,
     properties: [...new Set(same.flatMap(({ properties }) => properties))].sort(),

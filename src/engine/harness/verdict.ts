@@ -5,7 +5,7 @@ import { extentOf, isLargeEnough, shortfallsOf, unreachedPropertiesOf } from "./
 import { untestedReasons } from "./client-tally.ts";
 import { preexistingProblem } from "./preexisting.ts";
 import type { CampaignResult, SuiteResult } from "./result.ts";
-import { verificationProblems, worldProblems } from "./verification.ts";
+import { unreachedProblems, verificationProblems, worldProblems } from "./verification.ts";
 
 /** A reason, other than a violation, why a campaign does not pass. */
 export interface Problem {
@@ -88,7 +88,7 @@ function suiteProblems(
   const add = (kind: Problem["kind"], message: string) => problems.push({ kind, suite: suite.suite, message });
   const errors = faults.filter((fault) => fault.suite === suite.suite).length;
   if (suite.interrupted === true) add("interrupted", "the suite did not finish");
-  if (errors > 0) add("errors", `${countRuns(suite, errors)} ended with an error`);
+  if (errors > 0) add("errors", `${countErrors(suite, errors)} ended with an error`);
   const dropped = suite.unknown.filter(({ isDropped }) => isDropped).length;
   if (dropped > 0) add("dropped-files", `${pluralize(dropped, "saved scenario")} did not run`);
   if (suite.unknown.length > dropped) add("undecided-runs", pluralize(suite.unknown.length - dropped, "undecided run"));
@@ -98,6 +98,7 @@ function suiteProblems(
   for (const message of shortfallsOf(suite, campaign)) add("untested", message);
   if (suite.verification !== undefined) {
     for (const message of verificationProblems(suite.verification, suite.smallWorlds)) add("unverified", message);
+    for (const message of unreachedProblems(suite)) add("unreached", message);
     return problems;
   }
   for (const message of worldProblems(suite)) add("unverified", message);
@@ -133,6 +134,11 @@ function adviceOnTime({ wallSeconds }: SuiteResult): string {
 /** Counts runs, or the searches that take their place in `verify`. */
 export function countRuns({ verification }: Pick<SuiteResult, "verification">, count: number): string {
   return verification === undefined ? pluralize(count, "run") : pluralize(count, "search", "searches");
+}
+
+/** Counts the runs or searches that have ended with an error. In `verify`, runs follow only searches without one. */
+export function countErrors(suite: Pick<SuiteResult, "verification">, count: number): string {
+  return countRuns(suite.verification?.sampled === undefined ? suite : {}, count);
 }
 
 /**

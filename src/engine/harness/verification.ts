@@ -32,12 +32,12 @@ export function statesOf(suites: readonly SuiteResult[]): number {
   );
 }
 
-/** Says where `verify` found a violation, such as "within requests=2,timers=0,crashes=0". Returns null for `run`. */
+/** Says where `verify` found a violation, such as "within requests=2,timers=0,crashes=0". Returns null if a run or a walk found it. */
 export function describeViolatedBounds(
   { verification, violations, smallWorlds }: SuiteResult,
   run: number | null,
 ): string | null {
-  if (verification === undefined) return null;
+  if (verification === undefined || verification.sampled !== undefined) return null;
   const world = smallWorlds?.find((search) => search.run === run);
   if (world !== undefined) return `in ${describeWorld(world)}`;
   const violated = verification.searches.filter(({ end }) => end === "violated");
@@ -60,6 +60,7 @@ export function verificationProblems(
   const byReason = groupBy([...unjudgedOf(verification)], ([, reason]) => reason);
   return [
     ...stopProblems(verification, worlds),
+    ...idleProblems(verification),
     ...livenessProblems(verification),
     ...[...byReason].map(([reason, all]) => `not verified: ${joinNames(all.map(([id]) => id))}, because ${reason}`),
   ];
@@ -76,6 +77,7 @@ export function whyUnverified(suite: SuiteResult, { id, kind }: SuiteResult["pro
     return "not verified, because a counterexample is not confirmed";
   const [problem] = [
     ...stopProblems(verification, suite.smallWorlds ?? []),
+    ...idleProblems(verification),
     ...(kind === "eventually" ? livenessProblems(verification) : []),
   ];
   const isCutOff = interrupted === true || verification.hasErrors === true;
@@ -103,6 +105,33 @@ function stopProblems(verification: Verification, worlds: readonly WorldSearch[]
   if (!isWidening) return [...new Set(stopped.map(describeStop)), ...describeUnfinished(verification)];
   if (unsupported !== undefined) return [describeStop(unsupported)];
   return searches.some(({ end }) => end === "complete") ? [] : largestFirst(stopped).slice(0, 1).map(describeStop);
+}
+
+function idleProblems({ searches, isWidening }: Verification): readonly string[] {
+  const counted = largestFirst(searches.filter(({ end }) => end === "complete" || !isWidening));
+  if (counted.some(({ idle }) => idle === undefined)) return [];
+  return counted
+    .slice(0, 1)
+    .map(({ bounds, idle }) => `not verified, because within ${describeBounds(bounds)} ${idle}`);
+}
+
+/**
+ * Names the required properties that leave a verification undecided, because no search has reached them. A situation
+ * only limits the extent of a pass if a run has reached it, or if the user's bounds cut it off but let another happen.
+ */
+export function unreachedProblems({ verification, properties, reached }: SuiteResult): readonly string[] {
+  const { searches, isWidening, sampled } = verification!;
+  if (!searches.some(({ end }) => end === "complete")) return [];
+  const isReached = (id: string) => (reached[id] ?? 0) > 0;
+  const mayLieBeyond =
+    properties.some(({ id, kind }) => kind === "sometimes" && isReached(id)) &&
+    searches.every(({ cutBy, beyondConstraint }) => cutBy.length > 0 || beyondConstraint !== undefined);
+  return properties.flatMap(({ id, kind, required }) => {
+    if (required !== true || isReached(id)) return [];
+    if (kind !== "sometimes") return `${id} had nothing to check in any complete search`;
+    if (isWidening) return sampled?.reached.includes(id) ? [] : `neither a complete search nor a run reached ${id}`;
+    return mayLieBeyond ? [] : `${id} was not reached within the bounds`;
+  });
 }
 
 function livenessProblems({ searches, isWidening }: Verification): readonly string[] {
@@ -135,10 +164,13 @@ export function verificationCaveats({ searches, isWidening, scope }: Verificatio
     (end === "memory" || reason !== undefined) &&
     !complete.some((other) => covers(other, bounds));
   const stopped = isWidening && complete.length > 0 ? largestFirst(searches.filter(isStuck)) : [];
-  // Show the widest search with liveness too, although those without are larger.
-  const shown = widest.filter(
-    (search, i) => !isWidening || i < COMPLETE_MAX || search === widest.find((one) => !one.safetyOnly),
-  );
+  // Show the widest search with liveness, and the widest with and without a bound on deviations, even if others are larger.
+  const notable = [
+    widest.find(({ safetyOnly }) => !safetyOnly),
+    widest.find(({ bounds }) => bounds.deviations === undefined),
+    widest.find(({ bounds }) => bounds.deviations !== undefined),
+  ];
+  const shown = widest.filter((search, i) => !isWidening || i < COMPLETE_MAX || notable.includes(search));
   const more = widest.length - shown.length;
   return [
     ...shown.map(describeComplete),
@@ -208,11 +240,11 @@ function coversSearch(one: Search, other: Search): boolean {
   );
 }
 
-function describeComplete({ bounds, states, cutBy, unjudged, safetyOnly, beyondConstraint }: Search): string {
+function describeComplete({ bounds, states, cutBy, unjudged, safetyOnly, beyondConstraint, idle }: Search): string {
   const limits = [...cutBy, ...(beyondConstraint ? ["the constraint"] : [])];
   const cut = limits.length === 0 ? "no bound cut the search" : `cut by ${limits.join(", ")}`;
   const done = safetyOnly ? "safety verified, but not liveness," : "verified";
-  return `${unjudged.length > 0 ? "explored" : done} for ${describeBounds(bounds)}: ${pluralize(states, "state")}; ${cut}`;
+  return `${unjudged.length > 0 || idle !== undefined ? "explored" : done} for ${describeBounds(bounds)}: ${pluralize(states, "state")}; ${cut}`;
 }
 
 function describeStop({ bounds, end, reason, states }: Search): string {

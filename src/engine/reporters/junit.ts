@@ -197,8 +197,9 @@ function errorCase(
   { run, seed, message, replay }: CampaignResult["faults"][number],
   { verification }: SuiteResult,
 ): Case {
-  const name = run === null ? "error in the corpus" : `error in ${verification ? "search" : "run"} ${run}`;
-  const where = run === null || verification ? [] : [`run ${run}, scenario seed ${seed}`];
+  const isOfSearch = verification !== undefined && verification.sampled === undefined;
+  const name = run === null ? "error in the corpus" : `error in ${isOfSearch ? "search" : "run"} ${run}`;
+  const where = run === null || isOfSearch ? [] : [`run ${run}, scenario seed ${seed}`];
   const details = [...where, message, ...(replay === null ? [] : [`replay: ${replay}`])].join("\n");
   const element = `      <error message="${escapeXml(message.split("\n")[0]!)}" type="fault">${escapeXml(details)}</error>`;
   return { name, outcome: "error", element };

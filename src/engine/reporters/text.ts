@@ -5,7 +5,7 @@ import { preexistingSuffix } from "../harness/preexisting.ts";
 import type { CampaignResult, SuiteResult } from "../harness/result.ts";
 import { sideSearchesOf } from "../harness/search-results.ts";
 import { describeRun } from "../harness/search-rows.ts";
-import { countRuns, decideVerdict } from "../harness/verdict.ts";
+import { countErrors, countRuns, decideVerdict } from "../harness/verdict.ts";
 import { isVerification, statesOf } from "../harness/verification.ts";
 import { sentencesOf } from "../harness/violation-rows.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
@@ -288,7 +288,8 @@ function undecidedLines({ unknown }: SuiteResult, { paint, paragraph }: Layout, 
 }
 
 function describeSearches(suite: SuiteResult): string {
-  return `${countRuns(suite, suite.runs)} in ${formatSeconds(suite.wallSeconds)}, with ${pluralize(statesOf([suite]), "state")} in all.`;
+  const made = [countRuns(suite, suite.runs), ...describeSideSearches([suite])];
+  return `${joinNames(made)} in ${formatSeconds(suite.wallSeconds)}, with ${pluralize(statesOf([suite]), "state")} in all.`;
 }
 
 function describeWork(suite: SuiteResult, hasSpeed: boolean): string {
@@ -386,7 +387,7 @@ function violationPart(
 // ---- The whole campaign
 
 function errorParts({ faults, suites }: CampaignResult, { paint }: Layout): string[] {
-  const count = (errors: CampaignResult["faults"]) => countRuns(suites[0] ?? {}, errors.length);
+  const count = (errors: CampaignResult["faults"]) => countErrors(suites[0] ?? {}, errors.length);
   const ofMachines = faults.filter(isContractError);
   const ofConditions = faults.filter((fault) => isConditionError(fault) && !isContractError(fault));
   const internal = faults.filter((fault) => !isConditionError(fault));

@@ -4,7 +4,7 @@ import type { MachineTypes } from "../../../models/kernel/index.ts";
 import { type Doubts, joinDoubts } from "../checkers/doubts.ts";
 import type { Property } from "../checkers/property.ts";
 import { type Explored, explore } from "../explorer/explore.ts";
-import type { Search } from "../explorer/types.ts";
+import type { Bounds, Search } from "../explorer/types.ts";
 import { confirmViolation, runAudited } from "../harness/audit.ts";
 import { type RunResult, runScenario } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
@@ -37,8 +37,10 @@ export function runSearch(
 ): SearchOutcome {
   const exact = { ...base, clock: { driftMax: 0, skewMaxUs: 0 } };
   const reachedInRuns = new Set<string>();
+  const ofStates = suite.properties.filter(({ dependsOn }) => dependsOn === "state").map(({ id }) => id);
   const doubtsOfRuns: (Doubts | undefined)[] = [];
   let found = null as Pick<SearchOutcome, "result" | "scenario"> | null;
+  let undecided: string | null = null;
   const explored = explore({
     system: () => suite.system(exact),
     properties: suite.properties,
@@ -48,23 +50,41 @@ export function runSearch(
     goesOn,
     isReached: (id) => reachedInRuns.has(id),
     audit: (script, workload) => doubtsOfRuns.push(runAudited(suite, withScript(exact, script, workload)).doubts),
+    whyUndecided: () => undecided,
     confirm(script, workload) {
       const scenario = withScript(exact, script, workload);
       const result = confirmViolation(suite, scenario, runScenario(suite, scenario));
-      for (const id of result.reached) reachedInRuns.add(id);
+      // A run that goes on after its script leaves the bounds.
+      for (const id of result.reached) if (script.endsRun || !ofStates.includes(id)) reachedInRuns.add(id);
       if (result.verdict.kind === "violated") found = { result, scenario };
+      undecided = result.verdict.kind === "unknown" ? result.verdict.reason : null;
       return found !== null;
     },
   });
-  const { search, reached } = explored;
+  const { reached } = explored;
+  const idle = whyIdle(explored, plan.given[run]);
+  const search = { ...explored.search, ...(idle !== null && { idle }) };
+  // Widening passes in spite of its stopped searches, so the situations that only they reach are not verified.
+  const isCounted = plan.given.length > 0 || search.end === "complete" || search.end === "violated";
   const isReached = ({ id, kind, dependsOn }: Property<MachineTypes>) =>
     kind === "sometimes" || dependsOn === undefined ? reachedInRuns.has(id) : reached.includes(id);
   const totals = {
-    reached: suite.properties.filter(isReached).map(({ id }) => id),
+    reached: isCounted ? suite.properties.filter(isReached).map(({ id }) => id) : [],
     coverage: coverageOf(explored),
     doubts: joinDoubts([explored.doubts, ...doubtsOfRuns]),
   };
   return { search, scenario: found?.scenario ?? base, result: { ...(found?.result ?? resultOf(search)), ...totals } };
+}
+
+/** Says how the bounds of a complete search have kept the protocol from working, or returns null. */
+function whyIdle({ search: { end, cutBy }, hasReaction }: Explored, given: Partial<Bounds> | undefined): string | null {
+  if (end !== "complete") return null;
+  const causes = cutBy.filter((name) => name === "requests" || name === "timers");
+  if (!hasReaction && causes.length > 0)
+    return `no process did anything but start and crash. Raise the bound on ${causes.join(" or ")}`;
+  return given !== undefined && given.requests === undefined && causes.includes("requests")
+    ? "no client sent a request. Give a bound on requests, which may be 0"
+    : null;
 }
 
 /** Returns the rules that a search has taken, in the form of a run's coverage. */

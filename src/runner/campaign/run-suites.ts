@@ -36,8 +36,13 @@ export async function runSuites(plans: readonly SuitePlan[], context: RunContext
     // Ctrl-C in a terminal also kills the compilers that loading has started, so ignore a load that fails after an
     // interrupt.
     await unlessAborted(pool.load(suite.name), signal);
-    if (!signal.aborted)
-      outcomes.push(await runSuite({ ...context, secondsMax }, suite, plan, corpus, unreadable, scope));
+    if (signal.aborted) break;
+    const timed = { ...context, secondsMax };
+    outcomes.push(
+      plan.verification?.given.length === 0
+        ? await (await import("./search-and-sample.ts")).searchAndSample(timed, suite, plan)
+        : await runSuite(timed, suite, plan, corpus, unreadable, scope),
+    );
   }
   context.progress.clear();
   const how = {

@@ -16,7 +16,13 @@ function searchOf(plan: SearchPlan, run: number): BatchResult {
   const states = 1000 * 3 ** (Math.min(limitOf(bounds.timers), 3) + Math.min(limitOf(bounds.crashes), 2));
   const end = states > statesMax ? "size" : "complete";
   const rest = { transitions: 0, depth: 0, unjudged: [], remarks: [] };
-  const search: Search = { bounds, end, states: Math.min(states, statesMax + 1), cutBy, ...rest };
+  const search: Search = {
+    bounds,
+    end,
+    states: Math.min(states, statesMax + 1),
+    cutBy: bounds.deviations === undefined ? cutBy : [...cutBy, "deviations"],
+    ...rest,
+  };
   return { ...joinBatches([]), searches: [{ run, search }] };
 }
 
@@ -27,7 +33,9 @@ test.each([1, 2, 8])("widening with %i places goes on until no bound cuts the se
     return searchOf(WIDENING, run!);
   };
   const { tally, stoppedBy } = await runSearches({ places, batchRuns: 1, make }, WIDENING, OPTIONS);
-  const complete = tally.searches.map(({ search }) => search).filter(({ end }) => end === "complete");
+  const all = tally.searches.map(({ search }) => search).filter(({ end }) => end === "complete");
+  const complete = all.filter(({ bounds }) => bounds.deviations === undefined);
+  expect(all.length).toBeGreaterThan(complete.length);
   expect(stoppedBy).toBeNull();
   expect(complete.some(({ cutBy }) => cutBy.length === 0)).toBe(true);
   expect(new Set(complete.map(({ bounds }) => `${bounds.timers} ${bounds.crashes}`)).size).toBe(complete.length);

@@ -1,14 +1,19 @@
 import { setMaxListeners } from "node:events";
 import { performance } from "node:perf_hooks";
 import { BatchCollector } from "../../engine/harness/campaign.ts";
-import { isFinal, nextSearch, type SearchPlan, searchCount } from "../../engine/harness/search-plan.ts";
+import { FAMILIES, type Family, isFinal, nextSearch, type SearchPlan } from "../../engine/harness/search-plan.ts";
+import { sumBy } from "../../engine/simulator/collections.ts";
 import { secondsSince } from "../progress.ts";
 import type { BatchRunner } from "../workers/batch-runner.ts";
 import type { CampaignOptions, CampaignOutcome, StopReason } from "./batches.ts";
 
+/** The shares of the time. More time takes an orderly search much further than an exhaustive one. */
+const WEIGHTS: Readonly<Record<Family, number>> = { exhaustive: 1, orderly: 2 };
+
 /**
  * Makes the exhaustive searches of a plan, as many at once as the runner has places. A violation, an error or an
- * interrupt stops all running searches at once, because a search may never end.
+ * interrupt stops all running searches at once, because a search may never end. While the bounds are widened, the
+ * next search is of the family that is further behind its share of the time.
  */
 export async function runSearches(
   runner: BatchRunner,
@@ -23,10 +28,14 @@ export async function runSearches(
   const stop = AbortSignal.any([signal, ended.signal]);
   setMaxListeners(0, stop);
   let stoppedBy: StopReason | null = null;
-  let next = 0;
+  const times: { readonly run: number; readonly family: Family; readonly fromMs: number; toMs?: number }[] = [];
+  const spentMs = (wanted: Family) =>
+    sumBy(times, ({ family, fromMs, toMs = performance.now() }) => (family === wanted ? toMs - fromMs : 0));
 
-  async function make(run: number): Promise<void> {
+  async function make(run: number, family: Family): Promise<void> {
+    const at = times.push({ run, family, fromMs: performance.now() }) - 1;
     const batch = await runner.make([run], stop);
+    times[at]!.toMs = performance.now();
     running.delete(run);
     if (batch === null) return;
     tally.add(batch);
@@ -42,15 +51,16 @@ export async function runSearches(
         stoppedBy = "time";
         return;
       }
-      const run = nextSearch(
-        plan,
-        next,
-        tally.searches.map(({ search }) => search),
-        [...running.keys()],
+      const made = tally.searches.map(({ search }) => search);
+      const log = { made, begun: times.map(({ run }) => run), running: [...running.keys()] };
+      const isStarted = FAMILIES.toSorted((a, b) => spentMs(a) / WEIGHTS[a] - spentMs(b) / WEIGHTS[b]).some(
+        (family) => {
+          const run = nextSearch(plan, family, log);
+          if (run !== null) running.set(run, make(run, family));
+          return run !== null;
+        },
       );
-      if (run === null || run >= searchCount(plan)) return;
-      next = run + 1;
-      running.set(run, make(run));
+      if (!isStarted) return;
     }
   }
 

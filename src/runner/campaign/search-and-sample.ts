@@ -1,0 +1,57 @@
+/** The default of `verify`: its searches, and then an ordinary campaign, which looks beyond their bounds. */
+import { type CampaignPlan, RUNS_UNBOUNDED } from "../../engine/harness/campaign.ts";
+import type { SuiteResult } from "../../engine/harness/result.ts";
+import { isFinal } from "../../engine/harness/search-plan.ts";
+import { searchFieldsOf, searchRowsOf } from "../../engine/harness/search-results.ts";
+import { mergeFindings } from "../../engine/harness/shards.ts";
+import type { AnySuite } from "../../engine/harness/suite.ts";
+import { eventsPerSecond } from "../../engine/harness/suite-result.ts";
+import { type RunContext, runSuite, type SuiteOutcome } from "./suite-run.ts";
+
+/** The share of the time that the campaign gets. */
+const SAMPLING_SHARE = 0.4;
+/** Its time after a search that no bound has cut. Even that search leaves out some faults, times and requests. */
+const SHORT_SECONDS = 5;
+
+/** The searches go first, because their counterexamples are the shortest. */
+export async function searchAndSample(context: RunContext, suite: AnySuite, plan: CampaignPlan): Promise<SuiteOutcome> {
+  const seconds = SAMPLING_SHARE * context.secondsMax;
+  const searched = await runSuite({ ...context, secondsMax: context.secondsMax - seconds }, suite, plan, []);
+  const { violations, verification, runs: searches } = searched.result;
+  if (violations.length + searched.faults.length > 0 || searches === 0 || context.signal.aborted) return searched;
+  const isShort = verification!.searches.some(isFinal);
+  const { verification: _searches, ...ordinary } = plan;
+  const sampled = await runSuite(
+    { ...context, coverage: undefined, secondsMax: isShort ? Math.min(seconds, SHORT_SECONDS) : seconds },
+    // The searches have already accounted for the listed faults.
+    { ...suite, listedFaults: [] },
+    { ...ordinary, runs: isShort ? searched.result.defaultRuns! : RUNS_UNBOUNDED },
+    [],
+  );
+  const isOwnStop = sampled.stoppedBy === "bail" || sampled.stoppedBy === "interrupt";
+  return {
+    result: withSamples(searched.result, sampled),
+    faults: sampled.faults,
+    stoppedBy: isOwnStop ? sampled.stoppedBy : searched.stoppedBy,
+  };
+}
+
+/** Situations, faults and coverage stay those of the searches, because they show what was verified. */
+function withSamples(searched: SuiteResult, { result: sampled, faults }: SuiteOutcome): SuiteResult {
+  const rows = searchRowsOf(sampled).map(({ isMain: _isMain, ...row }) => row);
+  const events = searched.events + sampled.events;
+  const wallSeconds = searched.wallSeconds + sampled.wallSeconds;
+  const reached = Object.keys(sampled.reached).filter((id) => sampled.reached[id]! > 0);
+  return {
+    ...searched,
+    ...searchFieldsOf([...searchRowsOf(searched), ...rows]),
+    ...(sampled.interrupted && { interrupted: true }),
+    events,
+    wallSeconds,
+    eventsPerSecond: eventsPerSecond(events, wallSeconds),
+    violations: sampled.violations,
+    unknown: [...searched.unknown, ...sampled.unknown],
+    knownFindings: mergeFindings([...searched.knownFindings, ...sampled.knownFindings]),
+    verification: { ...searched.verification!, sampled: { reached }, ...(faults.length > 0 && { hasErrors: true }) },
+  };
+}
