@@ -122,3 +122,17 @@ test("a run without a verdict does not show that the system converges", () => {
     { property: "test/p", reason: expect.stringContaining("has no verdict") },
   ]);
 });
+
+test.each([
+  [false, []],
+  [true, [expect.stringContaining("lists clockJump, which only run can inject")]],
+])("a listed clock fault matters only if the machine reads its clock (%s)", async (readsClock, reasons) => {
+  const reader = defineMachine({
+    state: { at: 0 },
+    start: (turn) => turn.setTimer("tick", 1000),
+    timer(turn) {
+      turn.state.at = readsClock ? turn.wall : 1;
+    },
+  });
+  expect((await verify(ticker({ machine: reader, faults: ["clockJump"] }), { timers: 1 })).reasons).toEqual(reasons);
+});

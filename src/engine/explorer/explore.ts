@@ -50,8 +50,8 @@ export interface ExploreOptions<Op> {
   readonly statesMax: number;
   /** Runs a script in the simulator, and returns whether it violates a property there. */
   confirm(script: Omit<Script, "kind">, workload: readonly Op[]): boolean;
-  /** Returns the reason why the last run of `confirm` has no verdict, or null if it has one. */
-  whyUndecided?(): string | null;
+  /** Tells of the last run of `confirm` why it has no verdict, and whether it has skipped events of its script. */
+  lastRun?(): { readonly undecided: string | null; readonly hasSkipped: boolean };
   /**
    * If set, gets the path to each state that violates a property, and a function that returns its script. The simulator
    * is not asked, and the search goes on.
@@ -85,6 +85,8 @@ const AUDITED_SHARES = [0.5, 0.75, 1];
 
 /** A message that changes its receiver this many times in a row is assumed to do so for ever. */
 const REPEATS_MAX = 8;
+
+const UNTIMELY = "liveness is not checked from the states whose shortest path the durations of timers rule out";
 
 /** Explores with the cheapest settings, and starts again whenever they turn out to be too coarse. */
 export function explore<Op>(options: ExploreOptions<Op>): Explored {
@@ -209,6 +211,7 @@ class Attempt<Op> {
       end: isSafetyOnly ? "complete" : end,
       ...(isSafetyOnly && { safetyOnly: { end, statesMax: Number.isFinite(statesMax) ? statesMax : null } }),
       ...(reason !== "" && { reason }),
+      ...(rules.timeline !== null && { hasClock: true }),
       ...(beyondConstraint > 0 && { beyondConstraint }),
       states: (this.#safety?.store.size ?? 0) - beyondConstraint,
       transitions: this.#safety?.transitions ?? 0,
@@ -284,9 +287,7 @@ class Attempt<Op> {
       ...context,
       mustConverge: (path) => {
         if (context.confirm(path)) return true;
-        const why = this.#options.whyUndecided?.();
-        if (why)
-          for (const id of judge.awaited) judge.unjudged.set(id, `a run that must converge has no verdict (${why})`);
+        this.#checkConvergingRun();
         return false;
       },
       safety,
@@ -329,6 +330,18 @@ class Attempt<Op> {
     const id = property === EXCEPTION ? this.#options.properties[0]!.id : property;
     const reason = `it fails in a state that the simulator does not confirm, probably because of time (${explanation})`;
     if (!this.#judge.unjudged.has(id)) this.#judge.unjudged.set(id, reason);
+  }
+
+  /** A run shows that the system converges from a state only if it has reached that state, and has a verdict. */
+  #checkConvergingRun(): void {
+    const { undecided = null, hasSkipped = false } = this.#options.lastRun?.() ?? {};
+    const { awaited, unjudged } = this.#judge;
+    // A search that ignores time has paths which no run can take.
+    const isExact = this.#precision.isTimed || this.#precision.hasClock;
+    if (hasSkipped && !isExact && !this.#remarks.includes(UNTIMELY)) this.#remarks.push(UNTIMELY);
+    if (undecided === null && !(hasSkipped && isExact)) return;
+    const problem = undecided === null ? "does not follow the path of the search" : `has no verdict (${undecided})`;
+    for (const id of awaited) unjudged.set(id, `a run that must converge ${problem}`);
   }
 
   /** Stops or restarts the search if each duplicate of a message leads to a new state. */

@@ -46,6 +46,7 @@ export const SearchSchema = Schema.Struct({
     Schema.Int,
     "The number of further states that were checked, but lie outside the constraint.",
   ),
+  hasClock: optional(Schema.Boolean, "Whether a machine has read its clock."),
   idle: optional(Schema.String, "Set if the bounds have kept the protocol from working: what did not happen."),
   safetyOnly: optional(
     Schema.Struct({ end: End, statesMax: Schema.NullOr(Schema.Int) }),

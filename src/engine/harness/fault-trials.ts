@@ -2,7 +2,7 @@
 
 import type { Fault } from "../simulator/faults.ts";
 import { beyondScripts } from "../simulator/script/schema.ts";
-import type { CampaignPlan } from "./campaign.ts";
+import type { CampaignPlan, NumberedSearch } from "./campaign.ts";
 import { sampleArbitrary } from "./fast-check.ts";
 import { runScenario } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
@@ -13,12 +13,18 @@ const DRAWS = 400;
 /** The most of them that run for one kind of fault. */
 export const TRIALS_MAX = 25;
 
-/** These faults change only the time of events. An exhaustive search tries every order, and refuses to judge clocks. */
-const TIMING_FAULTS: readonly Fault["kind"][] = ["slow", "slowDisk", "hungDisk", "clockRate", "clockJump"];
+/** These faults change only the time of events, and an exhaustive search tries every order. */
+const TIMING_FAULTS: readonly Fault["kind"][] = ["slow", "slowDisk", "hungDisk"];
+/** The same is true of these, unless a machine reads its clock. */
+const CLOCK_FAULTS: readonly Fault["kind"][] = ["clockRate", "clockJump"];
 
-/** Returns those of the kinds whose effects an exhaustive search lacks. */
-export function unexploredFaults(kinds: readonly Fault["kind"][]): readonly string[] {
-  return beyondScripts(kinds).filter((kind) => !TIMING_FAULTS.includes(kind));
+/** Returns those of the kinds whose effects the exhaustive searches lack. */
+export function unexploredFaults(
+  kinds: readonly Fault["kind"][],
+  searches: readonly NumberedSearch[],
+): readonly string[] {
+  const covered = [...TIMING_FAULTS, ...(searches.some(({ search }) => search.hasClock) ? [] : CLOCK_FAULTS)];
+  return beyondScripts(kinds).filter((kind) => !covered.includes(kind));
 }
 
 /** Returns those of the kinds that no generated scenario injects. The trials check no property. */

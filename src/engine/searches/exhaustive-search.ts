@@ -6,7 +6,7 @@ import type { Property } from "../checkers/property.ts";
 import { type Explored, explore } from "../explorer/explore.ts";
 import type { Bounds, Search } from "../explorer/types.ts";
 import { confirmViolation, runAudited } from "../harness/audit.ts";
-import { type RunResult, runScenario } from "../harness/run.ts";
+import { type RunResult, runScenario, SKIPPED_EVENTS } from "../harness/run.ts";
 import type { Scenario } from "../harness/scenario.ts";
 import { plannedSearch, type SearchPlan } from "../harness/search-plan.ts";
 import type { AnySuite } from "../harness/suite.ts";
@@ -40,7 +40,7 @@ export function runSearch(
   const ofStates = suite.properties.filter(({ dependsOn }) => dependsOn === "state").map(({ id }) => id);
   const doubtsOfRuns: (Doubts | undefined)[] = [];
   let found = null as Pick<SearchOutcome, "result" | "scenario"> | null;
-  let undecided: string | null = null;
+  let last: RunResult | undefined;
   const explored = explore({
     system: () => suite.system(exact),
     properties: suite.properties,
@@ -50,14 +50,17 @@ export function runSearch(
     goesOn,
     isReached: (id) => reachedInRuns.has(id),
     audit: (script, workload) => doubtsOfRuns.push(runAudited(suite, withScript(exact, script, workload)).doubts),
-    whyUndecided: () => undecided,
+    lastRun: () => ({
+      undecided: last?.verdict.kind === "unknown" ? last.verdict.reason : null,
+      hasSkipped: last?.remarks?.includes(SKIPPED_EVENTS) === true,
+    }),
     confirm(script, workload) {
       const scenario = withScript(exact, script, workload);
       const result = confirmViolation(suite, scenario, runScenario(suite, scenario));
       // A run that goes on after its script leaves the bounds.
       for (const id of result.reached) if (script.endsRun || !ofStates.includes(id)) reachedInRuns.add(id);
       if (result.verdict.kind === "violated") found = { result, scenario };
-      undecided = result.verdict.kind === "unknown" ? result.verdict.reason : null;
+      last = result;
       return found !== null;
     },
   });

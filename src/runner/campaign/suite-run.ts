@@ -195,10 +195,10 @@ export interface SuiteRun extends RunContext {
 /** Returns the kinds of fault that the user has listed, and that no larger campaign would inject either. */
 async function ineffectiveFaultsOf(
   { pool, suite, plan, signal, progress, runSecondsMax }: SuiteRun,
-  { sums }: BatchCollector,
+  { sums, searches }: BatchCollector,
 ): Promise<readonly string[]> {
   const kinds = (suite.listedFaults ?? []).filter((kind) => !sums.struck[kind]);
-  if (plan.verification !== undefined) return unexploredFaults(kinds);
+  if (plan.verification !== undefined) return unexploredFaults(kinds, searches);
   if (kinds.length === 0 || signal.aborted) return [];
   progress.begin(`${suite.name}: trying the listed faults that no run had`);
   const trials = pool.run(
