@@ -37,8 +37,8 @@ export function requestValuesOf(source: ValueSource): RequestValues {
   return { remark: `each request is one of ${pluralize(of(0).length, "sample")} of the arbitrary${part}`, of };
 }
 
-function kindOf({ value }: Generated): number {
-  return typeof value === "object" ? shapeOf(value) : 0;
+function kindOf({ value }: Generated): string {
+  return typeof value === "object" ? String(shapeOf(value)) : "";
 }
 
 function distinct(values: readonly Generated[]): readonly Generated[] {

@@ -45,7 +45,9 @@ test.each([
     log.made.push(runSearch(suite, plan, log.begun.at(-1)!, baseOf(suite), (states) => states < left).search);
   }
   expect(log.made.at(-1)!.end).toBe("violated");
-  expect(search(await caseOf(name, true), log.made[0]!.bounds).verdict).toBe("verified");
+  expect(search(await caseOf(name, true), { requests: 2, timers: 1, duplicates: 0, deviations: 1 }).verdict).toBe(
+    "verified",
+  );
 });
 
 /** A process that ticks twice, and notes whether it was asked. */
@@ -134,5 +136,12 @@ test.each([
       turn.state.at = readsClock ? turn.wall : 1;
     },
   });
-  expect((await verify(ticker({ machine: reader, faults: ["clockJump"] }), { timers: 1 })).reasons).toEqual(reasons);
+  expect(
+    (
+      await verify(
+        { ...ticker({ machine: reader, faults: ["clockJump"] }), listedFaults: ["clockJump"] },
+        { timers: 1 },
+      )
+    ).reasons,
+  ).toEqual(reasons);
 });

@@ -63,6 +63,7 @@ type Step = readonly [requests: number, timers: number, crashes: number, duplica
  */
 // biome-ignore format: a table
 const SERIES: Readonly<Record<string, readonly Step[]>> = {
+  liveness: [[1, 2, 0, 0, 0], [1, 1, 1, 0, 0]],
   timers: [[2, 1, 0, 0, 1], [2, 4, 0, 0, 1], [2, 24, 0, 0, 1], [3, 64, 0, 0, 1], [4, 64, 0, 0, 2]],
   crashes: [[2, 1, 1, 0, 0], [2, 2, 1, 0, 1], [3, 4, 2, 0, 1], [4, 12, 3, 1, 2]],
   deviations: [[3, 0, 0, 1, 1], [3, 0, 0, 1, 2], [3, 2, 0, 1, 2], [3, 3, 0, 2, 3], [4, 6, 1, 2, 4]],
@@ -175,12 +176,15 @@ export function nextSearch(plan: SearchPlan, family: Family, log: SearchLog): nu
 
 /** Returns the run for the first bounds of a series that no search has covered, in the first round that may suffice. */
 function nextOfSeries(plan: SearchPlan, steps: readonly Step[], { made, begun, running }: SearchLog): number | null {
+  // Liveness can cost far more than safety, so only the smallest searches are repeated for it.
+  const isDone = ({ end, safetyOnly }: Search) =>
+    end === "complete" && (steps !== SERIES["liveness"] || safetyOnly?.end !== "size");
   for (const step of steps) {
     const runs = ORDERLY_STATES_MAX.map(
       (_, round) => firstOrderlyRun(plan) + round * STEPS.length + STEPS.indexOf(step),
     );
     const { bounds } = plannedSearch(plan, runs[0]!);
-    if (made.some((search) => search.end === "complete" && covers(search, bounds))) continue;
+    if (made.some((search) => isDone(search) && covers(search, bounds))) continue;
     const narrower = made.filter((search) => isNarrower(search.bounds, bounds));
     const isStuck = narrower.some(({ end }) => end !== "complete" && end !== "size");
     if (isStuck || runs.some((run) => running.includes(run))) return null;
