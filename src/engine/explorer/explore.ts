@@ -53,6 +53,8 @@ export interface ExploreOptions<Op> {
   readonly statesMax: number;
   /** Runs a script in the simulator, and returns whether it violates a property there. */
   confirm(script: FoundScript, workload: readonly Op[]): boolean;
+  /** Tells of the last run of `confirm` why it has no verdict, and whether it has skipped events of its script. */
+  lastRun?(): { readonly undecided: string | null; readonly hasSkipped: boolean };
   /**
    * If set, gets the path to each state that violates a property, and a function that returns its script. The simulator
    * is not asked, and the search goes on.
@@ -74,6 +76,8 @@ export interface Explored {
   readonly search: Search;
   /** The ids of the properties that have called `reach`. */
   readonly reached: readonly string[];
+  /** Whether some process has reacted to a message, a timer or a request within the bounds. */
+  readonly hasReaction: boolean;
   readonly doubts?: Doubts | undefined;
   /** The faults that only some searches have, and whose effects this one has covered. */
   readonly faults: readonly string[];
@@ -86,6 +90,8 @@ const AUDITED_SHARES = [0.5, 0.75, 1];
 
 /** A message that changes its receiver this many times in a row is assumed to do so for ever. */
 const REPEATS_MAX = 8;
+
+const UNTIMELY = "liveness is not checked from the states whose shortest path the durations of timers rule out";
 
 /** Explores with the cheapest settings, and starts again whenever they turn out to be too coarse. */
 export function explore<Op>(options: ExploreOptions<Op>): Explored {
@@ -217,6 +223,7 @@ class Attempt<Op> {
       end: isSafetyOnly ? "complete" : end,
       ...(isSafetyOnly && { safetyOnly: { end, statesMax: Number.isFinite(statesMax) ? statesMax : null } }),
       ...(reason !== "" && { reason }),
+      ...(rules.timeline !== null && { hasClock: true }),
       ...(beyondConstraint > 0 && { beyondConstraint }),
       states: (this.#safety?.store.size ?? 0) - beyondConstraint,
       transitions: this.#safety?.transitions ?? 0,
@@ -228,6 +235,7 @@ class Attempt<Op> {
     const faults = end === "complete" ? this.#coveredFaults() : [];
     return {
       search,
+      hasReaction: this.#safety?.hasReaction === true,
       reached: [...this.#judge.reached],
       faults,
       doubts: this.#judge.doubts(),
@@ -301,6 +309,11 @@ class Attempt<Op> {
     this.#isSafe = true;
     const result = checkLiveness({
       ...context,
+      mustConverge: (path) => {
+        if (context.confirm(path)) return true;
+        this.#checkConvergingRun();
+        return false;
+      },
       safety,
       ids,
       meter,
@@ -345,6 +358,18 @@ class Attempt<Op> {
     const id = property === EXCEPTION ? this.#options.properties[0]!.id : property;
     const reason = `it fails in a state that the simulator does not confirm, probably because of time (${explanation})`;
     if (!this.#judge.unjudged.has(id)) this.#judge.unjudged.set(id, reason);
+  }
+
+  /** A run shows that the system converges from a state only if it has reached that state, and has a verdict. */
+  #checkConvergingRun(): void {
+    const { undecided = null, hasSkipped = false } = this.#options.lastRun?.() ?? {};
+    const { awaited, unjudged } = this.#judge;
+    // A search that ignores time has paths which no run can take.
+    const isExact = this.#precision.isTimed || this.#precision.hasClock;
+    if (hasSkipped && !isExact && !this.#remarks.includes(UNTIMELY)) this.#remarks.push(UNTIMELY);
+    if (undecided === null && !(hasSkipped && isExact)) return;
+    const problem = undecided === null ? "does not follow the path of the search" : `has no verdict (${undecided})`;
+    for (const id of awaited) unjudged.set(id, `a run that must converge ${problem}`);
   }
 
   /** Stops or restarts the search if each duplicate of a message leads to a new state. */

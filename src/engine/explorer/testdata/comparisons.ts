@@ -60,16 +60,14 @@ export const timedCases = fc
 const ASSUMPTIONS = [[], [{ of: ["p0"], atMost: 0 }], [{ forever: 1 }], [{ restarts: false }]];
 
 /** Cases with failure assumptions, most of them over TCP. */
-export const assumingCases = fc
-  .tuple(cases, fc.noBias(fc.constantFrom(...ASSUMPTIONS)), fc.noBias(fc.nat(3)))
-  .map(
-    ([one, failures, draw]): Case => ({
-      ...one,
-      failures,
-      faults: [...one.faults, "kill"],
-      connected: draw > 0 && "tcp",
-    }),
-  );
+export const assumingCases = fc.tuple(cases, fc.noBias(fc.constantFrom(...ASSUMPTIONS)), fc.noBias(fc.nat(3))).map(
+  ([one, failures, draw]): Case => ({
+    ...one,
+    failures,
+    faults: [...one.faults, "kill"],
+    connected: draw > 0 && "tcp",
+  }),
+);
 
 /** Returns a view without the names of its processes. */
 function anonymous(view: string): string {
@@ -208,7 +206,7 @@ export function agreesWhenOrderly(given: Case, _draw: number, count: Count): voi
   const one = { ...given, bounds: { ...given.bounds, messages: "unlimited" as const } };
   const naive = new NaiveExplorer(one, STATES_MAX);
   const viewsWith = (deviations: number) => exploredViews({ ...one, bounds: { ...one.bounds, deviations } }).views;
-  const [orderly, views] = [viewsWith(0), viewsWith(3)];
+  const [orderly, views] = [viewsWith(0), viewsWith(6)];
   deepStrictEqual(
     [...views].filter((view) => !naive.views.has(view)),
     [],
