@@ -145,3 +145,13 @@ test.each([
     ).reasons,
   ).toEqual(reasons);
 });
+
+test("liveness with a clock gets a bounded verdict, although a few paths overtake a due timer", async () => {
+  const { leasePromotion } = await import(join(FIXTURES, "protocol-cases/lease-promotion.mjs"));
+  const properties = [eventually("all run", (nodes) => nodes.length === 4)];
+  const suite = suiteOf({ ...leasePromotion({ fixed: true }), properties });
+  expect(search(suite, { requests: 1, timers: 1, crashes: 1, duplicates: 0, deviations: 0 })).toMatchObject({
+    verdict: "verified",
+    remarks: expect.arrayContaining([expect.stringContaining("the durations of timers rule out")]),
+  });
+});

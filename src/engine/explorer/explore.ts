@@ -130,6 +130,8 @@ class Attempt<Op> {
   #safety: SafetySearch | null = null;
   /** Whether the search is complete for safety, and has gone on to liveness. */
   #isSafe = false;
+  /** How many of the runs that must converge have followed their path, and how many have skipped events. */
+  readonly #convergingRuns = { followed: 0, astray: 0 };
 
   constructor(options: ExploreOptions<Op>, precision: Precision, remarks: readonly string[]) {
     const { exploration, properties } = options;
@@ -324,6 +326,10 @@ class Attempt<Op> {
     });
     if (result.kind === "violated") return "violated";
     symmetry?.checkAllSteps(context.poll);
+    const { followed, astray } = this.#convergingRuns;
+    if (astray > followed && (this.#precision.isTimed || this.#precision.hasClock))
+      for (const id of judge.awaited)
+        judge.unjudged.set(id, "most runs that must converge do not follow the path of the search");
     if (result.kind === "holds") this.#remarks.push(...result.remarks);
     if (result.kind === "unsure")
       for (const id of judge.awaited)
@@ -364,12 +370,11 @@ class Attempt<Op> {
   #checkConvergingRun(): void {
     const { undecided = null, hasSkipped = false } = this.#options.lastRun?.() ?? {};
     const { awaited, unjudged } = this.#judge;
-    // A search that ignores time has paths which no run can take.
-    const isExact = this.#precision.isTimed || this.#precision.hasClock;
-    if (hasSkipped && !isExact && !this.#remarks.includes(UNTIMELY)) this.#remarks.push(UNTIMELY);
-    if (undecided === null && !(hasSkipped && isExact)) return;
-    const problem = undecided === null ? "does not follow the path of the search" : `has no verdict (${undecided})`;
-    for (const id of awaited) unjudged.set(id, `a run that must converge ${problem}`);
+    if (undecided !== null)
+      for (const id of awaited) unjudged.set(id, `a run that must converge has no verdict (${undecided})`);
+    // A search has paths that no run can take: it may ignore time, and its clock lets a message overtake a due timer.
+    if (hasSkipped && !this.#remarks.includes(UNTIMELY)) this.#remarks.push(UNTIMELY);
+    this.#convergingRuns[hasSkipped ? "astray" : "followed"]++;
   }
 
   /** Stops or restarts the search if each duplicate of a message leads to a new state. */
