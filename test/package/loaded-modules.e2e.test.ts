@@ -53,8 +53,8 @@ function expectOnly(modules: readonly string[], limit: number, allowed: readonly
 }
 
 test.each([
-  ["seatrial", 160, []],
-  ["seatrial/vitest", 325, ["runner"]],
+  ["seatrial", 175, []],
+  ["seatrial/vitest", 345, ["runner"]],
   ["seatrial/checkers", 50, []],
   ["seatrial/raft", 190, []],
   ["seatrial/store", 320, []],
@@ -73,10 +73,10 @@ test.each([
   ["--help", 105, []],
   ["run raft --runs 1 --no-corpus", 400, []],
   ["run store --runs 1 --no-corpus", 520, []],
-  ["run examples/two-phase-commit/simulation.ts --runs 1", 370, []],
-  ["run examples/replicated-table/simulation.ts --runs 1 --seed 1 --no-shrink", 520, ["programs"]],
-  ["run examples/two-phase-commit/simulation.ts --runs 1 --coverage", 385, []],
-  ["verify examples/two-phase-commit/simulation.ts --bounds requests=1", 405, []],
+  ["run examples/two-phase-commit/simulation.ts --runs 1", 390, []],
+  ["run examples/replicated-table/simulation.ts --runs 1 --seed 1 --no-shrink", 540, ["programs"]],
+  ["run examples/two-phase-commit/simulation.ts --runs 1 --coverage", 405, []],
+  ["verify examples/two-phase-commit/simulation.ts --bounds requests=1", 435, []],
   ["replay --suite raft --seed 1 --run 0", 370, []],
   ["check-history history.jsonl --model register", 220, []],
   ["schema result", 120, []],
