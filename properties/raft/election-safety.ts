@@ -1,4 +1,5 @@
 import type { Term } from "../../models/raft/types.ts";
+import { remembered } from "./memory.ts";
 import type { Member, MemberState, RaftProperty } from "./raft-property.ts";
 
 /**
@@ -22,7 +23,7 @@ export const electionSafety: RaftProperty = {
   summary: "Each term has at most one leader, even across restarts.",
   source: 'Raft fig. 3, Election Safety: "at most one leader can be elected in a given term"',
   monitor(context) {
-    const leaderOf = new Map<Term, Leadership>();
+    const leaderOf = remembered(context, new Map<Term, Leadership>());
 
     function lead(process: Member, { currentTerm }: MemberState): void {
       const known = leaderOf.get(currentTerm);

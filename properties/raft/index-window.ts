@@ -1,4 +1,5 @@
 import type { Index } from "../../models/raft/types.ts";
+import { remembered } from "./memory.ts";
 import type { RaftContext } from "./raft-property.ts";
 
 const TRIM_FROM = 4_096;
@@ -13,25 +14,25 @@ const LENGTH_MAX = 131_072;
  */
 export class IndexWindow<T> {
   readonly #context: RaftContext;
-  /** The index of the first item. */
-  #base: Index = 0;
-  #items: (T | undefined)[] = [];
+  /** `base` is the index of the first item. */
+  readonly #stored: { base: Index; items: (T | undefined)[] };
   #trimAt = TRIM_FROM;
 
   constructor(context: RaftContext) {
     this.#context = context;
+    this.#stored = remembered(context, { base: 0, items: [] });
   }
 
   /** Returns the value stored for a log index, or undefined. */
   get(index: Index): T | undefined {
-    return index < this.#base ? undefined : this.#items[index - this.#base];
+    return index < this.#stored.base ? undefined : this.#stored.items[index - this.#stored.base];
   }
 
   /** Sets the item of an index. This does nothing if the index is below the window. */
   set(index: Index, item: T): void {
-    const position = index - this.#base;
+    const position = index - this.#stored.base;
     if (position < 0) return;
-    const items = this.#items;
+    const items = this.#stored.items;
     while (items.length < position) items.push(undefined);
     if (position === items.length) items.push(item);
     else items[position] = item;
@@ -39,18 +40,18 @@ export class IndexWindow<T> {
   }
 
   get length(): number {
-    return this.#items.length;
+    return this.#stored.items.length;
   }
 
   #trim(): void {
-    let count = lowestHeld(this.#context) - this.#base;
-    if (this.#items.length - count > LENGTH_MAX) count = Math.max(count, this.#items.length >> 1);
+    let count = lowestHeld(this.#context) - this.#stored.base;
+    if (this.#stored.items.length - count > LENGTH_MAX) count = Math.max(count, this.#stored.items.length >> 1);
     if (count > 0) {
-      this.#items = this.#items.slice(count);
-      this.#base += count;
+      this.#stored.items = this.#stored.items.slice(count);
+      this.#stored.base += count;
     }
-    this.#trimAt = Math.max(TRIM_FROM, 2 * this.#items.length);
-    if (this.#trimAt > LENGTH_MAX) this.#trimAt = Math.max(LENGTH_MAX, this.#items.length + TRIM_FROM);
+    this.#trimAt = Math.max(TRIM_FROM, 2 * this.#stored.items.length);
+    if (this.#trimAt > LENGTH_MAX) this.#trimAt = Math.max(LENGTH_MAX, this.#stored.items.length + TRIM_FROM);
   }
 }
 

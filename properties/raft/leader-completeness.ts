@@ -1,5 +1,6 @@
 import type { Index, Term } from "../../models/raft/types.ts";
 import { holds, lastIndex, termAt } from "./log.ts";
+import { remembered } from "./memory.ts";
 import type { Member, MemberState, RaftProperty } from "./raft-property.ts";
 
 /**
@@ -30,9 +31,8 @@ export const leaderCompleteness: RaftProperty = {
     'Raft fig. 3, Leader Completeness: "if a log entry is committed in a given term, then that entry will be present in the logs of the leaders for all higher-numbered terms"',
   monitor(context) {
     /** The last committed entry of each term, in ascending order of the term of the commit. */
-    const committed: Committed[] = [];
-    let highest: Index = 0;
-    let latestLeaderTerm: Term = 0;
+    const committed = remembered<Committed[]>(context, []);
+    const highest = remembered(context, { commitIndex: 0, leaderTerm: 0 });
 
     function expect(process: Member, state: MemberState, entry: Committed): void {
       if (holds(state.log, state.snapshot, entry.index, entry.term)) return;
@@ -50,7 +50,7 @@ export const leaderCompleteness: RaftProperty = {
     }
 
     function elected(process: Member, state: MemberState): void {
-      latestLeaderTerm = Math.max(latestLeaderTerm, state.currentTerm);
+      highest.leaderTerm = Math.max(highest.leaderTerm, state.currentTerm);
       for (let i = committed.length - 1; i >= 0; i--)
         if (committed[i]!.inTerm < state.currentTerm) {
           expect(process, state, committed[i]!);
@@ -60,8 +60,8 @@ export const leaderCompleteness: RaftProperty = {
 
     function commit(process: Member, before: MemberState, after: MemberState): void {
       const index = after.commitIndex;
-      if (index <= highest) return;
-      highest = index;
+      if (index <= highest.commitIndex) return;
+      highest.commitIndex = index;
       const { log } = index < after.log.prevIndex ? before : after;
       const entry: Committed = { inTerm: after.currentTerm, index, term: termAt(log, index), member: process.id };
       let at = committed.length;
@@ -69,7 +69,7 @@ export const leaderCompleteness: RaftProperty = {
       if (at > 0 && committed[at - 1]!.inTerm === entry.inTerm) committed[at - 1] = entry;
       else committed.splice(at, 0, entry);
       if (committed.length > TERMS_MAX) committed.shift();
-      if (entry.inTerm >= latestLeaderTerm) return;
+      if (entry.inTerm >= highest.leaderTerm) return;
       // The leader that commits may not know yet that it was deposed. The leader that deposed it must have the entry,
       // too.
       for (const other of context.processes)
@@ -82,7 +82,7 @@ export const leaderCompleteness: RaftProperty = {
       onStep(process, before, after) {
         if (after.role === "leader" && (before.role !== "leader" || before.currentTerm !== after.currentTerm))
           elected(process, after);
-        if (after.commitIndex > highest) commit(process, before, after);
+        if (after.commitIndex > highest.commitIndex) commit(process, before, after);
       },
     };
   },

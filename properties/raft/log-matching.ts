@@ -1,6 +1,7 @@
 import type { Entry, Index, Log, Term } from "../../models/raft/types.ts";
 import { IndexWindow } from "./index-window.ts";
 import { describeEntry, entryAt, firstChange, lastIndex, sameEntry, termAt, UNREPORTED_TERM } from "./log.ts";
+import { remembered } from "./memory.ts";
 import type { Member, RaftProperty } from "./raft-property.ts";
 
 /** An entry that some log has or had at an index. There are several at an index on which leaders disagreed. */
@@ -29,7 +30,7 @@ export const logMatching: RaftProperty = {
   monitor(context) {
     const seen = new IndexWindow<Seen>(context);
     /** By process index: the log that was compared last. After a restart, the member's log is compared with it. */
-    const compared: Log[] = [];
+    const compared = remembered<Log[]>(context, []);
 
     function put(process: Member, index: Index, entry: Entry, prevTerm: Term): void {
       const first = seen.get(index);

@@ -3,6 +3,7 @@ import { samePlainData } from "../../src/engine/checkers/plain-data.ts";
 import type { Monitor } from "../../src/engine/checkers/property.ts";
 import { IndexWindow } from "./index-window.ts";
 import { describeEntry, entryAt, sameEntry } from "./log.ts";
+import { remembered } from "./memory.ts";
 import type { Member, MemberState, RaftContext, RaftProperty } from "./raft-property.ts";
 
 /** The entry applied at an index, by the first member that did so. */
@@ -45,7 +46,7 @@ export const stateMachineSafetyOfEntries: RaftProperty = {
 function watchApplied(context: RaftContext, withApplication: boolean): Monitor<RaftTypes<unknown>> {
   const applied = new IndexWindow<Applied>(context);
   /** By process index: the index up to which the member's applied entries were compared. */
-  const compared: Index[] = [];
+  const compared = remembered<Index[]>(context, []);
 
   function compareEntry(process: Member, index: Index, entry: Entry): void {
     const known = applied.get(index);

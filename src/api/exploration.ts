@@ -10,6 +10,7 @@ import { type Generated, isArbitrary, ValueSource } from "./clients/generated.ts
 import { type ClientCall, type ClientHistory, Ledger, provideHistory } from "./clients/history.ts";
 import type { ClientStart, Requests } from "./clients/workload.ts";
 import { evaluateCondition, mistake } from "./conditions.ts";
+import { deepCopy } from "./contract/objects.ts";
 import { type RunningProcess, runningProcesses } from "./properties.ts";
 
 /** The number of values of an arbitrary among which the search looks for different kinds of request. */
@@ -32,6 +33,7 @@ export function machineExploration(
   });
   return {
     ...settings,
+    copy: deepCopy,
     get remarks() {
       const { length } = samplesOf();
       return length === 0

@@ -163,7 +163,54 @@ test("choose is refused outside a step, and a search refuses endless choices", (
   expect(search(suiteWith(["a"], tick, retry, { properties: [] }), { timers: 1 }).end).toBe("unsupported");
 });
 
+test("a message in flight keeps its class", () => {
+  class Token {
+    kind = "token";
+  }
+  const suite = suiteWith(
+    ["a", "b"],
+    (turn, s) => s.me === "a" && turn.send("b", new Token()),
+    (_, s) => (s.has = true),
+    {
+      properties: [inFlight("p", ([, b], messages) => messages.length === (b.state.has ? 0 : 1))],
+    },
+  );
+  expect(search(suite, {}).verdict).toBe("verified");
+});
+
+describe("a monitor with a memory that reads inputs", () => {
+  const verdictOf = (isWrong) => {
+    const monitor = (context) => ({
+      memory: {},
+      onStep: (_process, _before, _after, input) => isWrong(input) && context.violate("wrong input"),
+    });
+    const properties = [{ id: "p", kind: "always", source: "", dependsOn: "memory", monitor }];
+    return search(
+      suiteWith(
+        ["a"],
+        () => {},
+        () => {},
+        { request: (n) => n, properties },
+      ),
+      { requests: 5 },
+    ).verdict;
+  };
+
+  test("sees each of them", () => {
+    expect([4, 5].map((n) => verdictOf(({ body }) => body === n))).toEqual(["p", "verified"]);
+  });
+
+  test("is undecided if it reads their times", () => {
+    expect(verdictOf(({ now }) => now > 1e12)).toBe("undecided");
+  });
+});
+
 describe("a constraint", () => {
+  test("is not evaluated while all processes are down", () => {
+    const options = { faults: ["crash"], constraint: ([a]) => a.state.me === "a", properties: [] };
+    expect(search(suiteWith(["a"], tick, tick, options), { crashes: 1 }).verdict).toBe("verified");
+  });
+
   const counter = (property, constraint = ([a]) => a.state.x < 5) =>
     search(
       suiteWith(

@@ -33,6 +33,11 @@ export interface Property<T extends MachineTypes> {
    * that are down, and must not count steps that change no state.
    */
   readonly dependsOn?: "state" | "history" | "memory";
+  /**
+   * With `dependsOn: "memory"`: returns all that the monitor reads of a running process, as plain data. `verify` is then
+   * faster, because it shows the monitor only one of the steps that look alike.
+   */
+  reads?(process: ProcessView<T>): unknown;
   /** For `verify`: an `eventually` property may become pending again and again, but must not stay so for ever. */
   readonly recurs?: boolean;
   /**
@@ -52,6 +57,8 @@ export interface Property<T extends MachineTypes> {
 /** A monitor's view of the run, and the methods through which it reports results. */
 export interface MonitorContext<T extends MachineTypes> {
   readonly processes: readonly ProcessView<T>[];
+  /** Whether the monitor judges the states of a search of `verify`, and not a run. */
+  readonly isExhaustive?: boolean;
   /** Returns the current virtual time. */
   readonly now: () => Micros;
   /**

@@ -3,7 +3,6 @@ import type { Input, MachineTypes } from "../../../models/kernel/index.ts";
 import { Turn } from "../../../models/kernel/index.ts";
 import { twoPhaseCommit } from "../../../test/fixtures/protocols/two-phase-commit.mjs";
 import { linearizable, type Model, noLostWrites } from "../../api/invariants/index.ts";
-import { type SmallRaft, smallRaft } from "../../api/invariants/testdata/small-raft.ts";
 import { type Bug, type Store, store } from "../../api/invariants/testdata/store.ts";
 import { always, eventually, sometimes } from "../../api/properties.ts";
 import type { Simulation } from "../../api/simulate.ts";
@@ -388,19 +387,6 @@ describe("monitors with a memory", () => {
     const run = (limit: number) => search(example(rules, [counts(limit)], { request: () => 0 }), { requests: 3 });
     expect(run(3)).toMatchObject({ verdict: "undecided", end: "complete", unjudged: [{ property: "test/few-steps" }] });
     expect(run(2).verdict).toBe("few-steps");
-  });
-
-  test("the option raft is not verified", () => {
-    const suite = suiteOf<SmallRaft>({
-      machine: smallRaft,
-      processes: { a: { id: "a", peers: ["b"], bug: undefined }, b: { id: "b", peers: ["a"], bug: undefined } },
-      raft: ({ state }) => state,
-      faults: ["partition"],
-      properties: [],
-    });
-    const { verdict, unjudged } = search(suite, { timers: 1 }, { goesOn: (states) => states < 2000 });
-    expect(verdict).toBe("undecided");
-    expect(unjudged.map(({ property }) => property)).toContainEqual(expect.stringContaining("election-safety"));
   });
 });
 

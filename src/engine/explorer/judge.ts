@@ -2,6 +2,7 @@ import type { Effect, MachineTypes } from "../../../models/kernel/index.ts";
 import { type Doubts, joinDoubts } from "../checkers/doubts.ts";
 import type { Monitor, Property } from "../checkers/property.ts";
 import type { ProcessSpec, ProcessView } from "../simulator/system.ts";
+import { UnknownNumber } from "./encoding.ts";
 import type { History } from "./histories.ts";
 import { Memories } from "./memories.ts";
 import type { MemoryMeter } from "./pool.ts";
@@ -18,6 +19,8 @@ export interface Suspicion {
 
 /** The times between two steps with which a history is judged. A condition that measures durations often fails with one. */
 const UNITS_MS = [0.001, 1e9];
+
+const STEP_HOOKS = ["onBoot", "onStep", "onSend", "onCrash"];
 
 /** A process as monitors see it. It reports the reading of a field that the search does not keep exactly. */
 class View implements ProcessView<MachineTypes> {
@@ -65,6 +68,7 @@ class View implements ProcessView<MachineTypes> {
 export interface Watched {
   readonly id: string;
   readonly recurs: boolean;
+  readonly property: Property<MachineTypes>;
   readonly monitor: Monitor<MachineTypes>;
 }
 
@@ -81,6 +85,7 @@ export class Judge {
   readonly recurring: readonly string[];
   /** Whether {@link check} has any property to evaluate. */
   readonly hasConditions: boolean;
+  readonly copy: (memory: unknown) => unknown;
   readonly #views: readonly View[];
   /** For each process, the id of the state that its view shows. */
   readonly #shown: Int32Array;
@@ -93,6 +98,8 @@ export class Judge {
   readonly #withMemory: readonly Watched[];
   readonly #memories = new Map<Watched, Memories>();
   readonly #isInScope: Exploration["isInScope"];
+  readonly #time = new UnknownNumber(() => this.#giveUp("it reads the time"));
+  readonly #clock = { now: this.#time, wall: this.#time };
   #history: HistoryView | null = null;
   #isHistoryRead = false;
   #current = "";
@@ -118,19 +125,20 @@ export class Judge {
       properties.filter(wanted).flatMap((property): readonly Watched[] => {
         const monitor = this.#monitorOf(property, giveUp);
         if (hasSupportedHooks(monitor, property))
-          return [{ id: property.id, recurs: property.recurs === true, monitor }];
+          return [{ id: property.id, recurs: property.recurs === true, property, monitor }];
         if (property.kind !== "sometimes") this.unjudged.set(property.id, "its monitor observes single events");
         return [];
       });
+    this.copy = exploration.copy ?? ((memory) => structuredClone(memory));
     this.#giveUp = giveUp;
-    this.#watchAgain = (wanted) => watch(({ id }) => id === wanted);
+    this.#watchAgain = (wanted) => watch(({ id, dependsOn }) => id === wanted && dependsOn !== "memory");
     this.#ofStates = watch(({ dependsOn, kind }) => dependsOn === "state" && kind !== "eventually");
     this.#liveness = watch(({ dependsOn, kind }) => dependsOn !== undefined && kind === "eventually");
     this.#ofHistory = watch(({ dependsOn, kind }) => dependsOn === "history" && kind !== "eventually");
     this.#withMemory = [
-      ...watch(({ dependsOn, kind }) => dependsOn === "memory" && kind === "always"),
-      ...this.#liveness.filter(({ id }) => properties.some((one) => one.id === id && one.dependsOn === "memory")),
-    ];
+      ...watch(({ dependsOn, kind }) => dependsOn === "memory" && kind !== "eventually"),
+      ...this.#liveness.filter(({ property }) => property.dependsOn === "memory"),
+    ].filter(({ monitor }) => STEP_HOOKS.some((hook) => hook in monitor));
     this.#isInScope = exploration.isInScope;
     this.recurring = this.#liveness.filter(({ recurs }) => recurs).map(({ id }) => id);
     this.#ofStates = this.#ofStates.filter(({ monitor }) => monitor.onBoot !== undefined);
@@ -160,15 +168,30 @@ export class Judge {
   /** Whether a state is within the constraint. */
   isInScope(space: StateSpace, row: Int32Array): boolean {
     if (this.#isInScope === undefined) return true;
-    this.#show(space, row);
-    return this.#isInScope(this.#views);
+    // Like a condition, the constraint may assume that some process is running.
+    return !this.#show(space, row) || this.#isInScope(this.#views);
+  }
+
+  /** Returns the part of a machine's state that a property says it reads. */
+  partReadBy({ id, property }: Watched, process: number, state: unknown): unknown {
+    this.#current = id;
+    return property.reads!(this.#showRunning(process, state));
+  }
+
+  #showRunning(process: number, state: unknown): View {
+    const view = this.#views[process]!;
+    if (view.status === "down") this.#upCount++;
+    view.status = "up";
+    view.state = state;
+    this.#shown[process] = -1;
+    return view;
   }
 
   /** Calls the hooks of a monitor with a memory, as a run does for the same move. Returns its violation, or null. */
   showStep({ id, monitor }: Watched, transition: Transition): Suspicion | null {
     const { space, row, next, local, stimulus, outcome } = transition;
     const { histories, processes } = space.rules;
-    const { replies, effects, crash, stepped, atUs } = outcome;
+    const { replies, effects, crash, stepped } = outcome;
     const view = this.#views[local.process]!;
     let shown = historyOf(space, row);
     const showHistory = (history: History | null) => {
@@ -192,12 +215,16 @@ export class Judge {
     this.#suspicion = null;
     if (isStep(transition)) {
       this.#show(space, row);
-      if (view.status === "down") this.#upCount++;
-      Object.assign(view, { status: "up", state: stepped!.value, effects });
-      this.#shown[local.process] = -1;
+      this.#showRunning(local.process, stepped!.value).effects = effects;
       showHistory(afterReplies(0));
       if (local.state === null) monitor.onBoot?.(view);
-      else monitor.onStep?.(view, local.state.value, view.state, processes.inputOf(stimulus, atUs));
+      else
+        monitor.onStep?.(
+          view,
+          local.state.value,
+          view.state,
+          Object.assign(processes.inputOf(stimulus, null), this.#clock),
+        );
       for (const effect of effects.slice(0, crash?.afterEffects))
         if (effect.kind === "send") monitor.onSend?.(view, effect.to, effect.message);
       for (let count = 1; count <= replies.length; count++) endCall(afterReplies(count));
@@ -218,6 +245,7 @@ export class Judge {
   #monitorOf({ id, kind, monitor }: Property<MachineTypes>, giveUp: (reason: string) => void): Monitor<MachineTypes> {
     return monitor({
       processes: this.#views,
+      isExhaustive: true,
       now: () => {
         giveUp("it reads the time");
         return 0;
@@ -274,7 +302,9 @@ export class Judge {
       for (const watched of this.#liveness) {
         const { id, recurs, monitor } = watched;
         if (recurring === undefined ? recurs : id !== recurring) continue;
-        this.#memories.get(watched)?.restore(row);
+        const memories = this.#memories.get(watched);
+        memories?.restore(row);
+        found ??= memories?.suspicionIn(row) ?? null;
         this.#current = id;
         const explanation = monitor.pending?.() ?? null;
         if (explanation !== null) found ??= { property: id, explanation };
@@ -321,8 +351,7 @@ function hasSupportedHooks(monitor: Monitor<MachineTypes>, { kind, dependsOn }: 
   const hasOnly = (...hooks: readonly string[]) =>
     Object.getPrototypeOf(monitor) === Object.prototype &&
     Object.keys(monitor).every((hook) => ["remarks", "doubts", ...hooks].includes(hook));
-  if (dependsOn === "memory")
-    return hasOnly("memory", "onBoot", "onStep", "onSend", "onCrash", ...(kind === "eventually" ? ["pending"] : []));
+  if (dependsOn === "memory") return hasOnly("memory", ...STEP_HOOKS, ...(kind === "eventually" ? ["pending"] : []));
   if (kind === "eventually") return hasOnly("pending");
   return dependsOn === "history"
     ? hasOnly("atEnd")

@@ -11,8 +11,11 @@ interface Memory extends Pooled {
 }
 
 const ENTRY_BYTES = 80;
+/** The size of the cache of steps. Without a limit, it could need a hundred times as much memory as the states. */
+const KNOWN_MAX = 200_000;
+const PARAMETERS_WITH_INPUT = 4;
 
-/** The values of the field `memory` of one monitor. The monitor sees each distinct step only once for each value. */
+/** The values of the field `memory` of one monitor. The result of each distinct step is cached. */
 export class Memories implements Track {
   readonly column: number;
   readonly outlastsFaults: boolean;
@@ -23,21 +26,27 @@ export class Memories implements Track {
   readonly #encoder = new Encoder(false);
   readonly #values: Pool<Memory>;
   readonly #known = new Map<string, number>();
+  #wasFull = false;
+  /** The parts of states that the monitor reads, and their ids by process and state. */
+  readonly #parts: Pool<{ readonly id: number }>;
+  readonly #partIds: Map<Pooled, number>[] = [];
 
   constructor(column: number, judge: Judge, watched: Watched, meter: MemoryMeter) {
+    const { onSend, onStep, pending } = watched.monitor;
     this.column = column;
-    this.outlastsFaults = watched.monitor.pending !== undefined;
-    this.seesAllDeliveries = watched.monitor.onSend !== undefined;
+    this.outlastsFaults = pending !== undefined;
+    this.seesAllDeliveries = onSend !== undefined || onStep?.length === PARAMETERS_WITH_INPUT;
     this.#judge = judge;
     this.#watched = watched;
     this.#meter = meter;
     this.#values = new Pool(meter);
+    this.#parts = new Pool(meter);
     this.#idOf(null);
   }
 
   /** Gives the monitor a copy of the memory that it has in a state. */
   restore(row: Int32Array): void {
-    this.#watched.monitor.memory = structuredClone(this.#values.items[row[this.column]!]!.value);
+    this.#watched.monitor.memory = this.#judge.copy(this.#values.items[row[this.column]!]!.value);
   }
 
   suspicionIn(row: Int32Array): Suspicion | null {
@@ -54,10 +63,18 @@ export class Memories implements Track {
     if (after === undefined) {
       this.restore(row);
       after = this.#idOf(this.#judge.showStep(this.#watched, transition));
-      this.#known.set(key, after);
-      this.#meter.bytes += ENTRY_BYTES + key.length;
+      this.#cache(key, after);
     }
     return after;
+  }
+
+  #cache(key: string, after: number): void {
+    if (this.#known.size === KNOWN_MAX) {
+      this.#known.clear();
+      this.#wasFull = true;
+    }
+    this.#known.set(key, after);
+    if (!this.#wasFull) this.#meter.bytes += ENTRY_BYTES + key.length;
   }
 
   /** Returns a text that is equal for two transitions only if the monitor cannot tell them apart. */
@@ -65,16 +82,31 @@ export class Memories implements Track {
     const { space, row, next, local, stimulus, outcome } = transition;
     const { stepped, crash, picks, atUs } = outcome;
     let key = `${row[this.column]} ${row[COLUMN.history]} ${next[COLUMN.history]} ${local.process}`;
-    key += ` ${isStep(transition) ? stepped?.id : ""}${crash === null ? "" : "!"}`;
-    for (let process = 0; process < space.count; process++) key += ` ${space.localOf(row, process).state?.id ?? ""}`;
+    key += ` ${isStep(transition) ? this.#partId(local.process, stepped) : ""}${crash === null ? "" : "!"}`;
+    for (let process = 0; process < space.count; process++)
+      key += ` ${this.#partId(process, space.localOf(row, process).state)}`;
     if (!this.seesAllDeliveries) return key;
     return `${key} ${row[localColumn(local.process)]} ${stimulus.id} ${picks} ${atUs} ${crash?.afterEffects}`;
+  }
+
+  /** Returns a number that is equal for two states of a machine only if the monitor reads the same of both. */
+  #partId(process: number, state: Pooled | null): number {
+    if (state === null) return -1;
+    if (this.#watched.property.reads === undefined) return state.id;
+    this.#partIds[process] ??= new Map();
+    const ids = this.#partIds[process];
+    if (!ids.has(state)) {
+      const key = this.#encoder.encode(this.#judge.partReadBy(this.#watched, process, state.value));
+      ids.set(state, this.#parts.get(key, (id) => ({ id })).id);
+      this.#meter.bytes += ENTRY_BYTES;
+    }
+    return ids.get(state)!;
   }
 
   #idOf(suspicion: Suspicion | null): number {
     // The monitor is asked for its doubts after the search, and must not change a stored value then.
     const { memory } = this.#watched.monitor;
     const key = this.#encoder.encode([suspicion, memory]);
-    return this.#values.get(key, (id) => ({ id, value: structuredClone(memory), suspicion })).id;
+    return this.#values.get(key, (id) => ({ id, value: this.#judge.copy(memory), suspicion })).id;
   }
 }

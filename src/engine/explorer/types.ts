@@ -145,6 +145,8 @@ export interface Exploration<Op = unknown> {
   readonly isInScope?: ((processes: readonly ProcessView<MachineTypes>[]) => boolean) | undefined;
   /** The steps in which time can pass without a timer, if a machine reads its clock. */
   readonly clockStepsMs?: readonly number[] | undefined;
+  /** Copies the memory of a monitor, which may hold parts of states and messages. By default, `structuredClone` does. */
+  readonly copy?: (memory: unknown) => unknown;
   /** With a fold, no property may read the history of the clients, and liveness is not judged. */
   readonly fold?: Fold;
   /**

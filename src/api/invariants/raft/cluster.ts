@@ -2,7 +2,7 @@
 import type { Input, MachineTypes } from "../../../../models/kernel/index.ts";
 import type { RaftTypes } from "../../../../models/raft/types.ts";
 import type { MemberState, RaftProperty } from "../../../../properties/raft/raft-property.ts";
-import type { Monitor, MonitorContext, Property } from "../../../engine/checkers/property.ts";
+import type { Monitor, MonitorContext } from "../../../engine/checkers/property.ts";
 import type { ProcessView } from "../../../engine/simulator/system.ts";
 import { ObservedMember } from "./member.ts";
 import type { CheckedStatus, RaftReader } from "./status.ts";
@@ -18,8 +18,8 @@ export interface MemberMonitor<T extends MachineTypes> extends Pick<Monitor<T>, 
   onStatus?(member: ObservedMember<T>, status: CheckedStatus, previous: ObservedMember<T>["reported"]): void;
 }
 
-/** A property of a user's Raft implementation. */
-export interface MemberProperty extends Omit<RaftProperty, "monitor"> {
+/** A property of a user's Raft implementation. The data that its callbacks change must come from `remembered`. */
+export interface MemberProperty extends Omit<RaftProperty, "monitor" | "reads"> {
   monitor<T extends MachineTypes>(members: readonly ObservedMember<T>[], context: MonitorContext<T>): MemberMonitor<T>;
 }
 
@@ -42,36 +42,7 @@ export function fromModel(property: RaftProperty): MemberProperty {
 
 const NO_INPUT: Input<RaftTypes<unknown>> = { kind: "timer", name: "", now: 0, wall: 0 };
 
-/**
- * Converts member properties into properties for the simulator. In each run, the first one reads the members and passes
- * the changes to all of them.
- */
-export function observeRaft<T extends MachineTypes>(
-  reader: RaftReader<T>,
-  properties: readonly MemberProperty[],
-): readonly Property<T>[] {
-  // Identify a run by its first process, because each monitor of a program gets its own array of the same processes.
-  const byFirstProcess = new WeakMap<object, ObservedCluster<T>>();
-  return properties.map((property) => ({
-    ...property,
-    monitor(context) {
-      const key = context.processes[0] ?? context;
-      const known = byFirstProcess.get(key);
-      const cluster = known ?? new ObservedCluster(reader, context.processes);
-      byFirstProcess.set(key, cluster);
-      const monitor = property.monitor(cluster.members, context);
-      cluster.monitors.push(monitor);
-      const { pending, exemptions } = monitor;
-      return {
-        ...(known === undefined && cluster.hooks),
-        ...(pending && { pending }),
-        ...(exemptions && { exemptions }),
-      };
-    },
-  }));
-}
-
-class ObservedCluster<T extends MachineTypes> {
+export class ObservedCluster<T extends MachineTypes> {
   readonly members: ObservedMember<T>[] = [];
   readonly monitors: MemberMonitor<T>[] = [];
   readonly #reader: RaftReader<T>;
@@ -84,19 +55,24 @@ class ObservedCluster<T extends MachineTypes> {
     this.#byProcess = new Map(this.members.map((member) => [member.process, member]));
   }
 
-  readonly hooks: Monitor<T> = {
-    onBoot: (process) => {
-      const member = this.#byProcess.get(process);
-      if (member === undefined) return;
-      member.restart();
-      for (const monitor of this.monitors) monitor.onBoot?.(member);
-      this.#observe(member, true);
-    },
-    onStep: (process, before, after) => {
-      const member = this.#byProcess.get(process);
-      if (member !== undefined) this.#observe(member, before !== after || !member.reported);
-    },
-  };
+  watch(property: MemberProperty, context: MonitorContext<T>): MemberMonitor<T> {
+    const monitor = property.monitor(this.members, context);
+    this.monitors.push(monitor);
+    return monitor;
+  }
+
+  boot(process: ProcessView<T>): void {
+    const member = this.#byProcess.get(process);
+    if (member === undefined) return;
+    member.restart();
+    for (const monitor of this.monitors) monitor.onBoot?.(member);
+    this.#observe(member, true);
+  }
+
+  step(process: ProcessView<T>, mayHaveChanged: boolean): void {
+    const member = this.#byProcess.get(process);
+    if (member !== undefined) this.#observe(member, mayHaveChanged || !member.reported);
+  }
 
   #observe(member: ObservedMember<T>, mustRead: boolean): void {
     const { state: before, reported: previous } = member;

@@ -4,6 +4,7 @@ import { electionSafety } from "../../../../properties/raft/election-safety.ts";
 import { leaderAppendOnly } from "../../../../properties/raft/leader-append-only.ts";
 import { leaderCompleteness } from "../../../../properties/raft/leader-completeness.ts";
 import { logMatching } from "../../../../properties/raft/log-matching.ts";
+import { remembered } from "../../../../properties/raft/memory.ts";
 import { monotonicTerms } from "../../../../properties/raft/monotonic-terms.ts";
 import { leaderDeposedWithEntriesInFlight } from "../../../../properties/raft/sometimes/leader-deposed-with-entries-in-flight.ts";
 import { twoLeadersAtOnce } from "../../../../properties/raft/sometimes/two-leaders-at-once.ts";
@@ -13,9 +14,10 @@ import { ConditionError } from "../../../engine/harness/condition-error.ts";
 import type { System } from "../../../engine/simulator/system.ts";
 import { type RaftMember, resolveRole } from "../../../raft/etcd/raft-members.ts";
 import { runningProcesses } from "../../properties.ts";
-import { fromModel, type MemberProperty, observeRaft } from "./cluster.ts";
+import { fromModel, type MemberProperty } from "./cluster.ts";
 import { leaderIsFollowed, logsConverge } from "./liveness.ts";
 import { voterAdded, voterRemoved } from "./membership.ts";
+import { observeRaft } from "./properties.ts";
 import { snapshotSituation, snapshotsAreCommitted, statesAgree } from "./snapshots.ts";
 import { type RaftOption, raftReader } from "./status.ts";
 
@@ -51,12 +53,12 @@ const leaderChanges: MemberProperty = {
   kind: "sometimes",
   source: "Raft 5.2: leaders fail, and others are elected",
   monitor(_members, context) {
-    let first: string | undefined;
+    const first = remembered<{ id?: string }>(context, {});
     return {
       onChange({ id, state }) {
         if (state.role !== "leader") return;
-        first ??= id;
-        if (id !== first) context.reach();
+        first.id ??= id;
+        if (id !== first.id) context.reach();
       },
     };
   },
@@ -73,13 +75,13 @@ function commitSituation(id: string, source: string, isElection: boolean): Membe
     kind: "sometimes",
     source,
     monitor(_members, context) {
-      let hasCommitted = false;
+      const past = remembered(context, { hasCommitted: false });
       return {
         onChange({ state, reported }, before) {
-          if (hasCommitted && state.role === "leader" && before.role !== "leader") context.reach();
+          if (past.hasCommitted && state.role === "leader" && before.role !== "leader") context.reach();
           // Some logs begin with a placeholder of term 0, which counts as committed.
-          hasCommitted ||= (reported!.log[state.commitIndex - reported!.firstIndex]?.term ?? 0) > 0;
-          if (hasCommitted && !isElection) context.reach();
+          past.hasCommitted ||= (reported!.log[state.commitIndex - reported!.firstIndex]?.term ?? 0) > 0;
+          if (past.hasCommitted && !isElection) context.reach();
         },
       };
     },

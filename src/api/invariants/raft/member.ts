@@ -25,6 +25,8 @@ const BLANK = stateOf("follower", 0, EMPTY_LOG, -1);
 /** A log entry together with the user's original command, from which it was created. */
 type ShownEntry = Entry & { readonly given: unknown };
 
+export type SavedMember = ReturnType<ObservedMember<MachineTypes>["save"]>;
+
 /**
  * A member of a user's Raft, as the properties see it. A step is observed before its writes reach the disk, and a crash
  * may undo it. That is harmless where other members had to agree, but a cluster's only voter elects itself and commits
@@ -81,6 +83,20 @@ export class ObservedMember<T extends MachineTypes> {
   /** This object, cast to the member type that the properties of the Raft model expect. */
   get view(): Member {
     return this as unknown as Member;
+  }
+
+  /** Returns the member's past as plain data. The first update after {@link restore} needs a newly read status. */
+  save() {
+    const { state, incarnation, ledBeforeRestart, highestTerm } = this;
+    const reported = this.reported && (JSON.parse(identityOf(this.reported)) as CheckedStatus);
+    const fields = { reported, state, incarnation, ledBeforeRestart, highestTerm };
+    return { fields, lastLed: this.#lastLed, lastIndex: this.#lastIndex };
+  }
+
+  restore(saved: SavedMember): void {
+    Object.assign(this, saved.fields);
+    this.#lastLed = saved.lastLed;
+    this.#lastIndex = saved.lastIndex;
   }
 
   restart(): void {

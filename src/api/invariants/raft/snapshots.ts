@@ -1,6 +1,7 @@
 /** The properties of a user's Raft that has snapshots. */
 import type { Index, Term } from "../../../../models/raft/types.ts";
 import { entryAt } from "../../../../properties/raft/log.ts";
+import { remembered } from "../../../../properties/raft/memory.ts";
 import { stateMachineSafety } from "../../../../properties/raft/state-machine-safety.ts";
 import { truncate } from "../../../engine/narration/text.ts";
 import { identityOf } from "../functions.ts";
@@ -16,7 +17,7 @@ export const statesAgree: MemberProperty = {
   source: stateMachineSafety.source,
   required: true,
   monitor(_members, context) {
-    const firstAt = new Map<Index, { readonly member: string; readonly identity: string }>();
+    const firstAt = remembered(context, new Map<Index, { readonly member: string; readonly identity: string }>());
     return {
       onStatus({ id, state }, { applied, firstIndex }) {
         const { index } = applied!;
@@ -41,7 +42,10 @@ export const snapshotsAreCommitted: MemberProperty = {
   kind: "always",
   source: 'Raft 7: "each server takes snapshots independently, covering just the committed entries in its log"',
   monitor(_members, context) {
-    const firstAt = new Map<Index, { readonly term: Term; readonly member: string; readonly isSnapshot: boolean }>();
+    const firstAt = remembered(
+      context,
+      new Map<Index, { readonly term: Term; readonly member: string; readonly isSnapshot: boolean }>(),
+    );
     function note(member: string, index: Index, term: Term, isSnapshot: boolean): void {
       const own = { term, member, isSnapshot };
       const first = firstAt.get(index);
