@@ -107,6 +107,22 @@ const PAIRS = {
         ],
       },
     ),
+  "leadsTo with a crash as its trigger": (isWrong) =>
+    suiteWith(
+      ["a", "b"],
+      () => {},
+      () => {},
+      {
+        faults: ["crash"],
+        properties: [
+          leadsTo(
+            "p",
+            (nodes) => nodes.length === 1,
+            (nodes) => nodes.length === (isWrong ? 3 : 2),
+          ),
+        ],
+      },
+    ),
   "leadsTo with the history": (isWrong) =>
     suiteWith(
       ["a"],
@@ -155,6 +171,85 @@ test("a choice is not fair", () => {
   expect(search(suite, { timers: 1 }).script.loop).toEqual([
     { kind: "timer", process: "a", name: "tick", chooses: [1] },
   ]);
+});
+
+describe("a fair choice", () => {
+  const coin = () => choose([0, 1], { fair: true });
+  const isDone = ([a]) => a.state.x === 2;
+  const suiteFor = (next, property = eventually("p", isDone)) =>
+    suiteWith(
+      ["a"],
+      (turn, s) => tick(turn, (s.x = 0)),
+      (turn, s) => s.x < 2 && tick(turn, (s.x = next(s.x))),
+      { properties: [property] },
+    );
+
+  test.each([
+    ["must come up twice in a row", (x) => coin() * (x + 1), "verified"],
+    ["must match an earlier unfair choice", () => (choose([0, 1]) === coin() ? 2 : 0), "verified"],
+    ["can be avoided by an unfair choice", () => choose([0, 2]) && 2 * coin(), "p"],
+    ["can lead to a dead end", () => 2 + coin(), "p"],
+    ["never helps", coin, "p"],
+  ])("%s", (_, next, verdict) => {
+    for (const property of [undefined, leadsTo("p", ([a]) => a.state.x === 0, isDone)])
+      expect(search(suiteFor(next, property), { timers: 1 }).verdict).toBe(verdict);
+  });
+
+  test("is not verified if a later unfair choice can undo it", () => {
+    expect(
+      search(
+        suiteFor(() => (coin() === choose([0, 1]) ? 2 : 0)),
+        { timers: 1 },
+      ).verdict,
+    ).not.toBe("verified");
+  });
+
+  test("is not fixed by the loop of a stored counterexample", () => {
+    const suites = [false, true].map((fair) => suiteFor(() => choose([0, 2], { fair })));
+    const { script: schedule } = search(suites[0], { timers: 1 });
+    expect(suites.map((suite) => runScenario(suite, { ...baseOf(suite), schedule }).verdict.kind)).toEqual([
+      "violated",
+      "holds",
+    ]);
+  });
+
+  test("must be spelled correctly", () => {
+    expect(() =>
+      search(
+        suiteFor(() => choose([0, 2], { fiar: true })),
+        { timers: 1 },
+      ),
+    ).toThrow("{ fair: true } or nothing");
+  });
+});
+
+describe("leadsTo in a timed run", () => {
+  /** `x` counts tenths of a second up to `last`. The faults end at 50. Each goal is a remainder of `x`. */
+  function verdictOf(last, period, remainders, settleMs = 3000) {
+    const properties = remainders.map((r) =>
+      leadsTo(
+        `p${r}`,
+        ([a]) => a.state.x > 0,
+        ([a]) => a.state.x % period === r,
+      ),
+    );
+    const suite = suiteWith(
+      ["a"],
+      (turn, s) => tick(turn, (s.x = 0)),
+      (turn, s) => ++s.x < last && tick(turn),
+      { properties },
+    );
+    const base = baseOf(suite);
+    return runScenario(suite, { ...base, phases: { ...base.phases, settleMs } }).verdict.kind;
+  }
+
+  test.each([1700, 3000])("finds a goal that is reached after the faults, but not again (settleMs: %i)", (settleMs) => {
+    expect([57, 56].map((last) => verdictOf(last, 4, [0], settleMs))).toEqual(["violated", "holds"]);
+  });
+
+  test("does not add up the waits of several properties", () => {
+    expect(verdictOf(1000, 10, [9, 7, 5, 3, 1])).toBe("holds");
+  });
 });
 
 test("choose is refused outside a step, and a search refuses endless choices", () => {

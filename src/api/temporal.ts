@@ -7,6 +7,7 @@ import type { ProcessView } from "../engine/simulator/system.ts";
 import { watchHistory } from "./clients/history.ts";
 import { type Deferred, evaluateCondition, FailedAssertion, mistake, type NoCall } from "./conditions.ts";
 import { GuardedMachine } from "./contract/index.ts";
+import { GoalWait } from "./goal-wait.ts";
 import {
   argumentsIn,
   type ConditionArguments,
@@ -169,7 +170,7 @@ export function leadsTo<T>(...none: NoCall): Deferred<T>;
  * A liveness property, like `P ~> Q` in TLA+: whenever `trigger` is true, `goal` is true then or later. Unlike with
  * `eventually`, the goal need not stay true.
  *
- *     leadsTo("a gets the lock", ([a]) => a.state.phase === "waiting", ([a]) => a.state.phase === "holding")
+ *     leadsTo("the lock is granted", (nodes) => nodes.some(isWaiting), (nodes) => nodes.some(isHolding))
  */
 export function leadsTo<T extends MachineTypes>(
   name: string,
@@ -192,27 +193,32 @@ export function leadsTo<T extends MachineTypes>(
   });
   const monitorOf = (context: MonitorContext<T>) => {
     const seen = argumentsIn(context);
+    const wait = context.isExhaustive ? null : new GoalWait(context);
     const check = () => {
       const { memory } = monitor;
-      if (memory.goal === "none" && isTriggered!(seen())) {
-        memory.goal = "open";
+      if (!memory.hasStarted || !context.processes.some(({ status }) => status === "up")) return;
+      if (!memory.isOpen && isTriggered!(seen())) {
+        memory.isOpen = true;
+        wait?.open();
         context.reach();
       }
-      if ((memory.goal === "open" || memory.goal === "awaited") && isReached!(seen()))
-        memory.goal = memory.goal === "open" ? "none" : "reached";
+      if (memory.isOpen && isReached!(seen())) {
+        memory.isOpen = false;
+        wait?.close();
+      }
     };
-    // A busy system may always have some goal open. So a run waits for the first one that is open after the faults.
-    const monitor: Remembering<T, { goal: "none" | "open" | "awaited" | "reached" }> = {
-      memory: { hasStarted: false, goal: "none" },
+    const monitor: Remembering<T, { isOpen: boolean }> = {
+      memory: { hasStarted: false, isOpen: false },
       onBoot(process) {
         if (hasStarted(context, monitor, process)) check();
       },
       onStep: check,
-      pending() {
-        const { memory } = monitor;
-        if (memory.goal === "open") memory.goal = "awaited";
-        return memory.goal === "awaited" ? "its first condition has been true, and its second one not since" : null;
-      },
+      onCrash: check,
+      pending: () =>
+        (wait?.poll() ?? monitor.memory.isOpen)
+          ? "its first condition has been true, and its second one not since"
+          : null,
+      ...(wait && { isWaiting: () => wait.awaitIfLate() }),
     };
     watchHistory(context, check);
     return monitor;

@@ -24,20 +24,27 @@ export const choosing: { current: Choosing | null } = globals[KEY];
  *
  *     state.vote = choose(["commit", "abort"]);
  *
- * WARNING: as in TLA+, a choice is not fair. A liveness property must hold even if it gives the same value for ever.
+ * WARNING: as in TLA+, a choice is not fair by default. Liveness must hold even if it gives the same value for ever.
+ *
+ * @param options `{ fair: true }` declares a random draw of the protocol. Liveness must then hold with probability 1
  */
-export function choose<const Value>(values: readonly Value[]): Value {
+export function choose<const Value>(values: readonly Value[], options?: { readonly fair: boolean }): Value {
   const { current } = choosing;
   if (current === null)
     throw contractError("choose works only within a step or a boot of a machine that simulate runs", currentPlace());
   if (!Array.isArray(values) || values.length === 0)
     throw contractError(`choose expects a list of one or more values, not ${show(values)}`, currentPlace());
+  if (options !== undefined && (typeof options?.fair !== "boolean" || Object.keys(options).length > 1))
+    throw contractError(
+      `choose expects { fair: true } or nothing after its list, not ${show(options)}`,
+      currentPlace(),
+    );
   if (values.length === 1) return values[0];
   const { process, shared, input } = current;
   const position = current.position++;
   const earlier = pickedFor(input)[position];
   if (earlier !== undefined) return values[earlier.index % values.length];
-  const index = shared.picker?.(process, values.length, position) ?? 0;
+  const index = shared.picker?.(process, values.length, position, options?.fair === true) ?? 0;
   recordPick(input, { index, value: values[index] });
   return values[index];
 }

@@ -12,8 +12,11 @@ export class Combinations {
   #given: readonly number[] = NONE;
   /** The number of values of each choice since {@link begin}. */
   readonly #counts: number[] = [];
+  /** The positions of the fair ones among those choices, if there are any. */
+  fairPicks: readonly number[] | undefined;
 
-  readonly picker: Picker = (_process, count, position) => {
+  readonly picker: Picker = (_process, count, position, isFair) => {
+    if (isFair) this.fairPicks = [...(this.fairPicks ?? NONE), position];
     this.#counts[position] = count;
     // A step that chooses until it likes the value must still end, so that the search can refuse it.
     if (position >= CHOICES_MAX) return randomInt(0, position, 0, 0, count - 1);
@@ -22,6 +25,7 @@ export class Combinations {
 
   begin(given: readonly number[]): void {
     this.#given = given;
+    this.fairPicks = undefined;
     if (this.#counts.length > 0) this.#counts.length = 0;
   }
 

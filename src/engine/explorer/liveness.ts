@@ -6,6 +6,7 @@ import { allowedBy } from "../simulator/script/schema.ts";
 import { circulatingMessages } from "./circulation.ts";
 import type { Path } from "./counterexample.ts";
 import { cyclicComponents, edgesTo, type Graph } from "./cycles.ts";
+import { endComponents } from "./fair-choices.ts";
 import { Inboxes } from "./inboxes.ts";
 import type { Suspicion } from "./judge.ts";
 import type { MemoryMeter } from "./pool.ts";
@@ -298,25 +299,32 @@ class FairSearch {
     const ends: number[][] = [];
     for (let node = 0; node + 1 < starts.length; node++)
       if (starts[node] === starts[node + 1] && !region.outside.has(node)) ends.push([node]);
-    let result = this.#tryComponents(region, [...components, ...ends]);
+    let result = this.#tryComponents(region, components, ends);
     for (const id of judge.recurring) {
       // Such a property is violated only by a cycle in all of whose states it is pending.
       const open = new Set(components.flat().filter((node) => judge.pending(this.#space, rowOf(node), id) !== null));
-      result ??= this.#tryComponents(region, [...cyclicComponents(region, (node) => open.has(node)), ...ends], id);
+      result ??= this.#tryComponents(
+        region,
+        cyclicComponents(region, (node) => open.has(node)),
+        ends,
+        id,
+      );
     }
     return result;
   }
 
-  #tryComponents(region: Region, components: number[][], recurring?: string): LivenessResult | null {
+  #tryComponents(region: Region, cyclic: number[][], ends: number[][], recurring?: string): LivenessResult | null {
+    const { graph, components } = endComponents(region, cyclic);
     const rowOf = (node: number) => this.#store.load(region.first + node);
     const pending = (row: Int32Array) => this.#setting.judge.pending(this.#space, row, recurring);
-    for (const component of components.sort((a, b) => a[0]! - b[0]!)) {
+    for (const component of [...components, ...ends].sort((a, b) => a[0]! - b[0]!)) {
       component.sort((a, b) => a - b);
       for (const node of component) {
         const suspicion = pending(rowOf(node));
         if (suspicion === null) this.#setting.symmetry?.live.check(rowOf(node), pending);
         if (suspicion === null) continue;
-        const result = this.#tryComponent(region, new Set(component), node, suspicion);
+        const loop = this.#fairLoop(graph, new Set(component), node);
+        const result = loop && this.#tryLoop(region, loop, node, suspicion);
         if (result !== null) return result;
         break;
       }
@@ -325,14 +333,7 @@ class FairSearch {
   }
 
   /** Handles a state in which a condition is false, and to which an execution may return for ever. */
-  #tryComponent(
-    region: Region,
-    component: ReadonlySet<number>,
-    bad: number,
-    suspicion: Suspicion,
-  ): LivenessResult | null {
-    const loop = this.#fairLoop(region, component, bad);
-    if (loop === null) return null;
+  #tryLoop(region: Region, loop: readonly Move[], bad: number, suspicion: Suspicion): LivenessResult | null {
     const { confirm, collect } = this.#setting;
     const path = this.#pathTo(region.first + bad, region);
     if (collect !== null) return collect(suspicion, { ...path, loop }) ? { kind: "violated" } : null;

@@ -89,6 +89,8 @@ export interface Outcome {
   readonly atUs: number | null;
   /** The indexes of the values that the step has chosen. */
   readonly picks: readonly number[];
+  /** The positions of the fair choices among them. */
+  readonly fairPicks?: readonly number[];
   /** The outcome of the same whole step with the next combination of choices, or null. */
   alternative: Outcome | null;
 }
@@ -245,7 +247,7 @@ export class Processes {
 
   #computeOutcome(local: Local, stimulus: Stimulus, atUs: number | null, given: readonly number[]): Outcome {
     const { state, effects } = this.#step(local, stimulus, { atUs, picks: given });
-    const { picks } = this.#combinations;
+    const { picks, fairPicks } = this.#combinations;
     const isSame = local.state !== null && hasSameFields(local.state.value, state);
     let failure = this.#takeFailure(local);
     // The stand-in for the time has no methods, so a step may throw only because it reads the clock.
@@ -290,6 +292,7 @@ export class Processes {
     }
     this.#checkUses(local);
     this.#meter.bytes += ENTRY_BYTES;
+    if (fairPicks !== undefined) return { ...outcome, atUs, picks, fairPicks };
     return outcome.picks.length === picks.length && outcome.atUs === atUs ? outcome : { ...outcome, atUs, picks };
   }
 

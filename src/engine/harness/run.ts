@@ -376,7 +376,10 @@ class Run<T extends MachineTypes> {
     const isEarly = () => world.now < earliestUs || this.#monitors.some(({ monitor }) => monitor.isWaiting?.());
     for (let isFirst = true; ; isFirst = false) {
       const exemption = yield* this.#converge(isFirst ? 0 : Math.round((world.now - healedUs) / 1000));
-      if (exemption !== null || !this.#isRunning() || world.now >= latestUs || !isEarly()) return exemption;
+      // A goal that has opened during the first wait gets a wait of its own, however long the first one took.
+      const isLate = isFirst && this.#awaited.some(({ property, monitor }) => property.recurs && monitor.isWaiting?.());
+      if (exemption !== null || !this.#isRunning() || (world.now >= latestUs && !isLate) || !isEarly())
+        return exemption;
       // Wait without probing, because probes would be most of the cost of this period. Afterwards, the system must
       // converge again.
       yield* this.#runWhile(isEarly, latestUs);

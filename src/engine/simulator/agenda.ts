@@ -35,7 +35,7 @@ export interface Agenda<P extends ScheduledItem> {
    */
   remove?(item: P): void;
   /** Decides a choice among `count` values within a step. By default, it gets the index that was `drawn` at random. */
-  pick?(count: number, drawn: number): number;
+  pick?(count: number, drawn: number, isFair: boolean): number;
 }
 
 const ARITY = 4;

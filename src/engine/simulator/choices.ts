@@ -5,8 +5,9 @@ import type { ProcessId } from "../../../models/kernel/index.ts";
  * Decides a choice among `count` values, and returns the index of one.
  *
  * @param position the number of earlier choices in the same step
+ * @param isFair whether the choice must give each value in the end, if it is repeated for ever
  */
-export type Picker = (process: ProcessId, count: number, position: number) => number;
+export type Picker = (process: ProcessId, count: number, position: number, isFair: boolean) => number;
 
 export interface Picked {
   readonly index: number;

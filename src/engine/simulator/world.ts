@@ -50,9 +50,9 @@ export class World<T extends MachineTypes> {
     this.points = this.#executor.points;
     this.hash = this.#executor.hash;
     this.network = this.#executor.network;
-    system.pickWith?.((id, count) => {
+    system.pickWith?.((id, count, _position, isFair) => {
       const drawn = this.process(id).drawPick(count);
-      return this.#agenda.pick?.(count, drawn) ?? drawn;
+      return this.#agenda.pick?.(count, drawn, isFair) ?? drawn;
     });
   }
 

@@ -31,8 +31,8 @@ export class ScriptAdapter<T extends MachineTypes> implements Director<T> {
     this.#player = new ScriptPlayer(events, workload);
   }
 
-  pick(count: number, drawn: number): number {
-    return this.#player.pick(count, drawn);
+  pick(count: number, drawn: number, isFair: boolean): number {
+    return this.#player.pick(count, drawn, isFair);
   }
 
   next(agenda: ScriptedAgenda<T>, world: World<T>): Choice<T> | null {

@@ -85,7 +85,7 @@ export interface Director<T extends MachineTypes> {
   /** Returns the next event, or null if there is none. It must be possible now, and allowed by `agenda.allowed`. */
   next(agenda: ScriptedAgenda<T>, world: World<T>): Choice<T> | null;
   /** Decides a machine's choice among `count` values, in the last event or else in the first starts of the processes. */
-  pick?(count: number, drawn: number): number;
+  pick?(count: number, drawn: number, isFair: boolean): number;
 }
 
 const NOTHING_ALLOWED = allowedBy([]);
@@ -178,8 +178,8 @@ export class ScriptedAgenda<T extends MachineTypes> implements Agenda<WorldEvent
     if (!mayWait) this.#deadlines.push(pending);
   }
 
-  pick(count: number, drawn: number): number {
-    return this.#byTime === null ? (this.#director.pick?.(count, drawn) ?? drawn) : drawn;
+  pick(count: number, drawn: number, isFair: boolean): number {
+    return this.#byTime === null ? (this.#director.pick?.(count, drawn, isFair) ?? drawn) : drawn;
   }
 
   remove(event: WorldEvent<T>): void {

@@ -24,8 +24,10 @@ export class ScriptPlayer<T extends MachineTypes> implements Director<T> {
     if (events[0]?.kind === "start") this.#picks = picksOf(events[this.#at++]!);
   }
 
-  pick(count: number, drawn: number): number {
-    return (this.#picks.shift() ?? drawn) % count;
+  pick(count: number, drawn: number, isFair: boolean): number {
+    const listed = this.#picks.shift() ?? drawn;
+    // A loop would give a fair choice the same values for ever.
+    return isFair && this.#isLoop ? drawn : listed % count;
   }
 
   /** Whether an event was impossible when its turn came. */

@@ -23,8 +23,8 @@ export class ScriptRecorder<T extends MachineTypes> implements Director<T> {
     );
   }
 
-  pick(count: number, drawn: number): number {
-    const index = this.#director.pick?.(count, drawn) ?? drawn;
+  pick(count: number, drawn: number, isFair: boolean): number {
+    const index = this.#director.pick?.(count, drawn, isFair) ?? drawn;
     if (this.#recorded.length === 0) this.#recorded.push({ event: { kind: "start" }, crash: null });
     const last = this.#recorded.at(-1)!;
     if (last.event.kind !== "lose") last.event = { ...last.event, chooses: [...(last.event.chooses ?? []), index] };
