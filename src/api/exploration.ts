@@ -10,7 +10,7 @@ import { type Generated, isArbitrary, ValueSource } from "./clients/generated.ts
 import { type ClientCall, type ClientHistory, Ledger, provideHistory } from "./clients/history.ts";
 import type { ClientStart, Requests } from "./clients/workload.ts";
 import { evaluateCondition, mistake } from "./conditions.ts";
-import { deepCopy } from "./contract/objects.ts";
+import { copyMemory } from "./copy-memory.ts";
 import { type RunningProcess, runningProcesses } from "./properties.ts";
 
 /** The number of values of an arbitrary among which the search looks for different kinds of request. */
@@ -33,7 +33,7 @@ export function machineExploration(
   });
   return {
     ...settings,
-    copy: deepCopy,
+    copy: copyMemory,
     get remarks() {
       const { length } = samplesOf();
       return length === 0

@@ -37,7 +37,7 @@ export interface Property<T extends MachineTypes> {
    * With `dependsOn: "memory"`: returns all that the monitor reads of a running process, as plain data. `verify` is then
    * faster, because it shows the monitor only one of the steps that look alike.
    */
-  reads?(process: ProcessView<T>): unknown;
+  reads?(process: ProcessView<MachineTypes>): unknown;
   /** For `verify`: an `eventually` property may become pending again and again, but must not stay so for ever. */
   readonly recurs?: boolean;
   /**

@@ -19,7 +19,7 @@ export interface MemberMonitor<T extends MachineTypes> extends Pick<Monitor<T>, 
 }
 
 /** A property of a user's Raft implementation. The data that its callbacks change must come from `remembered`. */
-export interface MemberProperty extends Omit<RaftProperty, "monitor" | "reads"> {
+export interface MemberProperty extends Omit<RaftProperty, "monitor"> {
   monitor<T extends MachineTypes>(members: readonly ObservedMember<T>[], context: MonitorContext<T>): MemberMonitor<T>;
 }
 

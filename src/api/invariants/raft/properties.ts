@@ -24,7 +24,7 @@ export function observeRaft<T extends MachineTypes>(
     ...property,
     dependsOn: "memory",
     reads(process) {
-      const status = reader.read(process);
+      const status = reader.read(process as ProcessView<T>);
       return status && identityOf(status);
     },
     monitor(context) {
