@@ -8,6 +8,7 @@ import type {
   RequestId,
 } from "../../../models/kernel/index.ts";
 import type { Picker } from "./choices.ts";
+import type { FailureRules } from "./failures.ts";
 import type { Secrets } from "./secrets.ts";
 import type { Storage } from "./storage.ts";
 
@@ -36,6 +37,10 @@ export interface System<T extends MachineTypes> {
    * connections, which models datagrams, or senders that reconnect by themselves.
    */
   connected?(from: ProcessId, to: ProcessId): boolean;
+  /** Whether all processes are {@link connected}, and get the message `connectionReset` whenever messages are lost. */
+  readonly isTcp?: boolean;
+  /** The rules of the option `failures` of `simulate`. They take the place of {@link survives}. */
+  readonly failures?: FailureRules | undefined;
   /**
    * Whether two {@link connected} processes retransmit, as TCP does: lost messages arrive later, and those sent during
    * a partition arrive after it. Defaults to false, so processes must retry by themselves.
@@ -120,6 +125,8 @@ export interface System<T extends MachineTypes> {
   readonly pageTabs?: readonly string[];
   /** Starts to record the calls of the machines, before a run. Only users' machines have an audit. */
   beginAudit?(): Audit;
+  /** Lets the machines reuse the first boots of other systems that got the same map. The caller never reads it. */
+  shareBoots?(boots: Map<ProcessId, unknown>): void;
   /** Hands the choices within steps to a world or a search. Only users' machines have choices. */
   pickWith?(picker: Picker): void;
   /** Returns a 32-bit hash of a message's content, for the trace hash. */

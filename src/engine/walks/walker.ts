@@ -1,7 +1,15 @@
 import type { MachineTypes, Micros, ProcessId } from "../../../models/kernel/index.ts";
 import type { Process, Timer } from "../simulator/process.ts";
 import { randomBits, randomInt, randomUniform, type StreamKey } from "../simulator/random.ts";
-import type { Choice, Crash, CrashInStep, Director, Pending, ScriptedAgenda } from "../simulator/script/agenda.ts";
+import {
+  type Choice,
+  type Crash,
+  type CrashInStep,
+  type Director,
+  type Pending,
+  type ScriptedAgenda,
+  withinAssumptions,
+} from "../simulator/script/agenda.ts";
 import { nameOf, targetOf } from "../simulator/script/player.ts";
 import type { World } from "../simulator/world.ts";
 import { choiceOf, type Move, moveOf, type Prefix, shapeOfMessage } from "./prefix.ts";
@@ -110,7 +118,11 @@ export class Walker<T extends MachineTypes> implements Director<T> {
     if (choice === null) {
       this.#isRepeating = false;
       if (this.#eventsMax === 0) this.#begin(agenda, world);
-      if (this.#left > 0 && world.events < this.#eventsMax) choice = this.#choose(agenda, world);
+      if (this.#left > 0 && world.events < this.#eventsMax) {
+        const drawn = this.#choose(agenda, world);
+        choice = withinAssumptions(drawn, world);
+        if (choice !== drawn) this.#crashesLeft++;
+      }
     }
     if (choice !== null) {
       const move = moveOf(choice, agenda, world);
@@ -130,7 +142,7 @@ export class Walker<T extends MachineTypes> implements Director<T> {
     while (this.#repeated < moves.length) {
       const isExact = this.#repeated < changedAt;
       this.#isRepeating = isExact && this.#repeated + 1 < moves.length;
-      const choice = choiceOf(moves[this.#repeated++]!, isExact, agenda, world);
+      const choice = withinAssumptions(choiceOf(moves[this.#repeated++]!, isExact, agenda, world), world);
       if (choice === null || this.#isTooLate(choice, agenda)) continue;
       return choice.kind === "operation"
         ? { ...choice, index: this.workload.push(workload[choice.index]!) - 1 }
@@ -231,12 +243,14 @@ export class Walker<T extends MachineTypes> implements Director<T> {
       }
       case "late":
       case "duplicate": {
+        // TCP has no duplicates, so resets take their place.
+        if (kind === "duplicate" && agenda.allowed.reset !== undefined) return this.#reset(near, world);
         const message = this.#pickByShape(kind === "late" ? agenda.messages : agenda.repeatable, near);
         return message && this.#take(message, agenda);
       }
       case "crash": {
         const process = near ?? this.#pick(world.processes)!;
-        const crash = process.status === "up" ? this.#crash(agenda) : null;
+        const crash = process.status === "up" && world.mayStop(process.id) ? this.#crash(agenda) : null;
         if (crash !== null) this.#last = process;
         return crash && { kind: "stop", process, crash };
       }
@@ -251,6 +265,12 @@ export class Walker<T extends MachineTypes> implements Director<T> {
         return agenda.now + durationUs > this.#untilUs ? null : { kind, durationUs };
       }
     }
+  }
+
+  #reset(near: Process<T> | null, { processes, network }: World<T>): Choice<T> | null {
+    const process = near ?? this.#pick(processes)!;
+    const peer = this.#pick(network.tcp!.peersOf(process.index));
+    return peer === undefined ? null : { kind: "reset", process, peer: processes[peer]! };
   }
 
   #beforeInput(agenda: ScriptedAgenda<T>): void {
@@ -268,7 +288,8 @@ export class Walker<T extends MachineTypes> implements Director<T> {
   /** Picks a message to a running process. All shapes are equally likely, however many messages each has. */
   #pickByShape(messages: readonly Pending<T>[], receiver: Process<T> | null): Pending<T> | null {
     const draw = this.#bits();
-    let [best, bestScore] = [null as Pending<T> | null, -1];
+    let best: Pending<T> | null = null;
+    let bestScore = -1;
     for (let i = 0; i < messages.length; i++) {
       const message = messages[i]!;
       const { process } = message.event;
@@ -277,7 +298,9 @@ export class Walker<T extends MachineTypes> implements Director<T> {
         (process === receiver ? 1 << 24 : 0) +
         ((randomBits(draw, shapeOfMessage(message), 0) & 0xfff) << 12) +
         (randomBits(draw, i, 1) & 0xfff);
-      if (score > bestScore) [best, bestScore] = [message, score];
+      if (score <= bestScore) continue;
+      best = message;
+      bestScore = score;
     }
     return best;
   }
@@ -331,7 +354,8 @@ export class Walker<T extends MachineTypes> implements Director<T> {
     const draw = this.#bits();
     let done: number | undefined;
     return {
-      ...crash,
+      kind: crash.kind,
+      keep: crash.keep,
       effectsDone: (count) => (done ??= count === 0 || draw & 1 ? count : 1 + ((draw >>> 1) % count)),
     };
   }
