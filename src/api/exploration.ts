@@ -8,6 +8,7 @@ import { type Generated, isArbitrary, ValueSource } from "./clients/generated.ts
 import { type ClientCall, type ClientHistory, Ledger, provideHistory } from "./clients/history.ts";
 import type { ClientStart, Requests } from "./clients/workload.ts";
 import { evaluateCondition, mistake } from "./conditions.ts";
+import { copyMemory } from "./copy-memory.ts";
 import { type RunningProcess, runningProcesses } from "./properties.ts";
 import { type RequestValues, requestValuesOf } from "./request-values.ts";
 
@@ -27,6 +28,7 @@ export function machineExploration(
   });
   return {
     ...settings,
+    copy: copyMemory,
     get remarks() {
       return isArbitrary(request) ? [valuesOfArbitrary()!.remark] : [];
     },

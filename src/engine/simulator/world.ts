@@ -52,9 +52,9 @@ export class World<T extends MachineTypes> {
     this.hash = this.#executor.hash;
     this.network = this.#executor.network;
     if (system.isTcp === true) this.network.useTcp(this.processes);
-    system.pickWith?.((id, count) => {
+    system.pickWith?.((id, count, _position, isFair) => {
       const drawn = this.process(id).drawPick(count);
-      return this.#agenda.pick?.(count, drawn) ?? drawn;
+      return this.#agenda.pick?.(count, drawn, isFair) ?? drawn;
     });
   }
 

@@ -86,7 +86,7 @@ export interface Director<T extends MachineTypes> {
   /** Returns the next event, or null if there is none. It must be possible now, and allowed by `agenda.allowed`. */
   next(agenda: ScriptedAgenda<T>, world: World<T>): Choice<T> | null;
   /** Decides a machine's choice among `count` values, in the last event or else in the first starts of the processes. */
-  pick?(count: number, drawn: number): number;
+  pick?(count: number, drawn: number, isFair: boolean): number;
 }
 
 /** Returns a choice without a crash that the failure assumptions forbid now, or null if nothing is left of it. */
@@ -191,10 +191,10 @@ export class ScriptedAgenda<T extends MachineTypes> implements Agenda<WorldEvent
     if (!mayWait) this.#deadlines.push(pending);
   }
 
-  pick(count: number, drawn: number): number {
+  pick(count: number, drawn: number, isFair: boolean): number {
     // An event that a deadline forces before the chosen one must not use up the values that are meant for that one.
     const isDirected = this.#byTime === null && this.#chosen === null;
-    return isDirected ? (this.#director.pick?.(count, drawn) ?? drawn) : drawn;
+    return isDirected ? (this.#director.pick?.(count, drawn, isFair) ?? drawn) : drawn;
   }
 
   remove(event: WorldEvent<T>): void {
