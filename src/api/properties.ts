@@ -190,7 +190,7 @@ function concernsOf<T extends MachineTypes>({ view }: ConditionContext<T>): Pick
 }
 
 /** Returns a function that gives the present arguments of a monitor's condition. */
-export function argumentsIn<T extends MachineTypes>(context: ConditionContext<T>): () => ConditionArguments<T> {
+function argumentsIn<T extends MachineTypes>(context: ConditionContext<T>): () => ConditionArguments<T> {
   let history: ClientHistory<T> | undefined;
   return () => {
     const { processes, neighbours, view } = context;

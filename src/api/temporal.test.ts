@@ -72,6 +72,15 @@ const PAIRS = {
         properties: [remembering("p", new Set(), ([a], told) => !a.state.isTold || told.add(a.state.vote).size === 1)],
       },
     ),
+  "remembering a step that a crash undoes": (isWrong) =>
+    suiteWith(["a"], tick, (turn, s) => turn.persist({ vote: (s.vote ??= choose(["yes", "no"])) }, !isWrong), {
+      faults: ["crash"],
+      properties: [remembering("p", new Set(), ([a], all) => !a.state.vote || all.add(a.state.vote).size === 1)],
+    }),
+  "remembering a synced step": (isWrong) =>
+    suiteWith(["a"], tick, (turn, s) => turn.persist({ x: (s.x = isWrong) }, true), {
+      properties: [remembering("p", {}, ([a]) => a.state.x !== true)],
+    }),
   inFlight: (isWrong) =>
     suiteWith(
       ["a", "b"],

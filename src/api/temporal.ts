@@ -1,15 +1,15 @@
 /** The forms of property that look at more than one state. They apply to state machines. */
+
 import { difference } from "../../models/kernel/contract.ts";
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { Monitor, MonitorContext, Property } from "../engine/checkers/property.ts";
 import { printable } from "../engine/narration/text.ts";
 import type { ProcessView } from "../engine/simulator/system.ts";
-import { watchHistory } from "./clients/history.ts";
+import { historyOf, watchHistory } from "./clients/history.ts";
 import { type Deferred, evaluateCondition, FailedAssertion, mistake, type NoCall } from "./conditions.ts";
 import { GuardedMachine } from "./contract/index.ts";
 import { GoalWait } from "./goal-wait.ts";
 import {
-  argumentsIn,
   type ConditionArguments,
   type ConditionOrAssertion,
   type RunningProcess,
@@ -17,6 +17,7 @@ import {
   runningProcesses,
   watchCondition,
 } from "./properties.ts";
+import { SyncedStates } from "./synced-states.ts";
 
 type Processes<T extends MachineTypes> = readonly RunningProcess<T>[];
 type Result = ReturnType<ConditionOrAssertion<MachineTypes>>;
@@ -87,23 +88,34 @@ export function remembering<T extends MachineTypes, Memory extends object>(
       printable(`${JSON.stringify(name)}: expected plain data such as {} as the memory, and then a function`),
     );
   const reader = readerOf(remembering, name, holds, more);
-  return safetyProperty(name, "always", (context) => {
-    const seen = () => [runningProcesses(context.processes), monitor.memory.value];
-    const { check, doubts } = watchCondition(context, "always", name, holds, reader, seen);
+  const monitorOf = (context: MonitorContext<T>) => {
+    const states = new SyncedStates(context);
+    let running: Processes<T> = [];
+    const watched = watchCondition(context, "always", name, holds, reader, () => [running, monitor.memory.value]);
+    const check = () => {
+      if (!monitor.memory.hasStarted || states.running.length === 0) return;
+      running = states.running;
+      context.reach();
+      watched.check();
+    };
     const monitor: Remembering<T, { value: Memory }> = {
       memory: { hasStarted: false, value: structuredClone(initial) },
-      doubts,
+      doubts: watched.doubts,
       onBoot(process) {
-        if (!hasStarted(context, monitor, process)) return;
-        context.reach();
-        check();
+        hasStarted(context, monitor, process);
+        if (!states.hold(process, null)) check();
       },
       onStep(process, before, after) {
-        if (hasChanged(context, process, before, after)) check();
+        if (hasChanged(context, process, before, after) && !states.hold(process, before)) check();
       },
+      onSync(process) {
+        if (states.release(process)) check();
+      },
+      onCrash: (process) => states.release(process),
     };
     return monitor;
-  });
+  };
+  return { ...safetyProperty(name, "always", monitorOf), awaitsSyncs: true };
 }
 
 export function inFlight<T>(...none: NoCall): Deferred<T>;
@@ -192,11 +204,12 @@ export function leadsTo<T extends MachineTypes>(
     };
   });
   const monitorOf = (context: MonitorContext<T>) => {
-    const seen = argumentsIn(context);
+    const states = new SyncedStates(context);
+    const seen = () => [states.running, {}, historyOf(context)] as unknown as ConditionArguments<T>;
     const wait = context.isExhaustive ? null : new GoalWait(context);
     const check = () => {
       const { memory } = monitor;
-      if (!memory.hasStarted || !context.processes.some(({ status }) => status === "up")) return;
+      if (!memory.hasStarted || states.running.length === 0) return;
       if (!memory.isOpen && isTriggered!(seen())) {
         memory.isOpen = true;
         wait?.open();
@@ -207,13 +220,20 @@ export function leadsTo<T extends MachineTypes>(
         wait?.close();
       }
     };
+    const release = (process: ProcessView<T>) => {
+      states.release(process);
+      check();
+    };
     const monitor: Remembering<T, { isOpen: boolean }> = {
       memory: { hasStarted: false, isOpen: false },
       onBoot(process) {
+        states.hold(process, null);
         if (hasStarted(context, monitor, process)) check();
       },
-      onStep: check,
-      onCrash: check,
+      // A search calls a hook without parameters also when a client's call ends.
+      onStep: context.isExhaustive ? check : (process, before) => states.hold(process, before) || check(),
+      onSync: release,
+      onCrash: release,
       pending: () =>
         (wait?.poll() ?? monitor.memory.isOpen)
           ? "its first condition has been true, and its second one not since"
@@ -223,7 +243,7 @@ export function leadsTo<T extends MachineTypes>(
     watchHistory(context, check);
     return monitor;
   };
-  return { ...safetyProperty(name, "leads to", monitorOf), kind: "eventually", recurs: true };
+  return { ...safetyProperty(name, "leads to", monitorOf), kind: "eventually", recurs: true, awaitsSyncs: true };
 }
 
 type Remembering<T extends MachineTypes, Memory> = Monitor<T> & { memory: Memory & { hasStarted: boolean } };

@@ -38,6 +38,8 @@ export interface Property<T extends MachineTypes> {
    * faster, because it shows the monitor only one of the steps that look alike.
    */
   reads?(process: ProcessView<MachineTypes>): unknown;
+  /** For `verify`: the monitor uses `onSync` only to ignore a step whose first effect is a sync that never ends. */
+  readonly awaitsSyncs?: boolean;
   /** For `verify`: an `eventually` property may become pending again and again, but must not stay so for ever. */
   readonly recurs?: boolean;
   /**

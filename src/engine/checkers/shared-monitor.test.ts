@@ -15,6 +15,7 @@ const HOOKS = Object.keys({
   onNote: true,
   onSend: true,
   onFault: true,
+  onSync: true,
   atEnd: true,
   pending: true,
 } satisfies Record<

@@ -72,6 +72,7 @@ const HOOKS: Record<
   onNote: true,
   onSend: true,
   onFault: true,
+  onSync: true,
   atEnd: true,
 };
 const HOOK_NAMES = Object.keys(HOOKS) as (keyof typeof HOOKS)[];

@@ -346,12 +346,21 @@ export class Judge {
  * Whether a monitor is of the form that a search can evaluate in any state: one check without parameters after each
  * step and start, or a check at the end of the history, or a liveness condition. One with a memory may see steps.
  */
-function hasSupportedHooks(monitor: Monitor<MachineTypes>, { kind, dependsOn }: Property<MachineTypes>): boolean {
+function hasSupportedHooks(
+  monitor: Monitor<MachineTypes>,
+  { kind, dependsOn, awaitsSyncs }: Property<MachineTypes>,
+): boolean {
   const { onStep, onBoot } = monitor;
   const hasOnly = (...hooks: readonly string[]) =>
     Object.getPrototypeOf(monitor) === Object.prototype &&
     Object.keys(monitor).every((hook) => ["remarks", "doubts", ...hooks].includes(hook));
-  if (dependsOn === "memory") return hasOnly("memory", ...STEP_HOOKS, ...(kind === "eventually" ? ["pending"] : []));
+  if (dependsOn === "memory")
+    return hasOnly(
+      "memory",
+      ...STEP_HOOKS,
+      ...(awaitsSyncs ? ["onSync"] : []),
+      ...(kind === "eventually" ? ["pending"] : []),
+    );
   if (kind === "eventually") return hasOnly("pending");
   return dependsOn === "history"
     ? hasOnly("atEnd")

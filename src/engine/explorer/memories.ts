@@ -53,7 +53,12 @@ export class Memories implements Track {
     return this.#values.items[row[this.column]!]!.suspicion;
   }
 
-  after(transition: Transition): number {
+  after(given: Transition): number {
+    // To a monitor that waits for syncs, a step that a crash undoes is only that crash.
+    const isUndone = given.outcome.isUndone === true && this.#watched.property.awaitsSyncs === true;
+    const transition = isUndone
+      ? { ...given, stimulus: given.space.rules.processes.signal(given.local.process, "stop") }
+      : given;
     const { row, next, outcome } = transition;
     const id = row[this.column]!;
     const isUnseen = !isStep(transition) && outcome.crash === null && next[COLUMN.history] === row[COLUMN.history];

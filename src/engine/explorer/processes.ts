@@ -1,7 +1,7 @@
 /** The states of single processes, and their steps. Each pair of a state and an input is stepped only once. */
 
 import type { ClockReading, Effect, Input, MachineTypes, SetTimer, Step } from "../../../models/kernel/index.ts";
-import { withPieces } from "../simulator/disk.ts";
+import { beginsWithSync, withPieces } from "../simulator/disk.ts";
 import { firstEffects } from "../simulator/script/agenda.ts";
 import type { Allowed, Interruption } from "../simulator/script/schema.ts";
 import { messageDetail, type System } from "../simulator/system.ts";
@@ -83,6 +83,8 @@ export interface Outcome {
   /** The timers that the step has set, even if to the same durations as before. */
   readonly started: readonly string[];
   readonly crash: Interruption | null;
+  /** Whether the crash comes before the end of a sync with which the step begins. */
+  readonly isUndone?: boolean;
   /** The explanation of an exception in the step. */
   readonly failure: string | null;
   /** The step as the fold sees it, or null. */
@@ -352,7 +354,18 @@ export class Processes {
         const next = this.#local({ ...local, state: null, timers: NONE, ...left, unsynced: NONE, powerLosses }, origin);
         const key = `${next.id} ${sent.map(({ to, id }) => `${to}:${id}`)} ${replies.length} ${failure}`;
         const crash = { kind, ...(keep > 0 && { keep }), afterEffects };
-        const outcome = { ...whole, next, batches: sent, replies, started: NONE, crash, failure, alternative: null };
+        const isUndone = afterEffects <= 1 && beginsWithSync(effects);
+        const outcome = {
+          ...whole,
+          isUndone,
+          next,
+          batches: sent,
+          replies,
+          started: NONE,
+          crash,
+          failure,
+          alternative: null,
+        };
         if (!outcomes.has(key)) outcomes.set(key, outcome);
       }
     }

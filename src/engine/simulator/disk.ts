@@ -1,4 +1,4 @@
-import type { DiskFormat, MachineTypes, Micros } from "../../../models/kernel/index.ts";
+import type { DiskFormat, Effect, MachineTypes, Micros } from "../../../models/kernel/index.ts";
 import { randomHeavyTail, randomInt, randomUniform, type StreamKey } from "./random.ts";
 import type { DiskRewrite } from "./storage.ts";
 import type { DiskProfile } from "./system.ts";
@@ -200,4 +200,9 @@ export function withPieces<T extends MachineTypes>(
     left -= pieces.length;
   }
   return content;
+}
+
+/** Whether a step does nothing before it has written and synced a record. */
+export function beginsWithSync<T extends MachineTypes>([first]: readonly Effect<T>[]): boolean {
+  return first?.kind === "persist" && first.sync;
 }

@@ -79,6 +79,7 @@ export class ObserverDispatch<T extends MachineTypes> {
   readonly requests: Observer<T>[] = [];
   readonly requestsLost: Observer<T>[] = [];
   readonly replies: Observer<T>[] = [];
+  readonly syncs: Observer<T>[] = [];
   readonly faults: Observer<T>[] = [];
   readonly #changed: System<T>["changed"];
   readonly #audience: Audience<T>;
@@ -99,6 +100,7 @@ export class ObserverDispatch<T extends MachineTypes> {
       if (observer.onRequest !== undefined) this.requests.push(observer);
       if (observer.onRequestLost !== undefined) this.requestsLost.push(observer);
       if (observer.onReply !== undefined) this.replies.push(observer);
+      if (observer.onSync !== undefined) this.syncs.push(observer);
       if (observer.onFault !== undefined) this.faults.push(observer);
       if (onSend !== undefined) sends.push({ observer, method: onSend, names: concerns?.messages });
       if (onNote !== undefined) notes.push({ observer, method: onNote, names: concerns?.notes });

@@ -96,7 +96,7 @@ export class Executor<T extends MachineTypes> {
       this.events++;
       this.mark(EVENT.resume, process.index, 0);
       const stall = event.payload as number;
-      if (stall === STALL.disk) process.disk.sync();
+      if (stall === STALL.disk) this.#endSync(process);
       this.unstall(process, stall);
       return;
     }
@@ -326,11 +326,16 @@ export class Executor<T extends MachineTypes> {
     }
     const latency = disk.syncLatencyUs();
     if (latency === 0) {
-      disk.sync();
+      this.#endSync(process);
       return true;
     }
     this.stall(process, STALL.disk, latency);
     return false;
+  }
+
+  #endSync(process: Process<T>): void {
+    process.disk.sync();
+    for (const observer of this.dispatch.syncs) observer.onSync!(process);
   }
 
   // ---- Stalls

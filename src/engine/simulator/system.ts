@@ -307,6 +307,8 @@ export interface Observer<T extends MachineTypes> {
   onNote?(process: ProcessView<T>, name: string): void;
   /** A process hands a message to the network. */
   onSend?(process: ProcessView<T>, to: ProcessId, message: T["message"]): void;
+  /** A sync for which a process has waited is done. */
+  onSync?(process: ProcessView<T>): void;
   /** A fault of this kind begins. */
   onFault?(kind: string): void;
 }
