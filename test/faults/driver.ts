@@ -74,5 +74,6 @@ function verify(suite: AnySuite, plan: CampaignPlan): Outcome {
   const searches = planSearches(suite.exploration!, suite.bounds!, 2 ** 28);
   const { search, result } = runSearch(suite, searches, 0, scenarioOf(suite, plan, 0), () => true);
   if (result.verdict.kind === "violated") return { verdict: violated(result.verdict.violation), runs: 1 };
-  return { verdict: search.end === "complete" ? "holds" : `undecided: ${JSON.stringify(search)}`, runs: 1 };
+  const isVerified = search.end === "complete" && search.unjudged.length === 0;
+  return { verdict: isVerified ? "holds" : `undecided: ${JSON.stringify(search)}`, runs: 1 };
 }

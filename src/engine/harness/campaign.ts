@@ -1,5 +1,5 @@
 import type { Search, WorldSearch } from "../explorer/types.ts";
-import { sumBy } from "../simulator/collections.ts";
+import { addCounts, sumBy } from "../simulator/collections.ts";
 import { mergeScenarioPart } from "./bugs.ts";
 import { causeKeyOf, normalizeMessage, placeOf } from "./cause.ts";
 import { addTallies, type ClientTally } from "./client-tally.ts";
@@ -444,10 +444,6 @@ function keepFirstRuns(firstRuns: Record<string, number[]>, row: string, runs: r
     const run = runs[column]!;
     if (run >= 0 && (first[column]! < 0 || run < first[column]!)) first[column] = run;
   }
-}
-
-export function addCounts(to: Record<string, number>, from: Readonly<Record<string, number>>): void {
-  for (const [name, count] of Object.entries(from)) to[name] = (to[name] ?? 0) + count;
 }
 
 function addRows(to: Record<string, number[]>, from: Readonly<Record<string, readonly number[]>>): void {

@@ -2,7 +2,7 @@
 
 import * as Schema from "effect/Schema";
 import { formatCount } from "../narration/numbers.ts";
-import { compareText, sortedByKey } from "../simulator/collections.ts";
+import { addCounts, compareText, sortedByKey } from "../simulator/collections.ts";
 import { described, optional } from "../simulator/schema.ts";
 
 const Counts = Schema.Record(Schema.String, Schema.Int);
@@ -47,11 +47,7 @@ const RESPONSES_MIN = 3;
 
 type CountsOf = typeof Counts.Type;
 
-function addCounts(one: CountsOf = {}, other: CountsOf = {}): CountsOf {
-  const sum = { ...one };
-  for (const [label, count] of Object.entries(other)) sum[label] = (sum[label] ?? 0) + count;
-  return sortedByKey(sum);
-}
+const sortedSum = (one?: CountsOf, other?: CountsOf): CountsOf => sortedByKey(addCounts({ ...one }, other));
 
 /**
  * Adds up two tables of response counts by route, and keeps only the alphabetically first `ROUTES_MAX` routes, because
@@ -60,7 +56,7 @@ function addCounts(one: CountsOf = {}, other: CountsOf = {}): CountsOf {
  */
 function addRoutes(one: ClientTally["routes"] = {}, other: ClientTally["routes"] = {}): Record<string, CountsOf> {
   const names = Object.keys({ ...one, ...other }).sort(compareText);
-  return Object.fromEntries(names.slice(0, ROUTES_MAX).map((name) => [name, addCounts(one[name], other[name])]));
+  return Object.fromEntries(names.slice(0, ROUTES_MAX).map((name) => [name, sortedSum(one[name], other[name])]));
 }
 
 /**
@@ -71,7 +67,7 @@ export function addTallies(one: ClientTally | undefined, other: ClientTally | un
   if (one === undefined || other === undefined) return one ?? other;
   const sums = [...TABLES, "beforeFaults" as const]
     .filter((table) => (one[table] ?? other[table]) !== undefined)
-    .map((table) => [table, addCounts(one[table], other[table])]);
+    .map((table) => [table, sortedSum(one[table], other[table])]);
   const routes = (one.routes ?? other.routes) && addRoutes(one.routes, other.routes);
   const [sample] = [one.sample, other.sample]
     .filter((given) => given !== undefined)
@@ -166,7 +162,7 @@ function failedWritesIn(routes: ClientTally["routes"] = {}): readonly string[] {
   // A full table may lack the writes that have succeeded.
   if (Object.keys(routes).length >= ROUTES_MAX) return [];
   const writes = Object.entries(routes).filter(([route]) => WRITE.test(route));
-  const counts = writes.reduce<CountsOf>((sum, [, one]) => addCounts(sum, one), {});
+  const counts = writes.reduce<CountsOf>((sum, [, one]) => sortedSum(sum, one), {});
   const total = Object.values(counts).reduce((sum, count) => sum + count, 0);
   return total >= RESPONSES_MIN && hasOnlyFailures(counts) ? [`no write succeeded (${describeCounts(counts)})`] : [];
 }

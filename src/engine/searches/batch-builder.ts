@@ -1,5 +1,4 @@
 import {
-  addCounts,
   addCoverage,
   addNotes,
   addRun,
@@ -9,6 +8,7 @@ import {
   joinBatches,
   type KnownRun,
 } from "../harness/campaign.ts";
+import { addCounts } from "../simulator/collections.ts";
 import { hashTexts } from "../simulator/hash.ts";
 import type { ChosenSearch } from "./strategies.ts";
 import type { AttemptOutcome } from "./strategy.ts";

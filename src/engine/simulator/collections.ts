@@ -34,3 +34,12 @@ export function countUpTo<T>(sorted: readonly T[], limit: number, numberOf: (ite
   }
   return low;
 }
+
+/** Adds the counts of `from` to those of `to`, and returns `to`. */
+export function addCounts(
+  to: Record<string, number>,
+  from: Readonly<Record<string, number>> = {},
+): Record<string, number> {
+  for (const [name, count] of Object.entries(from)) to[name] = (to[name] ?? 0) + count;
+  return to;
+}
