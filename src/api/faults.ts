@@ -2,6 +2,7 @@ import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import { clockDriftMax, environmentProfiles, inTimeOrder, schedule } from "../engine/generators/arbitrary.ts";
 import { type FaultContext, faultArbitrary } from "../engine/generators/fault-arbitrary.ts";
 import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
+import type { MissedTimer } from "../engine/harness/missed-timers.ts";
 import type { Profile } from "../engine/harness/suite.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import type { TraceEntry } from "../engine/simulator/trace.ts";
@@ -39,6 +40,7 @@ export interface RunGenerator<T extends MachineTypes> {
   ): Arbitrary<object>;
   /** Returns remarks about cases that the generated runs cannot cover. */
   remarks(): readonly string[];
+  missedTimers(profile: Profile): readonly MissedTimer[];
 }
 
 /**

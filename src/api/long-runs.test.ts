@@ -12,10 +12,9 @@ function generate(a: Handlers, options = {}) {
   const plan = { seed: 1, profile: suite.profiles["quick"]! };
   const scenarios = Array.from({ length: 12 }, (_, run) => scenarioOf(suite, plan, run));
   for (const scenario of scenarios) expect(decode(suite.schema, scenario, "a scenario")).toEqual(scenario);
-  expect(suite.remarks!(scenarios[0]!)).toEqual([]);
   return {
     longestMs: Math.max(...scenarios.map(({ phases }) => phases.chaosMs)),
-    remarks: suite.remarks!(scenarios[1]!),
+    missed: suite.missedTimers!(plan.profile),
   };
 }
 
@@ -29,30 +28,33 @@ test.each<[string, Handlers]>([
   ["after a fault", { boot: (turn, _, { hostBoots }) => hostBoots > 1 && turn.setTimer("sweep", 600_000 * MS) }],
   ["by another long timer", { boot: set("mark", 30_000), mark: set("sweep", 600_000) }],
 ])("some runs outlast a timer that is set %s", (_, handlers) => {
-  const { longestMs, remarks } = generate(handlers);
+  const { longestMs, missed } = generate(handlers);
   expect(longestMs).toBeGreaterThan(600_000);
-  expect(remarks).toEqual([]);
+  expect(missed).toEqual([]);
 });
 
 test("short timers lengthen no run", () => {
-  expect(generate({ boot: set("tick", 1000) })).toEqual({ longestMs: 5000, remarks: [] });
+  expect(generate({ boot: set("tick", 1000) })).toEqual({ longestMs: 5000, missed: [] });
 });
 
 test.each([
   ["does not fit into chaosMs", 60_000, { chaosMs: 5000 }],
   ["lasts a day", 86_400_000, {}],
-])("a remark names a timer that %s", (_, ms, options) => {
+])("runs miss a timer that %s", (_, ms, options) => {
   expect(generate({ boot: set("sweep", ms) }, options)).toEqual({
     longestMs: 5000,
-    remarks: [expect.stringContaining("no request or fault outlasts the timer sweep (")],
+    missed: [{ what: "the timer sweep", ms, limit: "chaosMs" in options ? "chaosMs" : "cost" }],
   });
 });
 
 test("the result says that runs have left out a timer", () => {
   const suite: AnySuite = machineSuite("timers", systemOf({ a: { boot: set("sweep", 86_400_000) } }));
-  const plan = { suite: suite.name, seed: 1, profile: suite.profiles["quick"]!, runs: 2, shard: { index: 0, of: 1 } };
+  const plan = { suite: suite.name, seed: 1, profile: suite.profiles["quick"]!, runs: 1, shard: { index: 0, of: 1 } };
   const tally = new BatchCollector();
-  tally.add(runBatch(suite, plan, [0, 1]));
-  const facts = { tally, corpus: emptyTotals(), violations: [], wallSeconds: 1, plannedRuns: 2 };
-  expect(suiteResultOf(suite, plan, facts).leftOut).toEqual(["the longest timers"]);
+  tally.add(runBatch(suite, plan, [0]));
+  const facts = { tally, corpus: emptyTotals(), violations: [], wallSeconds: 1, plannedRuns: 1 };
+  expect(suiteResultOf(suite, plan, facts)).toMatchObject({
+    leftOut: ["the longest timers"],
+    remarks: { "no fault outlasts the timer sweep (24 h). A longer chaosMs makes room for that": 1 },
+  });
 });

@@ -2,10 +2,10 @@
 import type { MachineTypes } from "../../models/kernel/index.ts";
 import { weighted } from "../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc, sampleArbitrary } from "../engine/harness/fast-check.ts";
+import type { MissedTimer } from "../engine/harness/missed-timers.ts";
 import { runScenario } from "../engine/harness/run.ts";
 import type { Scenario } from "../engine/harness/scenario.ts";
 import type { AnySuite } from "../engine/harness/suite.ts";
-import { formatMicros, joinNames, printable } from "../engine/narration/text.ts";
 import { durationMsOf, type Fault } from "../engine/simulator/faults.ts";
 import type { TraceEntry } from "../engine/simulator/trace.ts";
 
@@ -22,12 +22,10 @@ const SAMPLES = { ordinary: 8, long: 2, eventsMax: 5000 };
 /** The time for liveness grows by this multiple of the gaps, because a backoff may have grown during them. */
 const SETTLE_FACTOR = 3;
 
-const MISSED = "no request or fault outlasts the";
-
 export interface LongRunPlan {
   /** The durations that runs outlast, each with the percentage of long runs that its cost allows. */
   readonly timers: readonly { readonly ms: number; readonly percent: number }[];
-  readonly remarks: readonly string[];
+  readonly missed: readonly MissedTimer[];
 }
 
 /**
@@ -64,23 +62,16 @@ export function planLongRuns(suite: AnySuite, ordinary: Arbitrary<Scenario>, isF
   }
   const eventsFor = (ms: number) => 2 * gapFor(ms) * eventsPerMs;
   const timers: LongRunPlan["timers"][number][] = [];
-  const missed: string[] = [];
+  const missed: MissedTimer[] = [];
   for (const [name, ms] of [...longest].sort(([, a], [, b]) => b - a)) {
     if (isFixed || ms > TIMER_MS_MAX || eventsFor(ms) > EVENTS_MAX) {
-      if (ms > chaosMs) missed.push(`${printable(name)} (${formatMicros(ms * 1000)})`);
+      if (ms > chaosMs) missed.push({ what: `the timer ${name}`, ms, limit: isFixed ? "chaosMs" : "cost" });
     } else if (timers.every((longer) => longer.ms >= 2 * ms)) {
       const affordable = (PERCENT.max * (OVERHEAD_EVENTS + chaosMs * eventsPerMs)) / eventsFor(ms);
       timers.push({ ms, percent: Math.round(Math.min(PERCENT.max, Math.max(PERCENT.min, affordable))) });
     }
   }
-  const names = `${missed.length === 1 ? "timer" : "timers"} ${joinNames(missed, 4)}`;
-  const remark = `${MISSED} ${names}. A longer chaosMs makes room for that`;
-  return { timers, remarks: missed.length === 0 ? [] : [remark] };
-}
-
-/** Returns the part that a verdict must name if runs have remarked on a timer. */
-export function timersLeftOutBy(remarks: readonly string[]): readonly string[] {
-  return remarks.some((remark) => remark.startsWith(MISSED)) ? ["the longest timers"] : [];
+  return { timers, missed };
 }
 
 const gapFor = (timerMs: number) => Math.ceil(MARGIN * timerMs);

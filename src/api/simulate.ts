@@ -18,7 +18,7 @@ import { type RunGenerator, requestsAndFaults } from "./faults.ts";
 import { withInvariants } from "./invariants/options.ts";
 import { raftResolver } from "./invariants/raft/index.ts";
 import type { RaftOption } from "./invariants/raft/status.ts";
-import { type LongRunPlan, planLongRuns, timersLeftOutBy, withLongRuns } from "./long-runs.ts";
+import { type LongRunPlan, planLongRuns, withLongRuns } from "./long-runs.ts";
 import { toKebabCase, withIdsIn } from "./names.ts";
 import { checkMachineOptions } from "./options.ts";
 import { withWriteFaults } from "./write-faults.ts";
@@ -190,8 +190,6 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
   const observe = () =>
     (faultFree ??= observeFaultFreeRun(suite, scenarioWith({ workload: workload.faultFree(chaosMs) }), generator));
   let longRuns: LongRunPlan | undefined;
-  /** The remarks of that plan, by the phases of its runs. Other runs must not depend on whether a worker has the plan. */
-  const planRemarks = new WeakMap<object, readonly string[]>();
   const suite: SimulationSuite<T> = {
     name: id,
     summary: name,
@@ -220,10 +218,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       // The first run is never a long one, because `verify` takes its time limits from it.
       if (campaign?.run === 0) return ordinary(profile);
       longRuns ??= planLongRuns(suite, ordinary(suite.profiles["quick"]!), simulation.chaosMs !== undefined);
-      return withLongRuns(ordinary(profile), longRuns).map((scenario) => {
-        planRemarks.set(scenario.phases, longRuns!.remarks);
-        return scenario;
-      });
+      return withLongRuns(ordinary(profile), longRuns);
     },
     contradiction: () => null,
     system: ({ seed, system }): System<T> => ({
@@ -247,11 +242,13 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
     perform: (world, operation, index) => workload.perform(world, operation, index),
     probe() {},
     excuse: () => null,
-    leftOutBy: timersLeftOutBy,
-    remarks: ({ system, phases }) => [
-      ...(generator?.remarks() ?? planRemarks.get(phases) ?? []),
-      ...(simulation.remarks?.(system?.engines ?? {}) ?? []),
-    ],
+    missedTimers(profile) {
+      // The plan must not depend on the runs that this worker has generated so far.
+      if (generator === undefined && longRuns === undefined) suite.arbitrary(profile);
+      observe();
+      return generator?.missedTimers(profile) ?? longRuns!.missed;
+    },
+    remarks: ({ system }) => [...(generator?.remarks() ?? []), ...(simulation.remarks?.(system?.engines ?? {}) ?? [])],
     *simplify(scenario) {
       const { phases } = scenario;
       if (phases.observeMs) yield { ...scenario, phases: { ...phases, observeMs: 0 } };

@@ -93,6 +93,8 @@ export interface RunTotals {
   clients?: ClientTally | undefined;
   /** For each remark (a sentence shown beside the verdict), the number of runs that produced it. */
   remarks?: Record<string, number> | undefined;
+  /** The usual parts of a test that runs have left out, each with the number of those runs. */
+  missedParts?: Record<string, number> | undefined;
   /** Signs that a property may check nothing, each with the number of runs that refute it. */
   doubts?: Record<string, number> | undefined;
   /**
@@ -420,16 +422,15 @@ export function addTotals(
 }
 
 /**
- * Adds the optional tables of `from` to `to`: searches, client responses, remarks, doubts, fault points and workloads.
- * Totals omit the tables that they do not have.
+ * Adds the optional tables of `from` to `to`. Totals omit the tables that they do not have.
  */
 export function addNotes(
   to: RunTotals,
-  from: Pick<RunTotals, "clients" | "remarks" | "doubts" | "faultPoints" | "workloads" | "bySearch">,
+  from: Pick<RunTotals, "clients" | "remarks" | "missedParts" | "doubts" | "faultPoints" | "workloads" | "bySearch">,
 ): void {
   if (from.bySearch !== undefined) to.bySearch = addSearchRows(to.bySearch ?? [], from.bySearch);
   if (from.clients !== undefined) to.clients = addTallies(to.clients, from.clients);
-  for (const table of ["remarks", "doubts", "faultPoints", "workloads"] as const) {
+  for (const table of ["remarks", "missedParts", "doubts", "faultPoints", "workloads"] as const) {
     const counts = from[table];
     if (counts === undefined) continue;
     to[table] ??= {};

@@ -49,7 +49,7 @@ export function suiteResultOf(
   // A suite may inject its own kinds of fault, in addition to those of the simulator.
   const kinds = [...new Set([...FAULT_KINDS, ...Object.keys(faultCounts).toSorted()])];
   const reachable = suite.properties.filter(({ kind, required }) => kind === "sometimes" || required === true);
-  const leftOut = [...(suite.leftOut ?? []), ...(suite.leftOutBy?.(Object.keys(sums.remarks ?? {})) ?? [])];
+  const leftOut = [...(suite.leftOut ?? []), ...Object.keys(sums.missedParts ?? {})];
   return {
     suite: suite.name,
     properties: suite.properties.map(({ id, kind, source, required, blindSpot }) => ({

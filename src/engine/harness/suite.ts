@@ -8,6 +8,7 @@ import type { Observer, ProcessView, System } from "../simulator/system.ts";
 import type { World } from "../simulator/world.ts";
 import type { ClientTally } from "./client-tally.ts";
 import type { Arbitrary } from "./fast-check.ts";
+import type { MissedTimer } from "./missed-timers.ts";
 import type { Operation, Scenario } from "./scenario.ts";
 import type { ValidationError } from "./schema.ts";
 import type { SmallWorlds } from "./small-worlds.ts";
@@ -213,8 +214,8 @@ export interface Suite<
   readonly listedFaults?: readonly Fault["kind"][];
   /** The usual parts of a test that the suite's options leave out, such as `requests`. A pass names them. */
   readonly leftOut?: readonly string[];
-  /** Returns further such parts, which only the remarks of the runs reveal. */
-  leftOutBy?(remarks: readonly string[]): readonly string[];
+  /** Returns the timers of the system that are too long for its generated runs. A pass says that it lacks them. */
+  missedTimers?(profile: Profile): readonly MissedTimer[];
   /** For each service that has several implementations, the one in use, keyed by host. Recorded in results. */
   readonly engines?: Readonly<Record<ProcessId, string>>;
   /** A sentence about the kind of campaign, for a suite that has several kinds. Reports show it beside the verdict. */

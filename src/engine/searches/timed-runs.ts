@@ -2,8 +2,9 @@
 
 import { scenarioOf } from "../harness/campaign.ts";
 import { notesOfPlan } from "../harness/fault-plan.ts";
+import { notesOfMissedTimers } from "../harness/missed-timers.ts";
 import type { Scenario } from "../harness/scenario.ts";
-import { type AttemptOutcome, attemptOf, type Job, type Strategy } from "./strategy.ts";
+import type { AttemptOutcome, Job, Strategy } from "./strategy.ts";
 
 const EXHAUSTED = "no workload works even without faults, so later runs may have been left out";
 
@@ -17,7 +18,11 @@ export const timedRuns: Strategy = {
   name: "timed-runs",
   noun: "generated run",
   roleIn: (suite, plan) => (plan.verification === undefined && suite.planFaults === undefined ? "main" : null),
-  attempts: (job) => [attemptOf(job, generatedScenario(job))],
+  attempts(job) {
+    const scenario = generatedScenario(job);
+    const notes = notesOfMissedTimers(job.generate((suite) => suite.missedTimers?.(job.plan.profile) ?? []));
+    return [{ scenario, make: () => ({ result: job.execute(scenario), notes }) }];
+  },
 };
 
 /** Tries the fault points of a suite's plan one by one, and then generated scenarios. */

@@ -59,10 +59,11 @@ export function programRuns(
   return {
     tell: (entry) => observer.tell(entry),
     remarks: () => remarks,
+    missedTimers: ({ chaosMsMax }) => planTime(observer.timing, chaosMsMax, given).missed,
     arbitrary(profile, basic, workload, runNumber) {
       const { timing } = observer;
       const plan = planTime(timing, profile.chaosMsMax, given);
-      remarks = [...plan.remarks, ...(basic.kinds.length > 0 ? [remarkOnUnseen(given)] : [])];
+      remarks = basic.kinds.length > 0 ? [remarkOnUnseen(given)] : [];
       const ofConnections = basic.kinds.filter((kind) => CONNECTION_FAULTS.includes(kind));
       const kinds = basic.kinds.filter(
         (kind) => !ofConnections.includes(kind) && canAffect(kind, basic, observer.fileCalls),

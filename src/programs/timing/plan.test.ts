@@ -6,8 +6,8 @@ const planOf = (durations: readonly { ms: number }[], given: GivenPhases = {}, i
   planTime({ durations, requests: [], runCost: 1000, idleCost }, given.chaosMs ?? 5000, given);
 
 test("long durations get a minority of the runs, and those of services the most", () => {
-  const { shortMs, longRuns, settleMs, remarks } = planOf([{ ms: 500 }, { ms: 9500 }, { ms: 10_000 }, lock]);
-  expect({ shortMs, settleMs, remarks }).toEqual({ shortMs: [500], settleMs: 60_000, remarks: [] });
+  const { shortMs, longRuns, settleMs, missed } = planOf([{ ms: 500 }, { ms: 9500 }, { ms: 10_000 }, lock]);
+  expect({ shortMs, settleMs, missed }).toEqual({ shortMs: [500], settleMs: 60_000, missed: [] });
   expect(longRuns.map(({ gapMs, share }) => [gapMs, Number(share.toFixed(2))])).toEqual([
     [11_020, 0.08],
     [22_020, 0.32],
@@ -17,22 +17,22 @@ test("long durations get a minority of the runs, and those of services the most"
 test("long runs are rare where idle time is expensive", () => {
   const [run] = planOf([lock], {}, 500).longRuns;
   expect(run!.share).toBeLessThan(0.01);
-  expect(planOf([lock], {}, 5000)).toMatchObject({ longRuns: [], remarks: [expect.stringContaining("(20 s)")] });
+  expect(planOf([lock], {}, 5000)).toMatchObject({ longRuns: [], missed: [{ ...lock, limit: "cost" }] });
 });
 
 test("explicit phases are kept, and what they leave out is named", () => {
   expect(planOf([lock], { chaosMs: 5000, settleMs: 2000 })).toMatchObject({
     longRuns: [{ gapMs: 0, observeMs: 2000 }],
     settleMs: 2000,
-    remarks: [expect.stringContaining("chaosMs is too short"), expect.stringContaining("settleMs is too short")],
+    missed: [{ limit: "chaosMs" }, { limit: "settleMs" }],
   });
 });
 
 test("a very long duration is named, unless chaosMs has room for it", () => {
   const hour = [{ ms: 3_600_000 }];
-  expect(planOf(hour).remarks).toEqual([expect.stringContaining("no fault outlasts a timer (60 min)")]);
-  const { remarks, longRuns } = planOf(hour, { chaosMs: 5_000_000 });
-  expect(remarks).toEqual([]);
+  expect(planOf(hour).missed).toEqual([{ what: "a timer", ms: 3_600_000, limit: "cost" }]);
+  const { missed, longRuns } = planOf(hour, { chaosMs: 5_000_000 });
+  expect(missed).toEqual([]);
   expect(longRuns[0]!.gapMs).toBeGreaterThan(3_600_000);
 });
 

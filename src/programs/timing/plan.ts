@@ -1,4 +1,4 @@
-import { formatMicros, joinNames } from "../../engine/narration/text.ts";
+import type { MissedTimer } from "../../engine/harness/missed-timers.ts";
 import type { Duration } from "../sandbox/node/realm/durations.ts";
 import type { Timing } from "./observer.ts";
 
@@ -43,11 +43,7 @@ export interface TimePlan {
    */
   readonly waits: readonly Omit<LongRun, "gapMs">[];
   readonly settleMs: number;
-  /**
-   * Warnings for the user about the programs' timeouts and other durations that no fault outlasts, or that the runs do
-   * not wait for after the faults.
-   */
-  readonly remarks: readonly string[];
+  readonly missed: readonly MissedTimer[];
 }
 
 const SETTLE_MS = 30_000;
@@ -93,9 +89,8 @@ const outlasting = (ms: number) => Math.ceil(ms * 1.1) + 20;
  */
 export function planTime({ durations, runCost, idleCost }: Timing, windowMs: number, given: GivenPhases): TimePlan {
   const isShort = ({ ms }: Duration) => ms <= windowMs / 4;
-  const missed = new Map<string, Duration[]>();
-  const miss = (sentence: string, duration: Duration) =>
-    missed.set(sentence, [...(missed.get(sentence) ?? []), duration]);
+  const missed: MissedTimer[] = [];
+  const miss = (limit: MissedTimer["limit"], { ms, what = "a timer" }: Duration) => missed.push({ what, ms, limit });
   const long = distinct(durations.filter((one) => !isShort(one)));
   const candidates = long.flatMap((duration) => {
     const { ms, what } = duration;
@@ -106,11 +101,11 @@ export function planTime({ durations, runCost, idleCost }: Timing, windowMs: num
     const isTooLong = ms > LONGEST_MS || extraCost > Math.min(COST_MAX.runs * runCost, COST_MAX.steps);
     // An explicit `chaosMs` already lengthens every run, so ignore the cost limit.
     if (isTooLong && (given.chaosMs === undefined || gapMs === 0)) {
-      miss("no fault outlasts %. A longer chaosMs makes room for that", duration);
+      miss("cost", duration);
       return [];
     }
-    if (gapMs === 0) miss("no fault outlasts %, because chaosMs is too short", duration);
-    if (observeMs < ms) miss("runs do not wait for % after the faults, because settleMs is too short", duration);
+    if (gapMs === 0) miss("chaosMs", duration);
+    if (observeMs < ms) miss("settleMs", duration);
     const weight = what === undefined ? 1 : SERVICE_WEIGHT;
     return [{ ms, gapMs, observeMs, weight, costFactor: Math.min(1, runCost / Math.max(1, extraCost)) }];
   });
@@ -123,7 +118,7 @@ export function planTime({ durations, runCost, idleCost }: Timing, windowMs: num
   const waits = long.flatMap(({ ms }) => {
     const observeMs = outlasting(ms);
     const cost = (idleCost * observeMs) / 1000;
-    // A remark has named such a duration already.
+    // Such a duration already counts as missed.
     if (ms > Math.min(LONGEST_MS, given.settleMs ?? ms) || cost > COST_MAX.steps) return [];
     const affordable = (WAIT_SHARE.cost * runCost) / Math.max(1, cost);
     const planned = longRuns.reduce((sum, run) => sum + (run.observeMs >= ms ? run.share : 0), 0);
@@ -135,7 +130,7 @@ export function planTime({ durations, runCost, idleCost }: Timing, windowMs: num
     longRuns,
     waits,
     settleMs: given.settleMs ?? Math.max(SETTLE_MS, ...candidates.map(({ ms }) => PERIODS_OBSERVED * ms)),
-    remarks: [...missed].map(([sentence, list]) => sentence.replace("%", joinNames(list.map(describe), 4))),
+    missed,
   };
 }
 
@@ -148,9 +143,4 @@ function distinct(ascending: readonly Duration[]): readonly Duration[] {
     long.what === short.what && long.ms <= 1.25 * short.ms && long.ms > LONGEST_MS === short.ms > LONGEST_MS;
   for (const one of ascending.toReversed()) if (!kept.some((long) => covers(long, one))) kept.unshift(one);
   return kept;
-}
-
-function describe({ ms, what = "a timer" }: Duration): string {
-  const hours = ms / 3_600_000;
-  return `${what} (${hours >= 2 ? `${Number(hours.toFixed(1))} h` : formatMicros(ms * 1000)})`;
 }

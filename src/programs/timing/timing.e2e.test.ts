@@ -136,7 +136,9 @@ test("explicit phases are kept, and a timer that they leave out is named", () =>
   expect(scenarios.some(({ faults }) => faults.some((fault) => fault.atMs < 1000 && durationMsOf(fault)! > 3300))).toBe(
     true,
   );
-  const { remarks } = runScenario(suite, scenarios[0]!);
+  const { sums } = runBatch(suite, planOf(suite), [0]);
+  const remarks = Object.keys(sums.remarks!);
+  expect(sums.missedParts).toEqual({ "the longest timers": 1 });
   expect(remarks).toContain("no fault outlasts a timer (60 s), because chaosMs is too short");
   expect(remarks).toContainEqual(expect.stringMatching(/deadlines in memory.*; chaosMs \(4 s\) must be several times/));
 });
