@@ -210,6 +210,6 @@ test("a listed fault that a search cannot inject leaves it undecided, unlike one
     const { status, stdout } = await inProcess([...args, "--suites", "faults.mjs", "--workers", "1"], sound.top);
     return [status, /faults lists (.*), which/.exec(stdout)?.[1]];
   };
-  expect(await outputOf("run", "walks", "--seed", "1", "--runs", "1")).toEqual([3, "partition"]);
+  expect(await outputOf("run", "walks", "--seed", "1", "--runs", "1")).toEqual([3, "partition and fullDisk"]);
   expect(await outputOf("verify", OF_VERIFY, "--bounds", "requests=1")).toEqual([3, "fullDisk"]);
 });

@@ -14,7 +14,7 @@ import { programWorkload } from "./clients/workload.ts";
 import { closeConnections, connectionsOf, noticeOfRefusal } from "./connections.ts";
 import { staysUp } from "./deployment/exits.ts";
 import type { DeploymentOptions } from "./deployment/options.ts";
-import { diskExemption, programStorage } from "./disk/storage.ts";
+import { diskExemption, diskFaultOf, programStorage } from "./disk/storage.ts";
 import { assertionsIn, binariesOf, remarksOnBuilds } from "./go-programs.ts";
 import { ProgramNarrator } from "./program-narrator.ts";
 import { applySettings, type ProgramSettings, stringifyValues } from "./program-settings.ts";
@@ -187,6 +187,10 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
       connectionsOf,
       storage: programStorage(simulation.fileSystem ?? "journaling", builtIn),
       goroutinePause,
+      faultShownBy(effect) {
+        if (effect.kind === "persist") return diskFaultOf(effect.record);
+        return effect.kind === "send" && effect.message.kind === "goroutinePaused" ? "pause" : undefined;
+      },
       digestState: digestProgram,
     },
     more: {

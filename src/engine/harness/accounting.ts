@@ -24,7 +24,7 @@ export function shortfallsOf(suite: SuiteResult, campaign: Campaign): readonly s
   if (kinds.length > 0)
     shortfalls.push(
       suite.verification === undefined
-        ? `the option faults lists ${names}, which could not be injected into this system. Remove ${them}, or add the hosts or connections that such a fault needs`
+        ? `the option faults lists ${names}, which could not be injected into this system. Remove ${them}, or add the hosts, connections or disk calls that such a fault needs`
         : `the option faults lists ${names}, which only run can inject. Verify a simulation without ${them}`,
     );
   if (isLargeEnough(suite, campaign) && suite.runs > 0 && isLivenessUnchecked(suite))

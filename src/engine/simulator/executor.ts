@@ -13,6 +13,7 @@ import { BackgroundSyncs } from "./background-syncs.ts";
 import { RuleCoverage } from "./coverage.ts";
 import { ObserverDispatch } from "./dispatch.ts";
 import { FaultPoints } from "./fault-points.ts";
+import type { FaultTally } from "./fault-tally.ts";
 import { RollingHash } from "./hash.ts";
 import { Lanes } from "./lanes.ts";
 import { describeSendOutcome, Network, type SendOutcome } from "./network.ts";
@@ -55,6 +56,7 @@ export class Executor<T extends MachineTypes> {
   readonly #processes: ReadonlyMap<ProcessId, Process<T>>;
   readonly #agenda: Agenda<WorldEvent<T>>;
   readonly #timers: Timers<T>;
+  readonly #tally: FaultTally;
   readonly #trace: TraceSink | null;
 
   constructor(
@@ -62,7 +64,9 @@ export class Executor<T extends MachineTypes> {
     processes: ReadonlyMap<ProcessId, Process<T>>,
     agenda: Agenda<WorldEvent<T>>,
     options: WorldOptions<T>,
+    tally: FaultTally,
   ) {
+    this.#tally = tally;
     this.#system = system;
     this.#processes = processes;
     this.#agenda = agenda;
@@ -289,6 +293,7 @@ export class Executor<T extends MachineTypes> {
   #send(process: Process<T>, effect: Send<T["message"]>): void {
     const to = this.#processes.get(effect.to);
     if (to === undefined) return;
+    if (to === process) this.#countFaults(process, effect);
     this.dispatch.send(process, effect.to, effect.message, this.#system.messageKind(effect.message));
     if (to === process && this.syncs.begun.delete(process)) {
       this.#sendAfterSync(process, effect.message);
@@ -304,6 +309,7 @@ export class Executor<T extends MachineTypes> {
 
   #persist(process: Process<T>, effect: Persist<T["record"]>): boolean {
     const { disk } = process;
+    this.#countFaults(process, effect);
     if (disk.full > 0) {
       this.tell(process, () => "  the disk is full");
       disk.close();
@@ -329,6 +335,16 @@ export class Executor<T extends MachineTypes> {
     }
     this.stall(process, STALL.disk, latency);
     return false;
+  }
+
+  /** Counts the faults that affect a write, or that an effect shows to have affected a call of a program. */
+  #countFaults({ id, disk }: Process<T>, effect: Effect<T>): void {
+    const tally = this.#tally;
+    if (tally.waiting.size === 0) return;
+    tally.affect(this.#system.faultShownBy?.(effect), id);
+    if (effect.kind !== "persist") return;
+    if (disk.full > 0) tally.affect("fullDisk", id);
+    else if (effect.sync) for (const kind of ["slowDisk", "hungDisk"] as const) tally.affect(kind, id);
   }
 
   // ---- Stalls

@@ -262,7 +262,7 @@ export function injectProcessFault<T extends MachineTypes>(
 function pauseGoroutine<T extends MachineTypes>(world: World<T>, id: ProcessId, nth: number): HealFault | null {
   const process = world.process(id);
   const { incarnation } = process;
-  const messages = world.system.goroutinePause?.(process, nth, world.faultCounts.get("pause") ?? 0) ?? null;
+  const messages = world.system.goroutinePause?.(process, nth, world.faultTally.begun.get("pause") ?? 0) ?? null;
   if (messages === null) return null;
   world.signal(id, messages.begin);
   return () => {

@@ -14,6 +14,7 @@ import {
   networkLinks,
   type ProcessFault,
 } from "./fault-kinds.ts";
+import { needsCall } from "./fault-tally.ts";
 import { Supervisor } from "./supervisor.ts";
 import type { World } from "./world.ts";
 
@@ -111,9 +112,12 @@ export class FaultInjector<T extends MachineTypes> {
     }
     const { affected, heal } = injected;
     this.struck.set(fault.kind, (this.struck.get(fault.kind) ?? 0) + 1);
-    world.faultBegins(fault.kind);
+    const waiting = { kind: fault.kind, targets: affected.targets };
+    if (needsCall(fault)) world.faultTally.waiting.add(waiting);
+    world.faultBegins(fault.kind, !needsCall(fault));
     const end = () => {
       if (!this.#active.delete(end)) return;
+      world.faultTally.waiting.delete(waiting);
       world.faultEnds(fault.kind);
       world.tell(() => `fault ${fault.kind} ends`, { kind: "faultEnds", fault, ...affected });
       heal();

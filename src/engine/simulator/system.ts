@@ -1,4 +1,12 @@
-import type { Input, Machine, MachineTypes, Micros, ProcessId, RequestId } from "../../../models/kernel/index.ts";
+import type {
+  Effect,
+  Input,
+  Machine,
+  MachineTypes,
+  Micros,
+  ProcessId,
+  RequestId,
+} from "../../../models/kernel/index.ts";
 import type { Secrets } from "./secrets.ts";
 import type { Storage } from "./storage.ts";
 
@@ -79,6 +87,8 @@ export interface System<T extends MachineTypes> {
     nth: number,
     id: number,
   ): Readonly<Record<"begin" | "end", T["message"]>> | null;
+  /** Returns the kind of fault that has affected a call, if a write or a message of a process to itself shows that. */
+  faultShownBy?(effect: Effect<T>): "fullDisk" | "diskError" | "pause" | undefined;
   /**
    * Whether a process can still receive and send this message while its fsync hangs. All other inputs and effects wait,
    * in order. By default, everything waits.

@@ -4,6 +4,7 @@ import type { RuleCoverage } from "./coverage.ts";
 import { ObserverDispatch } from "./dispatch.ts";
 import { type EffectCutter, Executor } from "./executor.ts";
 import type { FaultPoints } from "./fault-points.ts";
+import { FaultTally } from "./fault-tally.ts";
 import type { RollingHash } from "./hash.ts";
 import type { Link, Network } from "./network.ts";
 import { EVENT, EventCopies, MARK, type Process, processesOf, STALL, WorldEvent } from "./process.ts";
@@ -23,8 +24,9 @@ export class World<T extends MachineTypes> {
   readonly points: FaultPoints;
   readonly hash: RollingHash;
   readonly network: Network<T>;
+  readonly faultTally = new FaultTally();
   /** The number of faults injected into this world, by kind, whether by the simulator or by a suite. */
-  readonly faultCounts = new Map<string, number>();
+  readonly faultCounts: Map<string, number> = this.faultTally.counts;
   /** @deprecated Use `faultCounts`. */
   readonly struck = this.faultCounts;
   /** {@link run} stops after this number of events. */
@@ -45,7 +47,7 @@ export class World<T extends MachineTypes> {
     this.processes = processesOf(system, options);
     this.#byId = new Map(this.processes.map((process) => [process.id, process]));
     this.#agenda = options.agenda ?? new TimedAgenda();
-    this.#executor = new Executor(system, this.#byId, this.#agenda, options);
+    this.#executor = new Executor(system, this.#byId, this.#agenda, options, this.faultTally);
     this.coverage = this.#executor.coverage;
     this.points = this.#executor.points;
     this.hash = this.#executor.hash;
@@ -365,11 +367,14 @@ export class World<T extends MachineTypes> {
    * calls it for those of the simulator.
    */
   countFault(kind: string): void {
-    this.faultCounts.set(kind, (this.faultCounts.get(kind) ?? 0) + 1);
+    this.faultTally.count(kind);
   }
 
-  faultBegins(kind: string): void {
-    this.countFault(kind);
+  /** @param isCounted false for a fault that counts only once it has affected a call */
+  faultBegins(kind: string, isCounted = true): void {
+    const { begun } = this.faultTally;
+    begun.set(kind, (begun.get(kind) ?? 0) + 1);
+    if (isCounted) this.countFault(kind);
     this.coverage.change(kind, 1);
     for (const observer of this.#executor.dispatch.faults) observer.onFault!(kind);
   }

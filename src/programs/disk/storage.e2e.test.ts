@@ -86,3 +86,16 @@ test("disk faults count as ineffective for a program without files", () => {
   const suite = suiteOf("", { faults });
   expect(findIneffectiveFaults(suite, { seed: 1, profile: suite.profiles["smoke"] } as never, faults)).toEqual(faults);
 });
+
+test.each([
+  [{ kind: "fullDisk" }, 'fs.writeSync(fd, "y", 0)', 'fs.writeSync(fd, "y")'],
+  [{ kind: "fullDisk" }, "", 'fs.writeSync(fd, "y".repeat(5000))'],
+  [{ kind: "diskError", calls: "sync" }, 'fs.writeSync(fd, "y")', "fs.fsyncSync(fd)"],
+  [{ kind: "hungDisk" }, 'fs.writeSync(fd, "y")', "fs.fsync(fd, () => {})"],
+])("%o counts only if it affects a call", (fault, ...calls) => {
+  const counts = calls.map((call) => {
+    const source = `const fd = fs.openSync("/data/a", "w"); fs.writeSync(fd, "x"); setTimeout(() => {${call}}, 100);`;
+    return run(source, [{ ...fault, atMs: 50, durationMs: 100 }]).faultCounts;
+  });
+  expect(counts).toEqual([{}, { [fault.kind]: 1 }]);
+});

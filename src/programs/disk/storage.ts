@@ -1,5 +1,5 @@
 import type { ProcessId } from "../../../models/kernel/index.ts";
-import type { Storage } from "../../engine/simulator/storage.ts";
+import type { DiskErrorFault, Storage } from "../../engine/simulator/storage.ts";
 import type { ProcessView } from "../../engine/simulator/system.ts";
 import { diskStateOf } from "../sandbox/node/disk-state.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
@@ -61,4 +61,11 @@ export function diskExemption(processes: readonly ProcessView<ProgramTypes>[]): 
     (process) => diskStateOf(process.config).hasRefusedDamage || (process.state !== null && hasStoppedForDisk(process)),
   );
   return stopped === undefined ? null : `${stopped.id} has stopped with an error after its disk failed`;
+}
+
+/** Returns the kind of fault that has affected the call behind a record, if any. */
+export function diskFaultOf(given: ProgramTypes["record"]): DiskErrorFault["kind"] | undefined {
+  const record = given as DiskRecord;
+  if (record.op === "error") return record.code === "ENOSPC" ? "fullDisk" : "diskError";
+  return record.op === "write" && record.isShort ? "fullDisk" : undefined;
 }

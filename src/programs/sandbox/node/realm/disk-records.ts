@@ -25,7 +25,14 @@ export type DiskRecord = Stamp &
     | ({ readonly op: "entry"; readonly node: number | null; readonly from?: Place | undefined } & Place)
     /** A file or folder that came with the program is about to change, and gets the inode number `node`. */
     | ({ readonly op: "copy"; readonly node: number; readonly size: number } & Place)
-    | { readonly op: "write"; readonly node: number; readonly at: number; readonly text: string }
+    /** `isShort` means that a full disk has taken only these first bytes. */
+    | {
+        readonly op: "write";
+        readonly node: number;
+        readonly at: number;
+        readonly text: string;
+        readonly isShort?: true;
+      }
     | { readonly op: "size"; readonly node: number; readonly size: number }
     | { readonly op: "time"; readonly node: number; readonly atMs: number }
     | { readonly op: "sync" | "failedSync"; readonly node: number }

@@ -215,7 +215,7 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
     const isShort = code === "ENOSPC" && room > 0 && room < bytes.length;
     if (!isShort) failIf(code, "write", file);
     const text = bytes.toString("latin1", 0, isShort ? room : bytes.length);
-    change({ op: "write", node: writable(node), at, text, ...stamp("write", file) });
+    change({ op: "write", node: writable(node), at, text, ...(isShort && { isShort }), ...stamp("write", file) });
     if (flags & (O_SYNC | O_DSYNC)) awaitSync(file, "write");
     if (!isAt(position)) file.at = at + text.length;
     return text.length;

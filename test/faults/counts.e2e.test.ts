@@ -1,0 +1,32 @@
+import { expect, test } from "vitest";
+import { findIneffectiveFaults } from "../../src/engine/harness/fault-trials.ts";
+import { runScenario } from "../../src/engine/harness/run.ts";
+import { decode } from "../../src/engine/harness/schema.ts";
+import type { AnySuite } from "../../src/engine/harness/suite.ts";
+import { simulate } from "../../src/index.ts";
+import { HAS_GO } from "../go.ts";
+import { systemOf } from "./machine.ts";
+import { PAIRS } from "./pairs.ts";
+
+const twinOf = (effect: string) =>
+  PAIRS.find((pair) => pair.effect.startsWith(effect))!.simulation({ hasBug: false, subject: "Go" });
+
+test.each([
+  ["that syncs", twinOf("Each sync takes longer"), ["corrupt", "diskError"]],
+  ["without writes", systemOf({ a: {} }), ["corrupt", "diskError", "fullDisk", "slowDisk", "hungDisk"]],
+])("the disk faults that cannot affect a machine %s are ineffective", (_, simulation, expected) => {
+  const faults = ["corrupt", "diskError", "fullDisk", "slowDisk", "hungDisk"];
+  const suite: AnySuite = simulate("counts", { ...simulation, faults } as never);
+  expect(findIneffectiveFaults(suite, { seed: 1, profile: suite.profiles["smoke"] } as never, faults)).toEqual(
+    expected,
+  );
+});
+
+test.skipIf(!HAS_GO)("a pause counts only if a goroutine reaches it", () => {
+  const suite: AnySuite = simulate("counts", twinOf("One goroutine stalls") as never);
+  const counts = [1, 1_000_000].map((goroutine) => {
+    const faults = [{ kind: "pause", target: "n1", atMs: 1, durationMs: 900, goroutine }];
+    return runScenario(suite, decode(suite.schema, { suite: "counts", faults }, "a test")).faultCounts;
+  });
+  expect(counts).toEqual([{ pause: 1 }, {}]);
+});
