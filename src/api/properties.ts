@@ -175,8 +175,11 @@ function argumentsIn<T extends MachineTypes>(context: ConditionContext<T>): () =
   return () => {
     const { processes, neighbours, view } = context;
     if (view !== undefined) return [view.content] as unknown as ConditionArguments<T>;
+    // A service counts while it starts, because conditions may rely on one that never fails.
     const services =
-      neighbours === undefined ? {} : Object.fromEntries(runningProcesses(neighbours).map((one) => [one.id, one]));
+      neighbours === undefined
+        ? {}
+        : Object.fromEntries(neighbours.filter(({ status }) => status === "up").map((one) => [one.id, one]));
     history ??= historyOf(context);
     return [runningProcesses(processes), services, history] as unknown as ConditionArguments<T>;
   };
@@ -190,8 +193,8 @@ export function runningProcesses<T extends MachineTypes>(
   return processes.slice();
 }
 
-function isRunning<T extends MachineTypes>({ status, state }: ProcessView<T>): boolean {
-  return status === "up" && state !== null;
+function isRunning<T extends MachineTypes>({ status, state, isStarting }: ProcessView<T>): boolean {
+  return status === "up" && state !== null && isStarting !== true;
 }
 
 /** Checks the arguments with which the user has called `factory`. */

@@ -6,7 +6,7 @@ import { HIDDEN } from "../engine/narration/redactor.ts";
 import { StateNarrator } from "../engine/narration/state-changes.ts";
 import { truncate, truncateMiddle, withoutColors } from "../engine/narration/text.ts";
 import type { ProcessView } from "../engine/simulator/system.ts";
-import type { TraceEntry } from "../engine/simulator/trace.ts";
+import { noticeKindOf, type TraceEntry } from "../engine/simulator/trace.ts";
 import { FileNarrator } from "./disk/file-narrator.ts";
 import { describeItem, type LogEntry, type OutputItem, readOutput } from "./sandbox/go/output/index.ts";
 import { shortNameOf } from "./sandbox/go/output/stack.ts";
@@ -77,9 +77,10 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
       const answer = "error" in response ? `fails: ${response.error}` : `${response.status} ${short(response.body)}`;
       return [{ who, what: `answers ${effect.id}: ${answer}`, weight: WEIGHT.turn, about: [effect.id] }];
     }
-    if (what.kind !== "step") return [];
+    if (what.kind !== "step" && noticeKindOf(what) !== "stepResult") return [];
+    const input = what.kind === "step" ? this.#input(what.input, who) : [];
     const changes = this.#states.tell(who, this.shownState(process.state));
-    return [...this.#input(what.input, who), ...this.#codeRunBy(who), ...printedBy(process), ...changes];
+    return [...input, ...this.#codeRunBy(who), ...printedBy(process), ...changes];
   }
 
   shownState({ exports, seen }: ProgramTypes["state"]): unknown {
@@ -100,7 +101,7 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
       ...files,
       ...this.#codeRunBy(id),
       ...printedBy(process),
-      ...this.#states.tell(id, this.shownState(state), true),
+      ...(process.isStarting ? [] : this.#states.tell(id, this.shownState(state), true)),
     ];
   }
 

@@ -26,7 +26,10 @@ test.skipIf(!HAS_GO)("a pause counts only if a goroutine reaches it", () => {
   const suite: AnySuite = simulate("counts", twinOf("One goroutine stalls") as never);
   const counts = [1, 1_000_000].map((goroutine) => {
     const faults = [{ kind: "pause", target: "n1", atMs: 1, durationMs: 900, goroutine }];
-    return runScenario(suite, decode(suite.schema, { suite: "counts", faults }, "a test")).faultCounts;
+    return runScenario(
+      suite,
+      decode(suite.schema, { suite: "counts", phases: { chaosMs: 1000, settleMs: 1000 }, faults }, "a test"),
+    ).faultCounts;
   });
   expect(counts).toEqual([{ pause: 1 }, {}]);
 });

@@ -72,6 +72,7 @@ export class CausalityTracker {
       this.#remember(id, what.effect, origin);
     } else if (what.kind === "step" || notice === "boot")
       origin = { step: this.#begin(process, event, atUs, argumentsOf(what, process)), effect: null, event, atUs };
+    else if (notice === "stepResult") origin = { step: this.#last.get(id)!.step, effect: null, event, atUs };
     else return null;
     this.#last.set(id, origin);
     this.#latest = origin;

@@ -71,6 +71,7 @@ function describeNotice(
       return { what: "starts", weight: atUs === 0 ? WEIGHT.detail : WEIGHT.turn };
     case "heal":
       return { what: "all faults end, and processes start again", weight: WEIGHT.change };
+    case "stepResult":
     case "undelivered":
       // Give these lines the lowest weight, because every message to a process that is down produces one.
       return { what: words, weight: WEIGHT.plumbing };

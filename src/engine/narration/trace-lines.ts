@@ -1,6 +1,6 @@
 import type { MachineTypes, Micros } from "../../../models/kernel/index.ts";
 import type { System } from "../simulator/system.ts";
-import { EVENT_WORDS, type TraceEntry } from "../simulator/trace.ts";
+import { EVENT_WORDS, noticeKindOf, type TraceEntry } from "../simulator/trace.ts";
 import { isProcessExit, isProcessStart, narrateWorldEvent } from "./faults.ts";
 import { type NarratedLine, type Narrator, WEIGHT } from "./narrator.ts";
 import { PlainNarrator } from "./plain.ts";
@@ -33,6 +33,7 @@ export function narrationOf(
   }
   const sentAt = new WeakMap<object, Micros>();
   return (entry) => {
+    if (noticeKindOf(entry.what) === "stepResult") return narrator.tell(entry);
     const ofWorld = narrateWorldEvent(entry);
     if (ofWorld !== null && isProcessStart(entry)) return [ofWorld, ...(narrator.tellStart?.(entry) ?? [])];
     if (ofWorld !== null) return isProcessExit(entry) ? [ofWorld, ...narrator.tell(entry)] : [ofWorld];

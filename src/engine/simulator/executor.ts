@@ -18,6 +18,7 @@ import { RollingHash } from "./hash.ts";
 import { Lanes } from "./lanes.ts";
 import { describeSendOutcome, Network, type SendOutcome } from "./network.ts";
 import { ANY_INCARNATION, EVENT, MARK, type Process, STALL, type Timer, WorldEvent } from "./process.ts";
+import { effectsBeforeResult, type StepResult } from "./step-results.ts";
 import { messageDetail, type System } from "./system.ts";
 import { Timers } from "./timers.ts";
 import { EVENT_WORDS, noticeEvent, type TraceEvent, type TraceSink } from "./trace.ts";
@@ -128,23 +129,56 @@ export class Executor<T extends MachineTypes> {
     this.#trace?.beforeEvent?.(this.events + 1, this.#agenda.now, process, input);
     const step = process.machine.step(before, input);
     process.state = step.state;
-    if (this.points.any && this.#system.storage !== undefined && this.points.endsAtWrite(process.id, step.effects))
-      process.state = this.#system.storage.interruptedState(before, step.state);
+    const effects =
+      this.#system.storage === undefined ? step.effects : this.withhold(process, step.effects, before, input);
     this.events++;
     this.mark(event.kind, process.index, this.#system.digestState(step.state));
     if (this.#trace !== null) this.#traceStep(process, event, input, before);
-    this.dispatch.step(process, before, input, received);
+    if (effects === step.effects) this.dispatch.step(process, before, input, received);
     if (process.stalls !== 0) {
-      this.#carryOutPastDisk(process, step.effects, 0);
+      this.#carryOutPastDisk(process, effects, 0);
       return;
     }
     if (process.stepCostUs > 0) {
-      process.pending = step.effects;
+      process.pending = effects;
       process.pendingAt = 0;
       this.stall(process, STALL.cpu, process.stepCostUs);
       return;
     }
-    if (step.effects.length > 0 || this.cut !== null) this.carryOut(process, step.effects);
+    if (effects.length > 0 || this.cut !== null) this.carryOut(process, effects);
+  }
+
+  /**
+   * Replaces the new state of a program with `before` if a fault may interrupt its file calls, and then returns the
+   * effects with a {@link StepResult} among them. Otherwise returns the given list.
+   */
+  withhold(
+    process: Process<T>,
+    effects: readonly Effect<T>[],
+    before: T["state"],
+    input: Input<T> | null,
+  ): readonly Effect<T>[] {
+    const { storage } = this.#system;
+    const count = storage === undefined ? 0 : effectsBeforeResult(process, effects, storage, this.points);
+    if (count === 0) return effects;
+    const result: StepResult<T> = { kind: "stepResult", state: process.state, input };
+    process.state = storage!.interimState(before);
+    return effects.toSpliced(count, 0, result as unknown as Effect<T>);
+  }
+
+  #showResult(process: Process<T>, { state, input }: StepResult<T>): void {
+    const before = process.state;
+    process.state = state;
+    process.isStarting = false;
+    this.tell(process, () => "  its file calls have returned", noticeEvent({ kind: "stepResult" }));
+    if (input === null) for (const observer of this.dispatch.boots) observer.onBoot!(process);
+    else
+      this.dispatch.step(
+        process,
+        before,
+        input,
+        input.kind === "receive" ? this.#system.messageKind(input.message) : null,
+      );
   }
 
   /**
@@ -266,8 +300,8 @@ export class Executor<T extends MachineTypes> {
   }
 
   /** Carries out one effect. False if the process cannot continue with the next one yet. */
-  #effect(process: Process<T>, effect: Effect<T>): boolean {
-    if (this.#trace !== null) this.#traceEffect(process, effect);
+  #effect(process: Process<T>, effect: Effect<T> | StepResult<T>): boolean {
+    if (this.#trace !== null && effect.kind !== "stepResult") this.#traceEffect(process, effect);
     switch (effect.kind) {
       case "send":
         this.#send(process, effect);
@@ -286,6 +320,9 @@ export class Executor<T extends MachineTypes> {
       case "note":
         this.coverage.hit(effect.name);
         this.dispatch.note(process, effect.name);
+        return true;
+      case "stepResult":
+        this.#showResult(process, effect);
         return true;
     }
   }

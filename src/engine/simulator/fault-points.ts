@@ -71,13 +71,10 @@ export class FaultPoints {
     }
   }
 
-  /** Whether a fault will end a process at one of the writes among these effects. */
-  endsAtWrite(process: ProcessId, effects: readonly Effect<MachineTypes>[]): boolean {
-    return this.#armed.some(
-      ({ point, left }) =>
-        (point.victim === "self" || point.victim === process) &&
-        point.effect === "persist" &&
-        effects.filter((effect) => this.#matches(point, process, effect)).length >= left,
+  /** Returns the points that a process will reach if it carries out these effects. */
+  reachedBy(process: ProcessId, effects: readonly Effect<MachineTypes>[]): readonly FaultPoint[] {
+    return this.#armed.flatMap(({ point, left }) =>
+      effects.filter((effect) => this.#matches(point, process, effect)).length >= left ? point : [],
     );
   }
 

@@ -114,6 +114,7 @@ export class Process<T extends MachineTypes> implements ProcessView<T> {
    * that effect had already been checked. Those faults must not fire again when the process resumes.
    */
   heldBefore = false;
+  isStarting = false;
   readonly inbox: WorldEvent<T>[] = [];
   #seed: string | number;
   /**
@@ -175,9 +176,9 @@ export class Process<T extends MachineTypes> implements ProcessView<T> {
 
   /** Copies the state of a process of another world. */
   takeOver(other: Process<T>, events: EventCopies<T>): void {
-    const { status, apart, incarnation, hasPower, state } = other;
+    const { status, apart, incarnation, hasPower, isStarting, state } = other;
     const { stalls, pausedBy, pausedAt, pausedUs, stepCostUs, pending, pendingAt, heldBefore } = other;
-    Object.assign(this, { status, apart, incarnation, hasPower, state });
+    Object.assign(this, { status, apart, incarnation, hasPower, isStarting, state });
     Object.assign(this, { stalls, pausedBy, pausedAt, pausedUs, stepCostUs, pending, pendingAt, heldBefore });
     this.#seed = other.#seed;
     this.clock.takeOver(other.clock);
@@ -206,6 +207,7 @@ export class Process<T extends MachineTypes> implements ProcessView<T> {
     this.pending = [];
     this.pendingAt = 0;
     this.heldBefore = false;
+    this.isStarting = false;
     this.inbox.length = 0;
   }
 }

@@ -1,4 +1,4 @@
-import type { MachineTypes } from "../../../models/kernel/index.ts";
+import type { Effect, MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
 import type { Fault, HealFault } from "./fault-kinds.ts";
 import type { ProcessView } from "./system.ts";
 
@@ -20,9 +20,10 @@ export interface Storage<T extends MachineTypes> {
   damage(process: ProcessView<T>, content: T["durable"], all: readonly ProcessView<T>[]): DiskRewrite<T> | null;
   /** Makes file calls fail until the returned function is called. Returns null if the process gets no errors. */
   failCalls(process: ProcessView<T>, fault: DiskErrorFault): HealFault | null;
-  /**
-   * Returns the state that properties see after a step in whose middle the process is about to die. The state at the
-   * end of that step would show the results of code that never ran.
-   */
-  interruptedState(before: T["state"], after: T["state"]): T["state"];
+  /** Whether an effect is a file call that has returned within its step. */
+  isCompletedCall(this: void, effect: Effect<T>): boolean;
+  /** Whether an effect of the process `id` passes the program's data to a client or another process. */
+  isOutput(effect: Effect<T>, id: ProcessId): boolean;
+  /** Returns a state without its output and its exit, to stand in while a step's file calls are being made. */
+  interimState(state: T["state"]): T["state"];
 }

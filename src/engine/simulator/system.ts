@@ -241,6 +241,8 @@ export interface ProcessView<T extends MachineTypes> {
    * properties do not wait for such a process.
    */
   readonly apart?: boolean;
+  /** Whether a program is still making the file calls of its first step. Its `state` may be ahead of its disk until `onBoot`. */
+  readonly isStarting?: boolean;
   /** The number of times that the process has crashed or exited so far. */
   readonly incarnation: number;
   /** The total duration of the process's completed pauses. */

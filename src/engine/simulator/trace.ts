@@ -24,6 +24,8 @@ export type TraceEvent<T extends MachineTypes> =
 export type Notice =
   /** A process starts. `reading` is the argument that its machine got. */
   | { readonly kind: "boot"; readonly reading?: BootReading }
+  /** A program has made the file calls of a step, and now has that step's state. */
+  | { readonly kind: "stepResult" }
   | { readonly kind: "pause" }
   /** A process ends. `isByFault` means that it was killed or lost power, which the fault's own entry reports too. */
   | { readonly kind: "exit"; readonly isByFault: boolean }

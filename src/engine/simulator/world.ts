@@ -225,14 +225,16 @@ export class World<T extends MachineTypes> {
     const reading = { now, wall, hostBoots };
     const step = process.machine.boot(process.disk.recovered, process.config, reading);
     process.state = step.state;
+    const effects = this.#executor.withhold(process, step.effects, step.state, null);
+    process.isStarting = effects !== step.effects;
     this.#executor.mark(MARK.start, process.index, this.system.digestState(step.state));
     this.#executor.tell(process, () => "boot", noticeEvent({ kind: "boot", reading }));
-    for (const observer of this.#executor.dispatch.boots) {
+    for (const observer of process.isStarting ? [] : this.#executor.dispatch.boots) {
       observer.onBoot!(process);
       // A boot that has thrown ends the run, and leaves no state that other observers could read.
       if (this.stopped && this.processes.some(({ status, state }) => status === "up" && state === null)) break;
     }
-    this.#executor.carryOut(process, step.effects);
+    this.#executor.carryOut(process, effects);
   }
 
   /** Lets `cut` shorten the effects of the next step or start of any process. Null withdraws that. */

@@ -8,7 +8,7 @@ import { decode } from "../../engine/harness/schema.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { isProcessStart } from "../../engine/narration/faults.ts";
 import type { TraceEntry } from "../../engine/simulator/trace.ts";
-import { eventually, simulate } from "../../index.ts";
+import { always, eventually, simulate } from "../../index.ts";
 import { ProgramNarrator } from "../program-narrator.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
 
@@ -28,11 +28,11 @@ function run(source: string, faults: readonly object[], options?: object) {
   const tell = (entry: TraceEntry<ProgramTypes>) => {
     for (const { what } of isProcessStart(entry) ? narrator.tellStart(entry) : narrator.tell(entry)) story.push(what);
   };
-  const { verdict, excuse, faultCounts } = runScenario(suite, decode(suite.schema, data, "a test"), {
+  const { verdict, excuse, faultCounts, virtualUs } = runScenario(suite, decode(suite.schema, data, "a test"), {
     trace: { tell },
   });
   const printed = story.filter((line) => line.startsWith("prints ")).map((line) => line.slice("prints ".length));
-  return { verdict: verdict.kind, excuse, faultCounts, story, printed };
+  return { verdict: verdict.kind, excuse, faultCounts, virtualUs, story, printed };
 }
 
 const killAt = (detail: string) => ({ kind: "kill", downMs: 10, on: { effect: "persist", detail, edge: "before" } });
@@ -98,4 +98,26 @@ test.each([
     return run(source, [{ ...fault, atMs: 50, durationMs: 100 }]).faultCounts;
   });
   expect(counts).toEqual([{}, { [fault.kind]: 1 }]);
+});
+
+const STORE = `const fd = fs.openSync("/data/a", "w"); fs.writeSync(fd, "x"); fs.fsyncSync(fd);
+  exports.isStored = true; console.log("stored");`;
+const LATER = `setTimeout(() => { ${STORE} }, 100);`;
+const PAUSE = { kind: "pause", durationMs: 500, on: killAt("file write").on };
+
+test.each([
+  ["a hanging fsync", LATER, { kind: "hungDisk", durationMs: 500 }],
+  ["a slow step", LATER, { kind: "slow", durationMs: 500, stepUs: 400_000 }],
+  ["a pause at a write", LATER, PAUSE],
+  ["a pause in the first step", STORE, PAUSE],
+])("properties see a step's state after %s, unless the power fails meanwhile", (_, store, delay) => {
+  const isUnseen = always<ProgramTypes>("unseen", (nodes) => nodes.every(({ state }) => !state.exports.isStored));
+  // The steps of the second host make the condition run during the delay.
+  const source = `if (require("os").hostname() === "n2") setInterval(() => {}, 50); else { ${store} }`;
+  const options = { nodes: 2, properties: [isUnseen] };
+  expect(run(source, [delay], options)).toMatchObject({ verdict: "violated", printed: ["stored"] });
+  // Only the next start violates the property.
+  const { virtualUs, ...result } = run(source, [delay, { kind: "crash", atMs: 300, downMs: 700 }], options);
+  expect(result).toMatchObject({ verdict: "violated", printed: ["stored"] });
+  expect(virtualUs).toBeGreaterThan(1_000_000);
 });

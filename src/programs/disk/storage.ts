@@ -44,8 +44,10 @@ export function programStorage(fileSystem: FileSystem, builtIn: readonly Process
       faults.add(active);
       return () => void faults.delete(active);
     },
-    // An exit stays visible, because the faults may end before the process reaches the point.
-    interruptedState: (before, after) => (after.exitCode === null ? { ...before, printed: [] } : after),
+    isCompletedCall: (effect) => effect.kind === "persist" && "serial" in effect.record && !("isBackground" in effect),
+    isOutput: (effect, id) =>
+      effect.kind === "reply" || (effect.kind === "send" && effect.to !== id && effect.message.text !== undefined),
+    interimState: (state) => ({ ...state, exitCode: null, printed: [] }),
   };
 }
 

@@ -230,7 +230,8 @@ class Recorder {
       this.#active.delete(what.fault);
     }
     if (process === null) return;
-    if (what.kind === "step" || noticeKindOf(what) === "boot") this.#remember(process.id, event, process.state);
+    if (what.kind === "step" || noticeKindOf(what) === "boot" || noticeKindOf(what) === "stepResult")
+      this.#remember(process.id, event, process.state);
     else if (what.kind === "words" && process.status !== "up") this.#remember(process.id, event, null);
   }
 

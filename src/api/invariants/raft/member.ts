@@ -71,7 +71,7 @@ export class ObservedMember<T extends MachineTypes> {
 
   get status(): Member["status"] {
     const { status } = this.process;
-    return status === "up" && !this.reported ? "down" : status;
+    return status === "up" && (!this.reported || this.process.isStarting) ? "down" : status;
   }
 
   get apart(): boolean {

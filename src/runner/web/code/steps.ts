@@ -103,6 +103,7 @@ export class StepLog {
     }
     if (what.kind === "lost") return this.#current;
     if (noticeKindOf(what) === "boot") return begin({ kind: "boot", probes: this.probes() }, null);
+    if (noticeKindOf(what) === "stepResult") return previous && { step: previous, effect: null };
     if (what.kind !== "effect" || previous === null) return null;
     const { effect } = what;
     const origin = {
