@@ -10,7 +10,7 @@ export type Write = Extract<DiskRecord, { readonly op: "write" }>;
 export type Change = Extract<DiskRecord, { readonly op: "write" | "size" | "time" | "entry" }>;
 
 export const SECTOR_BYTES = 512;
-const PAGE_BYTES = 4096;
+export const PAGE_BYTES = 4096;
 
 export function isChange(record: DiskRecord): record is Change {
   return record.serial !== undefined && record.op !== "sync" && record.op !== "failedSync";

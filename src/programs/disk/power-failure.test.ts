@@ -50,9 +50,9 @@ test.each<[string, DiskRecord[], string, string?]>([
     "a=xo a=yo a=zo",
   ],
   [
-    "an append may have holes",
+    "an append within a block may end with zeros",
     [write(A, 2, "xy")],
-    "a=oo a=oo_y a=oox a=ooxy",
+    "a=oo a=oo__ a=oox a=oox_ a=ooxy",
     "a=oo a=oo__ a=oo_y a=oox a=oox_ a=ooxy",
   ],
   ["an fsync covers only its file", [write(A, 0, "x"), sync(B), sync(ROOT)], "a=oo a=xo"],
@@ -91,4 +91,11 @@ test("without tearing, writes stay whole, and those of a built-in database stay 
   const calls = [write(A, 0, "xx"), write(A, 2, "y")];
   expect(statesAfter(calls, "journaling", "writes")).toBe("a=oo a=ooy a=xx a=xxy");
   expect(statesAfter(calls, "journaling", "lastWrites")).toBe("a=oo a=xx a=xxy");
+});
+
+test("a journal stores new blocks whole and in order", () => {
+  const calls = [write(A, 2, "oooooo"), sync(A), write(A, 8, "xxxxxxxxyy"), write(A, 18, "z")];
+  const ends = ["", "xxxxxxxx", "xxxxxxxxyy", "xxxxxxxxyy_", "xxxxxxxxyyz"];
+  expect(statesAfter(calls)).toBe(ends.map((end) => `a=oooooooo${end}`).join(" "));
+  expect(statesAfter(calls, "posix")).toMatch(/x_x/);
 });

@@ -1,5 +1,7 @@
 /** Draws the state in which a power failure leaves a program's disk. `docs/reference/disk.md` lists the rules. */
+
 import { joinNames } from "../../engine/narration/text.ts";
+import { groupBy } from "../../engine/simulator/collections.ts";
 import type { DiskRecord } from "../sandbox/node/realm/disk-records.ts";
 import {
   blockOf,
@@ -7,6 +9,7 @@ import {
   Durability,
   type FileSystem,
   isChange,
+  PAGE_BYTES,
   SECTOR_BYTES,
   splitWrite,
   subjectsOf,
@@ -55,7 +58,9 @@ class Writeback {
   readonly #dataPatterns = new Map<number, LossPattern>();
   /** The sectors, names and sizes that have missed a change, and therefore miss all later ones. */
   readonly #stale = new Set<string>();
-  /** The offsets at which files have missed a truncation. Later data behind them was in other blocks. */
+  /** The size that a file had in the page cache before each write that a journal orders as an append. */
+  readonly #oldSizes = new Map<Write, number>();
+  /** The offsets at which files have missed a truncation or an append. They take no later data behind that offset. */
   readonly #limits = new Map<number, number>();
   #hasJournalEnded = false;
 
@@ -66,6 +71,12 @@ class Writeback {
     this.#failure = failure;
     this.#durability = new Durability(cached, fileSystem);
     const unsynced = new Set(cached.filter(isChange).filter((change) => !this.#durability.isDurable(change)));
+    const cache = new FileTree(settled);
+    for (const record of fileSystem === "journaling" ? cached : []) {
+      if (record.op === "write" && !this.#durability.isAbandoned(record) && endOf(record) > cache.sizeOf(record.node))
+        this.#oldSizes.set(record, cache.sizeOf(record.node));
+      cache.apply(record);
+    }
     const units = new Map<number, number>();
     let metadata = 0;
     for (const change of unsynced)
@@ -88,7 +99,11 @@ class Writeback {
   #unitsOf(write: Write): readonly (readonly Write[])[] {
     const sectors = splitWrite(write, SECTOR_BYTES);
     const isDivided = this.#failure.loses === "sectors" || this.#durability.isAbandoned(write);
-    return isDivided ? sectors.map((sector) => [sector]) : [sectors];
+    if (!isDivided) return [sectors];
+    // A new block joins its file only after all its data has been stored (Pillai et al., section 2.2.1).
+    const allocated = endOfBlock(this.#oldSizes.get(write) ?? Number.POSITIVE_INFINITY);
+    const startOf = ({ at }: Write) => String(at < allocated ? at : at - (at % PAGE_BYTES));
+    return [...groupBy(sectors, startOf).values()];
   }
 
   #writeMetadata(change: Change): void {
@@ -97,8 +112,12 @@ class Writeback {
       return void this.#keep(change);
     this.#hasJournalEnded = this.#failure.fileSystem === "journaling";
     for (const subject of subjects) this.#stale.add(subject);
-    if (change.op === "size") this.#limits.set(change.node, Math.min(change.size, this.#limitOf(change.node)));
+    if (change.op === "size") this.#limit(change.node, change.size);
     this.losses.push({ change, sectors: [], isAfterFailedSync: false });
+  }
+
+  #limit(node: number, offset: number): void {
+    this.#limits.set(node, Math.min(offset, this.#limitOf(node)));
   }
 
   /** The offset up to which a file can take data. A file grows only through the journal. */
@@ -113,20 +132,25 @@ class Writeback {
     const isBlocked = (sector: Write) =>
       this.#stale.has(blockOf(sector, SECTOR_BYTES)) || endOf(sector) > this.#limitOf(node);
     const hasFailedWhole = isAfterFailedSync && this.#failure.random() < 0.75;
+    const [oldSize = Number.POSITIVE_INFINITY, oldLimit] = [this.#oldSizes.get(write), this.#limitOf(node)];
     const [kept, lost]: [Write[], Write[]] = [[], []];
     for (const unit of this.#unitsOf(write)) {
       const isMissed = hasFailedWhole || this.#dataPatterns.get(node)!() || unit.some(isBlocked);
       const isLost = isMissed && !this.#durability.isRewritten(unit[0]!);
       for (const sector of unit) (isLost ? lost : kept).push(sector);
+      // The appends to a file reach the disk in order (Pillai et al., section 2.2.2).
+      if (isLost && endOf(unit.at(-1)!) > oldSize) this.#limit(node, Math.max(oldSize, unit[0]!.at));
     }
     for (const part of joinAdjacent(kept)) this.#keep(part);
     if (lost.length === 0) return;
     for (const sector of lost) this.#stale.add(blockOf(sector, SECTOR_BYTES));
     this.losses.push({ change: write, sectors: lost, isAfterFailedSync });
-    // POSIX lets the new size of a file reach the disk without the data.
-    const { fileSystem, random } = this.#failure;
-    if (fileSystem === "posix" && endOf(write) > this.#tree.sizeOf(node) && !this.#limits.has(node) && random() < 0.5)
-      this.#keep({ op: "size", node, size: endOf(write) });
+    // POSIX lets the new size of a file reach the disk without the data. ext4 does that up to the end of the
+    // file's last block: see `ext4_da_should_update_i_disksize`.
+    const { fileSystem, loses, random } = this.#failure;
+    const size = fileSystem === "posix" ? endOf(write) : Math.min(endOf(write), endOfBlock(this.#tree.sizeOf(node)));
+    const mayGrow = (fileSystem === "posix" || loses === "sectors") && oldLimit === Number.POSITIVE_INFINITY;
+    if (mayGrow && size > this.#tree.sizeOf(node) && random() < 0.5) this.#keep({ op: "size", node, size });
   }
 }
 
@@ -143,6 +167,7 @@ function drawPattern(count: number, isInOrder: boolean, random: () => number): L
 }
 
 const endOf = ({ at, text }: Write) => at + text.length;
+const endOfBlock = (size: number) => Math.ceil(size / PAGE_BYTES) * PAGE_BYTES;
 
 function joinAdjacent(writes: readonly Write[]): readonly Write[] {
   const joined: Write[] = [];
