@@ -2,6 +2,18 @@
 const BUFFER_BYTES = 4 << 20;
 /** A reader reports its progress only after this many bytes, so most connections need no such message. */
 const UPDATE_BYTES = BUFFER_BYTES / 4;
+/**
+ * The part of the unread bytes that the reader's host holds: a little less than Linux's initial receive buffer of 128 KiB
+ * (`tcp_rmem`). The rest is still with the writer.
+ */
+const RECEIVED_BYTES = 128_000;
+
+/** Returns the unread data that survives a reset. The end of the stream, a null, waits behind the writer's part. */
+export function survivorsOfReset(unread: (Buffer | null)[]): (Buffer | null)[] {
+  const chunks = unread.filter((bytes) => bytes !== null);
+  const total = chunks.reduce((sum, { length }) => sum + length, 0);
+  return total > RECEIVED_BYTES ? [Buffer.concat(chunks, RECEIVED_BYTES)] : unread;
+}
 
 /** Counts the bytes in the buffers of a TCP connection, as one of its ends knows them. */
 export class FlowControl {

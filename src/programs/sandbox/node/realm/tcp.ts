@@ -1,4 +1,4 @@
-import { FlowControl } from "./flow-control.ts";
+import { FlowControl, survivorsOfReset } from "./flow-control.ts";
 import type { Host } from "./host.ts";
 import { FIRST_EPHEMERAL_PORT, isHiddenFrom, isLoopback, LOCAL_PEERS, type Network, SocketHandle } from "./sockets.ts";
 
@@ -433,6 +433,8 @@ export function createTcp(
       const request = this.connecting;
       this.connecting = null;
       if (request) return request.oncomplete(code, this, request, false, false);
+      const survivors = survivorsOfReset(this.arrived);
+      if (survivors !== this.arrived) [this.arrived, this.stream.hasPeerEnded] = [survivors, false];
       // The data that has arrived stays readable. After a clean end, only writes notice a reset.
       if (!this.stream.hasPeerEnded) this.stream.error = UV.UV_ECONNRESET;
       this.take(null);
