@@ -52,8 +52,12 @@ test("a request shows the program's own headers, without credentials", () => {
   expect(line!.what).toBe("POST /charges {} (Idempotency-Key: a-1, Authorization: ***, X-Api-Key: ***, X-Up: ***)");
 });
 
-test("a chunked body is shown without the sizes of its chunks", () => {
-  const text = 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\n{"n":\r\n3\r\n14}\r\n0\r\n\r\n';
+test.each([
+  ["7\r\ndata: 1\r\n", "data: 1"],
+  ["0\r\n\r\n", "ends the body"],
+  ["42\r\n", "42"],
+  ['HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\n{"n":\r\n3\r\n14}\r\n0\r\n\r\n', '200 OK {"n":14}'],
+])("%j is shown without the sizes of chunks", (text, expected) => {
   const [line] = new ProgramNarrator().tell(step({ kind: "receive", from: "n2", message: { kind: "data", text } }));
-  expect(line!.what).toBe('200 OK {"n":14}');
+  expect(line!.what).toBe(expected);
 });

@@ -206,6 +206,10 @@ function describeBytes(bytes: string): string {
 
 /** Summarizes an HTTP message as its request line or status, followed by its body. */
 function firstLine(text: string): string {
+  // The later chunks of a streamed body come without a head.
+  const size = CHUNK_SIZE.exec(text)?.[0];
+  if (size !== undefined && text.startsWith("\r\n", size.length + Number.parseInt(size, 16)))
+    return withoutChunkSizes(text) || "ends the body";
   const [head = "", ...body] = text.split("\r\n\r\n");
   const first = (head.split("\r\n")[0] ?? "").replace(/ ?HTTP\/1\.[01] ?/, "");
   const isChunked = /\r\ntransfer-encoding: *chunked/i.test(head);

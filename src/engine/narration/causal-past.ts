@@ -14,6 +14,9 @@ const LINES_MAX = 80;
 /** The maximum number of steps with the same lines that are all shown. A race often consists of two equal steps. */
 const REPEATS_MAX = 3;
 
+/** Of this many steps that only run the same code, as for a probe, even a short run shows only the first and the last. */
+const POLLS_MIN = 10;
+
 /** The maximum number of steps that are visited, most of which may be repeats or have no lines. */
 const VISITS_MAX = 3000;
 
@@ -82,10 +85,16 @@ export class CausalPast {
    */
   linesBefore(starts: readonly TracedStep[], writers: readonly TracedStep[]): readonly TracedLine[] {
     const all = [...this.#lines.values()].flat();
-    if (all.length <= LINES_MAX) return all;
+    const alike = groupBy([...this.#lines.values()], textOf);
+    if (all.length <= LINES_MAX) {
+      const polls = [...alike.values()].filter(
+        (steps) => steps.length >= POLLS_MIN && steps[0]!.every(({ role }) => role === "code"),
+      );
+      const folded = new Set(polls.flatMap((steps) => steps.slice(1, -1).flat()));
+      return all.filter((line) => !folded.has(line));
+    }
     const selected: TracedLine[] = [];
     const [visited, texts] = [new Set<TracedStep>(), new Set<string>()];
-    const alike = groupBy([...this.#lines.values()], textOf);
     const byDistance: TracedStep[][] = [[...starts]];
     const reach = (step: TracedStep, distance: number) => {
       byDistance[distance] ??= [];

@@ -43,7 +43,7 @@ export function losePower(records: readonly DiskRecord[], failure: PowerFailure)
   const settled = records.slice(0, records.findLastIndex(({ op }) => op === "settled") + 1);
   const { kept, losses } = new Writeback(settled, records.slice(settled.length), failure);
   const tree = new FileTree(records);
-  kept.push({ op: "settled", cause: "power failure", losses: describeLosses(losses, tree) });
+  kept.push({ op: "settled", cause: "power failure", losses: describeLosses(losses, tree, kept) });
   return { records: kept, isDamaged: losses.some(({ isAfterFailedSync }) => isAfterFailedSync) };
 }
 
@@ -180,11 +180,18 @@ function joinAdjacent(writes: readonly Write[]): readonly Write[] {
 }
 
 /** Describes the losses, with one text for all writes of a line to a file. */
-function describeLosses(losses: readonly Loss[], tree: FileTree): readonly string[] {
+function describeLosses(losses: readonly Loss[], tree: FileTree, kept: readonly DiskRecord[]): readonly string[] {
+  const lastRenames = new Map(kept.flatMap((one) => (one.op === "entry" && one.from ? [[one.node, one.serial!]] : [])));
   const sectorsByText = new Map<string, Write[][]>();
   for (const { change, sectors, isAfterFailedSync } of losses) {
     const origin = change.line === undefined ? "" : `, ${change.op === "write" ? "written" : "made"} at ${change.line}`;
-    const text = `${describeChange(change, tree)}${origin}${isAfterFailedSync ? ", whose fsync had failed" : ""}`;
+    const isRenamed = change.op === "write" && (lastRenames.get(change.node) ?? 0) > change.serial!;
+    const why = isAfterFailedSync
+      ? ", whose fsync had failed"
+      : isRenamed
+        ? ", and not synced before the file's rename"
+        : "";
+    const text = `${describeChange(change, tree)}${origin}${why}`;
     if (!sectorsByText.has(text)) sectorsByText.set(text, []);
     sectorsByText.get(text)!.push(sectors);
   }

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -15,6 +15,11 @@ import type { ProgramTypes } from "../sandbox/node/machine.ts";
 function suiteOf(source: string, options: object = {}): AnySuite {
   const folder = mkdtempSync(join(tmpdir(), "seatrial-disk-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
+  mkdirSync(join(folder, "node_modules/wrapper"), { recursive: true });
+  writeFileSync(
+    join(folder, "node_modules/wrapper/index.js"),
+    'exports.put = (path) => require("fs").writeFileSync(path, "x");',
+  );
   const program = join(folder, "main.cjs");
   writeFileSync(program, `const fs = require("fs"); const isFirst = !fs.existsSync("/data/a");\n${source}`);
   const runs = eventually<ProgramTypes>("it runs", (nodes) => nodes.every(({ state }) => state.exitCode === null));
@@ -120,4 +125,15 @@ test.each([
   const { virtualUs, ...result } = run(source, [delay, { kind: "crash", atMs: 300, downMs: 700 }], options);
   expect(result).toMatchObject({ verdict: "violated", printed: ["stored"] });
   expect(virtualUs).toBeGreaterThan(1_000_000);
+});
+
+test("the story of a loss names the caller of a package, and a rename without an fsync", () => {
+  const source = `require("wrapper").put("/data/b"); fs.renameSync("/data/b", "/data/a");`;
+  const { story } = run(
+    source,
+    [1, 2, 3, 4, 5, 6].map((i) => ({ kind: "crash", atMs: 200 * i, downMs: 10 })),
+  );
+  expect(story.join("\n")).toContain(
+    "wrapper/index.js:1 (called from main.cjs:2), and not synced before the file's rename",
+  );
 });

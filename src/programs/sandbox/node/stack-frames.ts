@@ -46,12 +46,22 @@ export function describeFrames(program: string, root: string, sites: readonly No
   return [...new Set(frames)];
 }
 
-/** Returns `file:line` of the innermost frame of the current stack that is in a program's files or packages. */
+/**
+ * Returns `file:line` of the innermost frame of the current stack that is in a program's files or packages. A package
+ * may only wrap `fs`, so its caller is named too.
+ */
 export function callerLine(program: string, root: string): string | undefined {
+  const packageOf = (place: string) => /.*node_modules\/(@[^/]+\/)?[^/]+/.exec(place)?.[0];
+  let inner: string | undefined;
   for (const site of captureCallSites()) {
     const [file, line, column] = [site.getFileName() ?? "", site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1];
-    const place = programOf(program, root).locate(file, line, column);
-    if (place !== null) return place.replace(/^\/app\/|:\d+$/g, "");
+    const place = programOf(program, root)
+      .locate(file, line, column)
+      ?.replace(/^\/app\/|:\d+$/g, "");
+    if (place === undefined) continue;
+    inner ??= place;
+    if (packageOf(place) !== packageOf(inner)) return `${inner} (called from ${place})`;
+    if (packageOf(inner) === undefined) break;
   }
-  return undefined;
+  return inner;
 }
