@@ -72,6 +72,8 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
     if (what.kind === "effect") {
       const { effect } = what;
       if (effect.kind === "persist") return this.#files.get(who)?.tell(effect.record as DiskRecord) ?? [];
+      if (effect.kind === "note" && effect.name === "exit" && process.state.exitCode)
+        return [{ who, what: `ends with exit code ${process.state.exitCode}`, weight: WEIGHT.change, about: [] }];
       if (effect.kind !== "reply" || effect.id.startsWith("look")) return [];
       const { response } = effect;
       const answer = "error" in response ? `fails: ${response.error}` : `${response.status} ${short(response.body)}`;

@@ -13,7 +13,7 @@ test("a restart names the bytes that a power failure has destroyed once, and a t
   ];
   const files = new FileNarrator("n1");
   expect([...files.start([]), ...written.flatMap((record) => files.tell(record))]).toEqual([]);
-  const { records } = losePower(written, { fileSystem: "journaling", loses: "sectors", random: () => 0 });
+  const { records } = losePower(written, { fileSystem: "journaling", loses: "writes", random: () => 0 });
   const lines = [...files.start(records), ...files.tell({ op: "size", node: 2, size: 2 }), ...files.start(records)];
   expect(lines.map(({ what }) => what)).toEqual([
     "the power failure has destroyed bytes 3 to 4 of /data/log, written at log.js:7",
@@ -21,4 +21,24 @@ test("a restart names the bytes that a power failure has destroyed once, and a t
     "truncates /data/log from 3 to 2 bytes",
     "finds /data/log with all 2 bytes",
   ]);
+});
+
+test("the lines name removals, empty files, removed files and zeros", () => {
+  const written: DiskRecord[] = [
+    { op: "node", node: 1, type: 0o100000 },
+    { op: "entry", directory: 0, name: "lock", node: 1 },
+    { op: "entry", directory: 0, name: "log", node: 2 },
+    { op: "write", node: 2, at: 0, text: "abc" },
+    { op: "write", node: 2, at: 3, text: "de", serial: 1 },
+    { op: "entry", directory: 0, name: "log", node: null },
+  ];
+  const files = new FileNarrator("n1");
+  const { records } = losePower(written, { fileSystem: "journaling", loses: "sectors", random: () => 0 });
+  expect([...written.flatMap((record) => files.tell(record)), ...files.start(records)].map(({ what }) => what)).toEqual(
+    [
+      "removes /log",
+      "the power failure has destroyed bytes 3 to 4 of a former /log; the file has grown with zeros",
+      "finds /lock with 0 bytes",
+    ],
+  );
 });

@@ -8,7 +8,7 @@ import { FileTree } from "./file-tree.ts";
 /** The number of losses of one fault that a short story shows. */
 const LOSSES_SHOWN = 4;
 
-/** Describes the files of one host: their sizes at a restart, their losses in a fault, and their truncation. */
+/** Describes the files of one host: their sizes at a restart, their losses in a fault, and their truncation or removal. */
 export class FileNarrator {
   readonly #who: ProcessId;
   #tree = new FileTree();
@@ -29,9 +29,10 @@ export class FileNarrator {
         this.#line(`the ${cause} has destroyed ${loss}`, i < LOSSES_SHOWN ? WEIGHT.turn : WEIGHT.detail),
       ),
     );
-    const files = this.#tree.files.map((node) => {
+    const files = [...this.#tree.files, ...this.#tree.unwrittenFiles].map((node) => {
       const [was, is] = [written.sizeOf(node), this.#tree.sizeOf(node)];
-      const size = is > was ? pluralize(is, "byte") : `${is === was ? "all" : `${is} of`} ${pluralize(was, "byte")}`;
+      const size =
+        is > was || was === 0 ? pluralize(is, "byte") : `${is === was ? "all" : `${is} of`} ${pluralize(was, "byte")}`;
       return { isCut: was !== is, text: `${this.#tree.pathOf(node)} with ${size}` };
     });
     const texts = files.sort((a, b) => Number(b.isCut) - Number(a.isCut)).map(({ text }) => text);
@@ -46,6 +47,8 @@ export class FileNarrator {
     tree.apply(record);
     if (record.op === "error")
       return [this.#line(`gets ${record.code} from ${record.syscall} of ${record.path}${place}`, WEIGHT.turn)];
+    if (record.op === "entry" && record.node === null)
+      return [this.#line(`removes ${tree.pathAt(record)}${place}`, WEIGHT.detail)];
     if (record.op !== "size" || record.size >= before) return [];
     const sizes = `from ${before} to ${pluralize(record.size, "byte")}`;
     return [this.#line(`truncates ${tree.pathOf(record.node)} ${sizes}${place}`, WEIGHT.detail)];

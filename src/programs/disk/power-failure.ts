@@ -29,6 +29,8 @@ interface Loss {
   readonly change: Change;
   readonly sectors: Write[];
   readonly isAfterFailedSync: boolean;
+  /** Whether the file has grown without the lost data. */
+  readonly leavesZeros?: boolean;
 }
 
 /** Says for one item after the other whether it is lost. */
@@ -144,13 +146,14 @@ class Writeback {
     for (const part of joinAdjacent(kept)) this.#keep(part);
     if (lost.length === 0) return;
     for (const sector of lost) this.#stale.add(blockOf(sector, SECTOR_BYTES));
-    this.losses.push({ change: write, sectors: lost, isAfterFailedSync });
     // POSIX lets the new size of a file reach the disk without the data. ext4 does that up to the end of the
     // file's last block: see `ext4_da_should_update_i_disksize`.
     const { fileSystem, loses, random } = this.#failure;
     const size = fileSystem === "posix" ? endOf(write) : Math.min(endOf(write), endOfBlock(this.#tree.sizeOf(node)));
     const mayGrow = (fileSystem === "posix" || loses === "sectors") && oldLimit === Number.POSITIVE_INFINITY;
-    if (mayGrow && size > this.#tree.sizeOf(node) && random() < 0.5) this.#keep({ op: "size", node, size });
+    const leavesZeros = mayGrow && size > this.#tree.sizeOf(node) && random() < 0.5;
+    if (leavesZeros) this.#keep({ op: "size", node, size });
+    this.losses.push({ change: write, sectors: lost, isAfterFailedSync, leavesZeros });
   }
 }
 
@@ -183,7 +186,7 @@ function joinAdjacent(writes: readonly Write[]): readonly Write[] {
 function describeLosses(losses: readonly Loss[], tree: FileTree, kept: readonly DiskRecord[]): readonly string[] {
   const lastRenames = new Map(kept.flatMap((one) => (one.op === "entry" && one.from ? [[one.node, one.serial!]] : [])));
   const sectorsByText = new Map<string, Write[][]>();
-  for (const { change, sectors, isAfterFailedSync } of losses) {
+  for (const { change, sectors, isAfterFailedSync, leavesZeros } of losses) {
     const origin = change.line === undefined ? "" : `, ${change.op === "write" ? "written" : "made"} at ${change.line}`;
     const isRenamed = change.op === "write" && (lastRenames.get(change.node) ?? 0) > change.serial!;
     const why = isAfterFailedSync
@@ -191,7 +194,7 @@ function describeLosses(losses: readonly Loss[], tree: FileTree, kept: readonly 
       : isRenamed
         ? ", and not synced before the file's rename"
         : "";
-    const text = `${describeChange(change, tree)}${origin}${why}`;
+    const text = `${describeChange(change, tree)}${origin}${why}${leavesZeros ? "; the file has grown with zeros" : ""}`;
     if (!sectorsByText.has(text)) sectorsByText.set(text, []);
     sectorsByText.get(text)!.push(sectors);
   }
@@ -204,7 +207,7 @@ function describeLosses(losses: readonly Loss[], tree: FileTree, kept: readonly 
 function describeChange(change: Change, tree: FileTree): string {
   switch (change.op) {
     case "write":
-      return tree.pathOf(change.node);
+      return `${tree.hasName(change.node) ? "" : "a former "}${tree.pathOf(change.node)}`;
     case "size":
       return `the truncation of ${tree.pathOf(change.node)}`;
     case "time":

@@ -66,6 +66,7 @@ test("a program that stops at an error starts again, and the story names the lin
   const { story, ...result } = run(source, [{ kind: "fullDisk", durationMs: 500, afterCalls: 2 }]);
   expect(result).toMatchObject({ verdict: "holds", excuse: null });
   expect(story).toContain("gets ENOSPC from write of /data/a at main.cjs:2");
+  expect(story).toContain("ends with exit code 1");
   expect(story).toContain("finds /data/a with all 1 byte");
 });
 
