@@ -61,3 +61,14 @@ test.each([
   const [line] = new ProgramNarrator().tell(step({ kind: "receive", from: "n2", message: { kind: "data", text } }));
   expect(line!.what).toBe(expected);
 });
+
+test("only a new connection is described as refused", () => {
+  const narrator = new ProgramNarrator();
+  const tell = (kind: string, connection: string) =>
+    narrator.tell(step({ kind: "receive", from: "n2", message: { kind, connection } }))[0]!.what;
+  tell("accept", "old");
+  expect([tell("refused", "old"), tell("refused", "new")]).toEqual([
+    "no longer knows the connection",
+    "refuses the connection",
+  ]);
+});

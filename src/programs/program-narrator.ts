@@ -56,6 +56,7 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
    * such a pair are shown only at the highest level of detail.
    */
   readonly #binaryLinks = new Set<string>();
+  readonly #accepted = new Set<string | undefined>();
   readonly #states = new StateNarrator();
   readonly #code = new Map<ProcessId, CodeLog | undefined>();
   readonly #files = new Map<ProcessId, FileNarrator>();
@@ -145,6 +146,7 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
     const told = (words: string, weight: Weight): readonly NarratedLine[] => [
       { who: from, whom: who, what: words, weight, about: [], alike: `${from} ${who} ${words.replace(/\d+/g, "0")}` },
     ];
+    if (message.kind === "accept") this.#accepted.add(message.connection);
     switch (message.kind) {
       case "data":
       case "datagram": {
@@ -155,7 +157,10 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
         return headers === "" ? lines : lines.map((line) => ({ ...line, what: `${words} (${headers})`, same: words }));
       }
       case "refused":
-        return told("refuses the connection", WEIGHT.change);
+        return told(
+          this.#accepted.has(message.connection) ? "no longer knows the connection" : "refuses the connection",
+          WEIGHT.change,
+        );
       case "reset":
         return told("resets the connection", WEIGHT.change);
       case "gone":

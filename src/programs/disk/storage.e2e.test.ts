@@ -138,3 +138,9 @@ test("the story of a loss names the caller of a package, and a rename without an
     "wrapper/index.js:1 (called from main.cjs:2), and not synced before the file's rename",
   );
 });
+
+test("a preallocated file needs no memory for its zeros", () => {
+  const source = `const [fd, bytes] = [fs.openSync("/data/a", "w+"), Buffer.alloc(3, 9)];
+    fs.ftruncateSync(fd, 2 ** 45); fs.writeSync(fd, "x"); fs.readSync(fd, bytes, 0, 3, 0); console.log(bytes.join());`;
+  expect(run(source, []).printed).toEqual(["120,0,0"]);
+});

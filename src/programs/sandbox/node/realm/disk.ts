@@ -235,7 +235,7 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
     const file = readable(fd);
     const at = isAt(position) ? Number(position) : file.at;
     const count = Math.max(0, Math.min(length, file.node.size - at));
-    if (count > 0) contentOf(file.node).copy(bytesOf(buffer), offset, at, at + count);
+    if (count > 0) contentOf(file.node, at + count).copy(bytesOf(buffer), offset, at, at + count);
     if (!isAt(position)) file.at += count;
     return count;
   }

@@ -24,6 +24,7 @@ export interface Inode {
    * file to the simulated disk (copy-on-write), and clears this field. Only after that does the file have disk records.
    */
   place?: { readonly parent: Inode; readonly name: string } | undefined;
+  /** The content. It may end before `size`, so that the zeros of a preallocated file need no memory. */
   data: Buffer;
   size: number;
   links: number;
@@ -78,21 +79,24 @@ export function createInodes(host: DiskHost, gaps: Pick<Gaps, "unsupported">) {
     return [...names].filter((name) => directory.entries!.get(name) !== null).sort();
   }
   /**
-   * Returns the content of a file. The caller must not modify it, because all processes share the bytes of a file that
-   * came with the program.
+   * Returns the content of a file up to `end`. The caller must not modify it, because all processes share the bytes of a
+   * file that came with the program.
    */
-  function contentOf(node: Inode): Buffer {
+  function contentOf(node: Inode, end = node.size): Buffer {
     const file = node.place === undefined ? undefined : host.shippedFile(node.origin!);
-    return (file?.kind === "file" ? file.read() : node.data).subarray(0, node.size);
+    return (file?.kind === "file" ? file.read() : allocate(node, end)).subarray(0, end);
   }
 
-  const resize = (node: Inode, size: number) => {
-    if (size > node.data.length) {
-      const grown = Buffer.alloc(Math.max(size, node.data.length * 2));
+  function allocate(node: Inode, end: number): Buffer {
+    if (end > node.data.length) {
+      const grown = Buffer.alloc(Math.max(end, node.data.length * 2));
       node.data.copy(grown, 0, 0, node.size);
       node.data = grown;
     }
-    if (size < node.size) node.data.fill(0, size, node.size);
+    return node.data;
+  }
+  const resize = (node: Inode, size: number) => {
+    if (size < node.size) node.data.subarray(size, node.size).fill(0);
     node.size = size;
   };
   function setEntry({ directory, name }: Place, node: number | null, atMs: number | undefined) {
@@ -129,8 +133,8 @@ export function createInodes(host: DiskHost, gaps: Pick<Gaps, "unsupported">) {
       if (change.op === "size") resize(node, change.size);
       if (change.op !== "write") return;
       resize(node, Math.max(node.size, change.at + change.text.length));
-      node.data.write(change.text, change.at, "latin1");
-    } else if (change.op === "flip") inode(change.node).data[change.at] ^= change.mask;
+      allocate(node, change.at + change.text.length).write(change.text, change.at, "latin1");
+    } else if (change.op === "flip") allocate(inode(change.node), change.at + 1)[change.at] ^= change.mask;
   }
 
   return {
