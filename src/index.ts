@@ -45,6 +45,9 @@ export {
   watchHistory,
 } from "./api/clients/history.ts";
 export type { Requests } from "./api/clients/workload.ts";
+export { choose } from "./api/contract/choice.ts";
+// The short form of a machine, and simulations with several machines.
+export { defineMachine, stateOf } from "./api/define-machine.ts";
 // Ready-made properties, and the status types that the `raft` option reads.
 export {
   atMostOnce,
@@ -63,6 +66,10 @@ export {
   replicasConverge,
   type StatusReader,
 } from "./api/invariants/index.ts";
+export type { ProcessTurn } from "./api/machines/turn.ts";
+export type { DefinedTypes, DisklessMachine, MachineDefinition, TypesOf } from "./api/machines/types.ts";
+export type { SeveralMachines } from "./api/simulate.ts";
+export { everyStep, inFlight, leadsTo, type MessageInFlight, remembering } from "./api/temporal.ts";
 // Models for `linearizable`.
 export { type KvOp, kvModel } from "./engine/checkers/models/kv.ts";
 export {
@@ -97,6 +104,7 @@ export {
 } from "./engine/harness/schema.ts";
 export type { AnySuite, Profile, Settle, Suite, SuiteOf } from "./engine/harness/suite.ts";
 // The simulated world.
+export type { FailureAssumption } from "./engine/simulator/failures.ts";
 export { hashText } from "./engine/simulator/hash.ts";
 export type { Observer, ProcessSpec, ProcessView, System } from "./engine/simulator/system.ts";
 export { World } from "./engine/simulator/world.ts";

@@ -3,9 +3,10 @@ import { relative } from "node:path";
 import process from "node:process";
 import * as Schema from "effect/Schema";
 import type { MachineTypes } from "../models/kernel/index.ts";
+import type { Machines } from "./api/machines/types.ts";
 import { currentTestFile } from "./api/mistakes/unused-simulations.ts";
 import { BOUNDS_FORM, check, checkArgument, Flag, isBounds, listOf, matching } from "./api/options.ts";
-import type { Simulation, SimulationSuite } from "./api/simulate.ts";
+import type { MachineOptions, SimulatedTypes, Simulation, SimulationSuite } from "./api/simulate.ts";
 import type { Bounds } from "./engine/explorer/types.ts";
 import { loadingState } from "./engine/harness/registry.ts";
 import type { CampaignResult } from "./engine/harness/result.ts";
@@ -24,6 +25,7 @@ import {
   verifyInTest,
 } from "./runner/test-run.ts";
 
+export { choose } from "./api/contract/choice.ts";
 export {
   always,
   type Condition,
@@ -34,12 +36,14 @@ export {
   type RunningProcess as Running,
   sometimes,
 } from "./api/properties.ts";
+export { everyStep, inFlight, leadsTo, type MessageInFlight, remembering } from "./api/temporal.ts";
 export { type AssertScenarioOptions, assertScenario, type ScenariosOptions, scenarios } from "./entries/scenarios.ts";
 export {
   atMostOnce,
   type Client,
   casRegisterModel,
   commands,
+  defineMachine,
   fc,
   historyOf,
   kvModel,
@@ -50,6 +54,7 @@ export {
   redis,
   registerModel,
   replicasConverge,
+  stateOf,
   watchHistory,
   withInput,
 } from "./index.ts";
@@ -69,7 +74,7 @@ const COMMON_FIELDS = {
 
 /** The options of a simulation that runs as a test. */
 export interface TestOptions {
-  /** The number of generated runs [100; for a machine whose runs are short, up to 1,000]. */
+  /** The number of generated runs [100; for a machine whose runs are short, up to 1,000; 30 if they show nothing new]. */
   readonly runs?: number;
   /** The seed of the first run [1]. */
   readonly seed?: number;
@@ -85,23 +90,19 @@ export interface TestOptions {
  * counterexample, shows what led to the violation, and saves it in `reports/failures`. If the variable `SEATRIAL_BASE`
  * names a Git revision, a violation that this revision has too is only printed, as with `seatrial run --base`.
  */
-export function simulate(
+export function simulate<None extends never>(
   name: string,
-  simulation: ProgramSimulation,
+  simulation: ProgramSimulation | None,
   options?: TestOptions,
 ): SimulationSuite<ProgramTypes>;
-export function simulate<T extends MachineTypes>(
+export function simulate<T extends MachineTypes, M extends Machines = never>(
   name: string,
-  simulation: Simulation<T>,
+  simulation: MachineOptions<T, M>,
   options?: TestOptions,
-): SimulationSuite<T>;
-export function simulate(
-  name: string,
-  simulation: Simulation<MachineTypes> | ProgramSimulation,
-  options: TestOptions = {},
-): AnySuite {
+): SimulationSuite<SimulatedTypes<T, M>>;
+export function simulate(name: string, simulation: object, options: TestOptions = {}): AnySuite {
   checkOptions("simulate", { ...COMMON_FIELDS, guided: optional(Flag) }, options);
-  const suite = defineSimulation(name, simulation, simulate);
+  const suite = defineSimulation(name, simulation as Simulation<MachineTypes>, simulate);
   defineTest(name, 600, async (module) => {
     const runs = Number(options.runs ?? defaultTestRuns(suite));
     await assertResult(suite, module, await runTest(suite, { ...options, ...settingsOf(options), runs, module }));

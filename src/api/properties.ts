@@ -3,6 +3,7 @@ import type { Monitor, MonitorContext, Property } from "../engine/checkers/prope
 import type { ProcessView } from "../engine/simulator/system.ts";
 import { type ClientHistory, type HistoryContext, historyOf, watchHistory } from "./clients/history.ts";
 import { ResultReader } from "./condition-results.ts";
+import type { Deferred, NoCall } from "./conditions.ts";
 import { checkCondition, evaluateCondition, FailedAssertion } from "./conditions.ts";
 import { placeOfCall } from "./contract/places.ts";
 import { mistakeInSource } from "./mistakes/condition-source.ts";
@@ -34,6 +35,7 @@ export type Condition<T extends MachineTypes> = (...seen: ConditionArguments<T>)
 // biome-ignore lint/suspicious/noConfusingVoidType: a bare `void` would also accept a promise
 export type ConditionOrAssertion<T extends MachineTypes> = (...seen: ConditionArguments<T>) => ConditionResult | void;
 
+export function always<T>(...none: NoCall): Deferred<T>;
 /**
  * A safety property: an invariant that is checked after every step of every process, and after every answer.
  *
@@ -57,6 +59,7 @@ export function always<T extends MachineTypes>(
   };
 }
 
+export function eventually<T>(...none: NoCall): Deferred<T>;
 /**
  * A liveness property: it must become true after the faults have ended, and stay true.
  *
@@ -86,7 +89,25 @@ export function monitorCondition<T extends MachineTypes>(
   holds: ConditionOrAssertion<T>,
   reader = new ResultReader(name, holds, null),
 ): Monitor<T> {
-  const seen = argumentsIn(context);
+  const { pending, check, doubts } = watchCondition(context, kind, name, holds, reader, argumentsIn(context));
+  if (kind === "eventually") return { pending, doubts };
+  watchHistory(context, check);
+  return { onStep: check, onBoot: check, doubts, ...concernsOf(context) };
+}
+
+/**
+ * Returns the functions that evaluate a condition in one run, and that collect the signs of a mistake in it.
+ *
+ * @param seen returns the present arguments of the condition
+ */
+export function watchCondition<T extends MachineTypes>(
+  context: MonitorContext<T>,
+  kind: "always" | "eventually",
+  name: string,
+  holds: object,
+  reader: ResultReader,
+  seen: () => readonly unknown[],
+) {
   let isSilent: boolean | undefined;
   let missing = reader.missingFields;
   const idle = new IdleWatch(holds as never);
@@ -104,15 +125,14 @@ export function monitorCondition<T extends MachineTypes>(
     isSilent === undefined
       ? undefined
       : reader.doubtsAfter({ isSilent, isIdle: idle.isIdle, missing: missing! }, seen());
-  if (kind === "eventually") return { pending, doubts };
   const check = () => {
     const why = pending();
     if (why !== null) context.violate(why);
   };
-  watchHistory(context, check);
-  return { ...concernsOf(context), onStep: check, onBoot: check, doubts };
+  return { pending, check, doubts };
 }
 
+export function sometimes<T>(...none: NoCall): Deferred<T>;
 /**
  * A situation that some run must reach. If none does, the simulation has not tested what it was meant to test, and a
  * campaign of default size is undecided.
@@ -150,7 +170,7 @@ export function sometimes<T extends MachineTypes>(
         }
       };
       watchHistory(context, check);
-      return { ...concernsOf(context), onStep: check, onBoot: check };
+      return { onStep: check, onBoot: check, ...concernsOf(context) };
     },
   };
 }
@@ -170,7 +190,7 @@ function concernsOf<T extends MachineTypes>({ view }: ConditionContext<T>): Pick
 }
 
 /** Returns a function that gives the present arguments of a monitor's condition. */
-function argumentsIn<T extends MachineTypes>(context: ConditionContext<T>): () => ConditionArguments<T> {
+export function argumentsIn<T extends MachineTypes>(context: ConditionContext<T>): () => ConditionArguments<T> {
   let history: ClientHistory<T> | undefined;
   return () => {
     const { processes, neighbours, view } = context;
@@ -198,7 +218,7 @@ function isRunning<T extends MachineTypes>({ status, state, isStarting }: Proces
 }
 
 /** Checks the arguments with which the user has called `factory`. */
-function readerOf(
+export function readerOf(
   factory: (...given: never[]) => unknown,
   name: string,
   condition: object,

@@ -5,6 +5,7 @@ import type { Bounds, Exploration } from "../engine/explorer/types.ts";
 import { Observation, type Scenario, scenarioFields } from "../engine/harness/scenario.ts";
 import { decode, integer, withDefault } from "../engine/harness/schema.ts";
 import type { Profile, Suite, Walks } from "../engine/harness/suite.ts";
+import type { FailureAssumption } from "../engine/simulator/failures.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import { hashData } from "../engine/simulator/hash.ts";
 import type { Supervision, System } from "../engine/simulator/system.ts";
@@ -12,15 +13,19 @@ import type { Workload } from "./clients/operations.ts";
 import type { ClientRequest } from "./clients/requests.ts";
 import { machineWorkload, type Requests } from "./clients/workload.ts";
 import { createGuard, withNoProcessThrows } from "./contract/index.ts";
-import { machineExploration } from "./exploration.ts";
+import { mayTakeRequests, processesOf } from "./contract/processes.ts";
+import { machineExploration, scopeOf } from "./exploration.ts";
+import { failureRulesOf, findForbiddenLoss, withFailures } from "./failures.ts";
 import { type FaultFreeRun, faultPointsIn, observeFaultFreeRun } from "./fault-points.ts";
 import { type RunGenerator, requestsAndFaults } from "./faults.ts";
 import { withInvariants } from "./invariants/options.ts";
 import { raftResolver } from "./invariants/raft/index.ts";
 import type { RaftOption } from "./invariants/raft/status.ts";
 import { type LongRunPlan, planLongRuns, withLongRuns } from "./long-runs.ts";
+import type { CombinedTypes, DisklessMachine, TypesOf, Widened } from "./machines/types.ts";
 import { toKebabCase, withIdsIn } from "./names.ts";
 import { checkMachineOptions } from "./options.ts";
+import type { RunningProcess } from "./properties.ts";
 import { withWriteFaults } from "./write-faults.ts";
 
 /** Kinds of fault that are injected unless a simulation names its own. */
@@ -38,9 +43,9 @@ export const PLAIN_DATA: Pick<System<MachineTypes>, "messageKind" | "digestMessa
 /** A machine and its properties. Only `machine`, `processes` and `properties` are needed. */
 export interface Simulation<T extends MachineTypes> {
   /** The pure state machine that each process runs. */
-  readonly machine: Machine<T>;
-  /** The config of each process, by name. */
-  readonly processes: Readonly<Record<ProcessId, T["config"]>>;
+  readonly machine: Machine<T> | DisklessMachine<T>;
+  /** The names of the processes, or the config of each process by name. */
+  readonly processes: Readonly<Record<ProcessId, T["config"]>> | readonly ProcessId[];
   /** Safety and liveness properties: `always`, `eventually` and `sometimes`, or ones with their own monitors. */
   readonly properties: readonly Property<T>[];
   /**
@@ -53,14 +58,20 @@ export interface Simulation<T extends MachineTypes> {
    * requests.
    */
   readonly request?: Requests<T["request"]>;
-  /** The processes that clients send requests to. Defaults to all processes. */
+  /** The processes that clients send requests to. Defaults to all processes that can handle them. */
   readonly requestTo?: readonly ProcessId[];
   /** Kinds of fault to inject (`seatrial list` shows them). */
   readonly faults?: readonly Fault["kind"][];
   /**
-   * Whether messages arrive in order and at most once, as over TCP. By default, they may be reordered and duplicated.
+   * The assumptions about which processes fail, such as `[{ of: ["a", "b", "c"], atMost: 1, forever: true }]`. By default,
+   * any number may be down at once, and all restart.
    */
-  readonly connected?: boolean;
+  readonly failures?: readonly FailureAssumption[];
+  /**
+   * With `true`, messages arrive in order and at most once, but any may be lost. With `"tcp"`, they are lost only when their
+   * connection breaks, and its ends then receive `{ kind: "connectionReset" }`. By default, they may be reordered and duplicated.
+   */
+  readonly connected?: boolean | "tcp";
   /** How long faults and requests go on, in milliseconds of virtual time [5000, and longer in runs that outlast a timer]. */
   readonly chaosMs?: number;
   /** The time limit for liveness properties after the faults have ended, in milliseconds [10,000]. */
@@ -75,7 +86,37 @@ export interface Simulation<T extends MachineTypes> {
    * seatrial checks that the machine treats them alike. For the properties it checks that only in small searches.
    */
   readonly symmetric?: readonly (readonly ProcessId[])[];
+  /**
+   * For `verify`: a state constraint, as in TLC. The search checks a state for which it is false, but does not go on
+   * from there. Runs and walks are not limited by it.
+   */
+  readonly constraint?: (processes: readonly RunningProcess<T>[]) => boolean;
+  /** For `verify` of a machine that reads its clock: the steps in which time can pass without a timer [one hour]. */
+  readonly clockStepsMs?: readonly number[];
 }
+
+/** The options that replace `machine` and `processes` if the processes have different machines. */
+export interface SeveralMachines<M> {
+  /** The machine of each process, by name. */
+  readonly machines: M;
+  /** The configs of those processes that need one. */
+  readonly processes?: NoInfer<{ readonly [Id in keyof M]?: TypesOf<M[Id]>["config"] }>;
+}
+
+/** The types of a simulation: `T` for the option `machine`, or those of the `machines` in `M`. */
+export type SimulatedTypes<T extends MachineTypes, M> = [M] extends [never] ? T : CombinedTypes<NoInfer<M>>;
+
+/** The argument of `simulate`. One overload takes both forms, because TypeScript explains only why the last one fails. */
+export type MachineOptions<T extends MachineTypes, M> = (
+  | Pick<Simulation<T>, "machine" | "processes">
+  | SeveralMachines<M>
+) &
+  Omit<Simulation<SimulatedTypes<T, M>>, "machine" | "processes" | "request"> & {
+    // TypeScript widens the result of a function without parameters before it knows the machine.
+    readonly request?: NoInfer<
+      Requests<SimulatedTypes<T, M>["request"]> | (() => Widened<SimulatedTypes<T, M>["request"]>)
+    >;
+  };
 
 const SystemSchema = Schema.Struct({
   engines: Schema.optionalKey(Schema.Record(Schema.String, Schema.String)),
@@ -103,14 +144,23 @@ export type SimulationSuite<T extends MachineTypes> = Suite<
 /** Checks the options of a simulation of a pure machine, and creates its suite. */
 export function machineSuite<T extends MachineTypes>(name: string, simulation: Simulation<T>): SimulationSuite<T> {
   checkMachineOptions({ ...simulation });
-  const { processes, ...rest } = withInvariants(simulation);
-  const ids = Object.keys(processes);
+  const rest = withInvariants(simulation);
+  const members = processesOf<T>(simulation);
+  const ids = members.map(({ id }) => id);
+  const serving = members.filter(mayTakeRequests).map(({ id }) => id);
   const properties = withNoProcessThrows(rest.properties);
-  const { request, requestTo = ids, faults = DEFAULT_FAULTS, symmetric = [], bounds } = rest;
+  const { request, requestTo = serving, faults = DEFAULT_FAULTS, symmetric = [], bounds, clockStepsMs } = rest;
   const asked = request === undefined ? [] : requestTo;
   const workload = machineWorkload<T>({ ids, asked }, request);
   const more = {
-    exploration: machineExploration(request, { faults, asked, symmetric }) as Exploration<ClientRequest>,
+    exploration: machineExploration(request, {
+      faults,
+      asked,
+      symmetric,
+      clockStepsMs,
+      isTcp: rest.connected === "tcp",
+      isInScope: scopeOf(rest.constraint),
+    }) as Exploration<ClientRequest>,
 
     ...(bounds !== undefined && { bounds: [bounds].flat() }),
   };
@@ -119,16 +169,21 @@ export function machineSuite<T extends MachineTypes>(name: string, simulation: S
     operation: workload.nextRequest as Walks<ClientRequest>["operation"],
     isWholeWorkload: workload.isWholeWorkload,
   };
-  const suite = createSuite(name, { ...rest, properties, ids, workload, walks, more, configOf: (id) => processes[id] });
+  const configOf = (id: ProcessId) => members[ids.indexOf(id)]!.config;
+  // The guard gives each process its own machine.
+  const machine = members[0]?.machine as Machine<T>;
+  const own = { machine, requestTo: request === undefined ? (rest.requestTo ?? ids) : asked, configOf };
+  const suite = createSuite(name, { ...rest, ...own, properties, ids, workload, walks, more });
   if (ids.length === 0) throw new Error("processes: expected one or more processes, such as { a: {} }");
   const { system } = suite;
-  const guard = createGuard(rest.machine, ids);
+  const guard = createGuard(members);
   // Change the suite in place, because its own methods refer to it.
   return Object.assign(suite, { isAudited: true, system: (scenario: SimulationScenario) => guard(system(scenario)) });
 }
 
 /** The parts from which a suite is built, whether its processes run a machine or a program. */
 export interface SuiteDefinition<T extends MachineTypes> extends Omit<Simulation<T>, "processes"> {
+  readonly machine: Machine<T>;
   readonly ids: readonly ProcessId[];
   /** The processes into which faults are injected. Defaults to all processes. */
   readonly struck?: readonly ProcessId[];
@@ -166,6 +221,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
   const { machine, ids, request, generator, chaosMs = DEFAULT_CHAOS_MS, settleMs = 10_000 } = simulation;
   const asked = request === undefined && simulation.workload === undefined ? [] : (simulation.requestTo ?? ids);
   const workload: Workload<T> = simulation.workload ?? machineWorkload<T>({ ids, asked }, request);
+  const failures = failureRulesOf(simulation.failures, ids, simulation.faults ?? DEFAULT_FAULTS);
   const schema = Schema.Struct({
     ...scenarioFields,
     suite: Schema.Literal(id),
@@ -200,6 +256,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       ...property,
     })),
     rules: [],
+    ...(failures?.losable.length && { mayStayDown: true }),
     ...recorded,
     arbitrary(profile, _given, campaign) {
       const observed = observe();
@@ -214,13 +271,17 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       const runs = generator?.arbitrary(profile, scope, (within) => workload.arbitrary(within), campaign?.run);
       if (runs !== undefined) return runs.map(scenarioWith);
       const ordinary = (within: Profile) =>
-        withWriteFaults(requestsAndFaults(within, scope, workload.arbitrary(within)).map(scenarioWith), scope);
+        withFailures(
+          withWriteFaults(requestsAndFaults(within, scope, workload.arbitrary(within)).map(scenarioWith), scope),
+          scope,
+          failures,
+        );
       // The first run is never a long one, because `verify` takes its time limits from it.
       if (campaign?.run === 0) return ordinary(profile);
       longRuns ??= planLongRuns(suite, ordinary(suite.profiles["quick"]!), simulation.chaosMs !== undefined);
       return withLongRuns(ordinary(profile), longRuns);
     },
-    contradiction: () => null,
+    contradiction: (scenario) => findForbiddenLoss(scenario, failures),
     system: ({ seed, system }): System<T> => ({
       processes: ids.map((process) => ({
         id: process,
@@ -230,7 +291,9 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       })),
       calendarStartUs: (system?.calendarStartMs ?? 0) * 1000,
       ...(system?.concurrentSyncs === true && { concurrentSyncs: true }),
-      connected: () => simulation.connected === true,
+      connected: () => Boolean(simulation.connected),
+      isTcp: simulation.connected === "tcp",
+      failures,
       ...PLAIN_DATA,
       resolve: simulation.raft === undefined ? () => null : raftResolver(simulation.raft),
       survives: () => false,
@@ -251,6 +314,8 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
     remarks: ({ system }) => [...(generator?.remarks() ?? []), ...(simulation.remarks?.(system?.engines ?? {}) ?? [])],
     *simplify(scenario) {
       const { phases } = scenario;
+      for (const i of phases.stayDown.keys())
+        yield { ...scenario, phases: { ...phases, stayDown: phases.stayDown.toSpliced(i, 1) } };
       if (phases.observeMs) yield { ...scenario, phases: { ...phases, observeMs: 0 } };
       for (const name of ["newProcessIds", "concurrentSyncs"] as const) {
         const { [name]: isSet, ...system } = scenario.system;

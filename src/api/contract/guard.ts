@@ -12,15 +12,18 @@ import {
 } from "../../../models/kernel/index.ts";
 import { ConditionError, type ContractError } from "../../engine/harness/condition-error.ts";
 import { truncate, withoutColors } from "../../engine/narration/text.ts";
+import type { Picker } from "../../engine/simulator/choices.ts";
+import { type Choosing, choosing } from "./choice.ts";
 import { copySelected, deepCopy, isReference, pathTo, referrersIn, shapeOf } from "./objects.ts";
 import { type Arguments, contractError, describeCall, type FunctionName, locate, placeIn, show } from "./places.ts";
+import { NO_DISK, running, type UserProcess } from "./processes.ts";
 import { type Addresses, effectProblem, RETURNS_PROMISE, stepProblem } from "./results.ts";
 import { Snapshot } from "./snapshot.ts";
 import { EXTREMES, silently, traps, type Use, withOtherValues } from "./traps.ts";
 
-/** A user's machine, and the facts about it that outlast a run. */
+/** A user's machines, and the facts about them that outlast a run. */
 export interface Subject<T extends MachineTypes> extends Addresses {
-  readonly machine: Machine<T>;
+  readonly members: ReadonlyMap<ProcessId, UserProcess<T>>;
   readonly requests: Set<unknown>;
   /** Opaque objects that no call has created, such as a function in a config. A state may hold them. */
   readonly constants: WeakSet<object>;
@@ -37,6 +40,9 @@ export class Shared {
   failure: string | null = null;
   opaqueReason: string | null = null;
   changesParts = false;
+  /** The first boot of each process in a group of walks, unless it has made a choice. */
+  boots: Map<ProcessId, { readonly given: Arguments; readonly step: unknown }> | null = null;
+  picker: Picker | null = null;
   /** Called after a function of the disk has thrown, because no hook of a monitor follows those calls. */
   onDiskFailure: (() => void) | null = null;
   /** Called after each call during an audit. */
@@ -68,13 +74,20 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
   /** Whether this process's state is opaque. It then changes in place, and all that enters or leaves it is copied. */
   isLive = false;
   readonly subject: Subject<T>;
+  readonly member: UserProcess<T>;
+  readonly #format: DiskFormat<T>;
   readonly #process: ProcessId;
+  readonly #choosing: Choosing;
+  #hasBooted = false;
 
   constructor(subject: Subject<T>, process: ProcessId, shared: Shared) {
     this.subject = subject;
     this.#process = process;
     this.shared = shared;
-    const { empty, file, syncsAtBoot = false } = subject.machine.disk;
+    this.member = subject.members.get(process)!;
+    this.#format = this.member.machine.disk ?? (NO_DISK as unknown as DiskFormat<T>);
+    const { empty, file, syncsAtBoot = false } = this.#format;
+    this.#choosing = { process, shared, input: shared, position: 0 };
     const disk: DiskFormat<T> = {
       empty,
       syncsAtBoot,
@@ -106,7 +119,14 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
   }
 
   boot(durable: T["durable"], config: T["config"], reading: BootReading): Step<T> {
+    // A restart must give new objects, because messages in flight may hold parts of the old state.
+    const isFirst = !this.#hasBooted;
+    this.#hasBooted = true;
+    const known = isFirst ? this.shared.boots?.get(this.#process) : undefined;
+    if (known !== undefined && isSameBoot(known.given, durable, config, reading)) return known.step as Step<T>;
     const outcome = this.call("boot", durable, config, reading);
+    if (isFirst && !(outcome instanceof Thrown) && this.#choosing.position === 0)
+      this.shared.boots?.set(this.#process, { given: [durable, config, reading], step: outcome });
     return outcome instanceof Thrown ? { state: null, effects: NO_EFFECTS } : (outcome as Step<T>);
   }
 
@@ -119,6 +139,7 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
   /** Calls a function of the machine with all checks. Returns its result, or a {@link Thrown}. */
   call(name: FunctionName, a: unknown, b: unknown, c: unknown): unknown {
     traps.wasRead = false;
+    this.#chooseFor(name, b, c);
     let outcome = this.#isolate(name, a, b, c);
     if (traps.deferred !== null) this.#refuseDeferred(name, [a, b, c]);
     if (traps.wasRead && !this.#isLiveStep(name)) this.#checkSources(name, [a, b, c], outcome);
@@ -132,7 +153,11 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
   }
 
   #useDisk<R>(name: FunctionName, a: unknown, b: unknown, fallback: R): R {
-    if (typeof Reflect.get(this.subject.machine.disk, name.slice("disk.".length)) !== "function")
+    const format = this.#format;
+    if (
+      typeof (name === "disk.write" ? format.write : name === "disk.pieces" ? format.pieces : format.file) !==
+      "function"
+    )
       throw contractError(`${this.#process} writes to its disk, but machine.${name} is not a function`, null);
     const outcome = this.call(name, a, b, undefined);
     if (!(outcome instanceof Thrown)) return outcome as R;
@@ -140,19 +165,32 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
     return fallback;
   }
 
+  /** Makes all repetitions of a call, also on copies of its arguments, take the same choices. */
+  #chooseFor(name: FunctionName, b: unknown, c: unknown): void {
+    this.#choosing.input = (name === "boot" ? c : b) as object;
+  }
+
   #invoke(name: FunctionName, a: unknown, b: unknown, c: unknown): unknown {
-    const { machine } = this.subject;
+    const { machine } = this.member;
+    const outerProcess = running.process;
+    running.process = this.member;
     const wasArmed = traps.isArmed;
+    const outer = choosing.current;
     traps.isArmed = true;
+    // If a machine is built from another guarded machine, the outer guard makes all choices.
+    choosing.current = outer ?? (name === "step" || name === "boot" ? this.#choosing : null);
+    this.#choosing.position = 0;
     try {
       if (name === "step") return machine.step(a, b as Input<T>);
-      if (name === "disk.write") return machine.disk.write(a, b);
+      if (name === "disk.write") return this.#format.write(a, b);
       if (name === "boot") return machine.boot(a, b, c as BootReading);
-      return name === "disk.pieces" ? machine.disk.pieces(a) : machine.disk.file!(a);
+      return name === "disk.pieces" ? this.#format.pieces(a) : this.#format.file!(a);
     } catch (error) {
       return new Thrown(error);
     } finally {
       traps.isArmed = wasArmed;
+      running.process = outerProcess;
+      choosing.current = outer;
     }
   }
 
@@ -242,6 +280,9 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
       typeof part === "function" ? "a function" : `a ${part.constructor?.name || "value"} with private contents`;
     this.shared.opaqueReason ??= `${path} of ${this.#process} is ${what}, which cannot be copied`;
     this.isLive = true;
+    // A live state changes in place, and may hold parts of any first state.
+    this.shared.boots?.clear();
+    this.shared.boots = null;
     return true;
   }
 
@@ -257,7 +298,7 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
     if (problem !== null) this.#refuse(name, [a, b, c], problem, result);
     const { state, effects } = result as Step<T>;
     for (let i = 0; i < effects.length; i++) {
-      const ofEffect = effectProblem(effects[i], this.subject);
+      const ofEffect = effectProblem(effects[i], this.subject, this.member.machine.disk !== undefined);
       if (ofEffect !== null) this.#refuse(name, [a, b, c], ofEffect, result, i);
     }
     if (effects.length === 0) return { state, effects: NO_EFFECTS };
@@ -302,6 +343,7 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
    */
   repeat(name: "step" | "boot", given: Arguments, watch: (argument: unknown) => unknown): Step<T> | null {
     if (this.#isLiveStep(name)) return null;
+    this.#chooseFor(name, given[1], given[2]);
     const [a, b, c] = given.map((argument) => watch(deepCopy(argument)));
     const outcome = silently(() => this.#invoke(name, a, b, c));
     return outcome instanceof Thrown ? null : (outcome as Step<T>);
@@ -309,6 +351,7 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
 
   /** Repeats a call to find the line of an effect, or else some line of the function. */
   locate(name: FunctionName, [a, b, c]: Arguments, effect?: number): string | null {
+    this.#chooseFor(name, b, c);
     const copies: Arguments = [this.#isLiveStep(name) ? a : deepCopy(a), deepCopy(b), deepCopy(c)];
     const place = silently(() => locate((given) => ignoreRejection(this.#invoke(name, ...given)), copies, effect));
     traps.deferred = null;
@@ -329,9 +372,20 @@ export function sourceError(call: string, uses: readonly Use[], found: string): 
   const sources = [...new Set(uses.map(({ source }) => source))];
   const random = uses.find(({ source }) => /random/i.test(source));
   const advice = random
-    ? "For a random delay, give setTimer a range; take other choices from a request or the config"
+    ? "For a random delay, give setTimer a range; for other choices, call choose"
     : "Read the time from input.now or input.wall";
   return contractError(`${call} depends on ${sources.join(" or ")} (${found}). ${advice}`, (random ?? uses[0]!).place);
+}
+
+function isSameBoot(given: Arguments, durable: unknown, config: unknown, reading: BootReading): boolean {
+  const { now, wall, hostBoots } = given[2] as BootReading;
+  return (
+    given[0] === durable &&
+    given[1] === config &&
+    now === reading.now &&
+    wall === reading.wall &&
+    hostBoots === reading.hostBoots
+  );
 }
 
 function copyOfInput(input: Input<MachineTypes>): Input<MachineTypes> {

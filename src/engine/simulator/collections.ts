@@ -40,6 +40,6 @@ export function addCounts(
   to: Record<string, number>,
   from: Readonly<Record<string, number>> = {},
 ): Record<string, number> {
-  for (const [name, count] of Object.entries(from)) to[name] = (to[name] ?? 0) + count;
+  for (const name of Object.keys(from)) to[name] = (to[name] ?? 0) + from[name]!;
   return to;
 }

@@ -3,18 +3,18 @@ import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
 import { EVENT, type Process } from "../simulator/process.ts";
 import { randomInt, randomUniform, type StreamKey } from "../simulator/random.ts";
 import type { Choice, Crash, CrashInStep, Pending, ScriptedAgenda } from "../simulator/script/agenda.ts";
-import { nameOf } from "../simulator/script/player.ts";
+import { nameOf, resetOf } from "../simulator/script/player.ts";
 import type { World } from "../simulator/world.ts";
 import { shapeOf } from "./shapes.ts";
 
 /** A choice in a form that refers to no world, and is much cheaper to make and to repeat than an event of a script. */
 export interface Move {
-  readonly kind: "deliver" | "timer" | "operation" | "restart" | "stop" | "wait" | "lose";
+  readonly kind: "deliver" | "timer" | "operation" | "restart" | "stop" | "wait" | "lose" | "reset";
   /** The index of the process that takes the step, or -1. */
   readonly process: number;
   /** For a message: the index of its sender. */
   readonly sender: number;
-  /** The number of a message on its link, the name of a timer, the index of an operation, or a duration. */
+  /** The number of a message on its link, the name of a timer, the index of an operation or a peer, or a duration. */
   readonly which: number | string;
   /** For a message: the number of moves before it was sent. */
   readonly sentAfter: number;
@@ -22,12 +22,16 @@ export interface Move {
   readonly shape: number;
   readonly newer: number;
   readonly crash: Crash | null;
+  /** The key from which the choices within its step are drawn. */
+  pickKey: StreamKey;
 }
 
 /** The moves and the operations of a walk. Both lists grow while it runs. */
 export interface Trail {
   readonly moves: readonly Move[];
   readonly workload: readonly object[];
+  /** The key from which the choices in the first starts of the processes are drawn. */
+  readonly startKey?: StreamKey | undefined;
 }
 
 /** The moves that a walk repeats, with a change somewhere among them. */
@@ -50,13 +54,25 @@ export function moveOf<T extends MachineTypes>(choice: Choice<T>, agenda: Script
       for (let i = messages.length - 1; i >= 0 && messages[i] !== pending && messages[i]!.sentAfter >= sentAfter; i--)
         if (messages[i]!.event.lane === event.lane && shapeOfMessage(messages[i]!) === shape) newer++;
       const sender = world.process(event.from).index;
-      return { kind: "deliver", process: event.process!.index, sender, which: number, sentAfter, shape, newer, crash };
+      return {
+        kind: "deliver",
+        process: event.process!.index,
+        sender,
+        which: number,
+        sentAfter,
+        shape,
+        newer,
+        crash,
+        pickKey: 0,
+      };
     }
     case "operation":
       return otherMove(choice.kind, choice.process, choice.index, choice.crash);
     case "restart":
     case "stop":
       return otherMove(choice.kind, choice.process, 0, choice.crash);
+    case "reset":
+      return otherMove(choice.kind, choice.process, choice.peer.index, null);
     case "wait":
       return otherMove(choice.kind, null, choice.durationUs, null);
     case "lose":
@@ -70,7 +86,17 @@ function otherMove(
   which: Move["which"],
   crash: Crash | null,
 ): Move {
-  return { kind, process: process?.index ?? -1, sender: -1, which, sentAfter: 0, shape: 0, newer: 0, crash };
+  return {
+    kind,
+    process: process?.index ?? -1,
+    sender: -1,
+    which,
+    sentAfter: 0,
+    shape: 0,
+    newer: 0,
+    crash,
+    pickKey: 0,
+  };
 }
 
 /**
@@ -104,6 +130,8 @@ export function choiceOf<T extends MachineTypes>(
       return process!.status === "down" ? { kind, process: process!, crash } : null;
     case "stop":
       return process!.status === "up" ? { kind, process: process!, crash: crash! } : null;
+    case "reset":
+      return resetOf(process!, world.processes[which as number]!, world);
     case "wait":
       return { kind, durationUs: which as number };
     case "lose":
@@ -148,16 +176,16 @@ const CHANGE_BITS = 4;
  */
 export function drawPrefix(
   key: StreamKey,
-  { moves: all, workload }: Trail,
+  { moves: all, workload, startKey }: Trail,
   count: number,
   processes: readonly number[],
 ): Prefix {
   const moves = randomUniform(key, 1, 4) < SLICED_SHARE ? causalPast(all, count, processes) : all.slice(0, count);
   if (moves.length < 2 || randomUniform(key, 2, 4) >= DELETING_SHARE)
-    return { moves, workload, changedAt: moves.length };
+    return { moves, workload, startKey, changedAt: moves.length };
   const changedAt = randomInt(key, 3, 4, 0, moves.length - 2);
   const size = Math.min(1 << randomInt(key, 4, 4, 0, CHANGE_BITS), moves.length - 1 - changedAt);
-  return { moves: moves.toSpliced(changedAt, size), workload, changedAt };
+  return { moves: moves.toSpliced(changedAt, size), workload, startKey, changedAt };
 }
 
 /**
@@ -171,7 +199,7 @@ function causalPast(moves: readonly Move[], count: number, processes: readonly n
   const past: Move[] = [];
   for (let i = count - 1; i >= 0; i--) {
     const move = moves[i]!;
-    if (move.process >= 0 && i >= (needed[move.process] ?? 0)) continue;
+    if (move.process >= 0 && move.kind !== "reset" && i >= (needed[move.process] ?? 0)) continue;
     past.push(move);
     if (move.sender >= 0) needed[move.sender] = Math.max(needed[move.sender] ?? 0, move.sentAfter);
   }

@@ -1,11 +1,14 @@
 /** Compares the explorer with the naive explorer and with the simulator, on generated machines. */
+
 import { deepStrictEqual, ok } from "node:assert/strict";
 import fc from "fast-check";
 import type { MachineTypes } from "../../../../models/kernel/index.ts";
 import { always, type ConditionArguments, eventually } from "../../../api/properties.ts";
+import { remembering } from "../../../api/temporal.ts";
 import type { Property } from "../../checkers/property.ts";
 import { runScenario } from "../../harness/run.ts";
-import type { Operation } from "../../harness/scenario.ts";
+import type { Operation, Scenario } from "../../harness/scenario.ts";
+import { linesOf, type ScriptedScenario, withLines } from "../../harness/shrink-script.ts";
 import type { AnySuite } from "../../harness/suite.ts";
 import { walksOf, withScript } from "../../searches/walks.ts";
 import { explore } from "../explore.ts";
@@ -54,6 +57,20 @@ export const timedCases = fc
   .tuple(cases, fc.noBias(fc.constantFrom<[number, number]>([10, 10], [25, 25], [5, 30], [40, 60])))
   .map(([one, other]): Case => ({ ...one, durations: [[20, 20], other] }));
 
+const ASSUMPTIONS = [[], [{ of: ["p0"], atMost: 0 }], [{ forever: 1 }], [{ restarts: false }]];
+
+/** Cases with failure assumptions, most of them over TCP. */
+export const assumingCases = fc
+  .tuple(cases, fc.noBias(fc.constantFrom(...ASSUMPTIONS)), fc.noBias(fc.nat(3)))
+  .map(
+    ([one, failures, draw]): Case => ({
+      ...one,
+      failures,
+      faults: [...one.faults, "kill"],
+      connected: draw > 0 && "tcp",
+    }),
+  );
+
 /** Returns a view without the names of its processes. */
 function anonymous(view: string): string {
   const [phases = "", ...calls] = view.split(" ");
@@ -83,6 +100,7 @@ function suiteWith(one: Case, property: Property<MachineTypes>): AnySuite {
     request: () => "request",
     faults: one.faults,
     connected: one.connected,
+    failures: one.failures ?? [],
     properties: [property],
     ...(one.broadcasts && { symmetric: [ids] }),
   });
@@ -185,6 +203,47 @@ export function agreesWithNaive(one: Case, draw: number, count: Count): void {
   count(`liveness ${liveness.end}`);
 }
 
+/** Checks that a bound on deviations invents no view, and loses none if each event of a shortest path may deviate. */
+export function agreesWhenOrderly(given: Case, _draw: number, count: Count): void {
+  const one = { ...given, bounds: { ...given.bounds, messages: "unlimited" as const } };
+  const naive = new NaiveExplorer(one, STATES_MAX);
+  const viewsWith = (deviations: number) => exploredViews({ ...one, bounds: { ...one.bounds, deviations } }).views;
+  const [orderly, views] = [viewsWith(0), viewsWith(3)];
+  deepStrictEqual(
+    [...views].filter((view) => !naive.views.has(view)),
+    [],
+  );
+  const eventsMax = one.bounds.crashes === 0 && one.bounds.duplicates === 0 ? 3 : 1;
+  deepStrictEqual(
+    [...naive.distances].filter(([view, at]) => at > 0 && at <= eventsMax && /\d/.test(view) && !views.has(view)),
+    [],
+  );
+  count(orderly.size < views.size ? "fewer" : "as many");
+}
+
+/** Checks that a property with a memory sees exactly the views that one without does. */
+export function agreesWithMemory(given: Case, _draw: number, count: Count): void {
+  const one = { ...given, readsHistory: false, bounds: { ...given.bounds, crashes: 0 } };
+  const views = new Set<string>();
+  let isIgnored = false;
+  const record = onView(one, (view) => isIgnored || views.add(view).size > 0);
+  const property = remembering<MachineTypes, object>("records", {}, (nodes) => record(nodes, {}, undefined as never));
+  exploreCase(one, property, (isSimulating) => {
+    isIgnored = isSimulating;
+  });
+  deepStrictEqual([...views].sort(), [...new NaiveExplorer(one, STATES_MAX).views].sort());
+  count("equal");
+}
+
+function beforeSecondFailure(scenario: ScriptedScenario): Scenario {
+  let failures = 0;
+  const lines = linesOf(scenario).filter(({ event }) => {
+    if ("interruptedBy" in event || ["crash", "kill", "reset"].includes(event.kind)) failures++;
+    return failures < 2;
+  });
+  return withLines({ ...scenario, schedule: { ...scenario.schedule, endsRun: true } }, lines, []);
+}
+
 /** Checks that `verify` finds or doubts each view that a walk reaches within the bounds, and counts its verdicts. */
 export function agreesWithWalks(given: Case, draw: number, count: Count): void {
   const bounds = { requests: 1, timers: 3, crashes: 1, duplicates: "unlimited", messages: "unlimited" } as const;
@@ -218,8 +277,14 @@ export function agreesWithWalks(given: Case, draw: number, count: Count): void {
   };
   const suite = suiteWith(one, withinBounds);
   const base = baseOf(suite);
-  for (const walk of walksOf(suite, { ...base, seed: draw, phases: { ...base.phases, settleMs: 0 } }, 600, 8))
+  const shortened: Scenario[] = [];
+  for (const walk of walksOf(suite, { ...base, seed: draw, phases: { ...base.phases, settleMs: 0 } }, 600, 8)) {
     ok(walk.result.verdict.kind === "holds");
+    if (one.connected === "tcp") shortened.push(beforeSecondFailure(walk.scenario() as ScriptedScenario));
+  }
+  // A monitor cannot count broken connections, so such walks are repeated up to the bound.
+  if (one.connected === "tcp") walked.clear();
+  for (const scenario of shortened) runScenario(suite, scenario);
   deepStrictEqual(
     [...walked].filter((view) => !views.has(view)),
     [],

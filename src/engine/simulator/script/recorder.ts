@@ -2,13 +2,13 @@ import type { MachineTypes } from "../../../../models/kernel/index.ts";
 import { EVENT } from "../process.ts";
 import type { World } from "../world.ts";
 import type { Choice, Crash, CrashInStep, Director, Pending, ScriptedAgenda } from "./agenda.ts";
-import { dataOf, equalMessages, nameOf } from "./player.ts";
+import { dataOf, equalMessages, nameOf, picksOf } from "./player.ts";
 import type { ScriptEvent } from "./schema.ts";
 
 /** Passes on the choices of another director, and writes them down as the events of a script. */
 export class ScriptRecorder<T extends MachineTypes> implements Director<T> {
   readonly #director: Director<T>;
-  readonly #recorded: { readonly event: ScriptEvent; readonly crash: CrashInStep | null }[] = [];
+  readonly #recorded: { event: ScriptEvent; readonly crash: CrashInStep | null }[] = [];
 
   constructor(director: Director<T>) {
     this.#director = director;
@@ -21,6 +21,14 @@ export class ScriptRecorder<T extends MachineTypes> implements Director<T> {
         ? event
         : { ...event, interruptedBy: { ...crashFields(crash), afterEffects: crash.effectsDone(0) } },
     );
+  }
+
+  pick(count: number, drawn: number): number {
+    const index = this.#director.pick?.(count, drawn) ?? drawn;
+    if (this.#recorded.length === 0) this.#recorded.push({ event: { kind: "start" }, crash: null });
+    const last = this.#recorded.at(-1)!;
+    last.event = { ...last.event, chooses: [...picksOf(last.event), index] } as ScriptEvent;
+    return index;
   }
 
   next(agenda: ScriptedAgenda<T>, world: World<T>): Choice<T> | null {
@@ -53,6 +61,8 @@ function eventsOf<T extends MachineTypes>(choice: Choice<T>, agenda: ScriptedAge
         const left = agenda.messages.filter((other) => !lost.has(other));
         return { kind: "lose", ...messageFields(one, left) };
       });
+    case "reset":
+      return [{ kind: "reset", process: choice.process.id, peer: choice.peer.id }];
     case "wait":
       return [{ kind: "wait", ms: choice.durationUs / 1000 }];
   }
