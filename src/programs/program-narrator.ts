@@ -6,7 +6,7 @@ import { HIDDEN } from "../engine/narration/redactor.ts";
 import { StateNarrator } from "../engine/narration/state-changes.ts";
 import { truncate, truncateMiddle, withoutColors } from "../engine/narration/text.ts";
 import type { ProcessView } from "../engine/simulator/system.ts";
-import type { TraceEntry } from "../engine/simulator/trace.ts";
+import { noticeKindOf, type TraceEntry } from "../engine/simulator/trace.ts";
 import { FileNarrator } from "./disk/file-narrator.ts";
 import { describeItem, type LogEntry, type OutputItem, readOutput } from "./sandbox/go/output/index.ts";
 import { shortNameOf } from "./sandbox/go/output/stack.ts";
@@ -56,6 +56,7 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
    * such a pair are shown only at the highest level of detail.
    */
   readonly #binaryLinks = new Set<string>();
+  readonly #accepted = new Set<string | undefined>();
   readonly #states = new StateNarrator();
   readonly #code = new Map<ProcessId, CodeLog | undefined>();
   readonly #files = new Map<ProcessId, FileNarrator>();
@@ -72,14 +73,17 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
     if (what.kind === "effect") {
       const { effect } = what;
       if (effect.kind === "persist") return this.#files.get(who)?.tell(effect.record as DiskRecord) ?? [];
+      if (effect.kind === "note" && effect.name === "exit" && process.state.exitCode)
+        return [{ who, what: `ends with exit code ${process.state.exitCode}`, weight: WEIGHT.change, about: [] }];
       if (effect.kind !== "reply" || effect.id.startsWith("look")) return [];
       const { response } = effect;
       const answer = "error" in response ? `fails: ${response.error}` : `${response.status} ${short(response.body)}`;
       return [{ who, what: `answers ${effect.id}: ${answer}`, weight: WEIGHT.turn, about: [effect.id] }];
     }
-    if (what.kind !== "step") return [];
+    if (what.kind !== "step" && noticeKindOf(what) !== "stepResult") return [];
+    const input = what.kind === "step" ? this.#input(what.input, who) : [];
     const changes = this.#states.tell(who, this.shownState(process.state));
-    return [...this.#input(what.input, who), ...this.#codeRunBy(who), ...printedBy(process), ...changes];
+    return [...input, ...this.#codeRunBy(who), ...printedBy(process), ...changes];
   }
 
   shownState({ exports, seen }: ProgramTypes["state"]): unknown {
@@ -100,7 +104,7 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
       ...files,
       ...this.#codeRunBy(id),
       ...printedBy(process),
-      ...this.#states.tell(id, this.shownState(state), true),
+      ...(process.isStarting ? [] : this.#states.tell(id, this.shownState(state), true)),
     ];
   }
 
@@ -142,6 +146,7 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
     const told = (words: string, weight: Weight): readonly NarratedLine[] => [
       { who: from, whom: who, what: words, weight, about: [], alike: `${from} ${who} ${words.replace(/\d+/g, "0")}` },
     ];
+    if (message.kind === "accept") this.#accepted.add(message.connection);
     switch (message.kind) {
       case "data":
       case "datagram": {
@@ -152,7 +157,10 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
         return headers === "" ? lines : lines.map((line) => ({ ...line, what: `${words} (${headers})`, same: words }));
       }
       case "refused":
-        return told("refuses the connection", WEIGHT.change);
+        return told(
+          this.#accepted.has(message.connection) ? "no longer knows the connection" : "refuses the connection",
+          WEIGHT.change,
+        );
       case "reset":
         return told("resets the connection", WEIGHT.change);
       case "gone":
@@ -205,6 +213,10 @@ function describeBytes(bytes: string): string {
 
 /** Summarizes an HTTP message as its request line or status, followed by its body. */
 function firstLine(text: string): string {
+  // The later chunks of a streamed body come without a head.
+  const size = CHUNK_SIZE.exec(text)?.[0];
+  if (size !== undefined && text.startsWith("\r\n", size.length + Number.parseInt(size, 16)))
+    return withoutChunkSizes(text) || "ends the body";
   const [head = "", ...body] = text.split("\r\n\r\n");
   const first = (head.split("\r\n")[0] ?? "").replace(/ ?HTTP\/1\.[01] ?/, "");
   const isChunked = /\r\ntransfer-encoding: *chunked/i.test(head);

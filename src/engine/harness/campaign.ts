@@ -1,5 +1,5 @@
 import type { Search, WorldSearch } from "../explorer/types.ts";
-import { sumBy } from "../simulator/collections.ts";
+import { addCounts, sumBy } from "../simulator/collections.ts";
 import { mergeScenarioPart } from "./bugs.ts";
 import { causeKeyOf, normalizeMessage, placeOf } from "./cause.ts";
 import { addTallies, type ClientTally } from "./client-tally.ts";
@@ -93,6 +93,8 @@ export interface RunTotals {
   clients?: ClientTally | undefined;
   /** For each remark (a sentence shown beside the verdict), the number of runs that produced it. */
   remarks?: Record<string, number> | undefined;
+  /** The usual parts of a test that runs have left out, each with the number of those runs. */
+  missedParts?: Record<string, number> | undefined;
   /** Signs that a property may check nothing, each with the number of runs that refute it. */
   doubts?: Record<string, number> | undefined;
   /**
@@ -421,16 +423,15 @@ export function addTotals(
 }
 
 /**
- * Adds the optional tables of `from` to `to`: searches, client responses, remarks, doubts, fault points and workloads.
- * Totals omit the tables that they do not have.
+ * Adds the optional tables of `from` to `to`. Totals omit the tables that they do not have.
  */
 export function addNotes(
   to: RunTotals,
-  from: Pick<RunTotals, "clients" | "remarks" | "doubts" | "faultPoints" | "workloads" | "bySearch">,
+  from: Pick<RunTotals, "clients" | "remarks" | "missedParts" | "doubts" | "faultPoints" | "workloads" | "bySearch">,
 ): void {
   if (from.bySearch !== undefined) to.bySearch = addSearchRows(to.bySearch ?? [], from.bySearch);
   if (from.clients !== undefined) to.clients = addTallies(to.clients, from.clients);
-  for (const table of ["remarks", "doubts", "faultPoints", "workloads"] as const) {
+  for (const table of ["remarks", "missedParts", "doubts", "faultPoints", "workloads"] as const) {
     const counts = from[table];
     if (counts === undefined) continue;
     to[table] ??= {};
@@ -445,10 +446,6 @@ function keepFirstRuns(firstRuns: Record<string, number[]>, row: string, runs: r
     const run = runs[column]!;
     if (run >= 0 && (first[column]! < 0 || run < first[column]!)) first[column] = run;
   }
-}
-
-export function addCounts(to: Record<string, number>, from: Readonly<Record<string, number>>): void {
-  for (const name of Object.keys(from)) to[name] = (to[name] ?? 0) + from[name]!;
 }
 
 function addRows(to: Record<string, number[]>, from: Readonly<Record<string, readonly number[]>>): void {

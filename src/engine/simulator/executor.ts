@@ -13,10 +13,12 @@ import { BackgroundSyncs } from "./background-syncs.ts";
 import { RuleCoverage } from "./coverage.ts";
 import { ObserverDispatch } from "./dispatch.ts";
 import { FaultPoints } from "./fault-points.ts";
+import type { FaultTally } from "./fault-tally.ts";
 import { RollingHash } from "./hash.ts";
 import { Lanes } from "./lanes.ts";
 import { describeSendOutcome, Network, type SendOutcome } from "./network.ts";
 import { ANY_INCARNATION, EVENT, MARK, type Process, STALL, type Timer, WorldEvent } from "./process.ts";
+import { effectsBeforeResult, type StepResult } from "./step-results.ts";
 import { messageDetail, type System } from "./system.ts";
 import { Timers } from "./timers.ts";
 import { EVENT_WORDS, noticeEvent, type TraceEvent, type TraceSink } from "./trace.ts";
@@ -55,6 +57,7 @@ export class Executor<T extends MachineTypes> {
   readonly #processes: ReadonlyMap<ProcessId, Process<T>>;
   readonly #agenda: Agenda<WorldEvent<T>>;
   readonly #timers: Timers<T>;
+  readonly #tally: FaultTally;
   readonly #trace: TraceSink | null;
 
   constructor(
@@ -62,7 +65,9 @@ export class Executor<T extends MachineTypes> {
     processes: ReadonlyMap<ProcessId, Process<T>>,
     agenda: Agenda<WorldEvent<T>>,
     options: WorldOptions<T>,
+    tally: FaultTally,
   ) {
+    this.#tally = tally;
     this.#system = system;
     this.#processes = processes;
     this.#agenda = agenda;
@@ -126,23 +131,56 @@ export class Executor<T extends MachineTypes> {
     const step = process.machine.step(before, input);
     process.effects = step.effects;
     process.state = step.state;
-    if (this.points.any && this.#system.storage !== undefined && this.points.endsAtWrite(process.id, step.effects))
-      process.state = this.#system.storage.interruptedState(before, step.state);
+    const effects =
+      this.#system.storage === undefined ? step.effects : this.withhold(process, step.effects, before, input);
     this.events++;
     this.mark(event.kind, process.index, this.#system.digestState(step.state));
     if (this.#trace !== null) this.#traceStep(process, event, input, before);
-    this.dispatch.step(process, before, input, received);
+    if (effects === step.effects) this.dispatch.step(process, before, input, received);
     if (process.stalls !== 0) {
-      this.#carryOutPastDisk(process, step.effects, 0);
+      this.#carryOutPastDisk(process, effects, 0);
       return;
     }
     if (process.stepCostUs > 0) {
-      process.pending = step.effects;
+      process.pending = effects;
       process.pendingAt = 0;
       this.stall(process, STALL.cpu, process.stepCostUs);
       return;
     }
-    if (step.effects.length > 0 || this.cut !== null) this.carryOut(process, step.effects);
+    if (effects.length > 0 || this.cut !== null) this.carryOut(process, effects);
+  }
+
+  /**
+   * Replaces the new state of a program with `before` if a fault may interrupt its file calls, and then returns the
+   * effects with a {@link StepResult} among them. Otherwise returns the given list.
+   */
+  withhold(
+    process: Process<T>,
+    effects: readonly Effect<T>[],
+    before: T["state"],
+    input: Input<T> | null,
+  ): readonly Effect<T>[] {
+    const { storage } = this.#system;
+    const count = storage === undefined ? 0 : effectsBeforeResult(process, effects, storage, this.points);
+    if (count === 0) return effects;
+    const result: StepResult<T> = { kind: "stepResult", state: process.state, input };
+    process.state = storage!.interimState(before);
+    return effects.toSpliced(count, 0, result as unknown as Effect<T>);
+  }
+
+  #showResult(process: Process<T>, { state, input }: StepResult<T>): void {
+    const before = process.state;
+    process.state = state;
+    process.isStarting = false;
+    this.tell(process, () => "  its file calls have returned", noticeEvent({ kind: "stepResult" }));
+    if (input === null) for (const observer of this.dispatch.boots) observer.onBoot!(process);
+    else
+      this.dispatch.step(
+        process,
+        before,
+        input,
+        input.kind === "receive" ? this.#system.messageKind(input.message) : null,
+      );
   }
 
   /**
@@ -264,8 +302,8 @@ export class Executor<T extends MachineTypes> {
   }
 
   /** Carries out one effect. False if the process cannot continue with the next one yet. */
-  #effect(process: Process<T>, effect: Effect<T>): boolean {
-    if (this.#trace !== null) this.#traceEffect(process, effect);
+  #effect(process: Process<T>, effect: Effect<T> | StepResult<T>): boolean {
+    if (this.#trace !== null && effect.kind !== "stepResult") this.#traceEffect(process, effect);
     switch (effect.kind) {
       case "send":
         this.#send(process, effect);
@@ -285,12 +323,16 @@ export class Executor<T extends MachineTypes> {
         this.coverage.hit(effect.name);
         this.dispatch.note(process, effect.name);
         return true;
+      case "stepResult":
+        this.#showResult(process, effect);
+        return true;
     }
   }
 
   #send(process: Process<T>, effect: Send<T["message"]>): void {
     const to = this.#processes.get(effect.to);
     if (to === undefined) return;
+    if (to === process) this.#countFaults(process, effect);
     this.dispatch.send(process, effect.to, effect.message, this.#system.messageKind(effect.message));
     if (to === process && this.syncs.begun.delete(process)) {
       this.#sendAfterSync(process, effect.message);
@@ -306,6 +348,7 @@ export class Executor<T extends MachineTypes> {
 
   #persist(process: Process<T>, effect: Persist<T["record"]>): boolean {
     const { disk } = process;
+    this.#countFaults(process, effect);
     if (disk.full > 0) {
       this.tell(process, () => "  the disk is full");
       disk.close();
@@ -336,6 +379,16 @@ export class Executor<T extends MachineTypes> {
   #endSync(process: Process<T>): void {
     process.disk.sync();
     for (const observer of this.dispatch.syncs) observer.onSync!(process);
+  }
+
+  /** Counts the faults that affect a write, or that an effect shows to have affected a call of a program. */
+  #countFaults({ id, disk }: Process<T>, effect: Effect<T>): void {
+    const tally = this.#tally;
+    if (tally.waiting.size === 0) return;
+    tally.affect(this.#system.faultShownBy?.(effect), id);
+    if (effect.kind !== "persist") return;
+    if (disk.full > 0) tally.affect("fullDisk", id);
+    else if (effect.sync) for (const kind of ["slowDisk", "hungDisk"] as const) tally.affect(kind, id);
   }
 
   // ---- Stalls

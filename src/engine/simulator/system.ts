@@ -93,6 +93,8 @@ export interface System<T extends MachineTypes> {
     nth: number,
     id: number,
   ): Readonly<Record<"begin" | "end", T["message"]>> | null;
+  /** Returns the kind of fault that has affected a call, if a write or a message of a process to itself shows that. */
+  faultShownBy?(effect: Effect<T>): "fullDisk" | "diskError" | "pause" | undefined;
   /**
    * Whether a process can still receive and send this message while its fsync hangs. All other inputs and effects wait,
    * in order. By default, everything waits.
@@ -249,6 +251,8 @@ export interface ProcessView<T extends MachineTypes> {
    * properties do not wait for such a process.
    */
   readonly apart?: boolean;
+  /** Whether a program is still making the file calls of its first step. Its `state` may be ahead of its disk until `onBoot`. */
+  readonly isStarting?: boolean;
   /** The number of times that the process has crashed or exited so far. */
   readonly incarnation: number;
   /** The total duration of the process's completed pauses. */

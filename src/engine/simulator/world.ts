@@ -5,6 +5,7 @@ import { ObserverDispatch } from "./dispatch.ts";
 import { type EffectCutter, Executor } from "./executor.ts";
 import { failuresOf } from "./failures.ts";
 import type { FaultPoints } from "./fault-points.ts";
+import { FaultTally } from "./fault-tally.ts";
 import type { RollingHash } from "./hash.ts";
 import type { Link, Network } from "./network.ts";
 import { EVENT, EventCopies, MARK, type Process, processesOf, STALL, WorldEvent } from "./process.ts";
@@ -24,8 +25,9 @@ export class World<T extends MachineTypes> {
   readonly points: FaultPoints;
   readonly hash: RollingHash;
   readonly network: Network<T>;
+  readonly faultTally = new FaultTally();
   /** The number of faults injected into this world, by kind, whether by the simulator or by a suite. */
-  readonly faultCounts = new Map<string, number>();
+  readonly faultCounts: Map<string, number> = this.faultTally.counts;
   /** @deprecated Use `faultCounts`. */
   readonly struck = this.faultCounts;
   /** {@link run} stops after this number of events. */
@@ -46,7 +48,7 @@ export class World<T extends MachineTypes> {
     this.processes = processesOf(system, options);
     this.#byId = new Map(this.processes.map((process) => [process.id, process]));
     this.#agenda = options.agenda ?? new TimedAgenda();
-    this.#executor = new Executor(system, this.#byId, this.#agenda, options);
+    this.#executor = new Executor(system, this.#byId, this.#agenda, options, this.faultTally);
     this.coverage = this.#executor.coverage;
     this.points = this.#executor.points;
     this.hash = this.#executor.hash;
@@ -232,14 +234,16 @@ export class World<T extends MachineTypes> {
     const step = process.machine.boot(process.disk.recovered, process.config, reading);
     process.effects = step.effects;
     process.state = step.state;
+    const effects = this.#executor.withhold(process, step.effects, step.state, null);
+    process.isStarting = effects !== step.effects;
     this.#executor.mark(MARK.start, process.index, this.system.digestState(step.state));
     this.#executor.tell(process, () => "boot", noticeEvent({ kind: "boot", reading }));
-    for (const observer of this.#executor.dispatch.boots) {
+    for (const observer of process.isStarting ? [] : this.#executor.dispatch.boots) {
       observer.onBoot!(process);
       // A boot that has thrown ends the run, and leaves no state that other observers could read.
       if (this.stopped && this.processes.some(({ status, state }) => status === "up" && state === null)) break;
     }
-    this.#executor.carryOut(process, step.effects);
+    this.#executor.carryOut(process, effects);
   }
 
   /** Lets `cut` shorten the effects of the next step or start of any process. Null withdraws that. */
@@ -385,11 +389,14 @@ export class World<T extends MachineTypes> {
    * calls it for those of the simulator.
    */
   countFault(kind: string): void {
-    this.faultCounts.set(kind, (this.faultCounts.get(kind) ?? 0) + 1);
+    this.faultTally.count(kind);
   }
 
-  faultBegins(kind: string): void {
-    this.countFault(kind);
+  /** @param isCounted false for a fault that counts only once it has affected a call */
+  faultBegins(kind: string, isCounted = true): void {
+    const { begun } = this.faultTally;
+    begun.set(kind, (begun.get(kind) ?? 0) + 1);
+    if (isCounted) this.countFault(kind);
     this.coverage.change(kind, 1);
     for (const observer of this.#executor.dispatch.faults) observer.onFault!(kind);
   }

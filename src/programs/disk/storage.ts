@@ -1,5 +1,5 @@
 import type { ProcessId } from "../../../models/kernel/index.ts";
-import type { Storage } from "../../engine/simulator/storage.ts";
+import type { DiskErrorFault, Storage } from "../../engine/simulator/storage.ts";
 import type { ProcessView } from "../../engine/simulator/system.ts";
 import { diskStateOf } from "../sandbox/node/disk-state.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
@@ -44,8 +44,10 @@ export function programStorage(fileSystem: FileSystem, builtIn: readonly Process
       faults.add(active);
       return () => void faults.delete(active);
     },
-    // An exit stays visible, because the faults may end before the process reaches the point.
-    interruptedState: (before, after) => (after.exitCode === null ? { ...before, printed: [] } : after),
+    isCompletedCall: (effect) => effect.kind === "persist" && "serial" in effect.record && !("isBackground" in effect),
+    isOutput: (effect, id) =>
+      effect.kind === "reply" || (effect.kind === "send" && effect.to !== id && effect.message.text !== undefined),
+    interimState: (state) => ({ ...state, exitCode: null, printed: [] }),
   };
 }
 
@@ -61,4 +63,11 @@ export function diskExemption(processes: readonly ProcessView<ProgramTypes>[]): 
     (process) => diskStateOf(process.config).hasRefusedDamage || (process.state !== null && hasStoppedForDisk(process)),
   );
   return stopped === undefined ? null : `${stopped.id} has stopped with an error after its disk failed`;
+}
+
+/** Returns the kind of fault that has affected the call behind a record, if any. */
+export function diskFaultOf(given: ProgramTypes["record"]): DiskErrorFault["kind"] | undefined {
+  const record = given as DiskRecord;
+  if (record.op === "error") return record.code === "ENOSPC" ? "fullDisk" : "diskError";
+  return record.op === "write" && record.isShort ? "fullDisk" : undefined;
 }
