@@ -181,6 +181,67 @@ describe.each(SEARCHES)("%s", (search) => {
   });
 });
 
+describe("a campaign with only one search", () => {
+  const only = async (project: Repository, suite: string, ...options: readonly string[]) => {
+    const file = `reports/only/${[suite, ...options].join("").replace("/", "-")}.json`;
+    const args = ["run", suite, ...COMMON, "--seed", "1", "--runs", "10", "--reports", "reports/only", "--json", file];
+    const made = await inProcess([...args, ...options], project.top);
+    const read = () => (JSON.parse(readFileSync(project.at(file), "utf8")) as CampaignResult).suites[0]!;
+    return { ...made, file, read };
+  };
+
+  test.each(OF_RUN)("makes the same attempts of %s as a whole campaign, and no others", async (search) => {
+    const { searches, violations } = factsOf((await only(broken, search, "--search", search)).read());
+    const whole = factsOf((await campaign(search, broken)).suite);
+    expect(violations).toEqual(whole.violations);
+    expect(searches.filter(({ attempts }) => attempts > 0)).toEqual(
+      whole.searches.filter(({ name }) => name === search),
+    );
+  });
+
+  test("says what it has left out, also after its shards are merged", async () => {
+    const of = (name: string, ...more: readonly string[]) =>
+      only(broken, "component-runs", "--component", name, ...more);
+    const [whole, one, two] = [
+      await of("idle"),
+      await of("idle", "--shard", "1/2"),
+      await of("idle", "--shard", "2/2"),
+    ];
+    const merged: CampaignResult = JSON.parse(
+      (await inProcess(["report", one.file, two.file, "--format", "json"], broken.top)).stdout,
+    );
+    expect([whole.status, factsOf(merged.suites[0]!)]).toEqual([0, factsOf(whole.read())]);
+    expect(merged.extent).toContain("without generated runs or the corpus or components other than idle");
+    const other = await of("busy", "--shard", "2/2", "--no-shrink");
+    expect((await inProcess(["report", one.file, other.file], broken.top)).stderr).toContain(
+      "expected --component idle",
+    );
+  });
+
+  test.each([
+    ["idle", 0],
+    ["busy", 1],
+  ])("replays a run of the component %s", async (name, status) => {
+    const run = ["--suite", "component-runs", "--seed", "1", "--run", "0", "--component", name];
+    expect(await inProcess(["replay", ...COMMON, ...run], broken.top)).toMatchObject({ status });
+  });
+
+  test("is undecided if that search makes no attempt", async () => {
+    const { status, stdout } = await only(sound, "small-worlds", "--search", "small-worlds", "--runs", "2");
+    expect([status, stdout]).toEqual([3, expect.stringContaining("no small world belongs to the first 2 run numbers")]);
+  });
+
+  test.each([
+    ["--search walks", "expected one of component-runs, timed-runs"],
+    ["--component constructor", "expected one of idle, busy"],
+    ["--component idle --search timed-runs", "belongs to the search component-runs"],
+    ["--component idle --schedule pct", "has no effect on component runs"],
+  ])("refuses %s", async (options, reason) => {
+    const { status, stderr } = await only(sound, "component-runs", ...options.split(" "));
+    expect([status, stderr]).toEqual([2, expect.stringContaining(reason)]);
+  });
+});
+
 test.skipIf(!HAS_REDIS)("every search gives the same result on a queue", async () => {
   const redis = await TestRedis.start();
   let worker: ChildProcess | undefined;

@@ -149,6 +149,18 @@ function addRun(root: Command): Command {
     )
     .option("--scenario <path...>", "run only these scenario or failure files, or directories of them")
     .addOption(
+      new Option(
+        "--search <name>",
+        "make only this search, such as timed-runs, component-runs, walks or small-worlds, and skip the corpus",
+      ).conflicts(["scenario", "searchCorpus"]),
+    )
+    .addOption(
+      new Option(
+        "--component <name>",
+        "make only component runs, all of this component, and skip the corpus",
+      ).conflicts(["scenario", "searchCorpus"]),
+    )
+    .addOption(
       scheduleOption(
         "how every generated run chooses its next event: by time, by random priorities (probabilistic concurrency testing), or at random",
       ),
@@ -260,6 +272,7 @@ function addReplay(root: Command): Command {
     .addOption(
       new Option("--bug <id>", "with --run: the seeded bug whose search made the run").conflicts([
         "schedule",
+        "component",
         "manifests",
         "real",
         "edits",
@@ -268,6 +281,7 @@ function addReplay(root: Command): Command {
     .option("--no-hints", "with --bug: the search ignored the hints in the bug's file")
     .option("--profile <name>", "with --run: the campaign's profile", "quick")
     .addOption(scheduleOption("with --run: the campaign's schedule"))
+    .option("--component <name>", "with --run: the campaign's component")
     .option("--manifests <path>", "with --run: the campaign's manifests")
     .option("--inline <scenario>", "a whole scenario in one word, as reports print it")
     .option("--edits <edits>", "turn the run or the file into its shrunk form, as reports print it")

@@ -1,6 +1,8 @@
 /** The options that decide the generated scenarios of a campaign. `run` and `replay` read them in the same way. */
 import type { CampaignPlan } from "../engine/harness/campaign.ts";
 import type { AnySuite, Profile } from "../engine/harness/suite.ts";
+import { componentRuns } from "../engine/searches/component-runs.ts";
+import { searchesOf } from "../engine/searches/strategies.ts";
 import { loadManifests } from "./loader/manifests.ts";
 import { UsageError } from "./loader/usage-error.ts";
 import { warn } from "./loader/writing.ts";
@@ -16,18 +18,43 @@ export interface PlanOptions {
   readonly profile: string;
   readonly schedule?: keyof typeof SCHEDULES;
   readonly manifests?: string;
+  readonly component?: string;
 }
 
 /** Returns the settings of a plan that, together with a seed and a run number, determine a scenario. */
 export function scenarioSettings(
   suite: AnySuite,
-  { profile, schedule, manifests }: PlanOptions,
-): Pick<CampaignPlan, "profile" | "focus" | "given"> {
+  { profile, schedule, manifests, component }: PlanOptions,
+): Pick<CampaignPlan, "profile" | "focus" | "given" | "component"> {
+  const known = Object.keys(suite.componentRuns?.components ?? {});
+  if (component !== undefined && !known.includes(component))
+    throw new UsageError(
+      `--component ${component}: suite ${suite.name} has ${known.length === 0 ? "no components" : `no such component; expected one of ${known.join(", ")}`}`,
+    );
   return {
     profile: profileOf(suite, profile),
     ...(schedule !== undefined && { focus: { schedule: SCHEDULES[schedule] } }),
     ...(manifests !== undefined && { given: loadManifests(suite, manifests, warn) }),
+    ...(component !== undefined && { component }),
   };
+}
+
+/** Limits a plan to the search that `--search` names or `--component` implies. Throws UsageError if it cannot be made. */
+export function limitedToSearch(suite: AnySuite, plan: CampaignPlan, search: string | undefined): CampaignPlan {
+  const name = plan.component === undefined ? search : componentRuns.name;
+  if (name === undefined) return plan;
+  const option = search === undefined ? "--component" : `--search ${search}`;
+  if (name !== (search ?? name)) throw new UsageError(`${option}: --component belongs to the search ${name}`);
+  const rows = searchesOf(suite, plan).map(({ row }) => row);
+  const row = rows.find((one) => one.name === name);
+  if (row === undefined)
+    throw new UsageError(
+      `${option}: suite ${suite.name} has no such search; expected one of ${rows.map((one) => one.name).join(", ")}`,
+    );
+  if (row.omitted !== undefined) throw new UsageError(`${option}: there are no ${row.noun}s, because ${row.omitted}`);
+  if (!row.isMain && plan.focus !== undefined)
+    throw new UsageError(`${option}: --schedule has no effect on ${row.noun}s; leave it out`);
+  return { ...plan, searches: [name] };
 }
 
 /** The profile of that name. Throws UsageError when the suite does not have it. */

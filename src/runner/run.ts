@@ -25,7 +25,7 @@ import { type LoadedScenario, modulesNamedIn, realOptionsFor } from "./loader/sc
 import { readSearchCorpus } from "./loader/search-corpus.ts";
 import { assertSuitesExist, pickSuites, suitesIn } from "./loader/suites.ts";
 import { UsageError } from "./loader/usage-error.ts";
-import { type PlanOptions, scenarioSettings } from "./plan.ts";
+import { limitedToSearch, type PlanOptions, scenarioSettings } from "./plan.ts";
 import type { Coordinator } from "./queue/coordinator.ts";
 import { WorkerPool } from "./workers/pool.ts";
 
@@ -40,6 +40,7 @@ export interface RunOptions extends PlanOptions, RealOptions, ReportingOptions {
   readonly time?: number;
   readonly bail?: boolean;
   readonly base?: string;
+  readonly search?: string;
   readonly searchCorpus?: string;
   readonly scenario?: readonly string[];
   readonly findings?: readonly string[];
@@ -90,7 +91,8 @@ export async function planCampaign(given: readonly string[], seed: number, optio
     const settings = scenarioSettings(suite, options);
     // With --time and without --runs, the time alone limits the runs.
     const runs = options.runs ?? (options.time === undefined ? settings.profile.runs : RUNS_UNBOUNDED);
-    return { suite: suite.name, seed, runs, shard: options.shard ?? { index: 0, of: 1 }, ...settings };
+    const plan = { suite: suite.name, seed, runs, shard: options.shard ?? { index: 0, of: 1 }, ...settings };
+    return limitedToSearch(suite, plan, options.search);
   };
   const moduleOf = new Map<string, SuiteModule>();
   for (const file of named)
@@ -151,8 +153,9 @@ function withCorpus(
     );
   if (shard.index > 0) return { suite, plan, corpus: [], unreadable: [] };
   const stored = options.searchCorpus === undefined ? [] : readSearchCorpus(options.searchCorpus, suite);
-  const scope = { leftOut: ["the corpus"] };
-  if (!options.corpus) return { suite, plan, corpus: stored, unreadable: [], scope };
+  const others = plan.component === undefined ? [] : [`components other than ${plan.component}`];
+  const scope = { leftOut: ["the corpus", ...others] };
+  if (!options.corpus || plan.searches !== undefined) return { suite, plan, corpus: stored, unreadable: [], scope };
   const named = findScenarios(suites, suite, module, profile.regressionsOnly || options.manifests !== undefined);
   if (options.manifests !== undefined)
     return {

@@ -95,9 +95,10 @@ function describePlans(plans: readonly SuitePlan[], how: string): string {
   const shownSeed = plans.some(({ plan }) => plan.runs > 0) ? `, seed ${seed} (${how})` : "";
   if (plans.length > 2) return `${pluralize(plans.length, "suite")}, profile ${profile.name}${shownSeed}`;
   const suites = plans.map(({ suite, plan, corpus }) => {
-    const number =
-      plan.runs === RUNS_UNBOUNDED ? "as many runs as fit into the time" : pluralize(plan.runs, "generated run");
-    const runs = plan.runs === 0 ? [] : [number, `profile ${plan.profile.name}`];
+    const noun = plan.searches === undefined ? "generated run" : "run number";
+    const only = (plan.searches ?? []).map((search) => `only ${printable(plan.component ?? search)}`);
+    const number = plan.runs === RUNS_UNBOUNDED ? "as many runs as fit into the time" : pluralize(plan.runs, noun);
+    const runs = plan.runs === 0 ? [] : [number, ...only, `profile ${plan.profile.name}`];
     const part = plan.shard.of > 1 ? [`part ${plan.shard.index + 1} of ${plan.shard.of}`] : [];
     const files = corpus.length === 0 ? [] : [pluralize(corpus.length, "corpus file")];
     return `${suite.name} (${[...files, ...runs, ...part].join(", ")})`;

@@ -12,6 +12,7 @@ import { beyondScripts } from "../simulator/script/schema.ts";
 import { runCount } from "./campaign.ts";
 import { preexistingSuffix } from "./preexisting.ts";
 import type { CampaignResult, SuiteResult } from "./result.ts";
+import { lacksMainSearch } from "./search-rows.ts";
 import { isVerification } from "./verification.ts";
 
 type Campaign = Pick<CampaignResult, "shard"> & Partial<Pick<CampaignResult, "stoppedBy" | "missingParts">>;
@@ -27,6 +28,10 @@ export function shortfallsOf(suite: SuiteResult, campaign: Campaign): readonly s
         ? `the option faults lists ${names}, which could not be injected into this system. Remove ${them}, or add the hosts or connections that such a fault needs`
         : `the option faults lists ${names}, which only run can inject. Verify a simulation without ${them}`,
     );
+  if (campaign.shard.of === 1 && lacksMainSearch(suite.searches))
+    for (const { noun, attempts, omitted } of suite.searches!)
+      if (omitted === undefined && attempts === 0)
+        shortfalls.push(`no ${noun} belongs to the first ${pluralize(suite.runs, "run number")}. Give more --runs`);
   if (isLargeEnough(suite, campaign) && suite.runs > 0 && isLivenessUnchecked(suite))
     shortfalls.push("every run was exempt from the liveness properties. Use faults from which the system can recover");
   return shortfalls;
@@ -40,7 +45,7 @@ function* wrongTotalsOf(suite: SuiteResult, { shard, stoppedBy, missingParts = [
   const expected = [
     ["corpus file", corpus, plannedFiles],
     ["run", runs, stoppedBy || !plannedRuns ? runs : runCount({ runs: plannedRuns, shard })],
-    ["run", sumBy(searches, ({ isMain, attempts }) => (isMain ? attempts : 0)), runs],
+    ["run", sumBy(searches, ({ isMain, attempts }) => (isMain ? attempts : 0)), lacksMainSearch(searches) ? 0 : runs],
   ] as const;
   for (const [noun, made, planned] of expected)
     if (made !== planned)

@@ -34,6 +34,8 @@ export interface CampaignPlan {
   readonly verification?: SearchPlan;
   /** The names of the only searches to make. By default, all that the suite has. */
   readonly searches?: readonly string[];
+  /** The only component that component runs test. By default, they test all. */
+  readonly component?: string;
 }
 
 /** The run count used for a campaign that is limited only by time. */

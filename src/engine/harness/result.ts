@@ -215,6 +215,11 @@ export const CampaignResultSchema = Schema.Struct({
   seed: Count,
   shard: ShardSchema,
   schedule: optional(Schema.String, "The value of `--schedule`."),
+  search: optional(
+    Schema.String,
+    "The only search that the campaign has made, because of `--search` or `--component`.",
+  ),
+  component: optional(Schema.String, "The value of `--component`."),
   guided: optional(Schema.Boolean, "Whether guided search made some of the scenarios. Only earlier releases set it."),
   manifests: optional(Schema.String, "The value of `--manifests`."),
   base: optional(

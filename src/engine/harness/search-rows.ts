@@ -63,3 +63,8 @@ export function addSearchRows(rows: readonly SearchRow[], added: readonly Search
   }
   return [...byName.values()];
 }
+
+/** Whether a campaign makes only side searches. Its `runs` then count run numbers, and not generated runs. */
+export function lacksMainSearch(rows: readonly SearchRow[] = []): boolean {
+  return rows.some(({ isMain, omitted }) => isMain && omitted !== undefined);
+}

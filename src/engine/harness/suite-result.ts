@@ -39,7 +39,7 @@ export interface SuiteFacts
  */
 export function suiteResultOf(
   suite: AnySuite,
-  plan: Pick<CampaignPlan, "profile" | "shard" | "verification">,
+  plan: Pick<CampaignPlan, "profile" | "shard" | "verification" | "searches">,
   { tally, corpus, unknown = [], ...facts }: SuiteFacts,
 ): SuiteResult {
   const sums = emptyTotals();
@@ -61,7 +61,10 @@ export function suiteResultOf(
     })),
     verdict: "unknown",
     runs: tally.sums.runs,
-    runsToReach: Math.min(plan.profile.runs, suite.profiles["quick"]?.runs ?? plan.profile.runs),
+    // A search that the campaign leaves out may be the only one that reaches a property.
+    ...((plan.searches === undefined || sums.bySearch?.length === 1) && {
+      runsToReach: Math.min(plan.profile.runs, suite.profiles["quick"]?.runs ?? plan.profile.runs),
+    }),
     defaultRuns: suite.profiles["quick"]?.runs ?? plan.profile.runs,
     ...(suite.listedFaults !== undefined && { listedFaults: suite.listedFaults }),
     corpus: corpus.runs,

@@ -186,6 +186,8 @@ export interface SideSearch {
 export interface ComponentRuns<S = Scenario> extends SideSearch {
   /** Generates their scenarios. The suite's `propertiesOf` must have a list for each. */
   readonly arbitrary: Arbitrary<S>;
+  /** The generator of each component by its name, for a campaign that tests only one. */
+  readonly components?: Readonly<Record<string, Arbitrary<S>>>;
   /** Returns how many of them follow each generated run. */
   count(profile: Profile): number;
 }

@@ -4,7 +4,7 @@ import { isConditionError, isContractError } from "../harness/condition-error.ts
 import { preexistingSuffix } from "../harness/preexisting.ts";
 import type { CampaignResult, SuiteResult } from "../harness/result.ts";
 import { sideSearchesOf } from "../harness/search-results.ts";
-import { describeRun } from "../harness/search-rows.ts";
+import { describeRun, lacksMainSearch } from "../harness/search-rows.ts";
 import { countRuns, decideVerdict } from "../harness/verdict.ts";
 import { isVerification, statesOf } from "../harness/verification.ts";
 import { sentencesOf } from "../harness/violation-rows.ts";
@@ -295,7 +295,9 @@ function describeWork(suite: SuiteResult, hasSpeed: boolean): string {
   if (suite.verification !== undefined) return describeSearches(suite);
   const { runs, corpus, wallSeconds, virtualSeconds, events, eventsPerSecond } = suite;
   const made = [
-    ...(runs > 0 || corpus === 0 ? [pluralize(runs, "generated run")] : []),
+    ...(runs > 0 || corpus === 0
+      ? [pluralize(runs, lacksMainSearch(suite.searches) ? "run number" : "generated run")]
+      : []),
     ...describeSideSearches([suite]),
     ...(corpus > 0 ? [pluralize(corpus, "corpus file")] : []),
   ];

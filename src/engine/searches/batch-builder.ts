@@ -9,6 +9,7 @@ import {
   joinBatches,
   type KnownRun,
 } from "../harness/campaign.ts";
+import { lacksMainSearch } from "../harness/search-rows.ts";
 import { hashTexts } from "../simulator/hash.ts";
 import type { ChosenSearch } from "./strategies.ts";
 import type { AttemptOutcome } from "./strategy.ts";
@@ -23,6 +24,8 @@ export class BatchBuilder {
   readonly #hashes: BatchResult["hashes"][number][] = [];
   readonly #details: BatchResult[] = [];
   #run = 0;
+  /** The hash of each search for the current run. */
+  #jobHashes: string[] = [];
   /** The situations and remarks of the current run. Each counts once for a run and all its attempts together. */
   readonly #counted = new Set<string>();
 
@@ -33,6 +36,14 @@ export class BatchBuilder {
   beginRun(run: number): void {
     this.#run = run;
     this.#counted.clear();
+    this.#jobHashes = [];
+  }
+
+  /** Counts the current run number if no main search does so. Its hash is then that of the side searches. */
+  endRun(): void {
+    if (!lacksMainSearch(this.#sums.bySearch)) return;
+    this.#sums.runs++;
+    this.#hashes.push({ run: this.#run, hash: hashTexts(this.#jobHashes) });
   }
 
   addAttempt({ strategy, row }: ChosenSearch, { result, notes, details }: AttemptOutcome): void {
@@ -61,6 +72,7 @@ export class BatchBuilder {
   addJob({ row }: ChosenSearch, hashes: readonly string[], events: number, wallSeconds: number): void {
     if (hashes.length === 0) return;
     const hash = hashTexts([String(this.#run), ...hashes]);
+    this.#jobHashes.push(hash);
     addNotes(this.#sums, { bySearch: [{ ...row, attempts: hashes.length, events, wallSeconds, hash }] });
   }
 

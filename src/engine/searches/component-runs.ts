@@ -13,6 +13,12 @@ export const componentRuns: Strategy = {
   noun: "component run",
   isPartial: true,
   roleIn: (suite, plan) => sideRoleOf(suite.componentRuns?.of, suite, plan),
+  propertiesIn(suite, { component }) {
+    const { arbitrary, components = { all: arbitrary } } = suite.componentRuns!;
+    return (component === undefined ? Object.values(components) : [components[component]!])
+      .flatMap((one) => fc.sample(one, { seed: 1, numRuns: 1 }))
+      .flatMap((scenario) => applicableProperties(suite, scenario).map(({ id }) => id));
+  },
   attempts: (job) =>
     job.generate((suite) => componentScenariosOf(suite, job.plan, job.run)).map((one) => attemptOf(job, one)),
 };
@@ -20,13 +26,14 @@ export const componentRuns: Strategy = {
 /** Returns the scenarios of the component runs of a run number. Those for which the suite has no property are left out. */
 export function componentScenariosOf(
   suite: AnySuite,
-  plan: Pick<CampaignPlan, "seed" | "profile">,
+  plan: Pick<CampaignPlan, "seed" | "profile" | "component">,
   run: number,
 ): readonly Scenario[] {
   const settings = suite.componentRuns!;
   const seed = runSeedOf(runSeedOf(plan.seed, run), 0);
+  const arbitrary = plan.component === undefined ? settings.arbitrary : settings.components![plan.component]!;
   return fc
-    .sample(settings.arbitrary, { seed, numRuns: settings.count(plan.profile), unbiased: true })
+    .sample(arbitrary, { seed, numRuns: settings.count(plan.profile), unbiased: true })
     .map((scenario, i) => ({ ...scenario, suite: suite.name, seed: runSeedOf(seed, i) >>> 0 }))
     .filter((scenario) => applicableProperties(suite, scenario).length > 0);
 }

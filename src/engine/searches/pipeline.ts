@@ -76,6 +76,7 @@ export class Pipeline {
         // The other searches would only repeat an error of the main one.
         if ((hasError && search.row.isMain) || (this.#isStopped() && !this.#options.completesRuns)) break;
       }
+      this.#batch.endRun();
       if (this.#isStopped()) break;
     }
     return this.#batch.finish();

@@ -11,6 +11,7 @@ export const smallWorlds: Strategy = {
   isAsync: true,
   roleIn: (suite, plan) =>
     plan.verification?.worlds === undefined ? sideRoleOf(suite.smallWorlds?.of, suite, plan) : "main",
+  propertiesIn: (suite) => suite.smallWorlds!.worlds.flatMap(({ properties }) => properties),
   attempts: (job) =>
     worldsOfRun(job.suite.smallWorlds!, job.plan, job.run).map((world) => ({
       // A short campaign does not load the explorer.

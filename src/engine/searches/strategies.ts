@@ -22,15 +22,24 @@ export interface ChosenSearch {
 export function searchesOf(suite: AnySuite, plan: CampaignPlan): readonly ChosenSearch[] {
   return STRATEGIES.flatMap((strategy) => {
     const { name, noun } = strategy;
-    const role = plan.searches?.includes(name) === false ? null : strategy.roleIn(suite, plan);
+    const role = strategy.roleIn(suite, plan);
     // `verify` and the trial of a stored scenario make only their main search.
     if (role === null || (role !== "main" && (plan.verification ?? plan.stored) !== undefined)) return [];
     const part = role === "main" ? { isMain: true } : role === "side" ? {} : role;
-    return { strategy, row: { name, noun, ...part, ...NO_ATTEMPTS } };
+    const limit = plan.searches?.includes(name) === false && { omitted: "the campaign is limited to another search" };
+    return { strategy, row: { name, noun, ...limit, ...part, ...NO_ATTEMPTS } };
   });
 }
 
 /** Whether a campaign makes other attempts than its numbered runs. */
 export function hasSideSearches(suite: AnySuite, plan: CampaignPlan): boolean {
   return searchesOf(suite, plan).some(({ row }) => !row.isMain && row.omitted === undefined);
+}
+
+/** Returns the ids of the properties that the searches of a campaign check, or null if they check all. */
+export function checkedPropertiesOf(suite: AnySuite, plan: CampaignPlan): readonly string[] | null {
+  if (plan.searches === undefined) return null;
+  const made = searchesOf(suite, plan).filter(({ row }) => row.omitted === undefined);
+  const lists = made.map(({ strategy }) => strategy.propertiesIn?.(suite, plan));
+  return lists.every((ids) => ids !== undefined) ? lists.flat() : null;
 }

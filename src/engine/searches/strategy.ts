@@ -18,6 +18,8 @@ export interface Strategy {
   roleIn(suite: AnySuite, plan: CampaignPlan): "main" | "side" | { readonly omitted: string } | null;
   /** Returns the attempts that belong to one run number. They may depend on nothing but the job. */
   attempts(job: Job): Iterable<Attempt>;
+  /** Returns the ids of the properties that its attempts check. By default, they check all. */
+  propertiesIn?(suite: AnySuite, plan: CampaignPlan): readonly string[];
   /** Set if an attempt runs only a part of the system. Its faults, virtual time and remarks are then not counted. */
   readonly isPartial?: true;
   /** Set if attempts continue from earlier ones, so that a job would repeat its first violation many times. */

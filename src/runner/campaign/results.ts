@@ -76,6 +76,8 @@ function identityOf(result: CampaignResult): Readonly<Record<string, string>> {
     "the suites": (plannedSuites ?? suites.map(({ suite }) => suite)).join(", "),
     schedule,
     manifests,
+    "--search": result.search ?? "none",
+    "--component": result.component ?? "none",
     "--base": result.base?.commit ?? result.base?.name ?? "none",
     ...(suites.length > 0 && { "--coverage": hasCodeCoverage(result) ? "on" : "off" }),
     ...Object.fromEntries([...runs, ...engines, ...binaries]),

@@ -61,7 +61,7 @@ export function campaignResultOf(
   outcomes: readonly SuiteOutcome[],
   { workers, interrupted, schedule, manifests, base }: CampaignSettings,
 ): CampaignResult {
-  const { profile, seed, shard } = plans[0]!.plan;
+  const { profile, seed, shard, searches, component } = plans[0]!.plan;
   const suites = outcomes.map(({ result }) => result);
   const reasons = [interrupted && "interrupt", ...outcomes.map(({ stoppedBy }) => stoppedBy)];
   return decideVerdict({
@@ -73,6 +73,8 @@ export function campaignResultOf(
     seed,
     shard,
     ...(schedule !== undefined && { schedule }),
+    ...(searches !== undefined && { search: searches.join(", ") }),
+    ...(component !== undefined && { component }),
     ...(manifests !== undefined && { manifests: projectPath(manifests) }),
     ...(base !== undefined && { base }),
     plannedSuites: plans.map(({ suite }) => suite.name),

@@ -11,7 +11,7 @@ import type { AnySuite } from "../../engine/harness/suite.ts";
 import { suiteResultOf } from "../../engine/harness/suite-result.ts";
 import { realOf } from "../../engine/harness/variant.ts";
 import { suiteVerdictOf } from "../../engine/harness/verdict.ts";
-import { hasSideSearches } from "../../engine/searches/strategies.ts";
+import { checkedPropertiesOf, hasSideSearches } from "../../engine/searches/strategies.ts";
 import { groupBy } from "../../engine/simulator/collections.ts";
 import { displayPath } from "../../os/files.ts";
 import { timeLimit, unlessAborted } from "../abort.ts";
@@ -101,7 +101,7 @@ export async function runSuite(
   scope: Scope = {},
 ): Promise<SuiteOutcome> {
   const { modules, base } = context;
-  const commands = new ReplayCommands(suite, { ...context.replay, modules });
+  const commands = new ReplayCommands(suite, { ...context.replay, modules, component: plan.component });
   const collector = new ViolationCollector(context, suite, commands);
   const triage = base && new (await import("./triage.ts")).Triage(base, context, suite, plan, commands);
   try {
@@ -153,7 +153,10 @@ async function runPhases(
         return [];
       })
     : [];
-  const result = suiteResultOf(suite, plan, {
+  // A report must not list a property as passed if no search has checked it.
+  const checked = checkedPropertiesOf(suite, plan)?.concat(violations.map(({ property }) => property));
+  const properties = suite.properties.filter(({ id }) => checked?.includes(id) ?? true);
+  const result = suiteResultOf({ ...suite, properties }, plan, {
     ...run.scope,
     ...(ineffectiveFaults.length > 0 && { ineffectiveFaults }),
     plannedFiles: entries.length,

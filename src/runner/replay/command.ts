@@ -20,6 +20,7 @@ export interface ReplaySettings {
   /** The paths of `--findings`. */
   readonly findings?: readonly string[] | undefined;
   readonly schedule?: string | undefined;
+  readonly component?: string | undefined;
   readonly manifests?: string | undefined;
 }
 
@@ -98,11 +99,12 @@ export class ReplayCommands {
   }
 
   #runWords(origin: NonNullable<FoundRun["origin"]>): string {
-    const { schedule, manifests } = this.#settings;
+    const { schedule, component, manifests } = this.#settings;
     return [
       `--suite ${shellQuote(this.#suite.name)} --seed ${origin.seed}`,
       `--profile ${shellQuote(origin.profile)} --run ${origin.run}`,
       ...(origin.attempt === undefined ? [] : [`--attempt ${shellQuote(formatAddress(origin.attempt))}`]),
+      ...(component === undefined ? [] : [`--component ${shellQuote(component)}`]),
       ...(schedule === undefined ? [] : [`--schedule ${schedule}`]),
       ...(manifests === undefined ? [] : [`--manifests ${shellQuote(projectPath(manifests))}`]),
     ].join(" ");

@@ -105,6 +105,8 @@ async function resolveSource(
     throw new UsageError("--schedule and --manifests belong to a run of a campaign: use them with --seed and --run");
   if (!isBySeed && (options.attempt ?? options.bug) !== undefined)
     throw new UsageError("--attempt and --bug belong to a run of a campaign: use them with --seed and --run");
+  if (!isBySeed && options.component !== undefined)
+    throw new UsageError("--component belongs to a run of a campaign: use it with --seed and --run");
   if (options.hints === false && options.bug === undefined) throw new UsageError("--no-hints needs --bug");
   const run = isBySeed ? await generatedRun(what, suites, options) : null;
   // A printed command without an address means the run itself.

@@ -45,7 +45,9 @@ export function regressionsOf(result: CampaignResult, baseline: CampaignResult):
   const isSamePlan =
     result.guided !== true &&
     baseline.guided !== true &&
-    (["seed", "profile", "schedule", "manifests"] as const).every((field) => result[field] === baseline[field]) &&
+    (["seed", "profile", "schedule", "manifests", "search", "component"] as const).every(
+      (field) => result[field] === baseline[field],
+    ) &&
     samePlainData(result.shard, baseline.shard);
   return baseline.suites
     .filter((before) => sizeOf(before) > 0)

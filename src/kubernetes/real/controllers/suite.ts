@@ -35,6 +35,6 @@ export function realControlPlane(
       suite.probe(world, poll);
       deleteBrokenPods(world, poll);
     },
-    componentRuns: { ...suite.componentRuns!, arbitrary: componentRunsOf(NAMES) },
+    componentRuns: { ...suite.componentRuns!, ...componentRunsOf(NAMES) },
   };
 }

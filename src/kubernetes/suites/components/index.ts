@@ -1,9 +1,9 @@
 /** Adds runs of single components to a suite with a cluster. */
 
 import * as Schema from "effect/Schema";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { fc } from "../../../engine/harness/fast-check.ts";
 import { described, expectedAt } from "../../../engine/harness/schema.ts";
-import type { Profile } from "../../../engine/harness/suite.ts";
+import type { ComponentRuns, Profile } from "../../../engine/harness/suite.ts";
 import type { ScenarioError } from "../../../raft/etcd/name-checks.ts";
 import { refusalOf } from "../../cluster/manifests/index.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
@@ -64,20 +64,27 @@ export function withComponentRuns(
     },
     componentRuns: {
       of: { arbitrary: suite.arbitrary, system },
-      arbitrary: scenariosOfComponents(components, withDefaults),
+      ...scenariosOfComponents(components, withDefaults),
       count: ({ name }: Profile) => (name === "start" ? START_COUNT : count),
     },
   };
 }
 
-/** Generates the scenarios of component runs, for each of these components as often as its weight says. */
-export function scenariosOfComponents(components: Components, withDefaults = scenarioWith): Arbitrary<ClusterScenario> {
+/** Returns the generator of each component, and one that chooses among them by their weights. */
+export function scenariosOfComponents(
+  components: Components,
+  withDefaults = scenarioWith,
+): Pick<ComponentRuns<ClusterScenario>, "arbitrary" | "components"> {
   const base = withDefaults({ system: { nodes: 0 } });
   const scenarios = Object.entries(components).map(([name, one]) => ({
+    name,
     weight: one.weight ?? USUAL_WEIGHT,
     arbitrary: componentScenarios(name, one, base),
   }));
-  return fc.oneof(...scenarios);
+  return {
+    arbitrary: fc.oneof(...scenarios),
+    components: Object.fromEntries(scenarios.map(({ name, arbitrary }) => [name, arbitrary])),
+  };
 }
 
 /** Generates the scenarios of a component. Their other fields are those of `base`. */
