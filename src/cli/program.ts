@@ -374,7 +374,7 @@ function addMutate(root: Command): Command {
     .command("mutate")
     .summary("make small changes to a machine, and check that the properties notice them")
     .description(
-      "Mutation testing. Runs one campaign with coverage, which has to hold. Then changes the code in one place at a time, such as a dropped guard or a flipped comparison, and repeats the runs that reach that place. A mutant is killed by a run that violates a property with it and holds without it.",
+      "Mutation testing. Runs one campaign with coverage, and keeps the runs that hold. Then changes the code in one place at a time, such as a dropped guard or a flipped comparison, and repeats the runs that reach that place. A mutant is killed by a run that violates a property with it and holds without it.",
     )
     .argument("[suite...]", "the suites to run, or files that define some with simulate (default: all)")
     .option(

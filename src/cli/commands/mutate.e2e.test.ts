@@ -95,9 +95,19 @@ test("a mutant whose outputs cannot be compared is a survivor, and is not called
   expect(stdout).not.toContain("no difference");
 });
 
-test("no mutant is tested if the suite does not hold", async () => {
-  vi.stubEnv("TICKET_1_IS_TAKEN", "1");
-  const { status, stdout } = await mutate("one", "--no-shrink");
+test("after a violation without mutants, only the runs that hold test them", async () => {
+  vi.stubEnv("TAKEN_TICKET", "8");
+  const ids = [entryOf("sync: true", "false").id, entryOf("last > 0", "last >= 0").id];
+  const { status, stdout } = await mutate("some", "--no-shrink", "--mutant", ...ids);
+  expect(stdout).toContain("ticket 8 is handed out twice");
+  expect(stdout).toContain("Mutation score: 50 % (1/2)");
+  expect(stdout).toMatch(/violated without a mutant.* only [1-3]?\d of 40 runs/);
+  expect(status).toBe(1);
+});
+
+test("no mutant is tested if no run holds", async () => {
+  vi.stubEnv("TAKEN_TICKET", "1");
+  const { status, stdout } = await mutate("one", "--no-shrink", "--runs", "1");
   expect(stdout).toContain("No mutant was tested");
   expect(status).toBe(1);
   expect(existsSync(reports.at("one", "mutation", "mutation.json"))).toBe(false);

@@ -3,10 +3,11 @@ import { join } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import { type MutationVerdict, mutationVerdictOf } from "../../engine/harness/mutation.ts";
-import { pluralize } from "../../engine/narration/numbers.ts";
+import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
 import { printable } from "../../engine/narration/text.ts";
 import { renderStrykerReport } from "../../engine/reporters/mutation/stryker.ts";
 import { describeMutant, renderMutationText } from "../../engine/reporters/mutation/text.ts";
+import { sumBy } from "../../engine/simulator/collections.ts";
 import { displayPath } from "../../os/files.ts";
 import { CampaignReports } from "../../runner/campaign/reports.ts";
 import { readSource } from "../../runner/coverage/sources.ts";
@@ -64,12 +65,19 @@ function testAndReport(given: readonly string[], plan: MutationPlan, options: Mu
       `seatrial ${VERSION}: ${pluralize(plan.mutants.length, "mutant")} against ${campaigns}, seed ${options.seed}`,
     );
     const baseline = await runBaseline(plan, options, session);
+    const isViolated = exitStatusOf(baseline.result) === EXIT.violated && !baseline.result.interrupted;
+    const holding = sumBy([...baseline.reach.values()], ({ runCount }) => runCount);
     if (baseline.result.verdict !== "holds") {
-      print(
-        reports.text(baseline.result, null, paint),
-        paint.bad("No mutant was tested: the campaign has to hold without them."),
-      );
-      return exitStatusOf(baseline.result);
+      print(reports.text(baseline.result, null, paint));
+      if (!isViolated || holding === 0) {
+        print(
+          paint.bad(
+            `No mutant was tested: ${isViolated ? "no run holds" : "the campaign has to be decided"} without them.`,
+          ),
+        );
+        return exitStatusOf(baseline.result);
+      }
+      progress.say(`Continuing with the ${pluralize(holding, "run")} in which all properties hold.`);
     }
     const result = await testMutants(given, plan, baseline, { ...session, options, directory });
     progress.clear();
@@ -83,6 +91,13 @@ function testAndReport(given: readonly string[], plan: MutationPlan, options: Mu
       verdict !== "interrupted" && output.write(json, renderStrykerReport(result, VERSION)) && json,
     ].flatMap((file) => (file === false ? [] : printable(displayPath(file))));
     if (written.length > 0) print(`Reports: ${written.join(", ")}`);
+    if (isViolated && verdict !== "interrupted") {
+      const used = `${formatCount(holding)} of ${pluralize(baseline.result.runs, "run")}`;
+      print(
+        paint.bad(`A property is violated without a mutant, as shown above. The mutants were tested in only ${used}.`),
+      );
+      return EXIT.violated;
+    }
     return verdict === "passed" && !output.complete ? EXIT.fault : STATUS[verdict];
   });
 }

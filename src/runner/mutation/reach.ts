@@ -50,6 +50,11 @@ export class Reach {
     }
   }
 
+  /** The number of runs that hold without a mutant. */
+  get runCount(): number {
+    return this.#runs.length;
+  }
+
   addRun(run: BaselineRun, hits: readonly FileHits[]): void {
     this.#runs.push(run);
     for (const runs of this.#listsHitBy(hits)) runs.push(run);
