@@ -370,6 +370,15 @@ describe("delete", () => {
     expect(world.failure("a", getRequest("namespaces", "", "n")).code).toBe(404);
   });
 
+  test("replaces the metadata of a namespace that is finalized, and keeps its status", () => {
+    const metadata = { name: "n", finalizers: ["orphan"] };
+    const old = world.object<Namespace>("a", createRequest({ apiVersion: "v1", kind: "Namespace", metadata }));
+    const asked = { ...old, metadata: { name: "n", annotations: { a: "b" } }, spec: {}, status: {} };
+    const now = world.object<Namespace>("a", updateRequest(asked, "finalize"));
+    expect(now).toMatchObject({ metadata: asked.metadata, status: { phase: "Active" } });
+    expect([now.metadata.finalizers, now.spec?.finalizers]).toEqual([undefined, undefined]);
+  });
+
   test("deletes the objects of a collection one by one", () => {
     for (const name of ["a", "b", "c"])
       create(withMeta(configMap(name), { labels: { app: name === "b" ? "y" : "x" } }));

@@ -207,13 +207,7 @@ function askedFor(request: Updating, existing: KubeObject, { scale, type }: Stra
     return wrongName(asked.metadata.name, request.name);
   if (isScale)
     return scaled(existing, { ...asked, spec: { replicas: (asked as Scale).spec?.replicas ?? 0 } } as Scale, scale);
-  const placed = inNamespace(asked, existing.metadata.namespace);
-  if (request.subresource !== "finalize" || isSent(request)) return placed;
-  const finalizers = (placed as Namespace).spec?.finalizers ?? [];
-  const { resourceVersion } = placed.metadata;
-  const versioned =
-    resourceVersion === undefined ? withoutVersionOf(existing) : withMeta(existing, { resourceVersion });
-  return { ...versioned, spec: { ...(existing as Namespace).spec, finalizers } } as Namespace;
+  return inNamespace(asked, existing.metadata.namespace);
 }
 
 /**
@@ -224,11 +218,6 @@ export function inNamespace(object: KubeObject, namespace: string | undefined): 
   if (namespace !== undefined) return object.metadata.namespace ? object : withMeta(object, { namespace });
   if (object.metadata.namespace === undefined) return object;
   const { namespace: _, ...metadata } = object.metadata;
-  return { ...object, metadata };
-}
-
-function withoutVersionOf(object: KubeObject): KubeObject {
-  const { resourceVersion: _, ...metadata } = object.metadata;
   return { ...object, metadata };
 }
 
