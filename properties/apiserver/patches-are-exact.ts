@@ -4,9 +4,10 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Fields, same } from "../cluster/objects.ts";
 import { checkConfigMapWrites } from "./config-map-writes.ts";
 import { sameOrEmpty } from "./effects.ts";
-import { afterJsonPatch, afterMergePatch, afterStrategicPatch } from "./patching.ts";
+import { merged } from "./kinds/evaluate.ts";
+import { afterJsonPatch, afterStrategicPatch } from "./patching.ts";
 
-const PATCHERS = { json: afterJsonPatch, merge: afterMergePatch, strategic: afterStrategicPatch };
+const PATCHERS = { json: afterJsonPatch, merge: merged, strategic: afterStrategicPatch };
 const METADATA = ["labels", "annotations", "finalizers", "ownerReferences"];
 
 export const patchesAreExact: ClusterProperty = {

@@ -4,18 +4,9 @@
  */
 import { isObject } from "../../models/kernel/index.ts";
 import { type Fields, same } from "../cluster/objects.ts";
+import { merged } from "./kinds/evaluate.ts";
 
 type Holder = Record<string, unknown>;
-
-/** Applies a JSON merge patch (RFC 7386, section 2). */
-export function afterMergePatch(target: unknown, patch: unknown): unknown {
-  if (!isObject(patch)) return patch;
-  const result: Holder = isObject(target) ? { ...target } : {};
-  for (const [name, value] of Object.entries(patch))
-    if (value === null) delete result[name];
-    else result[name] = afterMergePatch(result[name], value);
-  return result;
-}
 
 /** Applies a JSON patch (RFC 6902, section 4). Returns undefined if an operation fails. */
 export function afterJsonPatch(target: unknown, patch: unknown): unknown {
@@ -125,7 +116,7 @@ function mergedList(name: string, target: Fields, patch: Fields): readonly unkno
     given.filter((one) => (isObject(one) ? one["$patch"] : undefined) === directive);
   if (having("replace").length > 0) return having(undefined);
   const elements = new Map(old.map((one) => [idOf(one), one]));
-  for (const one of having(undefined)) elements.set(idOf(one), afterMergePatch(elements.get(idOf(one)), one));
+  for (const one of having(undefined)) elements.set(idOf(one), merged(elements.get(idOf(one)), one));
   for (const one of [...having("delete"), ...dropped]) elements.delete(idOf(one));
   // The named elements are in the order of the patch. Another one goes before a named one that it was before.
   const [was, named] = [old.map(idOf), order.map(idOf).filter((id) => elements.has(id))];

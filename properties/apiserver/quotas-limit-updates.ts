@@ -1,11 +1,12 @@
-import type { Micros, RequestId } from "../../models/kernel/index.ts";
-import type { KubeObject, Pod, ResourceQuota, UnstructuredObject } from "../../models/machinery/kinds/index.ts";
+import type { RequestId } from "../../models/kernel/index.ts";
+import type { Pod, ResourceQuota, UnstructuredObject } from "../../models/machinery/kinds/index.ts";
 import type { Revision } from "../../models/store/types.ts";
 import { growsBeyond } from "../cluster/admission.ts";
 import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { isDeleting, microsOf, namespaceOf, same } from "../cluster/objects.ts";
+import { isDeleting, namespaceOf, same } from "../cluster/objects.ts";
 import { cachedRevisionOf, remember, versionsSince } from "./history.ts";
+import { isOverdue } from "./quota-status.ts";
 
 /**
  * Checks that an update does not increase usage beyond a quota. A quota counts as exceeded only if it had no room in
@@ -51,11 +52,3 @@ export const quotasLimitUpdates: ClusterProperty = {
     return calls.with();
   },
 };
-
-/** Whether a deleted pod has outstayed its grace period, after which it uses nothing (pods.go, QuotaV1Pod). */
-function isOverdue({ metadata }: KubeObject, nowUs: Micros): boolean {
-  const { deletionTimestamp, deletionGracePeriodSeconds = 0 } = metadata;
-  return (
-    deletionTimestamp !== undefined && microsOf(deletionTimestamp) + deletionGracePeriodSeconds * 1_000_000 < nowUs
-  );
-}

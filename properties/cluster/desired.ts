@@ -90,11 +90,12 @@ export function daemonNodes(ledger: ClusterLedger, set: DaemonSet): readonly str
 }
 
 /** Whether the node name, the node selector and the required node affinity of a pod allow a node. */
-export function selectsNode({ nodeName, nodeSelector = {}, affinity }: PodSpec, node: Node): boolean {
+export function selectsNode(spec: PodSpec, node: Node, nodeName = spec.nodeName): boolean {
+  const { nodeSelector = {}, affinity } = spec;
   const { name, labels } = node.metadata;
   const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
   if ((nodeName || name) !== name || !selects({ matchLabels: nodeSelector }, labels)) return false;
-  return required?.some((term) => fits(term, node)) ?? true;
+  return required?.some((term) => matchesNode(term, node)) ?? true;
 }
 
 /**
@@ -115,29 +116,17 @@ export function toleratesAsDaemon(set: DaemonSet, taint: Taint): boolean {
   return isAdded || tolerates(set.spec.template.spec.tolerations ?? [], taint);
 }
 
-function fits({ matchExpressions = [], matchFields = [] }: NodeSelectorTerm, { metadata }: Node): boolean {
-  if (matchExpressions.length === 0 && matchFields.length === 0) return false;
-  return (
-    matchExpressions.every((one) => meets(one, metadata.labels?.[one.key])) &&
-    matchFields.every((one) => meets(one, metadata.name))
-  );
+export function matchesNode({ matchExpressions = [], matchFields = [] }: NodeSelectorTerm, node: Node): boolean {
+  if (matchExpressions.length + matchFields.length === 0) return false;
+  const { name, labels = {} } = node.metadata;
+  return matchExpressions.every((one) => meets(one, labels[one.key])) && matchFields.every((one) => meets(one, name));
 }
 
-function meets({ operator, values = [] }: NodeSelectorRequirement, value: string | undefined): boolean {
-  switch (operator) {
-    case "In":
-      return value !== undefined && values.includes(value);
-    case "NotIn":
-      return value === undefined || !values.includes(value);
-    case "Exists":
-      return value !== undefined;
-    case "DoesNotExist":
-      return value === undefined;
-    case "Gt":
-      return Number(value) > Number(values[0]);
-    case "Lt":
-      return Number(value) < Number(values[0]);
-  }
+function meets({ key, operator, values = [] }: NodeSelectorRequirement, value: string | undefined): boolean {
+  if (operator !== "Gt" && operator !== "Lt")
+    return selects({ matchExpressions: [{ key, operator, values }] }, value === undefined ? {} : { [key]: value });
+  if (!/^[-+]?\d+$/.test(value ?? "")) return false;
+  return operator === "Gt" ? Number(value) > Number(values[0]) : Number(value) < Number(values[0]);
 }
 
 /** Whether one of the tolerations matches the taint, even if only for some time. */

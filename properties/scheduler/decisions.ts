@@ -8,7 +8,7 @@ import { nodesOf, type Snapshot } from "../../models/scheduler/framework/snapsho
 import type { Decision, SchedulerState } from "../../models/scheduler/types.ts";
 import type { Monitor } from "../../src/engine/checkers/property.ts";
 import type { ClusterContext, ClusterProcess } from "../cluster/cluster-property.ts";
-import { keyOf } from "../cluster/objects.ts";
+import { keyOf, versionOf } from "../cluster/objects.ts";
 import { FedOnce, sharedByRun } from "../cluster/shared.ts";
 import { type Known, labelsOf, onNode, storageOf } from "./feasible.ts";
 
@@ -136,11 +136,6 @@ function sharedWrites(state: SchedulerState, before: ReadonlySet<string>): Reado
 
 function idOf(object: KubeObject): string {
   return `${object.kind} ${keyOf(object)}`;
-}
-
-/** The resource version as a number. */
-export function versionOf({ metadata }: KubeObject): number {
-  return Number(metadata.resourceVersion ?? 0);
 }
 
 /** The objects of an informer, by key. */

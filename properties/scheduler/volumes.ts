@@ -11,8 +11,8 @@ import {
   NO_PROVISIONER,
   SELECTED_NODE_ANNOTATION,
 } from "../../models/machinery/well-known.ts";
+import { matchesNode } from "../cluster/desired.ts";
 import { controllerOf, keyOf, quantityOf, selects } from "../cluster/objects.ts";
-import { matchesNode } from "./naive/filter.ts";
 import { claimKeys, namedClaims, type Storage } from "./naive/storage.ts";
 
 export { claimKeys, type Storage };

@@ -4,8 +4,7 @@ import type { BindingCycle, SchedulerState } from "../../models/scheduler/types.
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { cachedObject } from "../cluster/informers.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
-import { isDeleting, joinKey, keyOf, uidOf } from "../cluster/objects.ts";
-import { versionOf } from "./decisions.ts";
+import { isDeleting, joinKey, keyOf, uidOf, versionOf } from "../cluster/objects.ts";
 import { isBound } from "./volumes.ts";
 
 /**

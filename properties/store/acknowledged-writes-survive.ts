@@ -3,9 +3,9 @@ import type { Key, PutRequest, Revision, StoreResponse } from "../../models/stor
 import type { RecordedCall } from "../../src/engine/checkers/history-recorder.ts";
 import { isReadRequest, type StoreModelRequest, type StoreOp } from "../../src/engine/checkers/models/store.ts";
 import { holds } from "../raft/log.ts";
-import { describeRequest } from "./calls.ts";
 import { finalContent, liveVersion } from "./content.ts";
 import { type AppliedCommand, storeLedgerOf } from "./ledger.ts";
+import { describeCall } from "./linearizable-history.ts";
 import type { MemberState, StoreProcess, StoreProperty } from "./store-property.ts";
 
 /** A put that a client knows to have happened. */
@@ -102,8 +102,4 @@ function putsOf(request: StoreModelRequest, response: StoreResponse): readonly P
   if (request.kind === "put") return [request];
   if (request.kind !== "txn" || response.kind !== "txn") return [];
   return (response.succeeded ? request.success : request.failure).filter((op) => op.kind === "put");
-}
-
-function describeCall({ client, server, id, op }: RecordedCall<StoreOp>): string {
-  return `${client}'s ${describeRequest(op.request)} at ${server} (${id})`;
 }

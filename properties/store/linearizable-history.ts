@@ -125,7 +125,7 @@ function historyOf(ledger: StoreLedger): readonly Call<StoreOp>[] {
   return [...own, ...calls];
 }
 
-function describeCall({ client, server, id, op }: RecordedCall<StoreOp>): string {
+export function describeCall({ client, server, id, op }: RecordedCall<StoreOp>): string {
   return `${client}'s ${describeRequest(op.request)} at ${server} (${id})`;
 }
 

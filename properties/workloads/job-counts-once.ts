@@ -204,7 +204,7 @@ function isOwn({ spec }: Job, labels: StringMap | undefined): boolean {
   return selects(spec.selector ?? {}, labels);
 }
 
-function hasEnded({ status }: Job): boolean {
+export function hasEnded({ status }: Job): boolean {
   return isTrue(status?.conditions, "Complete") || isTrue(status?.conditions, "Failed");
 }
 

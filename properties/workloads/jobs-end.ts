@@ -3,7 +3,7 @@ import type { CronJob, Job, Pod, Uid } from "../../models/machinery/kinds/index.
 import { JOB_TRACKING_FINALIZER } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
-import { controllerOf, isActive, isDeleting, isTrue, microsOf } from "../cluster/objects.ts";
+import { controllerOf, isActive, isDeleting, microsOf } from "../cluster/objects.ts";
 import { programsOf } from "../cluster/programs.ts";
 import { BEHIND_US } from "../exemptions/clocks.ts";
 import { exemptionsOf } from "../exemptions/index.ts";
@@ -11,6 +11,7 @@ import type { Reason } from "../exemptions/reasons.ts";
 import { finishTimeOf } from "./batch/job-backoff.ts";
 import { hasSucceeded, isManagedElsewhere, isTracked } from "./batch/job-facts.ts";
 import { podsOf, whyNotReady, withStuckPods } from "./converging.ts";
+import { hasEnded } from "./job-counts-once.ts";
 
 /**
  * The age up to which a Job of an active CronJob counts as new, and need not have finished. A CronJob starts new Jobs
@@ -132,10 +133,6 @@ function isOnHold(job: Job): boolean {
 function needsDeadline({ activeDeadlineSeconds, podFailurePolicy }: Job["spec"]): boolean {
   const { rules = [] } = podFailurePolicy ?? {};
   return activeDeadlineSeconds !== undefined && rules.some(({ action }) => action === "Ignore");
-}
-
-function hasEnded({ status }: Job): boolean {
-  return isTrue(status?.conditions, "Complete") || isTrue(status?.conditions, "Failed");
 }
 
 /**

@@ -6,8 +6,6 @@
 import type {
   LabelSelector,
   Node,
-  NodeSelectorRequirement,
-  NodeSelectorTerm,
   Pod,
   PodAffinityTerm,
   Taint,
@@ -16,6 +14,7 @@ import type {
 } from "../../../models/machinery/kinds/index.ts";
 import { UNSCHEDULABLE_TAINT } from "../../../models/machinery/well-known.ts";
 import { isSidecar } from "../../cluster/containers.ts";
+import { selectsNode } from "../../cluster/desired.ts";
 import { selects } from "../../cluster/objects.ts";
 import { allocatable, requested, resourcesOf } from "./requests.ts";
 
@@ -70,24 +69,7 @@ export function tolerated(taint: Taint, pod: Pod, counts: (toleration: Toleratio
 
 /** Whether a node matches a pod's node selector, and at least one term of its required node affinity if it has any. */
 export function wantsNode(pod: Pod, node: Node): boolean {
-  const { nodeSelector = {}, affinity } = pod.spec;
-  const { labels = {} } = node.metadata;
-  if (Object.keys(nodeSelector).some((key) => labels[key] !== nodeSelector[key])) return false;
-  const terms = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
-  return terms === undefined || terms.some((term) => matchesNode(term, node));
-}
-
-export function matchesNode({ matchExpressions = [], matchFields = [] }: NodeSelectorTerm, node: Node): boolean {
-  if (matchExpressions.length + matchFields.length === 0) return false;
-  const { name, labels = {} } = node.metadata;
-  return matchExpressions.every((one) => meets(one, labels[one.key])) && matchFields.every((one) => meets(one, name));
-}
-
-function meets({ key, operator, values = [] }: NodeSelectorRequirement, value: string | undefined): boolean {
-  if (operator !== "Gt" && operator !== "Lt")
-    return selects({ matchExpressions: [{ key, operator, values }] }, value === undefined ? {} : { [key]: value });
-  if (!/^[-+]?\d+$/.test(value ?? "")) return false;
-  return operator === "Gt" ? Number(value) > Number(values[0]) : Number(value) < Number(values[0]);
+  return selectsNode(pod.spec, node, "");
 }
 
 /**

@@ -7,17 +7,8 @@ import type {
 } from "../../../models/machinery/kinds/index.ts";
 import { HOSTNAME_LABEL } from "../../../models/machinery/well-known.ts";
 import { containersOf } from "../../cluster/containers.ts";
-import {
-  countedOn,
-  includes,
-  isAbout,
-  matchesNode,
-  type NaiveCluster,
-  nodeOf,
-  podsOn,
-  together,
-  tolerated,
-} from "./filter.ts";
+import { matchesNode } from "../../cluster/desired.ts";
+import { countedOn, includes, isAbout, type NaiveCluster, nodeOf, podsOn, together, tolerated } from "./filter.ts";
 import { allocatable, requested, requestedInScores } from "./requests.ts";
 
 /**
