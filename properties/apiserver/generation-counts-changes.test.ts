@@ -35,3 +35,14 @@ test("violated when the generation stays after a change, or grows without one", 
   expect(harness().put(web(2, 3)).violated).toMatch(/from generation 1 to 3/);
   expect(harness().put(web(1, 1, { deletionTimestamp })).violated).toMatch(/though its deletion began/);
 });
+
+test("the generation that a client has given a Service grows only with its deletion", () => {
+  const service = (type: string, metadata: object) => objectOf("Service", "web", { spec: { type }, metadata });
+  const after = (metadata: object) =>
+    harness()
+      .put(service("ClusterIP", { generation: 40 }))
+      .put(service("NodePort", metadata)).violated;
+  expect(after({ generation: 40 })).toBeNull();
+  expect(after({ generation: 41 })).toMatch(/from generation 40 to 41/);
+  expect(after({ generation: 40, deletionTimestamp })).toMatch(/though its deletion began/);
+});

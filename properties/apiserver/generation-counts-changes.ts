@@ -23,7 +23,7 @@ export const generationCountsChanges: ClusterProperty = {
       const [old, now] = [before.metadata.generation, after.metadata.generation];
       if (old === undefined && now === undefined) return;
       const grown = (now ?? 0) - (old ?? 0);
-      const reasons = reasonsOf(before, after);
+      const reasons = reasonsOf(before, after).filter((reason) => reason === DELETION || !UNCOUNTED.test(resource));
       if (grown === 0 && reasons.length > 0 && !mayStay(change, reasons))
         context.violate(`${resource} ${key} keeps its generation ${old} though ${reasons.join(" and ")}`, { revision });
       else if (grown !== 0 && (grown !== 1 || reasons.length === 0))
@@ -36,6 +36,9 @@ export const generationCountsChanges: ClusterProperty = {
   },
 };
 
+/** The resources whose strategies count no change of the spec. They have a generation only if their creator sent one. */
+const UNCOUNTED =
+  /^(services|namespaces|nodes|persistentvolume(claim)?s|resourcequotas|limitranges|leases|csinodes|horizontalpodautoscalers|certificatesigningrequests|ipaddresses|servicecidrs|resourceclaim(template)?s)$/;
 const ANNOTATIONS = "its annotations changed";
 const DELETION = "its deletion began";
 

@@ -69,7 +69,7 @@ function firstToRefuse(known: Known, pod: Pod, node: Node): readonly string[] {
   );
 }
 
-function namesNodes({ spec }: Pod): boolean {
+export function namesNodes({ spec }: Pod): boolean {
   const terms = spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
   return terms.some(({ matchFields }) => matchFields !== undefined);
 }

@@ -4,6 +4,7 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { cachedObject } from "../cluster/informers.ts";
 import { conditionOf, uidOf } from "../cluster/objects.ts";
 import { type Decided, decisionsOf, evidenceOf } from "./decisions.ts";
+import { namesNodes } from "./filters-are-exact.ts";
 import { type StatusPatch, statusPatchIn } from "./status-patches.ts";
 import { mayPreempt } from "./victims.ts";
 import { claimKeys } from "./volumes.ts";
@@ -66,6 +67,6 @@ function expectedNominations(decided: Decided, before: string): readonly string[
   if (before === "" || decided.isError || known.cluster.nodes.length === 0) return [""];
   const hasLooked = mayPreempt(decided);
   if (hasLooked === false) return [before];
-  // A PreFilter may have ended the cycle before the search, because of a claim.
-  return hasLooked === null || claimKeys(pod).length > 0 ? ["", before] : [""];
+  // A PreFilter may have ended the cycle before the search, because of a claim or of node names.
+  return hasLooked === null || claimKeys(pod).length > 0 || namesNodes(pod) ? ["", before] : [""];
 }

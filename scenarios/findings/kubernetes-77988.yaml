@@ -4,7 +4,7 @@ reference: kubernetes#77988, open; its fix, PR 129768, was reverted
 affects: Kubernetes 1.36.3
 evidence: reproduced
 suites: [control-plane, scheduler, network]
-properties: [apiserver/finalizers-hold, workloads/orphans-are-kept, workloads/gc-spares-live-owners]
+properties: [apiserver/finalizers-hold, apiserver/deletions-follow-options, workloads/orphans-are-kept, workloads/gc-spares-live-owners]
 scenario: scenarios/control-plane/finalizer-added-during-a-deletion.yaml
 # registry/store.go, Delete, checks the finalizers before the removal, but not again when it removes the object.
 edits:

@@ -83,7 +83,9 @@ export function membersIn<O extends KubeObject>(
     if (adopted && controllerOf(adopted)?.uid === uidOf(owner) && !members.some((one) => uidOf(one) === uidOf(adopted)))
       members.push(moments[0]!.view.named<O>(resource, request.namespace, request.name) ?? (adopted as O));
   }
-  return members;
+  // A DaemonSet reads its pods again during a sync, and then misses an adopted one that is gone.
+  const isIn = (at: View, { metadata }: O) => at.named(resource, metadata.namespace ?? "", metadata.name);
+  return members.filter((one) => isIn(view, one) || !isIn(moments[0]!.view, one));
 }
 
 /** The object that a request creates, if it is of this resource. */

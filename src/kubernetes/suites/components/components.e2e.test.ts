@@ -11,6 +11,7 @@ import { controlPlaneSuite } from "../control-plane/suite.ts";
 import { networkSuite } from "../network/suite.ts";
 import { schedulerSuite } from "../scheduler/suite.ts";
 import { deleting } from "./changes.ts";
+import { controlledBy } from "./component.ts";
 import { SLICE, zonedNode } from "./endpoints.ts";
 
 const planOf = (suite: AnySuite, more = {}) => ({
@@ -183,4 +184,46 @@ test("an operation can select an object that the controller has created, and the
   expect(controlPlaneSuite.contradiction(scenario)).toBeNull();
   const rows = Object.entries(runScenario(controlPlaneSuite, scenario).coverage);
   expect(rows.find(([row]) => row.endsWith("endpointslice/created"))?.[1][0]).toBe(2);
+});
+
+describe("a correct component", () => {
+  const labels = { app: "web" };
+  const containers = [{ name: "main", image: "app:v1" }];
+  const workload = { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } } };
+  const podOn = (metadata: object, ...nodes: string[]) => {
+    const matchFields = nodes.map((node) => ({ key: "metadata.name", operator: "In", values: [node] }));
+    const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchFields }] } };
+    return { apiVersion: "v1", kind: "Pod", metadata, spec: { containers, affinity: { nodeAffinity } } };
+  };
+  const verdictOf = (suite: typeof schedulerSuite, component: string, chaosMs: number, objects: object[]) =>
+    runScenario(suite, { ...scenarioWith({ system: { objects }, phases: { chaosMs } }), component } as ClusterScenario)
+      .verdict;
+
+  test("may keep the nomination of a pod whose node names contradict each other", () => {
+    const pod = { ...podOn({ name: "a" }, "node-1", "node-2"), status: { nominatedNodeName: "node-1" } };
+    expect(verdictOf(schedulerSuite, "scheduler", 50, [zonedNode(1, null), pod])).toEqual({ kind: "holds" });
+  });
+
+  test("may delete the revision of a daemon pod that the same sync has adopted and deleted", () => {
+    const named = (name: string, hash: string) => ({ name, labels: { ...labels, "controller-revision-hash": hash } });
+    const metadata = { ...named("web-old", "old"), ...controlledBy("DaemonSet", "web") };
+    const objects = [
+      {
+        apiVersion: "apps/v1",
+        kind: "DaemonSet",
+        metadata: { name: "web" },
+        spec: { ...workload, revisionHistoryLimit: 0 },
+      },
+      {
+        apiVersion: "apps/v1",
+        kind: "ControllerRevision",
+        metadata,
+        data: { spec: { template: { spec: { containers: [] } } } },
+        revision: 1,
+      },
+      podOn(named("a", "old"), "gone-1"),
+      podOn(named("b", "other"), "gone-2"),
+    ];
+    expect(verdictOf(controlPlaneSuite, "daemonset", 2100, objects)).toEqual({ kind: "holds" });
+  });
 });
