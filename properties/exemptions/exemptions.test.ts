@@ -89,7 +89,28 @@ test("a pod on a node is exempt only while its kubelet waits for a claim that no
   expect(blocked(new ClusterHarness(replicaSetsConverge)).pending).toMatch(/pod default\/b/);
 });
 
-describe("a pod that a quota refuses", () => {
+test.each([
+  [{ schedulingGates: [{ name: "a" }] }, { schedulingGates: [] }],
+  [{ schedulerName: "other" }, { schedulerName: "default-scheduler" }],
+])("an unbound pod is exempt with %j, but not with %j", (exempt, forgotten) => {
+  expect(harness().put(waiting(exempt)).pending).toBeNull();
+  expect(harness().put(waiting(forgotten)).pending).toMatch(/pod default\/b is not bound/);
+});
+
+test("a pod is exempt only while its kubelet waits for a required key of a Secret", () => {
+  const pendingWith = (data: object, optional = false, awaitsSecrets = true) => {
+    const cluster = harness().put(objectOf("Secret", "login", { data }));
+    Object.assign(cluster.process("kubelet-1").config, { awaitsSecrets });
+    const env = [{ name: "A", valueFrom: { secretKeyRef: { name: "login", key: "a", optional } } }];
+    const spec = { containers: [{ name: "main", image: "app:v1", env }] };
+    return cluster.put(podOf("b", { owner: web, node: "node-1", phase: "Pending", ready: false, spec })).pending;
+  };
+  expect(pendingWith({ b: "" })).toBeNull();
+  for (const pending of [pendingWith({ a: "" }), pendingWith({}, true), pendingWith({}, false, false)])
+    expect(pending).toMatch(/pod default\/b/);
+});
+
+describe("a pod that admission refuses", () => {
   const quota = (pods: string) =>
     objectOf("ResourceQuota", "team", { status: { hard: { pods }, used: { pods: "1" } } });
   const slots = (failures: number, name = "replicaset") => {
@@ -98,15 +119,17 @@ describe("a pod that a quota refuses", () => {
     return [{ name, queue }];
   };
   /** The controller has failed this many times in a row, the last time at the quota. */
-  const refused = (failures: number) => {
+  const refused = (failures: number, spec = {}, code = 403) => {
     const cluster = harness()
       .put(set("web", 2, { replicas: 1, readyReplicas: 1 }))
       .put(quota("1"));
-    const request = { verb: "create", resource: "pods", subresource: "", namespace: "default", object: waiting({}) };
+    const request = { verb: "create", resource: "pods", subresource: "", namespace: "default", object: waiting(spec) };
     const id = cluster.call(MANAGER, request);
     const calls = mapSet(emptyOrderedMap<object>(), id, { tag: { slot: 0, key: "default/web" } });
     cluster.step(MANAGER, { phase: "leading", api: { calls }, slots: slots(failures - 1) });
-    return cluster.answer(id, statusResponse(forbidden("pods", "b", ""))).step(MANAGER, { slots: slots(failures) });
+    return cluster
+      .answer(id, statusResponse({ ...forbidden("pods", "b", ""), code }))
+      .step(MANAGER, { slots: slots(failures) });
   };
 
   test("a claim that may not grow counts like one, until there is room for the difference", () => {
@@ -134,6 +157,34 @@ describe("a pod that a quota refuses", () => {
     expect(refused(3).pending).toBeNull();
     expect(refused(3).exemptions).toMatchObject([{ reason: "a quota refuses a new object" }]);
     expect(refused(3).put(set("web", 2, { replicas: 1 })).pending).toMatch(/0 ready/);
+  });
+
+  test("is exempt until its priority class exists", () => {
+    const cluster = refused(3, { priorityClassName: "high" }).put(quota("2"));
+    expect(cluster.put(objectOf("PriorityClass", "low")).pending).toBeNull();
+    expect(cluster.put(objectOf("PriorityClass", "high")).pending).toMatch(/has 1 of 2 pods/);
+  });
+
+  test("is exempt above the maximum of a limit range, but not at it", () => {
+    const resources = { requests: { cpu: "2" }, limits: { cpu: "2" } };
+    const cluster = refused(3, { containers: [{ name: "main", image: "app:v1", resources }] }).put(quota("2"));
+    const range = (cpu: string) =>
+      objectOf("LimitRange", "sizes", { spec: { limits: [{ type: "Container", max: { cpu } }] } });
+    expect(cluster.put(range("1")).pending).toBeNull();
+    expect(cluster.put(range("2")).pending).toMatch(/has 1 of 2 pods/);
+  });
+
+  test("is exempt as invalid only if its template, and not its controller, has given it both a node and gates", () => {
+    const both = { nodeName: "node-1", schedulingGates: [{ name: "a" }] };
+    const pendingWith = (fields: object) => {
+      const spec = { replicas: 2, template: { spec: { containers: [], ...fields } } };
+      return refused(20, both, 422)
+        .put(quota("2"))
+        .put({ ...set("web", 2, { replicas: 1, readyReplicas: 1 }), spec }).pending;
+    };
+    expect(pendingWith(both)).toBeNull();
+    expect(pendingWith({ ...both, nodeName: "" })).toMatch(/has 1 of 2 pods/);
+    expect(pendingWith({ ...both, schedulingGates: [] })).toMatch(/has 1 of 2 pods/);
   });
 
   test("is awaited when the quota has room, unless the retry is far away", () => {

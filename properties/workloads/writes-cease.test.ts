@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterHarness, objectOf, podOf } from "../cluster/testing.ts";
+import { ClusterHarness, objectOf, ownedBy, podOf } from "../cluster/testing.ts";
 import { writesCease } from "./writes-cease.ts";
 
 const node = (beat: string) =>
@@ -17,4 +17,18 @@ test("pending while somebody writes", () => {
       .put(podOf("a", { phase: "Failed" }))
       .after(1).pending,
   ).toBe("pods default/a of Pod default/a was written 1000 ms ago, at revision 4");
+});
+
+test("a CronJob excuses the writes of its own Jobs, and only until it is suspended", () => {
+  const pendingWith = (suspend: boolean, isOwn: boolean) => {
+    const cron = objectOf("CronJob", "nightly", { spec: { suspend } });
+    const run = harness().put(cron).after(11);
+    expect(run.pending).toBeNull();
+    for (let i = 0; i < 6; i++)
+      run.after(5).put(objectOf("Job", "a", { status: { active: i }, metadata: isOwn ? ownedBy(cron) : {} }));
+    return run.pending;
+  };
+  expect(pendingWith(false, true)).toBeNull();
+  expect(pendingWith(true, true)).toMatch(/was written/);
+  expect(pendingWith(false, false)).toMatch(/was written/);
 });
