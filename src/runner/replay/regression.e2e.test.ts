@@ -99,7 +99,9 @@ describe("in a checkout", () => {
     // The replay shrinks it, which takes less long for the small scenarios of this profile.
     const replay = redBuild(checkout, ["control-plane", "--runs", "100", "--no-shrink"], "smoke");
     const { stdout, yaml } = keepAsRegression(checkout, replay, guard("control-plane"), fix);
-    expect(stdout).toContain("Shrunk from");
+    // A component run may have no operation to lose, but its objects lose the sidecar of the generated template.
+    expect(stdout).toMatch(/Shrunk from|Shrinking did not shorten/);
+    expect(yaml).not.toContain("initContainers");
     expect(yaml).toContain("regressionOf: workloads/");
   });
 });

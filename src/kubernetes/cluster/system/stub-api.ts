@@ -47,7 +47,10 @@ export function asStored(manifest: KubeObject): KubeObject {
     resourceVersion: VERSION,
     creationTimestamp: metadata.creationTimestamp ?? timeOf(0),
   });
-  const created = strategy.prepareForCreate(strategy.defaults(named));
+  const complete = strategy.defaults(named) as UnstructuredObject;
+  const prepared = strategy.prepareForCreate(complete);
+  // A new StatefulSet loses `maxUnavailable` because of a feature gate, but a stored one keeps it.
+  const created = kind === "StatefulSet" ? copyWith<UnstructuredObject>(prepared, { spec: complete.spec! }) : prepared;
   return status === undefined ? created : copyWith<UnstructuredObject>(created, { status });
 }
 

@@ -11,6 +11,7 @@ import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
+import { overlay } from "../shared/overlay.ts";
 
 /** The scheduler, a controller, the kubelet or kube-proxy, as runs of that component alone test it. */
 export interface Component {
@@ -99,6 +100,19 @@ export function oneOf(...values: readonly object[]): Arbitrary<object> {
 /** Generates a list of `minLength` to `maxLength` items, where each length is equally likely. */
 export function listOf<T>(item: Arbitrary<T>, minLength: number, maxLength: number): Arbitrary<T[]> {
   return fc.array(item, { minLength, maxLength, size: "max" });
+}
+
+/**
+ * Generates one or two items with different keys. Use it for every list that a component searches or sorts, because a
+ * single item cannot tell `some` from `every`, or the first from the last.
+ */
+export function few<T>(item: Arbitrary<T>, keyOf: (item: T) => unknown = JSON.stringify): Arbitrary<T[]> {
+  return listOf(item, 1, 2).map((items) => [...new Map(items.map((one) => [keyOf(one), one])).values()]);
+}
+
+/** Generates one or two parts, merged into one. */
+export function fewParts(part: Arbitrary<object>): Arbitrary<object> {
+  return few(part).map((parts) => parts.reduce(overlay));
 }
 
 /** Returns the metadata that makes an object the dependent of another one in the same run. */

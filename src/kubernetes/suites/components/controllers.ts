@@ -15,7 +15,8 @@ import { LABELS, membership, ownerMetadata, podChange, replicaSet, somePods, wor
 import { withRefusals } from "./refusals.ts";
 import { TAKES_DELAYS, withReplacement } from "./replacements.ts";
 
-const ownedBy = (set: string) => fc.constant({ metadata: controlledBy("ReplicaSet", set) });
+const ownedBy = (set: string) =>
+  fc.constant({ metadata: { ...controlledBy("ReplicaSet", set), labels: { app: set } } });
 
 /** The status of a ReplicaSet whose last sync could not create a pod. */
 const FAILED_STATUS = {
@@ -37,7 +38,9 @@ const replicaSetObjects = fc
   })
   .map(({ replicas, minReadySeconds, own, status, pods, others }) => {
     const metadata = others === null ? {} : controlledBy("Deployment", "web");
-    const sibling = others === null ? [] : [replicaSet("old", others.length, { metadata }), ...others];
+    const labels = { app: "old" };
+    const spec = { selector: { matchLabels: labels }, template: { metadata: { labels } } };
+    const sibling = others === null ? [] : [replicaSet("old", others.length, { metadata, spec }), ...others];
     const size = replicas ?? (pods as unknown as Pod[]).filter(isPodActive).length;
     const part = { metadata: { ...metadata, ...own }, spec: { minReadySeconds }, ...status };
     return [replicaSet("web", size, part), ...pods, ...sibling];

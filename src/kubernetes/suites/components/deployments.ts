@@ -1,6 +1,7 @@
 /** Small inputs for the Deployment controller: the arithmetic of rollouts, their progress, and their history. */
 import { deepEqual } from "../../../../models/machinery/equality.ts";
-import type { Deployment, ReplicaSet } from "../../../../models/machinery/kinds/index.ts";
+import type { Deployment, Pod, ReplicaSet } from "../../../../models/machinery/kinds/index.ts";
+import { isPodTerminal } from "../../../../models/machinery/pods.ts";
 import * as keys from "../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
@@ -79,11 +80,13 @@ const choices = fc.record({
     },
     { weight: 1, arbitrary: fc.tuple(fc.constant(null), weighted([1, "any"], [4, "drained"], [1, "replaced"])) },
   ),
+  /** By how much `maxSurge` has been lowered since the sets were last scaled. */
+  lostSurge: weighted([2, 0], [1, 1]),
   sets: listOf(set, 1, 4),
   /** The template is that of the last set, of none, or of the one before the last, as after a rollback. */
   offset: weighted([6, 0], [2, 1], [1, -1]),
   spec: fc.record({
-    paused: weighted([7, false], [1, true]),
+    paused: weighted([4, false], [1, true]),
     minReadySeconds: weighted([4, 0], [1, 10]),
     progressDeadlineSeconds: weighted([9, 60], [1, 2 ** 31 - 1]),
     revisionHistoryLimit: fc.constantFrom(0, 1, 2, 10),
@@ -138,7 +141,7 @@ function objectsOf(drawn: Choices): readonly ManifestSpec[] {
     const annotations = {
       [keys.REVISION_ANNOTATION]: String(i + 1),
       [keys.DESIRED_REPLICAS_ANNOTATION]: String(sizes[0]),
-      [keys.MAX_REPLICAS_ANNOTATION]: String(mostOf(drawn)),
+      [keys.MAX_REPLICAS_ANNOTATION]: String(mostOf(drawn) + drawn.lostSurge),
     };
     const usual = replicaSet(`web-${i + 1}`, size, {
       metadata: { labels, annotations, creationTimestamp: ago(100 - i) },
@@ -216,6 +219,15 @@ const becomingAvailable: Change = (objects) => {
   return reporting(set, { readyReplicas: count, availableReplicas: count });
 };
 
+/**
+ * Removes the old pods for which the strategy Recreate waits. Those that have ended go first. Otherwise, only a new
+ * status of their set would tell the Deployment that the last running pod is gone, and no controller writes one here.
+ */
+const losingPods: Change = (objects) => (atMs) =>
+  (objects.filter(({ kind }) => kind === "Pod") as unknown as readonly Pod[])
+    .toSorted((one, other) => Number(isPodTerminal(other)) - Number(isPodTerminal(one)))
+    .flatMap(({ metadata }) => deleting(objectRef("pods", "default", metadata.name), { gracePeriodSeconds: 0 })(atMs));
+
 const deploymentChange = fc.oneof(
   fc.constantFrom(rollingOut(1), rollingOut(9), becomingAvailable),
   workloadChange("deployments"),
@@ -242,5 +254,8 @@ export const DEPLOYMENT: Component = {
     ),
   ],
   durationMs: 2100,
-  inputs: withRefusals(changing(choices.map(objectsOf), [deploymentChange]), "replicasets.apps"),
+  inputs: withRefusals(
+    changing(choices.map(objectsOf), [deploymentChange, fc.constant(losingPods)]),
+    "replicasets.apps",
+  ),
 };

@@ -14,12 +14,13 @@ import { LABELS, membership, ownerMetadata, podChange } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
 import { TAKES_DELAYS, withReplacement } from "./replacements.ts";
 
-/** Returns the spec of a Job's pod, which has an init container, a sidecar and a main container. */
+/** Returns the spec of a Job's pod, which has an init container, two sidecars and a main container. */
 const podSpecWith = (restartPolicy: string) => ({
   restartPolicy,
   initContainers: [
     { name: "setup", image: "app:v1" },
     { name: "proxy", image: "app:v1", restartPolicy: "Always" },
+    { name: "logs", image: "app:v1", restartPolicy: "Always" },
   ],
   containers: [{ name: "main", image: "app:v1" }],
 });
@@ -46,12 +47,14 @@ const indexLimits = merged(
 
 const completions = fc.oneof(plainSpec, countedSpec, countedSpec, indexedSpec, indexedSpec);
 
+const perIndex = fc.tuple(merged(indexedSpec, indexLimits), fc.constant("Never"));
+
 /** Generates the fields of a Job's spec that depend on each other, with the restart policy that they allow. */
 const policies = fc.oneof(
   { weight: 2, arbitrary: fc.tuple(completions, fc.constant("Never")) },
   { weight: 3, arbitrary: fc.tuple(completions, fc.constant("OnFailure")) },
   { weight: 2, arbitrary: fc.tuple(merged(completions, failurePolicy()), fc.constant("Never")) },
-  { weight: 3, arbitrary: fc.tuple(merged(indexedSpec, indexLimits), fc.constant("Never")) },
+  { weight: 3, arbitrary: perIndex },
 );
 
 const options = merged(
@@ -124,7 +127,13 @@ function podStatusOf(pod: PodChoices, restartPolicy: string): object {
     ...["Ready", "ContainersReady"].map((type) => ({ type, status: ready ? "True" : "False" })),
     ...(isDisrupted ? [{ type: "DisruptionTarget", status: "True" }] : []),
   ].map((condition) => ({ ...condition, lastTransitionTime: ago(age) }));
-  return { phase, conditions, initContainerStatuses: [setup, proxy], containerStatuses: [main] };
+  const logs = {
+    ...proxy,
+    name: "logs",
+    restartCount: 0,
+    ...("terminated" in states[1]! && { state: ended(0, age + 1) }),
+  };
+  return { phase, conditions, initContainerStatuses: [setup, proxy, logs], containerStatuses: [main] };
 }
 
 const SUSPENDED = { ...jobCondition("Suspended", "JobSuspended"), message: "Job suspended" };
@@ -141,6 +150,8 @@ const choices = fc.record({
     ...[99, 100, 105, 400].map((activeDeadlineSeconds) => [1, { activeDeadlineSeconds }] as const),
   ),
   metadata: ownerMetadata,
+  /** The environment variables of the template. The controller adds the one with the index unless it is among them. */
+  variables: fc.subarray(["MODE", "JOB_COMPLETION_INDEX"]),
   pods: listOf(pod, 0, 5),
   /** The choices that most pods share, so that they differ in few respects, or many of them fail. */
   shared: weighted<Partial<PodChoices>>(
@@ -255,20 +266,24 @@ const matchingPolicies = fc
  * if no limit and no condition does, which independent choices seldom achieve.
  */
 const replacing = fc.record({
-  policies: fc.oneof(policies, matchingPolicies, matchingPolicies),
-  pods: listOf(pod, 1, 3),
-  shared: fc.constantFrom(2, 8, 12, 18).map((age): Choices["shared"] => ({ stage: "failed", counting: "new", age })),
+  policies: fc.oneof(policies, perIndex, matchingPolicies, matchingPolicies),
+  pods: listOf(pod, 1, 4),
+  shared: fc
+    .tuple(fc.constantFrom(2, 8, 12, 18), oneOf({}, { index: null }, { index: 0 }))
+    .map(([age, place]): Choices["shared"] => ({ stage: "failed", counting: "new", age, ...place })),
   deadline: fc.constant({ activeDeadlineSeconds: null }),
   progress: fc.constant({ startTime: ago(100) }),
   spareFailures: fc.constant(9),
-  sparePods: fc.constantFrom(1, 3),
+  sparePods: fc.constantFrom(1, 2, 3),
   spareCompletions: fc.constant(3),
 });
 
 function objectsOf(given: Choices): readonly ManifestSpec[] {
   const drawn = { ...given, pods: given.pods.map((pod) => (pod.isLikeOthers ? { ...pod, ...given.shared } : pod)) };
   const { policies, options, deadline, metadata, pods, progress } = drawn;
-  const template = { metadata: { labels: LABELS }, spec: podSpecWith(policies[1]) };
+  const env = drawn.variables.map((name) => ({ name, value: "1" }));
+  const containers = env.length > 0 ? [{ name: "main", env }] : [];
+  const template = { metadata: { labels: LABELS }, spec: overlay(podSpecWith(policies[1]), { containers }) };
   const spec = {
     manualSelector: true,
     selector: { matchLabels: LABELS },
@@ -323,7 +338,13 @@ export const JOB: Component = {
       changing(
         (merged(choices, withProbability(0.25, replacing)) as Arbitrary<Choices>).map(objectsOf),
         [podChange, jobChange],
-        weighted([6, {}], [1, { burst: 2 }], [1, { maxUncountedPods: 2 }], [1, { podBackoffMaxUs: 15_000_000 }]),
+        weighted(
+          [6, {}],
+          [1, { burst: 2 }],
+          [1, { maxUncountedPods: 2 }],
+          [1, { podBackoffMaxUs: 15_000_000 }],
+          [1, { podBackoffMaxUs: 20_000_000 }],
+        ),
       ),
       "jobs",
     ),

@@ -4,9 +4,9 @@
  */
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import { csiNode } from "../shared/features/scheduling/volumes.ts";
-import { listOf, oneOf, withProbability } from "./component.ts";
+import { few, listOf, oneOf, withProbability } from "./component.ts";
 import { type Aspect, inContainer, inSpec, topologyKey } from "./scheduler.ts";
-import { CSI_DRIVER, mounting } from "./scheduler-volumes.ts";
+import { CSI_DRIVERS, mounting } from "./scheduler-volumes.ts";
 
 const mostly = (part: Arbitrary<object>) => withProbability(0.85, part);
 
@@ -19,7 +19,10 @@ export const NEW_LABELS = { app: "c" };
 const TAINTED = { spec: { taints: [{ key: "t", value: "2", effect: "NoSchedule" }] } };
 
 function requiring(side: string, labelSelector: object): Arbitrary<object> {
-  const terms = topologyKey.map((key) => [{ topologyKey: key, labelSelector }]);
+  const term = (chosen: object) => topologyKey.map((key) => ({ topologyKey: key, labelSelector: chosen }));
+  const further = fc.oneof(term({ matchLabels: { tier: "x" } }), term({}));
+  const usual = term(labelSelector);
+  const terms = fc.oneof({ weight: 4, arbitrary: few(usual) }, fc.tuple(usual, further), fc.tuple(further, usual));
   return inSpec(
     terms.map((list) => ({ affinity: { [side]: { requiredDuringSchedulingIgnoredDuringExecution: list } } })),
   );
@@ -28,9 +31,9 @@ function requiring(side: string, labelSelector: object): Arbitrary<object> {
 function spreading(part: Arbitrary<object>): Arbitrary<object> {
   const usual = { maxSkew: 1, whenUnsatisfiable: "DoNotSchedule", labelSelector: ALL_PODS };
   return inSpec(
-    fc
-      .tuple(topologyKey, part)
-      .map(([key, own]) => ({ topologySpreadConstraints: [{ ...usual, topologyKey: key, ...own }] })),
+    few(fc.tuple(topologyKey, part), ([key]) => key).map((all) => ({
+      topologySpreadConstraints: all.map(([key, own]) => ({ ...usual, topologyKey: key, ...own })),
+    })),
   );
 }
 
@@ -44,6 +47,8 @@ function lacking(resource: string, running: string, waiting: string, allocatable
   };
 }
 
+const port = fc.constantFrom(80, 80, 81).map((hostPort) => ({ containerPort: hostPort, hostPort }));
+
 const gated = (...names: string[]) => ({ spec: { schedulingGates: names.map((name) => ({ name })) }, status: null });
 
 export const OBSTACLES = {
@@ -51,7 +56,7 @@ export const OBSTACLES = {
   gates: { waitingPod: mostly(oneOf(gated("a"), gated("a", "b"))) },
   taints: { node: mostly(oneOf(TAINTED)) },
   nodeSelector: { waitingPod: mostly(inSpec(oneOf({ nodeSelector: { size: "2" } }))) },
-  ports: { pod: mostly(inContainer(oneOf({ ports: [{ containerPort: 80, hostPort: 80 }] }))) },
+  ports: { pod: mostly(inContainer(fc.record({ ports: few(port) }))) },
   cpu: lacking("cpu", "300m", "750m", "1"),
   memory: lacking("memory", "300Mi", "750Mi", "1Gi"),
   affinity: { waitingPod: mostly(requiring("podAffinity", { matchLabels: NEW_LABELS })) },
@@ -66,7 +71,7 @@ export const OBSTACLES = {
   delayedClaims: { waitingPod: mounting("delayed", 1) },
   volumeLimits: {
     objects: listOf(fc.nat(1), 3, 3).map((counts) =>
-      counts.map((count, i) => csiNode(`node-${i + 1}`, count, [CSI_DRIVER])),
+      counts.map((count, i) => csiNode(`node-${i + 1}`, count, CSI_DRIVERS)),
     ),
   },
 } satisfies Record<string, Aspect>;

@@ -2,10 +2,11 @@
 import * as keys from "../../../../models/machinery/well-known.ts";
 import { merged } from "../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../engine/harness/fast-check.ts";
-import { listOf, oneOf, withProbability } from "./component.ts";
+import { few, fewParts, listOf, oneOf, withProbability } from "./component.ts";
 import type { Aspect } from "./scheduler.ts";
 
-export const CSI_DRIVER = "csi.example.com";
+const CSI_DRIVER = "csi.example.com";
+export const CSI_DRIVERS = [CSI_DRIVER, "other.example.com"];
 
 const size = fc.constantFrom("1Gi", "2Gi", "3Gi");
 
@@ -32,7 +33,7 @@ const nodePlace = merged(
 /** Generates the part of a volume that ties it to a place: a node affinity, a label, or nothing. */
 const place = fc.oneof(
   { weight: 2, arbitrary: anyZone.map(affinityTo) },
-  { weight: 2, arbitrary: fc.record({ labels: placeLabel }) },
+  { weight: 2, arbitrary: fc.record({ labels: fewParts(placeLabel) }) },
   fc.constant({}),
 );
 
@@ -41,12 +42,18 @@ function affinityTo(zone: string): object {
   return { nodeAffinity: { required: { nodeSelectorTerms } } };
 }
 
-function volumeOf(name: string, { labels, ...affinity }: { labels?: object }, spec: object, phase: string) {
+function volumeOf(
+  name: string,
+  { labels, ...affinity }: { labels?: object },
+  spec: object,
+  phase: string,
+  driver = CSI_DRIVER,
+) {
   return {
     apiVersion: "v1",
     kind: "PersistentVolume",
     metadata: { name, ...(labels && { labels }) },
-    spec: { ...affinity, ...spec, csi: { driver: CSI_DRIVER, volumeHandle: name } },
+    spec: { ...affinity, ...spec, csi: { driver, volumeHandle: name } },
     status: { phase },
   };
 }
@@ -56,44 +63,64 @@ function claimOf(metadata: object, storage: string, spec: object, phase: string)
   return { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec: own, status: { phase } };
 }
 
-/** Generates the part of a pod that mounts one of two claims. */
+/** Generates the part of a pod that mounts one or both of two claims, and perhaps a volume without a claim. */
 export function mounting(prefix: string, share = 0.5) {
-  const claimName = fc.constantFrom(`${prefix}-0`, `${prefix}-1`);
-  const volume = fc.record({ name: fc.constant(prefix), persistentVolumeClaim: fc.record({ claimName }) });
-  return withProbability(share, fc.record({ spec: fc.record({ volumes: listOf(volume, 1, 1) }) }));
+  const claim = fc
+    .constantFrom(`${prefix}-0`, `${prefix}-1`)
+    .map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
+  const volumes = fc.tuple(fc.subarray([{ name: "scratch", emptyDir: {} }]), few(claim)).map((lists) => lists.flat());
+  return withProbability(share, fc.record({ spec: fc.record({ volumes }) }));
 }
 
-const boundClaims = listOf(fc.tuple(place, fc.constantFrom("ReadWriteOnce", "ReadWriteOncePod")), 2, 2).map((all) =>
-  all.flatMap(([where, mode], i) => {
+const boundClaims = listOf(
+  fc.tuple(place, fc.constantFrom("ReadWriteOnce", "ReadWriteOncePod"), fc.constantFrom(CSI_DRIVER, ...CSI_DRIVERS)),
+  2,
+  2,
+).map((all) =>
+  all.flatMap(([where, mode, driver], i) => {
     const name = `bound-${i}`;
     const claimRef = { namespace: "default", name };
     const metadata = { name, annotations: { [keys.BIND_COMPLETED_ANNOTATION]: "yes" } };
     return [
-      volumeOf(name, where, { accessModes: [mode], capacity: { storage: "1Gi" }, claimRef }, "Bound"),
+      volumeOf(name, where, { accessModes: [mode], capacity: { storage: "1Gi" }, claimRef }, "Bound", driver),
       claimOf(metadata, "1Gi", { accessModes: [mode], volumeName: name }, "Bound"),
     ];
   }),
 );
 
+const modes = few(fc.constantFrom("ReadWriteOnce", "ReadWriteOnce", "ReadWriteOnce", "ReadWriteOnce", "ReadOnlyMany"));
+
+const topology = few(
+  fc.oneof(
+    fc.record({ key: fc.constant(keys.ZONE_LABEL), values: few(anyZone) }),
+    fc.record({ key: fc.constant(keys.HOSTNAME_LABEL), values: few(fc.constantFrom("node-1", "node-2")) }),
+  ),
+  ({ key }) => key,
+).map((matchLabelExpressions) => ({ matchLabelExpressions }));
+
 const delayedClaims = fc
   .tuple(
     fc.constantFrom(keys.NO_PROVISIONER, keys.NO_PROVISIONER, CSI_DRIVER),
-    listOf(size, 2, 2),
-    listOf(fc.tuple(place, size), 0, 3),
+    withProbability(0.5, fc.record({ allowedTopologies: few(topology, (one) => one.matchLabelExpressions.length) })),
+    listOf(fc.tuple(size, modes), 2, 2),
+    listOf(fc.tuple(place, size, modes), 0, 3),
   )
-  .map(([provisioner, claims, volumes]) => {
-    const common = { accessModes: ["ReadWriteOnce"], storageClassName: "delayed" };
+  .map(([provisioner, confinement, claims, volumes]) => {
+    const common = { storageClassName: "delayed" };
     return [
       {
         apiVersion: "storage.k8s.io/v1",
         kind: "StorageClass",
         metadata: { name: "delayed" },
         provisioner,
+        ...confinement,
         volumeBindingMode: "WaitForFirstConsumer",
       },
-      ...claims.map((storage, i) => claimOf({ name: `delayed-${i}` }, storage, common, "Pending")),
-      ...volumes.map(([where, storage], i) =>
-        volumeOf(`free-${i}`, where, { ...common, capacity: { storage } }, "Available"),
+      ...claims.map(([storage, accessModes], i) =>
+        claimOf({ name: `delayed-${i}` }, storage, { ...common, accessModes }, "Pending"),
+      ),
+      ...volumes.map(([where, storage, accessModes], i) =>
+        volumeOf(`free-${i}`, where, { ...common, accessModes, capacity: { storage } }, "Available"),
       ),
     ];
   });
@@ -103,6 +130,8 @@ const disk = oneOf(
   { gcePersistentDisk: { pdName: "one", readOnly: true } },
   { gcePersistentDisk: { pdName: "two" } },
   { awsElasticBlockStore: { volumeID: "one" } },
+  { rbd: { monitors: ["a", "b"], image: "one" } },
+  { rbd: { monitors: ["b", "c"], image: "one" } },
 );
 
 export const VOLUME_ASPECTS: Readonly<Record<string, Aspect>> = {
@@ -111,7 +140,7 @@ export const VOLUME_ASPECTS: Readonly<Record<string, Aspect>> = {
   disks: {
     pod: withProbability(
       0.6,
-      disk.map((source) => ({ spec: { volumes: [{ name: "disk", ...source }] } })),
+      few(disk).map((all) => ({ spec: { volumes: all.map((source, i) => ({ name: `disk-${i}`, ...source })) } })),
     ),
   },
 };

@@ -9,7 +9,7 @@ import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { overlay } from "../shared/overlay.ts";
-import { ago, type Component, listOf, oneOf, withProbability } from "./component.ts";
+import { ago, type Component, few, fewParts, listOf, oneOf, withProbability } from "./component.ts";
 import { VOLUME_ASPECTS } from "./scheduler-volumes.ts";
 
 /** An aspect of scheduling, as the parts that it adds to each pod and node, and its other objects. */
@@ -25,11 +25,11 @@ export const inSpec = (fields: Arbitrary<object>) => fields.map((spec) => ({ spe
 export const inContainer = (fields: Arbitrary<object>) =>
   inSpec(fields.map((main) => ({ containers: [{ name: "main", ...main }] })));
 const optional = (fields: Record<string, Arbitrary<unknown>>) => fc.record(fields, { requiredKeys: [] });
-const few = <T>(item: Arbitrary<T>) => fc.oneof(listOf(item, 1, 1), listOf(item, 1, 2));
 /** Generates a part of a field's value in half of the cases. */
 const maybe = (name: string, value: Arbitrary<unknown>) => withProbability(0.5, fc.record({ [name]: value }));
 
 const app = fc.constantFrom("a", "a", "b");
+const labels = merged(fc.record({ app }), withProbability(0.4, fc.record({ tier: fc.constantFrom("x", "y") })));
 export const topologyKey = fc.constantFrom(keys.HOSTNAME_LABEL, keys.ZONE_LABEL);
 const weight = fc.constantFrom(1, 30, 100);
 
@@ -67,7 +67,7 @@ const toleration = oneOf(
   { operator: "Exists" },
 );
 
-const nodeTerm = oneOf(
+const nodeRequirement = oneOf(
   { matchExpressions: [{ key: keys.ZONE_LABEL, operator: "In", values: ["zone-1"] }] },
   { matchExpressions: [{ key: keys.ZONE_LABEL, operator: "NotIn", values: ["zone-1"] }] },
   { matchExpressions: [{ key: "size", operator: "Gt", values: ["1"] }] },
@@ -75,14 +75,24 @@ const nodeTerm = oneOf(
   { matchExpressions: [{ key: "size", operator: "DoesNotExist" }] },
   { matchFields: [{ key: "metadata.name", operator: "In", values: ["node-1"] }] },
   { matchFields: [{ key: "metadata.name", operator: "NotIn", values: ["node-2"] }] },
+  { matchFields: [{ key: "metadata.name", operator: "In", values: ["node-2"] }] },
 );
+
+const nodeTerm = fewParts(nodeRequirement);
 
 const podTerm = merged(
   fc.record({ topologyKey, labelSelector: selector }),
   withProbability(0.2, oneOf({ matchLabelKeys: ["tier"] }, { mismatchLabelKeys: ["tier"] })),
   withProbability(
     0.2,
-    oneOf({ namespaces: ["other"] }, { namespaceSelector: {} }, { namespaceSelector: { matchLabels: { team: "b" } } }),
+    fewParts(
+      oneOf(
+        { namespaces: ["other"] },
+        { namespaces: ["default"] },
+        { namespaceSelector: {} },
+        { namespaceSelector: { matchLabels: { team: "b" } } },
+      ),
+    ),
   ),
 );
 
@@ -92,7 +102,11 @@ const podTerms = merged(
 );
 
 const constraint = merged(
-  fc.record({ topologyKey, maxSkew: fc.constantFrom(1, 1, 1, 2), labelSelector: selector }),
+  fc.record({
+    topologyKey: fc.oneof(topologyKey, topologyKey, fc.constant("rack")),
+    maxSkew: fc.constantFrom(1, 1, 1, 2),
+    labelSelector: selector,
+  }),
   fc.constantFrom(
     { whenUnsatisfiable: "DoNotSchedule" },
     { whenUnsatisfiable: "DoNotSchedule" },
@@ -107,10 +121,20 @@ const constraint = merged(
 const budget = fc.tuple(selector, fc.nat(1)).map(([chosen, disruptionsAllowed]) => ({
   apiVersion: "policy/v1",
   kind: "PodDisruptionBudget",
-  metadata: { name: "budget" },
   spec: { selector: chosen, minAvailable: 1 },
   status: { observedGeneration: 1, disruptionsAllowed, currentHealthy: 2, desiredHealthy: 1, expectedPods: 2 },
 }));
+
+const port = merged(
+  fc.constantFrom(80, 80, 81, 82).map((hostPort) => ({ containerPort: hostPort, hostPort })),
+  withProbability(0.4, oneOf({ hostIP: "10.0.0.1" }, { hostIP: "10.0.0.2" }, { protocol: "UDP" })),
+);
+
+/** The resources that no score weighs. */
+const DEVICES = ["example.com/gpu", "example.com/fpga", "ephemeral-storage"];
+const device = fc
+  .tuple(fc.constantFrom(...DEVICES), fc.constantFrom("0", "1", "1", "1"))
+  .map(([name, count]) => ({ [name]: count }));
 
 const image = (name: string, megabytes: number) => ({ names: [name], sizeBytes: megabytes * 1_000_000 });
 
@@ -143,23 +167,12 @@ export const ASPECTS: Readonly<Record<string, Aspect>> = {
     node: oneOf({ status: { allocatable: { cpu: "3", memory: "4Gi" } } }, {}),
   },
   devices: {
-    pod: withProbability(0.6, inContainer(oneOf({ resources: { limits: { "example.com/gpu": "1" } } }))),
-    node: withProbability(
-      0.7,
-      fc.constantFrom("1", "2").map((count) => ({ status: { allocatable: { "example.com/gpu": count } } })),
-    ),
+    pod: withProbability(0.6, inContainer(fewParts(device).map((limits) => ({ resources: { limits } })))),
+    node: fc
+      .tuple(...DEVICES.map((name) => withProbability(0.8, oneOf({ [name]: "1" }, { [name]: "2" }))))
+      .map((parts) => ({ status: { allocatable: joined(parts) } })),
   },
-  ports: {
-    pod: inContainer(
-      maybe(
-        "ports",
-        merged(
-          fc.record({ containerPort: fc.constant(80), hostPort: fc.constantFrom(80, 80, 81) }),
-          withProbability(0.4, oneOf({ hostIP: "10.0.0.1" }, { hostIP: "10.0.0.2" }, { protocol: "UDP" })),
-        ).map((port) => [port]),
-      ),
-    ),
-  },
+  ports: { pod: inContainer(maybe("ports", few(port))) },
   taints: {
     pod: inSpec(maybe("tolerations", few(toleration))),
     node: inSpec(
@@ -175,7 +188,10 @@ export const ASPECTS: Readonly<Record<string, Aspect>> = {
   nodeAffinity: {
     pod: inSpec(
       merged(
-        withProbability(0.2, oneOf({ nodeSelector: { [keys.ZONE_LABEL]: "zone-1" } })),
+        withProbability(
+          0.2,
+          fc.record({ nodeSelector: fewParts(oneOf({ [keys.ZONE_LABEL]: "zone-1" }, { size: "2" })) }),
+        ),
         merged(
           maybe("requiredDuringSchedulingIgnoredDuringExecution", fc.record({ nodeSelectorTerms: few(nodeTerm) })),
           maybe("preferredDuringSchedulingIgnoredDuringExecution", few(fc.record({ weight, preference: nodeTerm }))),
@@ -192,13 +208,17 @@ export const ASPECTS: Readonly<Record<string, Aspect>> = {
     pod: inSpec(withProbability(0.7, fc.record({ affinity: fc.record({ podAntiAffinity: podTerms }) }))),
   },
   spread: {
+    node: withProbability(
+      0.8,
+      fc.constantFrom("1", "2").map((rack) => ({ metadata: { labels: { rack } } })),
+    ),
     pod: inSpec(
       withProbability(
         0.8,
         fc.record({
           topologySpreadConstraints: fc.uniqueArray(constraint, {
             minLength: 1,
-            maxLength: 2,
+            maxLength: 3,
             selector: (one) => `${one.topologyKey} ${one.whenUnsatisfiable}`,
           }),
         }),
@@ -206,20 +226,20 @@ export const ASPECTS: Readonly<Record<string, Aspect>> = {
     ),
   },
   defaultSpread: {
-    objects: app.map((name) => [
-      {
+    objects: few(labels).map((all) =>
+      all.map((chosen, i) => ({
         apiVersion: "v1",
         kind: "Service",
-        metadata: { name },
-        spec: { selector: { app: name }, ports: [{ port: 80 }] },
-      },
-    ]),
+        metadata: { name: `service-${i}` },
+        spec: { selector: chosen, ports: [{ port: 80 }] },
+      })),
+    ),
   },
   namespaces: { pod: maybe("metadata", oneOf({ namespace: "other" })) },
-  budgets: { objects: budget.map((one) => [one]) },
+  budgets: { objects: few(budget).map((all) => all.map((one, i) => ({ ...one, metadata: { name: `budget-${i}` } }))) },
   images: {
-    pod: inContainer(maybe("image", fc.constantFrom("large:v1", "small:v1"))),
-    node: fc.subarray([image("large:v1", 900), image("small:v1", 60)]).map((images) => ({ status: { images } })),
+    pod: inContainer(maybe("image", fc.constantFrom("large:v1", "small:latest", "small"))),
+    node: fc.subarray([image("large:v1", 900), image("small:latest", 60)]).map((images) => ({ status: { images } })),
   },
   ...VOLUME_ASPECTS,
 };
@@ -243,16 +263,26 @@ export const NODE = {
 const POD = { apiVersion: "v1", kind: "Pod", spec: { containers: [{ name: "main", image: "app:v1" }] } };
 
 const zone = fc.constantFrom("zone-1", "zone-1", "zone-2", "zone-2", "zone-3", null);
-const labels = merged(fc.record({ app }), withProbability(0.4, fc.record({ tier: fc.constantFrom("x", "y") })));
 const nodeName = (nodes: number) => fc.integer({ min: 1, max: nodes }).map((number) => `node-${number}`);
+
+/** Generates the part of a pod that is being deleted, because of a preemption or for another reason. */
+const terminating = fc.constantFrom("PreemptionByScheduler", "EvictionByEvictionAPI").map((reason) => ({
+  metadata: { deletionTimestamp: ago(-30), deletionGracePeriodSeconds: 30 },
+  status: {
+    conditions: [
+      { type: "Ready", status: "True" },
+      { type: "DisruptionTarget", status: "True", reason },
+    ],
+  },
+}));
 
 /** Generates the parts of a pod that runs on a node. A few such pods are being deleted. */
 function running(nodes: number): Arbitrary<object> {
-  return fc.record({
-    metadata: withProbability(0.04, oneOf({ deletionTimestamp: ago(-30), deletionGracePeriodSeconds: 30 })),
-    spec: fc.record({ nodeName: nodeName(nodes), priority: fc.constantFrom(0, 0, 0, 5, 10) }),
+  const usual = fc.record({
+    spec: fc.record({ nodeName: nodeName(nodes), priority: fc.constantFrom(0, 0, 0, 1, 5, 10) }),
     status: fc.record({ phase: fc.constant("Running"), startTime: fc.constantFrom(ago(10), ago(20), ago(30)) }),
   });
+  return fc.tuple(usual, withProbability(0.04, terminating)).map(joined);
 }
 
 /** Generates the parts of a pod that waits for a node. It may have been nominated to one. */
@@ -283,7 +313,7 @@ function crowded(nodes: readonly ManifestSpec[], pods: readonly ManifestSpec[], 
   const names = pods.map((pod) => (asKubeObject(pod) as Pod).spec.nodeName);
   return nodes.map((node, i) => {
     const count = names.filter((name) => name === `node-${i + 1}`).length + spare[i]!;
-    return joined([node, { status: { allocatable: { pods: String(count) } } }]);
+    return joined([node, { status: { allocatable: { pods: String(Math.max(0, count)) } } }]);
   });
 }
 
@@ -297,10 +327,9 @@ function withSingleUsers(objects: readonly ManifestSpec[]): readonly ManifestSpe
     const { kind, spec } = asKubeObject(object) as Pod;
     if (kind !== "Pod" || spec.nodeName === undefined) return object;
     const claims = (spec.volumes ?? []).flatMap((one) => one.persistentVolumeClaim?.claimName ?? []);
-    const claim = claims.find((name) => exclusive.includes(name));
-    if (claim === undefined) return object;
-    if (used.has(claim)) return joined([object, { spec: { volumes: null } }]);
-    used.add(claim);
+    if (claims.some((name) => exclusive.includes(name) && used.has(name)))
+      return joined([object, { spec: { volumes: null } }]);
+    for (const name of claims) used.add(name);
     return object;
   });
 }
@@ -327,7 +356,7 @@ export function clusterWith(
   nodeCount: number,
   { crowdedOneIn = 2, waitingMax = 5 } = {},
 ): Arbitrary<readonly ManifestSpec[]> {
-  const spare = listOf(fc.constantFrom(0, 0, 0, 1), nodeCount, nodeCount);
+  const spare = listOf(fc.constantFrom(-1, 0, 0, 0, 0, 1, 1), nodeCount, nodeCount);
   const runningParts = aspects.flatMap(({ runningPod }) => runningPod ?? []);
   const waitingParts = aspects.flatMap(({ waitingPod }) => waitingPod ?? []);
   const podParts = [labels.map((own) => ({ metadata: { labels: own } })), ...aspects.flatMap(({ pod }) => pod ?? [])];

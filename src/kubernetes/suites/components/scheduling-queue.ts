@@ -13,14 +13,13 @@ import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { kubectl, objectRef } from "../shared/episode.ts";
 import { type Action, barePod, type ObjectRef } from "../shared/features/lifecycle/actions.ts";
-import { csiNode } from "../shared/features/scheduling/volumes.ts";
 import { overlay } from "../shared/overlay.ts";
 import { applying, deleting, inOrder, LAST_CHANGE_MS, patching, reporting } from "./changes.ts";
 import { type Component, type Inputs, listOf, oneOf } from "./component.ts";
 import { TERMINATING_NAMESPACE } from "./refusals.ts";
 import { ASPECTS, type Aspect, clusterWith, NODE, SCHEDULER } from "./scheduler.ts";
 import { NEW_LABELS, OBSTACLES } from "./scheduler-obstacles.ts";
-import { CSI_DRIVER } from "./scheduler-volumes.ts";
+import { CSI_DRIVERS } from "./scheduler-volumes.ts";
 
 /** A change of one object. */
 interface Edit {
@@ -163,7 +162,13 @@ const EDITS = {
         spec: { volumeName: ref.name.replace("delayed", "free") },
       }),
   ),
-  volumeLimit: edit(isA("CSINode"), (ref) => applying(csiNode(ref.name, 3, [CSI_DRIVER]))),
+  volumeLimit: edit(
+    isA("CSINode"),
+    ...CSI_DRIVERS.map(
+      (name) => (_ref: ObjectRef, node: ManifestSpec) =>
+        applying(overlay(node, { spec: { drivers: [{ name, allocatable: { count: 3 } }] } })),
+    ),
+  ),
 };
 
 type EditName = keyof typeof EDITS;
@@ -206,7 +211,7 @@ const situation = weighted<Situation>(
       "claimBound",
     ],
   ],
-  [1, [[...usual("boundClaims"), OBSTACLES.volumeLimits], "podGone", "volumeLimit"]],
+  [2, [[...usual("boundClaims"), OBSTACLES.boundClaims, OBSTACLES.volumeLimits], "podGone", "volumeLimit"]],
   [1, [usual("disks", "ports"), "podGone", "emptyNode"]],
   [1, [usual("taints", "nodeAffinity"), "taints", "toleration", "zone", "size", "newNode"]],
   [1, [usual("resources", "devices", "podResources"), ...FOR_ROOM, "waitingPodGone"]],

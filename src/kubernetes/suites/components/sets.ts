@@ -9,7 +9,18 @@ import { asStored } from "../../cluster/system/stub-api.ts";
 import { objectRef } from "../shared/episode.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, applying, changing, deleting, patching } from "./changes.ts";
-import { ago, type Component, controlledBy, listOf, ofApps, ofKind, oneOf, withProbability } from "./component.ts";
+import {
+  ago,
+  type Component,
+  controlledBy,
+  few,
+  fewParts,
+  listOf,
+  ofApps,
+  ofKind,
+  oneOf,
+  withProbability,
+} from "./component.ts";
 import { LABELS, membership, ownerMetadata, podChange, somePods, TEMPLATE, workloadChange } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
 import { TAKES_DELAYS, withReplacement } from "./replacements.ts";
@@ -51,6 +62,7 @@ const history = weighted(
   [1, "ab"],
   [1, "aba"],
   [1, "bA"],
+  [1, "cbA"],
 );
 
 /** Returns the ControllerRevisions of a set for a {@link history}. The revision `n` has the name and the hash `web-rn`. */
@@ -92,6 +104,7 @@ const forEachPod = <T>(value: Arbitrary<T>) => listOf(value, 5, 5);
 
 const retention = fc.constantFrom("Retain", "Delete");
 const CLAIM = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+const CO_OWNED = { ownerReferences: [{ apiVersion: "v1", kind: "ConfigMap", name: "backup", uid: "backup" }] };
 
 /**
  * Generates the metadata of the claim of a pod, or null if the claim is missing. `usual` stands for the owner that the
@@ -99,13 +112,17 @@ const CLAIM = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage
  */
 const claimOf = (pod: string) =>
   weighted<object | "usual" | null>(
-    [18, "usual"],
+    [30, "usual"],
     [2, {}],
     [3, null],
     [1, controlledBy("StatefulSet", "web")],
     [1, controlledBy("Pod", pod, "v1")],
     [1, { ownerReferences: [{ apiVersion: "v1", kind: "Pod", name: pod, uid: "earlier", controller: true }] }],
     [1, controlledBy("ReplicaSet", "other")],
+    [1, CO_OWNED],
+    [1, overlay(CO_OWNED, controlledBy("StatefulSet", "web"))],
+    [1, overlay(CO_OWNED, controlledBy("ReplicaSet", "other"))],
+    [1, overlay(CO_OWNED, controlledBy("Pod", pod, "v1"))],
     [1, { deletionTimestamp: ago(5), finalizers: [keys.CLAIM_PROTECTION_FINALIZER] }],
   );
 
@@ -138,27 +155,48 @@ const statefulSetObjects = fc
     /** The number of pods that an update from the top has replaced, or null if pods have any revision. */
     updated: fc.constantFrom(null, null, 0, 1, 1, 2),
     states: forEachPod(fc.tuple(revisionsBehind, weighted([20, "usual"], [2, "missing"], [1, "unlabelled"]))),
-    claims: fc.tuple(...[1, 2, 3, 4].map((ordinal) => claimOf(`web-${ordinal}`))),
+    claims: few(
+      fc.tuple(fc.constantFrom("data", "logs"), fc.tuple(...[1, 2, 3, 4].map((ordinal) => claimOf(`web-${ordinal}`)))),
+      ([name]) => name,
+    ),
+    /** A claim replaces the template's volume of the same name. */
+    ownVolumes: withProbability(0.2, oneOf({ spec: { volumes: [{ name: "logs", emptyDir: {} }] } })),
+    /** Whether the first pod also exists with the ordinal 0, which most sets do not have. */
+    hasPodZero: weighted([9, false], [1, true]),
   })
-  .map(({ spec, metadata, more, letters, currentBehind, pods, updated, states, claims }) => {
-    const volumeClaimTemplates = [{ metadata: { name: "data" }, spec: CLAIM }];
+  .map(({ spec, metadata, more, letters, currentBehind, pods, updated, states, claims, ownVolumes, hasPodZero }) => {
+    const volumeClaimTemplates = claims.map(([name]) => ({ metadata: { name }, spec: CLAIM }));
+    const template = overlay(TEMPLATE, ownVolumes);
     const replicas = Math.max(0, pods.length + more);
-    const set = setOf("StatefulSet", metadata, { ...spec, replicas, serviceName: "web", volumeClaimTemplates });
+    const set = setOf("StatefulSet", metadata, {
+      ...spec,
+      replicas,
+      serviceName: "web",
+      template,
+      volumeClaimTemplates,
+    });
     const status = { replicas: pods.length, currentRevision: revisionAt(letters, currentBehind) };
-    const members = pods.flatMap((pod, i) => {
-      const [any, state] = states[i]!;
-      const behind = updated === null ? any : Number(i < pods.length - updated);
-      const identity = { [keys.POD_NAME_LABEL]: `web-${i + 1}`, [keys.POD_INDEX_LABEL]: String(i + 1) };
+    const members = [pods[0]!, ...pods].flatMap((pod, ordinal) => {
+      const [any, state] = states[ordinal]!;
+      if (state === "missing" || (ordinal === 0 && !hasPodZero)) return [];
+      const name = `web-${ordinal}`;
+      const behind = updated === null ? any : Number(ordinal <= pods.length - updated);
+      const identity = { [keys.POD_NAME_LABEL]: name, [keys.POD_INDEX_LABEL]: String(ordinal) };
       const labels = { [keys.REVISION_HASH_LABEL]: revisionAt(letters, behind), ...(state === "usual" && identity) };
-      const volumes = [{ name: "data", persistentVolumeClaim: { claimName: `data-web-${i + 1}` } }];
-      return state === "missing" ? [] : [overlay(pod, { metadata: { labels }, spec: { volumes } })];
+      const volumes = claims.map(([claim]) => ({
+        name: claim,
+        persistentVolumeClaim: { claimName: `${claim}-${name}` },
+      }));
+      return [overlay(pod, { metadata: { name, labels }, spec: { volumes } })];
     });
     const goesWithSet = spec.persistentVolumeClaimRetentionPolicy.whenDeleted === "Delete";
     const usual = goesWithSet ? controlledBy("StatefulSet", "web") : {};
-    const existing = claims.slice(0, pods.length + 1).flatMap((own, i) => {
-      const metadata = { name: `data-web-${i + 1}`, labels: LABELS, ...(own === "usual" ? usual : own) };
-      return own === null ? [] : [{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec: CLAIM }];
-    });
+    const existing = claims.flatMap(([claim, ofPods]) =>
+      ofPods.slice(0, pods.length + 1).flatMap((own, i) => {
+        const metadata = { name: `${claim}-web-${i + 1}`, labels: LABELS, ...(own === "usual" ? usual : own) };
+        return own === null ? [] : [{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec: CLAIM }];
+      }),
+    );
     return [letters === "" ? set : { ...set, status }, ...revisionsOf(set, letters), ...members, ...existing];
   });
 
@@ -197,7 +235,7 @@ const node = fc.tuple(
   withProbability(0.8, oneOf({ metadata: { labels: { role: "web" } } })),
   withProbability(
     0.3,
-    taint.map((one) => ({ spec: { taints: [one] } })),
+    few(taint).map((taints) => ({ spec: { taints } })),
   ),
 );
 
@@ -243,7 +281,7 @@ const daemonSetObjects = fc
       ),
     }),
     metadata: setMetadata,
-    placement: withProbability(0.5, placement),
+    placement: withProbability(0.5, fewParts(placement)),
     nodes: forEachPod(node),
     /** By how many the nodes outnumber the pods. */
     more: weighted([5, 0], [4, -1], [1, -2], [2, 1]),
