@@ -4,7 +4,6 @@ suite: control-plane
 source: kubernetes registry/generic/registry/store.go, updateForGracefulDeletionAndFinalizers, without needsUpdate
 violates: [apiserver/finalizers-hold]
 faults: none
-properties: [apiserver/finalizers-hold]
 edits:
   - file: models/apiserver/rest/deletion.ts
     find: "const thenRemove = finalizers.length === 0 && (!isGraceful || grace.meta.deletionGracePeriodSeconds === 0);"

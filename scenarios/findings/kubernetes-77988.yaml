@@ -13,7 +13,12 @@ edits:
         return isAnother ? change : { kind: "remove", uid };
     replace: |2
         return change;
-  # A second deletion can add a finalizer between the write that marks an object and its removal.
-  - file: models/apiserver/rest/deletion.ts
-    find: "existing.metadata.uid !== uid)"
-    replace: "existing.metadata.uid !== uid || (existing.metadata.finalizers ?? []).length > 0)"
+  # A second deletion can add a finalizer between the write that marks an object and its removal. No object has an empty
+  # UID, so the removal then ends with NotFound. A removal that ignores earlier finalizers, as in B50, still happens.
+  - file: models/apiserver/rest/write.ts
+    find: |2
+        if (object !== null || !isDeletion(flight, change) || existing === null) return change;
+    replace: |2
+        if (change.kind === "remove" && !old.metadata.finalizers?.length && existing?.metadata.finalizers?.length)
+          return { kind: "remove", uid: "" };
+        if (object !== null || !isDeletion(flight, change) || existing === null) return change;
