@@ -56,6 +56,11 @@ function seenAfter(fault: object, env = {}, ...others: object[]) {
   return seen;
 }
 
+test("a connection that is opened to a host without power is refused once that host starts", () => {
+  const crash = { kind: "crash", target: "n1", atMs: 150, downMs: 2000 };
+  expect(seenAfter(crash)[1]).toBe("1 ECONNRESET at 2, 2 ECONNREFUSED at 2");
+});
+
 const HALF_OPEN = { kind: "halfOpen", durationMs: 2000 };
 const AFTER_WRITE = { on: { process: "n2", effect: "send", detail: "data" } };
 

@@ -464,7 +464,8 @@ export function createTcp(
         // The data that fills the buffers is unread too, even if it is still on its way.
         const isClean = unread?.includes(end.connection) === false && !end.connecting && end.room > 0;
         if (isClean) end.take(null);
-        else end.fail(UV.UV_ECONNRESET);
+        // A host that has just started answers a repeated SYN with a reset, which Linux reports as a refusal.
+        else end.fail(end.connecting && unread === undefined ? UV.UV_ECONNREFUSED : UV.UV_ECONNRESET);
       }
     }
   }
