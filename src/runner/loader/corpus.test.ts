@@ -1,7 +1,9 @@
-import { expect, test } from "vitest";
+import process from "node:process";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { registerSimulation, takeSimulations } from "../../engine/harness/registry.ts";
 import { runScenario } from "../../engine/harness/run.ts";
 import { raftSuite } from "../../raft/suites/raft/suite.ts";
-import { mismatchOf } from "./corpus.ts";
+import { mismatchOf, namedScenarioFiles } from "./corpus.ts";
 import { validateScenario } from "./scenarios.ts";
 
 test.each([
@@ -22,4 +24,13 @@ test.each([
   const entry = { kind: "scenario", file: "rest.yaml", suite: raftSuite, scenario: checked.value } as const;
   const result = { ...runScenario(raftSuite, checked.value), excuse };
   expect(mismatchOf(entry, result)?.explanation).toBe(explanation);
+});
+
+test("a simulation that is named like a built-in suite does not get its scenarios", () => {
+  const cwd = vi.spyOn(process, "cwd").mockReturnValue(import.meta.dirname);
+  onTestFinished(() => cwd.mockRestore());
+  const own = { ...raftSuite };
+  registerSimulation(own, { file: "raft.mjs", line: 1 });
+  takeSimulations();
+  expect([namedScenarioFiles(raftSuite).length > 0, namedScenarioFiles(own)]).toEqual([true, []]);
 });

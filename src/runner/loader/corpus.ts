@@ -1,5 +1,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
+import process from "node:process";
+import { placeOfSimulation } from "../../engine/harness/registry.ts";
 import { obstacleOf, type RunResult, type Violation } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
@@ -27,7 +29,9 @@ export const REPLAYED_TITLE = "A replayed run";
 
 /** The files in `scenarios/SUITE` of the current directory and of seatrial itself. */
 export function namedScenarioFiles(suite: AnySuite): readonly string[] {
-  const files = libraryRoots().flatMap((root) => filesIn(join(root, "scenarios", suite.name), SCENARIO_FILE));
+  // A user's simulation may have the name of a built-in suite, whose scenarios do not fit it.
+  const roots = placeOfSimulation(suite) === undefined ? libraryRoots() : [process.cwd()];
+  const files = roots.flatMap((root) => filesIn(join(root, "scenarios", suite.name), SCENARIO_FILE));
   // A scenario of the models may expect properties that a suite with real components does not have.
   return realOf(suite) === undefined ? files : files.filter(namesRealComponents);
 }
