@@ -5,6 +5,8 @@ import { decode } from "../engine/harness/schema.ts";
 import type { AnySuite } from "../engine/harness/suite.ts";
 import { suiteResultOf } from "../engine/harness/suite-result.ts";
 import { runBatch } from "../engine/searches/batch.ts";
+import { defineMachine } from "./define-machine.ts";
+import { always, eventually } from "./properties.ts";
 import { machineSuite } from "./simulate.ts";
 
 function generate(a: Handlers, options = {}) {
@@ -57,4 +59,44 @@ test("the result says that runs have left out a timer", () => {
     leftOut: ["the longest timers"],
     remarks: { "no fault outlasts the timer sweep (24 h). A longer chaosMs makes room for that": 1 },
   });
+});
+
+/** Counts the violations in two runs, and their walks, of a process that counts timeouts of 15 s and notes a late request. */
+function violationsWith(options: object) {
+  const machine = defineMachine({
+    state: { timeouts: 0, askedAfter: 0 },
+    start: (turn) => turn.setTimer("timeout", 15_000 * MS),
+    timer(turn) {
+      turn.state.timeouts++;
+      turn.setTimer("timeout", 15_000 * MS);
+    },
+    request({ state }) {
+      state.askedAfter = state.timeouts;
+    },
+  });
+  const suite: AnySuite = machineSuite("timeouts", {
+    machine,
+    processes: { a: {} },
+    request: () => 0,
+    faults: [],
+    properties: [],
+    ...options,
+  });
+  const plan = { suite: suite.name, seed: 1, runs: 10, profile: suite.profiles["quick"]!, shard: { index: 0, of: 1 } };
+  return runBatch(suite, plan, [0, 9]).violations.length;
+}
+
+const countsOf = (nodes: readonly { readonly state: unknown }[]) =>
+  nodes[0]!.state as Record<"timeouts" | "askedAfter", number>;
+
+test("liveness may wait for long timers, unless the user has set its time limit", () => {
+  const properties = [eventually("recovers", (nodes) => countsOf(nodes).timeouts >= 3)];
+  expect(violationsWith({ properties })).toBe(0);
+  expect(violationsWith({ properties, settleMs: 10_000 })).toBeGreaterThan(0);
+});
+
+test("a request can follow several long timeouts", () => {
+  expect(violationsWith({ properties: [always("early", (nodes) => countsOf(nodes).askedAfter < 6)] })).toBeGreaterThan(
+    0,
+  );
 });

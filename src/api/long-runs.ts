@@ -21,11 +21,17 @@ const MARGIN = 1.25;
 const SAMPLES = { ordinary: 8, long: 2, eventsMax: 5000 };
 /** The time for liveness grows by this multiple of the gaps, because a backoff may have grown during them. */
 const SETTLE_FACTOR = 3;
+/** How often the longest timer can fire within the default time for liveness, and a cheap one within a walk. */
+const FIRINGS = { settle: 5, walk: 8 };
 
 export interface LongRunPlan {
   /** The durations that runs outlast, each with the percentage of long runs that its cost allows. */
   readonly timers: readonly { readonly ms: number; readonly percent: number }[];
   readonly missed: readonly MissedTimer[];
+  /** The time that recovery may take, if it waits for the longest timer. */
+  readonly settleMs: number;
+  /** The time that a walk needs for several timeouts in a row. */
+  readonly walkMs: number;
 }
 
 /**
@@ -54,7 +60,7 @@ export function planLongRuns(suite: AnySuite, ordinary: Arbitrary<Scenario>, isF
       return 0;
     }
   };
-  for (const sample of samples) observe(sample);
+  const quietRate = Math.min(...samples.map(observe));
   let eventsPerMs = 0;
   for (const sample of isFixed || longest.size === 0 ? [] : samples.slice(0, SAMPLES.long)) {
     const gapMs = gapFor(Math.min(TIMER_MS_MAX, Math.max(...longest.values())));
@@ -71,19 +77,40 @@ export function planLongRuns(suite: AnySuite, ordinary: Arbitrary<Scenario>, isF
       timers.push({ ms, percent: Math.round(Math.min(PERCENT.max, Math.max(PERCENT.min, affordable))) });
     }
   }
-  return { timers, missed };
+  const awaited = [...longest.values()].filter(
+    (ms) => ms <= TIMER_MS_MAX && FIRINGS.settle * ms * (eventsPerMs || quietRate) <= 2 * EVENTS_MAX,
+  );
+  const cheap = timers.find(({ percent }) => percent >= PERCENT.max / 2);
+  return {
+    timers,
+    missed,
+    settleMs: Math.ceil(FIRINGS.settle * Math.max(0, ...awaited)),
+    walkMs: Math.ceil(FIRINGS.walk * (cheap?.ms ?? 0)),
+  };
 }
 
 const gapFor = (timerMs: number) => Math.ceil(MARGIN * timerMs);
 
-/** Inserts one or two gaps into some of the runs. Without long timers, the runs stay as they are. */
-export function withLongRuns<S extends Scenario>(ordinary: Arbitrary<S>, { timers }: LongRunPlan): Arbitrary<S> {
+/** Gives runs enough time for liveness. */
+export function withTimeToSettle<S extends Scenario>(runs: Arbitrary<S>, { settleMs }: LongRunPlan): Arbitrary<S> {
+  return runs.map((run) =>
+    settleMs <= run.phases.settleMs ? run : { ...run, phases: { ...run.phases, settleMs, observeMs: 0 } },
+  );
+}
+
+/** Inserts gaps into some of the runs. Without long timers, the runs stay as they are. */
+export function withLongRuns<S extends Scenario>(
+  ordinary: Arbitrary<S>,
+  { timers, walkMs }: LongRunPlan,
+): Arbitrary<S> {
   if (timers.length === 0) return ordinary;
   const rest = timers.reduce((sum, { percent }) => sum + 100 - percent, 0);
   const timerMs = weighted([rest, 0], ...timers.map(({ ms, percent }) => [percent, ms] as const));
   const gap = fc.record({ position: fc.nat(), hasFaults: fc.boolean() });
   const choices = fc.record({ timerMs, first: gap, second: fc.option(gap, { freq: 2 }), isShort: fc.boolean() });
-  return fc.tuple(ordinary, fc.noBias(choices)).map(([scenario, { timerMs, first, second, isShort }]) => {
+  const further = fc.option(fc.array(gap, { maxLength: 3 }), { freq: 2 });
+  return fc.tuple(ordinary, fc.noBias(choices), fc.noBias(further)).map(([scenario, chosen, more]) => {
+    const { timerMs, first, second, isShort } = chosen;
     if (timerMs === 0) return scenario;
     const insert = (into: S, { position, hasFaults }: typeof first, gapMs: number) => {
       const starts = hasFaults && into.faults.length > 0 ? into.faults : [{ atMs: 0 }, ...into.workload];
@@ -92,7 +119,15 @@ export function withLongRuns<S extends Scenario>(ordinary: Arbitrary<S>, { timer
     // After a gap that is a little too short, the timer fires among the requests and faults.
     const shortMs = Math.max(0, Math.round(timerMs - scenario.phases.chaosMs / 2));
     const before = second === null ? scenario : insert(scenario, second, isShort ? shortMs : gapFor(timerMs));
-    return insert(before, first, gapFor(timerMs));
+    const long = insert(before, first, gapFor(timerMs));
+    if (more === null || FIRINGS.walk * timerMs > walkMs) return long;
+    // A protocol may need one timeout before it works at all, and a bug may need several more.
+    return withGap(
+      more.reduce((run, one) => insert(run, one, gapFor(timerMs)), long),
+      -1,
+      gapFor(timerMs),
+      false,
+    );
   });
 }
 

@@ -21,7 +21,7 @@ import { type RunGenerator, requestsAndFaults } from "./faults.ts";
 import { withInvariants } from "./invariants/options.ts";
 import { raftResolver } from "./invariants/raft/index.ts";
 import type { RaftOption } from "./invariants/raft/status.ts";
-import { type LongRunPlan, planLongRuns, withLongRuns } from "./long-runs.ts";
+import { type LongRunPlan, planLongRuns, withLongRuns, withTimeToSettle } from "./long-runs.ts";
 import type { CombinedTypes, DisklessMachine, TypesOf, Widened } from "./machines/types.ts";
 import { toKebabCase, withIdsIn } from "./names.ts";
 import { checkMachineOptions } from "./options.ts";
@@ -74,7 +74,7 @@ export interface Simulation<T extends MachineTypes> {
   readonly connected?: boolean | "tcp";
   /** How long faults and requests go on, in milliseconds of virtual time [5000, and longer in runs that outlast a timer]. */
   readonly chaosMs?: number;
-  /** The time limit for liveness properties after the faults have ended, in milliseconds [10,000]. */
+  /** The time limit for liveness properties after the faults have ended, in milliseconds [10,000, or five times the longest timer]. */
   readonly settleMs?: number;
   /**
    * For `verify`: the bounds of its search, or of several. A bound that is left out is 0, but messages in flight are
@@ -276,10 +276,11 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
           scope,
           failures,
         );
-      // The first run is never a long one, because `verify` takes its time limits from it.
-      if (campaign?.run === 0) return ordinary(profile);
       longRuns ??= planLongRuns(suite, ordinary(suite.profiles["quick"]!), simulation.chaosMs !== undefined);
-      return withLongRuns(ordinary(profile), longRuns);
+      const usual =
+        simulation.settleMs === undefined ? withTimeToSettle(ordinary(profile), longRuns) : ordinary(profile);
+      // The first run is never a long one, because `verify` takes its time limits from it.
+      return campaign?.run === 0 ? usual : withLongRuns(usual, longRuns);
     },
     contradiction: (scenario) => findForbiddenLoss(scenario, failures),
     system: ({ seed, system }): System<T> => ({
@@ -329,7 +330,9 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
   const runEvents = () => observe().events ?? 0;
   return Object.assign(
     suite,
-    simulation.walks && { walks: { ...simulation.walks, runEvents, arbitrary: suite.arbitrary } },
+    simulation.walks && {
+      walks: { ...simulation.walks, runEvents, durationMs: () => longRuns?.walkMs ?? 0, arbitrary: suite.arbitrary },
+    },
   );
 }
 

@@ -9,6 +9,7 @@ import { historyOf, watchHistory } from "./clients/history.ts";
 import { type Deferred, evaluateCondition, FailedAssertion, mistake, type NoCall } from "./conditions.ts";
 import { GuardedMachine } from "./contract/index.ts";
 import { GoalWait } from "./goal-wait.ts";
+import { equalsCopy } from "./machines/turn.ts";
 import {
   type ConditionArguments,
   type ConditionOrAssertion,
@@ -293,7 +294,7 @@ function hasChanged<T extends MachineTypes>(
 ): boolean {
   const { isLive, opaqueReason } = guardOf(process)!;
   if (isLive) context.undecided(`it must compare states, but ${opaqueReason}`);
-  return !isLive && !isEqual(before, after);
+  return !isLive && before !== after && !equalsCopy(before, after);
 }
 
 function withState<T extends MachineTypes>(process: ProcessView<T>, state: unknown): RunningProcess<T> {

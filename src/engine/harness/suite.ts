@@ -166,6 +166,8 @@ export interface Walks<Op extends Operation = Operation> {
   readonly arbitrary: unknown;
   /** Returns the number of events in a typical timed run. Longer runs are followed by more walks. */
   runEvents(): number;
+  /** Returns how long a walk may last, if that is longer than the fault phase. It is called after a run was generated. */
+  durationMs?(): number;
 }
 
 /** The seed of a campaign, and the number of one of its runs. */

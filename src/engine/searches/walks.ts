@@ -45,7 +45,13 @@ export const walks: Strategy = {
     const runs = runsOfGroupAt(job.run);
     if (runs === 0) return;
     const steps = runs * job.generate((suite) => walkStepsPerRun(suite.walks!));
-    for (const walk of walksOf(job.suite, generatedScenario(job), steps, job.plan.profile.operationsMax)) {
+    const scenario = generatedScenario(job);
+    const chaosMs = Math.max(
+      scenario.phases.chaosMs,
+      job.generate((suite) => suite.walks!.durationMs?.() ?? 0),
+    );
+    const base = { ...scenario, phases: { ...scenario.phases, chaosMs } };
+    for (const walk of walksOf(job.suite, base, steps, job.plan.profile.operationsMax)) {
       yield { make: () => walk };
       if (!job.goesOn()) return;
     }
