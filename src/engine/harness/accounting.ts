@@ -33,7 +33,7 @@ export function shortfallsOf(suite: SuiteResult, campaign: Campaign): readonly s
     shortfalls.push(
       suite.verification === undefined
         ? "the option failures lets processes stay down, but none did in any run. Make more runs"
-        : "the option failures lets processes stay down, but none did in any complete search. That needs the fault crash or kill, and a bound on crashes of at least 1",
+        : `the option failures lets processes stay down, but none did in any complete search. That needs the fault crash or kill, and ${suite.verification.isWidening ? "more time" : "a bound on crashes of at least 1"}`,
     );
   if (campaign.shard.of === 1 && lacksMainSearch(suite.searches))
     for (const { noun, attempts, omitted } of suite.searches!)
