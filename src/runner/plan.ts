@@ -1,8 +1,6 @@
 /** The options that decide the generated scenarios of a campaign. `run` and `replay` read them in the same way. */
 import type { CampaignPlan } from "../engine/harness/campaign.ts";
 import type { AnySuite, Profile } from "../engine/harness/suite.ts";
-import { componentRuns } from "../engine/searches/component-runs.ts";
-import { searchesOf } from "../engine/searches/strategies.ts";
 import { loadManifests } from "./loader/manifests.ts";
 import { UsageError } from "./loader/usage-error.ts";
 import { warn } from "./loader/writing.ts";
@@ -37,24 +35,6 @@ export function scenarioSettings(
     ...(manifests !== undefined && { given: loadManifests(suite, manifests, warn) }),
     ...(component !== undefined && { component }),
   };
-}
-
-/** Limits a plan to the search that `--search` names or `--component` implies. Throws UsageError if it cannot be made. */
-export function limitedToSearch(suite: AnySuite, plan: CampaignPlan, search: string | undefined): CampaignPlan {
-  const name = plan.component === undefined ? search : componentRuns.name;
-  if (name === undefined) return plan;
-  const option = search === undefined ? "--component" : `--search ${search}`;
-  if (name !== (search ?? name)) throw new UsageError(`${option}: --component belongs to the search ${name}`);
-  const rows = searchesOf(suite, plan).map(({ row }) => row);
-  const row = rows.find((one) => one.name === name);
-  if (row === undefined)
-    throw new UsageError(
-      `${option}: suite ${suite.name} has no such search; expected one of ${rows.map((one) => one.name).join(", ")}`,
-    );
-  if (row.omitted !== undefined) throw new UsageError(`${option}: there are no ${row.noun}s, because ${row.omitted}`);
-  if (!row.isMain && plan.focus !== undefined)
-    throw new UsageError(`${option}: --schedule has no effect on ${row.noun}s; leave it out`);
-  return { ...plan, searches: [name] };
 }
 
 /** The profile of that name. Throws UsageError when the suite does not have it. */

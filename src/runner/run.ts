@@ -25,8 +25,9 @@ import { type LoadedScenario, modulesNamedIn, realOptionsFor } from "./loader/sc
 import { readSearchCorpus } from "./loader/search-corpus.ts";
 import { assertSuitesExist, pickSuites, suitesIn } from "./loader/suites.ts";
 import { UsageError } from "./loader/usage-error.ts";
-import { limitedToSearch, type PlanOptions, scenarioSettings } from "./plan.ts";
+import { type PlanOptions, scenarioSettings } from "./plan.ts";
 import type { Coordinator } from "./queue/coordinator.ts";
+import { limitedToSearch } from "./single-search.ts";
 import { WorkerPool } from "./workers/pool.ts";
 
 /** The options of `run`. Durations are in seconds. */

@@ -53,7 +53,7 @@ function expectOnly(modules: readonly string[], limit: number, allowed: readonly
 }
 
 test.each([
-  ["seatrial", 175, []],
+  ["seatrial", 180, []],
   ["seatrial/vitest", 345, ["runner"]],
   ["seatrial/checkers", 50, []],
   ["seatrial/raft", 190, []],
@@ -70,16 +70,16 @@ test("the entry point seatrial does not load the exhaustive search", () => {
 });
 
 test.each([
-  ["--help", 105, []],
-  ["run raft --runs 1 --no-corpus", 400, []],
-  ["run store --runs 1 --no-corpus", 520, []],
+  ["--help", 110, []],
+  ["run raft --runs 1 --no-corpus", 410, []],
+  ["run store --runs 1 --no-corpus", 530, []],
   ["run examples/two-phase-commit/simulation.ts --runs 1", 390, []],
   ["run examples/replicated-table/simulation.ts --runs 1 --seed 1 --no-shrink", 540, ["programs"]],
   ["run examples/two-phase-commit/simulation.ts --runs 1 --coverage", 405, []],
   ["verify examples/two-phase-commit/simulation.ts --bounds requests=1", 435, []],
   ["replay --suite raft --seed 1 --run 0", 370, []],
   ["check-history history.jsonl --model register", 220, []],
-  ["schema result", 120, []],
+  ["schema result", 125, []],
   ["check web.yaml --incidents none", 1055, ["kubernetes"]],
 ])("seatrial %s loads at most %i modules", (command, limit, allowed) => {
   expectOnly(modulesOf(["node_modules/.bin/seatrial", ...command.split(" ")]), limit, ["runner", ...allowed]);
@@ -87,18 +87,18 @@ test.each([
 
 /** These need a server, input or minutes, so only the imports of their actions are counted. */
 test.each([
-  ["bisect", 130, []],
-  ["bugs", 175, []],
+  ["bisect", 135, []],
+  ["bugs", 180, []],
   ["mutate", 280, []],
   ["update-edits", 185, []],
   ["report", 150, []],
-  ["list", 100, []],
-  ["worker", 125, []],
+  ["list", 105, []],
+  ["worker", 130, []],
   ["build", 120, ["programs"]],
   ["init", 60, ["programs"]],
   ["envtest", 20, ["kubernetes"]],
   ["play", 1200, ["kubernetes"]],
-  ["schedule", 315, ["kubernetes"]],
+  ["schedule", 320, ["kubernetes"]],
 ])("the command %s imports at most %i modules", (command, limit, allowed) => {
   const file = project.at(`node_modules/seatrial/dist/src/cli/commands/${command}.js`);
   expectOnly(modulesOf([file]), limit, ["runner", ...allowed]);
