@@ -35,6 +35,11 @@ test.each<[string, Handlers]>([
   expect(missed).toEqual([]);
 });
 
+test("some runs outlast a timer that is set after a long outage", () => {
+  const boot: Handlers[string] = (turn) => turn.setTimer("sweep", (turn.now > 30_000 * MS ? 600_000 : 30_000) * MS);
+  expect(generate({ boot }).longestMs).toBeGreaterThan(600_000);
+});
+
 test("short timers lengthen no run", () => {
   expect(generate({ boot: set("tick", 1000) })).toEqual({ longestMs: 5000, missed: [] });
 });

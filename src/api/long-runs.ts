@@ -66,6 +66,12 @@ export function planLongRuns(suite: AnySuite, ordinary: Arbitrary<Scenario>, isF
     const gapMs = gapFor(Math.min(TIMER_MS_MAX, Math.max(...longest.values())));
     eventsPerMs = Math.max(eventsPerMs, observe(withGap({ ...sample, faults: [] }, chaosMs, gapMs, false)));
   }
+  // Some timers start only once a fault has outlasted another timer.
+  for (const sample of longest.size === 0 ? [] : samples) {
+    const gapMs = gapFor(Math.min(TIMER_MS_MAX, Math.max(...longest.values())));
+    const fault = sample.faults.find((one) => "downMs" in one) ?? sample.faults[0];
+    if (fault !== undefined) observe(withGap(sample, fault.atMs, gapMs, true));
+  }
   const eventsFor = (ms: number) => 2 * gapFor(ms) * eventsPerMs;
   const timers: LongRunPlan["timers"][number][] = [];
   const missed: MissedTimer[] = [];
