@@ -55,9 +55,18 @@ test("a Service for metrics, or that of other pods, does not hide a workload's d
 test("a real outage ranks above a worker's worst placement, and a Pod that runs once is no risk", async () => {
   const spec = { restartPolicy: "Never", containers: [{ name: "main", image: "migrate:1" }] };
   const task = { apiVersion: "v1", kind: "Pod", metadata: { name: "migrate" }, spec };
-  const { result } = await check([...nodesIn("ab"), worker(2), app("beat")[0]!, task], { ...RESTART, maxOutage: 30 });
+  const { result } = await check([...nodesIn("ab"), worker(2), app("beat")[0]!, task], RESTART);
   expect(result.risks!.map(({ id, name }) => `${id} ${name}`)).toEqual(["downtime beat", "may-share-a-node worker"]);
   expect(scopeInWords(result)).toContain("only seatrial.expect can limit other downtime");
+});
+
+test("a limit for all Services is undecided if there are only workers, unless one has its own limit", async () => {
+  const [objects, options] = [[...nodesIn("a"), worker()], { incidents: ["pod-killed"], maxOutage: 30 }];
+  const { result } = await check(objects, options);
+  expect(result.verdict).toBe("unknown");
+  expect(scopeInWords(result)).toContain("(--max-outage) applies to nothing");
+  const limited = await check(objects, options, expecting("Deployment worker: { outage: 5m }"));
+  expect(limited.result.verdict).toBe("holds");
 });
 
 test("a workload can have a limit, and is compared with a baseline that has measured it", async () => {

@@ -29,6 +29,7 @@ const OF_THE_MODEL: readonly string[] = [
  * Decides the verdict of a check, and returns it with the limits and baseline that it was compared with.
  *
  * @param hasWorkloads whether any workload ran that a verdict could be about
+ * @param generalLimit where the user has set a limit for all Services
  * @param doubtful the limits that are exceeded if the likely dependencies are real
  */
 export function decideCheck(
@@ -37,10 +38,11 @@ export function decideCheck(
     readonly limited: readonly string[];
     readonly baseline: CheckResult | null;
     readonly hasWorkloads: boolean;
+    readonly generalLimit?: string | undefined;
     readonly doubtful?: readonly CheckProblem[];
   },
 ): Pick<CheckResult, "verdict"> & { readonly gate: Gate } {
-  const { limited, baseline, hasWorkloads, doubtful: [doubt] = [] } = given;
+  const { limited, baseline, hasWorkloads, generalLimit, doubtful: [doubt] = [] } = given;
   const isOld = baseline !== null && isOfEarlierRelease(baseline);
   const uncompared =
     baseline !== null
@@ -66,6 +68,11 @@ export function decideCheck(
   if (!hasWorkloads) return undecided("Nothing that could be simulated has pods, so there is no verdict.");
   if (facts.incidents.length === 0 && facts.skipped?.some(({ isAskedFor }) => isAskedFor))
     return undecided("None of the incidents that you asked for could be run.");
+  const hasOnlyWorkers = facts.incidents.length > 0 && facts.incidents.every(({ services }) => services.length === 0);
+  if (generalLimit !== undefined && hasOnlyWorkers && limited.length === 0)
+    return undecided(
+      `The limit for all Services (${generalLimit}) applies to nothing, because no Service was measured. Remove it, or give a workload resource its own limit in seatrial.expect.`,
+    );
   if ((limited.length > 0 || baseline !== null) && facts.incidents.some(({ cutShortBecause }) => cutShortBecause))
     return undecided("An incident was cut short, so its figures cannot show that the downtime is acceptable.");
   if (doubt !== undefined)
