@@ -44,8 +44,8 @@ export interface NarratedLine {
    */
   readonly eventKind?: string;
   /**
-   * @internal For a line with the outcome of a request: the text of that request. For users' narrators and programs'
-   * messages, it is the text before a colon.
+   * @internal The text of the request whose outcome this line reports. Users' narrators and programs do not set it, so
+   * their lines are read as `request: outcome`.
    */
   readonly outcomeOf?: string;
   /** The text that a program printed, if this line reports program output. Traces never truncate such a line. */

@@ -8,8 +8,8 @@ import type { LoadedScenario } from "./scenarios.ts";
 const SHOWN_MAX = 3;
 
 /**
- * Returns the result of a file's run, with the actions that did not happen. They leave a hand-written scenario
- * undecided. For a scenario that seatrial wrote they are a remark, because a fix may remove the point at which a fault
+ * Adds the faults and operations that did not happen to the result of a file's run. A hand-written scenario is then
+ * undecided. A scenario that seatrial wrote only gets a remark, because a fix may remove the point at which a fault
  * of the counterexample was injected.
  */
 export function withMissedActions(entry: CorpusEntry | null, result: RunResult): RunResult {
