@@ -1,13 +1,13 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { controlPlaneProperties } from "./control-plane.ts";
+import { PROPERTIES } from "../src/kubernetes/suites/control-plane/controllers.ts";
 
 const here = new URL("./", import.meta.url);
 
 test("every property has an id of its own, a source, and a file of that name with a test beside it", () => {
-  const ids = controlPlaneProperties.map(({ id }) => id);
+  const ids = PROPERTIES.map(({ id }) => id);
   expect(new Set(ids).size).toBe(ids.length);
-  for (const { id, kind, source } of controlPlaneProperties) {
+  for (const { id, kind, source } of PROPERTIES) {
     expect(source).not.toBe("");
     if (kind === "sometimes") expect(id).toMatch(/^\w+\/sometimes\/[a-z0-9-]+$/);
     else expect(existsSync(new URL(`${id}.ts`, here)) && isTested(id), id).toBe(true);

@@ -28,46 +28,86 @@ import { STATEFULSET_NOTES, statefulset } from "./statefulset/index.ts";
 import { TAINT_EVICTION_NOTES, taintEviction } from "./taint-eviction/index.ts";
 import { VOLUME_BINDING_NOTES, volumeBinding } from "./volume-binding/index.ts";
 
+/** The facts that clusters need about a controller whose settings have the type `C`. */
+interface Registration<C> {
+  /** The notes of the controller's folder. Only the first controller of a folder lists them. */
+  readonly notes?: readonly string[];
+  /** The settings that replace its long durations in generated runs, most of which last about a minute. */
+  readonly shortTimings?: Partial<C>;
+  /** For a controller that is disabled by default: an optional kind whose objects enable it. */
+  readonly enabledByKind?: string;
+  /** For a controller that is disabled by default: the group of clusters that always enable it. */
+  readonly enabledIn?: ClusterGroup;
+}
+
+export type ClusterGroup =
+  /** Clusters for users' manifests: those of `check`, `play` and `serve`. */
+  | "manifests"
+  /** Clusters whose clients may create objects of any kind: those of `serve` and of operators. */
+  | "anyKind"
+  /** The cluster of `serve`, whose clients expect default service accounts and the cleanup of deleted definitions. */
+  | "served";
+
+interface Row extends Registration<unknown> {
+  readonly controller: Controller;
+}
+
+function row<C>(controller: Controller<unknown, unknown, C>, registration: Registration<NoInfer<C>> = {}): Row {
+  return { controller, ...registration };
+}
+
 /**
  * All controllers, in the order in which the manager processes their queues. The discovery controller must precede
- * those that use it. The first controller of a folder lists the notes of that folder, if it has any.
+ * those that use it.
  */
-const TABLE: readonly (readonly [controller: Controller, notes?: readonly string[]])[] = [
-  [discovery, DISCOVERY_NOTES],
-  [deployment, DEPLOYMENT_NOTES],
-  [replicaset, REPLICASET_NOTES],
-  [statefulset, STATEFULSET_NOTES],
-  [daemonset, DAEMONSET_NOTES],
-  [garbageCollector, GARBAGE_COLLECTOR_NOTES],
-  [nodeLifecycle, NODE_LIFECYCLE_NOTES],
-  [nodeIpam, NODE_IPAM_NOTES],
-  [taintEviction, TAINT_EVICTION_NOTES],
-  [endpointSlice, ENDPOINT_SLICE_NOTES],
-  [jobController, JOB_NOTES],
-  [ttlAfterFinished],
-  [disruption, DISRUPTION_NOTES],
-  [namespaceController, NAMESPACE_NOTES],
-  [podGc, POD_GC_NOTES],
-  [cronJob, CRON_JOB_NOTES],
-  [volumeBinding, VOLUME_BINDING_NOTES],
-  [databaseOperator, DATABASE_OPERATOR_NOTES],
-  [serviceLb, SERVICE_LB_NOTES],
-  [resourceQuota, RESOURCE_QUOTA_NOTES],
-  [horizontalPodAutoscaler, HORIZONTAL_POD_AUTOSCALER_NOTES],
-  [attachDetach, ATTACH_DETACH_NOTES],
-  [serviceAccounts, NAMESPACE_CONTENTS_NOTES],
-  [rootCaPublisher],
-  [customResourceCleanup],
-  [replicationController],
-  [endpointsController, ENDPOINTS_NOTES],
-  [endpointSliceMirroring],
-  [clusterRoleAggregation, CLUSTER_ROLE_AGGREGATION_NOTES],
-  [serviceAccountTokens, SERVICE_ACCOUNT_TOKEN_NOTES],
-  [attributesClassProtection],
+export const CONTROLLER_TABLE: readonly Row[] = [
+  row(discovery, { notes: DISCOVERY_NOTES }),
+  row(deployment, { notes: DEPLOYMENT_NOTES }),
+  row(replicaset, { notes: REPLICASET_NOTES }),
+  row(statefulset, { notes: STATEFULSET_NOTES }),
+  row(daemonset, { notes: DAEMONSET_NOTES, shortTimings: { failedPodsBackoffMaxUs: 20_000_000 } }),
+  row(garbageCollector, { notes: GARBAGE_COLLECTOR_NOTES }),
+  row(nodeLifecycle, {
+    notes: NODE_LIFECYCLE_NOTES,
+    shortTimings: {
+      nodeMonitorPeriodUs: 1_000_000,
+      nodeMonitorGraceUs: 6_000_000,
+      nodeStartupGraceUs: 8_000_000,
+      evictionIntervalUs: 2_000_000,
+      secondaryEvictionIntervalUs: 10_000_000,
+    },
+  }),
+  row(nodeIpam, { notes: NODE_IPAM_NOTES }),
+  row(taintEviction, { notes: TAINT_EVICTION_NOTES }),
+  row(endpointSlice, { notes: ENDPOINT_SLICE_NOTES }),
+  row(jobController, { notes: JOB_NOTES, shortTimings: { podBackoffUs: 1_000_000, podBackoffMaxUs: 10_000_000 } }),
+  row(ttlAfterFinished),
+  row(disruption, {
+    notes: DISRUPTION_NOTES,
+    shortTimings: { deletionTimeoutUs: 20_000_000, staleTargetUs: 20_000_000 },
+  }),
+  row(namespaceController, { notes: NAMESPACE_NOTES, shortTimings: { gracePeriodUs: 1_000_000 } }),
+  row(podGc, { notes: POD_GC_NOTES, shortTimings: { periodUs: 5_000_000, quarantineUs: 10_000_000 } }),
+  row(cronJob, { notes: CRON_JOB_NOTES }),
+  row(volumeBinding, { notes: VOLUME_BINDING_NOTES }),
+  row(databaseOperator, { notes: DATABASE_OPERATOR_NOTES }),
+  row(serviceLb, { notes: SERVICE_LB_NOTES, enabledIn: "manifests" }),
+  row(resourceQuota, { notes: RESOURCE_QUOTA_NOTES, enabledIn: "anyKind", enabledByKind: "ResourceQuota" }),
+  row(horizontalPodAutoscaler, { notes: HORIZONTAL_POD_AUTOSCALER_NOTES, enabledByKind: "HorizontalPodAutoscaler" }),
+  row(attachDetach, { notes: ATTACH_DETACH_NOTES }),
+  row(serviceAccounts, { notes: NAMESPACE_CONTENTS_NOTES, enabledIn: "served" }),
+  row(rootCaPublisher),
+  row(customResourceCleanup, { enabledIn: "served" }),
+  row(replicationController, { enabledIn: "anyKind" }),
+  row(endpointsController, { notes: ENDPOINTS_NOTES, enabledIn: "anyKind" }),
+  row(endpointSliceMirroring, { enabledIn: "anyKind" }),
+  row(clusterRoleAggregation, { notes: CLUSTER_ROLE_AGGREGATION_NOTES }),
+  row(serviceAccountTokens, { notes: SERVICE_ACCOUNT_TOKEN_NOTES }),
+  row(attributesClassProtection),
 ];
 
 /** All controllers, in the order in which the manager processes their queues. */
-export const CONTROLLERS: readonly Controller[] = TABLE.map(([controller]) => controller);
+export const CONTROLLERS: readonly Controller[] = CONTROLLER_TABLE.map(({ controller }) => controller);
 
 /** The notes of all controllers, which coverage counts as rules. */
-export const CONTROLLER_NOTES: readonly string[] = TABLE.flatMap(([, notes = []]) => notes);
+export const CONTROLLER_NOTES: readonly string[] = CONTROLLER_TABLE.flatMap(({ notes = [] }) => notes);

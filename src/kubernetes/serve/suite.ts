@@ -16,7 +16,7 @@ import { OperationSchema } from "../cluster/scenario/operations.ts";
 import { clusterFields } from "../cluster/scenario/scenario.ts";
 import type { ClusterSpec } from "../cluster/scenario/schema.ts";
 import { withAllKinds } from "../cluster/system/all-kinds.ts";
-import { CONTROLLERS_OF } from "../cluster/system/optional-controllers.ts";
+import { controllersIn } from "../cluster/system/optional-controllers.ts";
 import type { ClusterOptions } from "../cluster/system/system.ts";
 import type { ClientRequest } from "./clients.ts";
 import { sameAsRecorded } from "./same-as-recorded.ts";
@@ -88,7 +88,7 @@ export function withNamespaceDefaults(system: ClusterOptions, authority: string)
   const { config } = system;
   const controllers = {
     ...config?.controllers,
-    ...CONTROLLERS_OF.served,
+    ...controllersIn("served"),
     "root-ca-certificate-publisher": { authority },
   };
   const kubelet = { readsCommands: true, ...config?.kubelet };

@@ -7,8 +7,8 @@ import { KNOWN_RESOURCES } from "../../../models/machinery/resources.ts";
 import { scenarioOf } from "../../engine/harness/campaign.ts";
 import { SUITES } from "../../entries/built-in-suites.ts";
 import { PROJECT_ROOT } from "../../runner/loader/project.ts";
+import { CONTROL_PLANE_FEATURES as FEATURES } from "./control-plane/controllers.ts";
 import { SCHEDULER_SUITE_FEATURES } from "./scheduler/features.ts";
-import { FEATURES } from "./shared/features/index.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: syntax trees and manifests
 type Loose = any;

@@ -7,7 +7,7 @@ import type { ProcessSpec } from "../../../engine/simulator/system.ts";
 import { desiredPodCount, podSpecOf, topologyNeeded } from "../manifests/index.ts";
 import { KUBERNETES_VERSION } from "../manifests/kinds.ts";
 import { scenarioWith } from "../scenario/scenario.ts";
-import { CONTROLLERS_OF, controllerSettingsFor } from "../system/optional-controllers.ts";
+import { controllerSettingsFor, controllersIn } from "../system/optional-controllers.ts";
 import { type ClusterOptions, clusterSystem } from "../system/system.ts";
 import { withNetwork } from "../system/with-network.ts";
 import { Cluster, startWorld } from "./cluster.ts";
@@ -39,7 +39,7 @@ export function clusterSpecFor(objects: readonly KubeObject[], nodes: readonly N
     images: IMAGES,
     config: {
       controllers: {
-        ...CONTROLLERS_OF.manifests,
+        ...controllersIn("manifests"),
         "persistentvolume-attach-detach": attachSettingsFor(objects),
         ...controllerSettingsFor(objects),
       },

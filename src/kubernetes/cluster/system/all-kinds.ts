@@ -1,7 +1,7 @@
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { valueAt } from "../../../../models/machinery/meta.ts";
 import { parseApiVersion, STORED_RESOURCES } from "../../../../models/machinery/resources.ts";
-import { CONTROLLERS_OF } from "./optional-controllers.ts";
+import { controllersIn } from "./optional-controllers.ts";
 import type { ClusterOptions } from "./system.ts";
 
 /**
@@ -19,7 +19,7 @@ export function withAllKinds<Options extends ClusterOptions>(
   const { config } = system;
   const controllers = {
     discovery: { kinds: undefinedKinds(objects as readonly KubeObject[]) },
-    ...CONTROLLERS_OF.anyKind,
+    ...controllersIn("anyKind"),
     ...config?.controllers,
   };
   const kubelet = { awaitsSecrets: true, checksHostPorts: true, ...config?.kubelet };

@@ -1,3 +1,4 @@
+import { type ClusterGroup, CONTROLLER_TABLE } from "../../../../models/controllers/controllers.ts";
 import { DISCOVERY } from "../../../../models/controllers/discovery/index.ts";
 import type { ControllerSettings } from "../../../../models/controllers/types.ts";
 import {
@@ -10,21 +11,18 @@ import { type ClusterOperation, objectsStoredBy } from "../scenario/operations.t
 import type { ClusterSpec } from "../scenario/schema.ts";
 import { isSelection } from "./lookups.ts";
 
-/** The controllers that only work on objects of one kind, and are disabled by default. */
-const CONTROLLERS: Readonly<Record<string, string>> = {
-  ResourceQuota: "resourcequota",
-  HorizontalPodAutoscaler: "horizontal-pod-autoscaler",
-};
+/** Returns the settings that enable the optional controllers of a group of clusters. */
+export function controllersIn(group: ClusterGroup): ControllerSettings {
+  return settingsEnabling(CONTROLLER_TABLE.filter(({ enabledIn }) => enabledIn === group));
+}
 
-/** The other controllers that are disabled by default, by the clusters that enable them. */
-export const CONTROLLERS_OF = {
-  /** Clusters for users' manifests: those of `check`, `play` and `serve`. */
-  manifests: { "service-lb-controller": {} },
-  /** Clusters whose clients may create objects of any kind: those of `serve` and of operators. */
-  anyKind: { resourcequota: {}, replicationcontroller: {}, endpoints: {}, "endpointslice-mirroring": {} },
-  /** The cluster of `serve`, whose clients expect default service accounts and the cleanup of deleted definitions. */
-  served: { serviceaccount: {}, "custom-resource-cleanup": {} },
-} as const satisfies Record<string, ControllerSettings>;
+function rowsEnabledBy(kind: string): typeof CONTROLLER_TABLE {
+  return CONTROLLER_TABLE.filter(({ enabledByKind }) => enabledByKind === kind);
+}
+
+function settingsEnabling(rows: typeof CONTROLLER_TABLE): ControllerSettings {
+  return Object.fromEntries(rows.map(({ controller }) => [controller.name, {}]));
+}
 
 /**
  * Returns the controller manager settings for a cluster with these objects. The settings enable the optional
@@ -36,11 +34,10 @@ export function controllerSettingsFor(
 ): ControllerSettings {
   const found = OPTIONAL_RESOURCES.filter((resource) => objects.some(({ kind }) => kind === resource.kind));
   if (found.length === 0) return settings;
-  const enabled = found.flatMap(({ kind }) => (kind in CONTROLLERS ? [[CONTROLLERS[kind]!, {}]] : []));
   const own = (settings["namespace"]?.["customResources"] ?? []) as readonly string[];
   const customResources = [...new Set([...own, ...found.map(({ name }) => name)])];
   return {
-    ...Object.fromEntries(enabled),
+    ...settingsEnabling(found.flatMap(({ kind }) => rowsEnabledBy(kind))),
     ...settings,
     namespace: { ...settings["namespace"], customResources },
   };
@@ -59,7 +56,7 @@ export function withControllersOfWorkload<Spec extends ClusterSpec>(scenario: {
   const isNew = ({ kind }: { readonly kind?: unknown }) => !system.objects.some((first) => first["kind"] === kind);
   const settings = system.config.controllers as ControllerSettings;
   const controllers = controllerSettingsFor(
-    later.filter((object) => String(object["kind"]) in CONTROLLERS && isNew(object)),
+    later.filter((object) => rowsEnabledBy(String(object["kind"])).length > 0 && isNew(object)),
     !(DISCOVERY in settings) && workload.some(needsDiscovery) ? { ...settings, [DISCOVERY]: {} } : settings,
   );
   return controllers === settings ? system : { ...system, config: { ...system.config, controllers } };

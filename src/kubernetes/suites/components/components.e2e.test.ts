@@ -7,6 +7,7 @@ import { validate } from "../../../engine/harness/schema.ts";
 import type { AnySuite } from "../../../engine/harness/suite.ts";
 import { componentRuns, componentScenariosOf } from "../../../engine/searches/component-runs.ts";
 import { type ClusterScenario, scenarioWith } from "../../cluster/scenario/scenario.ts";
+import { CONTROLLER_COMPONENTS } from "../control-plane/controllers.ts";
 import { controlPlaneSuite } from "../control-plane/suite.ts";
 import { networkSuite } from "../network/suite.ts";
 import { schedulerSuite } from "../scheduler/suite.ts";
@@ -151,6 +152,11 @@ describe("a missing action", () => {
     "persistentvolume-attach-detach",
   ])("is noticed if the controller %s does nothing", (name) => {
     expect(violationWith(name, () => ({ sync: () => DONE }))?.explanation).toMatch(/ has not | plans no write /);
+  });
+
+  test("is noticed in the runs of every controller but the autoscaler, whose runs last only 50 ms", () => {
+    const isMissed = (name: string) => violationWith(name, () => ({ sync: () => DONE })) === undefined;
+    expect(Object.keys(CONTROLLER_COMPONENTS).filter(isMissed)).toEqual(["horizontal-pod-autoscaler"]);
   });
 
   test.each(["replicaset", "statefulset", "daemonset", "disruption"])(

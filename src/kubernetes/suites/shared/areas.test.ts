@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
 import { sampleArbitrary } from "../../../engine/harness/fast-check.ts";
-import { emphasisedAreas, firstAreas } from "./areas.ts";
+import { COMMON_AREAS, emphasisedAreas, firstAreas } from "./areas.ts";
 
 test("the first runs have every area once, in an order that depends on the seed", () => {
-  const all = new Set(Array.from({ length: 200 }, (_, run) => sampleArbitrary(emphasisedAreas, 1, run)).flat());
-  const [one, two] = [firstAreas(1).flat(), firstAreas(2).flat()];
+  const areas = Object.values(COMMON_AREAS);
+  const all = new Set(Array.from({ length: 200 }, (_, run) => sampleArbitrary(emphasisedAreas(areas), 1, run)).flat());
+  const [one, two] = [firstAreas(areas, 1).flat(), firstAreas(areas, 2).flat()];
   expect(one).toHaveLength(all.size);
   expect([...all].every((area) => one.includes(area))).toBe(true);
   expect(one.some((area, i) => area !== two[i])).toBe(true);

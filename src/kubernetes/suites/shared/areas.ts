@@ -10,10 +10,6 @@ import { WORKLOAD_KINDS, type WorkloadKind } from "../../cluster/scenario/worklo
 import type { EpisodeKind } from "./episodes.ts";
 import { WATCH_FEATURES } from "./features/admission/watches.ts";
 import { ADMISSION_FEATURES } from "./features/admission.ts";
-import { APPS_FEATURES } from "./features/apps.ts";
-import { BUDGET_FEATURES } from "./features/batch/budgets.ts";
-import { CRON_JOB_FEATURES } from "./features/batch/cron-jobs.ts";
-import { JOB_FEATURES } from "./features/batch/jobs.ts";
 import { type FeatureTable, SERVING_KINDS } from "./features/feature.ts";
 import { KIND_FEATURES } from "./features/kinds.ts";
 import { NAMESPACE_FEATURES } from "./features/lifecycle/namespaces.ts";
@@ -39,45 +35,8 @@ export interface Area {
   readonly isReplicated?: boolean;
 }
 
-const AREAS: Readonly<Record<string, Area>> = {
-  deployments: {
-    weight: 3,
-    workloads: [["Deployment"], ["Deployment", "ReplicaSet"]],
-    features: APPS_FEATURES,
-    episodes: ["badRollout", "rollover", "rivals", "orphaned", "answerNotHeard", "managerDies", "eventsLost"],
-  },
-  statefulSets: {
-    weight: 2,
-    workloads: [["StatefulSet"], ["StatefulSet"]],
-    features: APPS_FEATURES,
-    episodes: ["identityCutOff", "podsDeletedInUpdate", "badRollout", "answerNotHeard", "contested"],
-  },
-  daemonSets: {
-    weight: 2,
-    workloads: [["DaemonSet"], ["DaemonSet"]],
-    features: APPS_FEATURES,
-    episodes: ["nodeGoesDuringRollout", "badRollout", "managerDies", "cutWatch"],
-    nodesMin: 2,
-  },
-  jobs: {
-    weight: 3,
-    workloads: [["Job"], ["Job"], ["CronJob"]],
-    features: { ...JOB_FEATURES, ...CRON_JOB_FEATURES },
-    episodes: ["jobUnseen", "eventsLost", "ownerGoesUnseen"],
-  },
-  cronJobs: {
-    weight: 1,
-    workloads: [["CronJob"], ["CronJob"], ["Job"]],
-    features: { ...JOB_FEATURES, ...CRON_JOB_FEATURES },
-    episodes: ["jobUnseen", "clocksOff"],
-  },
-  disruptions: {
-    weight: 1,
-    workloads: [SERVING_KINDS, ["Deployment", "ReplicaSet", "StatefulSet"]],
-    features: BUDGET_FEATURES,
-    episodes: ["drained", "budgetChanges", "staleCaches"],
-    nodesMin: 2,
-  },
+/** The areas that belong to no single controller. The others are in the descriptors of their controllers. */
+export const COMMON_AREAS: Readonly<Record<string, Area>> = {
   nodes: {
     weight: 3,
     workloads: [SERVING_KINDS],
@@ -131,22 +90,22 @@ const AREAS: Readonly<Record<string, Area>> = {
   },
 };
 
-const anyArea = weighted(...Object.values(AREAS).map((area) => [area.weight, area] as const));
-
 /**
  * Generates the areas that one run emphasises. A run with no areas draws uniformly from all features, so that every
  * pair of features can occur together.
  */
-export const emphasisedAreas: Arbitrary<readonly Area[]> = weighted([1, 0], [6, 2], [5, 3]).chain((length) =>
-  fc.uniqueArray(anyArea, { minLength: length, maxLength: length }),
-);
+export function emphasisedAreas(all: readonly Area[]): Arbitrary<readonly Area[]> {
+  const anyArea = weighted(...all.map((area) => [area.weight, area] as const));
+  return weighted([1, 0], [6, 2], [5, 3]).chain((length) =>
+    fc.uniqueArray(anyArea, { minLength: length, maxLength: length }),
+  );
+}
 
 /**
  * Returns the areas of the first runs of a campaign: all of them, two in each run, in an order that depends on the seed.
  * Chance alone would leave a rare area out of the first 30 runs in one campaign of seven.
  */
-export function firstAreas(seed: number): readonly (readonly Area[])[] {
-  const all = Object.values(AREAS);
-  const order = sampleArbitrary(fc.shuffledSubarray(all, { minLength: all.length }), seed, 0);
+export function firstAreas(all: readonly Area[], seed: number): readonly (readonly Area[])[] {
+  const order = sampleArbitrary(fc.shuffledSubarray([...all], { minLength: all.length }), seed, 0);
   return order.flatMap((_, i) => (i % 2 === 0 ? [order.slice(i, i + 2)] : []));
 }

@@ -5,6 +5,7 @@ import { validate } from "../../../engine/harness/schema.ts";
 import { formatDiagnostics, readManifests } from "../../cluster/manifests/index.ts";
 import { objectsStoredBy } from "../../cluster/scenario/operations.ts";
 import { WORKLOAD_KINDS } from "../../cluster/scenario/workload-plan.ts";
+import { controlPlaneScenario } from "../control-plane/arbitrary.ts";
 import { ControlPlaneScenarioSchema, controlPlaneSuite } from "../control-plane/suite.ts";
 import { EPISODE_KINDS } from "./episodes.ts";
 import { type ClusterShape, clusterScenario } from "./scenario.ts";
@@ -143,7 +144,7 @@ describe("a generated scenario", () => {
 describe("with the user's own manifests", () => {
   const { objects } = readManifests([{ path: "own", text: OWN() }]);
   const given = objects.map(({ object }) => object);
-  const own = Array.from({ length: 40 }, (_, index) => sampleArbitrary(clusterScenario(profile, given), 1, index));
+  const own = Array.from({ length: 40 }, (_, index) => sampleArbitrary(controlPlaneScenario(profile, given), 1, index));
 
   test("each run starts with these objects, and operations change no others", () => {
     for (const { system, workload } of own) {
@@ -158,7 +159,7 @@ describe("with the user's own manifests", () => {
     const affinity = `{ podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [${term}] } }`;
     const text = OWN().replace("spec: { initContainers", `spec: { affinity: ${affinity}, initContainers`);
     const apart = readManifests([{ path: "own", text }]).objects.map(({ object }) => object);
-    const { system } = sampleArbitrary(clusterScenario(profile, apart), 1, 0);
+    const { system } = sampleArbitrary(controlPlaneScenario(profile, apart), 1, 0);
     expect(system.nodes).toBeGreaterThanOrEqual(4);
   });
 });

@@ -8,7 +8,7 @@ import { type ClusterSpec, clusterWith } from "../../cluster/scenario/schema.ts"
 import { settingsWith } from "../../cluster/scenario/settings.ts";
 import { planUserObjects, type UserObjects } from "../../cluster/scenario/user-manifests.ts";
 import { WORKLOAD_KINDS, type WorkloadKind, type WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
-import { type Area, emphasisedAreas } from "./areas.ts";
+import type { Area } from "./areas.ts";
 import { type ChaosPlan, withFaultsAndOperations, withFeaturesAndChaos } from "./chaos.ts";
 import type { ClusterEpisodeContext } from "./episode.ts";
 import { clusterEpisodeArbitrary, EPISODE_KINDS, type EpisodeKind } from "./episodes.ts";
@@ -60,10 +60,9 @@ export interface GeneratorConfig {
   readonly workloadsMax?: number;
   /** Generates the areas that a run with generated workloads emphasises. Defaults to no areas. */
   readonly areas?: Arbitrary<readonly Area[]>;
-  /**
-   * The only features that a run may have, all of which it emphasises. Defaults to the features shared by all suites
-   * with a cluster.
-   */
+  /** The features from which runs draw. Defaults to the features shared by all suites with a cluster. */
+  readonly availableFeatures?: FeatureTable;
+  /** The only features that a run may have, all of which it emphasises. They replace `availableFeatures`. */
   readonly features?: FeatureTable;
 }
 
@@ -74,11 +73,12 @@ export interface GeneratorConfig {
  */
 export function clusterScenario(
   profile: Profile,
-  given?: readonly unknown[],
-  config: GeneratorConfig = DEFAULT_CONFIG,
+  given: readonly unknown[] | undefined,
+  config: GeneratorConfig,
 ): Arbitrary<ClusterScenario> {
   const own = given === undefined ? null : planUserObjects(given);
-  return fc.noBias(swarm(profile, own, config)).chain((drawn) => scenarioIn(drawn, profile, own, config.features));
+  const features = config.features ?? config.availableFeatures;
+  return fc.noBias(swarm(profile, own, config)).chain((drawn) => scenarioIn(drawn, profile, own, features));
 }
 
 /**
@@ -100,7 +100,6 @@ export const DEFAULT_CONFIG: GeneratorConfig = {
   workloads: WORKLOAD_KINDS,
   episodes: EPISODE_KINDS,
   sizes,
-  areas: emphasisedAreas,
 };
 
 const plan: Arbitrary<Omit<WorkloadPlan, "name" | "kind" | "image" | "namespace">> = fc.record({

@@ -2,8 +2,8 @@ import { describe, expect, test } from "vitest";
 import { sampleArbitrary } from "../../../engine/harness/fast-check.ts";
 import { type ClusterScenario, scenarioWith } from "../../cluster/scenario/scenario.ts";
 import { findScenarioError } from "../../cluster/system/validation.ts";
+import { controlPlaneScenario } from "../control-plane/arbitrary.ts";
 import { controlPlaneSuite } from "../control-plane/suite.ts";
-import { clusterScenario } from "./scenario.ts";
 import { simplerOperations, simplerScenarios } from "./simplify.ts";
 import { REAL_TIMINGS, SHORT_TIMINGS } from "./timings.ts";
 
@@ -75,7 +75,7 @@ test("simpler scenarios have fewer objects, replicas and images, or a simpler co
 
 describe("simpler configurations", () => {
   const generated = (index: number) => {
-    const { system, phases } = sampleArbitrary(clusterScenario(controlPlaneSuite.profiles.quick!), 5, index);
+    const { system, phases } = sampleArbitrary(controlPlaneScenario(controlPlaneSuite.profiles.quick!), 5, index);
     return scenarioWith({
       system: { masters: 1, nodes: 1, config: system.config },
       phases: { ...phases, stayDown: [] },
@@ -135,7 +135,7 @@ test("simpler operations have one option at its default", () => {
 test("simpler scenarios are valid, and differ from the original", () => {
   const profile = controlPlaneSuite.profiles.quick!;
   for (let index = 0; index < 8; index++) {
-    const before = sampleArbitrary(clusterScenario(profile), 5, index);
+    const before = sampleArbitrary(controlPlaneScenario(profile), 5, index);
     const text = JSON.stringify(before);
     for (const simpler of simplerScenarios(before)) {
       expect(findScenarioError(simpler)).toBeNull();

@@ -1,3 +1,5 @@
+import { CONTROLLER_TABLE } from "../../../../models/controllers/controllers.ts";
+import type { ControllerSettings } from "../../../../models/controllers/types.ts";
 import type { SettingChanges } from "../../cluster/scenario/settings.ts";
 
 /** The durations of a cluster: the real ones, or shorter ones that fit into a run of one minute. */
@@ -11,9 +13,22 @@ export interface Timings {
  * Controller settings that make the StatefulSet controller replace the pods of a broken revision. With OrderedReady,
  * the real controller never does (k#67250), and a user has to delete such a pod; in generated runs no user would.
  */
-const CONTROLLERS = { statefulset: { replacesBrokenPods: true } };
+const CONTROLLERS: ControllerSettings = { statefulset: { replacesBrokenPods: true } };
 
 export const REAL_TIMINGS: Timings = { name: "real", config: { controllers: CONTROLLERS }, settleMs: 1_800_000 };
+
+/**
+ * The order of the first controllers in a scenario's settings, which must not change, because `--edits` names fields by
+ * position. Other controllers follow them, and need no entry.
+ */
+const FIRST_NAMES = ["statefulset", "node-lifecycle", "job", "pod-garbage-collector", "disruption", "namespace"];
+
+function shortControllerSettings(): ControllerSettings {
+  const settings = new Map(FIRST_NAMES.map((name) => [name, { ...CONTROLLERS[name] }]));
+  for (const { controller, shortTimings } of CONTROLLER_TABLE)
+    if (shortTimings) settings.set(controller.name, { ...CONTROLLERS[controller.name], ...shortTimings });
+  return { ...CONTROLLERS, ...Object.fromEntries(settings) };
+}
 
 /** Durations that are about five times shorter than the real ones, in similar proportions. */
 export const SHORT_TIMINGS: Timings = {
@@ -44,21 +59,7 @@ export const SHORT_TIMINGS: Timings = {
       watchTimeoutMs: 30_000,
     },
     election: { leaseDurationMs: 5000, renewDeadlineMs: 3300, retryPeriodMs: 700 },
-    controllers: {
-      ...CONTROLLERS,
-      "node-lifecycle": {
-        nodeMonitorPeriodUs: 1_000_000,
-        nodeMonitorGraceUs: 6_000_000,
-        nodeStartupGraceUs: 8_000_000,
-        evictionIntervalUs: 2_000_000,
-        secondaryEvictionIntervalUs: 10_000_000,
-      },
-      job: { podBackoffUs: 1_000_000, podBackoffMaxUs: 10_000_000 },
-      "pod-garbage-collector": { periodUs: 5_000_000, quarantineUs: 10_000_000 },
-      disruption: { deletionTimeoutUs: 20_000_000, staleTargetUs: 20_000_000 },
-      namespace: { gracePeriodUs: 1_000_000 },
-      daemonset: { failedPodsBackoffMaxUs: 20_000_000 },
-    },
+    controllers: shortControllerSettings(),
     scheduler: {
       podInitialBackoffMs: 200,
       podMaxBackoffMs: 2000,

@@ -6,7 +6,6 @@ import type { ClusterSuite } from "../shared/suite-base.ts";
 import { imitations } from "./imitation.ts";
 import type { WorldSearch, WorldSpec } from "./types.ts";
 import { LAG, World } from "./world.ts";
-import { WORLDS } from "./worlds/index.ts";
 
 /** A run takes about as long as a search of 6,000 states. A campaign spends an eighth of that on small worlds. */
 const STATES_PER_RUN = 700;
@@ -16,9 +15,9 @@ const FINDING_STATES = 1000;
 
 const LIMIT = "as far as the stored objects decide them";
 
-/** Returns a suite that also explores the controllers, the cheapest search first. */
-export function withSmallWorlds(suite: ClusterSuite): ClusterSuite {
-  const searches = WORLDS.flatMap((spec) => spec.searches.map((search) => ({ spec, search })));
+/** Returns a suite that also explores these worlds, the cheapest search first. */
+export function withSmallWorlds(suite: ClusterSuite, specs: readonly WorldSpec[]): ClusterSuite {
+  const searches = specs.flatMap((spec) => spec.searches.map((search) => ({ spec, search })));
   const worlds = searches
     .sort((a, b) => costOf(a.search) - costOf(b.search))
     .map(({ spec, search }) => smallWorldOf(suite, spec, search));

@@ -5,10 +5,10 @@ import { patchRequest } from "../../../../models/machinery/client/requests.ts";
 import { explore } from "../../../engine/explorer/explore.ts";
 import { type Explorer, exploreTransitions, statesAfter } from "../../../engine/explorer/transition-system.ts";
 import { runScenario } from "../../../engine/harness/run.ts";
+import { WORLDS } from "../control-plane/controllers.ts";
 import { controlPlaneSuite } from "../control-plane/suite.ts";
 import { imitations } from "./imitation.ts";
 import { World } from "./world.ts";
-import { WORLDS } from "./worlds/index.ts";
 
 const explorer: Explorer = (options) => explore({ ...options, bytesMax: 2 ** 30, statesMax: 3000, goesOn: () => true });
 const { properties } = controlPlaneSuite;
