@@ -15,7 +15,7 @@ import { timeOf } from "../../../models/machinery/time.ts";
 import { requestId } from "../../engine/harness/run.ts";
 import type { Observer, ProcessView, System } from "../../engine/simulator/system.ts";
 import type { World } from "../../engine/simulator/world.ts";
-import { beginsWithState } from "../cluster/api-faults/machine.ts";
+import { beginsWithState } from "../cluster/api-faults/requests.ts";
 import { Cluster, startWorld } from "../cluster/driver/cluster.ts";
 import { DirectInput } from "../cluster/driver/events.ts";
 import {

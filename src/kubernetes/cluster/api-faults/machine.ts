@@ -9,11 +9,11 @@ import {
   type ProcessId,
   type Step,
 } from "../../../../models/kernel/index.ts";
-import type { ApiWatchRequest, WatchEvent, WatchId } from "../../../../models/machinery/api.ts";
+import type { WatchEvent, WatchId } from "../../../../models/machinery/api.ts";
 import { tooOldResourceVersion } from "../../../../models/machinery/status.ts";
 import { concerns } from "./requests.ts";
 import type { ApiFault } from "./schema.ts";
-import { type Message, type Send, Turn } from "./turn.ts";
+import { isInitialState, type Message, type Send, Turn } from "./turn.ts";
 
 /** A command that tells an API server to start the fault `name`, or to end it if `fault` is null. */
 export interface ApiFaultCommand {
@@ -132,17 +132,13 @@ class FaultTurn extends Turn {
     const counts = { object: null, affected: 0, fresh: 0, stale: null, listed: [], held: [], blind: [] };
     this.#faults = [...this.#faults, { name, fault, phase: "waiting", ...counts }];
     if (fault.when === undefined) this.#begin(name, null);
-    if (lastsUs !== undefined) this.#endAfter(name, lastsUs);
+    if (lastsUs !== undefined) this.setTimer(TIMER + name, lastsUs);
   }
 
   #begin(name: string, object: Running["object"]): void {
     const isStale = this.#named(name)!.fault.kind === "staleApiServer";
     this.#change(name, { phase: "active", object, stale: isStale ? this.state : null });
-    if (!isStale && object !== null) this.#endAfter(name, GAP_US_MAX, " gap");
-  }
-
-  #endAfter(name: string, us: Micros, suffix = ""): void {
-    this.effects.push({ kind: "setTimer", name: TIMER + name + suffix, minUs: us, maxUs: us });
+    if (!isStale && object !== null) this.setTimer(`${TIMER}${name} gap`, GAP_US_MAX);
   }
 
   /**
@@ -165,7 +161,7 @@ class FaultTurn extends Turn {
       const { client, sequence, fromRevision } = watcher;
       const status = tooOldResourceVersion(fromRevision, this.state.reflector.revision);
       this.receive(client, { kind: "apiWatchStop", watchId });
-      this.effects.push({ kind: "send", to: client, message: { kind: "apiWatchEnd", watchId, sequence, status } });
+      this.send(client, { kind: "apiWatchEnd", watchId, sequence, status });
     }
   }
 
@@ -221,7 +217,7 @@ class FaultTurn extends Turn {
         effect.kind === "send" && effect.message.kind === "apiWatchEvents" && this.#isOutside(effect.to);
       const message = isWatched ? (effect.message as Message<"apiWatchEvents">) : null;
       const request = message === null ? undefined : mapGet(this.state.watchers, message.watchId)?.request;
-      if (message === null || request === undefined || (message.sequence === 0 && beginsWithState(request))) {
+      if (message === null || request === undefined || isInitialState(message, request)) {
         this.effects.push(effect);
         continue;
       }
@@ -269,11 +265,6 @@ function triggers({ when, name }: ApiFault, { type, object: { metadata } }: Watc
   if (name !== undefined && name !== metadata.name) return false;
   if (when === "added") return type === "ADDED";
   return type === "MODIFIED" && (when === "modified" || metadata.deletionTimestamp !== undefined);
-}
-
-/** Whether the first events of a watch are the objects that exist, and not changes. */
-export function beginsWithState({ resourceVersion, sendInitialEvents }: ApiWatchRequest): boolean {
-  return resourceVersion === "" || resourceVersion === "0" || sendInitialEvents === true;
 }
 
 function isSentTo(effect: Effect<ApiServerTypes>, to: ProcessId): effect is Send {

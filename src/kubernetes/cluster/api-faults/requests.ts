@@ -1,5 +1,5 @@
 /** Selects the requests that API faults apply to, in simulations and in `serve`. */
-import type { ApiRequest } from "../../../../models/machinery/api.ts";
+import type { ApiRequest, ApiWatchRequest } from "../../../../models/machinery/api.ts";
 import { valueAt } from "../../../../models/machinery/meta.ts";
 
 /** The suffix of seatrial's own resources, such as Faults and Clocks. */
@@ -18,4 +18,9 @@ export function isConditional(request: ApiRequest): boolean {
   if (request.verb === "delete") return Boolean(request.options.preconditions?.resourceVersion);
   if (request.verb === "update") return Boolean(request.object.metadata?.resourceVersion);
   return request.verb === "patch" && Boolean(valueAt(request.patch as object, ".metadata.resourceVersion"));
+}
+
+/** Whether the first events of a watch are the objects that exist, and not changes. */
+export function beginsWithState({ resourceVersion, sendInitialEvents }: ApiWatchRequest): boolean {
+  return resourceVersion === "" || resourceVersion === "0" || sendInitialEvents === true;
 }

@@ -9,8 +9,7 @@ import type { ApiResponse, ResourceName, WatchEvent } from "../../../../models/m
 import { patchRequest } from "../../../../models/machinery/client/requests.ts";
 import { annotationOf, splitKey } from "../../../../models/machinery/meta.ts";
 import { internalError, isSuccess, objectOf, statusResponse, timeout } from "../../../../models/machinery/status.ts";
-import { beginsWithState } from "../../cluster/api-faults/machine.ts";
-import { type Message, type Send, Turn } from "../../cluster/api-faults/turn.ts";
+import { isInitialState, type Message, type Send, Turn } from "../../cluster/api-faults/turn.ts";
 import { describeWrite, selects, type Write, type WriteFault } from "./faults.ts";
 import { TOUCH_ANNOTATION } from "./objects.ts";
 import { type Call, leaseSecondsIn, writeOf } from "./requests.ts";
@@ -151,7 +150,7 @@ export class Interceptor {
     const { resource } = call.request;
     const fail = () => {
       const response = statusResponse(internalError("etcdserver: leader changed"));
-      turn.effects.push({ kind: "send", to: from, message: { kind: "apiAnswer", id: call.id, response } });
+      turn.send(from, { kind: "apiAnswer", id: call.id, response });
     };
     const isStillFailing = around.now() < (this.#failingUntilUs.get(describeWrite(write)) ?? 0);
     const fault = isStillFailing ? null : this.#faultAt(write);
@@ -190,7 +189,7 @@ export class Interceptor {
             to: from,
             message: { kind: "apiAnswer", id: call.id, response },
           });
-          later.effects.push({ kind: "setTimer", name, minUs: us, maxUs: us });
+          later.setTimer(name, us);
           return null;
         });
         break;
@@ -209,7 +208,7 @@ export class Interceptor {
         inject();
         const [us, owner] = [around.lastsUs(fault)!, around.ownerOf(call)];
         turn.memory.held.set(resource, turn.memory.held.get(resource) ?? []);
-        turn.effects.push({ kind: "setTimer", name: LAG_TIMER + resource, minUs: us, maxUs: us });
+        turn.setTimer(LAG_TIMER + resource, us);
         pass(turn, (response, later) => {
           // Touch the owner, so that the operator reconciles while its cache is still stale.
           if (owner !== null) this.#touch(owner, call, later, () => {});
@@ -278,7 +277,7 @@ export class Interceptor {
     }
     if (message.kind !== "apiWatchEvents" && message.kind !== "apiWatchEnd") return send;
     const request = watches.get(message.watchId);
-    if (request === undefined || (message.sequence === 0 && beginsWithState(request))) return send;
+    if (request === undefined || isInitialState(message, request)) return send;
     const isFiltered = message.kind === "apiWatchEvents" && this.#touches > 0;
     const shown = isFiltered
       ? {

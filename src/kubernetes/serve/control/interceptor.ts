@@ -1,5 +1,6 @@
 import { type Micros, mapGet, type RequestId } from "../../../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse } from "../../../../models/machinery/api.ts";
+import { patchRequest } from "../../../../models/machinery/client/requests.ts";
 import { isConflict } from "../../../../models/machinery/status.ts";
 import { concerns, isConditional } from "../../cluster/api-faults/requests.ts";
 import { CONTROL_API_GROUP, isWriteRequest } from "../changes.ts";
@@ -65,8 +66,7 @@ export class RequestInterceptor implements Interceptor {
     this.#doomed.add(request);
     // No two patches may be the same, because one that changes nothing is not written.
     const patch = { metadata: { annotations: { [`${CONTROL_API_GROUP}/conflict`]: String(this.#cluster.world.now) } } };
-    const at = { resource, namespace, name, subresource: "" } as const;
-    this.#cluster.note({ verb: "patch", ...at, type: "merge", patch, dryRun: false }, (answer) => {
+    this.#cluster.note(patchRequest(resource, namespace, name, patch), (answer) => {
       if (answer?.kind !== "object") {
         this.#doomed.delete(request);
         this.missed = `another writer could not change ${name}: ${failureText(answer)}`;
