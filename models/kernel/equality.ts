@@ -29,11 +29,3 @@ export function canonicalJson(value: unknown): string {
   const fields = Object.keys(value).sort();
   return `{${fields.map((key) => `${JSON.stringify(key)}:${canonicalJson(value[key as keyof object])}`).join(",")}}`;
 }
-
-/**
- * Reads a field within a `for…in` loop. For a plain `object[key]` in such a loop, the V8 of Node.js 24 may gather no type
- * feedback, and then optimizes and deoptimizes the function without end.
- */
-export function fieldOf(object: object, key: string): unknown {
-  return object[key as keyof object];
-}

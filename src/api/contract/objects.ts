@@ -1,5 +1,5 @@
 /** Reads, writes and copies the objects that states, messages and disks consist of. */
-import { fieldOf } from "../../../models/kernel/equality.ts";
+import { fieldOf } from "../../engine/simulator/collections.ts";
 
 /** An `opaque` object has contents that cannot be read from outside, such as private fields or a closure. */
 export type Shape = "plain" | "array" | "instance" | "map" | "set" | "date" | "bytes" | "opaque";

@@ -1,4 +1,4 @@
-import { fieldOf } from "../../../models/kernel/equality.ts";
+import { fieldOf } from "../../engine/simulator/collections.ts";
 import { contentsOf, type Shape, setContents, shapeOf } from "./objects.ts";
 
 /**

@@ -1,5 +1,4 @@
 import { difference } from "../../../models/kernel/contract.ts";
-import { fieldOf } from "../../../models/kernel/equality.ts";
 import {
   type ClockReading,
   type Draft,
@@ -9,6 +8,7 @@ import {
 } from "../../../models/kernel/index.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
 import { printable } from "../../engine/narration/text.ts";
+import { fieldOf } from "../../engine/simulator/collections.ts";
 import { deepCopy, pathTo, shapeOf } from "../contract/objects.ts";
 import { contractError, currentPlace, show } from "../contract/places.ts";
 import { type ProcessIdentity, running } from "../contract/processes.ts";

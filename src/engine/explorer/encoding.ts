@@ -1,4 +1,4 @@
-import { fieldOf } from "../../../models/kernel/equality.ts";
+import { fieldOf } from "../simulator/collections.ts";
 
 /**
  * A stand-in for a number that the search does not know, such as the time. Passing it on is harmless, but any

@@ -180,7 +180,7 @@ class FairSearch {
   #doubt: LivenessResult | null = null;
   #doubts = 0;
   /** Whether a run has missed a state outside the constraint, to which time may allow another path. */
-  #hasUnreached = false;
+  #hasUnreachedState = false;
 
   constructor(setting: Setting, circulating: ReadonlySet<Message>, phase: Phase, isTimed: boolean) {
     const { safety, meter, bytesMax } = setting;
@@ -227,7 +227,7 @@ class FairSearch {
           if (result !== null) return result;
         }
     }
-    if (this.#hasUnreached && this.#doubt === null)
+    if (this.#hasUnreachedState && this.#doubt === null)
       return this.#isTimed ? { kind: "endless", reason: "executions leave the constraint" } : NOT_FOLLOWED;
     const remarks = [
       `liveness assumes that after the faults no message or timer waits for ever${ASSUMED_ORDER[this.#space.rules.phase as Phase]}`,
@@ -337,7 +337,7 @@ class FairSearch {
   #isViolatedInRun(path: Path): boolean {
     const { mustConverge, safety } = this.#setting;
     const end = mustConverge(path);
-    this.#hasUnreached ||= end === "skipped" || !isTimely(path, safety.space.rules);
+    this.#hasUnreachedState ||= end === "skipped" || !isTimely(path, safety.space.rules);
     return end === "violated";
   }
 

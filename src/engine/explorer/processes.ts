@@ -1,7 +1,7 @@
 /** The states of single processes, and their steps. Each pair of a state and an input is stepped only once. */
 
-import { fieldOf } from "../../../models/kernel/equality.ts";
 import type { ClockReading, Effect, Input, MachineTypes, SetTimer, Step } from "../../../models/kernel/index.ts";
+import { fieldOf } from "../simulator/collections.ts";
 import { beginsWithSync, withPieces } from "../simulator/disk.ts";
 import { firstEffects } from "../simulator/script/agenda.ts";
 import type { Allowed, Interruption } from "../simulator/script/schema.ts";

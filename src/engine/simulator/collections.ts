@@ -43,3 +43,11 @@ export function addCounts(
   for (const name of Object.keys(from)) to[name] = (to[name] ?? 0) + from[name]!;
   return to;
 }
+
+/**
+ * Reads a field within a `for…in` loop. For a plain `object[key]` in such a loop, the V8 of Node.js 24 may gather no type
+ * feedback, and then optimizes and deoptimizes the function without end.
+ */
+export function fieldOf(object: object, key: string): unknown {
+  return object[key as keyof object];
+}

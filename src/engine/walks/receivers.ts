@@ -2,16 +2,15 @@
  * Learns in which roles a process acts on a request. A walk has only a few requests, and would spend most of them on
  * followers, or before there is a leader.
  */
-import { fieldOf } from "../../../models/kernel/equality.ts";
 import type { ProcessId } from "../../../models/kernel/index.ts";
+import { fieldOf } from "../simulator/collections.ts";
 import { mix } from "./frontier.ts";
-import { hashOf } from "./shapes.ts";
+import { hashOf, WORD } from "./shapes.ts";
 
 /** For each role, how readily a process in it acts on a request, from 0 to 1. */
 export type Readiness = ReadonlyMap<number, number>;
 
 const ROLES_MAX = 1000;
-const WORD = /^[a-z_ -]{2,}$/i;
 
 export class Receivers {
   readonly #roles = new Map<number, { asked: number; acted: number }>();

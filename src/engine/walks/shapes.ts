@@ -1,5 +1,8 @@
-import { fieldOf } from "../../../models/kernel/equality.ts";
+import { fieldOf } from "../simulator/collections.ts";
 import { hashText } from "../simulator/hash.ts";
+
+/** Matches a text that may be a value of an enumeration, such as "leader". */
+export const WORD = /^[a-z_ -]{2,}$/i;
 
 /** The hashes of recent texts. */
 const hashes = new Map<string, number>();

@@ -1,5 +1,5 @@
-import { fieldOf } from "../../../models/kernel/equality.ts";
 import type { Input, MachineTypes } from "../../../models/kernel/index.ts";
+import { fieldOf } from "../simulator/collections.ts";
 import type { ProcessView } from "../simulator/system.ts";
 import { Facts, type Frontier, mix } from "./frontier.ts";
 import { shapeOf } from "./shapes.ts";

@@ -1,6 +1,7 @@
 /** Flattens states and messages of any structure into short rows of numbers, so that they can be compared quickly. */
-import { fieldOf } from "../../../models/kernel/equality.ts";
-import { hashOf } from "./shapes.ts";
+
+import { fieldOf } from "../simulator/collections.ts";
+import { hashOf, WORD } from "./shapes.ts";
 
 /** The maximum number of values in a summary. Further fields are ignored. */
 export const SLOTS_MAX = 48;
@@ -116,7 +117,7 @@ export class Layout {
   #addWord(text: string, field: Field): void {
     const { words } = field;
     if (words === null || words.includes(text)) return;
-    if (words.length < WORDS_MAX && /^[a-z_ -]{2,}$/i.test(text) && !this.#ids.includes(text)) words.push(text);
+    if (words.length < WORDS_MAX && WORD.test(text) && !this.#ids.includes(text)) words.push(text);
     else {
       field.words = null;
       this.version++;

@@ -1,5 +1,5 @@
-import { fieldOf } from "../../../models/kernel/equality.ts";
 import type { MachineTypes, Micros, ProcessId } from "../../../models/kernel/index.ts";
+import { fieldOf } from "../simulator/collections.ts";
 import type { Process, Timer } from "../simulator/process.ts";
 import { randomBits, randomInt, randomUniform, type StreamKey } from "../simulator/random.ts";
 import {
@@ -75,7 +75,7 @@ export class Walker<T extends MachineTypes> implements Director<T> {
   readonly #readiness: Readiness;
   readonly #weights = new Float64Array(KINDS.length);
   /** The number of processes, or 0 if this walk isolates none. */
-  #isolable = 0;
+  #isolableProcesses = 0;
   #draws = 0;
   /** The probability that the next choice is not the delivery of a ready message. */
   #impatience = 0;
@@ -183,9 +183,10 @@ export class Walker<T extends MachineTypes> implements Director<T> {
     this.#operationsLeft = this.#settings.operationsMax;
     this.#eventsMax = world.events + EVENTS_PER_CHOICE * this.#left;
     const { isolates, keepsCutOff } = this.#settings;
-    this.#isolable = isolates && (allowed.loss ?? allowed.delay) !== undefined ? world.processes.length : 0;
-    if (this.#isolable === 0) this.#isolated = -1;
-    else if (this.#isolated < 0 || this.#random() >= SAME_ISOLATION) this.#isolated = this.#bits() % this.#isolable;
+    this.#isolableProcesses = isolates && (allowed.loss ?? allowed.delay) !== undefined ? world.processes.length : 0;
+    if (this.#isolableProcesses === 0) this.#isolated = -1;
+    else if (this.#isolated < 0 || this.#random() >= SAME_ISOLATION)
+      this.#isolated = this.#bits() % this.#isolableProcesses;
     for (const message of messages) {
       const isOld = message.sender !== null && message.sentAfter < this.moves.length;
       message.rank = isOld && this.#random() < this.#settings.staleShare ? HELD : this.#rankOf(message);
@@ -310,7 +311,8 @@ export class Walker<T extends MachineTypes> implements Director<T> {
   }
 
   #beforeInput(agenda: ScriptedAgenda<T>): void {
-    if (this.#random() < this.#settings.isolationChange) this.#isolated = (this.#bits() % (this.#isolable + 1)) - 1;
+    if (this.#random() < this.#settings.isolationChange)
+      this.#isolated = (this.#bits() % (this.#isolableProcesses + 1)) - 1;
     if (this.#random() < this.#settings.changeAtInput) this.#changePattern(agenda);
     this.#impatience = Math.max(this.#impatience, this.#settings.burst);
   }
