@@ -27,7 +27,8 @@ export interface Area {
   /** For each workload of the area, the kinds from which it is drawn. */
   readonly workloads: readonly (readonly WorkloadKind[])[];
   readonly features: FeatureTable;
-  readonly episodes: readonly EpisodeKind[];
+  /** At least two kinds of episode, because a run draws one or two of them. */
+  readonly episodes: readonly [EpisodeKind, EpisodeKind, ...EpisodeKind[]];
   readonly nodesMin?: number;
   /**
    * Whether the area needs several masters. Several masters double the cost of a run, so other areas seldom have them.
