@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { app, check, nodesIn } from "../../../test/check.ts";
 import { doubtfulLimits, problemsIn } from "./problems.ts";
+import { decideCheck } from "./report/gate.ts";
 import { risksIn } from "./report/risks.ts";
 import { renderSummary } from "./report/summary.ts";
 import { scopeInWords } from "./report/wording.ts";
@@ -60,13 +61,16 @@ test("a real outage ranks above a worker's worst placement, and a Pod that runs 
   expect(scopeInWords(result)).toContain("only seatrial.expect can limit other downtime");
 });
 
-test("a limit for all Services is undecided if there are only workers, unless one has its own limit", async () => {
+test("a limit for all Services is undecided if there are only workers, unless something else limits them", async () => {
   const [objects, options] = [[...nodesIn("a"), worker()], { incidents: ["pod-killed"], maxOutage: 30 }];
   const { result } = await check(objects, options);
   expect(result.verdict).toBe("unknown");
   expect(scopeInWords(result)).toContain("(--max-outage) applies to nothing");
   const limited = await check(objects, options, expecting("Deployment worker: { outage: 5m }"));
   expect(limited.result.verdict).toBe("holds");
+  const given = { limited: [], hasWorkloads: true, generalLimit: "--max-outage" };
+  expect(decideCheck(result, { ...given, baseline: result }).verdict).toBe("holds");
+  expect(decideCheck(result, { ...given, baseline: asReleased(result) }).verdict).toBe("unknown");
 });
 
 test("a workload can have a limit, and is compared with a baseline that has measured it", async () => {

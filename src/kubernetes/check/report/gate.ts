@@ -69,7 +69,8 @@ export function decideCheck(
   if (facts.incidents.length === 0 && facts.skipped?.some(({ isAskedFor }) => isAskedFor))
     return undecided("None of the incidents that you asked for could be run.");
   const hasOnlyWorkers = facts.incidents.length > 0 && facts.incidents.every(({ services }) => services.length === 0);
-  if (generalLimit !== undefined && hasOnlyWorkers && limited.length === 0)
+  // In a comparison with a baseline that has measured the workers, that limit is the downtime that they may reach.
+  if (generalLimit !== undefined && hasOnlyWorkers && limited.length === 0 && baseline?.revision === undefined)
     return undecided(
       `The limit for all Services (${generalLimit}) applies to nothing, because no Service was measured. Remove it, or give a workload resource its own limit in seatrial.expect.`,
     );
