@@ -124,7 +124,7 @@ export class ServerTurn extends Turn<ApiServerTypes> {
 
   strategyFor(resource: ResourceName, object?: KubeObject): Strategy {
     const usual = this.rules.strategyFor(resourceNamed(resource), object, this.definitionOf(resource));
-    return usual.gated && this.state.config.featureGates?.includes(usual.gated.gate) ? usual.gated.strategy : usual;
+    return withFeatureGates(usual, this.state.config.featureGates);
   }
 
   /**
@@ -314,4 +314,9 @@ export function isReadyToWrite({ reflector }: ServerTurn): boolean {
 
 export function isWriting(verb: Flight["request"]["verb"]): boolean {
   return verb !== "get" && verb !== "list";
+}
+
+/** Returns the strategy that a server with these feature gates applies in place of the usual one. */
+export function withFeatureGates(usual: Strategy, gates: readonly string[] | undefined): Strategy {
+  return usual.gated && gates?.includes(usual.gated.gate) ? usual.gated.strategy : usual;
 }

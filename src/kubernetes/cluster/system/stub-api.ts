@@ -1,6 +1,7 @@
 /** A stand-in for the API server in runs of the scheduler alone. It serves fixed objects, and stores nothing. */
 import type { ApiServerTypes } from "../../../../models/apiserver/index.ts";
 import { strategyFor } from "../../../../models/apiserver/kinds/index.ts";
+import { withFeatureGates } from "../../../../models/apiserver/turn.ts";
 import { copyWith, type Machine, NO_EFFECTS } from "../../../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse, ResourceName } from "../../../../models/machinery/api.ts";
 import type { KubeObject, UnstructuredObject } from "../../../../models/machinery/kinds/index.ts";
@@ -38,9 +39,14 @@ export function stubUid(kind: string, name: string): string {
 
 /** Returns a manifest as a server would have stored it, except that it keeps its status and all its metadata. */
 export function asStored(manifest: KubeObject): KubeObject {
+  return asStoredWith([], manifest);
+}
+
+/** Like {@link asStored}, for a server with feature gates, which can add defaults. */
+export function asStoredWith(featureGates: readonly string[], manifest: KubeObject): KubeObject {
   const { apiVersion, kind, metadata, status } = manifest as UnstructuredObject;
   const resource = resourceOfKind(apiVersion, kind);
-  const strategy = strategyFor(resource, manifest);
+  const strategy = withFeatureGates(strategyFor(resource, manifest), featureGates);
   const named = withMeta(manifest, {
     ...(resource.namespaced && { namespace: metadata.namespace ?? "default" }),
     uid: metadata.uid ?? stubUid(kind, metadata.name),

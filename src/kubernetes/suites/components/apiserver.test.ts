@@ -40,10 +40,10 @@ const binding = (metadata: object = {}) => ({
   object: manifest("v1", "Binding", "default", "pending", { metadata, target: { kind: "Node", name: "node-1" } }),
 });
 
-/** Returns the verdict on one request about pods, to which the server adds `misread` when it arrives. */
-function verdictOn(request: object, misread: object = {}) {
+/** Returns the verdict on one request, by default about pods, to which the server adds `misread` when it arrives. */
+function verdictOn(request: object, misread: object = {}, given: object = { objects: OBJECTS }) {
   const workload = [{ kind: "raw", resource: "pods", atMs: 100, ...request }];
-  const parts = { system: { objects: OBJECTS }, workload, phases: { chaosMs: APISERVER.durationMs } };
+  const parts = { system: given, workload, phases: { chaosMs: APISERVER.durationMs } };
   const scenario = { ...scenarioWith(parts), component: "apiserver" } as ClusterScenario;
   expect(controlPlaneSuite.contradiction(scenario)).toBeNull();
   const misreading = (machine: Machine<ClusterTypes>): Machine<ClusterTypes> => ({
@@ -111,3 +111,27 @@ test.each([
   expect(verdictOn(request)).toEqual({ kind: "holds" });
   expect(verdictOn(request, misread)).toMatchObject({ violation: { explanation: expect.stringMatching(explanation) } });
 });
+
+test.each([
+  [[], {}],
+  [[], { maxUnavailable: 2 }],
+  [["MaxUnavailableStatefulSet"], {}],
+  [["MaxUnavailableStatefulSet"], { maxUnavailable: 2 }],
+])(
+  "with the feature gates %j, a label changes nothing else in a stored StatefulSet with %j",
+  (featureGates, rollingUpdate) => {
+    const template = { metadata: { labels: selector.matchLabels }, spec: { containers } };
+    const spec = { selector, template, updateStrategy: { rollingUpdate } };
+    const system = {
+      objects: [manifest("apps/v1", "StatefulSet", "default", "db", { spec })],
+      config: { apiServer: { featureGates } },
+    };
+    const request = {
+      verb: "patch",
+      resource: "statefulsets",
+      name: "db",
+      patch: { metadata: { labels: { a: "b" } } },
+    };
+    expect(verdictOn(request, {}, system)).toEqual({ kind: "holds" });
+  },
+);

@@ -23,7 +23,7 @@ import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { MEMBER } from "../../cluster/system/member-machine.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
-import { asStored } from "../../cluster/system/stub-api.ts";
+import { asStoredWith } from "../../cluster/system/stub-api.ts";
 import { laggingServer } from "../shared/episodes/watch-delays.ts";
 import { manifest, some } from "../shared/features/api/rounds.ts";
 import { anyOf, NAMES, NAMESPACES, watchCache } from "../shared/features/api/verbs.ts";
@@ -160,8 +160,8 @@ const inputs = weighted(
 });
 
 /** Returns a stored object. A pod has the default tolerations, which admission would otherwise add at its next write. */
-function asAdmitted(manifest: KubeObject): KubeObject {
-  const object = asStored(manifest);
+function asAdmitted(manifest: KubeObject, featureGates: readonly string[]): KubeObject {
+  const object = asStoredWith(featureGates, manifest);
   // This plugin does not use its context.
   return defaultTolerationSeconds.admit!(undefined as never, createRequest(object), object, null)!;
 }
@@ -170,11 +170,11 @@ function asAdmitted(manifest: KubeObject): KubeObject {
  * Returns a store member that starts with these objects, and with those that a server would create first. Quotas and
  * limit ranges are written last, because the other objects have not passed their admission.
  */
-function memberWith(given: readonly KubeObject[]): Machine<ClusterTypes> {
+function memberWith(given: readonly KubeObject[], featureGates: readonly string[] = []): Machine<ClusterTypes> {
   const isLast = ({ kind }: KubeObject) => Number(kind === "ResourceQuota" || kind === "LimitRange");
   const values = new Map(
     [...API_RULES.bootstrap, ...given.toSorted((one, two) => isLast(one) - isLast(two))]
-      .map(asAdmitted)
+      .map((object) => asAdmitted(object, featureGates))
       .map((object) => {
         const resource = resourceOfKind(object.apiVersion, object.kind).name;
         return [storeKey(resource, keyOf(object)), STORED_OBJECTS.encode(object)] as const;
@@ -221,7 +221,10 @@ export const APISERVER: Component = {
   inputs,
   system(scenario, whole) {
     const cluster = whole({ ...scenario, system: { ...scenario.system, ...SIZE, objects: [] } });
-    const machine = memberWith(scenario.system.objects.map(asKubeObject));
+    const machine = memberWith(
+      scenario.system.objects.map(asKubeObject),
+      scenario.system.config.apiServer?.featureGates,
+    );
     const processes = cluster.processes
       .filter(({ config }) => ["member", "apiServer", "kubectl"].includes(config.kind))
       .map((process) => (process.config.kind === "member" ? { ...process, machine } : process));
