@@ -15,13 +15,16 @@ test("a quota refuses only beyond its limit, and a limit range always beyond its
   expect(answered(range({ min: { cpu: "101m" } }), true)).toMatch(/although a limit range refuses it/);
 });
 
-test("the order in which limit ranges were created does not decide whose default applies", () => {
-  const upTo = (name: string, memory: string) =>
-    withMeta(range({ default: { memory }, max: { memory } }), { name, uid: name });
-  const refusedWith = (first: Loose, second: Loose) => {
-    const { run, id } = creating(admissionRefusesWhenDue, first);
-    return run.put(second).answer(id, statusResponse(forbidden("pods", "a", ""))).violated;
-  };
-  expect(refusedWith(upTo("b", "3Gi"), upTo("a", "4Gi"))).toBeNull();
-  expect(refusedWith(upTo("b", "4Gi"), upTo("a", "4Gi"))).toMatch(/forbids/);
+test.each([
+  ["3Gi", "4Gi", true],
+  ["4Gi", "3Gi", true],
+  ["4Gi", "4Gi", false],
+])("limit ranges with the defaults and maxima %s and %s may apply in either order", (a, b, mayRefuse) => {
+  const ranges = Object.entries({ a, b }).map(([name, memory]) =>
+    withMeta(range({ default: { memory }, max: { memory } }), { name, uid: name }),
+  );
+  const admitted = creating(admissionRefusesWhenDue, ...ranges);
+  expect(admitted.run.done(admitted.id, pod()).violated).toBeNull();
+  const { run, id } = creating(admissionRefusesWhenDue, ...ranges);
+  expect(run.answer(id, statusResponse(forbidden("pods", "a", ""))).violated === null).toBe(mayRefuse);
 });

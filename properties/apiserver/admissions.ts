@@ -6,7 +6,7 @@ import type { RequestId } from "../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse, CreateRequest, ResourceName } from "../../models/machinery/api.ts";
 import type { KubeObject, ObjectMeta } from "../../models/machinery/kinds/index.ts";
 import type { Revision } from "../../models/store/types.ts";
-import type { Policies } from "../cluster/admission.ts";
+import { inEachOrder, type Policies } from "../cluster/admission.ts";
 import { type ApiCall, callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, objectsAt } from "../cluster/ledger.ts";
@@ -30,7 +30,7 @@ export interface Admission {
   readonly response: ApiResponse;
   /** The revision of the server's caches when the request was sent. */
   readonly knownFrom: Revision;
-  /** The limit ranges, quotas and classes of the namespace at each revision since `knownFrom`. */
+  /** The limit ranges, quotas and classes of the namespace at each revision since `knownFrom`, in each order. */
   readonly policies: readonly Policies[];
 }
 
@@ -121,5 +121,5 @@ function policiesSince(ledger: ClusterLedger, namespace: string, from: Revision)
       storageClasses: at("storageclasses", revision),
     }),
   );
-  return isForgotten ? null : policies;
+  return isForgotten ? null : policies.flatMap(inEachOrder);
 }

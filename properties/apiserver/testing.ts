@@ -19,9 +19,10 @@ export const quota = (used: string, hard = { cpu: "300m" }) =>
 export const range = (item: Loose) =>
   objectOf("LimitRange", "team", { spec: { limits: [{ type: "Container", ...item }] } });
 
-/** Sets up a test in which kubectl asks to create a pod, at a server that has the given policy object in its cache. */
-export function creating(property: ClusterProperty, policy: Loose) {
-  const run = new ClusterHarness(property).put(objectOf("Namespace", "default")).put(policy);
+/** Sets up a test in which kubectl asks to create a pod, at a server that has the given policies in its cache. */
+export function creating(property: ClusterProperty, ...policies: readonly Loose[]) {
+  const run = new ClusterHarness(property).put(objectOf("Namespace", "default"));
+  for (const policy of policies) run.put(policy);
   run.step("api-1", { reflector: { revision: run.revision } });
   return { run, id: run.call("kubectl", createRequest(pod())) };
 }

@@ -47,6 +47,35 @@ export function storedPolicies(ledger: ClusterLedger, namespace: string): Polici
   };
 }
 
+/**
+ * Returns the policies with their limit ranges in each order that can give a pod other defaults. The first range with a
+ * default for a resource sets it, and Kubernetes lists the ranges in no defined order (limitranger, GetLimitRanges).
+ */
+export function inEachOrder(policies: Policies): readonly Policies[] {
+  return ordersOf(policies.ranges, []).map((ranges) => ({ ...policies, ranges }));
+}
+
+/** @param decided the defaults that earlier ranges have set. The position of a range without others does not matter. */
+function ordersOf(ranges: readonly LimitRange[], decided: readonly string[]): readonly (readonly LimitRange[])[] {
+  const defaultsOf = (range: LimitRange) =>
+    containerItemsOf(range).flatMap((item) =>
+      (["default", "defaultRequest"] as const).flatMap((side) =>
+        Object.keys(item[side] ?? {}).map((name) => `${side} ${name}`),
+      ),
+    );
+  const deciding = ranges.filter((range) => defaultsOf(range).some((name) => !decided.includes(name)));
+  const open = deciding.flatMap(defaultsOf).filter((name) => !decided.includes(name));
+  if (new Set(open).size === open.length) return [ranges];
+  return deciding.flatMap((first) => {
+    const others = ranges.filter((range) => range !== first);
+    return ordersOf(others, [...decided, ...defaultsOf(first)]).map((rest) => [first, ...rest]);
+  });
+}
+
+function containerItemsOf({ spec }: LimitRange): readonly LimitRangeItem[] {
+  return (spec?.limits ?? []).filter(({ type }) => type === "Container");
+}
+
 /** The kind of admission policy that refuses an object. */
 export type Refuser = "limit range" | "priority class" | "quota";
 
@@ -117,9 +146,7 @@ export function newestDefaultOf(classes: readonly KubeObject[], annotation: stri
 }
 
 function podWithDefaults({ ranges, priorityClasses }: Policies, pod: Pod): Pod {
-  // Kubernetes applies several ranges in no defined order, and the model by name.
-  const ordered = ranges.toSorted((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
-  const items = ordered.flatMap(({ spec }) => spec?.limits ?? []).filter(({ type }) => type === "Container");
+  const items = ranges.flatMap(containerItemsOf);
   const complete = (container: Container): Container => {
     let limits = container.resources?.limits ?? {};
     let requests = { ...limits, ...container.resources?.requests };

@@ -2,7 +2,7 @@ import type { ProcessId } from "../../models/kernel/index.ts";
 import type { ApiResponse, CreateRequest, ResourceName, UpdateRequest } from "../../models/machinery/api.ts";
 import type { KubeObject, PodSpec } from "../../models/machinery/kinds/index.ts";
 import { valueAt } from "../../models/machinery/meta.ts";
-import { type Refuser, refuserOf, refuserOfUpdate, storedPolicies } from "../cluster/admission.ts";
+import { inEachOrder, type Refuser, refuserOf, refuserOfUpdate, storedPolicies } from "../cluster/admission.ts";
 import { type ApiCall, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProcess, ClusterState } from "../cluster/cluster-property.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
@@ -106,12 +106,15 @@ export class Refusals {
   }
 
   /**
-   * Returns the kind of admission policy (limit range, priority class or quota) that would refuse a controller's
-   * request if it were sent again now, or null if none would.
+   * Returns the kind of admission policy (limit range, priority class or quota) that could refuse a controller's
+   * request if it were sent again now, or null if none could.
    */
   #refuserOf(request: Refusal["request"]): Refuser | null {
     const policies = storedPolicies(this.#ledger, request.namespace);
-    if (request.verb === "create") return refuserOf(policies, request.resource, request.object);
+    if (request.verb === "create") {
+      const refusers = inEachOrder(policies).map((known) => refuserOf(known, request.resource, request.object));
+      return refusers.find((refuser) => refuser !== null) ?? null;
+    }
     const stored = this.#ledger.byUid(request.object.metadata.uid ?? "");
     return stored ? refuserOfUpdate(policies, stored.object, request.object) : null;
   }
