@@ -1,6 +1,7 @@
 import { afterAll, describe, expect, test } from "vitest";
 import type { Verdict } from "../../src/engine/harness/run.ts";
 import { SUITES } from "../../src/entries/built-in-suites.ts";
+import { bugNamed, loadCatalogue, patchedBug } from "../../src/runner/bugs/catalogue.ts";
 import { findingsForWorkers, loadFindings } from "../../src/runner/bugs/known-findings.ts";
 import { loadScenario } from "../../src/runner/loader/scenarios.ts";
 import { WorkerPool } from "../../src/runner/workers/pool.ts";
@@ -34,4 +35,17 @@ describe.each(findings.map((entry) => [entry.id, entry] as const))("%s", (id, { 
     const bug = { patch: findings.find((entry) => entry.id === id)!.patch, properties: null };
     await expect(pool.run("load", { suite, bug })).resolves.toBeNull();
   });
+});
+
+test("victim-takes-back-its-claim does not hide K24, with which the replacement also takes the preemptor's room", async () => {
+  const bug = patchedBug(bugNamed(loadCatalogue(), "K24"));
+  const { scenario } = loadScenario(SUITES, "scenarios/scheduler/victim-takes-back-its-claim.yaml");
+  // The bug changes the run only if the node has no room for both pods.
+  const large = JSON.parse(JSON.stringify(scenario), (key, value) =>
+    key === "containers" ? [{ ...value[0], resources: { requests: { cpu: "3" } } }] : value,
+  );
+  const task = { suite: "scheduler", scenario: large };
+  expect((await pool.run("scenario", task)).verdict.kind).toBe("holds");
+  expect((await pool.run("scenario", { ...task, bug })).verdict.kind).toBe("violated");
+  expect(await pool.run("findingsHidingBug", { ...task, bug })).toBeNull();
 });

@@ -251,3 +251,29 @@ test("says if a bug only makes runs end with an error, and does not count it as 
   expect(stdout).toContain("but no property was violated: C07.");
   expect(stdout).not.toContain("Try longer");
 });
+
+test("fails if the fix of a known finding hides a stored counterexample, whether or not its bug names properties", async () => {
+  const write = (folder: string, id: string, find: string, replace: string, fields: object) => {
+    const edits = [{ file: "test/fixtures/counter.ts", find, replace }];
+    mkdirSync(reports.at("hidden", "scenarios", folder), { recursive: true });
+    writeFileSync(
+      reports.at("hidden", "scenarios", folder, `${id}.yaml`),
+      JSON.stringify({ id, title: id, edits, ...fields }),
+    );
+  };
+  const properties = ["counter/within-limit"];
+  const bug = { suite: "counter", source: "a test", violates: [], faults: "none" };
+  write("bugs", "H1", "state.count + 1", "state.count + 2000", bug);
+  write("bugs", "H2", "state.count + 1", "state.count + 2000", { ...bug, properties });
+  const options = ["--suites", `${FIXTURES}suites.ts`, "--runs", "5", "--seed", "1", "--workers", "1", "--no-shrink"];
+  const bugs = (...ids: string[]) =>
+    inProcess(["bugs", ...ids, ...options, "--counterexamples", "stored.json"], reports.at("hidden"));
+  expect((await bugs("H1", "H2")).status).toBe(0);
+  const finding = { reference: "unreported", affects: "all versions", suites: ["counter"], properties };
+  write("findings", "broad", "const count = state.count", "const count = 1 + state.count || state.count", finding);
+  for (const id of ["H1", "H2"]) {
+    const { status, stdout } = await bugs(id);
+    expect(stdout).toContain(`hide the stored counterexample of ${id}: it holds with the fix of broad.`);
+    expect(status).toBe(1);
+  }
+}, 120_000);

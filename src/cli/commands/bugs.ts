@@ -41,7 +41,7 @@ export async function bugsCommand(ids: readonly string[], options: search.BugSea
       process.stdout.write(`Interrupted: ${bugs.length} of ${searches.length} bugs were tried.\n`);
       return EXIT.interrupted;
     }
-    if (!bugs.every(({ found }) => found) || unbroken.length > 0) return EXIT.violated;
+    if (!bugs.every(({ found, hiddenBy }) => found && !hiddenBy) || unbroken.length > 0) return EXIT.violated;
     return output.complete && bugs.every(({ replays }) => replays === true) ? EXIT.holds : EXIT.fault;
   });
 }
@@ -100,6 +100,13 @@ function render({ bugs: rows, seed, unbroken }: BugsResult): string {
     ...(crashing.length > 0
       ? [`Runs ended with an error, which fails any campaign, but no property was violated: ${crashing.join(", ")}.`]
       : []),
+    ...rows.flatMap(({ id, hiddenBy }) =>
+      hiddenBy
+        ? paint.bad(
+            `Known findings hide the stored counterexample of ${id}: it holds with the fix of ${joinNames(hiddenBy)}.`,
+          )
+        : [],
+    ),
     ...(unbroken.length > 0 ? [paint.bad(`Properties that found no bug: ${unbroken.join(", ")}.`)] : []),
     ...(rows[0]?.failureFile ? [`See what the first one does: npx seatrial replay ${rows[0].failureFile}`] : []),
     "",

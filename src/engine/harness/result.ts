@@ -312,6 +312,10 @@ export const BugResultSchema = Schema.Struct({
     Schema.Boolean,
     "Whether a stored counterexample found it. `runs` and `seconds` then measure no search.",
   ),
+  hiddenBy: optional(
+    Schema.Array(Schema.String),
+    "The known findings as which a campaign would report its stored counterexample.",
+  ),
   faults: described(Schema.NullOr(Count), "How many faults the shrunk scenario has."),
   operations: Schema.NullOr(Count),
   shrinkExecutions: Schema.NullOr(Count),

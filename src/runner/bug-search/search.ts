@@ -121,9 +121,15 @@ async function searchBug(search: BugSearch, pool: WorkerPool, context: SearchCon
   const firstTry = scenario ? { ...plan, runs: 1, stored: scenario } : null;
   const tried = firstTry === null ? null : await campaign(firstTry);
   const isRecorded = tried !== null && tried.tally.violations.length > 0;
+  // The first try has already applied the fixes if it has found a bug that names no properties.
+  const mayBeHidden = scenario && (isRecorded ? patched.properties !== null : isDecided(tried!.tally));
+  const hiddenBy = mayBeHidden
+    ? await unlessAborted(pool.run("findingsHidingBug", { suite: plan.suite, bug: patched, scenario }), signal)
+    : null;
   const { violations, faults, unknown, sums } = (isRecorded ? tried : await campaign(plan)).tally;
   const [first] = violations;
-  if (first !== undefined && (!isRecorded || kept !== known)) kept?.set(bug.id, first.scenario);
+  // A hidden counterexample stays in the file, so that the next command reports it again.
+  if (first !== undefined && (kept !== known || !(isRecorded || hiddenBy))) kept?.set(bug.id, first.scenario);
   if (faults[0] !== undefined)
     progress.say(
       `! ${bug.id}: ${pluralize(faults.length, "run")} ended with an internal error, first run ${faults[0].run}: ${faults[0].message.split("\n")[0]}`,
@@ -143,8 +149,14 @@ async function searchBug(search: BugSearch, pool: WorkerPool, context: SearchCon
     found: first !== undefined,
     ...(first === undefined ? NO_COUNTEREXAMPLE : await saveAndReplay(search, first, isRecorded, pool, context)),
     ...(isRecorded && { recorded: true }),
+    ...(hiddenBy && { hiddenBy }),
   };
   return { row, run: first?.run, attempt: first?.attempt };
+}
+
+/** Whether all runs have ended with a verdict, so that they can be repeated without a time limit. */
+function isDecided({ faults, unknown }: Pick<BatchCollector, "faults" | "unknown">): boolean {
+  return faults.length === 0 && unknown.length === 0;
 }
 
 const NO_COUNTEREXAMPLE = {

@@ -92,23 +92,43 @@ export class ViolationAttributor implements Attributor {
    * Whether known findings explain a violation that occurs only with `patch`. A harmless patch can change the timing of
    * a run, and so lead it into a known finding. A fix that edits the same text as the patch explains nothing.
    */
-  isKnownWith(patch: Patch, scenario: Scenario, violation: Violation): Promise<boolean> {
-    return this.#isKnownTo(patch, this.#findings, (other) => other.attribute(scenario, violation));
+  async isKnownWith(patch: Patch, scenario: Scenario, violation: Violation): Promise<boolean> {
+    return (await this.#knownTo(patch, this.#findings, (other) => other.attribute(scenario, violation))) !== null;
   }
 
-  /** Asks the attributor of a campaign in which `patch` is a part of the suite, and only these findings are known. */
-  async #isKnownTo(
+  /**
+   * Asks the attributor of a campaign in which `patch` is a part of the suite, and only these findings are known.
+   * Returns the findings that it names, or null.
+   */
+  async #knownTo(
     patch: Patch,
     findings: readonly PatchedFinding[],
     attribute: (other: ViolationAttributor) => Promise<Attribution>,
-  ): Promise<boolean> {
+  ): Promise<readonly string[] | null> {
     const suite = (name: string, fixes: readonly Patch[] = []) => this.#patched.suite(name, [...fixes, patch]);
     try {
-      return (await attribute(new ViolationAttributor({ suite }, this.#suite, findings, null))).kind === "known";
+      const attribution = await attribute(new ViolationAttributor({ suite }, this.#suite, findings, null));
+      return attribution.kind === "known" ? attribution.findings : null;
     } catch (error) {
-      if (error instanceof EditError) return false;
+      if (error instanceof EditError) return null;
       throw error;
     }
+  }
+
+  /**
+   * Returns the known findings as which a campaign would report a counterexample of the seeded bug, or null. A campaign
+   * checks all properties, whichever the bug names. A scenario that also fails without the bug is no counterexample.
+   */
+  async findingsHidingBug(scenario: Scenario): Promise<readonly string[] | null> {
+    if (this.#bug === null || this.#findings.length === 0) return null;
+    const { patch } = this.#bug;
+    const { verdict } = await this.#run(await this.#patched.suite(this.#suite, [patch]), scenario);
+    if (verdict.kind !== "violated") return null;
+    const findings = await this.#knownTo(patch, this.#findings, (other) =>
+      other.attribute(scenario, verdict.violation),
+    );
+    if (findings === null) return null;
+    return (await this.#run(await this.original(), scenario)).verdict.kind === "holds" ? findings : null;
   }
 
   /**
@@ -166,7 +186,7 @@ export class ViolationAttributor implements Attributor {
       // A campaign would not report a counterexample that the fix of one of the world's findings removes.
       const usual = this.#bug.properties === null ? this.#findings.filter(({ id }) => listed.includes(id)) : [];
       const attribute = (other: ViolationAttributor) => other.attributeInWorld(world, counterexample, likely);
-      const isHidden = usual.length > 0 && (await this.#isKnownTo(this.#bug.patch, usual, attribute));
+      const isHidden = usual.length > 0 && (await this.#knownTo(this.#bug.patch, usual, attribute)) !== null;
       return { kind: isHidden ? "withoutBug" : "new" };
     }
     // A small world does not tell its properties apart, so any finding that may violate one of them is a candidate.

@@ -80,6 +80,8 @@ const PERFORMERS = {
     const attribution = await attributor.attribute(task.scenario, task.violation);
     return attribution.kind === "known" ? attribution.findings : null;
   },
+  findingsHidingBug: (_suite: AnySuite, { scenario }: ScenarioTask, attributor: ViolationAttributor) =>
+    attributor.findingsHidingBug(scenario),
   /** Runs a scenario for a comparison. With `isExplained`, also tries the fixes of known findings. */
   outcome: async (
     suite: AnySuite,
