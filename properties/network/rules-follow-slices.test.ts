@@ -35,19 +35,29 @@ describe("the rules of a proxy", () => {
     expect(synced(hinted(zones("b"), zones("b")), all).pending, "none is for here").toBeNull();
   });
 
-  test("may lead to either of two nodes that have a ready endpoint with one address", () => {
-    const both = slice(["10.0.0.1", "ready", "old"], ["10.0.0.1", "ready", "new"]);
-    const endpoints = [{ ...both.endpoints[0], nodeName: "node-2" }, both.endpoints[1]];
-    const empty = [rule(["10.0.0.1"], { cluster: [] })];
-    expect(synced(harness().put(both).after(2), empty).pending).toMatch(/has cluster \[\] instead of/);
-    const run = synced(
-      harness()
-        .put({ ...both, endpoints })
-        .after(2),
-      empty,
-    );
-    expect(run.pending).toBeNull();
-    expect(run.exemptions).toEqual([{ object: "Service default/web", reason: "two endpoints have one address" }]);
+  describe("with two ready endpoints that have one address", () => {
+    const differing = (fields: Loose, internalTrafficPolicy = "Cluster") => {
+      const both = slice(["10.0.0.1", "ready", "old"], ["10.0.0.1", "ready", "new"]);
+      return harness()
+        .put(service("web", { ports: [{ port: 80, protocol: "UDP" }], internalTrafficPolicy }))
+        .put({ ...both, endpoints: [{ ...both.endpoints[0], ...fields }, both.endpoints[1]] })
+        .after(2);
+    };
+
+    test("may take the address to be on the node of either", () => {
+      const remote = [rule(["10.0.0.1"], { internalLocal: true, local: [] })];
+      expect(synced(differing({}, "Local"), remote).pending).toMatch(/has local \[\] instead of/);
+      const run = synced(differing({ nodeName: "node-2" }, "Local"), remote);
+      expect(run.pending).toBeNull();
+      expect(run.exemptions).toEqual([{ object: "Service default/web", reason: "two endpoints have one address" }]);
+    });
+
+    test("must not drop the address", () => {
+      const empty = [rule(["10.0.0.1"], { cluster: [] })];
+      expect(synced(differing({ nodeName: "node-2" }), empty).pending).toMatch(/has cluster \[\] instead of/);
+      const hints = { forZones: [{ name: "a" }] };
+      expect(synced(differing({ hints }), [rule([])]).pending).toMatch(/has serving \[\] instead of/);
+    });
   });
 
   test("may lag behind a slice for the time between two syncs", () => {

@@ -51,5 +51,5 @@ function isAmbiguous(ledger: ClusterLedger, service: Service): boolean {
   const slices = ledger
     .objects<EndpointSlice>("endpointslices")
     .filter((one) => serviceOfSlice(one) === keyOf(service));
-  return (service.spec.ports ?? []).some((port) => wantedEndpoints(slices, port, "", "") === null);
+  return (service.spec.ports ?? []).some((port) => Object.values(wantedEndpoints(slices, port, "", "")).includes(null));
 }

@@ -78,9 +78,10 @@ function wrongField(
   const isExternal = nodePort !== 0 || externalIPs.length + loadBalancerIPs.length > 0;
   const wanted: Fields = {
     ...frontend,
-    ...(endpoints && { serving: endpoints.serving, hasAny: endpoints.cluster.length > 0 }),
-    ...(endpoints && (!internalLocal || isExternal) && { cluster: endpoints.cluster }),
-    ...(endpoints && (internalLocal || (externalLocal && isExternal)) && { local: endpoints.local }),
+    serving: endpoints.serving,
+    hasAny: endpoints.hasAny,
+    ...(endpoints.cluster && (!internalLocal || isExternal) && { cluster: endpoints.cluster }),
+    ...(endpoints.local && (internalLocal || (externalLocal && isExternal)) && { local: endpoints.local }),
   };
   const [cluster, local] = [rule.cluster, rule.local].map((targets) => targets.map(endpointOf).sort());
   const actual: Fields = { ...rule, cluster, local, serving: rule.serving.toSorted() };

@@ -46,19 +46,24 @@ const rankOf = (one: Endpoint) => `${+isReady(one)}${+isServing(one)}${+!isTermi
 
 /**
  * Returns the expected endpoints of a port as `ip:port`: those for the traffic policy Cluster, those for Local, and all
- * that are serving. Returns null if two equally usable endpoints with the same address differ, so that the proxy may
- * use either.
+ * that are serving. Of two equally usable endpoints with one address, the proxy may use either. So `cluster` is null if
+ * their hints differ, and `local` if their nodes do.
  */
 export function wantedEndpoints(slices: readonly EndpointSlice[], port: ServicePort, node: string, zone: string) {
   const listed = slices.flatMap((slice) => backendsIn(slice, port));
   const twins = (one: Backend) => listed.filter(({ target }) => target === one.target);
   const all = listed.filter((one) => twins(one).every((other) => rankOf(other) <= rankOf(one)));
-  const isAlike = (one: Backend, other: Backend) => one.nodeName === other.nodeName && same(one.hints, other.hints);
-  if (all.some((one) => all.some((other) => other.target === one.target && !isAlike(one, other)))) return null;
+  const isAmbiguous = (field: "hints" | "nodeName") =>
+    all.some((one) => all.some((other) => other.target === one.target && !same(one[field], other[field])));
   const cluster = usableOf(all, (ready) => nearest(ready, node, zone));
   const local = usableOf(all.filter(({ nodeName }) => nodeName === node));
   const targets = (some: readonly Backend[]) => [...new Set(some.map(({ target }) => target))].sort();
-  return { cluster: targets(cluster), local: targets(local), serving: targets(all.filter(isServing)) };
+  return {
+    hasAny: cluster.length > 0,
+    cluster: isAmbiguous("hints") ? null : targets(cluster),
+    local: isAmbiguous("nodeName") ? null : targets(local),
+    serving: targets(all.filter(isServing)),
+  };
 }
 
 function backendsIn({ addressType, ports, endpoints }: EndpointSlice, wanted: ServicePort): readonly Backend[] {

@@ -65,6 +65,7 @@ test("not pending if a victim terminates on a node without a kubelet", () => {
       .put(nominated({}, node));
   expect(runOn("node-1").pending).toContain("is nominated");
   expect(runOn("bare").pending).toBeNull();
+  expect(runOn("bare").put(pendingPod("b", { node: "bare" })).pending, "nobody deletes it").toContain("is nominated");
   expect(runOn("bare").exemptions).toEqual([
     { object: "Pod default/a", reason: "no kubelet completes the deletion of a victim" },
   ]);

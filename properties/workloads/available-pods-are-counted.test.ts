@@ -52,3 +52,11 @@ test("a timer that was set while the leader's clock was an hour behind may be la
   expect(run.pending).toBeNull();
   expect(run.after(1).put(web(1)).pending).toMatch("says 1 available");
 });
+
+test("a leader's clock excuses an uncounted pod only if it is over a minute behind, and the set has minReadySeconds", () => {
+  const behind = (seconds: number) => renewed(harness(2).after(500).put(readySince("c", 500)), -seconds);
+  expect(behind(61).pending).toBeNull();
+  expect(behind(59).pending).toMatch("says 2 available");
+  expect(behind(61).put({ ...web(2), spec: { replicas: 3 } }).pending).toMatch("says 2 available");
+  expect(behind(61).put(web(1)).pending).toMatch("says 1 available");
+});

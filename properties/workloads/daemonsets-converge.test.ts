@@ -53,3 +53,17 @@ test("an unreachable node keeps its pod, but gets no new one", () => {
   expect(lost().pending).toBeNull();
   expect(lost().put(pod("a", "n1", { ready: false })).pending).toBeNull();
 });
+
+test("a pod that never gets ready is not exempt if a rolling update should replace it by one that does", () => {
+  const broken = pod("a", "n1", { ready: false, spec: { readinessGates: [{ conditionType: "example.com/never" }] } });
+  const pendingWith = (type: string) =>
+    harness(0)
+      .put({
+        ...set(0),
+        spec: { ...set(0).spec, updateStrategy: { type } },
+        status: { ...set(1).status, numberReady: 0 },
+      })
+      .put(broken).pending;
+  expect(pendingWith("OnDelete")).toBeNull();
+  expect(pendingWith("RollingUpdate")).toMatch(/pod default\/a/);
+});

@@ -31,6 +31,7 @@ test("nothing is pending when the Job has ended, is suspended, or can never end"
     metadata: { ...job("job:1").metadata, ...ownedBy(objectOf("CronJob", "each-minute")) },
   };
   expect(harness().put(ofCronJob).after(60).pending).toBeNull();
+  expect(harness().put(ofCronJob).after(1201).pending).toMatch(/0 of 2 completions/);
   expect(harness().put(job("web:1")).pending).toBeNull();
 });
 

@@ -37,6 +37,8 @@ test("pending while an instance lags behind its claim, or a claim behind its dat
 
 test("nothing is pending when claims cannot get volumes", () => {
   expect(harness().remove(objectOf("StorageClass", "disk")).put(database(1)).pending).toBeNull();
+  const deleted = withMeta(database(1), { deletionTimestamp: "2026-01-01T00:00:00Z" });
+  expect(harness().remove(objectOf("StorageClass", "disk")).put(deleted).pending).toMatch(/is being deleted/);
 });
 
 test("pending while a claim of a deleted database is left, but only where an operator runs", () => {

@@ -174,3 +174,20 @@ test("a campaign without a commit has not tested the log", () => {
     "unreached: raft-sometimes-election-after-commit",
   ]);
 });
+
+test("a cluster without a leader is exempt only if no majority is left", () => {
+  const suite = small(undefined, undefined, {
+    failures: [{ forever: 2 }],
+    raft: ({ state }) => ({ ...state, role: "follower" }),
+  });
+  const without = (...stayDown: string[]) => {
+    const faults = stayDown.map((target) => ({ kind: "kill", target, atMs: 10, downMs: 1000 }));
+    const scenario = { suite: suite.name, faults, phases: { chaosMs: 100, settleMs: 5000, stayDown } };
+    return runScenario(suite, decode(suite.schema, scenario, "the scenario"));
+  };
+  const { verdict, exemptObjects } = without("a", "b");
+  expect([verdict.kind, exemptObjects?.[0]?.reason]).toEqual(["holds", "no majority was left"]);
+  expect(without("a").verdict).toMatchObject({
+    violation: { explanation: expect.stringContaining("no member leads") },
+  });
+});
