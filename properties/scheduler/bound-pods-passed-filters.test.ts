@@ -29,13 +29,15 @@ test("violated if the room belongs to nominated pods of the same or a higher pri
   expect(after(pendingPod("a", { priority: 9 }), { node: "n1", nominations })).toBeNull();
 });
 
-test("the anti-affinity of nominated pods counts only if a pod on a node has some, because the filter is skipped otherwise", () => {
+test("the anti-affinity of nominated pods counts, whether or not a pod on a node has some", () => {
   const term = { topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: { app: "web" } } };
   const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
   const nominations = [
     ["n1", [pendingPod("b", { priority: 5, cpu: "100m", labels: { app: "b" }, spec: { affinity } })]],
   ];
-  expect(after(pendingPod("a", { cpu: "100m" }), { node: "n1", nominations })).toBeNull();
+  expect(after(pendingPod("a", { cpu: "100m" }), { node: "n1", nominations })).toContain(
+    "InterPodAffinity, with nominated pods",
+  );
   const there = pendingPod("c", { node: "n2", cpu: "100m", labels: { app: "c" }, spec: { affinity } });
   const run = new ClusterHarness(boundPodsPassedFilters);
   const decision = decided(schedulerState(nodes, [there]), pendingPod("a", { cpu: "100m" }), {
@@ -43,21 +45,4 @@ test("the anti-affinity of nominated pods counts only if a pod on a node has som
     nominations,
   });
   expect(run.step("scheduler-1", decision).violated).toContain("InterPodAffinity, with nominated pods");
-});
-
-test("the filter is also skipped if the only pod with anti-affinity is on a node without its topology key", () => {
-  const avoiding = (topologyKey: string) => {
-    const term = { topologyKey, labelSelector: { matchLabels: { app: "web" } } };
-    const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
-    return { cpu: "100m", labels: { app: "other" }, spec: { affinity } };
-  };
-  const nominations = [["n1", [pendingPod("b", { priority: 5, ...avoiding("kubernetes.io/hostname") })]]];
-  const there = pendingPod("c", { node: "n2", ...avoiding("rack") });
-  const violated = (labels: object) => {
-    const known = schedulerState([nodeOf("n1"), nodeOf("n2", { labels })], [there]);
-    const decision = decided(known, pendingPod("a"), { node: "n1", nominations });
-    return new ClusterHarness(boundPodsPassedFilters).step("scheduler-1", decision).violated;
-  };
-  expect(violated({})).toBeNull();
-  expect(violated({ rack: "r1" })).toContain("InterPodAffinity, with nominated pods");
 });

@@ -62,17 +62,19 @@ test("claims limit the nodes on which a pod fits", () => {
   expect(run.put(taken).pending).toBeNull();
 });
 
-test("not pending for a nominated pod whose anti-affinity selects the replacements of its victims", () => {
-  const avoiding = (app: string) => {
-    const terms = [{ topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: { app } } }];
+test("not pending for a nominated pod whose anti-affinity reaches beyond the node that is kept for it", () => {
+  const ZONE = "topology.kubernetes.io/zone";
+  const avoiding = (topologyKey: string) => {
+    const terms = [{ topologyKey, labelSelector: { matchLabels: { app: "web" } } }];
     const spec = { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } } };
     const preemptor = pendingPod("a", { priority: 5, spec, status: { nominatedNodeName: "n1" } });
     const victim = pendingPod("victim", { node: "n1" });
     return harness().put(victim).remove(victim).put(preemptor).put(pendingPod("low"));
   };
-  expect(avoiding("web").pending).toBeNull();
-  expect(avoiding("web").after(61).pending).toContain("pod default/a is not bound");
-  expect(avoiding("web").exemptions.map(({ object }) => object)).toEqual(["Pod default/a", "Pod default/low"]);
-  expect(avoiding("other").pending).toContain("pod default/a is not bound");
-  expect(avoiding("other").exemptions).toEqual([]);
+  expect(avoiding(ZONE).pending).toBeNull();
+  expect(avoiding(ZONE).put(pendingPod("peer", { priority: 5 })).pending).toContain("pod default/peer is not bound");
+  expect(avoiding(ZONE).after(61).pending).toContain("pod default/a is not bound");
+  expect(avoiding(ZONE).exemptions.map(({ object }) => object)).toEqual(["Pod default/a", "Pod default/low"]);
+  expect(avoiding("kubernetes.io/hostname").pending).toContain("pod default/a is not bound");
+  expect(avoiding("kubernetes.io/hostname").exemptions).toEqual([]);
 });

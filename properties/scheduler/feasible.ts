@@ -5,7 +5,7 @@ import type { Exemption } from "../../src/engine/checkers/property.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
 import { controllerOf, isDeleting, isTerminal, keyOf, selects } from "../cluster/objects.ts";
 import { diskRefusals, hasRestrictions } from "./naive/disks.ts";
-import { isAbout, type NaiveCluster, nodeOf, POD_FILTERS, refusals } from "./naive/filter.ts";
+import { type NaiveCluster, POD_FILTERS, refusals } from "./naive/filter.ts";
 import { type Storage, volumeRefusal } from "./volumes.ts";
 
 /**
@@ -50,27 +50,11 @@ function refusalsAmong({ cluster, storage }: Known, pods: readonly Pod[], pod: P
 
 /**
  * Returns the plugins that refuse the node for a pod if the pods in `others` are placed on it first. As in Kubernetes,
- * the anti-affinity of these other pods is ignored if neither the pod nor any pod on a node has relevant required
- * terms, because PreFilter then returns Skip (interpodaffinity/filtering.go). The same holds for their ReadWriteOncePod
- * claims.
+ * their ReadWriteOncePod claims are ignored if no pod on a node uses them, because PreFilter then returns Skip.
  */
 export function refusalsBeside(known: Known, others: readonly Pod[], pod: Pod, node: Node): readonly string[] {
-  return refusalsAmong(known, [...known.cluster.pods, ...others], pod, node).filter((plugin) => {
-    if (plugin === "InterPodAffinity") return !isAffinitySkipped(known, pod);
-    return plugin !== "VolumeRestrictions" || hasRestrictions(known.storage, pod, known.atStart);
-  });
-}
-
-function isAffinitySkipped({ cluster, atStart }: Known, pod: Pod): boolean {
-  const { podAffinity, podAntiAffinity } = pod.spec.affinity ?? {};
-  const required = "requiredDuringSchedulingIgnoredDuringExecution";
-  if ((podAffinity?.[required] ?? []).length + (podAntiAffinity?.[required] ?? []).length > 0) return false;
-  // A term counts only if the node of its pod has the topology key (getExistingAntiAffinityCounts).
-  return !atStart.some((other) =>
-    antiAffinityOf(other).some(
-      (term) =>
-        isAbout(cluster, other, term, pod) && nodeOf(cluster, other)?.metadata.labels?.[term.topologyKey] !== undefined,
-    ),
+  return refusalsAmong(known, [...known.cluster.pods, ...others], pod, node).filter(
+    (plugin) => plugin !== "VolumeRestrictions" || hasRestrictions(known.storage, pod, known.atStart),
   );
 }
 
@@ -167,11 +151,10 @@ export function contestedPods(ledger: ClusterLedger): readonly Pod[] {
 
 /**
  * Whether a replacement of the victim would block the preemptor again, and still pass the filters. The filters do not
- * consider a nominated pod's anti-affinity (see {@link refusalsBeside}), nor its spread constraints.
+ * consider a nominated pod's spread constraints.
  */
 function mayReturn(preemptor: Pod, victim: Pod): boolean {
   const { labels, namespace } = victim.metadata;
-  if (antiAffinityOf(preemptor).some(({ labelSelector }) => selects(labelSelector, labels))) return true;
   if (controllerOf(victim) === undefined || namespace !== preemptor.metadata.namespace) return false;
   return (preemptor.spec.topologySpreadConstraints ?? []).some(
     ({ whenUnsatisfiable, labelSelector }) => whenUnsatisfiable === "DoNotSchedule" && selects(labelSelector, labels),

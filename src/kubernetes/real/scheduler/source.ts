@@ -96,6 +96,13 @@ export const SCHEDULER_SOURCE: RealSource = {
         "!r.enablePodLevelResources && !countsPodLevel(pod)",
       ),
     ],
+    "victim-returns-despite-anti-affinity": [
+      replacing(
+        "framework/plugins/interpodaffinity/filtering",
+        "len(s.podInfo.GetRequiredAntiAffinityTerms()) == 0",
+        "len(s.podInfo.GetRequiredAntiAffinityTerms()) == 0 && !awaitsNominatedPods()",
+      ),
+    ],
     "volume-of-a-failed-binding": [
       before(
         "schedule_one",
