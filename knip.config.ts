@@ -5,7 +5,7 @@ import { RELEASED, renderReleasedModule } from "./src/runner/loader/hooks/compat
 /** Users may import every released name, so compat.json counts as a module that exports them. */
 function compileCompatMap(_text: string, file: string): string {
   if (!file.endsWith("/compat.json")) return "";
-  const modules = [...RELEASED.keys()].map((path) => renderReleasedModule(path, (target) => `./${target}`, "d.ts"));
+  const modules = [...RELEASED.keys()].map((path) => renderReleasedModule(path, (target) => `../../${target}`, "d.ts"));
   return modules
     .join("")
     .replaceAll(/ as \w+/g, "")
@@ -16,7 +16,7 @@ export default {
   entry: [
     "test/fixtures/searches/suites.mjs",
     "test/v8-coverage.mjs",
-    "compat.json",
+    "src/compat/compat.json",
     "src/{index,vitest,kubernetes/cluster/index,entries/*}.ts",
     // Loaded by their URL: threads, module hooks, programs for simulated hosts, and the scripts of pages.
     "src/**/*.mjs",
@@ -36,7 +36,7 @@ export default {
     "upstream/**/record.ts",
     "upstream/{conformance/run,api/generated/compare,findings/*}.ts",
   ],
-  project: ["{src,models,properties,test,bench,upstream}/**/*.{ts,tsx,mjs}", "!**/testdata/**"],
+  project: ["{src,models,properties,test,bench,scripts,upstream}/**/*.{ts,tsx,mjs}", "!**/testdata/**"],
   compilers: { json: compileCompatMap },
   // The first three are loaded with `require`, the last by programs that tests write.
   ignoreDependencies: ["hpack.js", "test-exclude", "ws", "postgres"],

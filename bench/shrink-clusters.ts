@@ -69,7 +69,7 @@ function shrinkIn(checkout: string, release: string, id: string): ShrinkCost {
   const copy = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
   const read = (...path: string[]) => readFileSync(resolve(copy, ...path), "utf8");
   try {
-    for (const name of ["package.json", "tsconfig.json", "compat.json", "models", "properties", "scenarios", "src"])
+    for (const name of ["package.json", "tsconfig.json", "models", "properties", "scenarios", "src"])
       cpSync(join(checkout, name), join(copy, name), { recursive: true });
     symlinkSync(join(checkout, "node_modules"), join(copy, "node_modules"));
     const { edits } = parse(read(`scenarios/bugs/${id}.yaml`)) as Patch;

@@ -101,7 +101,9 @@ describe("the Markdown files", () => {
 });
 
 test("each message in docs/guides/troubleshooting.md is in the sources", () => {
-  const sources = ["build.mjs", ...paths.filter((path) => /^src\/.*(?<!\.test)\.(ts|mjs)$/.test(path))].map(read);
+  const sources = ["scripts/build.mjs", ...paths.filter((path) => /^src\/.*(?<!\.test)\.(ts|mjs)$/.test(path))].map(
+    read,
+  );
   const messages = matches(read("docs/guides/troubleshooting.md"), /^\| `(.+?)` \|/gm);
   const isPrinted = (message: string) =>
     sources.some((source) => message.split("…").every((part) => source.includes(part.trim())));

@@ -18,7 +18,9 @@ const GENERATED = "seatrial-released-paths";
  *
  * @type {ReadonlyMap<string, Record<string, string[]>>}
  */
-export const RELEASED = new Map(Object.entries(JSON.parse(readFileSync(new URL("compat.json", TOP), "utf8"))));
+export const RELEASED = new Map(
+  Object.entries(JSON.parse(readFileSync(new URL("src/compat/compat.json", TOP), "utf8"))),
+);
 
 /**
  * Returns the source of the compatibility module for an import path of an earlier release.

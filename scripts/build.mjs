@@ -4,10 +4,10 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, write
 import { dirname, posix, relative } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { RELEASED, renderReleasedModule } from "./src/runner/loader/hooks/compat.mjs";
+import { RELEASED, renderReleasedModule } from "../src/runner/loader/hooks/compat.mjs";
 
-const top = fileURLToPath(new URL(".", import.meta.url));
-const compiler = fileURLToPath(new URL("node_modules/typescript/bin/tsc", import.meta.url));
+const top = fileURLToPath(new URL("..", import.meta.url));
+const compiler = fileURLToPath(new URL("../node_modules/typescript/bin/tsc", import.meta.url));
 
 /**
  * Whether npm only installs what the checkout itself depends on. It calls the script `prepare` for that, too, and not only
@@ -24,12 +24,12 @@ if (!existsSync(compiler)) {
   process.exit(1);
 }
 rmSync(`${top}dist`, { recursive: true, force: true });
-const { status } = spawnSync(process.execPath, [compiler, "--project", `${top}tsconfig.build.json`], {
+const { status } = spawnSync(process.execPath, [compiler, "--project", `${top}scripts/tsconfig.build.json`], {
   stdio: "inherit",
 });
 process.exitCode = status ?? 1;
 
-if (status === 0) await (await import("./build-serve.mjs")).bundleServe(`${top}dist/src/cli/commands/serve.js`);
+if (status === 0) await (await import("./bundle-serve.mjs")).bundleServe(`${top}dist/src/cli/commands/serve.js`);
 
 // The condition of this import chooses whether programs and operators are loaded on demand.
 for (const name of status === 0 ? readdirSync(`${top}dist/src/entries`) : []) {
@@ -45,7 +45,7 @@ for (const folder of ["src/programs/sandbox/go", "src/kubernetes/real/go"])
 cpSync(`${top}src/etcd/etcd.proto`, `${top}dist/src/etcd/etcd.proto`);
 
 // `exports` leads the paths of earlier releases to these modules. No other file can be imported by its path.
-cpSync(`${top}compat.json`, `${top}dist/compat.json`);
+cpSync(`${top}src/compat/compat.json`, `${top}dist/src/compat/compat.json`);
 for (const path of RELEASED.keys()) {
   const module = `compat/${path.replace(/\.ts$/, "")}`;
   const specifierOf = (/** @type {string} */ file) =>
@@ -57,4 +57,4 @@ for (const path of RELEASED.keys()) {
 
 // With these digests, the package notices an edit of a source that it would ignore.
 if (status === 0)
-  (await import(new URL("dist/src/runner/loader/edited-sources.js", import.meta.url).href)).recordSources(top);
+  (await import(new URL("../dist/src/runner/loader/edited-sources.js", import.meta.url).href)).recordSources(top);
