@@ -1,6 +1,6 @@
 /** The cost and the result of shrinking ten failures of the cluster suites, in this checkout and in a release. */
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parse } from "yaml";
@@ -69,8 +69,9 @@ function shrinkIn(checkout: string, release: string, id: string): ShrinkCost {
   const copy = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
   const read = (...path: string[]) => readFileSync(resolve(copy, ...path), "utf8");
   try {
-    for (const name of ["package.json", "tsconfig.json", "models", "properties", "scenarios", "src"])
-      cpSync(join(checkout, name), join(copy, name), { recursive: true });
+    // Earlier releases have compat.json at the top level.
+    for (const name of ["package.json", "tsconfig.json", "compat.json", "models", "properties", "scenarios", "src"])
+      if (existsSync(join(checkout, name))) cpSync(join(checkout, name), join(copy, name), { recursive: true });
     symlinkSync(join(checkout, "node_modules"), join(copy, "node_modules"));
     const { edits } = parse(read(`scenarios/bugs/${id}.yaml`)) as Patch;
     for (const file of new Set(edits.map((edit) => edit.file)))

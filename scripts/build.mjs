@@ -5,6 +5,7 @@ import { dirname, posix, relative } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { RELEASED, renderReleasedModule } from "../src/runner/loader/hooks/compat.mjs";
+import { reduceDeclarations } from "./declarations.mjs";
 
 const top = fileURLToPath(new URL("..", import.meta.url));
 const compiler = fileURLToPath(new URL("../node_modules/typescript/bin/tsc", import.meta.url));
@@ -24,15 +25,17 @@ if (!existsSync(compiler)) {
   process.exit(1);
 }
 rmSync(`${top}dist`, { recursive: true, force: true });
-const { status } = spawnSync(process.execPath, [compiler, "--project", `${top}scripts/tsconfig.build.json`], {
-  stdio: "inherit",
-});
-process.exitCode = status ?? 1;
+// Only the declarations keep their comments. Pages and debuggers show the sources of the models.
+for (const options of [["--emitDeclarationOnly"], ["--declaration", "false", "--removeComments"]]) {
+  const args = [compiler, "--project", `${top}scripts/tsconfig.build.json`, ...options];
+  const { status } = spawnSync(process.execPath, args, { stdio: "inherit" });
+  if (status !== 0) process.exit(status ?? 1);
+}
 
-if (status === 0) await (await import("./bundle-serve.mjs")).bundleServe(`${top}dist/src/cli/commands/serve.js`);
+await (await import("./bundle-serve.mjs")).bundleServe(`${top}dist/src/cli/commands/serve.js`);
 
 // The condition of this import chooses whether programs and operators are loaded on demand.
-for (const name of status === 0 ? readdirSync(`${top}dist/src/entries`) : []) {
+for (const name of readdirSync(`${top}dist/src/entries`)) {
   const file = `${top}dist/src/entries/${name}`;
   if (name.endsWith(".js")) writeFileSync(file, readFileSync(file, "utf8").replace('"./products.js"', '"#products"'));
 }
@@ -55,6 +58,11 @@ for (const path of RELEASED.keys()) {
     writeFileSync(`${top}dist/${module}.${language}`, renderReleasedModule(path, specifierOf, language));
 }
 
+reduceDeclarations(top);
+
+const importLoader = (/** @type {string} */ name) =>
+  import(new URL(`../dist/src/runner/loader/${name}.js`, import.meta.url).href);
+
 // With these digests, the package notices an edit of a source that it would ignore.
-if (status === 0)
-  (await import(new URL("../dist/src/runner/loader/edited-sources.js", import.meta.url).href)).recordSources(top);
+(await importLoader("edited-sources")).recordSources(top);
+(await importLoader("code-identity")).archiveSources(top);

@@ -23,6 +23,8 @@ export async function bundleServe(entry) {
     format: "esm",
     platform: "node",
     target: "node20",
+    minifyWhitespace: true,
+    lineLimit: 200,
     legalComments: "none",
     banner: {
       js: `// The licences of the libraries in this file are in ${relative(dirname(entry), licences)}.

@@ -12,7 +12,7 @@ import { changedSince, readAtRevision, resolveRevision } from "./base/git.ts";
 import { editedFile } from "./bugs/catalogue.ts";
 import { filesAt, filesIn } from "./loader/corpus.ts";
 import { readText, SourceDocument } from "./loader/document.ts";
-import { libraryRoots } from "./loader/project.ts";
+import { archivedSource, libraryRoots } from "./loader/project.ts";
 import { UsageError } from "./loader/usage-error.ts";
 import { carryEdits } from "./refactoring/carry.ts";
 import { whyUnfit } from "./refactoring/fit.ts";
@@ -95,6 +95,8 @@ function updateGroup(
 ): readonly Edit[] | string {
   const found = editedFile(edits[0]!.file, libraryRoots());
   if (found === undefined) return `${id}: there is no file ${edits[0]!.file}`;
+  const archived = archivedSource(found);
+  if (archived !== undefined) return whyUnfit(id, edits, archived) ?? edits;
   const file = realpathSync(found);
   const [before, after] = [renames.sources.before(file), renames.sources.after(file)];
   const problem = whyUnfit(id, edits, after);

@@ -118,8 +118,15 @@ describe("the checks", () => {
   });
 
   test("know what the package leaves out", () => {
-    const some = ["src/a.ts", "src/a.test.ts", "src/b/testdata/c", "upstream/README.md", "README.md"];
-    expect(packedPaths(some, manifest.files)).toEqual(["src/a.ts", "README.md"]);
+    const some = [
+      "src/a.ts",
+      "models/a.ts",
+      "models/a.test.ts",
+      "models/b/testdata/c",
+      "upstream/README.md",
+      "README.md",
+    ];
+    expect(packedPaths(some, manifest.files)).toEqual(["models/a.ts", "README.md"]);
   });
 
   test("find a wrong path, command and option", () => {

@@ -1,7 +1,8 @@
-import { cpSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { beforeAll, expect, test } from "vitest";
+import { hashSeatrial } from "../../src/runner/loader/code-identity.ts";
 import { PROJECT_ROOT, VERSION } from "../../src/runner/loader/project.ts";
 import { InstalledProject } from "../package.ts";
 
@@ -88,6 +89,28 @@ test("the first simulation of a project runs as it is written", () => {
 test("a seeded bug is planted in the compiled models", () => {
   const found = seatrial("bugs", "B01", "--no-shrink", "--seed", "1", "--workers", "1");
   expect(found).toMatch(/^B01 +yes +raft\/election-safety/m);
+});
+
+test("a seeded bug can edit a file of `src`, in a run and in its page", () => {
+  const [file, find] = ["src/raft/suites/raft/suite.ts", "export const raftSuite"];
+  const edits = [{ file, find, replace: `console.log("The edit applies.");\n${find}` }];
+  const about = { id: "U01", title: "It prints", suite: "raft", source: "a test", faults: "none" };
+  project.write("scenarios/bugs/U01.yaml", JSON.stringify({ ...about, violates: ["raft/election-safety"], edits }));
+  const scenario = "node_modules/seatrial/scenarios/raft/figure-8-e.yaml";
+  expect(seatrial("replay", scenario, "--bug", "U01", "--html", "run.html")).toContain("The edit applies.");
+  expect(project.read("run.html").includes('console.log("The edit applies.")')).toBe(true);
+});
+
+test("the package has the hash of its checkout, so that they can share a queue", () => {
+  expect(hashSeatrial(project.at("node_modules", "seatrial"))).toBe(hashSeatrial(PROJECT_ROOT));
+});
+
+test("the package has at most 8,000 files, which take at most 50 MB in blocks of 4 KB", () => {
+  const root = project.at("node_modules", "seatrial");
+  const entries = readdirSync(root, { recursive: true, encoding: "utf8" }).map((path) => statSync(join(root, path)));
+  const blocks = entries.reduce((sum, entry) => sum + (entry.isFile() ? Math.ceil(entry.size / 4096) : 1), 0);
+  expect(entries.filter((entry) => entry.isFile()).length).toBeLessThanOrEqual(8000);
+  expect((blocks * 4096) / 2 ** 20).toBeLessThanOrEqual(50);
 });
 
 test("npx finds the command, and the package has no test and no helper of tests", () => {

@@ -9,7 +9,7 @@ import { displayPath } from "../../os/files.ts";
 import { filesIn } from "../loader/corpus.ts";
 import { readDocument, type SourceDocument } from "../loader/document.ts";
 import { RELEASED } from "../loader/hooks/compat.mjs";
-import { libraryRoots, PROJECT_ROOT } from "../loader/project.ts";
+import { archivedSource, libraryRoots, PROJECT_ROOT } from "../loader/project.ts";
 import { UsageError } from "../loader/usage-error.ts";
 import type { PatchedBug } from "../tasks/attribution.ts";
 
@@ -103,7 +103,7 @@ export function patchOf(
   });
   for (const { file, path } of located)
     try {
-      applyEdits({ name, edits }, file, readFileSync(path, "utf8"));
+      applyEdits({ name, edits }, file, archivedSource(path) ?? readFileSync(path, "utf8"));
     } catch (error) {
       if (!(error instanceof EditError)) throw error;
       const advice =
@@ -118,5 +118,7 @@ export function editedFile(file: string, roots: readonly string[]): string | und
   if (isAbsolute(file) || file.split("/").includes("..")) return undefined;
   // A file of seatrial may have moved since the edit was written.
   const [moved = file] = Object.keys(RELEASED.get(file) ?? {});
-  return roots.flatMap((root) => [join(root, file), join(root, moved)]).find(existsSync);
+  return roots
+    .flatMap((root) => [join(root, file), join(root, moved)])
+    .find((path) => existsSync(path) || archivedSource(path) !== undefined);
 }

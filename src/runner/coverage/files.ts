@@ -5,8 +5,8 @@ import { scenarioOf } from "../../engine/harness/campaign.ts";
 import { isProgramConfig, loadedSandbox } from "../../engine/harness/sandbox.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { locateBuiltIn } from "../loader/built-in.ts";
-import { analyzeImports, followImports } from "../loader/imports.ts";
-import { PROJECT_ROOT } from "../loader/project.ts";
+import { analyzeImports, followImports, MODEL_SOURCES } from "../loader/imports.ts";
+import { bundledFileOf, PROJECT_ROOT } from "../loader/project.ts";
 import { suitesIn } from "../loader/suites.ts";
 import { selectModel } from "./selection.ts";
 import type { SourceFile } from "./sources.ts";
@@ -38,9 +38,9 @@ const PURE_MODELS: Plugin = {
 /** The models that a built-in suite uses. A file that an index merely re-exports is not among them. */
 export async function listModelsOf({ name }: AnySuite): Promise<readonly SourceFile[]> {
   // Ignore tsconfig.json: the published package has none, and must find the same files as a checkout.
-  const { outputs } = await analyzeImports([locateBuiltIn(name)!.file], PROJECT_ROOT, {
+  const { outputs } = await analyzeImports([bundledFileOf(locateBuiltIn(name)!.file)], PROJECT_ROOT, {
     tsconfigRaw: {},
-    plugins: [PURE_MODELS],
+    plugins: [PURE_MODELS, MODEL_SOURCES],
   });
   return Object.values(outputs)
     .flatMap(({ inputs }) => Object.entries(inputs))

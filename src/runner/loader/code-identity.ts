@@ -1,11 +1,12 @@
 /** Identifies the code that a campaign runs. The identity is the same on every machine and in every folder. */
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
+import process from "node:process";
 import { loadedSandbox } from "../../engine/harness/sandbox.ts";
 import { filesBelow, isDirectory } from "../../os/files.ts";
 import { type ProjectCode, traceProject } from "./imports.ts";
-import { PROJECT_ROOT } from "./project.ts";
+import { PROJECT_ROOT, SOURCE_ARCHIVE } from "./project.ts";
 
 /**
  * Matches the files that are excluded from the hash of seatrial's sources: those that only a checkout has, or that no
@@ -57,15 +58,33 @@ export function ownSourcesHash(): string {
   return ownHash;
 }
 
+/** The file in which a package has the hash of its archived sources. */
+const ARCHIVE_HASH = "dist/src.hash";
+
 /** Hashes the sources of the checkout or package of seatrial in `root`. */
 export function hashSeatrial(root: string): string {
-  const folders = ["models", "properties", "src", "examples"].map((name) => join(root, name)).filter(isDirectory);
-  const files = folders.flatMap((folder) =>
-    [...filesBelow(folder)].filter(
-      (file) => /\.(tsx?|m?js|(go|s)\.txt)$/.test(file) && !UNHASHED_FILES.test(file.slice(folder.length + 1)),
-    ),
+  const isArchived = !existsSync(join(root, "src/index.ts")) && existsSync(join(root, ARCHIVE_HASH));
+  const ofSrc = isArchived ? readFileSync(join(root, ARCHIVE_HASH), "utf8") : hashFiles(root, sourcesIn(root, "src"));
+  const others = ["models", "properties", "examples"].flatMap((name) => sourcesIn(root, name));
+  return createHash("sha256").update(ofSrc).update(hashFiles(root, others)).digest("hex").slice(0, 12);
+}
+
+/** Writes the archive of `src` and its hash for the package in `top`. The build calls it. */
+export function archiveSources(top: string): void {
+  const root = resolve(top);
+  const files = sourcesIn(root, "src");
+  writeFileSync(join(root, ARCHIVE_HASH), hashFiles(root, files));
+  const texts = Object.fromEntries(files.map((file) => [pathFrom(root, file), readFileSync(file, "utf8")]));
+  const { brotliCompressSync, constants } = process.getBuiltinModule("node:zlib");
+  const params = { [constants.BROTLI_PARAM_QUALITY]: 7 };
+  writeFileSync(join(root, SOURCE_ARCHIVE), brotliCompressSync(JSON.stringify(texts), { params }));
+}
+
+function sourcesIn(root: string, name: string): readonly string[] {
+  const folder = join(root, name);
+  return (isDirectory(folder) ? [...filesBelow(folder)] : []).filter(
+    (file) => /\.(tsx?|m?js|(go|s)\.txt)$/.test(file) && !UNHASHED_FILES.test(file.slice(folder.length + 1)),
   );
-  return hashFiles(root, files);
 }
 
 /** Hashes files, and not the rendered objects, because a chart may draw random values. A JSON file may be a result. */

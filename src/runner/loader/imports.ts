@@ -1,9 +1,9 @@
 import { existsSync, realpathSync } from "node:fs";
 import { isBuiltin } from "node:module";
-import { dirname, join, resolve } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import type { BuildFailure, BuildOptions, Metafile, Plugin } from "esbuild";
 import { readDocument } from "./document.ts";
-import { isOwnCode, PROJECT_ROOT } from "./project.ts";
+import { bundledFileOf, IS_COMPILED, isOwnCode, PROJECT_ROOT } from "./project.ts";
 
 /** Reads a simulation file as a module that imports the file's `code`. */
 const SIMULATION_FILES: Plugin = {
@@ -17,6 +17,27 @@ const SIMULATION_FILES: Plugin = {
         contents: typeof code === "string" ? `import ${JSON.stringify(resolve(resolveDir, code))}` : "",
       };
     }),
+};
+
+/**
+ * Lets a bundle of a package consist of the compiled modules of `src`, and of the sources of models and properties.
+ * Pages show those sources, coverage measures them, and seeded bugs edit them.
+ */
+export const MODEL_SOURCES: Plugin = {
+  name: "model sources",
+  setup(build) {
+    if (!IS_COMPILED) return;
+    build.onResolve({ filter: /^(\.\.\/)+(models|properties)\/.*\.js$/ }, ({ path, resolveDir }) => {
+      const inDist = relative(join(PROJECT_ROOT, "dist"), resolve(resolveDir, path));
+      return /^(models|properties)[/\\]/.test(inDist)
+        ? { path: join(PROJECT_ROOT, inDist.replace(/js$/, "ts")) }
+        : null;
+    });
+    build.onResolve({ filter: /^(\.\.\/)+src\/.*\.ts$/ }, ({ path, resolveDir }) => {
+      const file = resolve(resolveDir, path);
+      return isOwnCode(file) ? { path: bundledFileOf(file) } : null;
+    });
+  },
 };
 
 /**

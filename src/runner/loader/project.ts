@@ -1,10 +1,10 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import process from "node:process";
 import { fileURLToPath, pathToFileURL } from "node:url";
 
 /**
- * Whether seatrial runs from the published package, which has its compiled modules in `dist`, next to their sources.
+ * Whether seatrial runs from the published package, which has its compiled modules in `dist`.
  */
 export const IS_COMPILED = import.meta.url.endsWith(".js");
 
@@ -28,7 +28,7 @@ export function isOwnCode(file: string): boolean {
 export function moduleOf(source: string): string {
   const top = `${pathToFileURL(PROJECT_ROOT).href}/`;
   if (!IS_COMPILED || !source.startsWith(top)) return source;
-  return `${top}dist/${source.slice(top.length).replace(/\.ts$/, ".js")}`;
+  return `${top}dist/${source.slice(top.length).replace(/\.tsx?$/, ".js")}`;
 }
 
 /** The inverse of {@link moduleOf}: the URL of the source of a module. */
@@ -36,6 +36,28 @@ export function sourceOfModule(module: string): string {
   const top = `${pathToFileURL(PROJECT_ROOT).href}/`;
   if (!IS_COMPILED || !module.startsWith(`${top}dist/`)) return module;
   return top + module.slice(`${top}dist/`.length).replace(/\.js$/, ".ts");
+}
+
+/** A package has the sources of `src` only in this file, as compressed JSON. Only a user's text edits need them. */
+export const SOURCE_ARCHIVE = "dist/src.json.br";
+
+let archive: Readonly<Record<string, string>> | undefined;
+
+function isInPackagedSrc(file: string): boolean {
+  return IS_COMPILED && /^src[/\\].*\.tsx?$/.test(relative(PROJECT_ROOT, file));
+}
+
+/** Returns the text of a source at an absolute path if only the package's archive has it. */
+export function archivedSource(file: string): string | undefined {
+  if (!isInPackagedSrc(file) || existsSync(file)) return undefined;
+  const { brotliDecompressSync } = process.getBuiltinModule("node:zlib");
+  archive ??= JSON.parse(String(brotliDecompressSync(readFileSync(resolve(PROJECT_ROOT, SOURCE_ARCHIVE)))));
+  return archive![relative(PROJECT_ROOT, file).replaceAll("\\", "/")];
+}
+
+/** Returns the file that a bundler reads for a source: the compiled module for a package's `src`, or else the source. */
+export function bundledFileOf(file: string): string {
+  return isInPackagedSrc(file) ? fileURLToPath(moduleOf(pathToFileURL(file).href)) : file;
 }
 
 export const VERSION: string = JSON.parse(readFileSync(resolve(PROJECT_ROOT, "package.json"), "utf8")).version;

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { escapeXml } from "../../engine/reporters/junit.ts";
-import { PROJECT_ROOT } from "../loader/project.ts";
+import { bundledFileOf, PROJECT_ROOT } from "../loader/project.ts";
 import { bundleScript } from "./script.ts";
 
 export interface DocumentOptions {
@@ -45,7 +45,7 @@ export const PAGE_DATA = 'JSON.parse(document.getElementById("data").textContent
 
 /** Returns the quoted specifier by which a script imports a file. A relative path starts at seatrial's own folder. */
 export function specifierOf(path: string): string {
-  return JSON.stringify(resolve(PROJECT_ROOT, path));
+  return JSON.stringify(bundledFileOf(resolve(PROJECT_ROOT, path)));
 }
 
 /** Bundles a script that passes the page's content to the function `start` of a module. */

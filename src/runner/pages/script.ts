@@ -2,10 +2,12 @@ import { relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildOptions, Plugin } from "esbuild";
 import type { Patch } from "../../engine/harness/bugs.ts";
+import { compileForPackage } from "../loader/compile.ts";
 import { isOwnImporter, withReleasedNames } from "../loader/hooks/compat.mjs";
 import { isCheckout } from "../loader/hooks/typescript.mjs";
+import { MODEL_SOURCES } from "../loader/imports.ts";
 import { patchedSources } from "../loader/patched-suites.ts";
-import { PROJECT_ROOT } from "../loader/project.ts";
+import { bundledFileOf, PROJECT_ROOT } from "../loader/project.ts";
 import type { PackedSources } from "../web/code/sources.ts";
 import { type PageFile, packSources, pageFileOf } from "./files.ts";
 import { instrumentForPage } from "./instrument.ts";
@@ -90,7 +92,7 @@ function optionsFor(contents: string, patches: readonly Patch[]) {
     jsx: "automatic",
     jsxImportSource: "preact",
     logLevel: "silent",
-    plugins: [edited(patches), withoutNode, ...(isCheckout ? [releasedPaths] : [])],
+    plugins: [edited(patches), withoutNode, isCheckout ? releasedPaths : MODEL_SOURCES],
   } satisfies BuildOptions;
 }
 
@@ -110,6 +112,13 @@ function edited(patches: readonly Patch[]): Plugin {
         const contents = sources.get(path);
         return contents === undefined ? undefined : { contents, loader: "ts" };
       });
+      for (const [file, source] of sources) {
+        const compiled = bundledFileOf(file);
+        if (compiled === file) continue;
+        bundler.onLoad({ filter: /\.js$/ }, async ({ path }) =>
+          path === compiled ? { contents: await compileForPackage(source) } : undefined,
+        );
+      }
     },
   };
 }
