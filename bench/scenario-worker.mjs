@@ -5,6 +5,7 @@ import { Session } from "node:inspector/promises";
 import { join } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
+import { claimProcess } from "../src/os/own-process.mjs";
 
 const [checkout, suiteName] = process.argv.slice(2);
 /** @param {...string} files the path of a module in this checkout, and its path in release 0d0f7a5e */
@@ -13,6 +14,7 @@ const load = (...files) =>
 /** @param {string} file */
 const loadHarness = (file) => load(`engine/harness/${file}`, `harness/${file}`);
 
+claimProcess();
 (await load("runner/loader/hooks/typescript.mjs", "loader/hooks/typescript.mjs")).acceptOwnSources();
 const { scenarioOf } = await loadHarness("campaign.ts");
 const { runScenario } = await loadHarness("run.ts");

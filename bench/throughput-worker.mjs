@@ -4,11 +4,13 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
+import { claimProcess } from "../src/os/own-process.mjs";
 
 const [checkout, hooks, suiteName] = process.argv.slice(2);
 /** @param {string} file */
 const load = (file) => import(pathToFileURL(join(checkout, file)).href);
 
+claimProcess();
 (await load(hooks)).acceptOwnSources();
 // The release has its sources in other folders.
 const isRelease = !existsSync(join(checkout, "src/engine"));

@@ -92,6 +92,35 @@ test("campaigns and single scenarios apply known findings as run does", () => {
   expect(ofRun.status, ofRun.stderr).toBe(0);
 });
 
+test("only the command line changes V8's flags", () => {
+  // V8 derives this tag from its version and its flags.
+  project.write(
+    "flags.mjs",
+    `import { cachedDataVersionTag } from "node:v8";
+    const before = cachedDataVersionTag();
+    export const hasChanged = () => cachedDataVersionTag() !== before;
+    process.on("exit", () => console.log("changed:", hasChanged()));`,
+  );
+  project.write("idle.cjs", "setInterval(() => {}, 500);");
+  project.write(
+    "flags.test.mjs",
+    `import { hasChanged } from "./flags.mjs";
+    import { campaign, simulate } from "seatrial/vitest";
+    import { expect, test } from "vitest";
+    import { sound } from "./tally.mjs";
+    simulate("machine", sound, { runs: 3, seed: 1 });
+    const program = new URL("./idle.cjs", import.meta.url);
+    simulate("program", { program, nodes: 1, faults: [], properties: sound.properties }, { runs: 1, seed: 1 });
+    campaign("raft", { runs: 2, seed: 1, corpus: false, workers: 1 });
+    test("flags", () => expect(hasChanged()).toBe(false));`,
+  );
+  const { tests } = vitest("run", "flags.test");
+  expect(tests).toEqual({ machine: "passed", program: "passed", raft: "passed", flags: "passed" });
+  const args = split("run raft --runs 2 --seed 1 --no-corpus --workers 1");
+  const { stdout } = node("--import", "./flags.mjs", "node_modules/.bin/seatrial", ...args);
+  expect(stdout).toContain("changed: true");
+});
+
 test("Vitest fails a simulation that never ran, and replays a file that needs its aliases", () => {
   write(
     "unused.test.mjs",

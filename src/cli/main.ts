@@ -4,6 +4,7 @@ import { errorNameOf, isConditionError } from "../engine/harness/condition-error
 import { printableLines } from "../engine/narration/text.ts";
 import { NoCacheError } from "../os/cache-directory.ts";
 import { startHeartbeat } from "../os/heartbeat.ts";
+import { claimProcess } from "../os/own-process.mjs";
 import { endWithPackageManager } from "../os/parent.ts";
 import { UsageError } from "../runner/loader/usage-error.ts";
 import { EXIT, type ExitStatus } from "./exit.ts";
@@ -20,11 +21,14 @@ const OUTSIDE_CAMPAIGNS = ["replay", "bisect", "worker", "bugs", "serve", "check
  * Runs the command line.
  *
  * @param args the arguments after the program's name
- * @param ownsProcess whether the process runs nothing else, so that the command may start a heartbeat
+ * @param ownsProcess whether the process runs nothing else, so that the command may start a heartbeat and tune V8
  * @returns the exit status
  */
 export async function main(args: readonly string[], ownsProcess = false): Promise<ExitStatus> {
-  if (ownsProcess) endWithPackageManager();
+  if (ownsProcess) {
+    claimProcess();
+    endWithPackageManager();
+  }
   const status = await runCommandLine(args, ownsProcess);
   return args[0] === "bisect" && (status === EXIT.usage || status === EXIT.fault) ? EXIT.stopBisecting : status;
 }

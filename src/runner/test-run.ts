@@ -31,7 +31,6 @@ import type { RunOptions } from "./run.ts";
 import { inThisThread } from "./tasks/tasks.ts";
 import { planVerification, SEARCH_BYTES_MAX } from "./verify.ts";
 import type { WorkerPool } from "./workers/pool.ts";
-import { tuneV8For } from "./workers/v8-flags.ts";
 
 const RUN_SECONDS_MAX = 600;
 const TEST_RUNS = 100;
@@ -150,7 +149,7 @@ async function runPlanned(
   test: Pick<TestRun, "module" | "reports" | "findings">,
   base?: Base,
 ): Promise<CampaignResult> {
-  const { suite, plan } = planned;
+  const { suite } = planned;
   const [modules, findings] = [[test.module], loadFindings([suite], test.findings)];
   if (findings.length > 0 && existsSync(test.module)) {
     const result = await withWorkers(1, modules, findings, async (pool) =>
@@ -161,7 +160,6 @@ async function runPlanned(
     if (result !== null) return result;
     warn(printable(`${suite.summary}: known findings do not apply, because ${test.module} needs Vitest to define it`));
   }
-  if (suite.walks !== undefined) tuneV8For(suite, plan.verification !== undefined);
   const corpus = planned.corpus.map((entry) => (findings.length > 0 ? withoutExpectedFinding(entry) : entry));
   return runPlans([{ ...planned, corpus }], test, { pool: inThisThread(suite), modules, findings: [], base });
 }

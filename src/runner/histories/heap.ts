@@ -10,7 +10,7 @@ const FULL_SHARE = 0.9;
 export class HeapMonitor {
   readonly #before = getHeapStatistics().used_heap_size;
   readonly #bytesMax: number;
-  #collect: (() => void) | null = null;
+  #collect: (() => void) | null = globalThis.gc ?? null;
 
   /**
    * @param bytesMax the number of bytes that new objects may use. It is reduced if Node.js's heap is too small for that

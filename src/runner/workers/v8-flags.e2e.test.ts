@@ -16,6 +16,8 @@ const OPTIMIZE = `
 test("the flags can change while V8 optimizes a function in the background", () => {
   const script = `
     import { setOptimizationLimited } from ${JSON.stringify(new URL("./v8-flags.ts", import.meta.url).href)};
+    import { claimProcess } from ${JSON.stringify(new URL("../../os/own-process.mjs", import.meta.url).href)};
+    claimProcess();
     for (let round = 0; round < 300; round++) {
       new Function(${JSON.stringify(OPTIMIZE)} + round)();
       for (let i = 0; i < 100; i++) setOptimizationLimited(i % 2 === 0);

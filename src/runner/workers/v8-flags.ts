@@ -1,6 +1,6 @@
 import process from "node:process";
-import { setFlagsFromString } from "node:v8";
 import type { Suite } from "../../engine/harness/suite.ts";
+import { setV8Flag } from "../../os/own-process.mjs";
 
 /**
  * Flags for the V8 of Node.js 20. A row has the default, the value for cluster suites, and that for protocols: Raft, the
@@ -71,7 +71,7 @@ export function setOptimizationLimited(isLimited: boolean): void {
 function setFlags(column: keyof typeof COLUMN): void {
   if (column === current) return;
   current = column;
-  for (const row of FLAGS) setFlagsFromString(row[COLUMN[column]] ?? row[COLUMN.usual]);
+  for (const row of FLAGS) setV8Flag(row[COLUMN[column]] ?? row[COLUMN.usual]);
 }
 
 /**
@@ -80,7 +80,7 @@ function setFlags(column: keyof typeof COLUMN): void {
  * would leave three times as much garbage in the heap as the worker has in use.
  */
 function limitHeapGrowth(percent: number): void {
-  setFlagsFromString(`--heap-growing-percent=${percent}`);
+  setV8Flag(`--heap-growing-percent=${percent}`);
 }
 
 /** The flags that make V8 wait longer before it optimizes a function. Unlike the others, they leave no slower code. */
@@ -92,8 +92,8 @@ const DELAYS = FLAGS.slice(0, 2);
  */
 export function setOptimizationDelayed(delayed: boolean): void {
   // The flags belong to the process, so another thread may have changed them since the last call.
-  for (const [usual, late] of DELAYS) setFlagsFromString(delayed || current === "cluster" ? late! : usual);
-  if (!delayed && IS_NODE_20) setFlagsFromString(BUDGET.usual);
+  for (const [usual, late] of DELAYS) setV8Flag(delayed || current === "cluster" ? late! : usual);
+  if (!delayed && IS_NODE_20) setV8Flag(BUDGET.usual);
 }
 
 /** A campaign of at most this many runs is too short to gain from early optimization. */
@@ -107,5 +107,5 @@ const BUDGET = { usual: "--interrupt-budget=67584", late: "--interrupt-budget=10
  * spend a tenth of such a campaign on optimizing code that is hardly needed again, like its module loader.
  */
 export function tuneV8ForRuns(runs: number): void {
-  if (IS_NODE_20 && runs <= FEW_RUNS) setFlagsFromString(BUDGET.late);
+  if (IS_NODE_20 && runs <= FEW_RUNS) setV8Flag(BUDGET.late);
 }

@@ -9,9 +9,9 @@ import path from "node:path";
 import process from "node:process";
 import url from "node:url";
 import * as util from "node:util";
-import v8 from "node:v8";
 import vm from "node:vm";
 import zlib from "node:zlib";
+import { setV8Flag } from "../../../os/own-process.mjs";
 import { seededCrypto, viewOf } from "./crypto.ts";
 import { apiMembersOf, withoutWarnings } from "./surface.ts";
 
@@ -55,7 +55,7 @@ function takeBinding<T>(name: "natives" | "uv" | "zlib") {
 
 // Keep V8 from discarding bytecode that was not used recently. Every realm runs the same code again, which is slower
 // once the bytecode is gone.
-v8.setFlagsFromString("--no-flush-bytecode");
+setV8Flag("--no-flush-bytecode");
 
 /**
  * Returns the HTTP parser binding for realms. Newer versions of Node no longer offer it through `process.binding`, but
