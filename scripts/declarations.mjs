@@ -7,7 +7,7 @@ const IMPORT = /\/\*\*[\s\S]*?\*\/|(\bfrom |\bimport\(|^import )"([^"]+)"/gm;
 
 /**
  * Keeps the declaration files that the named entry points need. The declarations that only the paths of earlier releases
- * need become ambient modules in `compat/released.d.ts`, and all others are deleted.
+ * need become ambient modules without comments in `compat/released.d.ts`, and all others are deleted.
  *
  * A project that imports one such path loads that whole file. A path whose types need an optional package therefore
  * keeps its own files, which `exports` names first.
@@ -20,7 +20,8 @@ export function reduceDeclarations(top) {
     .filter((file) => /\.d\.m?ts$/.test(file))
     .map((file) => file.replaceAll("\\", "/"))
     .sort();
-  const read = (/** @type {string} */ file) => readFileSync(`${top}dist/${file}`, "utf8");
+  const read = (/** @type {string} */ file) =>
+    readFileSync(`${top}dist/${file}`, "utf8").replace(/^( {4})+/gm, (spaces) => "\t".repeat(spaces.length / 4));
   const imports = new Map(files.map((file) => [file, importsOf(file, read(file))]));
   const withImports = (/** @type {string[]} */ roots) => {
     const found = new Set(roots);
@@ -34,7 +35,9 @@ export function reduceDeclarations(top) {
   const removed = files.filter((file) => !kept.has(file));
   const modules = removed.filter((file) => needed.has(file)).map((file) => renderAmbient(file, read(file), kept));
   writeFileSync(`${top}dist/compat/released.d.ts`, modules.join(""));
-  for (const file of removed) rmSync(`${top}dist/${file}`);
+  for (const file of files)
+    if (kept.has(file)) writeFileSync(`${top}dist/${file}`, read(file));
+    else rmSync(`${top}dist/${file}`);
 }
 
 /**
@@ -63,6 +66,7 @@ function renderAmbient(file, text, kept) {
     return path.startsWith("compat/") ? `seatrial/${path.slice("compat/".length)}.ts` : `seatrial/private/${path}`;
   };
   const body = text
+    .replace(/^\t*\/\*\*[\s\S]*?\*\/\n?/gm, "")
     .replace(IMPORT, (all, start, specifier) =>
       specifier?.startsWith(".") ? `${start}"${nameOf(targetOf(file, specifier))}"` : all,
     )

@@ -74,7 +74,11 @@ export function archiveSources(top: string): void {
   const root = resolve(top);
   const files = sourcesIn(root, "src");
   writeFileSync(join(root, ARCHIVE_HASH), hashFiles(root, files));
-  const texts = Object.fromEntries(files.map((file) => [pathFrom(root, file), readFileSync(file, "utf8")]));
+  // An edit must change a file that its suite uses, and no suite uses these.
+  const paths = files
+    .map((file) => pathFrom(root, file))
+    .filter((path) => !/^src\/(cli|init|runner)\/|\.tsx$/.test(path));
+  const texts = Object.fromEntries(paths.map((path) => [path, readFileSync(join(root, path), "utf8")]));
   const { brotliCompressSync, constants } = process.getBuiltinModule("node:zlib");
   const params = { [constants.BROTLI_PARAM_QUALITY]: 7 };
   writeFileSync(join(root, SOURCE_ARCHIVE), brotliCompressSync(JSON.stringify(texts), { params }));
