@@ -108,8 +108,9 @@ test("the package has the hash of its checkout, so that they can share a queue",
 test("the package has at most 8,000 files, which take at most 50 MB in blocks of 4 KB", () => {
   const root = project.at("node_modules", "seatrial");
   const entries = readdirSync(root, { recursive: true, encoding: "utf8" }).map((path) => statSync(join(root, path)));
-  const blocks = entries.reduce((sum, entry) => sum + (entry.isFile() ? Math.ceil(entry.size / 4096) : 1), 0);
-  expect(entries.filter((entry) => entry.isFile()).length).toBeLessThanOrEqual(8000);
+  const files = entries.filter((entry) => entry.isFile());
+  const blocks = files.reduce((sum, { size }) => sum + Math.ceil(size / 4096), 0);
+  expect(files.length).toBeLessThanOrEqual(8000);
   expect((blocks * 4096) / 2 ** 20).toBeLessThanOrEqual(50);
 });
 
