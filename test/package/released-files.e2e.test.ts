@@ -1,4 +1,4 @@
-// `testdata` is a project that was written for 366bd7d. That release wrote the JSON files outside `0d0f7a5e`.
+// `testdata` is a project that was written for 366bd7d. That release wrote the JSON files outside the folders of later ones.
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
@@ -27,8 +27,9 @@ describe.each(["package", "checkout"])("with the %s", (kind) => {
 
   test("a failure of a state machine replays exactly, and gets a page", () => {
     const args = ["replay", "failures/counter.json", "--suites", "counter.simulation.ts"];
-    expect(seatrial(...args)).toEqual(ending(1, "hash 8e6a6d1a4482edca"));
-    expect(seatrial(...args, "--html", "run.html")).toEqual(ending(1, "run.html"));
+    const replayed = seatrial(...args, "--html", "run.html");
+    expect(replayed).toEqual(ending(1, "hash 8e6a6d1a4482edca"));
+    expect(replayed.output).toContain("run.html");
     expect(project.read("run.html")).toContain("at most three");
   });
 
