@@ -4,7 +4,7 @@ import process from "node:process";
 import { expect, test } from "vitest";
 import { PROJECT_ROOT } from "../../src/runner/loader/project.ts";
 import { copyCheckout, InstalledProject } from "../package.ts";
-import { deadLinks } from "./links.ts";
+import { deadPackageLinks } from "./links.ts";
 import { listPaths, readPages, tableBelow } from "./markdown.ts";
 import { runBlocks, type Workspace } from "./run-page.ts";
 import { commandsOf, fileNameOf, type ShellCommand } from "./shell-blocks.ts";
@@ -59,5 +59,5 @@ test("the installed package has no dead link", async () => {
   const root = (await InstalledProject.create()).at("node_modules", "seatrial");
   const paths = listPaths(root);
   expect(paths).toContain("docs/reference/api.md");
-  expect(deadLinks(readPages(root, paths), paths)).toEqual([]);
+  expect(deadPackageLinks(readPages(root, paths), paths)).toEqual([]);
 });

@@ -6,7 +6,7 @@ import { createProgram } from "../../src/cli/program.ts";
 import { PROJECT_ROOT } from "../../src/runner/loader/project.ts";
 import { entryPoints } from "./api-reference.ts";
 import { listExports, loadModule } from "./declarations.ts";
-import { deadLinks, packedPaths } from "./links.ts";
+import { deadLinks, deadPackageLinks, packedPaths } from "./links.ts";
 import { codeSpans, listPaths, type Page, parsePage, readPages } from "./markdown.ts";
 
 const read = (path: string) => readFileSync(join(PROJECT_ROOT, path), "utf8");
@@ -62,7 +62,7 @@ describe("the Markdown files", () => {
 
   test("have no dead link in the package", () => {
     const packed = packedPaths(paths, manifest.files);
-    expect(deadLinks(readPages(PROJECT_ROOT, packed), packed)).toEqual([]);
+    expect(deadPackageLinks(readPages(PROJECT_ROOT, packed), packed)).toEqual([]);
   });
 
   test("name only paths that exist", () => {

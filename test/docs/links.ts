@@ -16,6 +16,11 @@ export function deadLinks(pages: readonly Page[], paths: readonly string[]): str
   );
 }
 
+/** The same for the package. The READMEs in `src` are for contributors, and may link to code that only a checkout has. */
+export function deadPackageLinks(pages: readonly Page[], paths: readonly string[]): string[] {
+  return deadLinks(pages, paths).filter((link) => !/^src\/\S+: (?!.*(\.md|#))/.test(link));
+}
+
 /** Selects the paths that `npm pack` includes, given the field `files` of package.json. */
 export function packedPaths(paths: readonly string[], files: readonly string[]): string[] {
   const rules = ["README.md", "LICENSE", "package.json", ...files].map((pattern) => {

@@ -96,8 +96,8 @@ test("a seeded bug can edit a file of `src`, in a run and in its page", () => {
   const edits = [{ file, find, replace: `console.log("The edit applies.");\n${find}` }];
   const about = { id: "U01", title: "It prints", suite: "raft", source: "a test", faults: "none" };
   project.write("scenarios/bugs/U01.yaml", JSON.stringify({ ...about, violates: ["raft/election-safety"], edits }));
-  const scenario = "node_modules/seatrial/scenarios/raft/figure-8-e.yaml";
-  expect(seatrial("replay", scenario, "--bug", "U01", "--html", "run.html")).toContain("The edit applies.");
+  const run = ["--suite", "raft", "--seed", "1", "--run", "0"];
+  expect(seatrial("replay", ...run, "--bug", "U01", "--html", "run.html")).toContain("The edit applies.");
   expect(project.read("run.html").includes('console.log("The edit applies.")')).toBe(true);
 });
 

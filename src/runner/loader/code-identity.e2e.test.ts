@@ -1,8 +1,9 @@
+import { rmSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { Repository } from "../../../test/repository.ts";
 import "../../programs/sandbox/for-runner.ts";
 import { bundleProgram } from "../../programs/sandbox/node/bundle.ts";
-import { hashSeatrial, identifyCode } from "./code-identity.ts";
+import { archiveSources, hashSeatrial, identifyCode } from "./code-identity.ts";
 
 const FILES: Readonly<Record<string, string>> = {
   "app/simulation.ts": 'import "seatrial";\nimport "./machine.js";\nimport "lib";\nimport "pad";\nimport("absent");\n',
@@ -52,4 +53,14 @@ test("seatrial's hash depends on its models, and not on their tests", () => {
     hashSeatrial(projectWith({ "models/a.ts": model, "models/a.test.ts": tests }).top);
   expect(hashWith("1", "2")).toBe(hashWith("1", "1"));
   expect(hashWith("2", "1")).not.toBe(hashWith("1", "1"));
+});
+
+test("the hash of the archived sources counts only if `src` is absent", () => {
+  const project = projectWith({ "src/index.ts": "1", "src/a.ts": "1", "dist/src/index.js": "1" });
+  const built = hashSeatrial(project.top);
+  archiveSources(project.top);
+  rmSync(project.at("src/a.ts"));
+  expect(hashSeatrial(project.top)).not.toBe(built);
+  rmSync(project.at("src/index.ts"));
+  expect(hashSeatrial(project.top)).toBe(built);
 });
