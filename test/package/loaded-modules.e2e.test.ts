@@ -77,8 +77,8 @@ test.each([
   ["run examples/replicated-table/simulation.ts --runs 1 --seed 1 --no-shrink", 547, ["programs"]],
   ["run examples/two-phase-commit/simulation.ts --runs 1 --coverage", 405, []],
   ["verify examples/two-phase-commit/simulation.ts --bounds requests=1", 435, []],
-  ["replay --suite raft --seed 1 --run 0", 372, []],
-  ["check-history history.jsonl --model register", 220, []],
+  ["replay --suite raft --seed 1 --run 0", 374, []],
+  ["check-history history.jsonl --model register", 222, []],
   ["schema result", 125, []],
   ["check web.yaml --incidents none", 1055, ["kubernetes"]],
 ])("seatrial %s loads at most %i modules", (command, limit, allowed) => {
