@@ -6,7 +6,7 @@ import { createProgram } from "../../src/cli/program.ts";
 import { PROJECT_ROOT } from "../../src/runner/loader/project.ts";
 import { entryPoints } from "./api-reference.ts";
 import { listExports, loadModule } from "./declarations.ts";
-import { deadLinks, packedPaths } from "./links.ts";
+import { deadLinks, deadPackageLinks, packedPaths } from "./links.ts";
 import { codeSpans, listPaths, type Page, parsePage, readPages } from "./markdown.ts";
 
 const read = (path: string) => readFileSync(join(PROJECT_ROOT, path), "utf8");
@@ -62,7 +62,7 @@ describe("the Markdown files", () => {
 
   test("have no dead link in the package", () => {
     const packed = packedPaths(paths, manifest.files);
-    expect(deadLinks(readPages(PROJECT_ROOT, packed), packed)).toEqual([]);
+    expect(deadPackageLinks(readPages(PROJECT_ROOT, packed), packed)).toEqual([]);
   });
 
   test("name only paths that exist", () => {
@@ -101,7 +101,9 @@ describe("the Markdown files", () => {
 });
 
 test("each message in docs/guides/troubleshooting.md is in the sources", () => {
-  const sources = ["build.mjs", ...paths.filter((path) => /^src\/.*(?<!\.test)\.(ts|mjs)$/.test(path))].map(read);
+  const sources = ["scripts/build.mjs", ...paths.filter((path) => /^src\/.*(?<!\.test)\.(ts|mjs)$/.test(path))].map(
+    read,
+  );
   const messages = matches(read("docs/guides/troubleshooting.md"), /^\| `(.+?)` \|/gm);
   const isPrinted = (message: string) =>
     sources.some((source) => message.split("…").every((part) => source.includes(part.trim())));
@@ -116,8 +118,15 @@ describe("the checks", () => {
   });
 
   test("know what the package leaves out", () => {
-    const some = ["src/a.ts", "src/a.test.ts", "src/b/testdata/c", "upstream/README.md", "README.md"];
-    expect(packedPaths(some, manifest.files)).toEqual(["src/a.ts", "README.md"]);
+    const some = [
+      "src/a.ts",
+      "models/a.ts",
+      "models/a.test.ts",
+      "models/b/testdata/c",
+      "upstream/README.md",
+      "README.md",
+    ];
+    expect(packedPaths(some, manifest.files)).toEqual(["models/a.ts", "README.md"]);
   });
 
   test("find a wrong path, command and option", () => {
