@@ -1,16 +1,22 @@
 // Reduces the declarations in `dist`, because the time of an installation grows with the number of its files.
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path/posix";
+import { dirname, join, relative } from "node:path/posix";
 
 /** Matches a comment, or an import with its specifier. */
 const IMPORT = /\/\*\*[\s\S]*?\*\/|(\bfrom |\bimport\(|^import )"([^"]+)"/gm;
+
+const COMMENT = /^\t*\/\*\*[\s\S]*?\*\/\n?/gm;
+const NODE_TYPE = /(?:from |import\()"node:|\bBuffer\b|\bNodeJS\./;
+
+const RELEASED = "compat/released.d.ts";
+const RELEASED_WITH_NODE = "compat/released-with-node.d.ts";
 
 /**
  * Keeps the declaration files that the named entry points need. The declarations that only the paths of earlier releases
  * need become ambient modules without comments in `compat/released.d.ts`, and all others are deleted.
  *
  * A project that imports one such path loads that whole file. A path whose types need an optional package therefore
- * keeps its own files, which `exports` names first.
+ * keeps its own files, which `exports` names first. If they need Node's types, its file refers to a second ambient file.
  *
  * @param {string} top the folder of the package, with a final slash
  */
@@ -33,11 +39,25 @@ export function reduceDeclarations(top) {
   const withPeers = released.filter((file) => [...withImports([file])].some((name) => name in peerDependencies));
   const [kept, needed] = [withImports([...entries, ...withPeers]), withImports(released)];
   const removed = files.filter((file) => !kept.has(file));
-  const modules = removed.filter((file) => needed.has(file)).map((file) => renderAmbient(file, read(file), kept));
-  writeFileSync(`${top}dist/compat/released.d.ts`, modules.join(""));
+  const usingNode = new Set(files.filter((file) => NODE_TYPE.test(read(file).replace(COMMENT, ""))));
+  const withNode = new Set(removed.filter((file) => [...withImports([file])].some((name) => usingNode.has(name))));
+  const ambient = (/** @type {boolean} */ needsNode) =>
+    removed
+      .filter((file) => needed.has(file) && withNode.has(file) === needsNode)
+      .map((file) => renderAmbient(file, read(file), kept))
+      .join("");
+  const write = (/** @type {string} */ file, /** @type {string} */ text) => writeFileSync(`${top}dist/${file}`, text);
+  write(RELEASED, ambient(false));
+  write(RELEASED_WITH_NODE, renderReference(RELEASED_WITH_NODE, RELEASED) + ambient(true));
   for (const file of files)
-    if (kept.has(file)) writeFileSync(`${top}dist/${file}`, read(file));
+    if (kept.has(file)) write(file, read(file));
+    else if (withNode.has(file) && released.includes(file)) write(file, renderReference(file, RELEASED_WITH_NODE));
     else rmSync(`${top}dist/${file}`);
+}
+
+/** @type {(file: string, target: string) => string} */
+function renderReference(file, target) {
+  return `/// <reference path="${relative(dirname(file), target)}" />\n`;
 }
 
 /**
@@ -66,7 +86,7 @@ function renderAmbient(file, text, kept) {
     return path.startsWith("compat/") ? `seatrial/${path.slice("compat/".length)}.ts` : `seatrial/private/${path}`;
   };
   const body = text
-    .replace(/^\t*\/\*\*[\s\S]*?\*\/\n?/gm, "")
+    .replace(COMMENT, "")
     .replace(IMPORT, (all, start, specifier) =>
       specifier?.startsWith(".") ? `${start}"${nameOf(targetOf(file, specifier))}"` : all,
     )

@@ -41,17 +41,25 @@ test("each released path has exactly its released values", () => {
   );
 });
 
+function typeErrorsIn(source: string, types: readonly string[]): readonly string[] {
+  project.write("all.mts", source);
+  // With `skipLibCheck`, tsc would not notice a declaration that re-exports a missing name.
+  const compilerOptions = { strict: true, noEmit: true, module: "nodenext", target: "es2023", types };
+  project.write("tsconfig.json", JSON.stringify({ compilerOptions, files: ["all.mts"] }));
+  const { stdout } = project.run(process.execPath, [join(PROJECT_ROOT, "node_modules/typescript/bin/tsc"), "-p", "."]);
+  return stdout.split("\n").filter((line) => /^(all\.mts|node_modules\/seatrial\/|error)/.test(line));
+}
+
 test("tsc finds each released value and type", () => {
   const lines = [...RELEASED_MODULES, ...RELEASED_ENTRIES].map(({ specifier, values, types }, i) => {
     const clauses = [...values, ...types.map((name) => `type ${name}`)].map((name, j) => `${name} as _${i}_${j}`);
     return `export { ${clauses.join(", ")} } from "${specifier}";`;
   });
-  project.write("all.mts", lines.join("\n"));
-  // With `skipLibCheck`, tsc would not notice a declaration that re-exports a missing name.
-  const compilerOptions = { strict: true, noEmit: true, module: "nodenext", target: "es2023", types: ["node"] };
-  project.write("tsconfig.json", JSON.stringify({ compilerOptions, files: ["all.mts"] }));
-  const { stdout } = project.run(process.execPath, [join(PROJECT_ROOT, "node_modules/typescript/bin/tsc"), "-p", "."]);
-  expect(stdout.split("\n").filter((line) => /^(all\.mts|node_modules\/seatrial\/|error)/.test(line))).toEqual([]);
+  expect(typeErrorsIn(lines.join("\n"), ["node"])).toEqual([]);
+});
+
+test("the released path of the kernel does not need Node's types", () => {
+  expect(typeErrorsIn('export type { Machine } from "seatrial/models/kernel/index.ts";', [])).toEqual([]);
 });
 
 test("the entry points have the values in entries.txt (UPDATE=1 rewrites it), the released ones among them", () => {

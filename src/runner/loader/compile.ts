@@ -7,5 +7,5 @@ export async function compileForPackage(source: string, url?: string): Promise<s
   const { transform } = await import("esbuild");
   const map = url === undefined ? {} : ({ sourcefile: url, sourcemap: "inline" } as const);
   const { code } = await transform(source, { loader: "ts", format: "esm", ...map });
-  return code.replace(/((?:from|import) "\.[^"]*)\.ts"/g, '$1.js"');
+  return code.replace(/((?:from |import |import\()"\.[^"]*)\.ts"/g, '$1.js"');
 }
