@@ -3,7 +3,7 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Decided, decisionsOf, evidenceOf, NODES_MAX } from "./decisions.ts";
 import { fitsOn } from "./feasible.ts";
 import { naiveScores } from "./naive/score.ts";
-import { withDefaultSpread } from "./spread.ts";
+import { defaultSpreadOf } from "./spread.ts";
 
 export const decisionsAreTheNaiveOnes: ClusterProperty = {
   id: "scheduler/decisions-are-the-naive-ones",
@@ -35,9 +35,7 @@ function differenceOf(decided: Decided): string | null {
       ? null
       : `gets ${decision.node}, although its nominated ${nominated} can take it`;
   if (feasible.length < 2) return null;
-  const spread = withDefaultSpread(decided.state, known.cluster.nodes, pod);
-  if (spread === null) return null;
-  const totals = naiveScores(known.cluster, spread, feasible);
+  const totals = naiveScores(known.cluster, pod, feasible, pod, defaultSpreadOf(decided.state, pod));
   const most = Math.max(...totals);
   const at = feasible.findIndex(({ metadata }) => metadata.name === decision.node);
   if (at < 0 || totals[at] === most) return null;

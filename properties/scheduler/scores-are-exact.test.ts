@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { ClusterHarness } from "../cluster/testing.ts";
+import { HOSTNAME_LABEL } from "../../models/machinery/well-known.ts";
+import { ClusterHarness, objectOf } from "../cluster/testing.ts";
 import { scoresAreExact } from "./scores-are-exact.ts";
 import { decided, nodeOf, pendingPod, schedulerState } from "./testing.ts";
 
@@ -19,4 +20,22 @@ test("holds for the sum of the formulas, and is violated by any other number", (
   expect(after([exact[0]!, { node: "n2", total: exact[1]!.total + 1 }])).toMatch(
     /^n2 has a score of \d+ for default\/a,? instead of/,
   );
+});
+
+test("a node without a zone is scored by the default constraint for hosts alone", () => {
+  const labels = { app: "web" };
+  const zoned = nodeOf("n2");
+  const nodes = [nodeOf("n1"), { ...zoned, metadata: { ...zoned.metadata, labels: { [HOSTNAME_LABEL]: "n2" } } }];
+  const services = [objectOf("Service", "web", { spec: { selector: labels } })];
+  const withSpread = (...spread: number[]) => {
+    const scores = spread.map((score, i) => ({ node: `n${i + 1}`, total: 300 + 74 + 62 + 2 * score }));
+    const next = decided(schedulerState(nodes, [], { others: { services } }), pendingPod("a", { labels }), {
+      node: "n2",
+      scores,
+    });
+    return new ClusterHarness(scoresAreExact).step("scheduler-1", next).violated;
+  };
+  // Each constraint adds its maxSkew - 1, so the raw scores are 2 + 4 and 2.
+  expect(withSpread(33, 100)).toBeNull();
+  expect(withSpread(100, 100)).toMatch(/^n1 has a score of 636/);
 });

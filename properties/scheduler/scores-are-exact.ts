@@ -1,7 +1,7 @@
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { decisionsOf, evidenceOf } from "./decisions.ts";
 import { naiveScores } from "./naive/score.ts";
-import { withDefaultSpread } from "./spread.ts";
+import { defaultSpreadOf } from "./spread.ts";
 
 export const scoresAreExact: ClusterProperty = {
   id: "scheduler/scores-are-exact",
@@ -17,15 +17,15 @@ export const scoresAreExact: ClusterProperty = {
       if (scores.length === 0) return;
       const byName = new Map(known.cluster.nodes.map((node) => [node.metadata.name, node]));
       const nodes = scores.map(({ node }) => byName.get(node));
-      const spread = withDefaultSpread(state, known.cluster.nodes, pod);
-      if (spread === null || nodes.includes(undefined)) return;
-      const exact = naiveScores(known.cluster, spread, nodes as never);
+      const spread = defaultSpreadOf(state, pod);
+      if (nodes.includes(undefined)) return;
+      const exact = naiveScores(known.cluster, pod, nodes as never, pod, spread);
       const at = scores.findIndex(({ total }, i) => total !== exact[i]);
       if (at < 0) return;
       // NodeResourcesFit ignores the pod-level requests of the new pod. If that gives the pod a worse node,
       // `scheduler/decisions-are-the-naive-ones` reports it (score-ignores-pod-level-requests).
-      const { resources: _, ...spec } = spread.spec;
-      const without = naiveScores(known.cluster, spread, nodes as never, { ...spread, spec });
+      const { resources: _, ...spec } = pod.spec;
+      const without = naiveScores(known.cluster, pod, nodes as never, { ...pod, spec }, spread);
       if (scores.every(({ total }, i) => total === without[i])) return;
       const { node, total } = scores[at]!;
       context.violate(`${node} has a score of ${total} for ${decided.name}, instead of ${exact[at]}`, {

@@ -16,30 +16,20 @@ import { informed } from "./decisions.ts";
 import { isBlank } from "./naive/filter.ts";
 
 /**
- * Adds the default constraints to a pod that has none (podtopologyspread, systemDefaultConstraints): hosts and zones,
- * for the pods that its services and its owner select. Returns null if some nodes lack one of the labels, a case that
- * is not implemented here.
+ * Returns the default constraints of a pod that has none (podtopologyspread, systemDefaultConstraints): hosts and zones,
+ * for the pods that its services and its owner select.
  */
-export function withDefaultSpread(state: SchedulerState, nodes: readonly Node[], pod: Pod): Pod | null {
-  if ((pod.spec.topologySpreadConstraints ?? []).length > 0) return pod;
+export function defaultSpreadOf(state: SchedulerState, pod: Pod): readonly TopologySpreadConstraint[] {
+  if ((pod.spec.topologySpreadConstraints ?? []).length > 0) return [];
   const labelSelector = ownSelector(state, pod);
-  if (labelSelector === null) return pod;
-  if (
-    !nodes.every(
-      ({ metadata }) => metadata.labels?.[HOSTNAME_LABEL] !== undefined && metadata.labels[ZONE_LABEL] !== undefined,
-    )
-  )
-    return null;
+  if (labelSelector === null) return [];
   const constraint = (topologyKey: string, maxSkew: number): TopologySpreadConstraint => ({
     maxSkew,
     topologyKey,
     whenUnsatisfiable: "ScheduleAnyway",
     labelSelector,
   });
-  return {
-    ...pod,
-    spec: { ...pod.spec, topologySpreadConstraints: [constraint(HOSTNAME_LABEL, 3), constraint(ZONE_LABEL, 5)] },
-  };
+  return [constraint(HOSTNAME_LABEL, 3), constraint(ZONE_LABEL, 5)];
 }
 
 /** The selector of the pod's services and owner; null if it has none (plugins/helper/spread.go, DefaultSelector). */

@@ -13,21 +13,23 @@ import { allocatable, requested, requestedInScores } from "./requests.ts";
 
 /**
  * Returns each node's total score for a pod: the weighted sum over naive implementations of the scheduler's default
- * score plugins. Default topology spread constraints must already have been added to the pod.
+ * score plugins.
  *
  * @param allocated the pod as the score of NodeResourcesFit counts it
+ * @param defaultSpread the default topology spread constraints that apply to the pod
  */
 export function naiveScores(
   cluster: NaiveCluster,
   pod: Pod,
   nodes: readonly Node[],
   allocated = pod,
+  defaultSpread: readonly TopologySpreadConstraint[] = [],
 ): readonly number[] {
   const parts: readonly (readonly [weight: number, scores: readonly number[]])[] = [
     [3, inverted(nodes.map((node) => badTaints(pod, node)))],
     [2, upTo100(nodes.map((node) => preferredNode(pod, node)))],
     [1, nodes.map((node) => leastAllocated(cluster, allocated, node))],
-    [2, spreadScores(cluster, pod, nodes)],
+    [2, spreadScores(cluster, pod, nodes, defaultSpread)],
     [2, between(nodes.map((node) => friendship(cluster, pod, node)))],
     [1, nodes.map((node) => balance(cluster, pod, node))],
     [1, nodes.map((node) => imagesThere(cluster, pod, node))],
@@ -100,18 +102,26 @@ function imagesThere(cluster: NaiveCluster, pod: Pod, node: Node): number {
   return Math.trunc((100 * (bounded - 23 * mebi)) / (most - 23 * mebi));
 }
 
-function spreadScores(cluster: NaiveCluster, pod: Pod, nodes: readonly Node[]): readonly number[] {
-  const constraints = (pod.spec.topologySpreadConstraints ?? []).filter(
+/** A node without the key of an own constraint scores 0. Without the key of a default one, it only skips that one. */
+function spreadScores(
+  cluster: NaiveCluster,
+  pod: Pod,
+  nodes: readonly Node[],
+  defaults: readonly TopologySpreadConstraint[],
+): readonly number[] {
+  const own = (pod.spec.topologySpreadConstraints ?? []).filter(
     ({ whenUnsatisfiable }) => whenUnsatisfiable === "ScheduleAnyway",
   );
+  const constraints = [...own, ...defaults];
   if (constraints.length === 0) return nodes.map(() => 0);
   const isComplete = ({ metadata }: Node) =>
-    constraints.every(({ topologyKey }) => metadata.labels?.[topologyKey] !== undefined);
+    own.every(({ topologyKey }) => metadata.labels?.[topologyKey] !== undefined);
   const scored = nodes.filter(isComplete);
   const raw = (node: Node): number =>
     Math.round(
       constraints.reduce((sum, one) => {
-        const domains = new Set(scored.map(({ metadata }) => metadata.labels![one.topologyKey]));
+        if (node.metadata.labels?.[one.topologyKey] === undefined) return sum;
+        const domains = new Set(scored.map(({ metadata }) => metadata.labels?.[one.topologyKey]));
         const size = one.topologyKey === HOSTNAME_LABEL ? scored.length : domains.size;
         return sum + spreadCount(cluster, pod, one, node, isComplete) * Math.log(size + 2) + (one.maxSkew - 1);
       }, 0),
