@@ -109,8 +109,9 @@ export function desiredAnnotation(set: ReplicaSet): number | null {
   return integerOf(set.metadata.annotations?.[DESIRED_REPLICAS]);
 }
 
+/** Parses a count of replicas (deployment_util.go, getNonNegativeInt32FromAnnotation). */
 function integerOf(text: string | undefined): number | null {
-  return text !== undefined && /^-?\d+$/.test(text) ? Number(text) : null;
+  return text !== undefined && /^\d+$/.test(text) && Number(text) < 2 ** 31 ? Number(text) : null;
 }
 
 export function replicasAnnotations(deployment: Deployment): Readonly<Record<string, string>> {

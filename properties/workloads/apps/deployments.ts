@@ -71,12 +71,16 @@ export function isScaling(deployment: Deployment, sets: readonly ReplicaSet[]): 
   );
 }
 
+/** Returns the count in an annotation, or null if it is none (deployment/util, getNonNegativeInt32FromAnnotation). */
+function countIn({ metadata }: ReplicaSet, annotation: string): number | null {
+  const text = metadata.annotations?.[annotation] ?? "";
+  return /^\d+$/.test(text) && Number(text) < 2 ** 31 ? Number(text) : null;
+}
+
 /** Whether a Deployment's replicas have changed since one of its non-empty ReplicaSets was last scaled. */
 export function isResized(deployment: Deployment, sets: readonly ReplicaSet[]): boolean {
-  const wanted = String(sizeOf(deployment));
-  return sets.some(
-    (set) => sizeOf(set) > 0 && (set.metadata.annotations?.[DESIRED_REPLICAS_ANNOTATION] ?? wanted) !== wanted,
-  );
+  const wanted = sizeOf(deployment);
+  return sets.some((set) => sizeOf(set) > 0 && (countIn(set, DESIRED_REPLICAS_ANNOTATION) ?? wanted) !== wanted);
 }
 
 /**
@@ -94,7 +98,7 @@ export function scaledSizes(deployment: Deployment, sets: readonly ReplicaSet[])
   const isSaturated =
     newSet !== undefined &&
     [sizeOf(newSet), newSet.status?.availableReplicas ?? 0].every((number) => number === wanted) &&
-    newSet.metadata.annotations?.[DESIRED_REPLICAS_ANNOTATION] === String(wanted);
+    countIn(newSet, DESIRED_REPLICAS_ANNOTATION) === wanted;
   if (isSaturated) return new Map(active.map((set) => [set.metadata.name, set === newSet ? wanted : 0]));
   return isRecreate(deployment) ? new Map() : proportionalSizes(deployment, active);
 }
@@ -109,7 +113,7 @@ function proportionalSizes(deployment: Deployment, active: readonly ReplicaSet[]
   const grows = left > 0;
   const order = active.toSorted((one, two) => sizeOf(two) - sizeOf(one) || byAge(one, two) * (grows ? -1 : 1));
   const sizes = order.map((set) => {
-    const before = Number(set.metadata.annotations?.[MAX_REPLICAS_ANNOTATION] ?? 0) || deployment.status?.replicas;
+    const before = countIn(set, MAX_REPLICAS_ANNOTATION) || deployment.status?.replicas;
     const share = total === 0 ? 0 : before ? Math.round((sizeOf(set) * total) / before) : sizeOf(set);
     const change = left === 0 ? 0 : (grows ? Math.min : Math.max)(share - sizeOf(set), left);
     left -= change;

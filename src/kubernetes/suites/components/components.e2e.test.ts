@@ -13,6 +13,7 @@ import { schedulerSuite } from "../scheduler/suite.ts";
 import { deleting } from "./changes.ts";
 import { controlledBy } from "./component.ts";
 import { SLICE, zonedNode } from "./endpoints.ts";
+import { replicaSet } from "./pods.ts";
 
 const planOf = (suite: AnySuite, more = {}) => ({
   suite: suite.name,
@@ -202,6 +203,15 @@ describe("a correct component", () => {
   test("may keep the nomination of a pod whose node names contradict each other", () => {
     const pod = { ...podOn({ name: "a" }, "node-1", "node-2"), status: { nominatedNodeName: "node-1" } };
     expect(verdictOf(schedulerSuite, "scheduler", 50, [zonedNode(1, null), pod])).toEqual({ kind: "holds" });
+  });
+
+  test.each(["many", "-1", "2147483648", "01"])("rolls out although a ReplicaSet was last scaled for %j", (count) => {
+    const annotations = { "deployment.kubernetes.io/desired-replicas": count };
+    const objects = [
+      { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "web" }, spec: workload },
+      replicaSet("old", 1, { metadata: { annotations, ...controlledBy("Deployment", "web") } }),
+    ];
+    expect(verdictOf(controlPlaneSuite, "deployment", 2100, objects)).toEqual({ kind: "holds" });
   });
 
   test("may delete the revision of a daemon pod that the same sync has adopted and deleted", () => {
