@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { withMeta } from "../../cluster/testing.ts";
 import { collisionsAreCounted } from "./collisions-are-counted.ts";
-import { SyncStory, web, webSet } from "./testing.ts";
+import { SyncStory, web, webRevision, webSet } from "./testing.ts";
 
 const EXISTS = { kind: "status", status: { status: "Failure", reason: "AlreadyExists", code: 409 } };
 const counted = web("Deployment", {}, { status: { collisionCount: 1 } });
@@ -21,4 +21,15 @@ test("a set of another template under the wanted name is a collision", () => {
 test("the wanted set itself is none", () => {
   expect(story(2).ends().violated).toBeNull();
   expect(story(2).updates(counted).violated).toBe("changes its collisionCount to 1 without a collision");
+});
+
+test.each(["StatefulSet", "DaemonSet"])("a %s counts only a revision of another template", (kind) => {
+  const violation = (version: number, collisionCount: number) =>
+    new SyncStory(collisionsAreCounted, web(kind))
+      .creates(webRevision(kind, 2), EXISTS)
+      .gets(withMeta(webRevision(kind, version), { name: "v2" }))
+      .updates(web(kind, {}, { status: { collisionCount } })).violated;
+  expect([violation(1, 1), violation(2, 0)]).toEqual([null, null]);
+  expect(violation(1, 0)).toBe("writes 0 as its collisionCount instead of 1");
+  expect(violation(2, 1)).toBe("writes 1 as its collisionCount instead of 0");
 });

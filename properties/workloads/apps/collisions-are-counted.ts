@@ -1,27 +1,50 @@
 import type { ApiRequest } from "../../../models/machinery/api.ts";
-import type { Deployment, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
+import type { ControllerRevision, Deployment, KubeObject, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
 import { isAlreadyExists } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { controllerOf, uidOf } from "../../cluster/objects.ts";
+import { controllerOf, same, uidOf } from "../../cluster/objects.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
-import type { Sync } from "../../controllers/sync.ts";
+import { answerOf, resourceOf, type Sync } from "../../controllers/sync.ts";
 import { newSetOf } from "./deployments.ts";
+import { REVISIONS, templateIn, type Versioned } from "./revisions.ts";
 import { createdBy, followSyncs, reportSync, updatedBy } from "./workload-syncs.ts";
 
 export const collisionsAreCounted: ClusterProperty = {
   id: "workloads/apps/collisions-are-counted",
   kind: "always",
   summary:
-    "A Deployment raises its collisionCount by one exactly when it finds that another ReplicaSet has the name of its new one.",
-  source: "kubernetes pkg/controller/deployment/sync.go, getNewReplicaSet; API, DeploymentStatus.collisionCount",
+    "A workload raises its collisionCount by one exactly when it finds that another ReplicaSet or ControllerRevision has the name of its new one.",
+  source:
+    "kubernetes pkg/controller: deployment/sync.go, getNewReplicaSet; daemon/update.go, snapshot; history, CreateControllerRevision; API, DeploymentStatus.collisionCount",
   monitor(context) {
     followSyncs(context, "deployment", (sync, request) => {
       const why = wrongCollisionCount(sync, request);
       if (why !== null) reportSync(context, sync, why);
     });
+    for (const controller of ["statefulset", "daemonset"] as const)
+      followSyncs(context, controller, (sync, request) => {
+        const why = request && wrongRevisionCollisions(sync, request);
+        if (why !== null) reportSync(context, sync, why);
+      });
     return leadersOf(context).with();
   },
 };
+
+/** Checks the count in a written status. After a conflict, a sync may keep the count of the set that it reads again. */
+function wrongRevisionCollisions({ owner, controller, exchanges }: Sync<Versioned>, request: ApiRequest) {
+  const written = updatedBy<Versioned>(request, resourceOf(controller));
+  if (written === null) return null;
+  const read = <O extends KubeObject>(resource: string) =>
+    exchanges
+      .filter((one) => one.request.verb === "get" && one.request.resource === resource)
+      .flatMap((one) => answerOf<O>(one) ?? []);
+  const taken = read<ControllerRevision>(REVISIONS).filter((one) => !same(templateIn(one), owner.spec.template));
+  const countOf = ({ status }: Versioned) => status?.collisionCount ?? 0;
+  const right = [owner, ...read<Versioned>(request.resource)].map((set) => countOf(set) + taken.length);
+  return right.includes(countOf(written))
+    ? null
+    : `writes ${countOf(written)} as its collisionCount instead of ${right[0]}`;
+}
 
 function wrongCollisionCount(sync: Sync<Deployment>, request: ApiRequest | null): string | null {
   const before = sync.owner.status?.collisionCount ?? 0;

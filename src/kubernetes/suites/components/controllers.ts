@@ -13,7 +13,7 @@ import { anyOf, applying, changing, deleting, patching } from "./changes.ts";
 import { ago, type Component, controlledBy, listOf, ofApps, ofKind, oneOf, withProbability } from "./component.ts";
 import { LABELS, membership, ownerMetadata, podChange, replicaSet, somePods, workloadChange } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
-import { TAKES_DELAYS, withReplacement } from "./replacements.ts";
+import { TAKES_DELAYS, withFailedAdoption, withReplacement } from "./replacements.ts";
 
 const ownedBy = (set: string) =>
   fc.constant({ metadata: { ...controlledBy("ReplicaSet", set), labels: { app: set } } });
@@ -26,6 +26,9 @@ const FAILED_STATUS = {
 };
 
 const ORPHAN = barePod({ name: "orphan", labels: LABELS }, {});
+
+/** A label that the template has and the selector lacks. Existing pods get it only through a change. */
+const FURTHER_LABEL = { metadata: { labels: { tier: "front" } } };
 
 const replicaSetObjects = fc
   .record({
@@ -42,7 +45,7 @@ const replicaSetObjects = fc
     const spec = { selector: { matchLabels: labels }, template: { metadata: { labels } } };
     const sibling = others === null ? [] : [replicaSet("old", others.length, { metadata, spec }), ...others];
     const size = replicas ?? (pods as unknown as Pod[]).filter(isPodActive).length;
-    const part = { metadata: { ...metadata, ...own }, spec: { minReadySeconds }, ...status };
+    const part = { metadata: { ...metadata, ...own }, spec: { minReadySeconds, template: FURTHER_LABEL }, ...status };
     return [replicaSet("web", size, part), ...pods, ...sibling];
   });
 
@@ -64,11 +67,18 @@ export const REPLICASET: Component = {
   durationMs: 2100,
   ...TAKES_DELAYS,
   inputs: withRefusals(
-    withReplacement(
-      changing(
-        replicaSetObjects,
-        [podChange, fc.oneof(workloadChange("replicasets"), anyOf(applying(ORPHAN)))],
-        fc.constantFrom({}, {}, { burstReplicas: 2 }),
+    withFailedAdoption(
+      withReplacement(
+        changing(
+          replicaSetObjects,
+          [
+            podChange,
+            fc.oneof(workloadChange("replicasets"), anyOf(applying(ORPHAN))),
+            anyOf(patching(objectRef("pods", "default", "web-1"), FURTHER_LABEL)),
+          ],
+          fc.constantFrom({}, {}, { burstReplicas: 2 }),
+        ),
+        "replicasets",
       ),
       "replicasets",
     ),

@@ -1,4 +1,4 @@
-/** Replaces a workload while the requests of its controller are delayed, so that a sync outlives the workload. */
+/** Replaces or deletes a workload while the requests of its controller are delayed, so that a sync outlives the workload. */
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
@@ -6,12 +6,13 @@ import type { ScenarioError } from "../../../raft/etcd/name-checks.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { objectRef } from "../shared/episode.ts";
+import { overlay } from "../shared/overlay.ts";
 import { applying, deleting, inOrder, LAST_CHANGE_MS } from "./changes.ts";
 import type { Component, Inputs } from "./component.ts";
 
 const [MANAGER, API] = ["controller-manager-1", "api-1"];
 
-const DELAY: Fault = {
+const DELAY: Extract<Fault, { kind: "clog" }> = {
   kind: "clog",
   atMs: 0,
   durationMs: 200,
@@ -38,6 +39,26 @@ export function withReplacement(inputs: Arbitrary<Inputs>, resource: string): Ar
   });
 }
 
+/**
+ * In a twelfth of the inputs without a fault, makes the first pod an orphan, and deletes the workload before the API
+ * can confirm that it exists. The adoption then fails.
+ *
+ * @param resource the resource of the workload, which is the first object of the inputs
+ */
+export function withFailedAdoption(inputs: Arbitrary<Inputs>, resource: string): Arbitrary<Inputs> {
+  return fc.tuple(inputs, weighted([11, false], [1, true])).map(([own, fails]) => {
+    const at = own.objects.findIndex(({ kind }) => kind === "Pod");
+    if (!fails || at < 0 || own.faults !== undefined) return own;
+    const workload = objectRef(resource, "default", asKubeObject(own.objects[0]!).metadata.name);
+    return {
+      ...own,
+      objects: own.objects.with(at, overlay(own.objects[at]!, { metadata: { ownerReferences: null } })),
+      workload: deleting(workload, { propagation: "Foreground" })(50),
+      faults: [{ ...DELAY, messages: [`apiCall get ${resource}`] }],
+    };
+  });
+}
+
 /** Returns an error for any fault but a delay of the controller's requests that ends in time for the checks. */
 function scenarioError({ faults }: ClusterScenario): ScenarioError | null {
   const isDelay = (one: Fault) =>
@@ -50,5 +71,5 @@ function scenarioError({ faults }: ClusterScenario): ScenarioError | null {
   return faults.every(isDelay) ? null : { path: ["faults"], message };
 }
 
-/** The fields of a component whose inputs come from {@link withReplacement}. */
+/** The fields of a component whose inputs come from {@link withReplacement} or {@link withFailedAdoption}. */
 export const TAKES_DELAYS: Pick<Component, "takesFaults" | "scenarioError"> = { takesFaults: true, scenarioError };

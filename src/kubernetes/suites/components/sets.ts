@@ -1,4 +1,6 @@
 /** Small inputs for the controllers that give each pod an identity: an ordinal with its claims, or a node. */
+import { revisionHash, templatePatch } from "../../../../models/controllers/shared/history.ts";
+import { templateHash } from "../../../../models/machinery/hash.ts";
 import type { DaemonSet, Pod, StatefulSet } from "../../../../models/machinery/kinds/index.ts";
 import * as keys from "../../../../models/machinery/well-known.ts";
 import { merged, weighted } from "../../../engine/generators/arbitrary.ts";
@@ -23,7 +25,7 @@ import {
 } from "./component.ts";
 import { LABELS, membership, ownerMetadata, podChange, somePods, TEMPLATE, workloadChange } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
-import { TAKES_DELAYS, withReplacement } from "./replacements.ts";
+import { TAKES_DELAYS, withFailedAdoption, withReplacement } from "./replacements.ts";
 
 const setOf = (kind: string, metadata: object, spec: object): ManifestSpec => ({
   apiVersion: "apps/v1",
@@ -37,6 +39,7 @@ const COMMON = ofApps(
   "adoptions-are-justified",
   "pods-match-their-template",
   "history-is-kept",
+  "collisions-are-counted",
   "statuses-match-the-view",
   "failed-syncs-write-their-status",
 );
@@ -50,7 +53,7 @@ const revisionHistoryLimit = weighted([5, 10], [1, 0], [1, 1]);
 /**
  * Generates the templates of a set's revisions, oldest first, as letters. The set's own template is `a`. It may be the
  * latest one, have no revision yet, have an earlier one as after a rollback, or have two. A capital letter stands for
- * a revision without an owner.
+ * a revision without an owner. The revision `x` has the name that the set would give to the revision of `a`.
  */
 const history = weighted(
   [2, "a"],
@@ -63,13 +66,19 @@ const history = weighted(
   [1, "aba"],
   [1, "bA"],
   [1, "cbA"],
+  [2, "xcb"],
 );
 
-/** Returns the ControllerRevisions of a set for a {@link history}. The revision `n` has the name and the hash `web-rn`. */
+/**
+ * Returns the ControllerRevisions of a set for a {@link history}. Unless it is `x`, the revision `n` has the name and the
+ * hash `web-rn`.
+ */
 function revisionsOf(set: ManifestSpec, letters: string): readonly ManifestSpec[] {
   const { kind, spec } = asStored(asKubeObject(set)) as StatefulSet;
+  const ownHash = () =>
+    kind === "StatefulSet" ? revisionHash(templatePatch(spec.template), 0) : templateHash(spec.template, null);
   return [...letters].map((letter, i) => {
-    const name = `web-r${i + 1}`;
+    const name = letter === "x" ? `web-${ownHash()}` : `web-r${i + 1}`;
     const template = overlay(
       spec.template,
       letter.toLowerCase() === "a" ? {} : { metadata: { annotations: { revision: letter } } },
@@ -211,11 +220,15 @@ export const STATEFULSET: Component = {
     "workloads/statefulset-updates-in-turn",
   ],
   durationMs: 2100,
+  ...TAKES_DELAYS,
   inputs: withRefusals(
-    changing(
-      statefulSetObjects,
-      [podChange, fc.oneof(workloadChange("statefulsets"), templateChange("statefulsets"))],
-      weighted([5, {}], [2, { allowsMaxUnavailable: true }], [2, { replacesBrokenPods: true }]),
+    withFailedAdoption(
+      changing(
+        statefulSetObjects,
+        [podChange, fc.oneof(workloadChange("statefulsets"), templateChange("statefulsets"))],
+        weighted([5, {}], [2, { allowsMaxUnavailable: true }], [2, { replacesBrokenPods: true }]),
+      ),
+      "statefulsets",
     ),
     "pods",
     "pods",
@@ -341,8 +354,11 @@ export const DAEMONSET: Component = {
   durationMs: 2100,
   ...TAKES_DELAYS,
   inputs: withRefusals(
-    withReplacement(
-      changing(daemonSetObjects, [podChange, fc.oneof(nodeChange, nodeChange, templateChange("daemonsets"))]),
+    withFailedAdoption(
+      withReplacement(
+        changing(daemonSetObjects, [podChange, fc.oneof(nodeChange, nodeChange, templateChange("daemonsets"))]),
+        "daemonsets",
+      ),
       "daemonsets",
     ),
     "pods",
