@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
@@ -9,7 +9,7 @@ import { displayPath } from "../../os/files.ts";
 import { filesIn } from "../loader/corpus.ts";
 import { readDocument, type SourceDocument } from "../loader/document.ts";
 import { RELEASED } from "../loader/hooks/compat.mjs";
-import { archivedSource, libraryRoots, PROJECT_ROOT } from "../loader/project.ts";
+import { archivedSource, libraryRoots, PROJECT_ROOT, readSource } from "../loader/project.ts";
 import { UsageError } from "../loader/usage-error.ts";
 import type { PatchedBug } from "../tasks/attribution.ts";
 
@@ -103,7 +103,7 @@ export function patchOf(
   });
   for (const { file, path } of located)
     try {
-      applyEdits({ name, edits }, file, archivedSource(path) ?? readFileSync(path, "utf8"));
+      applyEdits({ name, edits }, file, readSource(path));
     } catch (error) {
       if (!(error instanceof EditError)) throw error;
       const advice =

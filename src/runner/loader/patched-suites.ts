@@ -1,11 +1,10 @@
-import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { applyEdits, type Patch } from "../../engine/harness/bugs.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import type { Variant } from "../../engine/harness/variant.ts";
 import { compileForPackage } from "./compile.ts";
 import { prepareEdition, unusedEdits } from "./hooks/edits.mjs";
-import { archivedSource, moduleOf } from "./project.ts";
+import { moduleOf, readSource } from "./project.ts";
 import { applyRealComponents } from "./real-components.ts";
 import { loadSuites, suiteNamed } from "./suites.ts";
 
@@ -87,7 +86,7 @@ export function patchedSources(patches: readonly Patch[]): ReadonlyMap<string, s
   const files = new Set(patches.flatMap(({ edits }) => edits.map(({ file }) => file)));
   return new Map(
     [...files].map((file) => {
-      const source = archivedSource(fileURLToPath(file)) ?? readFileSync(new URL(file), "utf8");
+      const source = readSource(fileURLToPath(file));
       return [file, patches.reduce((text, patch) => applyEdits(patch, file, text), source)];
     }),
   );

@@ -55,6 +55,11 @@ export function archivedSource(file: string): string | undefined {
   return archive![relative(PROJECT_ROOT, file).replaceAll("\\", "/")];
 }
 
+/** Reads a source at an absolute path, from the disk or from the package's archive. */
+export function readSource(file: string): string {
+  return archivedSource(file) ?? readFileSync(file, "utf8");
+}
+
 /** Returns the file that a bundler reads for a source: the compiled module for a package's `src`, or else the source. */
 export function bundledFileOf(file: string): string {
   return isInPackagedSrc(file) ? fileURLToPath(moduleOf(pathToFileURL(file).href)) : file;

@@ -1,11 +1,10 @@
 /** Checks that edits fit a source. An edit may still apply although its replacement uses a name that is gone. */
 
-import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { applyEdits, type Edit, EditError, type Patch } from "../../engine/harness/bugs.ts";
 import { groupBy } from "../../engine/simulator/collections.ts";
 import { displayPath } from "../../os/files.ts";
-import { archivedSource } from "../loader/project.ts";
+import { readSource } from "../loader/project.ts";
 import { newlyUndeclared } from "./names.ts";
 
 /** Returns why the edits of one file do not fit its source, or null if they do. */
@@ -27,7 +26,7 @@ export function whyUnfit(name: string, edits: readonly Edit[], source: string): 
 export function whyPatchIsUnfit({ name, edits }: Patch): string | null {
   for (const [path, same] of groupBy(edits, ({ file }) => fileURLToPath(file))) {
     const shown = same.map((edit) => ({ ...edit, file: displayPath(path) }));
-    const problem = whyUnfit(name, shown, archivedSource(path) ?? readFileSync(path, "utf8"));
+    const problem = whyUnfit(name, shown, readSource(path));
     if (problem !== null) return problem;
   }
   return null;
