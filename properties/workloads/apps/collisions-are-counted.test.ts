@@ -33,3 +33,16 @@ test.each(["StatefulSet", "DaemonSet"])("a %s counts only a revision of another 
   expect(violation(1, 0)).toBe("writes 0 as its collisionCount instead of 1");
   expect(violation(2, 1)).toBe("writes 1 as its collisionCount instead of 0");
 });
+
+test("a DaemonSet must count a collision, unless its cached count is stale", () => {
+  const counting = (collisionCount: number) => web("DaemonSet", {}, { status: { collisionCount } });
+  const collided = () =>
+    new SyncStory(collisionsAreCounted, counting(0))
+      .creates(webRevision("DaemonSet", 2), EXISTS)
+      .gets(withMeta(webRevision("DaemonSet", 1), { name: "v2" }));
+  expect(collided().ends().violated).toBe("does not count the collision with v2");
+  expect(collided().gets(counting(0)).ends().violated).toBe("does not count the collision with v2");
+  expect(collided().gets(counting(0)).updates(counting(1)).ends().violated).toBeNull();
+  expect(collided().gets(counting(1)).ends().violated).toBeNull();
+  expect(collided().gets(counting(1)).updates(counting(2)).violated).toMatch(/^writes 2/);
+});

@@ -23,24 +23,34 @@ export const collisionsAreCounted: ClusterProperty = {
     });
     for (const controller of ["statefulset", "daemonset"] as const)
       followSyncs(context, controller, (sync, request) => {
-        const why = request && wrongRevisionCollisions(sync, request);
+        const why = wrongRevisionCollisions(sync, request);
         if (why !== null) reportSync(context, sync, why);
       });
     return leadersOf(context).with();
   },
 };
 
-/** Checks the count in a written status. After a conflict, a sync may keep the count of the set that it reads again. */
-function wrongRevisionCollisions({ owner, controller, exchanges }: Sync<Versioned>, request: ApiRequest) {
-  const written = updatedBy<Versioned>(request, resourceOf(controller));
-  if (written === null) return null;
+/** Checks the count in a written status, and that a sync does not end at a collision. */
+function wrongRevisionCollisions({ owner, controller, exchanges }: Sync<Versioned>, request: ApiRequest | null) {
+  const written = request && updatedBy<Versioned>(request, resourceOf(controller));
+  if (request !== null && written === null) return null;
   const read = <O extends KubeObject>(resource: string) =>
     exchanges
       .filter((one) => one.request.verb === "get" && one.request.resource === resource)
       .flatMap((one) => answerOf<O>(one) ?? []);
   const taken = read<ControllerRevision>(REVISIONS).filter((one) => !same(templateIn(one), owner.spec.template));
   const countOf = ({ status }: Versioned) => status?.collisionCount ?? 0;
-  const right = [owner, ...read<Versioned>(request.resource)].map((set) => countOf(set) + taken.length);
+  const live = read<Versioned>(resourceOf(controller));
+  if (written === null) {
+    // A DaemonSet gives up if its cached count is stale.
+    const needingAction =
+      taken.length === 0 ? [] : [...taken, ...live.filter((set) => countOf(set) === countOf(owner))];
+    const last = exchanges.at(-1);
+    const givesUp = last?.request.verb === "get" && needingAction.some((one) => one === answerOf(last));
+    return givesUp ? `does not count the collision with ${taken.at(-1)!.metadata.name}` : null;
+  }
+  // After a conflict, a sync may keep the count of the set that it reads again.
+  const right = taken.length > 0 ? [countOf(owner) + taken.length] : [owner, ...live].map(countOf);
   return right.includes(countOf(written))
     ? null
     : `writes ${countOf(written)} as its collisionCount instead of ${right[0]}`;
