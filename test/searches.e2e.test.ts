@@ -274,3 +274,17 @@ test("a listed fault that a search cannot inject leaves it undecided, unlike one
   expect(await outputOf("run", "walks", "--seed", "1", "--runs", "1")).toEqual([3, "partition and fullDisk"]);
   expect(await outputOf("verify", OF_VERIFY, "--bounds", "requests=1")).toEqual([3, "fullDisk"]);
 });
+
+test("a mutant repeats only the component runs that reach it, under their addresses in the campaign", async () => {
+  const project = new Repository();
+  onTestFinished(() => project.remove());
+  project.write({ ...SOUND, "stock.mjs": SOUND["stock.mjs"].replace("items > 0", "items > 0 && items < 9") });
+  const args = ["mutate", "component-runs", ...COMMON, "--seed", "1", "--runs", "10", "--no-shrink"];
+  const { stdout: list } = await inProcess([...args, "--list"], project.top);
+  const [bug, equivalent] = [/stock-\S+(?=.*items >= 0)/, /stock-\S+(?=.*items <= 9)/].map((id) => id.exec(list)![0]);
+  const { stdout } = await inProcess([...args, "--mutant", bug!, equivalent!], project.top);
+  const { run, attempt, occurrences } = (await campaign("component-runs", broken)).suite.violations[0]!;
+  expect(stdout).toContain(`no difference (${occurrences} runs that reach it)`);
+  const saved = JSON.parse(readFileSync(project.at(`reports/mutation/${bug}.json`), "utf8"));
+  expect(saved.origin).toMatchObject({ run, attempt });
+});

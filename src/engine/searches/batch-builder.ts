@@ -14,6 +14,11 @@ import { hashTexts } from "../simulator/hash.ts";
 import type { ChosenSearch } from "./strategies.ts";
 import type { AttemptOutcome } from "./strategy.ts";
 
+/** Returns the hash of a search's row for one run, given the trace hashes of its attempts. */
+export function hashOfJob(run: number, hashes: readonly string[]): string {
+  return hashTexts([String(run), ...hashes]);
+}
+
 /** Adds up the attempts of a batch while it is being made. */
 export class BatchBuilder {
   readonly violations: FoundViolation[] = [];
@@ -73,7 +78,7 @@ export class BatchBuilder {
   /** Adds the attempts of one search for the current run to the row of that search. */
   addJob({ row }: ChosenSearch, hashes: readonly string[], events: number, wallSeconds: number): void {
     if (hashes.length === 0) return;
-    const hash = hashTexts([String(this.#run), ...hashes]);
+    const hash = hashOfJob(this.#run, hashes);
     this.#jobHashes.push(hash);
     addNotes(this.#sums, { bySearch: [{ ...row, attempts: hashes.length, events, wallSeconds, hash }] });
   }

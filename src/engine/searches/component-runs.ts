@@ -12,6 +12,7 @@ export const componentRuns: Strategy = {
   name: "component-runs",
   noun: "component run",
   isPartial: true,
+  isShort: true,
   roleIn: (suite, plan) => sideRoleOf(suite.componentRuns?.of, suite, plan),
   propertiesIn(suite, { component }) {
     const { arbitrary, components = { all: arbitrary } } = suite.componentRuns!;

@@ -24,6 +24,8 @@ export interface Strategy {
   readonly isPartial?: true;
   /** Set if attempts continue from earlier ones, so that a job would repeat its first violation many times. */
   readonly isIncremental?: true;
+  /** Set if a side search has cheap, synchronous and independent attempts. `mutate` selects them one by one. */
+  readonly isShort?: true;
   /** Set if attempts return promises. */
   readonly isAsync?: true;
   /** Loads code that every attempt needs, so that loading does not count towards the time limit of a run. */

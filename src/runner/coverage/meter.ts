@@ -53,6 +53,15 @@ export class ThreadCoverage {
     return result;
   }
 
+  /** Runs `work` and returns its hits, which also count for the task. */
+  measure<T>(work: () => T): { readonly value: T; readonly hits: readonly FileHits[] } {
+    this.#sum.add(this.#take());
+    const value = work();
+    const hits = this.#take();
+    this.#sum.add(hits);
+    return { value, hits };
+  }
+
   /** Wraps a suite so that the meter counts its runs. */
   watch(suite: AnySuite): AnySuite {
     const system: AnySuite["system"] = (scenario) => {

@@ -10,7 +10,8 @@ import { createCoverageMeter } from "../campaign/coverage.ts";
 import { runSuites } from "../campaign/run-suites.ts";
 import type { Session } from "../campaign/suite-run.ts";
 import { HitSum, toCoverage } from "../coverage/hits.ts";
-import { type BatchRunner, LocalBatchRunner } from "../workers/batch-runner.ts";
+import type { ShortAttempts } from "../coverage/short-attempts.ts";
+import { type BatchPool, type BatchRunner, LocalBatchRunner } from "../workers/batch-runner.ts";
 import { WorkerPool } from "../workers/pool.ts";
 import type { MutateOptions, MutationPlan } from "./plan.ts";
 import { Reach } from "./reach.ts";
@@ -28,8 +29,14 @@ export async function runBaseline(planned: MutationPlan, options: MutateOptions,
   const sums = new Map(plans.map(({ suite }) => [suite.name, new HitSum()]));
   const campaign: CampaignBackend["campaign"] = async (plan, limits) => {
     const { suite } = plan;
-    const local = new LocalBatchRunner(pool, plan, limits);
     const make: BatchRunner["make"] = async (runs, giveUp) => {
+      let short: readonly ShortAttempts[] = [];
+      const measure: BatchPool["run"] = async (_kind, task, signal) => {
+        const output = await pool.run("measuredBatch", task, signal);
+        short = output.short;
+        return output.batch;
+      };
+      const local = new LocalBatchRunner({ workers: pool.workers, run: measure }, plan, limits);
       const { value: batch, hits } = await pool.measure(() => local.make(runs, giveUp));
       sums.get(suite)!.add(hits);
       // Use only runs that hold. A run that shows a known finding cannot reveal the effect of a mutant.
@@ -40,7 +47,9 @@ export async function runBaseline(planned: MutationPlan, options: MutateOptions,
       if (holds)
         for (const run of batch.hashes) {
           const { events, reached, bySearch } = batch.sums;
-          reach.get(suite)!.addRun({ ...run, plan, events, searches: bySearch!, reached: Object.keys(reached) }, hits);
+          reach
+            .get(suite)!
+            .addRun({ ...run, plan, events, searches: bySearch!, reached: Object.keys(reached) }, hits, short);
         }
       return batch;
     };

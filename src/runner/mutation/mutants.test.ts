@@ -5,10 +5,11 @@ import { parse as parseYaml } from "yaml";
 import { applyEdits, BugSchema } from "../../engine/harness/bugs.ts";
 import type { CampaignPlan } from "../../engine/harness/campaign.ts";
 import { decode } from "../../engine/harness/schema.ts";
+import { NO_ATTEMPTS } from "../../engine/harness/search-rows.ts";
 import { describeChange } from "../../engine/reporters/mutation/text.ts";
 import { COUNTERS_GLOBAL, type FileHits } from "../../instrumentation/counters.ts";
 import { instrumentForCoverage } from "../coverage/instrument.ts";
-import type { SourceFile } from "../coverage/sources.ts";
+import { hashSource, type SourceFile } from "../coverage/sources.ts";
 import { endlessLoops } from "../tasks/mutant.ts";
 import { mutantsOf, sampleOf } from "./mutants.ts";
 import { mutatedSource, renderBugFile, withLoopLimits } from "./patches.ts";
@@ -125,4 +126,23 @@ describe("the runs that reach a mutant", () => {
     const mutant = mutants.find((each) => describeChange(each) === change)!;
     expect(reach.runsOf(mutant).map(({ run }) => run)).toEqual(runs);
   });
+});
+
+test("short attempts reach a mutant one by one, and apart from the rest of their run", () => {
+  const source = "function f(a) { return a > 0; }";
+  const mutant = mutantsOf(FILE, source)[0]!;
+  const layout = JSON.stringify({ ...FILE, sourceHash: hashSource(source) });
+  const hit = (times: number) => new Float64Array(mutant.counter! + 1).fill(times);
+  const results = ["a", "b", "c"].map((hash) => ({ hash, reached: ["in both"] }));
+  const short = { search: "short", results, counts: new Map([[layout, new Map([[1, hit(1)]])]]) };
+  const searches = ["short", "main"].map((name) => ({ name, noun: name, ...NO_ATTEMPTS }));
+  const common = { plan: {} as CampaignPlan, hash: "", events: 0, searches, reached: ["in both", "in main"] };
+  const reach = new Reach([mutant]);
+  for (const run of [1, 2]) reach.addRun({ ...common, run }, [{ layout, counts: hit(run) }], [short]);
+  expect(reach.runCount).toBe(2);
+  expect(reach.runsOf(mutant)).toMatchObject([
+    { run: 1, attempts: [1], searches: [{ name: "short" }] },
+    { run: 2, attempts: [1] },
+    { run: 2, searches: [{ name: "main" }], reached: ["in main"] },
+  ]);
 });

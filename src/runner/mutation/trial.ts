@@ -24,6 +24,7 @@ import type { PlannedMutant } from "./mutants.ts";
 import { emptyPatchOf, guardedPatchOf, plainPatchOf, renderBugFile } from "./patches.ts";
 import type { MutateOptions } from "./plan.ts";
 import type { BaselineRun } from "./reach.ts";
+import { schedule } from "./schedule.ts";
 import type { WorkerSlot } from "./worker-slot.ts";
 import { WorkerTimeout } from "./worker-slot.ts";
 
@@ -37,11 +38,6 @@ export interface TrialContext extends Session {
   readonly suites: readonly SuiteResult[];
 }
 
-/**
- * The number of runs that may crash or time out before a mutant is abandoned. Until then, another run may still kill
- * the mutant.
- */
-const FAILED_RUNS_MAX = 3;
 /**
  * The maximum number of runs whose outputs are compared with and without a surviving mutant, to show what the mutant
  * changes. One comparison costs at least five runs.
@@ -69,10 +65,12 @@ export class Trial {
   #bug: PatchedBug | undefined;
   /** The run that the worker is busy with. */
   #current: BaselineRun | null = null;
+  /** The suite whose loading began last. */
+  #loading = "";
   #seconds = 0;
   #comparisonError: string | null = null;
 
-  /** @param runs the runs that reach the mutant, in the order in which they are tried */
+  /** @param runs the runs that reach the mutant, the most promising ones first */
   constructor(mutant: PlannedMutant, runs: readonly BaselineRun[], context: TrialContext) {
     this.#mutant = mutant;
     this.#runs = runs;
@@ -90,7 +88,8 @@ export class Trial {
     const outcome = this.#runs.length === 0 ? ({ kind: "unreached" } as const) : await this.#decide();
     if (outcome === "again") return new Trial(this.#mutant, this.#runs, this.#context).test();
     if (this.#context.signal.aborted) return null;
-    const figures = { runsReaching: this.#runs.length, runsTried: this.#tried.length, seconds: this.#seconds };
+    const count = (runs: readonly BaselineRun[]) => sumBy(runs, ({ attempts }) => attempts?.length ?? 1);
+    const figures = { runsReaching: count(this.#runs), runsTried: count(this.#tried), seconds: this.#seconds };
     const lostSituations = outcome.kind === "changed" ? this.#lostSituations() : [];
     return { ...this.#mutant, outcome, ...figures, lostSituations };
   }
@@ -119,18 +118,17 @@ export class Trial {
       const kind = error instanceof WorkerTimeout ? "timedOut" : "crashed";
       // Retry on a fresh worker, because earlier mutants may have filled this one's heap.
       if (kind === "crashed" && isWorkerUsed && !this.#context.signal.aborted) return "again";
-      const { plan } = this.#current ?? this.#runs[this.#tried.length] ?? this.#runs[0]!;
-      return { kind, suite: plan.suite, run: this.#current?.run ?? null, reason: error.message };
+      const suite = this.#current?.plan.suite ?? this.#loading;
+      return { kind, suite, run: this.#current?.run ?? null, reason: error.message };
     }
   }
 
   async #search(): Promise<MutantOutcome> {
     const { worker, options } = this.#context;
     const changed: BaselineRun[] = [];
-    const failures: MutantOutcome[] = [];
-    for (const baseline of this.#runs) {
-      const isTimeUp = this.#tried.length > 0 && this.#seconds >= options.seconds;
-      if (isTimeUp || failures.length >= FAILED_RUNS_MAX) break;
+    const failures = new Map<BaselineRun, MutantOutcome>();
+    const spent = () => this.#seconds / options.seconds;
+    for (const baseline of schedule(this.#runs, spent, (run) => failures.has(run))) {
       const { suite } = baseline.plan;
       const reason = await this.#load(suite);
       if (reason !== null) return { kind: "crashed", suite, run: null, reason };
@@ -150,10 +148,10 @@ export class Trial {
         const kill = { suite, bug: this.#bug!, found: result.found, patch: plainPatchOf(this.#mutant) };
         if (await worker.run("isKill", kill, this.#longSeconds)) return this.#saveKill(baseline, result.found);
         changed.push(baseline);
-      } else if (result.kind !== "holds") failures.push({ ...result, suite, run: baseline.run });
+      } else if (result.kind !== "holds") failures.set(baseline, { ...result, suite, run: baseline.run });
       else if (result.searches.some(({ hash }, i) => hash !== baseline.searches[i]!.hash)) changed.push(baseline);
     }
-    return failures[0] ?? this.#compare(changed);
+    return [...failures.values()][0] ?? this.#compare(changed);
   }
 
   /** Loads a suite with the mutant. Returns the error if the mutant prevents that. */
@@ -161,6 +159,7 @@ export class Trial {
     if (this.#loaded.has(suite)) return null;
     const { worker } = this.#context;
     this.#current = null;
+    this.#loading = suite;
     await worker.run("load", { suite });
     try {
       this.#bug ??= { patch: guardedPatchOf(this.#mutant), properties: null };
@@ -184,7 +183,11 @@ export class Trial {
     const nameOf = ({ plan, run }: BaselineRun) => ({ suite: plan.suite, run });
     let best: Extract<MutantOutcome, { kind: "changed" }> | undefined;
     const started = performance.now();
-    for (const [i, baseline] of (changed.length > 0 ? changed : this.#tried).slice(0, COMPARED_RUNS_MAX).entries()) {
+    // Long runs go first, because they have the most outputs.
+    const runs = (changed.length > 0 ? changed : this.#tried).toSorted(
+      (a, b) => Number("attempts" in a) - Number("attempts" in b),
+    );
+    for (const [i, baseline] of runs.slice(0, COMPARED_RUNS_MAX).entries()) {
       if (i > 0 && secondsSince(started) >= COMPARING_SHARE * this.#context.options.seconds) break;
       const difference = await this.#differenceIn(baseline);
       if (difference === null) continue;
@@ -259,6 +262,7 @@ export class Trial {
 
   #taskFor(baseline: BaselineRun) {
     this.#current = baseline;
-    return { suite: baseline.plan.suite, bug: this.#bug!, plan: baseline.plan, run: baseline.run };
+    const { plan, run, searches, attempts } = baseline;
+    return { suite: plan.suite, bug: this.#bug!, plan, run, searches: searches.map(({ name }) => name), attempts };
   }
 }

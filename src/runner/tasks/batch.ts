@@ -7,7 +7,7 @@ import type { AnySuite } from "../../engine/harness/suite.ts";
 import { runAttributedBatch } from "../../engine/searches/batch.ts";
 import { jobOf } from "../../engine/searches/pipeline.ts";
 import { searchesOf } from "../../engine/searches/strategies.ts";
-import type { Job } from "../../engine/searches/strategy.ts";
+import type { Job, Strategy } from "../../engine/searches/strategy.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
 import type { PatchedBug, ViolationAttributor } from "./attribution.ts";
 import { redactBatch } from "./redaction.ts";
@@ -30,6 +30,8 @@ export interface BatchTask extends PlanTask {
   readonly progress: SharedArrayBuffer;
   /** The time at which long searches stop, in milliseconds since 1970. */
   readonly untilMs?: number | undefined;
+  /** Wraps each search. Only the thread that performs the task can set it. */
+  readonly wrap?: (strategy: Strategy) => Strategy;
 }
 
 export function resumerOf(suite: AnySuite): Job["resume"] {
@@ -52,7 +54,10 @@ export async function performBatch(
   };
   const generate = await attributor.generator();
   const hooks = { attributor, generate, onRun, goesOn, resume: resumerOf(suite), nowMs: () => performance.now() };
-  const searches = generate((own) => searchesOf(own, plan));
+  const searches = generate((own) => searchesOf(own, plan)).map(({ strategy, row }) => ({
+    strategy: task.wrap?.(strategy) ?? strategy,
+    row,
+  }));
   const batch = await runAttributedBatch(
     suite,
     plan,

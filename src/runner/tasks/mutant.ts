@@ -11,7 +11,8 @@ import type { AnySuite } from "../../engine/harness/suite.ts";
 import { ALL_NEW, type Attributor } from "../../engine/searches/attributor.ts";
 import { runAttributedBatch } from "../../engine/searches/batch.ts";
 import { jobOf } from "../../engine/searches/pipeline.ts";
-import { searchesOf } from "../../engine/searches/strategies.ts";
+import { type ChosenSearch, searchesOf } from "../../engine/searches/strategies.ts";
+import type { Job } from "../../engine/searches/strategy.ts";
 import { clearAllCaches } from "../../engine/simulator/lru-cache.ts";
 import { renderLine, type TraceEntry, type TraceLine, traceLineOf } from "../../engine/simulator/trace.ts";
 import type { ViolationAttributor } from "./attribution.ts";
@@ -20,6 +21,28 @@ import { redactBatch, redactorFor } from "./redaction.ts";
 
 interface RunTask extends PlanTask {
   readonly run: number;
+}
+
+/** A task for some of the attempts of a run number. */
+interface SelectionTask extends RunTask {
+  readonly searches: readonly string[];
+  /** The indexes of the attempts to make. Default: all. */
+  readonly attempts: readonly number[] | undefined;
+}
+
+function selectedSearches(suite: AnySuite, { plan, searches, attempts: indexes }: SelectionTask): ChosenSearch[] {
+  const named = searchesOf(suite, plan).filter(({ row }) => searches.includes(row.name));
+  if (indexes === undefined) return named;
+  return named.map(({ strategy, row }) => {
+    const attempts = (job: Job) => [...strategy.attempts(job)].filter((_, index) => indexes.includes(index));
+    return { row, strategy: { ...strategy, attempts } };
+  });
+}
+
+/** Gives a violation the index that its attempt has in the campaign, instead of the one among the selected attempts. */
+function withCampaignAddress(found: FoundViolation, { attempts }: SelectionTask): FoundViolation {
+  const { attempt } = found;
+  return attempt && attempts ? { ...found, attempt: { ...attempt, index: attempts[attempt.index]! } } : found;
 }
 
 export type MutantRun =
@@ -31,12 +54,13 @@ export type MutantRun =
   | { readonly kind: "violated"; readonly found: FoundViolation }
   | { readonly kind: "crashed" | "timedOut"; readonly reason: string };
 
-/** Repeats the attempts of a run number with the mutant, up to the first one that only the mutant violates. */
+/** Repeats the selected attempts with the mutant, up to the first one that only the mutant violates. */
 export async function runMutant(
   suite: AnySuite,
-  { plan, run, eventsMax }: RunTask & { readonly eventsMax: number },
+  task: SelectionTask & { readonly eventsMax: number },
   attributor: ViolationAttributor,
 ): Promise<MutantRun> {
+  const { plan, run, eventsMax } = task;
   const original = await attributor.original();
   const options = {
     // A simulation derives its faults from its machine's behaviour, so the mutant would generate other scenarios.
@@ -48,7 +72,7 @@ export async function runMutant(
   };
   clearAllCaches();
   const loopsBefore = endlessLoops();
-  const batch = await runAttributedBatch(suite, plan, [run], options, searchesOf(original, plan));
+  const batch = await runAttributedBatch(suite, plan, [run], options, selectedSearches(original, task));
   const {
     violations: [found],
     faults: [error],
@@ -56,7 +80,8 @@ export async function runMutant(
     sums,
   } = redactBatch(original, plan, batch);
   // An exception in a machine says nothing about the strength of the user's properties, so it is not a kill.
-  if (found !== undefined && found.violation.evidence["isException"] !== true) return { kind: "violated", found };
+  if (found !== undefined && found.violation.evidence["isException"] !== true)
+    return { kind: "violated", found: withCampaignAddress(found, task) };
   const reason = found?.violation.explanation ?? error?.message;
   if (reason !== undefined) return { kind: endlessLoops() > loopsBefore ? "timedOut" : "crashed", reason };
   if (undecided !== undefined) return { kind: "timedOut", reason: undecided.reason };
@@ -117,19 +142,19 @@ export async function isKill(
 }
 
 /**
- * Compares the scenarios of a run number with and without the mutant. Returns the difference in the most visible kind of
+ * Compares the selected scenarios with and without the mutant. Returns the difference in the most visible kind of
  * output of the first one that has any, or null. Times are not compared. The trace hash cannot be used for this: it
  * includes states, omits replies, and covers only part of some messages.
  */
 export async function compareOutputs(
   suite: AnySuite,
-  { plan, run }: RunTask,
+  task: SelectionTask,
   attributor: ViolationAttributor,
 ): Promise<OutputDifference | null> {
   const original = await attributor.original();
-  const searches = searchesOf(original, plan).filter(({ row }) => row.omitted === undefined);
+  const searches = selectedSearches(original, task).filter(({ row }) => row.omitted === undefined);
   for (const { strategy } of searches.sort((a, b) => Number(!a.row.isMain) - Number(!b.row.isMain)))
-    for (const { scenario } of strategy.attempts(jobOf(original, plan, run, {}))) {
+    for (const { scenario } of strategy.attempts(jobOf(original, task.plan, task.run, {}))) {
       if (scenario === undefined) break;
       const difference = differenceIn(original, suite, scenario);
       if (difference !== null) return difference;

@@ -12,6 +12,7 @@ import { type IsSameCause, SHRINK_BUDGET, type ShrinkBudget, shrink } from "../.
 import { runTrial, type Trial, type TrialOutcome } from "../../engine/harness/shrink-trial.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import type { FileHits } from "../../instrumentation/counters.ts";
+import type { ShortAttempts } from "../coverage/short-attempts.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
 import { type PatchedBug, ViolationAttributor } from "./attribution.ts";
 import { type BatchTask, type PlanTask, performBatch, scenarioOfAttempt } from "./batch.ts";
@@ -145,6 +146,11 @@ export interface Tasks extends SuiteTasks {
   readonly call: { readonly input: CallTask; readonly output: unknown };
   /** In a worker that measures coverage: the code that ran while it loaded the suite. */
   readonly loadingHits: { readonly input: SuiteTask; readonly output: readonly FileHits[] };
+  /** In a worker that measures coverage: a batch, with the coverage of each short attempt. */
+  readonly measuredBatch: {
+    readonly input: BatchTask;
+    readonly output: { readonly batch: SuiteTasks["batch"]["output"]; readonly short: readonly ShortAttempts[] };
+  };
 }
 
 export type TaskKind = keyof Tasks;

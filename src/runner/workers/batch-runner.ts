@@ -2,7 +2,7 @@ import { performance } from "node:perf_hooks";
 import { type BatchResult, type CampaignPlan, joinBatches } from "../../engine/harness/campaign.ts";
 import { secondsSince } from "../progress.ts";
 import type { PatchedBug } from "../tasks/attribution.ts";
-import type { TaskRunner } from "../tasks/tasks.ts";
+import type { BatchTask } from "../tasks/tasks.ts";
 import { WorkerDeath } from "./pool.ts";
 
 /** Executes the batches of a campaign. */
@@ -39,14 +39,20 @@ export interface BatchOptions {
 /** How long a search may go without a new state once its time is up. */
 const OVERTIME_SECONDS = 10;
 
+/** The part of a task runner that batches need. */
+export interface BatchPool {
+  readonly workers: number;
+  run(kind: "batch", task: BatchTask, signal: AbortSignal): Promise<BatchResult>;
+}
+
 /** Executes batches in this process. */
 export class LocalBatchRunner implements BatchRunner {
   readonly batchRuns: number | null;
-  readonly #pool: TaskRunner;
+  readonly #pool: BatchPool;
   readonly #plan: CampaignPlan;
   readonly #options: BatchOptions;
 
-  constructor(pool: TaskRunner, plan: CampaignPlan, options: BatchOptions) {
+  constructor(pool: BatchPool, plan: CampaignPlan, options: BatchOptions) {
     this.#pool = pool;
     this.#plan = plan;
     this.batchRuns = plan.verification === undefined ? null : 1;

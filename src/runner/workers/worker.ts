@@ -1,6 +1,7 @@
 import { workerData } from "node:worker_threads";
 import type { ThreadCoverage } from "../coverage/meter.ts";
 import type { CoverageSettings } from "../coverage/settings.ts";
+import type { ShortAttempts } from "../coverage/short-attempts.ts";
 import { PatchedSuites } from "../loader/patched-suites.ts";
 import { ViolationAttributor } from "../tasks/attribution.ts";
 import {
@@ -30,7 +31,7 @@ export async function performInWorker(kind: TaskKind, input: Tasks[TaskKind]["in
     const { module, name, argument } = input as CallTask;
     return (await import(module))[name](argument);
   }
-  if (kind === "loadingHits") throw new Error("this worker does not measure coverage");
+  if (kind === "loadingHits" || kind === "measuredBatch") throw new Error("this worker does not measure coverage");
   const task = input as SuiteTasks[typeof kind]["input"];
   if (kind === "batch")
     tuneV8For(await patchedSuites.suite(task.suite), (task as BatchTask).plan.verification !== undefined);
@@ -49,6 +50,15 @@ export async function performAndMeasure(kind: TaskKind, input: Tasks[TaskKind]["
     const task = input as Tasks[typeof kind]["input"];
     await meter.begin(() => patchedSuites.suite(task.suite));
     if (kind === "loadingHits") return { output: meter.loadingHits };
+    if (kind === "measuredBatch") {
+      const { measuringAttempts } = await import("../coverage/short-attempts.ts");
+      const short: ShortAttempts[] = [];
+      const batch = await performTask("batch", new MeasuringAttributor(task.suite, meter), {
+        ...(task as BatchTask),
+        wrap: (strategy) => measuringAttempts(strategy, meter, short),
+      });
+      return { output: { batch, short }, hits: meter.end() };
+    }
     if ((kind === "batch" || kind === "scenario") && task.bug === undefined) {
       const output = await performTask<keyof SuiteTasks>(kind, new MeasuringAttributor(task.suite, meter), task);
       return { output, hits: meter.end() };
