@@ -20,9 +20,10 @@ export function limitsEachIndex(job: Job): boolean {
   return isIndexed(job) && job.spec.backoffLimitPerIndex !== undefined;
 }
 
+/** Returns the count in an annotation, or 0 if it is malformed (parseInt32). */
 function countIn(pod: Pod, annotation: string): number {
-  const count = Number(annotationOf(pod, annotation) ?? "");
-  return Number.isInteger(count) && count > 0 ? count : 0;
+  const text = annotationOf(pod, annotation) ?? "";
+  return /^\+?\d+$/.test(text) && Number(text) < 2 ** 31 ? Number(text) : 0;
 }
 
 /**

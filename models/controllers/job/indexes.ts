@@ -18,7 +18,7 @@ export function isIndexed(job: Job): boolean {
 /** The completion index of a pod; null if it has no valid one. */
 export function indexOf(job: Job, pod: Pod): number | null {
   const text = annotationOf(pod, INDEX_ANNOTATION);
-  if (text === null || !/^\d+$/.test(text)) return null;
+  if (text === null || !/^\+?\d+$/.test(text)) return null;
   const index = Number(text);
   return index < (job.spec.completions ?? 0) ? index : null;
 }

@@ -101,7 +101,7 @@ export class JobFacts {
 
   /** Returns a pod's completion index, or null if the Job is not indexed or has no such index. */
   indexOf(pod: Pod): number | null {
-    const index = Number(pod.metadata.annotations?.[JOB_INDEX_ANNOTATION]);
+    const index = numberIn(pod, JOB_INDEX_ANNOTATION, -1);
     return this.isIndexed && index >= 0 && index < (this.job.spec.completions ?? 0) ? index : null;
   }
 
@@ -211,9 +211,10 @@ export function indexesIn(text = ""): readonly number[] {
   });
 }
 
-/** The number in an annotation; 0 if the pod has none. */
-export function numberIn(pod: Pod, annotation: string): number {
-  return Number(pod.metadata.annotations?.[annotation] ?? 0);
+/** The count in an annotation, or `fallback` if it is missing or malformed (job, parseInt32). */
+export function numberIn(pod: Pod, annotation: string, fallback = 0): number {
+  const text = pod.metadata.annotations?.[annotation] ?? "";
+  return /^\+?\d+$/.test(text) && Number(text) < 2 ** 31 ? Number(text) : fallback;
 }
 
 /**
