@@ -41,3 +41,15 @@ test("a Deployment reports that it could not create its ReplicaSet", () => {
   const conditions = [{ type: "Progressing", status: "False", reason: "ReplicaSetCreateError" }];
   expect(refused("Deployment", { conditions }).ends().violated).toBeNull();
 });
+
+test("only a rolling update writes its status after a refused update, and only after that of an old set", () => {
+  const story = (version: number, spec: Loose = {}) =>
+    new SyncStory(failedSyncsWriteTheirStatus, web("Deployment", spec), [webSet(1, 3), webSet(2, 1)]).updates(
+      webSet(version, 2),
+      REFUSED,
+    );
+  expect(story(1).ends().violated).toMatch(/^fails to update replicasets, and then leaves a status/);
+  expect(story(1).updates(web("Deployment")).ends().violated).toBeNull();
+  for (const ending of [story(2), story(1, { paused: true }), story(1, { strategy: { type: "Recreate" } })])
+    expect(ending.ends().violated).toBeNull();
+});

@@ -7,6 +7,7 @@ import { leadersOf } from "../../controllers/leaders.ts";
 import { type Exchange, resourceOf, type Sync } from "../../controllers/sync.ts";
 import { wrongCount } from "./counts.ts";
 import { CREATE_ERROR, hasDeadline } from "./deployment-progress-is-reported.ts";
+import { deploymentCounts, isRecreate, isScaling, newSetOf, setsIn } from "./deployments.ts";
 import { claimsRevisions } from "./revisions.ts";
 import { STATUS_CHECKS } from "./statuses-match-the-view.ts";
 import {
@@ -16,6 +17,7 @@ import {
   type RequestCheck,
   reportSync,
   type Subjects,
+  updatedBy,
 } from "./workload-syncs.ts";
 
 /**
@@ -26,9 +28,9 @@ export const failedSyncsWriteTheirStatus: ClusterProperty = {
   id: "workloads/apps/failed-syncs-write-their-status",
   kind: "always",
   summary:
-    "A sync that fails to create or delete a pod, a claim or a ReplicaSet still updates the status of its workload.",
+    "A sync that fails to create or delete a pod, a claim or a ReplicaSet, or to scale down in a rolling update, still updates the status of its workload.",
   source:
-    "kubernetes pkg/controller: syncReplicaSet; statefulset, performUpdate; syncDaemonSet; deployment, getNewReplicaSet; kubernetes#113787",
+    "kubernetes pkg/controller: syncReplicaSet; statefulset, performUpdate; syncDaemonSet; deployment, getNewReplicaSet, rolloutRolling; kubernetes#113787",
   monitor(context) {
     const watch = <C extends ControllerName>(controller: C, outdated: (sync: Sync<Subjects[C]>) => string | null) =>
       followSyncs(context, controller, (sync, request) => {
@@ -44,15 +46,17 @@ export const failedSyncsWriteTheirStatus: ClusterProperty = {
     watch("replicaset", (sync) => outdatedBy(STATUS_CHECKS.replicaset, sync));
     watch("statefulset", (sync) => outdatedBy(STATUS_CHECKS.statefulset, sync));
     watch("daemonset", (sync) => outdatedBy(STATUS_CHECKS.daemonset, sync));
-    watch("deployment", unreportedCreation);
+    watch("deployment", (sync) => unreportedCreation(sync) ?? outdatedRollout(sync));
     return leadersOf(context).with();
   },
 };
 
 const CHANGED = ["pods", "persistentvolumeclaims", "replicasets"];
 
-function isFailedChange({ request: { verb, resource }, response }: Exchange): boolean {
-  return (verb === "create" || verb === "delete") && CHANGED.includes(resource) && !isSuccess(response);
+function isFailedChange({ request, response }: Exchange): boolean {
+  const { verb, resource } = request;
+  const scales = verb === "update" && resource === "replicasets" && request.subresource !== "status";
+  return (verb === "create" || verb === "delete" || scales) && CHANGED.includes(resource) && !isSuccess(response);
 }
 
 /** Describes why a sync could not have written the status that its owner already has, or returns null if it could. */
@@ -63,6 +67,15 @@ function outdatedBy<O extends ReplicaSet | StatefulSet | DaemonSet>(check: Reque
   const reasons = moments.map((moment) => check(sync, unchanged, moment));
   const observed = { observedGeneration: owner.metadata.generation ?? 0 };
   return wrongCount(owner.status, observed) ?? (reasons.includes(null) ? null : reasons[0]!);
+}
+
+/** A rolling update goes on after it has failed to scale an old set down. Any other failure ends the sync. */
+function outdatedRollout(sync: Sync<Deployment>): string | null {
+  const { owner, exchanges } = sync;
+  const sets = setsIn(sync);
+  const refused = updatedBy(exchanges.findLast(isFailedChange)!.request, "replicasets");
+  if (refused === null || refused.metadata.name === newSetOf(owner, sets)?.metadata.name) return null;
+  return isRecreate(owner) || isScaling(owner, sets) ? null : wrongCount(owner.status, deploymentCounts(owner, sets));
 }
 
 function unreportedCreation({ owner, exchanges }: Sync<Deployment>): string | null {

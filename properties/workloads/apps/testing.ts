@@ -69,8 +69,8 @@ export class SyncStory extends ControllerStory {
     return this.#sends("create", object, { object }, response);
   }
 
-  updates(object: Loose): this {
-    return this.#sends("update", object, { object });
+  updates(object: Loose, response?: Loose): this {
+    return this.#sends("update", object, { object }, response);
   }
 
   patches(object: Loose, patch: Loose): this {

@@ -11,6 +11,7 @@ import { barePod } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, applying, changing, deleting, patching } from "./changes.ts";
 import { ago, type Component, controlledBy, listOf, ofApps, ofKind, oneOf, withProbability } from "./component.ts";
+import { withUntimedConditions } from "./malformed.ts";
 import { LABELS, membership, ownerMetadata, podChange, replicaSet, somePods, workloadChange } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
 import { TAKES_DELAYS, withFailedAdoption, withReplacement } from "./replacements.ts";
@@ -70,7 +71,7 @@ export const REPLICASET: Component = {
     withFailedAdoption(
       withReplacement(
         changing(
-          replicaSetObjects,
+          withUntimedConditions(replicaSetObjects),
           [
             podChange,
             fc.oneof(workloadChange("replicasets"), anyOf(applying(ORPHAN))),

@@ -10,6 +10,7 @@ import { objectRef } from "../shared/episode.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, type Change, changing, deleting, patching, reporting } from "./changes.ts";
 import { ago, type Component, controlledBy, listOf, ofApps, ofKind, oneOf, withProbability } from "./component.ts";
+import { withMalformedCounts } from "./malformed.ts";
 import {
   BEING_DELETED,
   LABELS,
@@ -21,6 +22,7 @@ import {
   workloadChange,
 } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
+import { TAKES_DELAYS, withConflict } from "./replacements.ts";
 
 const bound = fc.constantFrom<(number | string)[]>(0, 1, 2, 3, "10%", "25%", "50%", "100%");
 
@@ -186,6 +188,12 @@ function objectsOf(drawn: Choices): readonly ManifestSpec[] {
   ];
 }
 
+const deploymentObjects = withMalformedCounts(
+  choices.map(objectsOf),
+  keys.DESIRED_REPLICAS_ANNOTATION,
+  keys.MAX_REPLICAS_ANNOTATION,
+);
+
 const WEB = objectRef("deployments", "default", "web");
 
 const setsIn = (objects: readonly ManifestSpec[]) =>
@@ -212,7 +220,9 @@ function rollingOut(revision: number): Change {
  */
 const becomingAvailable: Change = (objects) => {
   const { metadata, spec, status } = setsIn(objects).at(-1)!;
-  const before = Number(metadata.annotations?.[keys.DESIRED_REPLICAS_ANNOTATION] ?? 0);
+  const before = Math.max(
+    ...setsIn(objects).map((set) => Number(set.metadata.annotations?.[keys.DESIRED_REPLICAS_ANNOTATION]) || 0),
+  );
   if ((objects[0] as unknown as Deployment).spec.replicas! < before) return null;
   const count = Math.min(spec.replicas ?? 1, status?.replicas ?? 0);
   const set = objectRef("replicasets", metadata.namespace ?? "default", metadata.name);
@@ -248,14 +258,16 @@ export const DEPLOYMENT: Component = {
       "deployment-progress-is-reported",
       "adoptions-are-justified",
       "history-is-kept",
+      "collisions-are-counted",
       "statuses-match-the-view",
       "failed-syncs-write-their-status",
       "idle-deployments-are-done",
     ),
   ],
   durationMs: 2100,
+  ...TAKES_DELAYS,
   inputs: withRefusals(
-    changing(choices.map(objectsOf), [deploymentChange, fc.constant(losingPods)]),
+    withConflict(changing(deploymentObjects, [deploymentChange, fc.constant(losingPods)]), "ReplicaSet", "replicasets"),
     "replicasets.apps",
   ),
 };

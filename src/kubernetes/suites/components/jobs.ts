@@ -10,6 +10,7 @@ import { failurePolicy, indexedSpec } from "../shared/features/batch/jobs.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, changing, deleting, patching } from "./changes.ts";
 import { ago, type Component, listOf, ofBatch, ofKind, oneOf, withProbability } from "./component.ts";
+import { withMalformedCounts, withUntimedConditions } from "./malformed.ts";
 import { LABELS, membership, ownerMetadata, podChange } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
 import { TAKES_DELAYS, withReplacement } from "./replacements.ts";
@@ -316,6 +317,13 @@ const jobChange = anyOf(
   deleting(WEB, { propagation: "Background" }),
 );
 
+const jobObjects = withMalformedCounts(
+  (merged(choices, withProbability(0.25, replacing)) as Arbitrary<Choices>).map(objectsOf),
+  keys.JOB_INDEX_ANNOTATION,
+  keys.INDEX_FAILURES_ANNOTATION,
+  keys.INDEX_IGNORED_FAILURES_ANNOTATION,
+);
+
 /** A Job whose pods may be initializing, restarting, terminating or ended, and counted in part. */
 export const JOB: Component = {
   weight: 6,
@@ -336,7 +344,7 @@ export const JOB: Component = {
   inputs: withRefusals(
     withReplacement(
       changing(
-        (merged(choices, withProbability(0.25, replacing)) as Arbitrary<Choices>).map(objectsOf),
+        withUntimedConditions(jobObjects),
         [podChange, jobChange],
         weighted(
           [6, {}],

@@ -1,4 +1,5 @@
-/** Replaces or deletes a workload while the requests of its controller are delayed, so that a sync outlives the workload. */
+/** Changes objects while the requests of their controller are delayed, so that a sync works with outdated ones. */
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
@@ -7,7 +8,7 @@ import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { objectRef } from "../shared/episode.ts";
 import { overlay } from "../shared/overlay.ts";
-import { applying, deleting, inOrder, LAST_CHANGE_MS } from "./changes.ts";
+import { applying, deleting, inOrder, LAST_CHANGE_MS, patching } from "./changes.ts";
 import type { Component, Inputs } from "./component.ts";
 
 const [MANAGER, API] = ["controller-manager-1", "api-1"];
@@ -59,6 +60,24 @@ export function withFailedAdoption(inputs: Arbitrary<Inputs>, resource: string):
   });
 }
 
+/**
+ * In a tenth of the inputs, annotates all objects of a kind while the controller's updates of them are delayed. The API
+ * then refuses its first update with a conflict.
+ */
+export function withConflict(inputs: Arbitrary<Inputs>, kind: string, resource: string): Arbitrary<Inputs> {
+  const annotate = ({ metadata: { namespace = "default", name } }: KubeObject) =>
+    patching(objectRef(resource, namespace, name), { metadata: { annotations: { edited: "true" } } })(50);
+  return fc.tuple(inputs, weighted([9, false], [1, true])).map(([own, conflicts]) => {
+    if (!conflicts) return own;
+    const edited = own.objects.filter((one) => one.kind === kind).map(asKubeObject);
+    return {
+      ...own,
+      workload: edited.flatMap(annotate),
+      faults: [{ ...DELAY, messages: [`apiCall update ${resource}`] }],
+    };
+  });
+}
+
 /** Returns an error for any fault but a delay of the controller's requests that ends in time for the checks. */
 function scenarioError({ faults }: ClusterScenario): ScenarioError | null {
   const isDelay = (one: Fault) =>
@@ -71,5 +90,5 @@ function scenarioError({ faults }: ClusterScenario): ScenarioError | null {
   return faults.every(isDelay) ? null : { path: ["faults"], message };
 }
 
-/** The fields of a component whose inputs come from {@link withReplacement} or {@link withFailedAdoption}. */
+/** The fields of a component whose inputs have the delays of this module. */
 export const TAKES_DELAYS: Pick<Component, "takesFaults" | "scenarioError"> = { takesFaults: true, scenarioError };
