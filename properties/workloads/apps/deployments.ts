@@ -47,8 +47,10 @@ export function newSetOf({ spec }: Deployment, sets: readonly ReplicaSet[]): Rep
   return sets.toSorted(byAge).find((set) => same(templateOf(set.spec.template), template));
 }
 
+/** Returns an object's revision, or 0 if its annotation is missing or malformed. */
 export function revisionOf({ metadata }: ReplicaSet | Deployment): number {
-  return Number(metadata.annotations?.[REVISION_ANNOTATION] ?? 0);
+  const text = metadata.annotations?.[REVISION_ANNOTATION] ?? "";
+  return /^\d+$/.test(text) ? Number(text) : 0;
 }
 
 /**
