@@ -7,7 +7,7 @@ import type {
   ReplicaSet,
 } from "../../../models/machinery/kinds/index.ts";
 import { isNotFound, isSuccess } from "../../../models/machinery/status.ts";
-import { REVISION_HISTORY_ANNOTATION } from "../../../models/machinery/well-known.ts";
+import { REVISION_ANNOTATION, REVISION_HISTORY_ANNOTATION } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, same, selects, uidOf } from "../../cluster/objects.ts";
 import type { Moment, Sync } from "../../controllers/sync.ts";
@@ -138,7 +138,10 @@ function ofDeployment(sync: Sync<Deployment>, request: ApiRequest): string | nul
 function wrongEarlierRevisions(sync: Sync<Deployment>, set: ReplicaSet): string | null {
   const before = setsIn(sync).find((one) => uidOf(one) === uidOf(set));
   const [had = "", has = ""] = [before, set].map((one) => one?.metadata.annotations?.[REVISION_HISTORY_ANNOTATION]);
-  const left = before === undefined || revisionOf(before) === revisionOf(set) ? 0 : revisionOf(before);
+  const left =
+    before === undefined || revisionOf(before) === revisionOf(set)
+      ? ""
+      : before.metadata.annotations?.[REVISION_ANNOTATION];
   const right = [had, left].filter(Boolean).join(",");
   const isRight = right.length > 2000 ? right.endsWith(has) : has === right;
   return isRight ? null : `writes "${has}" as the earlier revisions of ${set.metadata.name} instead of "${right}"`;

@@ -76,12 +76,13 @@ export interface TestedMutant extends Mutant {
   readonly outcome: MutantOutcome;
   /**
    * The number of the campaign's runs that execute the mutated code, and how many of them were rerun with the mutant.
+   * Each component run counts, and those of one run number count as tried together.
    */
   readonly runsReaching: number;
   readonly runsTried: number;
   /**
    * For a surviving mutant, the required `sometimes` properties that the campaign reaches without the mutant but not
-   * with it.
+   * with it. Those that a component run reaches are never listed.
    */
   readonly lostSituations: readonly string[];
   readonly seconds: number;

@@ -53,6 +53,12 @@ const LONG_TASK_SECONDS = 300;
 /** The attempts of one run may always take this many times as long with a mutant as without it. */
 const SLOWDOWN_MAX = 5;
 
+/** Returns the long runs, which have the most outputs, and then the short attempts. Leaves out an empty group. */
+function byLength(runs: readonly BaselineRun[]): readonly (readonly BaselineRun[])[] {
+  const groups = [false, true].map((isShort) => runs.filter(({ attempts }) => (attempts !== undefined) === isShort));
+  return groups.filter((group) => group.length > 0);
+}
+
 export class Trial {
   readonly #mutant: PlannedMutant;
   readonly #runs: readonly BaselineRun[];
@@ -109,9 +115,10 @@ export class Trial {
     const isWorkerUsed = worker.mutants > 0;
     try {
       const outcome = await this.#search();
-      const checked = (await this.#findLeak()) ?? outcome;
+      let leak: MutantOutcome | null = null;
+      for (const same of byLength(this.#tried)) leak ??= await this.#findLeak(same.at(-1)!);
       await worker.countMutant();
-      return checked;
+      return leak ?? outcome;
     } catch (error) {
       if (!(error instanceof WorkerDeath)) throw error;
       await worker.close();
@@ -183,12 +190,11 @@ export class Trial {
     const nameOf = ({ plan, run }: BaselineRun) => ({ suite: plan.suite, run });
     let best: Extract<MutantOutcome, { kind: "changed" }> | undefined;
     const started = performance.now();
-    // Long runs go first, because they have the most outputs.
-    const runs = (changed.length > 0 ? changed : this.#tried).toSorted(
-      (a, b) => Number("attempts" in a) - Number("attempts" in b),
-    );
-    for (const [i, baseline] of runs.slice(0, COMPARED_RUNS_MAX).entries()) {
-      if (i > 0 && secondsSince(started) >= COMPARING_SHARE * this.#context.options.seconds) break;
+    const all = changed.length > 0 ? changed : this.#tried;
+    const firsts = byLength(all).map((same) => same[0]!);
+    const runs = [...new Set([...firsts, ...byLength(all).flat()])].slice(0, COMPARED_RUNS_MAX);
+    for (const [i, baseline] of runs.entries()) {
+      if (i >= firsts.length && secondsSince(started) >= COMPARING_SHARE * this.#context.options.seconds) break;
       const difference = await this.#differenceIn(baseline);
       if (difference === null) continue;
       if (best === undefined || OUTPUTS.indexOf(difference.output) < OUTPUTS.indexOf(best.difference!.output))
@@ -218,16 +224,15 @@ export class Trial {
   }
 
   /**
-   * Repeats the last run without the mutant, to detect leaked state. If it differs from the baseline, the mutant has
+   * Repeats a run without the mutant, to detect leaked state. If it differs from the baseline, the mutant has
    * changed a value that outlives a run, and no result from this worker can be trusted.
    */
-  async #findLeak(): Promise<MutantOutcome | null> {
+  async #findLeak(last: BaselineRun): Promise<MutantOutcome | null> {
     const { worker } = this.#context;
-    const last = this.#tried.at(-1);
-    if (last === undefined) return null;
-    const { plan, run, hash } = last;
-    const { suite } = plan;
-    const repeats = async () => (await worker.run("runOriginal", { suite, plan, run }, this.#longSeconds)) === hash;
+    const { bug: _, ...task } = this.#taskFor(last);
+    const { suite, run } = task;
+    const { hash } = last.attempts === undefined ? last : last.searches[0]!;
+    const repeats = async () => (await worker.run("runOriginal", task, this.#longSeconds)) === hash;
     if (await repeats()) return null;
     await worker.close();
     if ((await repeats()) && (await repeats()))

@@ -111,18 +111,17 @@ export function endlessLoops(): number {
   return Reflect.get(globalThis, LOOP_COUNTER) ?? 0;
 }
 
-/** Repeats a run of the campaign without a mutant. Returns its trace hash, or null if it ends with an error. */
-export async function runOriginal(suite: AnySuite, { plan, run }: RunTask): Promise<string | null> {
-  const main = searchesOf(suite, plan).filter(({ row }) => row.isMain);
+/**
+ * Repeats the selected short attempts, or else the main run, without a mutant. Returns their hash, or null if they end
+ * with an error.
+ */
+export async function runOriginal(suite: AnySuite, task: SelectionTask): Promise<string | null> {
+  const isShort = task.attempts !== undefined;
+  const searches = selectedSearches(suite, task).filter(({ row }) => isShort || row.isMain);
   clearAllCaches();
-  const { hashes } = await runAttributedBatch(
-    suite,
-    plan,
-    [run],
-    { attributor: ALL_NEW, resume: resumerOf(suite) },
-    main,
-  );
-  return hashes[0]?.hash ?? null;
+  const options = { attributor: ALL_NEW, resume: resumerOf(suite) };
+  const { hashes, sums } = await runAttributedBatch(suite, task.plan, [task.run], options, searches);
+  return (isShort ? sums.bySearch : hashes)?.[0]?.hash ?? null;
 }
 
 /**
