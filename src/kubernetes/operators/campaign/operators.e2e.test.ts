@@ -457,3 +457,20 @@ test.each([
   expect(renamed.faultCounts).toEqual({ [kind]: 1 });
   expect(renamed.hash).toBe(runScenario(suite, scenario).hash);
 });
+
+test("a failed node or command exempts a run from the comparison, but a similar fault excuses no bug", () => {
+  const suite = suiteWith("ignored-create");
+  const { scenario } = pointOf(suite, 'failedWrite at "create secrets');
+  const atMs = scenario.workload[0]!.atMs - 100;
+  const without = (target: string, downMs: number) => ({
+    ...scenario,
+    faults: [{ kind: "kill", atMs, target, downMs } as const],
+    phases: { ...scenario.phases, chaosMs: scenario.phases.chaosMs + downMs },
+  });
+  const exemptionIn = (target: string, downMs: number) =>
+    runScenario(suite, without(target, downMs)).exemptObjects?.[0]?.reason;
+  expect(exemptionIn("kubelet-1", 200)).toBe("a node has failed");
+  expect(exemptionIn("kubectl", 200)).toBe("a fault has changed the result of a user's command");
+  for (const target of ["scheduler-1", "kubectl"])
+    expect(verdictOf(suite, without(target, 10)), target).toContain("secrets default/a-public is missing");
+});
