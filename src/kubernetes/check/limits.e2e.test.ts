@@ -1,4 +1,7 @@
-import { expect, test } from "vitest";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
 import { app, check, nodesIn } from "../../../test/check.ts";
 import { doubtfulLimits, problemsIn } from "./problems.ts";
 import { decideCheck } from "./report/gate.ts";
@@ -18,12 +21,22 @@ function asReleased(result: CheckResult): CheckResult {
   return JSON.parse(JSON.stringify(result, (key, value) => (added.includes(key) ? undefined : value)));
 }
 
+/** Writes a result to a file for `--baseline`, and returns its path. */
+function saved(result: CheckResult): string {
+  const folder = mkdtempSync(join(tmpdir(), "seatrial-baseline-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, "base.json"), JSON.stringify(result));
+  return join(folder, "base.json");
+}
+
 test("a workload without a Service for its work is a ranked risk, and exceeds no general limit", async () => {
   const site = app("site", { spec: { replicas: 2 } });
   const { result, riskOf, linesOf } = await check([...nodesIn("ab"), ...site, worker()], {
     incidents: ["node-lost"],
     maxOutage: 30,
   });
+  const { lostSeconds, failingSeconds } = result.incidents[0]!.services[0]!;
+  expect(lostSeconds! / failingSeconds!).toBeCloseTo(0.5, 1);
   expect(riskOf("worker")).toMatchObject({ severity: "warning", cause: "spec.replicas: 1" });
   expect(riskOf("worker").text).toMatch(/^has no ready pod for 35\d s in node-lost$/);
   expect(linesOf("worker")).toMatch(/two replicas.*\nwith it: 0 s in node-lost$/);
@@ -68,7 +81,11 @@ test("a limit for all Services is undecided if there are only workers, unless so
   expect(scopeInWords(result)).toContain("(--max-outage) applies to nothing");
   const limited = await check(objects, options, expecting("Deployment worker: { outage: 5m }"));
   expect(limited.result.verdict).toBe("holds");
-  const given = { limited: [], hasWorkloads: true, generalLimit: "--max-outage" };
+  const compared = { incidents: options.incidents, baseline: saved(result) };
+  expect((await check(objects, compared, expecting("*: { recovered: 1s }"))).result.verdict).toBe("unknown");
+  const given = { limited: [], hasWorkloads: true, generalLimits: limit(30) };
+  const withoutWorkers = { ...result, incidents: result.incidents.map((one) => ({ ...one, workloads: [] })) };
+  expect(decideCheck(withoutWorkers, { ...given, baseline: result }).verdict).toBe("unknown");
   expect(decideCheck(result, { ...given, baseline: result }).verdict).toBe("holds");
   expect(decideCheck(result, { ...given, baseline: asReleased(result) }).verdict).toBe("unknown");
 });

@@ -36,9 +36,10 @@ class Series {
   lowest: number;
   secondsBelow = 0;
   secondsAtZero = 0;
+  /** The time below the full value, weighted by the fraction that was missing. */
+  secondsMissing = 0;
   readonly #full: number;
   #at = 0;
-  #missing = 0;
   #first = -1;
   #last = 0;
 
@@ -51,7 +52,7 @@ class Series {
     if (!this.isFull) {
       this.secondsBelow += seconds;
       if (this.value === 0) this.secondsAtZero += seconds;
-      this.#missing += (seconds * (this.#full - this.value)) / this.#full;
+      this.secondsMissing += (seconds * (this.#full - this.value)) / this.#full;
       this.#last = at;
     }
     if (value < this.#full && this.#first < 0) this.#first = at;
@@ -69,7 +70,7 @@ class Series {
    * value, from the first time that it did until the last.
    */
   get missingShare(): number {
-    return this.#missing === 0 ? 0 : Math.round((1000 * this.#missing) / (this.#last - this.#first)) / 1000;
+    return this.secondsMissing === 0 ? 0 : Math.round((1000 * this.secondsMissing) / (this.#last - this.#first)) / 1000;
   }
 
   get recoveredAfterSeconds(): number | null {
@@ -198,6 +199,7 @@ class RequestMeter {
         failedShare: missingShare,
         failingSeconds: rounded(secondsBelow),
         ...(podFailingSeconds < rounded(secondsBelow) ? { podFailingSeconds } : {}),
+        lostSeconds: missingShare === 0 ? 0 : rounded(this.#services[i]!.secondsMissing),
         failedShareMax: missingShare === 0 ? 0 : Math.round((1 - lowest) * 1000) / 1000,
         recoveredAfterSeconds,
         ...(recoveredAfterSeconds === null ? { failedShareAtEnd: Math.round((1 - value) * 1000) / 1000 } : {}),

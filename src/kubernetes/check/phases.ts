@@ -89,6 +89,7 @@ export function worstOfPhases(results: readonly IncidentResult[]): IncidentResul
         ...(all.some((one) => one.podFailingSeconds !== undefined)
           ? { podFailingSeconds: Math.max(...all.map((one) => one.podFailingSeconds ?? one.failingSeconds ?? 0)) }
           : {}),
+        lostSeconds: Math.max(...all.map(({ lostSeconds = 0 }) => lostSeconds)),
         failedShareMax: Math.max(...all.map(({ failedShareMax = 0 }) => failedShareMax)),
         ...recoveryOf(all),
         ...all.reduce(endOf, {}),

@@ -11,9 +11,10 @@ import {
   limitOf,
 } from "./expectations.ts";
 import { findingsOf, isKnownTo, isSilentService, NO_FIGURES, noveltyOf, originOfIdle } from "./report/findings.ts";
-import type { CheckProblem, CheckResult, Finding, IncidentResult } from "./result.ts";
+import type { CheckProblem, CheckResult, Finding, IncidentResult, ServiceFigures } from "./result.ts";
 import {
   allPeaksOf,
+  isSilentForever,
   likelyCausesOf,
   likelyFiguresOf,
   type PeakFigures,
@@ -61,7 +62,6 @@ export function problemsIn(
   const calm = [...idle, ...findingsOf(facts).flatMap((finding) => findingProblem(finding, expectations, baseline))];
   const peaks = allPeaksOf(incidents);
   const known = new Map(allPeaksOf(baseline?.incidents ?? []).map((peak) => [keyOf(peak), peak]));
-  const [lost, lostBefore] = [lostSecondsIn(incidents), lostSecondsIn(baseline?.incidents ?? [])];
   const figures = peaks.flatMap((peak) => {
     const earlier = known.get(keyOf(peak));
     const limit = (figure: LimitedFigure) => limitOf(expectations, peak, figure);
@@ -69,10 +69,15 @@ export function problemsIn(
     const exceeded = judged.flatMap((figure) =>
       problemOf(peak, figure, limit(figure), baseline === null ? null : (earlier?.[figure] ?? "unmeasured")),
     );
-    const isAllowed = limit("failedShare") !== null || (peak.outageSeconds > 0 && limit("outageSeconds") !== null);
-    return exceeded.length > 0 || earlier === undefined || isAllowed || peak.workload !== undefined
-      ? exceeded
-      : moreFailures(peak, lost.get(keyOf(peak))!, lostBefore.get(keyOf(peak))!);
+    if (exceeded.length > 0 || earlier === undefined || peak.workload !== undefined || limit("failedShare") !== null)
+      return exceeded;
+    const text = describeMoreFailures(
+      peak.incident,
+      figuresBehind(peak, incidents),
+      figuresBehind(peak, baseline!.incidents),
+      peak.outageSeconds > 0 && limit("outageSeconds") !== null,
+    );
+    return text === null ? [] : [{ subject: subjectOf(peak.service), incident: peak.incident, text }];
   });
   const silent =
     incidents.length === 0 ? [] : unmeasured(facts, expectations, peaks, peaksOf(baseline?.incidents ?? []));
@@ -88,6 +93,7 @@ export function problemsIn(
 function isJudged({ incident }: IncidentResult, baseline: CheckResult | null): boolean {
   return (
     baseline === null ||
+    baseline.revision !== undefined ||
     !includesIncident(["master-lost"], incident) ||
     baseline.incidents.some((one) => one.incident === incident)
   );
@@ -114,14 +120,10 @@ export function doubtfulLimits(
     peaksOf(results.map((result) => ({ ...result, services: result.services.map(likelyFiguresOf) })));
   const known = new Map(likelyPeaksOf(earlier).map((peak) => [keyOf(peak), peak]));
   return likelyPeaksOf(incidents.filter((result) => isJudged(result, baseline))).flatMap((peak) => {
-    const figuresIn = (results: readonly IncidentResult[]) =>
-      results
-        .flatMap(({ incident, services }) => (incident === peak.incident ? services : []))
-        .filter((one) => subjectName(one) === peak.service);
-    const causes = figuresIn(incidents).flatMap(likelyCausesOf);
+    const causes = figuresBehind(peak, incidents).flatMap(likelyCausesOf);
     // An earlier release has no figure for such a dependency, but names it.
     const accepted =
-      baseline?.revision === undefined ? figuresIn(earlier).flatMap((one) => one.perhapsCausedBy ?? []) : [];
+      baseline?.revision === undefined ? figuresBehind(peak, earlier).flatMap((one) => one.perhapsCausedBy ?? []) : [];
     if (causes.length > 0 && causes.every((name) => accepted.map(displayName).includes(name))) return [];
     const because = causes.length === 0 ? "" : `, because of ${joinNames([...new Set(causes)], 2)}`;
     return FIGURES.flatMap((figure) => {
@@ -195,38 +197,64 @@ function problemOf(
   return [{ subject: subjectOf(peak.service), incident: peak.incident, text }];
 }
 
-/**
- * Returns the volume of failed requests for each pair of service and incident: the seconds during which requests
- * failed, times the largest share that failed. Uses the incident's worst target.
- */
-function lostSecondsIn(incidents: readonly IncidentResult[]): ReadonlyMap<string, number> {
-  const lost = new Map<string, number>();
-  for (const { incident, services } of incidents)
-    for (const figures of services) {
-      const { failedShare, failedShareMax = failedShare, recoveredAfterSeconds, failingSeconds } = figures;
-      const key = keyOf({ service: subjectName(figures), incident });
-      const seconds =
-        recoveredAfterSeconds === null ? Number.POSITIVE_INFINITY : (failingSeconds ?? recoveredAfterSeconds);
-      lost.set(key, Math.max(lost.get(key) ?? 0, failedShareMax === 0 ? 0 : seconds * failedShareMax));
-    }
-  return lost;
+/** Returns the figures of a peak's service for each target of its incident. */
+function figuresBehind(peak: PeakFigures, incidents: readonly IncidentResult[]): readonly ServiceFigures[] {
+  return incidents
+    .flatMap(({ incident, services }) => (incident === peak.incident ? services : []))
+    .filter((one) => subjectName(one) === peak.service);
+}
+
+/** Returns an upper bound of `lostSeconds`, which the results of earlier releases lack. */
+function estimateLostSeconds(figures: ServiceFigures): number {
+  const { failedShare, failedShareMax = failedShare, recoveredAfterSeconds, failingSeconds } = figures;
+  return (failingSeconds ?? recoveredAfterSeconds ?? 0) * failedShareMax;
+}
+
+/** Returns the largest share of requests that fails forever after any of the targets. */
+function lastingShareOf(targets: readonly ServiceFigures[]): number {
+  const lasting = targets.filter(({ recoveredAfterSeconds }) => recoveredAfterSeconds === null);
+  return Math.max(0, ...lasting.map(({ failedShareAtEnd = 1 }) => failedShareAtEnd));
 }
 
 /**
- * Returns a problem if a service loses more requests than in the baseline. A planned incident that lost no requests
- * must still lose none. In other cases, the loss must not grow by more than chance explains.
+ * Describes how a service loses more requests in an incident than in the baseline, or returns null if it does not. A
+ * planned incident that lost no requests must still lose none. In other cases, the loss must not grow by more than
+ * chance explains.
+ *
+ * @param targets the service's figures for each target of the incident. `earlier` has those of the baseline
+ * @param isDowntimeAccepted whether the service has downtime that a limit accepts. The growth of that downtime is then
+ *   left out
  */
-function moreFailures({ service, incident }: PeakFigures, lost: number, before: number): readonly CheckProblem[] {
-  const isNew = before === 0 && lost > 0 && isPlanned(incident);
-  if (!isNew && lost <= 1.5 * before + TOLERANCES.outageSeconds) return [];
+function describeMoreFailures(
+  incident: string,
+  targets: readonly ServiceFigures[],
+  earlier: readonly ServiceFigures[],
+  isDowntimeAccepted: boolean,
+): string | null {
+  const lasting = lastingShareOf(targets.filter((one) => !isDowntimeAccepted || !isSilentForever(one)));
+  const lastingBefore = lastingShareOf(earlier);
+  if (lastingBefore > 0)
+    return lasting > lastingBefore + TOLERANCES.failedShare
+      ? `${amount("failedShare", lasting)} of the requests fail forever, ${amount("failedShare", lastingBefore)} before`
+      : null;
+  if (lasting > 0) return "requests fail forever, not so before";
+
+  // An estimate is compared with an estimate, unless accepted downtime would make every partial failure count in full.
+  const isMeasured = isDowntimeAccepted || earlier.every(({ lostSeconds }) => lostSeconds !== undefined);
+  const lostIn = (one: ServiceFigures) => (isMeasured ? one.lostSeconds : undefined) ?? estimateLostSeconds(one);
+  const outageBefore = Math.max(...earlier.map(({ outageSeconds }) => outageSeconds));
+  const acceptedIn = (one: ServiceFigures) => (isDowntimeAccepted ? Math.max(0, one.outageSeconds - outageBefore) : 0);
+  const lost = Math.max(...targets.map((one) => lostIn(one) - acceptedIn(one)));
+  const before = Math.max(...earlier.map(lostIn));
+  // Downtime often begins and ends with a moment in which only some requests fail.
+  const isNew = before === 0 && lost > 0 && isPlanned(incident) && !isDowntimeAccepted;
+  if (!isNew && lost <= 1.5 * before + TOLERANCES.outageSeconds) return null;
   const rounded = (seconds: number) => amount("outageSeconds", Math.round(seconds));
   const text =
     before === 0
       ? "requests fail, and none did before"
-      : lost === Number.POSITIVE_INFINITY
-        ? "requests fail forever, not so before"
-        : `as many requests fail as in ${rounded(lost)} without any answer, ${rounded(before)} before`;
-  return [{ subject: subjectOf(service), incident, text }];
+      : `as many requests fail as in ${rounded(lost)} without any answer, ${rounded(before)} before`;
+  return targets.some((one) => acceptedIn(one) > 0) ? `apart from new downtime that its limit accepts, ${text}` : text;
 }
 
 function inWords(figure: LimitedFigure, value: number): string {

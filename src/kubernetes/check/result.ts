@@ -291,6 +291,8 @@ export interface ServiceFigures {
    * is not less than `failingSeconds`.
    */
   readonly podFailingSeconds?: number;
+  /** The lost traffic: the length of an outage in which as many requests would have failed. */
+  readonly lostSeconds?: number;
   /** The largest share of requests that failed at the same time. */
   readonly failedShareMax?: number;
   /** The share of requests that still failed when the run ended. */

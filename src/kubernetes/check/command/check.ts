@@ -84,7 +84,7 @@ export async function checkManifests(
   const { verdict, gate } = decideCheck(facts, {
     limited,
     baseline,
-    generalLimit: expectations.find(({ service, most }) => service === "*" && Number.isFinite(most))?.from,
+    generalLimits: expectations.filter(({ service, most }) => service === "*" && Number.isFinite(most)),
     doubtful: doubtfulLimits(results, expectations, baseline),
     hasWorkloads: hasWorkloads(steady, objects),
   });

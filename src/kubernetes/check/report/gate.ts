@@ -1,5 +1,6 @@
 import { joinNames } from "../../../engine/narration/text.ts";
 import { displayName } from "../../cluster/driver/names.ts";
+import type { Expectation } from "../expectations.ts";
 import { needsRevision } from "../findings/keys.ts";
 import type { CheckProblem, CheckResult, Gate } from "../result.ts";
 import { findingsOf, isOfEarlierRelease, noveltyOf } from "./findings.ts";
@@ -29,7 +30,7 @@ const OF_THE_MODEL: readonly string[] = [
  * Decides the verdict of a check, and returns it with the limits and baseline that it was compared with.
  *
  * @param hasWorkloads whether any workload ran that a verdict could be about
- * @param generalLimit where the user has set a limit for all Services
+ * @param generalLimits the limits that the user has set for all Services
  * @param doubtful the limits that are exceeded if the likely dependencies are real
  */
 export function decideCheck(
@@ -38,11 +39,11 @@ export function decideCheck(
     readonly limited: readonly string[];
     readonly baseline: CheckResult | null;
     readonly hasWorkloads: boolean;
-    readonly generalLimit?: string | undefined;
+    readonly generalLimits?: readonly Expectation[];
     readonly doubtful?: readonly CheckProblem[];
   },
 ): Pick<CheckResult, "verdict"> & { readonly gate: Gate } {
-  const { limited, baseline, hasWorkloads, generalLimit, doubtful: [doubt] = [] } = given;
+  const { limited, baseline, hasWorkloads, generalLimits = [], doubtful: [doubt] = [] } = given;
   const isOld = baseline !== null && isOfEarlierRelease(baseline);
   const uncompared =
     baseline !== null
@@ -69,10 +70,14 @@ export function decideCheck(
   if (facts.incidents.length === 0 && facts.skipped?.some(({ isAskedFor }) => isAskedFor))
     return undecided("None of the incidents that you asked for could be run.");
   const hasOnlyWorkers = facts.incidents.length > 0 && facts.incidents.every(({ services }) => services.length === 0);
-  // In a comparison with a baseline that has measured the workers, that limit is the downtime that they may reach.
-  if (generalLimit !== undefined && hasOnlyWorkers && limited.length === 0 && baseline?.revision === undefined)
+  // In a comparison with a baseline that has measured the workers, a limit for outages is the downtime that they may reach.
+  const areCompared =
+    baseline?.revision !== undefined &&
+    facts.incidents.some(({ workloads }) => workloads.some((one) => one.hasNoService));
+  const unused = generalLimits.find(({ figure }) => !areCompared || figure !== "outageSeconds");
+  if (unused !== undefined && hasOnlyWorkers && limited.length === 0)
     return undecided(
-      `The limit for all Services (${generalLimit}) applies to nothing, because no Service was measured. Remove it, or give a workload resource its own limit in seatrial.expect.`,
+      `The limit for all Services (${unused.from}) applies to nothing, because no Service was measured. Remove it, or give a workload resource its own limit in seatrial.expect.`,
     );
   if ((limited.length > 0 || baseline !== null) && facts.incidents.some(({ cutShortBecause }) => cutShortBecause))
     return undecided("An incident was cut short, so its figures cannot show that the downtime is acceptable.");

@@ -127,6 +127,45 @@ describe("a baseline", () => {
     expect(assess({ incidents: [after] }, assess({ incidents: [before] })).verdict).toBe(verdict);
   });
 
+  /** An experiment with some downtime, after which a share of the requests fails for some time, or forever. */
+  function mixed(outageSeconds: number, seconds: number | null, share = 0.5): IncidentResult {
+    const result = losing("rollout", seconds === null ? null : outageSeconds + seconds, share);
+    const figures = {
+      outageSeconds,
+      failedShareMax: outageSeconds > 0 ? 1 : share,
+      lostSeconds: outageSeconds + (seconds ?? 900) * share,
+      ...(seconds === null && { failedShareAtEnd: share }),
+    };
+    return { ...result, services: [{ ...result.services[0]!, ...figures }] };
+  }
+
+  test.each([
+    ["partial failures last longer", mixed(5, 10), mixed(5, 300), 60, "violated"],
+    ["they hit a larger share", mixed(5, 300, 0.1), mixed(5, 300, 0.9), 60, "violated"],
+    ["they never end", mixed(5, 10), mixed(5, null), 60, "violated"],
+    ["more requests fail forever", mixed(5, null, 0.25), mixed(5, null, 0.75), 60, "violated"],
+    ["as many fail forever", mixed(5, null), mixed(50, null), 60, "holds"],
+    ["only the downtime grows", mixed(0, 50, 0.25), mixed(55, 50, 0.25), 60, "holds"],
+    ["new downtime ends gradually", mixed(0, 0), mixed(55, 1), 60, "holds"],
+    ["downtime becomes a partial failure", mixed(55, 0), mixed(5, 50), 60, "holds"],
+    ["any downtime is accepted", mixed(5, 0), losing("rollout", null), Number.POSITIVE_INFINITY, "holds"],
+    ["an older result has as many partial failures", losing("rollout", 50, 0.25), mixed(55, 50, 0.25), 60, "holds"],
+    ["an older result has fewer", losing("rollout", 5), mixed(5, 300), 60, "violated"],
+  ])("with downtime within its limit: %s", (_, before, after, most, verdict) => {
+    expect(assess({ incidents: [after] }, assess({ incidents: [before] }), limit(most)).verdict).toBe(verdict);
+  });
+
+  test("without measured lost traffic is compared by the same estimate", () => {
+    const verdictWith = (before: IncidentResult) =>
+      assess({ incidents: [mixed(5, 50, 0.25)] }, assess({ incidents: [before] })).verdict;
+    expect([verdictWith(losing("rollout", 50, 0.25)), verdictWith(mixed(0, 50, 0.25))]).toEqual(["violated", "holds"]);
+  });
+
+  test("of this release exempts no incident from a limit", () => {
+    const baseline = { ...assess({ incidents: [losing("rollout", 0)] }), revision: 2 } as const;
+    expect(assess({ incidents: [losing("master-lost", null)] }, baseline, limit(30)).verdict).toBe("violated");
+  });
+
   test("excuses no limit that it kept", () => {
     const after = { incidents: [losing("node-lost", 35)] };
     const verdictWith = (seconds: number) =>
