@@ -83,6 +83,16 @@ test("a fault does not count if the change that it waits for never comes", () =>
   expect(run([gap])).toEqual(["holds", []]);
 });
 
+test.each([[["clog"]], [["clog", "crash"]]] as const)("a program gets only the listed faults %j", (faults) => {
+  const properties = [always("runs", () => true)];
+  const own = simulate<Cluster>(faults.join(" "), { cluster: {}, program, properties, faults });
+  const drawn = Array.from({ length: 16 }, (_, run) => sampleArbitrary(own.arbitrary(own.profiles["smoke"]!), 1, run));
+  const ofProgram = drawn.flatMap((one) => one.faults).filter((one) => JSON.stringify(one).includes("operator-1"));
+  expect(faults).toEqual(expect.arrayContaining(ofProgram.map(({ kind }) => kind)));
+  const isDrawn = (kind: string) => drawn.some(({ workload }) => workload.some((one) => one.kind === kind));
+  expect([isDrawn("watchGap"), isDrawn("staleApiServer")]).toEqual([true, faults.length > 1]);
+});
+
 test("generated runs have both faults, and can be simplified", () => {
   const drawn = Array.from({ length: 16 }, (_, run) =>
     sampleArbitrary(suite.arbitrary(suite.profiles["smoke"]!), 1, run),

@@ -73,6 +73,8 @@ function countOnceBegun(world: World<ClusterTypes>, name: string, kind: string, 
  */
 const FIRST_MS = 3000;
 
+const RESTARTS = [{ kind: "kill" }, { kind: "crash", torn: false }] as const;
+
 interface ApiFaultEpisode {
   readonly workload: readonly ApiFaultOperation[];
   readonly faults: readonly Fault[];
@@ -81,10 +83,18 @@ interface ApiFaultEpisode {
 /**
  * Generates an API fault for half of the runs: either a gap in the programs' watches, or a stale API server together
  * with a restart of a program.
+ *
+ * @param kinds the allowed kinds of fault. Both API faults delay messages, so they need `clog`. The restart needs
+ *   `kill` or `crash`
  */
-export function apiFaultEpisode(ids: readonly ProcessId[], chaosMs: number): Arbitrary<ApiFaultEpisode> {
+export function apiFaultEpisode(
+  ids: readonly ProcessId[],
+  kinds: readonly Fault["kind"][],
+  chaosMs: number,
+): Arbitrary<ApiFaultEpisode> {
   const none = fc.constant({ workload: [], faults: [] });
-  if (ids.length === 0 || chaosMs <= 2 * FIRST_MS) return none;
+  if (!kinds.includes("clog") || chaosMs <= 2 * FIRST_MS) return none;
+  const restart = RESTARTS.find(({ kind }) => kinds.includes(kind));
   const episode = fc
     .record({
       kind: fc.constantFrom("staleApiServer", "watchGap"),
@@ -97,11 +107,14 @@ export function apiFaultEpisode(ids: readonly ProcessId[], chaosMs: number): Arb
       const durationMs = chaosMs - atMs;
       const laterMs = Math.floor((durationMs * percent) / 100);
       const trigger = when === null ? {} : { when };
-      if (kind === "watchGap")
-        return { workload: [{ kind, atMs, durationMs: when === null ? laterMs : durationMs, ...trigger }], faults: [] };
+      if (kind === "watchGap" || restart === undefined)
+        return {
+          workload: [{ kind: "watchGap", atMs, durationMs: when === null ? laterMs : durationMs, ...trigger }],
+          faults: [],
+        };
       return {
         workload: [{ kind, atMs, durationMs, ...trigger }],
-        faults: [{ kind: "kill", atMs: atMs + laterMs, target, downMs: 100 }],
+        faults: [{ ...restart, atMs: atMs + laterMs, target, downMs: 100 }],
       };
     });
   return fc.boolean().chain((isOn) => (isOn ? episode : none));

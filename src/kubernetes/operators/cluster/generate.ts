@@ -88,8 +88,7 @@ export function operatorScenario(profile: Profile, setup: OperatorSetup): Arbitr
     };
     if (ids.length === 0) return fc.constant(scenario);
     const targets = { ids: [...ids, ...apiServers], asked, kinds: faults ?? FAULTS, habits: FAULT_POINTS };
-    // Stale servers and watch gaps are delayed messages, so they are enabled by the fault kind `clog`.
-    const episode = apiFaultEpisode(targets.kinds.includes("clog") ? ids : [], chaosMs);
+    const episode = apiFaultEpisode(ids, targets.kinds, chaosMs);
     return fc.tuple(requestsAndFaults({ ...profile, chaosMsMax: chaosMs }, targets), episode).map(([more, api]) => {
       const { workload, faults } = more as Pick<OperatorScenario, "faults"> & { readonly workload: ClientRequest[] };
       return {
