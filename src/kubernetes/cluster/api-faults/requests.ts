@@ -1,4 +1,6 @@
 /** Selects the requests that API faults apply to, in simulations and in `serve`. */
+
+import { isObject } from "../../../../models/kernel/index.ts";
 import type { ApiRequest, ApiWatchRequest } from "../../../../models/machinery/api.ts";
 import { valueAt } from "../../../../models/machinery/meta.ts";
 
@@ -13,11 +15,25 @@ export function concerns(wanted: string | undefined, resource: string): boolean 
   return wanted === undefined ? !resource.endsWith(CONTROL_SUFFIX) : wanted === resource;
 }
 
-/** Whether a request names a resource version in its object, merge patch or preconditions, so that it can conflict. */
+/** Whether a request names a resource version in its object, patch or preconditions, so that it can conflict. */
 export function isConditional(request: ApiRequest): boolean {
   if (request.verb === "delete") return Boolean(request.options.preconditions?.resourceVersion);
   if (request.verb === "update") return Boolean(request.object.metadata?.resourceVersion);
-  return request.verb === "patch" && Boolean(valueAt(request.patch as object, ".metadata.resourceVersion"));
+  if (request.verb !== "patch") return false;
+  return Array.isArray(request.patch) ? request.patch.some(testsOrSetsVersion) : hasVersion(request.patch);
+}
+
+function hasVersion(object: unknown): boolean {
+  return isObject(object) && Boolean(valueAt(object, ".metadata.resourceVersion"));
+}
+
+/** Whether an operation of a JSON patch tests or sets the resource version, alone or as a part of a larger value. */
+function testsOrSetsVersion(operation: unknown): boolean {
+  if (!isObject(operation)) return false;
+  const { op, path, value } = operation;
+  if (op !== "test" && op !== "add" && op !== "replace") return false;
+  if (path === "/metadata/resourceVersion") return Boolean(value);
+  return path === "/metadata" ? hasVersion({ metadata: value }) : path === "" && hasVersion(value);
 }
 
 /** Whether the first events of a watch are the objects that exist, and not changes. */

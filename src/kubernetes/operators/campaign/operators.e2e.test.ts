@@ -1,6 +1,6 @@
 import { afterAll, expect, test } from "vitest";
 import { scenarioOf } from "../../../engine/harness/campaign.ts";
-import { describeTried, describeUnreached, describeUntried } from "../../../engine/harness/fault-plan.ts";
+import { boundOf, describeTried, describeUnreached, describeUntried } from "../../../engine/harness/fault-plan.ts";
 import { takeSimulations } from "../../../engine/harness/registry.ts";
 import { runScenario } from "../../../engine/harness/run.ts";
 import { decode } from "../../../engine/harness/schema.ts";
@@ -303,6 +303,23 @@ test("each kind of fault gets a share of the first runs", () => {
   expect(kindsOf(first)).toEqual(kindsOf(points));
 });
 
+test("no point restarts the operator unless `faults` lists kill", () => {
+  const suite = suiteWith("none", { resources: { w: [create, remove, create] }, faults: ["clog"] });
+  const { points } = suite.planFaults!(1, campaignOf(suite).profile);
+  expect(new Set(points.flatMap(({ kinds }) => kinds))).toEqual(
+    new Set(["laggingCache", "lostAnswer", "failedWrite", "conflict", "watchGap"]),
+  );
+});
+
+test.each(["test", "replace"])("a JSON patch with a %s of the resource version gets a conflict", (LOCK) => {
+  const [correct, faulty] = ["none", "no-retry"].map((BUG) =>
+    agentWith("nodes", BUG, { env: { MODE: "nodes", BUG, LOCK } }),
+  );
+  const { scenario } = pointOf(correct!, 'conflict at "patch nodes');
+  expect(verdictOf(correct!, scenario)).toBe("holds");
+  expect(verdictOf(faulty!, scenario)).toMatch("nodes node-1 has spec.taints unset");
+});
+
 test("workloads without promising points leave most runs to faults", () => {
   // Without the faults that need `clog`, the single write of each step has only a crash of low rank.
   const suite = agentWith("nodes", "none", { ...generated, faults: ["kill"] });
@@ -364,6 +381,9 @@ test("an operator that fails without faults is undecided, unless only a generate
   expect(early.runAt(1)).toBe(early.points[0]);
   expect(describeUnreached(early.workloads!)).toMatch(/^only more runs reach .* "Widget a: create, /);
   expect(describeUnreached(planAt(100).workloads!)).toBeNull();
+  // A total that is not called a lower bound is final.
+  const whole = Array.from({ length: 100 }, (_, run) => planAt(run)).find((one) => boundOf(one.workloads!) === "");
+  expect(whole!.points).toHaveLength(planAt(300).points.length);
   // A worker that has planned further reports the same about an early run.
   expect(planAt(1).points).toBe(early.points);
   expect(planAt(100).remarks).toEqual([

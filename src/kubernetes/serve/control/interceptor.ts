@@ -58,7 +58,7 @@ export class RequestInterceptor implements Interceptor {
       return;
     }
     const { verb, resource, namespace, name } = request;
-    if (!hasLock(request)) {
+    if (!isConditional(request)) {
       this.missed = `the ${verb} of ${name} named no resourceVersion, so it could not conflict`;
       proceed();
       return;
@@ -140,13 +140,6 @@ export class RequestInterceptor implements Interceptor {
     }
     return false;
   }
-}
-
-/** Whether a write succeeds only if the object is still at the version that the client has read. */
-function hasLock(request: ApiRequest): boolean {
-  return request.verb === "patch" && Array.isArray(request.patch)
-    ? request.patch.some((operation) => operation?.path === "/metadata/resourceVersion")
-    : isConditional(request);
 }
 
 /**

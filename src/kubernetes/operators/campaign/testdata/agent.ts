@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
-const { MODE, BUG, KUBERNETES_SERVICE_HOST } = process.env;
+const { MODE, BUG, LOCK, KUBERNETES_SERVICE_HOST } = process.env;
 const token = readFileSync("/var/run/secrets/kubernetes.io/serviceaccount/token", "utf8");
 const WIDGETS = "apis/example.com/v1/namespaces/default/widgets";
 const JOBS = "apis/batch/v1/namespaces/default/jobs";
@@ -13,7 +13,8 @@ const CONFIG_MAPS = "api/v1/namespaces/default/configmaps";
 type Json = any;
 
 function send(method: string, path: string, body?: object): Promise<Response> {
-  const type = method === "PATCH" ? "application/merge-patch+json" : "application/json";
+  const type =
+    method === "PATCH" ? `application/${Array.isArray(body) ? "json" : "merge"}-patch+json` : "application/json";
   const headers = { authorization: `Bearer ${token}`, "content-type": type };
   return fetch(`https://${KUBERNETES_SERVICE_HOST}/${path}`, {
     method,
@@ -116,7 +117,11 @@ async function taintNodes(widget: Json): Promise<void> {
     if (BUG === "no-retry") handled.add(key + metadata.name);
     const lock = BUG === "no-lock" ? {} : { resourceVersion: metadata.resourceVersion };
     const patch = { metadata: lock, spec: { taints: [...taints, { key, effect: "PreferNoSchedule" }] } };
-    await call("PATCH", `api/v1/nodes/${metadata.name}`, patch);
+    const operations = [
+      { op: LOCK, path: "/metadata/resourceVersion", value: metadata.resourceVersion },
+      { op: "add", path: "/spec/taints", value: patch.spec.taints },
+    ];
+    await call("PATCH", `api/v1/nodes/${metadata.name}`, LOCK === undefined ? patch : operations);
   }
 }
 
