@@ -96,9 +96,14 @@ describe("in a checkout", () => {
     const fix = breakRule(checkout, "models/controllers/deployment/rolling.ts", rule, `${rule} - 9`);
     // The guard would run all named scenarios twice, which takes minutes. They have a test of their own.
     rmSync(join(checkout.path, "scenarios/control-plane"), { recursive: true });
+    // Each further worker would load and optimize the models again. The other tests have the default number.
+    const withOneWorker: Project = {
+      path: checkout.path,
+      seatrial: (args) => checkout.seatrial(args[0] === "report" ? args : [...args, "--workers", "1"]),
+    };
     // The replay shrinks it, which takes less long for the small scenarios of this profile.
-    const replay = redBuild(checkout, ["control-plane", "--runs", "100", "--no-shrink"], "smoke");
-    const { stdout, yaml } = keepAsRegression(checkout, replay, guard("control-plane"), fix);
+    const replay = redBuild(withOneWorker, ["control-plane", "--runs", "100", "--no-shrink"], "smoke");
+    const { stdout, yaml } = keepAsRegression(withOneWorker, replay, guard("control-plane"), fix);
     // A component run may have no operation to lose, but its objects lose the sidecar of the generated template.
     expect(stdout).toMatch(/Shrunk from|Shrinking did not shorten/);
     expect(yaml).not.toContain("initContainers");
