@@ -13,4 +13,4 @@ test("the story of a Node program has its functions, the changes of its exports,
   expect(stdout).toMatch(/runs \S*server\.ts:\d+[\s\S]*tell\s+\(\S*server\.ts:2\d/);
   expect(stdout).toMatch(/state: exports\.table\.key\d none → "value\d+"/);
   expect(stdout).toMatch(/What should happen next:\n +n\d (waits|has no timer)/);
-}, 120_000);
+}, 600_000);

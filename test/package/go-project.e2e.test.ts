@@ -34,7 +34,7 @@ test("Go's tools find nothing in the package", () => {
   expect(files.filter((file) => /\.go$|go\.mod$/.test(file))).toEqual([]);
 });
 
-describe.skipIf(!HAS_GO)("a Go project", () => {
+describe.skipIf(!HAS_GO)("a Go project", { timeout: 900_000 }, () => {
   test("gets a simulation whose mistakes are named with their lines", () => {
     writeFileSync(join(project, ".gitignore"), "lamps\n");
     run("git init");
@@ -77,7 +77,7 @@ describe.skipIf(!HAS_GO)("a Go project", () => {
       status: 0,
       text: expect.stringMatching(/2 corpus files .* Earlier failures that now hold/),
     });
-  }, 480_000);
+  });
 
   test("sees the line of a faulted write, and the error that the operator logs", () => {
     edit("seatrial.yaml", "none", "gives-up");

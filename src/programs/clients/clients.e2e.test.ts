@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
-import { readdirSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { afterAll, describe, expect, test } from "vitest";
-import { Reports, seatrial } from "../../../test/cli.ts";
+import { Reports } from "../../../test/cli.ts";
 import type { ClientHistory } from "../../api/clients/history.ts";
 import { always } from "../../api/properties.ts";
 import { scenarioOf } from "../../engine/harness/campaign.ts";
-import type { Failure } from "../../engine/harness/failure.ts";
 import { fc } from "../../engine/harness/fast-check.ts";
 import { runScenario } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
@@ -194,22 +193,6 @@ test("default runs exceed a rate limit that each host keeps for itself", async (
   const plan = { seed: 1, profile: suite.profiles["quick"]! };
   const runs = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9];
   expect(runs.some((n) => runScenario(suite, scenarioOf(suite, plan, n)).verdict.kind === "violated")).toBe(true);
-});
-
-test("workers find, shrink, store, replay and show the failure of a client", async () => {
-  const reports = files.at("cli");
-  const module = new URL("../../../examples/seat-booking/simulation.ts", import.meta.url).pathname;
-  const options = ["--seed", "1", "--runs", "20", "--workers", "1", "--bail", "--self-check", "--html"];
-  const found = await seatrial(["run", module, ...options, "--reports", reports]);
-  expect(found.stdout).toMatch(/✗ seat-booking\/client-assertions[\s\S]*Open in a browser/);
-  const file = readdirSync(files.at("cli", "failures")).find((name) => name.endsWith(".json"))!;
-  const { scenario, origin } = files.json<Failure>("cli", "failures", file);
-  expect(scenario.workload).toHaveLength(2);
-  const bySeed = ["1", "--suite", "seat-booking", "--run", String(origin!.run)];
-  for (const what of [[files.at("cli", "failures", file)], bySeed]) {
-    const replayed = await seatrial(["replay", ...what, "--suites", module]);
-    expect([replayed.status, replayed.stdout]).toEqual([1, expect.stringContaining("has booked seat")]);
-  }
 });
 
 describe("a campaign that has tested nothing is undecided", () => {

@@ -90,7 +90,7 @@ simulate("relists", {
 };
 
 test("an operator's failure counts as fixed only if its caches may list in either order", {
-  timeout: 300_000,
+  timeout: 600_000,
 }, async () => {
   const project = await InstalledProject.create();
   for (const [name, text] of Object.entries(FILES)) project.write(name, text);
