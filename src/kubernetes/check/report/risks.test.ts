@@ -143,6 +143,7 @@ describe("a baseline", () => {
     ["partial failures last longer", mixed(5, 10), mixed(5, 300), 60, "violated"],
     ["they hit a larger share", mixed(5, 300, 0.1), mixed(5, 300, 0.9), 60, "violated"],
     ["they never end", mixed(5, 10), mixed(5, null), 60, "violated"],
+    ["a tiny share newly fails forever", mixed(5, 10), mixed(5, null, 0.01), 60, "violated"],
     ["more requests fail forever", mixed(5, null, 0.25), mixed(5, null, 0.75), 60, "violated"],
     ["as many fail forever", mixed(5, null), mixed(50, null), 60, "holds"],
     ["only the downtime grows", mixed(0, 50, 0.25), mixed(55, 50, 0.25), 60, "holds"],
