@@ -32,8 +32,9 @@ export const daemonPodsDeletedOnce: ClusterProperty = {
     });
     session.checkRequests(
       "daemonset",
-      (request) => {
-        const pod = deletedBy(request, "pods") && session.view.get("pods", keyOfRequest(request));
+      (request, { moments }) => {
+        // A sync sends its deletions after its creations, so the cache may have changed since it chose the pods.
+        const pod = deletedBy(request, "pods") && moments[0]!.view.get("pods", keyOfRequest(request));
         if (!pod || !isDeleting(pod)) return null;
         const agoUs = session.nowUs - (deletedAt.get(uidOf(pod)) ?? -Infinity);
         if (agoUs > EXPECTATIONS_US) return null;

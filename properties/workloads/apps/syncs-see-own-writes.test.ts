@@ -13,3 +13,11 @@ test("the next sync waits until the cache has come to the version of a new pod",
   expect(afterCreating("1")).toBeNull();
   expect(afterCreating("9999")).toBe("begins a sync before its cache of pods shows its write of web-0");
 });
+
+test("a ReplicaSet does not repeat a deletion that its cache has yet to show", () => {
+  const [first, second] = [webPod("ReplicaSet", 0), webPod("ReplicaSet", 1)];
+  const afterDeleting = () =>
+    new SyncStory(syncsSeeOwnWrites, web("ReplicaSet"), [first, second]).deletes(first).ends();
+  expect(afterDeleting().deletes(second).violated).toBeNull();
+  expect(afterDeleting().deletes(first).violated).toBe("deletes pod web-0 again before its cache shows the deletion");
+});

@@ -1,11 +1,12 @@
-import type { ResourceName } from "../../../models/machinery/api.ts";
+import type { ApiRequest, ResourceName } from "../../../models/machinery/api.ts";
 import type { DaemonSet, KubeObject } from "../../../models/machinery/kinds/index.ts";
-import { objectOf } from "../../../models/machinery/status.ts";
+import { isSuccess, objectOf } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { uidOf } from "../../cluster/objects.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
 import { resourceOf, type Sync } from "../../controllers/sync.ts";
-import { createdBy, followSyncs, reportSync, updatedBy } from "./workload-syncs.ts";
+import { EXPECTATIONS_US } from "../known-pods.ts";
+import { createdBy, deletedBy, followSyncs, reportSync, updatedBy } from "./workload-syncs.ts";
 
 const CONTROLLERS = ["replicaset", "statefulset", "daemonset"] as const;
 
@@ -24,11 +25,12 @@ export const syncsSeeOwnWrites: ClusterProperty = {
     for (const controller of CONTROLLERS) {
       /** The latest sync of each workload, by leader and UID. */
       const latest = new Map<string, Sync>();
-      followSyncs(context, controller, (sync) => {
+      followSyncs(context, controller, (sync, request) => {
         const key = `${sync.leader.identity} ${uidOf(sync.owner)}`;
         const before = latest.get(key);
         latest.set(key, sync);
-        const why = before === undefined || before === sync ? null : unseenWrite(before, sync, resourceOf(controller));
+        if (before === undefined || before === sync) return;
+        const why = unseenWrite(before, sync, resourceOf(controller)) ?? unseenDeletion(before, sync, request);
         if (why !== null) reportSync(context, sync, why);
       });
     }
@@ -54,4 +56,19 @@ function unseenWrite(before: Sync, { moments }: Sync, own: ResourceName): string
       return `begins a sync before its cache of ${request.resource} shows its write of ${name}`;
   }
   return null;
+}
+
+/**
+ * Describes a deletion that a sync repeats although its cache of pods has not changed since the sync before. No event
+ * can then have met the expectations (controller_utils.go, ControllerExpectations). A StatefulSet has no expectations.
+ */
+function unseenDeletion(before: Sync, { owner, leader }: Sync, request: ApiRequest | null): string | null {
+  const name = request && owner.kind !== "StatefulSet" ? deletedBy(request, "pods") : null;
+  const { view, now } = before.moments[0]!;
+  if (name === null || leader.nowUs - now >= EXPECTATIONS_US) return null;
+  // The deletion of the owner clears its expectations, even during a sync.
+  const cached = leader.view.get(resourceOf(before.controller), before.key);
+  if (cached?.metadata.uid !== uidOf(owner) || view.objects("pods") !== leader.view.objects("pods")) return null;
+  const isDone = before.exchanges.some((one) => deletedBy(one.request, "pods") === name && isSuccess(one.response));
+  return isDone ? `deletes pod ${name} again before its cache shows the deletion` : null;
 }
