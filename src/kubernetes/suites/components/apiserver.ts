@@ -18,7 +18,6 @@ import { onSend, outage } from "../../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
-import { scenarioWith } from "../../cluster/scenario/scenario.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { MEMBER } from "../../cluster/system/member-machine.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";
@@ -100,16 +99,13 @@ const FOR_PLUGINS = [
   manifest("v1", "Node", "", "node-1", { status: { allocatable: { cpu: "1", memory: "1Gi" } } }),
 ];
 
-let defaults: ReturnType<typeof scenarioWith>["system"]["config"] | undefined;
-
-function systemWith(apiServer: object): object {
-  defaults ??= scenarioWith({}).system.config;
+function configWith(apiServer: object): object {
   const quick = {
     store: { heartbeatIntervalMs: 5000, electionTimeoutMs: 10_000, electionTimeoutMaxMs: 20_000 },
     apiServer: { freshWaitMs: 30, progressIntervalMs: 10 },
     kubectl: { retryMs: 10 },
   };
-  return { masters: 1, config: [quick, { apiServer }].reduce(overlay, defaults) };
+  return overlay(quick, { apiServer });
 }
 
 /**
@@ -143,7 +139,7 @@ function inputsFor(resource: string): Arbitrary<Inputs> {
       });
       const stored = slots.flatMap(({ stored }) => (stored === null ? [] : [stored]));
       const objects = "disableAdmissionPlugins" in settings ? [...stored, ...FOR_PLUGINS] : stored;
-      return { objects, workload, faults, system: systemWith(settings) };
+      return { objects, workload, faults, system: { masters: 1 }, config: configWith(settings) };
     });
 }
 

@@ -55,6 +55,8 @@ export interface Inputs {
   readonly faults?: readonly Fault[];
   /** Further fields of the scenario's `system`. */
   readonly system?: object;
+  /** Further fields of its `config`. */
+  readonly config?: object;
   /** Further settings of a controller, such as its feature gates. */
   readonly settings?: object;
   /** The requests of the proxy's clients. */

@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { type Controller, DONE } from "../../../../models/controllers/controller.ts";
 import { CONTROLLERS } from "../../../../models/controllers/controllers.ts";
 import { controllerManager } from "../../../../models/controllers/manager.ts";
+import { fc } from "../../../engine/harness/fast-check.ts";
 import { runScenario } from "../../../engine/harness/run.ts";
 import { validate } from "../../../engine/harness/schema.ts";
 import type { AnySuite } from "../../../engine/harness/suite.ts";
@@ -106,6 +107,22 @@ test("a controller's requests may be delayed, but only until the checks begin", 
   const faults = scenario.faults.map((one) => ({ ...one, durationMs: 2000 }));
   expect(suite.contradiction({ ...scenario, faults })).toMatchObject({ path: ["faults"] });
 });
+
+test.each(["replicaset", "deployment", "statefulset", "daemonset", "job"])(
+  "the controller %s sees an expired watch, a refused write and a timeout",
+  (name) => {
+    const suite = controlPlaneSuite as AnySuite;
+    const scenarios = fc.sample(suite.componentRuns!.components![name]!, { seed: 1, numRuns: 800, unbiased: true });
+    const missing = new Set(["informer/watch-expired", "call/connection-refused", "call/timed-out"]);
+    for (const scenario of scenarios) {
+      if (scenario.faults.length === 0 || missing.size === 0) continue;
+      expect(suite.contradiction(scenario)).toBeNull();
+      const { coverage } = runScenario(suite, scenario);
+      for (const rule of missing) if (coverage[`client/${rule}`]?.some((count) => count > 0)) missing.delete(rule);
+    }
+    expect([...missing]).toEqual([]);
+  },
+);
 
 describe("a missing action", () => {
   const suite = controlPlaneSuite as AnySuite;

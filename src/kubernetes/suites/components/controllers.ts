@@ -11,10 +11,11 @@ import { barePod } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, applying, changing, deleting, patching } from "./changes.ts";
 import { ago, type Component, controlledBy, listOf, ofApps, ofKind, oneOf, withProbability } from "./component.ts";
+import { withConnectionFaults } from "./connection-faults.ts";
 import { withUntimedConditions } from "./malformed.ts";
 import { LABELS, membership, ownerMetadata, podChange, replicaSet, somePods, workloadChange } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
-import { TAKES_DELAYS, withFailedAdoption, withReplacement } from "./replacements.ts";
+import { withFailedAdoption, withReplacement } from "./replacements.ts";
 
 const ownedBy = (set: string) =>
   fc.constant({ metadata: { ...controlledBy("ReplicaSet", set), labels: { app: set } } });
@@ -54,19 +55,22 @@ const replicaSetObjects = fc
  * A ReplicaSet with too many, too few or just enough pods, among which are orphans and pods of others. Another set of
  * its Deployment may have pods on the same nodes.
  */
-export const REPLICASET: Component = {
+export const REPLICASET: Component = withConnectionFaults(["pods", "pods", "replicasets"], {
   subject: ofKind("ReplicaSet"),
-  properties: ofApps(
-    "scale-down-order",
-    "replicaset-changes-are-justified",
-    "adoptions-are-justified",
-    "pods-match-their-template",
-    "statuses-match-the-view",
-    "failed-syncs-write-their-status",
-    "idle-replicasets-are-done",
-  ),
+  properties: [
+    "workloads/replicaset-no-overshoot",
+    ...ofApps(
+      "scale-down-order",
+      "replicaset-changes-are-justified",
+      "adoptions-are-justified",
+      "pods-match-their-template",
+      "statuses-match-the-view",
+      "failed-syncs-write-their-status",
+      "idle-replicasets-are-done",
+      "syncs-see-own-writes",
+    ),
+  ],
   durationMs: 2100,
-  ...TAKES_DELAYS,
   inputs: withRefusals(
     withFailedAdoption(
       withReplacement(
@@ -85,7 +89,7 @@ export const REPLICASET: Component = {
     ),
     "pods",
   ),
-};
+});
 
 /**
  * Generates the usage of each ready pod in millicores of CPU and MiB of memory, in steps that are small enough to meet

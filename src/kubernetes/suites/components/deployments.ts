@@ -10,6 +10,7 @@ import { objectRef } from "../shared/episode.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, type Change, changing, deleting, patching, reporting } from "./changes.ts";
 import { ago, type Component, controlledBy, listOf, ofApps, ofKind, oneOf, withProbability } from "./component.ts";
+import { withConnectionFaults } from "./connection-faults.ts";
 import { withMalformedCounts } from "./malformed.ts";
 import {
   BEING_DELETED,
@@ -22,7 +23,7 @@ import {
   workloadChange,
 } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
-import { TAKES_DELAYS, withConflict } from "./replacements.ts";
+import { withConflict } from "./replacements.ts";
 
 const bound = fc.constantFrom<(number | string)[]>(0, 1, 2, 3, "10%", "25%", "50%", "100%");
 
@@ -248,7 +249,7 @@ const deploymentChange = fc.oneof(
 );
 
 /** A Deployment at any stage of a rollout or a rollback, which may have been scaled since its last sync. */
-export const DEPLOYMENT: Component = {
+export const DEPLOYMENT: Component = withConnectionFaults(["replicasets", "replicasets", "deployments", "pods"], {
   weight: 3,
   subject: ofKind("Deployment"),
   properties: [
@@ -265,9 +266,8 @@ export const DEPLOYMENT: Component = {
     ),
   ],
   durationMs: 2100,
-  ...TAKES_DELAYS,
   inputs: withRefusals(
     withConflict(changing(deploymentObjects, [deploymentChange, fc.constant(losingPods)]), "ReplicaSet", "replicasets"),
     "replicasets.apps",
   ),
-};
+});

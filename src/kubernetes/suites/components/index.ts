@@ -10,6 +10,7 @@ import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import { type ClusterScenario, scenarioWith } from "../../cluster/scenario/scenario.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { CLUSTER_TAB } from "../../cluster/system/system.ts";
+import { overlay } from "../shared/overlay.ts";
 import type { ClusterSuite } from "../shared/suite-base.ts";
 import { LAST_CHANGE_MS } from "./changes.ts";
 import type { Component } from "./component.ts";
@@ -90,13 +91,13 @@ export function scenariosOfComponents(
 /** Generates the scenarios of a component. Their other fields are those of `base`. */
 function componentScenarios(component: string, { durationMs, inputs }: Component, base: ClusterScenario) {
   const phases = { ...base.phases, chaosMs: durationMs };
-  return inputs.map(({ objects, workload = [], faults = [], settings, traffic, system: own }) => {
-    const config = settings && { ...base.system.config, controllers: { [component]: settings } };
+  return inputs.map(({ objects, workload = [], faults = [], settings, traffic, system: own, config }) => {
+    const controllers = settings && { controllers: { [component]: settings } };
     const system = {
       ...base.system,
       ...own,
       objects,
-      ...(config && { config }),
+      ...((config ?? controllers) && { config: { ...overlay(base.system.config, config), ...controllers } }),
       ...(traffic && { nodes: 2, traffic }),
     };
     return { ...base, component, phases, system, workload, faults } as ClusterScenario;

@@ -10,10 +10,11 @@ import { failurePolicy, indexedSpec } from "../shared/features/batch/jobs.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, changing, deleting, patching } from "./changes.ts";
 import { ago, type Component, listOf, ofBatch, ofKind, oneOf, withProbability } from "./component.ts";
+import { withConnectionFaults } from "./connection-faults.ts";
 import { withMalformedCounts, withUntimedConditions } from "./malformed.ts";
 import { LABELS, membership, ownerMetadata, podChange } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
-import { TAKES_DELAYS, withReplacement } from "./replacements.ts";
+import { withReplacement } from "./replacements.ts";
 
 /** Returns the spec of a Job's pod, which has an init container, two sidecars and a main container. */
 const podSpecWith = (restartPolicy: string) => ({
@@ -325,7 +326,7 @@ const jobObjects = withMalformedCounts(
 );
 
 /** A Job whose pods may be initializing, restarting, terminating or ended, and counted in part. */
-export const JOB: Component = {
+export const JOB: Component = withConnectionFaults(["pods", "pods", "jobs"], {
   weight: 6,
   subject: ofKind("Job"),
   properties: ofBatch(
@@ -340,7 +341,6 @@ export const JOB: Component = {
   ),
   settings: { batchUs: 0 },
   durationMs: 8100,
-  ...TAKES_DELAYS,
   inputs: withRefusals(
     withReplacement(
       changing(
@@ -358,4 +358,4 @@ export const JOB: Component = {
     ),
     "pods",
   ),
-};
+});

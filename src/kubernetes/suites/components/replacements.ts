@@ -3,22 +3,18 @@ import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
-import type { ScenarioError } from "../../../raft/etcd/name-checks.ts";
-import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { objectRef } from "../shared/episode.ts";
 import { overlay } from "../shared/overlay.ts";
-import { applying, deleting, inOrder, LAST_CHANGE_MS, patching } from "./changes.ts";
-import type { Component, Inputs } from "./component.ts";
-
-const [MANAGER, API] = ["controller-manager-1", "api-1"];
+import { applying, deleting, inOrder, patching } from "./changes.ts";
+import type { Inputs } from "./component.ts";
+import { TO_API } from "./connection-faults.ts";
 
 const DELAY: Extract<Fault, { kind: "clog" }> = {
   kind: "clog",
   atMs: 0,
   durationMs: 200,
-  from: MANAGER,
-  to: API,
+  ...TO_API,
   messages: ["apiCall create pods", "apiCall delete pods"],
 };
 
@@ -77,18 +73,3 @@ export function withConflict(inputs: Arbitrary<Inputs>, kind: string, resource: 
     };
   });
 }
-
-/** Returns an error for any fault but a delay of the controller's requests that ends in time for the checks. */
-function scenarioError({ faults }: ClusterScenario): ScenarioError | null {
-  const isDelay = (one: Fault) =>
-    one.kind === "clog" &&
-    one.from === MANAGER &&
-    one.to === API &&
-    one.on === undefined &&
-    one.atMs + one.durationMs <= LAST_CHANGE_MS;
-  const message = `Not valid with this \`component\`: its only fault is a clog from ${MANAGER} to ${API} without \`on\`, which ends by ${LAST_CHANGE_MS} ms`;
-  return faults.every(isDelay) ? null : { path: ["faults"], message };
-}
-
-/** The fields of a component whose inputs have the delays of this module. */
-export const TAKES_DELAYS: Pick<Component, "takesFaults" | "scenarioError"> = { takesFaults: true, scenarioError };

@@ -23,9 +23,10 @@ import {
   oneOf,
   withProbability,
 } from "./component.ts";
+import { withConnectionFaults } from "./connection-faults.ts";
 import { LABELS, membership, ownerMetadata, podChange, somePods, TEMPLATE, workloadChange } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
-import { TAKES_DELAYS, withFailedAdoption, withReplacement } from "./replacements.ts";
+import { withFailedAdoption, withReplacement } from "./replacements.ts";
 
 const setOf = (kind: string, metadata: object, spec: object): ManifestSpec => ({
   apiVersion: "apps/v1",
@@ -42,6 +43,7 @@ const COMMON = ofApps(
   "collisions-are-counted",
   "statuses-match-the-view",
   "failed-syncs-write-their-status",
+  "syncs-see-own-writes",
 );
 
 const REVISIONS = "controllerrevisions.apps";
@@ -210,7 +212,7 @@ const statefulSetObjects = fc
   });
 
 /** A StatefulSet at any stage of an update, whose pods and claims may be missing, surplus or terminating. */
-export const STATEFULSET: Component = {
+export const STATEFULSET: Component = withConnectionFaults(["pods", "statefulsets", "controllerrevisions"], {
   weight: 3,
   subject: ofKind("StatefulSet"),
   properties: [
@@ -220,7 +222,6 @@ export const STATEFULSET: Component = {
     "workloads/statefulset-updates-in-turn",
   ],
   durationMs: 2100,
-  ...TAKES_DELAYS,
   inputs: withRefusals(
     withFailedAdoption(
       changing(
@@ -235,7 +236,7 @@ export const STATEFULSET: Component = {
     "persistentvolumeclaims",
     REVISIONS,
   ),
-};
+});
 
 const taint = oneOf(
   ...["NoSchedule", "NoExecute", "PreferNoSchedule"].map((effect) => ({ key: "t", effect })),
@@ -343,16 +344,17 @@ const daemonSetObjects = fc
   });
 
 /** A DaemonSet at any stage of an update, whose nodes may have no pod, several, or one that must not run there. */
-export const DAEMONSET: Component = {
+export const DAEMONSET: Component = withConnectionFaults(["pods", "pods", "daemonsets", "controllerrevisions"], {
   weight: 3,
   subject: ofKind("DaemonSet"),
   properties: [
     ...COMMON,
     ...ofApps("daemonset-changes-are-justified", "idle-daemonsets-are-done"),
     "workloads/daemonset-update-within-bounds",
+    "workloads/daemon-pods-deleted-once",
+    "workloads/one-daemon-pod-on-a-node",
   ],
   durationMs: 2100,
-  ...TAKES_DELAYS,
   inputs: withRefusals(
     withFailedAdoption(
       withReplacement(
@@ -366,4 +368,4 @@ export const DAEMONSET: Component = {
     "pods",
     REVISIONS,
   ),
-};
+});

@@ -21,6 +21,7 @@ import {
   parseFieldSelector,
   parseLabelSelector,
 } from "../../../../models/machinery/selectors.ts";
+import { tooOldResourceVersion } from "../../../../models/machinery/status.ts";
 import { applyCommand } from "../../../../models/store/apply.ts";
 import type { Command, MemberTypes, StoreState } from "../../../../models/store/types.ts";
 import { STORED_OBJECTS } from "../../../../properties/cluster/stored-objects.ts";
@@ -59,8 +60,13 @@ let server: Api | undefined;
  * request at once, and watches get its changes.
  *
  * @param member the configuration of the store member whose state the machine has
+ * @param missedEventsMax a watch expires if it begins before more than this number of changes of its resource
  */
-export function storingApi(manifests: readonly KubeObject[], member: MemberTypes["config"]): Machine<ClusterTypes> {
+export function storingApi(
+  manifests: readonly KubeObject[],
+  member: MemberTypes["config"],
+  missedEventsMax: number,
+): Machine<ClusterTypes> {
   const machine: Machine<MemberTypes> = {
     boot(_durable, _config, reading) {
       const store = { tables: {}, others: {} };
@@ -75,7 +81,7 @@ export function storingApi(manifests: readonly KubeObject[], member: MemberTypes
     },
     step(state, input) {
       if (input.kind !== "receive") return { state, effects: NO_EFFECTS };
-      const turn = new ApiTurn(state as State);
+      const turn = new ApiTurn(state as State, missedEventsMax);
       // The objects are stored before the first request, in a step, so that properties and timelines see them appear.
       if ((state as State).log.length === 0)
         for (const object of withNamespaces(manifests.map(asStored))) turn.commit(object, false);
@@ -99,12 +105,14 @@ function withNamespaces(objects: readonly KubeObject[]): readonly KubeObject[] {
 class ApiTurn {
   readonly effects: Effect<ClusterTypes>[] = [];
   readonly #before: State;
+  readonly #missedEventsMax: number;
   #application: StoreState;
   #store: Store;
   #log: readonly Logged[];
   #watches: readonly Watch[];
 
-  constructor(state: State) {
+  constructor(state: State, missedEventsMax: number) {
+    this.#missedEventsMax = missedEventsMax;
     this.#before = state;
     this.#application = state.raft.application;
     this.#store = state.store;
@@ -126,9 +134,7 @@ class ApiTurn {
       const changes = this.#log.slice(this.#before.log.length);
       if (changes.length > 0) this.#watches = this.#watches.map((watch) => this.#tell(watch, changes));
     } else if (message.kind === "apiWatch") {
-      const { watchId, request } = message;
-      const missed = this.#log.slice(Math.max(0, Number(request.resourceVersion) - 1));
-      this.#watches = [...this.#watches, this.#tell({ client, watchId, request, sequence: 0 }, missed)];
+      this.#open({ client, watchId: message.watchId, request: message.request, sequence: 0 });
     } else if (message.kind === "apiWatchStop") {
       this.#watches = this.#watches.filter(({ watchId }) => watchId !== message.watchId);
     } else if (message.kind === "apiPing") {
@@ -136,6 +142,20 @@ class ApiTurn {
       const sequence = this.#watches.find((watch) => watch.watchId === watchId)?.sequence ?? 0;
       this.effects.push({ kind: "send", to: client, message: { kind: "apiPong", watchId, sequence } });
     }
+  }
+
+  #open(watch: Watch): void {
+    const { client, watchId, request } = watch;
+    const missed = this.#log
+      .slice(Math.max(0, Number(request.resourceVersion) - 1))
+      .filter(({ resource }) => resource === request.resource);
+    const dropped = missed.at(-1 - this.#missedEventsMax);
+    if (dropped === undefined) {
+      this.#watches = [...this.#watches, this.#tell(watch, missed)];
+      return;
+    }
+    const status = tooOldResourceVersion(request.resourceVersion, dropped.object.metadata.resourceVersion!);
+    this.effects.push({ kind: "send", to: client, message: { kind: "apiWatchEnd", watchId, sequence: 0, status } });
   }
 
   /** Stores or deletes an object with the next revision. */

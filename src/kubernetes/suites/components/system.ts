@@ -37,8 +37,11 @@ export function componentSystem(
       return [{ ...process, machine: stubApi(objects) as unknown as Machine<ClusterTypes> }];
     }
     switch (config.kind) {
-      case "apiServer":
-        return [{ ...process, machine: storingApi(objects, member) }];
+      case "apiServer": {
+        // Only a connection between two hosts can be refused.
+        const host = scenario.faults.some(({ kind }) => kind === "refuse") ? process.id : process.host;
+        return [{ ...process, host, machine: storingApi(objects, member, config.ringEventsMax) }];
+      }
       case "scheduler":
         return name === SCHEDULING_QUEUE_NAME ? [process] : [];
       case "controllerManager": {

@@ -50,7 +50,8 @@ export const KUBELET_COMPONENT: Component = {
     const objects = hasLeases ? given : [asKubeObject(LEASE_NAMESPACE), ...given];
     const processes = whole.processes.flatMap((process) => {
       const { kind } = process.config;
-      if (kind === "apiServer") return [{ ...process, machine: storingApi(objects, member) }];
+      if (process.config.kind === "apiServer")
+        return [{ ...process, machine: storingApi(objects, member, process.config.ringEventsMax) }];
       return kind === "kubelet" || kind === "runtime" || kind === "kubectl" ? [process] : [];
     });
     return { ...whole, processes };
