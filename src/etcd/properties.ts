@@ -24,7 +24,7 @@ import { guardProperties } from "../programs/sandbox-limits.ts";
 import type { RealMemberState } from "./member.ts";
 import { termAt } from "./wal.ts";
 
-/** The models' properties that read only the clients, their messages and the applied entries. */
+/** The models' properties that apply here too. They read only the clients, their messages and the applied entries. */
 const REUSED = [
   "refused-calls-never-happen",
   "calls-happen-once",

@@ -50,7 +50,9 @@ export function realStoreSuite(
       storeSuite.probe(world, poll);
       if (poll % CONTENT_POLLS === 0) readContents(world, poll);
     },
-    remarks: () => [`these properties are not checked, because they read the data of a model: ${unchecked.join(", ")}`],
+    remarks: () => [
+      `these properties are not checked, because they have not been adapted to real members: ${unchecked.join(", ")}`,
+    ],
     narrator: () => new RealStoreNarrator(),
   };
 }
