@@ -103,7 +103,7 @@ function inventValue(name: string, { need, schema }: Variable): string | null {
  * Removes secrets from the value of an environment variable. A secret is replaced by a placeholder, and a URL loses its
  * user, password and query.
  */
-function withoutSecrets(name: string, value: string): string {
+export function withoutSecrets(name: string, value: string): string {
   const isSetting = /^(true|false|\d{1,5})$/.test(value) && !/PASS|PWD|SECRET$/.test(name);
   if (SECRET.test(name) && !DURATION.test(name) && !isSetting)
     return value.includes("://") ? "" : /^[\da-f]{32,}$/i.test(value) ? "0".repeat(value.length) : MADE_UP;

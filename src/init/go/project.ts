@@ -10,7 +10,7 @@ import { findImageFiles, type ImageFiles } from "./image-files.ts";
 import { localClusterOf } from "./local-cluster.ts";
 import { findInstallation, type Installation, runsOperator } from "./manifests.ts";
 import { findMainPackages, type MainPackage, mainPackageAt } from "./packages.ts";
-import { commandLinesIn, keyValueIn, portIn } from "./readme.ts";
+import { argsWithoutSecrets, commandLinesIn, keyValueIn, portIn } from "./readme.ts";
 import { guessRoutes, type Routes } from "./routes.ts";
 import { findSamples, type Samples } from "./samples.ts";
 
@@ -107,7 +107,10 @@ function serverOf(project: Project, main: MainPackage): DetectedServer {
   const [guessed, routes, port] = [guessCommandLines(source), guessRoutes(source), portIn(readme)];
   const flags = flagsIn(source);
   const [names, flagNames] = [[basename(folder), basename(module)], flags.map(({ name }) => name)];
-  const documented = ["Procfile", "README.md"].flatMap(textsOf).map((text) => commandLinesIn(text, names, flagNames));
+  const isFile = (path: string) => project.has(join(folder, path)) || project.has(join(path));
+  const documented = ["Procfile", "README.md"]
+    .flatMap(textsOf)
+    .map((text) => commandLinesIn(text, names, flagNames).map((args) => argsWithoutSecrets(args, isFile)));
   const [cluster] = documented.flatMap((commands) => localClusterOf(commands, flags, port) ?? []);
   const args = guessed.args.length > 0 ? guessed.args : (documented.flat()[0] ?? []);
   const isOwnPort = (args.length === 0 ? source : args.join(" ")).split(/\D+/).includes(String(port));

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { commandLinesIn } from "./readme.ts";
+import { argsWithoutSecrets, commandLinesIn } from "./readme.ts";
 
 test.each([
   ["kvctl --id a --port 1 get x\n./kv --port 1", ["--port 1"]],
@@ -12,4 +12,13 @@ test.each([
   ["./kv\ngo run client.go --id a --port 1", []],
 ])("the commands that start a server are told from those of its clients: %j", (readme, expected) => {
   expect(commandLinesIn(readme, ["kv"], ["id", "port"]).map((args) => args.join(" "))).toEqual(expected);
+});
+
+test.each([
+  ["--password hunter2 -api-token=abc -id 1", "--password * -api-token=* -id 1"],
+  ["--db=postgres://u:hunter2@db/x redis://:hunter2@cache", "--db=postgres://db/x redis://cache"],
+  ["--private --tls-key test.key --token=abc data", "--private --tls-key test.key --token=* data"],
+])("the command line %s loses its secrets", (given, expected) => {
+  const args = argsWithoutSecrets(given.split(" "), (value) => value === "test.key");
+  expect(args.join(" ").replace(/made-up-secret\S+/g, "*")).toBe(expected);
 });

@@ -1,5 +1,6 @@
 // The command lines with which the README of a Go server starts it, and writes and reads a key.
 import { basename } from "node:path";
+import { withoutSecrets } from "../environment.ts";
 import { wordsOf } from "../scripts.ts";
 import type { Request, Routes } from "./routes.ts";
 
@@ -57,6 +58,24 @@ export function commandLinesIn(
   // After a bare `./kv`, a subcommand such as `./kv get foo` is a client of that server.
   if (commands[0]?.length === 0) return commands.filter(([first]) => first?.startsWith("-"));
   return commands.filter((args, i) => i === 0 || optionsOf(args).size > 0);
+}
+
+/**
+ * Removes secrets from a command line, as if each flag were an environment variable.
+ *
+ * @param isFile whether a value names a file of the project, such as a key for tests, and so must stay
+ */
+export function argsWithoutSecrets(args: readonly string[], isFile: (value: string) => boolean): readonly string[] {
+  return args.map((word, i) => {
+    const prefix = /^-[^=]*=?/.exec(word)?.[0] ?? "";
+    const value = word.slice(prefix.length);
+    const flag = prefix || (/^-[^=]*$/.exec(args[i - 1] ?? "")?.[0] ?? "");
+    const name = flag
+      .replace(/^-+|=$/g, "")
+      .replace(/\W/g, "_")
+      .toUpperCase();
+    return value === "" || isFile(value) ? word : prefix + withoutSecrets(name, value);
+  });
 }
 
 /** Returns the flags of a command line, each with its value or the word that follows it. */
