@@ -39,8 +39,14 @@ const ELECTION_HEARTBEATS_MIN = 5;
 const PROGRESS_INTERVAL_MS_MIN = 100;
 
 /** etcd exits after these faults by design, and the suite cannot tell such an exit from a bug yet. */
-export const DISK_FAULTS: readonly Fault["kind"][] = ["fullDisk", "corrupt", "diskError"];
-const UNFIT_FAULTS: readonly Fault["kind"][] = [...DISK_FAULTS, "terminate", "rollingRestart", "reset", "halfOpen"];
+const DISK_FAULTS: readonly Fault["kind"][] = ["fullDisk", "corrupt", "diskError"];
+export const UNFIT_FAULTS: readonly Fault["kind"][] = [
+  ...DISK_FAULTS,
+  "terminate",
+  "rollingRestart",
+  "reset",
+  "halfOpen",
+];
 /** The messages between clients and members. Those between real members are only bytes. */
 const CLIENT_MESSAGE = /^(call|answer|watch[A-Z]\w+)$/;
 const FILE_CALLS = ["file write", "file sync"];

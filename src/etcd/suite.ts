@@ -12,7 +12,7 @@ import { storeSuite } from "../raft/suites/store/suite.ts";
 import { NOTES } from "./member.ts";
 import { RealStoreNarrator } from "./narrator.ts";
 import { CONTENT_PROBE, REAL_STORE_PROPERTIES } from "./properties.ts";
-import { DISK_FAULTS, findUnfitPart, realStoreScenario } from "./scenarios.ts";
+import { findUnfitPart, realStoreScenario, UNFIT_FAULTS } from "./scenarios.ts";
 import { SLOW_SHRINKING } from "./shrinking.ts";
 import { type MemberProgram, realStoreSystem } from "./system.ts";
 
@@ -28,7 +28,7 @@ export function realStoreSuite(
   const unchecked = unfit.filter(({ kind }) => kind !== "sometimes").map(({ id }) => id);
   return {
     ...{ name, summary, schema, perform, excuse, simplify, simplifyOperation: simplifyOperation! },
-    campaign: `The members are ${origin}, and the clients are models. Faults begin after the first election, and do not include ${DISK_FAULTS.join(", ")}. The named scenarios and failures of the models are left out`,
+    campaign: `The members are ${origin}, and the clients are models. Faults begin after the first election, and do not include ${UNFIT_FAULTS.join(", ")}. The named scenarios and failures of the models are left out`,
     leftOut: [`${unchecked.length} properties of the model`],
     binaries: { etcd: program.hash },
     profiles: standardProfiles(
