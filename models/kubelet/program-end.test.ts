@@ -20,6 +20,7 @@ test("a command that is run once ends, and a server does not", () => {
 test("an annotation says when the programs of a pod end, and how", () => {
   const stated = { "exits.seatrial/after-seconds": "2.5", "exits.seatrial/code": "3" };
   expect(end("Always", {}, stated)).toEqual({ ends: { afterUs: 2_500_000, exitCode: 3 } });
+  expect(end("Never", {}, { "exits.seatrial/code": "3" })).toEqual({ ends: { afterUs: 1_000_000, exitCode: 3 } });
   expect(end("Never", { args: ["x"] }, { "exits.seatrial/after-seconds": "0" })).toEqual({
     ends: { afterUs: 0, exitCode: 0 },
   });

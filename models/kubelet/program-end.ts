@@ -6,7 +6,7 @@ import type { ProgramEnd } from "../runtime/types.ts";
 
 /**
  * The pod annotations that say after how many seconds the pod's programs exit (0 means never), and with which exit code
- * (0 by default).
+ * (0 by default). With only a code, they exit after one second.
  */
 const EXITS_AFTER = "exits.seatrial/after-seconds";
 const EXIT_CODE = "exits.seatrial/code";
@@ -22,7 +22,8 @@ export function endOf(pod: Pod, container: Container, readsCommands = false): Pr
   const { metadata, spec } = pod;
   if (isSidecar(container)) return {};
   if (spec.initContainers?.includes(container)) return { mustEnd: "init" };
-  const { [EXITS_AFTER]: seconds, [EXIT_CODE]: code } = metadata.annotations ?? {};
+  const { [EXIT_CODE]: code, [EXITS_AFTER]: seconds = code === undefined ? undefined : "1" } =
+    metadata.annotations ?? {};
   if (seconds !== undefined)
     return { ends: { afterUs: Math.round(Number(seconds) * 1_000_000) || 0, exitCode: Number(code) || 0 } };
   const words = [...(container.command ?? []), ...(container.args ?? [])];

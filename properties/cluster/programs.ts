@@ -91,7 +91,7 @@ export class Programs {
     const { "exits.seatrial/after-seconds": seconds, "exits.seatrial/code": code } = metadata?.annotations ?? {};
     const within = (us: number, exitCode: number, exitsTimes = 0) =>
       us > 0 && us < WAIT_US ? { exitCode, exitsTimes } : null;
-    if (seconds !== undefined) return within(Number(seconds) * 1_000_000, Number(code) || 0);
+    if ((seconds ?? code) !== undefined) return within(Number(seconds ?? 1) * 1_000_000, Number(code) || 0);
     const { image = "*", exitsAfterUs = 0, exitCode = 0, exitsTimes } = this.#of(container) ?? {};
     if (exitsAfterUs > 0 || image !== "*" || metadata === undefined) return within(exitsAfterUs, exitCode, exitsTimes);
     return within(Math.max(1, sleepOf([...(container.command ?? []), ...(container.args ?? [])])), exitCode);
