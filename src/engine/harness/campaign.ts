@@ -208,11 +208,13 @@ export function joinBatches(batches: readonly BatchResult[]): BatchResult {
 
 /** How many lines of a stack an error shows. */
 const STACK_LINES = 8;
+/** The query that a loader, such as that of vitest, adds to the URL of a module in a stack. */
+const QUERY = /\?[^\s/]*(?=:\d+:\d+\)?$)/;
 
 /** Formats an error: the message and source location on the first line, followed by the rest of the stack trace. */
 export function describeError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  const calls = [...(error.stack ?? "").matchAll(/\n\s+at (.*)/g)].map(([, call]) => call!);
+  const calls = [...(error.stack ?? "").matchAll(/\n\s+at (.*)/g)].map(([, call]) => call!.replace(QUERY, ""));
   const [place, ...callers] = calls.filter((call) => !call.includes("node:")).slice(0, STACK_LINES);
   const location = place === undefined ? "" : ` (at ${place})`;
   return [`${error.name}: ${error.message}${location}`, ...callers.map((call) => `    at ${call}`)].join("\n");

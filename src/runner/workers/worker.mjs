@@ -59,7 +59,9 @@ if (workerData.isBlocking)
 /** @param {unknown} error */
 function describe(error) {
   if (!(error instanceof Error)) return String(error);
-  const calls = [...(error.stack ?? "").matchAll(/\n\s+at (.*)/g)].map(([, call]) => call);
+  const calls = [...(error.stack ?? "").matchAll(/\n\s+at (.*)/g)].map(([, call]) =>
+    call.replace(/\?[^\s/]*(?=:\d+:\d+\)?$)/, ""),
+  );
   const [place, ...callers] = calls.filter((call) => !call.includes("node:")).slice(0, 8);
   const told = place === undefined ? "" : ` (at ${place})`;
   return [`${error.name}: ${error.message}${told}`, ...callers.map((call) => `    at ${call}`)].join("\n");
