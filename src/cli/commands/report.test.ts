@@ -157,6 +157,12 @@ describe("report", () => {
     expect(stderr).toContain("expected schedule none");
   });
 
+  test("keeps the recorded coverage failures if another threshold is met", async () => {
+    const recorded = { ...SAMPLE_HOLDS, coverageFailures: ["Lines are at 3 %."] };
+    const { status, stdout } = await report([recorded], "--exit-code", "--min-coverage", "situations=50");
+    expect([status, stdout]).toEqual([3, expect.stringContaining("Lines are at 3 %.")]);
+  });
+
   test("fails below a threshold", async () => {
     expect((await report([SAMPLE_HOLDS], "--exit-code", "--min-coverage", "situations=50")).status).toBe(0);
     const { status, stdout } = await report(

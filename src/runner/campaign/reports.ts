@@ -60,12 +60,13 @@ export class CampaignReports {
     return REPORTERS.flatMap(({ name }) => this.#options[name] ?? []).flatMap((file) => [file, stalePathOf(file)]);
   }
 
-  /** Returns the result with its final verdict, taking the coverage thresholds and baseline into account. */
+  /** Returns the result with its final verdict. The thresholds and the baseline add to its recorded coverage failures. */
   applyGates(result: CampaignResult): CampaignResult {
     const decided = decideVerdict(result);
     if (!this.hasGate) return decided;
     const gate = { thresholds: this.#thresholds, baseline: this.#baseline };
-    return decideVerdict({ ...decided, coverageFailures: coverageFailures(decided, gate) });
+    const failures = new Set([...(result.coverageFailures ?? []), ...coverageFailures(decided, gate)]);
+    return decideVerdict({ ...decided, coverageFailures: [...failures] });
   }
 
   /**
