@@ -25,14 +25,14 @@ interface Assessment {
  * Collects the caveats of a check after its incidents have run: the guesses about programs behind the results, the
  * incidents that had no target, and further findings, such as those from trying the worst allowed placement of pods.
  *
- * @param isAskedFor whether the user has named the incidents
+ * @param isAskedFor whether the user has named an incident
  */
 export function assess(
   steady: ModelledState,
   manifests: CheckManifests & DescribedManifests,
   incidents: readonly Incident[],
   results: readonly IncidentResult[],
-  isAskedFor: boolean,
+  isAskedFor: (incident: string) => boolean,
 ): Assessment {
   const { application = applicationOf(manifests) } = steady;
   const objects = manifests.objects.map(({ object }) => object);
@@ -48,6 +48,10 @@ export function assess(
     ],
     skipped: incidents
       .filter(({ name }) => !results.some(({ incident }) => incident === name))
-      .map((incident) => ({ incident: incident.name, reason: whyNoTarget(incident, steady.trial, names), isAskedFor })),
+      .map((incident) => ({
+        incident: incident.name,
+        reason: whyNoTarget(incident, steady.trial, names),
+        isAskedFor: isAskedFor(incident.name),
+      })),
   };
 }

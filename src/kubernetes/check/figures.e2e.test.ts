@@ -86,7 +86,7 @@ function checked(
       );
       return risksIn({ ...steady, incidents: results, problems: [] }, { workloads, locate: () => undefined });
     },
-    assessed: () => assess(steady, manifests, incidents, results, true),
+    assessed: () => assess(steady, manifests, incidents, results, () => true),
   };
 }
 
@@ -492,7 +492,12 @@ test("a run with the worst placement that rejected pods cut short is named besid
     },
   };
   const gapsWith = (incident: Incident) =>
-    gapsIn({ ...assess(steady, manifests, [incident], results, true), verdict: "holds", loaded: [], incidents: [] });
+    gapsIn({
+      ...assess(steady, manifests, [incident], results, () => true),
+      verdict: "holds",
+      loaded: [],
+      incidents: [],
+    });
   expect(gapsWith(restart)).toEqual([]);
   expect(gapsWith(rejecting)).toEqual(["the end of the run with the worst placement of Deployment default/web"]);
 });

@@ -1,8 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { writeFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { app, check, nodesIn } from "../../../test/check.ts";
+import { Reports } from "../../../test/cli.ts";
 import { doubtfulLimits, problemsIn } from "./problems.ts";
 import { decideCheck } from "./report/gate.ts";
 import { risksIn } from "./report/risks.ts";
@@ -19,14 +18,6 @@ const RESTART = { incidents: ["node-restarted"] };
 function asReleased(result: CheckResult): CheckResult {
   const added = ["revision", "downSeconds", "isDownAtEnd", "hasNoService", "likely"];
   return JSON.parse(JSON.stringify(result, (key, value) => (added.includes(key) ? undefined : value)));
-}
-
-/** Writes a result to a file for `--baseline`, and returns its path. */
-function saved(result: CheckResult): string {
-  const folder = mkdtempSync(join(tmpdir(), "seatrial-baseline-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, "base.json"), JSON.stringify(result));
-  return join(folder, "base.json");
 }
 
 test("a workload without a Service for its work is a ranked risk, and exceeds no general limit", async () => {
@@ -81,7 +72,10 @@ test("a limit for all Services is undecided if there are only workers, unless so
   expect(scopeInWords(result)).toContain("(--max-outage) applies to nothing");
   const limited = await check(objects, options, expecting("Deployment worker: { outage: 5m }"));
   expect(limited.result.verdict).toBe("holds");
-  const compared = { incidents: options.incidents, baseline: saved(result) };
+  const reports = new Reports();
+  onTestFinished(() => reports.remove());
+  writeFileSync(reports.at("base.json"), JSON.stringify(result));
+  const compared = { incidents: options.incidents, baseline: reports.at("base.json") };
   expect((await check(objects, compared, expecting("*: { recovered: 1s }"))).result.verdict).toBe("unknown");
   const given = { limited: [], hasWorkloads: true, generalLimits: limit(30) };
   const withoutWorkers = { ...result, incidents: result.incidents.map((one) => ({ ...one, workloads: [] })) };
@@ -144,4 +138,11 @@ test("an upgrade that stops at a blocked drain says so", async () => {
   };
   const { result } = await check([...nodesIn("ab"), pod], { incidents: ["nodes-upgraded"] });
   expect(scopeInWords(result)).toContain("Not checked: the rest of nodes-upgraded, which a blocked drain cut short");
+});
+
+test("a limit asks for the incident that it names", async () => {
+  const files = expecting("web: { master-lost: { outage: 30s }, zone-lost: { outage: any } }");
+  const idle = app("web", { spec: { replicas: 0 } });
+  const { result } = await check([...nodesIn("a"), ...idle], {}, files);
+  expect(result.skipped!.filter(({ isAskedFor }) => isAskedFor)).toMatchObject([{ incident: "master-lost" }]);
 });

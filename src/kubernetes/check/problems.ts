@@ -64,8 +64,13 @@ export function problemsIn(
   const known = new Map(allPeaksOf(baseline?.incidents ?? []).map((peak) => [keyOf(peak), peak]));
   const figures = peaks.flatMap((peak) => {
     const earlier = known.get(keyOf(peak));
-    const limit = (figure: LimitedFigure) => limitOf(expectations, peak, figure);
-    const judged = FIGURES.filter((figure) => limit(figure) !== null || isCompared(peak, expectations, baseline));
+    const isWorker = peak.workload?.hasNoService === true && baseline?.revision !== undefined;
+    // Against a baseline that has measured it, a workload without a Service may be down for as long as a Service.
+    const limit = (figure: LimitedFigure) =>
+      isWorker && figure === "outageSeconds"
+        ? expectationFor(expectations, peak.service, peak.incident, figure)
+        : limitOf(expectations, peak, figure);
+    const judged = FIGURES.filter((figure) => limit(figure) !== null || peak.workload === undefined || isWorker);
     const exceeded = judged.flatMap((figure) =>
       problemOf(peak, figure, limit(figure), baseline === null ? null : (earlier?.[figure] ?? "unmeasured")),
     );
@@ -97,16 +102,6 @@ function isJudged({ incident }: IncidentResult, baseline: CheckResult | null): b
     !includesIncident(["master-lost"], incident) ||
     baseline.incidents.some((one) => one.incident === incident)
   );
-}
-
-/**
- * Whether figures that have no limit are compared with the baseline. Those of a workload are compared only if it has no
- * Service, and is down for longer than a Service may be.
- */
-function isCompared(peak: PeakFigures, expectations: readonly Expectation[], baseline: CheckResult | null): boolean {
-  if (peak.workload === undefined) return true;
-  const accepted = expectationFor(expectations, peak.service, peak.incident, "outageSeconds")?.most ?? 0;
-  return peak.workload.hasNoService && baseline?.revision !== undefined && peak.outageSeconds > accepted;
 }
 
 /** Returns the limits that are exceeded if the likely dependencies are real, each with the workloads at fault. */
@@ -197,10 +192,11 @@ function problemOf(
   return [{ subject: subjectOf(peak.service), incident: peak.incident, text }];
 }
 
-/** Returns the figures of a peak's service for each target of its incident. */
+/** Returns the figures of a peak's service for each target of its incident, including the equivalent targets. */
 function figuresBehind(peak: PeakFigures, incidents: readonly IncidentResult[]): readonly ServiceFigures[] {
   return incidents
-    .flatMap(({ incident, services }) => (incident === peak.incident ? services : []))
+    .filter(({ incident }) => incident === peak.incident)
+    .flatMap(({ target, equalTargets = [], services }) => [target, ...equalTargets].flatMap(() => services))
     .filter((one) => subjectName(one) === peak.service);
 }
 
@@ -210,10 +206,13 @@ function estimateLostSeconds(figures: ServiceFigures): number {
   return (failingSeconds ?? recoveredAfterSeconds ?? 0) * failedShareMax;
 }
 
+function failsForever({ recoveredAfterSeconds }: ServiceFigures): boolean {
+  return recoveredAfterSeconds === null;
+}
+
 /** Returns the largest share of requests that fails forever after any of the targets. */
 function lastingShareOf(targets: readonly ServiceFigures[]): number {
-  const lasting = targets.filter(({ recoveredAfterSeconds }) => recoveredAfterSeconds === null);
-  return Math.max(0, ...lasting.map(({ failedShareAtEnd = 1 }) => failedShareAtEnd));
+  return Math.max(0, ...targets.filter(failsForever).map(({ failedShareAtEnd = 1 }) => failedShareAtEnd));
 }
 
 /**
@@ -233,28 +232,40 @@ function describeMoreFailures(
 ): string | null {
   const lasting = lastingShareOf(targets.filter((one) => !isDowntimeAccepted || !isSilentForever(one)));
   const lastingBefore = lastingShareOf(earlier);
-  if (lastingBefore > 0)
-    return lasting > lastingBefore + TOLERANCES.failedShare
-      ? `${amount("failedShare", lasting)} of the requests fail forever, ${amount("failedShare", lastingBefore)} before`
-      : null;
-  if (lasting > 0) return "requests fail forever, not so before";
+  if (lasting > 0 && lastingBefore === 0) return "requests fail forever, not so before";
+  if (lasting > lastingBefore + TOLERANCES.failedShare)
+    return `${amount("failedShare", lasting)} of the requests fail forever, ${amount("failedShare", lastingBefore)} before`;
 
   // An estimate is compared with an estimate, unless accepted downtime would make every partial failure count in full.
   const isMeasured = isDowntimeAccepted || earlier.every(({ lostSeconds }) => lostSeconds !== undefined);
-  const lostIn = (one: ServiceFigures) => (isMeasured ? one.lostSeconds : undefined) ?? estimateLostSeconds(one);
-  const outageBefore = Math.max(...earlier.map(({ outageSeconds }) => outageSeconds));
-  const acceptedIn = (one: ServiceFigures) => (isDowntimeAccepted ? Math.max(0, one.outageSeconds - outageBefore) : 0);
-  const lost = Math.max(...targets.map((one) => lostIn(one) - acceptedIn(one)));
-  const before = Math.max(...earlier.map(lostIn));
+  // The share that fails forever is left out, because the traffic that it loses depends on the length of the run.
+  const lossOf = (one: ServiceFigures, acceptedShare = 0) => {
+    const share = lastingBefore === 0 ? 0 : Math.max(acceptedShare, lastingShareOf([one]));
+    const all = (isMeasured ? one.lostSeconds : undefined) ?? estimateLostSeconds(one);
+    return { lost: Math.max(0, all - share * (one.failingSeconds ?? 0)), outage: (1 - share) * one.outageSeconds };
+  };
+  // Pods move between targets. So after an improvement, any target may be the one whose requests failed forever.
+  const isImproved =
+    lastingShareOf(targets) < lastingBefore ||
+    targets.filter(failsForever).length < earlier.filter(failsForever).length;
+  const losses = targets.map((one) => lossOf(one, isImproved ? lastingBefore : 0));
+  const outageBefore = Math.max(...earlier.map((one) => lossOf(one).outage));
+  const acceptedOf = (outage: number) => (isDowntimeAccepted ? Math.max(0, outage - outageBefore) : 0);
+  const lost = Math.max(...losses.map((one) => one.lost - acceptedOf(one.outage)));
+  const before = Math.max(...earlier.map((one) => lossOf(one).lost));
+  const hadNoFailures = before === 0 && lastingBefore === 0;
   // Downtime often begins and ends with a moment in which only some requests fail.
-  const isNew = before === 0 && lost > 0 && isPlanned(incident) && !isDowntimeAccepted;
+  const isNew = hadNoFailures && lost > 0 && isPlanned(incident) && !isDowntimeAccepted;
   if (!isNew && lost <= 1.5 * before + TOLERANCES.outageSeconds) return null;
   const rounded = (seconds: number) => amount("outageSeconds", Math.round(seconds));
-  const text =
-    before === 0
-      ? "requests fail, and none did before"
-      : `as many requests fail as in ${rounded(lost)} without any answer, ${rounded(before)} before`;
-  return targets.some((one) => acceptedIn(one) > 0) ? `apart from new downtime that its limit accepts, ${text}` : text;
+  const text = hadNoFailures
+    ? "requests fail, and none did before"
+    : `as many requests fail as in ${rounded(lost)} without any answer, ${rounded(before)} before`;
+  const apart = [
+    ...(lastingBefore > 0 ? ["the share that failed forever before"] : []),
+    ...(losses.some(({ outage }) => acceptedOf(outage) > 0) ? ["new downtime that its limit accepts"] : []),
+  ];
+  return apart.length === 0 ? text : `apart from ${joinNames(apart)}, ${text}`;
 }
 
 function inWords(figure: LimitedFigure, value: number): string {

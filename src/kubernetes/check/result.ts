@@ -182,7 +182,7 @@ export interface Guess extends ObjectName, Partial<SourceLocation> {
 export interface SkippedIncident {
   readonly incident: string;
   readonly reason: string;
-  /** Whether the user named this incident in `--incidents`. */
+  /** Whether the user named this incident in `--incidents`, or in a limit. */
   readonly isAskedFor: boolean;
 }
 

@@ -72,7 +72,10 @@ export async function checkManifests(
   const given = { manifests, nodes, incidents, isFilmed: options.html !== undefined };
   const results = await runExperiments(steady, given, options.workers, tell);
   const locate = (object: ObjectName, field?: string) => input.locate(object, field) ?? undefined;
-  const assessed = assess(steady, manifests, incidents, results, options.incidents !== undefined);
+  const isAskedFor = (name: string) =>
+    options.incidents !== undefined ||
+    expectations.some(({ incident, most }) => incident === name && Number.isFinite(most));
+  const assessed = assess(steady, manifests, incidents, results, isAskedFor);
   const guesses = assessed.guesses.map((guess) => ({ ...guess, ...locate(guess, guess.field) }));
   const located = [...findings, ...assessed.findings].map((finding) => ({
     ...withSeverity(finding),

@@ -67,8 +67,8 @@ export function decideCheck(
   if ((facts.problems ?? []).length > 0) return { verdict: "violated", gate };
   const undecided = (why: string) => ({ verdict: "unknown" as const, gate: { ...gate, undecided: why } });
   if (!hasWorkloads) return undecided("Nothing that could be simulated has pods, so there is no verdict.");
-  if (facts.incidents.length === 0 && facts.skipped?.some(({ isAskedFor }) => isAskedFor))
-    return undecided("None of the incidents that you asked for could be run.");
+  if (facts.skipped?.some(({ isAskedFor }) => isAskedFor))
+    return undecided("An incident that --incidents or a limit names could not be run.");
   const hasOnlyWorkers = facts.incidents.length > 0 && facts.incidents.every(({ services }) => services.length === 0);
   // In a comparison with a baseline that has measured the workers, a limit for outages is the downtime that they may reach.
   const areCompared =

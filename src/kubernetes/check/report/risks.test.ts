@@ -133,6 +133,7 @@ describe("a baseline", () => {
     const figures = {
       outageSeconds,
       failedShareMax: outageSeconds > 0 ? 1 : share,
+      failingSeconds: outageSeconds + (seconds ?? 900),
       lostSeconds: outageSeconds + (seconds ?? 900) * share,
       ...(seconds === null && { failedShareAtEnd: share }),
     };
@@ -154,6 +155,31 @@ describe("a baseline", () => {
     ["an older result has fewer", losing("rollout", 5), mixed(5, 300), 60, "violated"],
   ])("with downtime within its limit: %s", (_, before, after, most, verdict) => {
     expect(assess({ incidents: [after] }, assess({ incidents: [before] }), limit(most)).verdict).toBe(verdict);
+  });
+
+  const lasting = (figures: Partial<ServiceFigures> = {}): IncidentResult => {
+    const result = mixed(0, null, 0.25);
+    return { ...result, services: [{ ...result.services[0]!, ...figures }] };
+  };
+
+  test.each([
+    ["another target loses more", [lasting(), mixed(0, 300, 0.25)], "violated"],
+    ["the same target loses more at first", [lasting({ lostSeconds: 300 }), mixed(0, 10)], "violated"],
+    ["its run only lasts longer", [lasting({ failingSeconds: 3600, lostSeconds: 900 }), mixed(0, 10)], "holds"],
+    ["those failures now end", [mixed(0, 300, 0.25), mixed(0, 10)], "holds"],
+  ])("in which some requests fail forever: %s", (_, incidents, verdict) => {
+    expect(assess({ incidents }, assess({ incidents: [lasting(), mixed(0, 10)] })).verdict).toBe(verdict);
+  });
+
+  test("lets no worker newly exceed the general limit", () => {
+    const downFor = (downSeconds: number) => {
+      const result = losing("node-lost", 0);
+      const workloads = [{ ...result.workloads[0]!, downSeconds, hasNoService: true as const }];
+      return { incidents: [{ ...result, workloads }] };
+    };
+    const verdictOf = (before: number, after: number) =>
+      assess(downFor(after), { ...assess(downFor(before)), revision: 2 }, limit(30)).verdict;
+    expect([verdictOf(25, 34), verdictOf(5, 30), verdictOf(31, 40)]).toEqual(["violated", "holds", "holds"]);
   });
 
   test("without measured lost traffic is compared by the same estimate", () => {
@@ -212,9 +238,11 @@ test("the last line names what was not checked", () => {
   const skipped = [{ incident: "master-lost", reason: "one master", isAskedFor: true }];
   const facts = { loaded: [...LOADED, DATABASE], incidents: [losing("rollout", 0)], skipped };
   expect(renderVerdict(assess(facts, null, limit(0)))).toBe(
-    "NO FAILURE, but 1 observation. 1 Service keeps its limits in rollout. Not checked: the pods of Cluster shop/db; master-lost (one master).\n",
+    "UNDECIDED, with 1 observation. An incident that --incidents or a limit names could not be run. Not checked: the pods of Cluster shop/db; master-lost (one master).\n",
   );
-  expect(renderVerdict(assess({ incidents: facts.incidents }))).toContain("downtime has no limit");
+  expect(renderVerdict(assess({ ...facts, skipped: [{ ...skipped[0]!, isAskedFor: false }] }))).toContain(
+    "downtime has no limit",
+  );
   expect(assess({ skipped }).verdict).toBe("unknown");
 });
 
