@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { SAMPLE_HOLDS } from "../reporters/sample.ts";
 import { caveatsOf } from "./caveats.ts";
-import { type ClientTally, untestedReasons } from "./client-tally.ts";
+import { addTallies, type ClientTally, untestedReasons } from "./client-tally.ts";
 import type { CampaignResult } from "./result.ts";
 import { mergeShards } from "./shards.ts";
 import { decideVerdict } from "./verdict.ts";
@@ -62,6 +62,18 @@ test("a campaign in which only reads have succeeded is undecided", () => {
     mergeShards([part(0, { answers: { 200: 9 }, routes: { "GET /a": { 200: 9 }, "PUT /a": counts } }), part(1, {})]);
   expect(withWrites({ 422: 5 }).reasons).toEqual([expect.stringContaining("no write succeeded (422 × 5)")]);
   expect(withWrites({ 422: 5, 201: 1 }).verdict).toBe("holds");
+});
+
+test.each(["GET", "PUT"])("writes count although other %s routes fill the table", (method) => {
+  const routes = Object.fromEntries(Array.from({ length: 250 }, (_, i) => [`${method} /a${i}`, { 422: 1 }]));
+  const reasonsWith = (status: number) => {
+    const tallies: ClientTally[] = [{ routes }, { routes: { "PUT /z": { [status]: 5 } } }, { answers: { 200: 9 } }];
+    const [sum, reversed] = [tallies, tallies.toReversed()].map((all) => all.reduce((a, b) => addTallies(a, b)!));
+    expect(sum).toEqual(reversed);
+    return untestedReasons(sum!);
+  };
+  expect(reasonsWith(422)).toEqual([`no write succeeded (422 × ${method === "PUT" ? 255 : 5})`]);
+  expect(reasonsWith(201)).toEqual([]);
 });
 
 test.each([

@@ -14,7 +14,8 @@ export const ClientTallySchema = Schema.Struct({
     Schema.Record(Schema.String, Counts),
     "The statuses among `answers` by method and path, for up to 200 routes. `*` stands for a segment with digits.",
   ),
-  probes: optional(Counts, "The same for probes."),
+  otherWrites: optional(Counts, "The statuses of the writes whose routes did not fit into `routes`."),
+  probes: optional(Counts, "The same as `answers`, for probes."),
   clients: optional(Counts, "How many client functions `finished`, `gave up` without an answer, or were `stopped`."),
   sample: optional(
     Schema.Struct({
@@ -52,11 +53,22 @@ const sortedSum = (one?: CountsOf, other?: CountsOf): CountsOf => sortedByKey(ad
 /**
  * Adds up two tables of response counts by route, and keeps only the alphabetically first `ROUTES_MAX` routes, because
  * generated paths may all differ. Choosing by name keeps the counts of those routes exact, in whatever order tallies
- * are added.
+ * are added. The writes among the other routes are counted together.
  */
-function addRoutes(one: ClientTally["routes"] = {}, other: ClientTally["routes"] = {}): Record<string, CountsOf> {
-  const names = Object.keys({ ...one, ...other }).sort(compareText);
-  return Object.fromEntries(names.slice(0, ROUTES_MAX).map((name) => [name, sortedSum(one[name], other[name])]));
+function addRoutes(one: ClientTally, other: ClientTally): Pick<ClientTally, "routes" | "otherWrites"> {
+  const all = Object.keys({ ...one.routes, ...other.routes })
+    .sort(compareText)
+    .map((name) => [name, sortedSum(one.routes?.[name], other.routes?.[name])] as const);
+  const otherWrites = addWrites(sortedSum(one.otherWrites, other.otherWrites), all.slice(ROUTES_MAX));
+  return {
+    routes: Object.fromEntries(all.slice(0, ROUTES_MAX)),
+    ...(Object.keys(otherWrites).length > 0 && { otherWrites }),
+  };
+}
+
+/** Adds the counts of the routes that may change data. */
+function addWrites(counts: CountsOf, routes: readonly (readonly [string, CountsOf])[]): CountsOf {
+  return routes.filter(([route]) => isWrite(route)).reduce((sum, [, one]) => sortedSum(sum, one), counts);
 }
 
 /**
@@ -68,13 +80,13 @@ export function addTallies(one: ClientTally | undefined, other: ClientTally | un
   const sums = [...TABLES, "beforeFaults" as const]
     .filter((table) => (one[table] ?? other[table]) !== undefined)
     .map((table) => [table, sortedSum(one[table], other[table])]);
-  const routes = (one.routes ?? other.routes) && addRoutes(one.routes, other.routes);
+  const routes = (one.routes ?? other.routes) && addRoutes(one, other);
   const [sample] = [one.sample, other.sample]
     .filter((given) => given !== undefined)
     .sort((a, b) => b.detail - a.detail || a.faults - b.faults || compareText(`${a.lines}`, `${b.lines}`));
   return {
     ...Object.fromEntries(sums),
-    ...(routes !== undefined && { routes }),
+    ...routes,
     ...(sample !== undefined && { sample }),
   };
 }
@@ -137,7 +149,7 @@ export function serverErrorCaveat({ answers = {}, beforeFaults }: ClientTally): 
  * Returns the reasons why the runs with this tally have tested nothing, such as that no request succeeded. Empty if
  * there are none.
  */
-export function untestedReasons({ answers, probes, clients, routes }: ClientTally): readonly string[] {
+export function untestedReasons({ answers, probes, clients, routes, otherWrites }: ClientTally): readonly string[] {
   const reasons: string[] = [];
   // If most requests get no answer, the program probably listens on a port that does not speak HTTP.
   const isSilent = (counts: Readonly<Record<string, number>>) =>
@@ -147,7 +159,7 @@ export function untestedReasons({ answers, probes, clients, routes }: ClientTall
     const what = isSilent({ ...answers, ...probes }) ? "the program never listened on a port" : "no request succeeded";
     reasons.push(Object.keys(answers).length === 0 ? "no request was made" : `${what} (${describeCounts(answers)})`);
   } else if (hasOnlyFailures(clients)) reasons.push(`no client ran to its end (${describeCounts(clients!)})`);
-  else reasons.push(...failedWritesIn(routes));
+  else reasons.push(...failedWritesIn(routes, otherWrites));
   // Count any status below 500 as a success, because a probe for data that no run has written may legitimately get 404.
   if (probes !== undefined && !Object.keys(probes).some((label) => Number(label) < 500))
     reasons.push(`no probe succeeded (${describeCounts(probes)})`);
@@ -169,11 +181,8 @@ function isWrite(route: string): boolean {
 }
 
 /** Returns a reason if only reads have succeeded, because the properties have then seen no data that could be lost. */
-function failedWritesIn(routes: ClientTally["routes"] = {}): readonly string[] {
-  // A full table may lack the writes that have succeeded.
-  if (Object.keys(routes).length >= ROUTES_MAX) return [];
-  const writes = Object.entries(routes).filter(([route]) => isWrite(route));
-  const counts = writes.reduce<CountsOf>((sum, [, one]) => sortedSum(sum, one), {});
+function failedWritesIn(routes: ClientTally["routes"] = {}, otherWrites: CountsOf = {}): readonly string[] {
+  const counts = addWrites(otherWrites, Object.entries(routes));
   const total = Object.values(counts).reduce((sum, count) => sum + count, 0);
   return total >= RESPONSES_MIN && hasOnlyFailures(counts) ? [`no write succeeded (${describeCounts(counts)})`] : [];
 }
