@@ -11,6 +11,7 @@ import { decideVerdict } from "./verdict.ts";
 
 const MAIN = { ...NO_ATTEMPTS, name: "timed-runs", noun: "generated run", isMain: true, attempts: 20 };
 const WALKS = { ...NO_ATTEMPTS, name: "walks", noun: "walk" };
+const WORLD = { subject: "Raft", world: "a", of: 2, bounds: {}, run: 0, states: 1, transitions: 1, known: {} };
 
 function resultWith(changes: Partial<SuiteResult>, campaign: Partial<CampaignResult> = {}): CampaignResult {
   const planned = { runs: 20, plannedRuns: 20, defaultRuns: 20, corpus: 2, plannedFiles: 2, excused: 0 };
@@ -35,6 +36,7 @@ test.each<[string, Partial<SuiteResult>, Partial<CampaignResult>?]>([
   ["for part 1 of 2", { plannedRuns: 40 }, { shard: { index: 0, of: 2 } }],
   ["for 2 corpus files", { runs: 0, plannedRuns: 0, searches: [] }],
   ["without walks or the corpus", { searches: [MAIN, WALKS], leftOut: ["the corpus"] }],
+  ["with 1 small world unfinished", { smallWorlds: (["complete", "time"] as const).map((end) => ({ ...WORLD, end })) }],
   ["without the fault crash", { listedFaults: ["kill", "crash"] }],
   ["without liveness", { excused: 22, runsToReach: 100 }],
   ["without liveness", { excused: 20, runsToReach: 100 }],

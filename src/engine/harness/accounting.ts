@@ -97,10 +97,12 @@ export function extentOf({ suites, shard }: Pick<CampaignResult, "suites" | "sha
   const size = shares.length > 0 ? [`for ${joinNames(shares)}`] : [];
   const missing = [...new Set(generated.flatMap(missingPartsOf))];
   const untested = generated.flatMap(unreachedPropertiesOf).length;
+  const unfinished = suites.flatMap(({ smallWorlds = [] }) => smallWorlds).filter(({ end }) => end === "time").length;
   return [
     ...(isVerification({ suites }) ? ["within the bounds of its searches"] : size),
     ...(missing.length > 0 ? [`without ${missing.join(" or ")}`] : []),
     ...(untested > 0 ? [`with ${pluralize(untested, "property", "properties")} untested`] : []),
+    ...(unfinished > 0 ? [`with ${pluralize(unfinished, "small world")} unfinished`] : []),
     // Such a condition may also be correct, so it fails nothing.
     ...(generated.flatMap(openDoubtsOf).length > 0 ? ["with a condition that may check nothing"] : []),
   ].join(", ");

@@ -40,3 +40,8 @@ test("only suites with real components have the findings that no model has", () 
     has({ ...schedulerSuite, properties: [...schedulerSuite.properties, ...properties] }, "host-port-of-two-pods"),
   ).toBe(false);
 });
+
+test("the verdict counts the properties that cannot judge the real code", () => {
+  expect(scheduler.leftOut).toEqual(["11 properties of the model"]);
+  expect(realControlPlane(build, { compares: false }).leftOut).toEqual([]);
+});

@@ -3,6 +3,7 @@ import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { Machine } from "../../../models/kernel/index.ts";
 import type { ClusterProperty } from "../../../properties/cluster/cluster-property.ts";
 import type { RealFields } from "../../engine/harness/variant.ts";
+import { pluralize } from "../../engine/narration/numbers.ts";
 import type { ProgramConfig } from "../../programs/sandbox/node/machine.ts";
 import type { ClusterSuite } from "../suites/shared/suite-base.ts";
 import { programConfig } from "./bridge/program.ts";
@@ -52,6 +53,7 @@ export function withRealComponents(models: ClusterSuite, build: RealBuild, real:
   return {
     ...suite,
     campaign: `${real.text}; all other components are models. ${smallWorlds ? "Small worlds and the" : "The"} named scenarios and failures of the models are left out`,
+    leftOut: skipped.length === 0 ? [] : [`${pluralize(skipped.length, "property", "properties")} of the model`],
     system,
     binaries: { [real.binary]: program.hash },
     properties: [...own, ...suite.properties.filter(({ id }) => isFit(id))],
