@@ -12,6 +12,8 @@ import { instrumentForCoverage } from "../coverage/instrument.ts";
 import { hashSource, type SourceFile } from "../coverage/sources.ts";
 import { endlessLoops } from "../tasks/mutant.ts";
 import { mutantsOf, sampleOf } from "./mutants.ts";
+import { retryCommandOf } from "./mutate.ts";
+import { definesProperties } from "./mutators.ts";
 import { mutatedSource, renderBugFile, withLoopLimits } from "./patches.ts";
 import { Reach } from "./reach.ts";
 
@@ -57,6 +59,26 @@ describe("mutants", () => {
     "return a < b; // c8 ignore next",
   ])("leave out %s", (body) => {
     expect(changesIn(body)).toEqual([]);
+  });
+
+  test.each([
+    ['import { type Machine,\n everyStep } from "seatrial";', "everyStep<T>", true],
+    ["import { noLostWrites as kept } from 'seatrial/vitest';", "kept", true],
+    ['import * as st from "seatrial";', "st.leadsTo", true],
+    ['import * as st from "seatrial";', "st.defineMachine", false],
+    ['import { defineMachine } from "seatrial"; import { inFlight } from "./queue.ts";', "inFlight", false],
+    ['import * as st from "seatrial";', "queue.inFlight", false],
+  ])("after %j, whether %s creates a property: %s", (imports, callee, isProperty) => {
+    const source = `${imports}\nexport const a = ${callee}("a", (b) => b < 1);`;
+    expect([mutantsOf(FILE, source).length === 0, definesProperties(source)]).toEqual([isProperty, isProperty]);
+  });
+
+  test("are retried with the options that decide their outcome", () => {
+    const options = { seed: 1, profile: "quick", seconds: 30, runTimeout: 90, reports: "reports", shrink: true };
+    const bounds = [{ requests: 2, messages: "unlimited" }, { timers: 0 }] as const;
+    expect(retryCommandOf(["a.ts"], { ...options, bounds })).toContain(
+      "--bounds requests=2,messages=unlimited --bounds timers=0 --seconds 30 --run-timeout 90s",
+    );
   });
 
   test("are valid code, and their bug files give that code", () => {

@@ -55,7 +55,7 @@ export async function testMutants(
     mutants: mutants.flatMap((mutant) => tested.get(mutant) ?? []),
     planned: mutants.length,
     population,
-    command: commandOf(given, options),
+    command: retryCommandOf(given, options),
     scoreMin: options.minScore ?? null,
   };
 }
@@ -69,15 +69,17 @@ function interleave(lists: readonly (readonly BaselineRun[])[]): readonly Baseli
   return Array.from({ length }, (_, i) => lists.flatMap((list) => list[i] ?? [])).flat();
 }
 
-function commandOf(
+/** Returns the command that tests a mutant in the same way, if `--mutant` is added. */
+export function retryCommandOf(
   given: readonly string[],
-  { suites = [], findings = [], seed, profile, runs, seconds }: MutateOptions,
+  { suites = [], findings = [], seed, profile, runs, bounds = [], seconds, runTimeout }: MutateOptions,
 ) {
   return [
     ["npx seatrial mutate", ...given.map(shellQuote)].join(" ") + suitesOptions(suites),
     ...findings.map((path) => `--findings ${shellQuote(projectPath(path))}`),
     `--seed ${seed} --profile ${shellQuote(profile)}`,
     ...(runs === undefined ? [] : [`--runs ${runs}`]),
-    `--seconds ${seconds}`,
+    ...bounds.map((limits) => `--bounds ${Object.entries(limits).map((entry) => entry.join("="))}`),
+    `--seconds ${seconds} --run-timeout ${runTimeout}s`,
   ].join(" ");
 }

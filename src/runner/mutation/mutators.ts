@@ -57,16 +57,44 @@ const OPPOSITE_METHODS = new Map(
 /** The methods whose call a mutant may remove, leaving only the receiver. */
 const REMOVABLE_METHODS = new Set(["filter", "slice", "sort", "toSorted", "reverse", "toReversed"]);
 
-/** The names of seatrial's functions that create a property. */
-export const PROPERTY_MAKERS = ["always", "eventually", "sometimes"];
+/** The kinds of property, which are also the names of the basic functions that create one. */
+const PROPERTY_MAKERS = ["always", "eventually", "sometimes"];
+/** The other such functions. They count only if imported from seatrial, because a machine may have its own `inFlight`. */
+const IMPORTED_MAKERS = [
+  ...["everyStep", "remembering", "inFlight", "leadsTo"],
+  ...["atMostOnce", "linearizable", "noLostWrites", "replicasConverge"],
+];
+const SEATRIAL_IMPORT = /\bimport\s*(?:\{([^}]*)\}|\*\s*as\s+(\S+))\s*from\s*["']seatrial["'/]/g;
 /** The names of calls that only check or report, and are not part of a machine's behaviour. */
 const OBSERVERS = new Set(["note", "assert", "invariant", "unreachable", "console", ...PROPERTY_MAKERS]);
+
+const DEFINES_PROPERTIES = new RegExp(
+  `(?<![.\\w])(?:simulate|${PROPERTY_MAKERS.join("|")})(?:<.*>)?\\(|\\bkind: ["'](?:${PROPERTY_MAKERS.join("|")})["']`,
+);
+
+/** Whether a source file defines a simulation or a property. */
+export function definesProperties(source: string): boolean {
+  return DEFINES_PROPERTIES.test(source) || importedMakersIn(source).some((name) => source.includes(name));
+}
+
+/** Returns the names by which a file can call seatrial's functions that create a property, such as `st.leadsTo`. */
+function importedMakersIn(source: string): readonly string[] {
+  const makers = [...PROPERTY_MAKERS, ...IMPORTED_MAKERS];
+  return [...source.matchAll(SEATRIAL_IMPORT)].flatMap(([, list, namespace]) => {
+    if (list === undefined) return makers.map((name) => `${namespace}.${name}`);
+    const imports = [...list.matchAll(/(\w+)(?:\s+as\s+([\w$]+))?/g)];
+    return imports.filter(([, name]) => makers.includes(name!)).map(([, name, alias]) => alias ?? name!);
+  });
+}
 
 /** All mutations of the code in the functions of a program, in the order of the source. */
 export function mutationsOf(program: SyntaxNode, source: string): readonly Mutation[] {
   const mutations: Mutation[] = [];
+  const makers = importedMakersIn(source);
+  const isProperty = ({ type, callee }: Node) =>
+    type === "CallExpression" && makers.includes(source.slice(callee.start, callee.end));
   const visit = (node: Node, parent: Node, scope: string, inFunction: boolean, inCondition: boolean): void => {
-    if (isType(node) || isObserver(node)) return;
+    if (isType(node) || isObserver(node) || isProperty(node)) return;
     const isCondition = parent.test === node ? parent.type !== "SwitchCase" : inCondition && isBooleanOperator(parent);
     if (inFunction) {
       const changes = [...constantsFor(node, parent, isCondition), ...changesOf(node, parent, source)];

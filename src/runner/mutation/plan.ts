@@ -17,7 +17,7 @@ import { outsidePromiseJobs } from "../outside-promises.ts";
 import { planCampaign, type RunOptions } from "../run.ts";
 import { planVerification, SEARCH_BYTES_MAX } from "../verify.ts";
 import { idPrefixOf, mutantsOf, type PlannedMutant, sampleOf } from "./mutants.ts";
-import { PROPERTY_MAKERS } from "./mutators.ts";
+import { definesProperties } from "./mutators.ts";
 
 /** The options of `mutate`. Durations are in seconds. */
 export interface MutateOptions
@@ -105,10 +105,6 @@ async function candidatesOf(suites: readonly AnySuite[], modules: readonly strin
   return candidates;
 }
 
-const DEFINES_PROPERTIES = new RegExp(
-  `(?<![.\\w])(?:simulate|${PROPERTY_MAKERS.join("|")})(?:<.*>)?\\(|\\bkind: ["'](?:${PROPERTY_MAKERS.join("|")})["']`,
-);
-
 async function projectFilesOf(suite: AnySuite, module: string): Promise<readonly Omit<Candidate, "suites">[]> {
   const selection = new FileSelection(readCoverageSettings());
   const programs = await outsidePromiseJobs(suite, () => listProgramFiles(suite));
@@ -126,7 +122,7 @@ async function projectFilesOf(suite: AnySuite, module: string): Promise<readonly
     const file = selection.select(path);
     if (file === null) return [];
     const source = readFileSync(path, "utf8");
-    const isSuite = path === realpathSync(module) || DEFINES_PROPERTIES.test(source);
+    const isSuite = path === realpathSync(module) || definesProperties(source);
     const doubt = file.origin === "seatrial" ? "belongs to seatrial" : isSuite ? "defines a suite or properties" : null;
     return { ...file, obstacle: obstacleOf(file, source), doubt };
   });
