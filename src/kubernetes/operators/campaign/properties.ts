@@ -100,11 +100,11 @@ export const BUILT_IN = {
   "comes-to-rest": {
     kind: "eventually",
     source: "Sun et al., Anvil (OSDI 2024): eventually stable reconciliation",
-    monitor({ recorder, first, obstacle }, { now, violate }) {
+    monitor({ scenario, recorder, first, obstacle }, { now, violate }) {
       if (obstacle !== null) return {};
       const regularWrites = new Set(first.flatMap((reference) => [...reference.regularWrites]));
       const pending = () => {
-        const loop = hotLoopIn(recorder.writes);
+        const loop = hotLoopIn(recorder.writes, scenario.phases.chaosMs * 1000);
         if (loop !== null) violate(loop);
         return unrestOf(recorder, now(), regularWrites);
       };

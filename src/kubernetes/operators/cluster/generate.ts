@@ -1,4 +1,5 @@
 import type { ProcessId } from "../../../../models/kernel/index.ts";
+import { OUT_OF_SERVICE_TAINT } from "../../../../models/machinery/well-known.ts";
 import type { ClientRequest } from "../../../api/clients/requests.ts";
 import type { FaultFreeRun } from "../../../api/fault-points.ts";
 import { requestsAndFaults } from "../../../api/faults.ts";
@@ -6,7 +7,8 @@ import { inTimeOrder, weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { Profile } from "../../../engine/harness/suite.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
-import { objectsStoredBy } from "../../cluster/scenario/operations.ts";
+import { type ClusterOperation, objectsStoredBy } from "../../cluster/scenario/operations.ts";
+import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import { type ClusterSpec, clusterWith } from "../../cluster/scenario/schema.ts";
 import { planUserObjects } from "../../cluster/scenario/user-manifests.ts";
 import { WORKLOAD_KINDS } from "../../cluster/scenario/workload-plan.ts";
@@ -71,7 +73,8 @@ export function operatorScenario(profile: Profile, setup: OperatorSetup): Arbitr
     pace: SHORT_TIMINGS,
     ...(faults === undefined ? {} : { faults }),
   };
-  return clusterScenario(profile, objects, flavour).chain((drawn) => {
+  return clusterScenario(profile, objects, flavour).chain((whole) => {
+    const drawn = faults === undefined ? whole : withOnlyFaults(whole, faults);
     const { chaosMs, stayDown } = drawn.phases;
     // Keep the generated images too, because the generated workloads depend on what those images do.
     const images = [...spec.images, ...drawn.system.images];
@@ -98,6 +101,20 @@ export function operatorScenario(profile: Profile, setup: OperatorSetup): Arbitr
       };
     });
   });
+}
+
+/** Removes the faults of other kinds, which the episodes and features of a cluster bring with them. */
+function withOnlyFaults(scenario: ClusterScenario, kinds: readonly Fault["kind"][]): ClusterScenario {
+  const faults = scenario.faults.filter(({ kind }) => kinds.includes(kind));
+  if (kinds.includes("crash")) return { ...scenario, faults };
+  const { nodes } = topologyOf(scenario.system);
+  // These operations are safe only for a node that has shut down. Otherwise, its pods may run twice.
+  const needsCrash = (operation: ClusterOperation) =>
+    operation.kind === "taint"
+      ? operation.key === OUT_OF_SERVICE_TAINT
+      : operation.kind === "delete" && operation.resource === "nodes" && nodes.includes(operation.name);
+  const workload = scenario.workload.filter((operation) => !needsCrash(operation));
+  return { ...scenario, faults, workload, phases: { ...scenario.phases, stayDown: [] } };
 }
 
 /**
