@@ -100,11 +100,11 @@ export const BUILT_IN = {
   "comes-to-rest": {
     kind: "eventually",
     source: "Sun et al., Anvil (OSDI 2024): eventually stable reconciliation",
-    monitor({ scenario, recorder, first, obstacle }, { now, violate }) {
+    monitor({ recorder, first, obstacle }, { now, violate }) {
       if (obstacle !== null) return {};
       const regularWrites = new Set(first.flatMap((reference) => [...reference.regularWrites]));
       const pending = () => {
-        const loop = hotLoopIn(recorder.writes, scenario.phases.chaosMs * 1000);
+        const loop = hotLoopIn(recorder.writes);
         if (loop !== null) violate(loop);
         return unrestOf(recorder, now(), regularWrites);
       };

@@ -1,7 +1,6 @@
 /** Decides whether an operator has converged. */
 import type { Micros } from "../../../../models/kernel/index.ts";
 import type { Pod } from "../../../../models/machinery/kinds/index.ts";
-import { groupBy } from "../../../engine/simulator/collections.ts";
 import { describeWrite } from "./faults.ts";
 import type { RecordedWrite, Recorder } from "./recorder.ts";
 
@@ -37,25 +36,14 @@ export function probeDelayUs({ spec }: Pod): Micros {
 /**
  * Describes the hot loop that the operator is caught in, where each write triggers the next. Returns null if there is
  * none. While its cache shows a deleted owner, even a correct operator creates again what the garbage collector deletes.
- *
- * @param healUs the end of the fault phase. A later burst counts even if other writes follow it. An earlier one that the
- *   operator has left may be ordinary work, such as the creation of 100 pods
  */
-export function hotLoopIn(writes: readonly RecordedWrite[], healUs = Number.POSITIVE_INFINITY): string | null {
-  const late = writes.filter(({ atUs, isForStaleOwner }) => atUs >= healUs && !isForStaleOwner);
-  const endsBurst = ({ atUs }: RecordedWrite, i: number, same: readonly RecordedWrite[]) =>
-    i + 1 >= LOOP_WRITES && same[i + 1 - LOOP_WRITES]!.atUs > atUs - LOOP_US;
-  let loop = burstEndingWith(writes.at(-1), writes);
-  for (const same of groupBy(late, describeWrite).values()) loop ??= burstEndingWith(same.findLast(endsBurst), same);
-  return loop;
-}
-
-function burstEndingWith(last: RecordedWrite | undefined, writes: readonly RecordedWrite[]): string | null {
+export function hotLoopIn(writes: readonly RecordedWrite[]): string | null {
+  const last = writes.at(-1);
   if (last === undefined || last.nth < LOOP_WRITES) return null;
   const name = describeWrite(last);
-  const same = writes
-    .slice(0, writes.lastIndexOf(last) + 1)
-    .filter((write) => !write.isForStaleOwner && write.atUs > last.atUs - LOOP_US && describeWrite(write) === name);
+  const same = writes.filter(
+    (write) => !write.isForStaleOwner && write.atUs > last.atUs - LOOP_US && describeWrite(write) === name,
+  );
   return same.length < LOOP_WRITES ? null : `the operator repeats "${name}" ${same.length} times within 10 s`;
 }
 
