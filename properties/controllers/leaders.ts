@@ -71,3 +71,8 @@ export function eachSession(
     return leaders.with();
   };
 }
+
+/** Whether a run has a single component instead of a whole cluster. */
+export function isComponentRun(context: ClusterContext): boolean {
+  return !context.processes.some(({ config }) => config.kind === "member");
+}

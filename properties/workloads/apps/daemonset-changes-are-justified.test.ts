@@ -12,6 +12,7 @@ test("a pod is created on an eligible node without one", () => {
   expect(story({}, node(1)).creates(pod).violated).toBeNull();
   expect(story({}, tainted("NoSchedule")).creates(pod).violated).toMatch(/not eligible/);
   expect(story({}, node(1), old).creates(pod).violated).toMatch(/which has web-1/);
+  expect(story({}, node(1)).creates(pod).creates(pod).violated).toMatch(/twice/);
 });
 
 test("a pod is deleted for NoExecute or a rolling update", () => {

@@ -45,6 +45,8 @@ function checkRequest(
     if ((isSurge ? eligibilityAt(moment, set, nodeOf(created)) : eligibility) !== "wanted")
       return `${does}, which is not eligible`;
     if (!surges && afterFailedBatch(sync)) return `${does} although its last batch had a failure`;
+    if (!surges && earlier.some((one) => nodeOf(createdBy<Pod>(one.request, "pods")!) === nodeOf(created)))
+      return `${does} twice`;
     const there = surges ? pods.find((pod) => isActive(pod) && hasRevision(set, pod, update)) : pods[0];
     return there === undefined ? null : `${does}, which has ${there.metadata.name}`;
   }

@@ -2,16 +2,18 @@ import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { Deployment, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
 import {
   DESIRED_REPLICAS_ANNOTATION,
+  LAST_APPLIED_ANNOTATION,
   MAX_REPLICAS_ANNOTATION,
   POD_TEMPLATE_HASH_LABEL,
 } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { controllerOf, isDeleting, uidOf } from "../../cluster/objects.ts";
+import { controllerOf, isDeleting, same, uidOf } from "../../cluster/objects.ts";
 import type { Moment, Sync } from "../../controllers/sync.ts";
 import {
   availableOf,
   boundsOf,
   byAge,
+  isInherited,
   isRecreate,
   isScaling,
   newSetOf,
@@ -20,9 +22,10 @@ import {
   resizeBy,
   revisionOf,
   scaledSizes,
+  setsIn,
 } from "./deployments.ts";
 import { sizeOf } from "./replicasets.ts";
-import { checkRequests, membersIn } from "./workload-syncs.ts";
+import { checkRequests, membersIn, updatedBy } from "./workload-syncs.ts";
 
 export const deploymentChangesAreJustified: ClusterProperty = {
   id: "workloads/apps/deployment-changes-are-justified",
@@ -34,6 +37,9 @@ export const deploymentChangesAreJustified: ClusterProperty = {
 };
 
 function checkRequest(sync: Sync<Deployment>, request: ApiRequest, moment: Moment): string | null {
+  const updated = updatedBy<ReplicaSet>(request, "replicasets");
+  const part = updated && wrongChange(sync, updated);
+  if (part) return `changes ${part} of ${updated.metadata.name}`;
   const resize = resizeBy(sync, request);
   if (resize === null) return null;
   const { before, after } = resize;
@@ -41,6 +47,20 @@ function checkRequest(sync: Sync<Deployment>, request: ApiRequest, moment: Momen
   const why = whyNot(sync, resize, moment);
   const does = before === undefined ? `creates ${name} with` : `scales ${name} from ${sizeOf(before)} to`;
   return why && `${does} ${sizeOf(after)} replicas, but ${why}`;
+}
+
+/** Names a part of a ReplicaSet that an update must keep but changes, or "no part" if the update is needless. */
+function wrongChange(sync: Sync<Deployment>, after: ReplicaSet): string | null {
+  const before = setsIn(sync).find((set) => uidOf(set) === uidOf(after));
+  if (before === undefined || before.metadata.resourceVersion !== after.metadata.resourceVersion) return null;
+  const fixed = ({ metadata, spec }: ReplicaSet) => [metadata.labels, spec.selector, spec.template];
+  if (!same(fixed(before), fixed(after))) return "the labels, selector or template";
+  if (same(before, after)) return "no part";
+  const [had = {}, has = {}, given = {}] = [before, after, sync.owner].map(({ metadata }) => metadata.annotations);
+  const mayChange = (key: string) =>
+    key in has && (isInherited(key) ? has[key] === given[key] : key !== LAST_APPLIED_ANNOTATION);
+  const key = Object.keys({ ...had, ...has }).find((one) => had[one] !== has[one] && !mayChange(one));
+  return key === undefined ? null : `the annotation ${key}`;
 }
 
 function whyNot(sync: Sync<Deployment>, { sets, before, after }: Resize, { view }: Moment): string | null {
@@ -86,8 +106,17 @@ function wrongNewSet(owner: Deployment, sets: readonly ReplicaSet[], set: Replic
   if (newSetOf(owner, [set]) === undefined || controllerOf(set)?.uid !== uidOf(owner))
     return "with another template or owner";
   if ((set.spec.minReadySeconds ?? 0) !== (owner.spec.minReadySeconds ?? 0)) return "with other minReadySeconds";
-  if (set.spec.selector.matchLabels?.[POD_TEMPLATE_HASH_LABEL] === undefined)
-    return "its selector also matches the pods of other templates";
+  const hash = set.spec.selector.matchLabels?.[POD_TEMPLATE_HASH_LABEL];
+  if (hash === undefined) return "its selector also matches the pods of other templates";
+  const { selector, template } = owner.spec;
+  const hashed = (labels: object | undefined) => ({ ...labels, [POD_TEMPLATE_HASH_LABEL]: hash });
+  if (
+    !same(set.spec.selector.matchLabels, hashed(selector.matchLabels)) ||
+    !same(set.spec.selector.matchExpressions ?? [], selector.matchExpressions ?? [])
+  )
+    return "with another selector";
+  if (![set, set.spec.template].every(({ metadata }) => same(metadata?.labels, hashed(template.metadata?.labels))))
+    return "without the labels of its template and its hash";
   const next = Math.max(0, ...sets.map(revisionOf)) + 1;
   return revisionOf(set) === next ? null : `as revision ${revisionOf(set)} instead of ${next}`;
 }

@@ -46,3 +46,14 @@ test("the creation of a set is reported, and only then", () => {
   expect(created().updates({ ...owner, status: {} }).violated).toBe("does not report NewReplicaSetCreated");
   expect(reported(3, status("NewReplicaSetCreated", 3))).toMatch(/has not tried to create a set/);
 });
+
+test("a status with new counts reports a deadline that has passed", () => {
+  const stuck = { ...status("ReplicaSetUpdated", 0), replicas: 0 };
+  const owner = web("Deployment", { progressDeadlineSeconds: 5 }, { status: stuck });
+  const counted = (second: number) =>
+    new SyncStory(deploymentProgressIsReported, owner)
+      .after(second)
+      .updates({ ...owner, status: { ...stuck, observedGeneration: 1 } }).violated;
+  expect(counted(4)).toBeNull();
+  expect(counted(7)).toBe("does not report that its deadline has passed");
+});

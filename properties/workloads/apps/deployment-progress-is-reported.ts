@@ -5,7 +5,8 @@ import { isAlreadyExists, isSuccess } from "../../../models/machinery/status.ts"
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, isDeleting, microsOf, same } from "../../cluster/objects.ts";
 import type { Moment, Sync } from "../../controllers/sync.ts";
-import { isComplete, isScaling, setsIn } from "./deployments.ts";
+import { wrongCount } from "./counts.ts";
+import { deploymentCounts, isComplete, isResized, isScaling, setsIn } from "./deployments.ts";
 import { checkRequests, createdBy, updatedBy } from "./workload-syncs.ts";
 
 export const deploymentProgressIsReported: ClusterProperty = {
@@ -91,6 +92,15 @@ function wrongProgress(sync: Sync<Deployment>, status: DeploymentStatus, wall: M
   if (next === undefined) return old === undefined ? null : "removes the condition Progressing";
   if (same(old, next)) {
     const isRollingOut = !isDeleting(owner) && !isScaling(owner, setsIn(sync)) && old?.reason !== COMPLETE;
+    // Only the write that updates the counts judges the rollout.
+    const counts = deploymentCounts(owner, setsIn(sync));
+    const isJudged =
+      isRollingOut &&
+      !isResized(owner, setsIn(sync)) &&
+      wrongCount(owner.status, counts) &&
+      !wrongCount(status, counts);
+    if (isJudged && next.reason !== TIMED_OUT && deadlineOf(owner, next) + SECOND_US < wall)
+      return "does not report that its deadline has passed";
     const isThisSecond = next.reason === "ReplicaSetUpdated" && isNow(next.lastUpdateTime, wall);
     return hasProgressed && isRollingOut && !isThisSecond ? "does not report the progress of its rollout" : null;
   }

@@ -4,6 +4,7 @@ import type { Deployment, DeploymentStatus, Pod, ReplicaSet } from "../../../mod
 import { isAlreadyExists, objectOf } from "../../../models/machinery/status.ts";
 import {
   DESIRED_REPLICAS_ANNOTATION,
+  LAST_APPLIED_ANNOTATION,
   MAX_REPLICAS_ANNOTATION,
   REVISION_ANNOTATION,
 } from "../../../models/machinery/well-known.ts";
@@ -196,4 +197,12 @@ export function resizeBy(sync: Sync<Deployment>, request: ApiRequest): Resize | 
   const sets = setsIn(sync).map((set) => written.findLast((one) => uidOf(one) === uidOf(set)) ?? set);
   const before = request.verb === "create" ? undefined : sets.find((set) => uidOf(set) === uidOf(after));
   return before !== undefined && sizeOf(before) === sizeOf(after) ? null : { sets, before, after };
+}
+
+/**
+ * Whether the new ReplicaSet inherits an annotation from its Deployment. It gets all except those of the controller and
+ * of `kubectl apply` (deployment/util, annotationsToSkip).
+ */
+export function isInherited(annotation: string): boolean {
+  return annotation !== LAST_APPLIED_ANNOTATION && !/^(deployment\.kubernetes\.io\/|deprecated\.)/.test(annotation);
 }

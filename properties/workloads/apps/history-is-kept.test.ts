@@ -77,3 +77,15 @@ test.each(["Deployment", "StatefulSet", "DaemonSet"])(
     expect(begun().ends().violated).toBe(`stops trimming its history before ${all[1].metadata.name}`);
   },
 );
+
+test("a DaemonSet relabels pods exactly when it merges their revision", () => {
+  const pod = webPod("DaemonSet", 1, 1);
+  const twin = { ...webRevision("DaemonSet", 1), data: webRevision("DaemonSet", 2).data };
+  const story = (...others: Loose[]) =>
+    new SyncStory(historyIsKept, web("DaemonSet"), [webRevision("DaemonSet", 2), pod, ...others]);
+  const relabelled = webPod("DaemonSet", 1);
+  const patch = { metadata: { labels: relabelled.metadata.labels } };
+  expect(story(twin).patches(relabelled, patch).deletes(twin).violated).toBeNull();
+  expect(story(twin).deletes(twin).violated).toMatch(/whose hash a pod still has/);
+  expect(story().patches(relabelled, patch).violated).toMatch(/has no duplicate revision/);
+});

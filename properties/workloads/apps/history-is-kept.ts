@@ -10,17 +10,18 @@ import { isNotFound, isSuccess } from "../../../models/machinery/status.ts";
 import { REVISION_ANNOTATION, REVISION_HISTORY_ANNOTATION } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, same, selects, uidOf } from "../../cluster/objects.ts";
-import type { Moment, Sync } from "../../controllers/sync.ts";
+import type { View } from "../../cluster/view.ts";
+import { answerOf, type Moment, type Sync } from "../../controllers/sync.ts";
 import { count } from "./counts.ts";
 import { isUnused, newSetOf, revisionOf, setsIn } from "./deployments.ts";
 import {
   claimsRevisions,
+  hasRevision,
   historyOf,
   keptRevisionsIn,
   REVISIONS,
   revisionsIn,
   templateIn,
-  unlessClaimingRevisions,
   updateRevisionIn,
   updateRevisionOf,
   type Versioned,
@@ -55,8 +56,8 @@ export const historyIsKept: ClusterProperty = {
       });
     return checkRequests(context, {
       deployment: ofDeployment,
-      statefulset: unlessClaimingRevisions(ofRevisions),
-      daemonset: unlessClaimingRevisions(ofRevisions),
+      statefulset: ofRevisions,
+      daemonset: ofRevisions,
     });
   },
 };
@@ -142,9 +143,11 @@ function wrongEarlierRevisions(sync: Sync<Deployment>, set: ReplicaSet): string 
     before === undefined || revisionOf(before) === revisionOf(set)
       ? ""
       : before.metadata.annotations?.[REVISION_ANNOTATION];
-  const right = [had, left].filter(Boolean).join(",");
-  const isRight = right.length > 2000 ? right.endsWith(has) : has === right;
-  return isRight ? null : `writes "${has}" as the earlier revisions of ${set.metadata.name} instead of "${right}"`;
+  let right = [had, left].filter(Boolean).join(",");
+  while (left && right.length > 2000) right = right.replace(/^[^,]*,?/, "");
+  return has === right
+    ? null
+    : `writes "${has}" as the earlier revisions of ${set.metadata.name} instead of "${right}"`;
 }
 
 /**
@@ -157,19 +160,21 @@ function isTied(sync: Sync<Versioned>, update: ControllerRevision): boolean {
 }
 
 function ofRevisions(sync: Sync<Versioned>, request: ApiRequest, { view }: Moment): string | null {
-  if (request.resource !== REVISIONS) return null;
+  if (request.resource !== REVISIONS) return needlessRelabelling(sync, request);
   const { owner } = sync;
   const revisions = revisionsIn(sync);
   const isOfTemplate = (revision: ControllerRevision) => same(templateIn(revision), owner.spec.template);
   const name = deletedBy(request, REVISIONS);
+  if (claimsRevisions(sync)) {
+    if (name === null) return null;
+    // Such a sync may read its revisions again after the adoptions.
+    const reasons = sync.moments.map((read) => whyKept(sync, membersIn(sync, REVISIONS, read.view), name, view));
+    return reasons.includes(null) ? null : reasons[0]!;
+  }
   if (name !== null) {
-    const revision = revisions.find(({ metadata }) => metadata.name === name);
     const update = updateRevisionIn(sync);
     if (name === update?.metadata.name && !isTied(sync, update)) return `deletes ${name}, the revision of its template`;
-    if (revision !== undefined && isOfTemplate(revision)) return null;
-    const { unused, excess } = historyOf(owner, revisions, membersIn<Pod>(sync, "pods", view));
-    if (revision === undefined || !unused.includes(revision)) return `deletes revision ${name}, which is in use`;
-    return unused.indexOf(revision) < excess ? null : `deletes revision ${name}, which is within its history limit`;
+    return whyKept(sync, revisions, name, view);
   }
   const written =
     createdBy<ControllerRevision>(request, REVISIONS) ?? updatedBy<ControllerRevision>(request, REVISIONS);
@@ -186,4 +191,37 @@ function ofRevisions(sync: Sync<Versioned>, request: ApiRequest, { view }: Momen
   if (existing !== undefined) return `${does}, but ${existing.metadata.name} has its template already`;
   const next = Math.max(0, ...revisions.filter((one) => !isOfTemplate(one)).map(({ revision }) => revision)) + 1;
   return written.revision === next ? null : `${does} instead of ${next}`;
+}
+
+/** Describes why a sync must not delete one of these revisions, given the pods in `view`, or returns null. */
+function whyKept(sync: Sync<Versioned>, revisions: readonly ControllerRevision[], name: string, view: View) {
+  const { owner, exchanges } = sync;
+  if (exchanges.some(({ request }) => deletedBy(request, REVISIONS) === name)) return `deletes revision ${name} twice`;
+  const revision = revisions.find(({ metadata }) => metadata.name === name);
+  if (revision !== undefined && same(templateIn(revision), owner.spec.template)) return unlabelledPod(sync, revision);
+  const { unused, excess } = historyOf(owner, revisions, membersIn<Pod>(sync, "pods", view));
+  if (revision === undefined || !unused.includes(revision)) return `deletes revision ${name}, which is in use`;
+  return unused.indexOf(revision) < excess ? null : `deletes revision ${name}, which is within its history limit`;
+}
+
+/** A DaemonSet gives the pods of a duplicate revision the remaining hash first, or it would replace them. */
+function unlabelledPod(sync: Sync<Versioned>, duplicate: ControllerRevision): string | null {
+  const { owner, exchanges, moments } = sync;
+  if (owner.kind !== "DaemonSet" || claimsRevisions(sync)) return null;
+  const others = revisionsIn(sync).filter((one) => one !== duplicate && same(templateIn(one), owner.spec.template));
+  const patched = exchanges.flatMap((one) => (one.request.resource === "pods" ? (answerOf<Pod>(one) ?? []) : []));
+  const leftAt = ({ view }: Moment) =>
+    view
+      .membersOf<Pod>("pods", owner)
+      .map((pod) => patched.findLast(({ metadata }) => metadata.name === pod.metadata.name) ?? pod)
+      .some((pod) => hasRevision(owner, pod, duplicate) && !others.some((one) => hasRevision(owner, pod, one)));
+  return moments.every(leftAt) ? `deletes the duplicate ${duplicate.metadata.name}, whose hash a pod still has` : null;
+}
+
+/** A pod with the current hash is never updated, so only the merging of duplicate revisions may give it that hash. */
+function needlessRelabelling(sync: Sync<Versioned>, request: ApiRequest): string | null {
+  if (request.verb !== "patch" || request.resource !== "pods" || claimsRevisions(sync)) return null;
+  if ((request.patch as Partial<Pod>).metadata?.labels === undefined) return null;
+  const equal = count(revisionsIn(sync), (one) => same(templateIn(one), sync.owner.spec.template));
+  return equal > 1 ? null : `relabels pod ${request.name}, but has no duplicate revision`;
 }

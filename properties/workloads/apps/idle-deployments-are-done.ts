@@ -1,10 +1,10 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { Deployment, KubeObject, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
 import { isSuccess } from "../../../models/machinery/status.ts";
-import { LAST_APPLIED_ANNOTATION } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, isDeleting, isTrue, selects, uidOf } from "../../cluster/objects.ts";
 import type { View } from "../../cluster/view.ts";
+import type { LeaderSession } from "../../controllers/leader-session.ts";
 import { sum, wrongCount } from "./counts.ts";
 import { COMPLETE, deadlineOf, hasDeadline, PAUSED, TIMED_OUT } from "./deployment-progress-is-reported.ts";
 import {
@@ -12,6 +12,7 @@ import {
   boundsOf,
   deploymentCounts,
   isComplete,
+  isInherited,
   isRecreate,
   isScaling,
   isUnused,
@@ -36,8 +37,16 @@ export const idleDeploymentsAreDone: ClusterProperty = {
   summary:
     "A Deployment for which no work is planned can take no step of its rollout, is scaled, has a right status and history, and has a timer for its progress deadline.",
   source: "kubernetes pkg/controller/deployment: syncDeployment and its event handlers; requeueStuckDeployment",
-  monitor: (context) => checkIdle(context, "deployment", ["replicasets", "pods"], workLeft),
+  monitor: (context) => checkIdle(context, "deployment", ["replicasets", "pods"], workLeft, isNearDeadline),
 };
+
+/** From a second before its deadline, a rollout is checked by retries instead of a timer (requeueStuckDeployment). */
+function isNearDeadline(owner: Deployment, { wallUs }: LeaderSession): boolean {
+  const progressing = conditionOf(owner.status?.conditions, "Progressing");
+  return (
+    progressing !== undefined && progressing.reason !== TIMED_OUT && deadlineOf(owner, progressing) < wallUs + LATE_US
+  );
+}
 
 function workLeft(idle: Idle<Deployment>): string | null {
   const { owner, view } = idle;
@@ -72,14 +81,6 @@ function revisionsLeft({ owner, view }: Idle<Deployment>, sets: readonly Replica
   const cleansUp = paused === true || isRolledOut;
   const isDue = cleansUp && history.length > revisionHistoryLimit && history.every(isUnused);
   return isDue ? `it keeps ${history.length} old sets, and its limit is ${revisionHistoryLimit}` : null;
-}
-
-/**
- * Whether the new ReplicaSet inherits an annotation from its Deployment. It gets all except those of the controller and
- * of `kubectl apply` (deployment/util, annotationsToSkip).
- */
-function isInherited(annotation: string): boolean {
-  return annotation !== LAST_APPLIED_ANNOTATION && !/^(deployment\.kubernetes\.io\/|deprecated\.)/.test(annotation);
 }
 
 function scalingLeft(owner: Deployment, sets: readonly ReplicaSet[]): string | null {
@@ -137,7 +138,8 @@ function conditionsLeft({ owner, wakeAt, hasSteadyClocks }: Idle<Deployment>, se
   const hasFailure = sets.some(({ status }) => isTrue(status?.conditions, "ReplicaFailure"));
   if (isTrue(conditions, "ReplicaFailure") !== hasFailure) return "it does not mirror the ReplicaFailure of its sets";
   const progressing = conditionOf(conditions, "Progressing");
-  if (progressing === undefined) return null;
+  if (progressing === undefined)
+    return hasDeadline(owner) && newSetOf(owner, sets) !== undefined ? "it has no condition Progressing" : null;
   const { reason } = progressing;
   if (!hasDeadline(owner)) return `it has no deadline, and still reports ${reason}`;
   if (reason === COMPLETE) return null;

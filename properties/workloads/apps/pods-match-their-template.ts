@@ -48,6 +48,7 @@ function difference(owner: KubeObject, template: PodTemplateSpec, pod: Pod, set:
   const { labels = {}, annotations, finalizers } = template.metadata ?? {};
   const controller = controllerOf(pod);
   if (controller?.uid !== uidOf(owner) || controller.blockOwnerDeletion !== true) return "owner";
+  if (!(pod.metadata.name || pod.metadata.generateName)?.startsWith(owner.metadata.name)) return "name";
   if (!selects({ matchLabels: labels }, pod.metadata.labels)) return "labels";
   if (!same(annotations, pod.metadata.annotations)) return "annotations";
   if (!same(finalizers, pod.metadata.finalizers)) return "finalizers";
@@ -74,7 +75,9 @@ function wrongStatefulPod(sync: Sync<StatefulSet>, pod: Pod): string | null {
   const others = ({ volumes = [] }: PodSpec) => volumes.filter((volume) => !claims.includes(volume.name));
   const claimOf = (volume: string) => pod.spec.volumes?.find((one) => one.name === volume)?.persistentVolumeClaim;
   if (claims.some((volume) => claimOf(volume)?.claimName !== `${volume}-${name}`)) return "claims";
+  if (claims.some((volume) => claimOf(volume)?.readOnly)) return "access to its claims";
   if (!same(others(template.spec), others(pod.spec))) return "volumes";
+  if ((pod.spec.volumes?.length ?? 0) > claims.length + others(pod.spec).length) return "number of volumes";
   return difference(set, template, pod, ["hostname", "subdomain", "volumes"]);
 }
 
@@ -88,6 +91,10 @@ function wrongDaemonPod(sync: Sync<DaemonSet>, pod: Pod): string | null {
     tolerations.some((one) => same({ ...one, tolerationSeconds: 0 }, { ...own, tolerationSeconds: 0 })),
   );
   if (!isKept || !toleratedTaints(set).every((taint) => tolerates(lasting, taint))) return "tolerations";
+  const added = tolerations.filter((one) => !template.spec.tolerations?.some((own) => same(own, one)));
+  const isDue = ({ key, effect }: (typeof added)[number]) =>
+    toleratedTaints(set).some((taint) => taint.key === key && taint.effect === effect);
+  if (!added.every(isDue)) return "further tolerations";
   const unpinned = (one: PodSpec["affinity"]) => ({
     ...one,
     nodeAffinity: one?.nodeAffinity?.preferredDuringSchedulingIgnoredDuringExecution,

@@ -9,6 +9,9 @@ const story = (spec: Loose, ...others: Loose[]) =>
 const volumeClaimTemplates = [{ metadata: { name: "data" } }];
 const claim = objectOf("PersistentVolumeClaim", "data-web-0", { metadata: { labels: { app: "web" } } });
 
+const claimOf = (owner: Loose) =>
+  withMeta(claim, { ownerReferences: [{ ...ownedBy(owner).ownerReferences[0], blockOwnerDeletion: true }] });
+
 test("a pod is created within the ordinals, and after its claims", () => {
   expect(story({ volumeClaimTemplates }).creates(claim).creates(pod(0)).violated).toBeNull();
   expect(story({ volumeClaimTemplates }).creates(pod(0)).violated).toMatch(/before its claim data-web-0/);
@@ -28,7 +31,7 @@ test("an update spares pods that are up to date or held back", () => {
 test("a claim goes with its pod only if the policy says so", () => {
   const scaledDown = (whenScaled: string) =>
     story({ replicas: 0, volumeClaimTemplates, persistentVolumeClaimRetentionPolicy: { whenScaled } }, pod(0), claim);
-  const doomed = withMeta(claim, ownedBy(pod(0)));
+  const doomed = claimOf(pod(0));
   expect(scaledDown("Delete").updates(doomed).deletes(pod(0)).violated).toBeNull();
   expect(scaledDown("Delete").deletes(pod(0)).violated).toMatch(/before its claim data-web-0 has the right owner/);
   expect(scaledDown("Retain").updates(doomed).violated).toMatch(/against its policy/);
@@ -38,11 +41,7 @@ test("the claim of a pending pod gets its owner before the status is written", (
   const spec = { volumeClaimTemplates, persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" } };
   const set = web("StatefulSet", spec);
   const pending = () => story(spec, webPod("StatefulSet", 0, 2, { phase: "Pending" }), claim);
-  expect(
-    pending()
-      .updates(withMeta(claim, ownedBy(set)))
-      .updates(set).violated,
-  ).toBeNull();
+  expect(pending().updates(claimOf(set)).updates(set).violated).toBeNull();
   expect(pending().updates(set).violated).toBe("leaves claim data-web-0 with an owner against its policy");
 });
 
@@ -59,4 +58,11 @@ test("a pending pod gets its missing claim before the status is written", () => 
   const pending = () => story({ volumeClaimTemplates }, webPod("StatefulSet", 0, 2, { phase: "Pending" }));
   expect(pending().creates(claim).updates(set).violated).toBeNull();
   expect(pending().updates(set).violated).toBe("does not create the missing claim data-web-0 of a pending pod");
+});
+
+test("a claim stays with an earlier set of the same name", () => {
+  const stale = claimOf(withMeta(web("StatefulSet"), { uid: "earlier" }));
+  expect(story({ volumeClaimTemplates }, pod(0), stale).updates(claim).violated).toMatch(
+    /from its owner StatefulSet web/,
+  );
 });

@@ -30,6 +30,9 @@ function checkRequest(sync: Sync<StatefulSet>, request: ApiRequest, moment: Mome
   if (created !== null) return ofCreation(sync, created.metadata.name, moment);
   const deleted = deletedBy(request, "pods");
   if (deleted !== null) return ofDeletion(sync, deleted, moment);
+  const updated = updatedBy(request, CLAIMS);
+  const why = updated && ofNewOwners(sync, updated, moment);
+  if (why !== null) return why;
   const claim = createdBy<PersistentVolumeClaim>(request, CLAIMS) ?? updatedBy<PersistentVolumeClaim>(request, CLAIMS);
   return claim && ofClaim(sync, claim, request.verb === "create");
 }
@@ -146,6 +149,24 @@ function missingClaim({ owner: set, moments, exchanges }: Sync<StatefulSet>, pod
   );
 }
 
+/**
+ * An update of a claim changes only its references to the set and the pod. It keeps all others, including those to an
+ * earlier set or pod of the same name, and adds no second controller (isClaimOwnerUpToDate).
+ */
+function ofNewOwners(sync: Sync<StatefulSet>, { metadata }: KubeObject, { view }: Moment): string | null {
+  const { name, namespace, ownerReferences: after = [] } = metadata;
+  const seen = view.named(CLAIMS, namespace, name);
+  if (seen === undefined) return null;
+  const before = seen.metadata.ownerReferences ?? [];
+  const own = [sync.owner, ...podsIn(sync).values()].map(uidOf);
+  const lost = before.find((one) => !own.includes(one.uid) && !after.some((other) => same(one, other)));
+  if (lost !== undefined) return `takes claim ${name} from its owner ${lost.kind} ${lost.name}`;
+  const added = after.filter((one) => !before.some((other) => same(one, other)));
+  if (added.some((one) => !one.controller || !one.blockOwnerDeletion))
+    return `gives claim ${name} an owner that does not control it, or does not wait for its deletion`;
+  return after.filter(({ controller }) => controller).length > 1 ? `gives claim ${name} a second controller` : null;
+}
+
 function ofClaim(sync: Sync<StatefulSet>, claim: PersistentVolumeClaim, isNew: boolean): string | null {
   const { owner: set } = sync;
   const { name, labels } = claim.metadata;
@@ -170,6 +191,11 @@ function hasWrongOwner(sync: Sync<StatefulSet>, claim: PersistentVolumeClaim, or
   const { owner: set } = sync;
   const pod = podsIn(sync).get(ordinal);
   const controller = controllerOf(claim)?.uid;
+  // A reference to an earlier pod of that name need not be a controller's.
+  const isStale = claim.metadata.ownerReferences?.some(
+    ({ kind, name, uid }) => kind === "Pod" && name === `${set.metadata.name}-${ordinal}` && uid !== pod?.metadata.uid,
+  );
+  if (isStale) return false;
   if (controller !== undefined && controller !== uidOf(set) && controller !== pod?.metadata.uid) return false;
   const { whenDeleted, whenScaled } = set.spec.persistentVolumeClaimRetentionPolicy ?? {};
   if (whenScaled === "Delete" && !ordinalsOf(set).includes(ordinal)) return controller !== pod?.metadata.uid;

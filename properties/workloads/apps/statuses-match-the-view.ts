@@ -3,7 +3,7 @@ import type { DaemonSet, Deployment, Pod, ReplicaSet, StatefulSet } from "../../
 import { isNamespaceTerminating, isNotFound, isSuccess } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, isDeleting, isTrue, same } from "../../cluster/objects.ts";
-import type { Moment, Sync } from "../../controllers/sync.ts";
+import { type Moment, resourceOf, type Sync } from "../../controllers/sync.ts";
 import { count, wrongCount } from "./counts.ts";
 import { byPlacements, daemonSetCounts, type Placements } from "./daemonsets.ts";
 import { boundsOf, byAge, deploymentCounts, isResized, newSetOf, setsIn } from "./deployments.ts";
@@ -20,10 +20,10 @@ export const statusesMatchTheView: ClusterProperty = {
   source: "kubernetes API, apps/v1: ReplicaSetStatus, DeploymentStatus, StatefulSetStatus, DaemonSetStatus",
   monitor: (context) =>
     checkRequests(context, {
-      replicaset: (...all) => written(STATUS_CHECKS.replicaset(...all)),
-      deployment: (sync, request) => written(ofDeployment(sync, request)),
-      statefulset: (...all) => written(STATUS_CHECKS.statefulset(...all)),
-      daemonset: (...all) => written(STATUS_CHECKS.daemonset(...all)),
+      replicaset: (...all) => written(STATUS_CHECKS.replicaset(...all)) ?? wrongWrite(all[0], all[1]),
+      deployment: (sync, request) => written(ofDeployment(sync, request)) ?? wrongWrite(sync, request),
+      statefulset: (...all) => written(STATUS_CHECKS.statefulset(...all)) ?? wrongWrite(all[0], all[1]),
+      daemonset: (...all) => written(STATUS_CHECKS.daemonset(...all)) ?? wrongWrite(all[0], all[1]),
     }),
 };
 
@@ -36,6 +36,26 @@ export const STATUS_CHECKS = {
 
 function written(wrong: string | null): string | null {
   return wrong && `writes that ${wrong}`;
+}
+
+type Workload = ReplicaSet | Deployment | StatefulSet | DaemonSet;
+
+/** Describes a status write that loses a condition or an annotation, or that is a sync's first request and changes nothing. */
+function wrongWrite({ owner, controller, exchanges }: Sync<Workload>, request: ApiRequest): string | null {
+  const after = updatedBy<Workload>(request, resourceOf(controller));
+  if (after === null || after.metadata.resourceVersion !== owner.metadata.resourceVersion) return null;
+  // The real controller of StatefulSets builds each status from scratch (stateful_set_control.go, updateStatefulSet).
+  const conditions = owner.kind === "StatefulSet" ? [] : (owner.status?.conditions ?? []);
+  const lost = conditions.find(
+    ({ type }) => type !== "Progressing" && type !== "ReplicaFailure" && !conditionOf(after.status?.conditions, type),
+  );
+  if (lost !== undefined) return `removes the condition ${lost.type}`;
+  const key = Object.keys(owner.metadata.annotations ?? {}).find(
+    (one) => after.metadata.annotations?.[one] === undefined,
+  );
+  if (key !== undefined) return `removes the annotation ${key}`;
+  const isObserved = owner.status?.observedGeneration === owner.metadata.generation;
+  return isObserved && exchanges.length === 0 && same(after, owner) ? "writes the status that it already has" : null;
 }
 
 function ofReplicaSet(sync: Sync<ReplicaSet>, request: ApiRequest, { wall }: Moment): string | null {

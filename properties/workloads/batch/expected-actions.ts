@@ -5,7 +5,7 @@ import type { ResourceName } from "../../../models/machinery/api.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
 import type { View } from "../../cluster/view.ts";
 import type { LeaderSession } from "../../controllers/leader-session.ts";
-import { leadersOf } from "../../controllers/leaders.ts";
+import { isComponentRun, leadersOf } from "../../controllers/leaders.ts";
 import type { ControllerStatus } from "../../controllers/status.ts";
 import { type Exchange, failsWith, isAccepted, type Sync } from "../../controllers/sync.ts";
 
@@ -68,7 +68,7 @@ export function watchExpectedActions(
   expectedActionsAt: (poll: Poll) => Iterable<ExpectedAction>,
 ): void {
   // A component run ends before most timers are due. It has no faults, so its timers agree with its wall clock.
-  const isComponentRun = !context.processes.some(({ config }) => config.kind === "member");
+  const looksAhead = isComponentRun(context);
   leadersOf(context).watch(context, (leader) => {
     if (leader.controller(controller) === undefined) return;
     const violate = leader.reporter();
@@ -125,7 +125,7 @@ export function watchExpectedActions(
         if (old.polls + 1 >= GRACE_POLLS && now - old.since > GRACE_US + batchUs)
           violate(omission, { idleMs: Math.round((now - old.since) / 1000) });
       }
-      if (isComponentRun && isFresh(view)) checkTimers(poll, status, now + GRACE_US + batchUs);
+      if (looksAhead && isFresh(view)) checkTimers(poll, status, now + GRACE_US + batchUs);
     });
   });
 }

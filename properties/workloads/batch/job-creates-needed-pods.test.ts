@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { withMeta } from "../../cluster/testing.ts";
 import { jobCreatesNeededPods } from "./job-creates-needed-pods.ts";
 import { jobOf, jobPodOf, SyncStory } from "./testing.ts";
 
@@ -33,7 +34,11 @@ test("demands a free index, and the failures of its predecessor", () => {
   const annotations = { "batch.kubernetes.io/job-index-failure-count": "1" };
   expect(seen().creates(jobPodOf("c", { index: 1, annotations })).violated).toBeNull();
   expect(seen().creates(jobPodOf("c", { index: 0 })).violated).toMatch(/next free indexes are \[1\]/);
-  expect(seen().creates(jobPodOf("c", { index: 1 })).violated).toMatch(/index 1 has 1 counted/);
+  expect(seen().creates(jobPodOf("c", { index: 1 })).violated).toMatch(/without its number of failures/);
+  const reset = { "batch.kubernetes.io/job-index-failure-count": "0" };
+  expect(seen().creates(jobPodOf("c", { index: 1, annotations: reset })).violated).toMatch(/index 1 has 1 counted/);
+  const unnamed = withMeta(jobPodOf("c", { index: 1, annotations }), { generateName: "work-" });
+  expect(seen().creates(unnamed).violated).toMatch(/does not begin with work-1-/);
 });
 
 test("a failure ends the slow start after its batch, and a sync has a limit", () => {

@@ -59,7 +59,10 @@ function violationOfPod({ sync, facts }: JobSync, pod: Pod): string | null {
   if (!isTracked(pod)) return "without the tracking finalizer";
   if (!selects(job.spec.selector, pod.metadata.labels)) return "that the Job does not select";
   if (!followsTemplate(pod, job, facts.isIndexed)) return "that differs from its template";
-  if (!facts.isIndexed) return null;
+  if (!facts.isIndexed) {
+    const indexIn = ({ metadata }: Job["spec"]["template"]) => metadata?.annotations?.[JOB_INDEX_ANNOTATION];
+    return indexIn(pod) === indexIn(job.spec.template) ? null : "with an index although the Job is not indexed";
+  }
   const index = facts.indexOf(pod);
   if (index === null || !nextIndexes.includes(index))
     return `for index ${index}, but the next free indexes are [${nextIndexes.join(", ")}]`;
@@ -70,6 +73,9 @@ function violationOfPod({ sync, facts }: JobSync, pod: Pod): string | null {
     pod.metadata.labels?.[JOB_INDEX_ANNOTATION] !== `${index}`
   )
     return `whose hostname or label lacks its index ${index}`;
+  // The API keeps 58 characters of a prefix, so a long name must leave room for the index (podGenerateNameWithIndex).
+  const prefix = `${job.metadata.name.slice(0, 58 - `-${index}-`.length)}-${index}-`;
+  if (pod.metadata.generateName !== prefix) return `whose name does not begin with ${prefix}`;
   return facts.limitsEachIndex ? violationOfCounts(facts, pod, index) : null;
 }
 
@@ -110,6 +116,7 @@ function violationOfCounts(facts: JobFacts, pod: Pod, index: number): string | n
   const countsOf = (one: Pod, failures = 0, ignored = 0) =>
     `${numberIn(one, FAILURES) + failures} counted and ${numberIn(one, IGNORED_FAILURES) + ignored} ignored`;
   const after = facts.predecessorsOf(index).map((one) => (facts.counts(one) ? countsOf(one, 1) : countsOf(one, 0, 1)));
+  if (pod.metadata.annotations?.[FAILURES] === undefined) return "without its number of failures";
   const right = after.length > 0 ? after : ["0 counted and 0 ignored"];
   return right.includes(countsOf(pod)) ? null : `with ${countsOf(pod)} failures, but index ${index} has ${right[0]}`;
 }

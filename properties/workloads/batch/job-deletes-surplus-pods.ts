@@ -1,3 +1,4 @@
+import type { JobConfig } from "../../../models/controllers/job/types.ts";
 import type { Pod } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, isReady, microsOf, phaseOf } from "../../cluster/objects.ts";
@@ -32,6 +33,9 @@ function violationOfDeletion(jobSync: JobSync, exchange: Exchange): string | nul
 }
 
 function whyNeeded({ sync, facts }: JobSync, pod: Pod): string | null {
+  const { burst } = sync.config as JobConfig;
+  if (sync.sent.filter((one) => podDeleted(facts, one)).length > burst)
+    return `beyond the ${burst} that one sync may delete`;
   const chosen = sync.sent.map((one) => podDeleted(facts, one) ?? podUntracked(facts, one));
   const left = facts.active.filter((one) => !chosen.includes(one));
   const index = facts.indexOf(pod);

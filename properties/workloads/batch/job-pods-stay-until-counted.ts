@@ -1,4 +1,6 @@
+import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { Job, Pod } from "../../../models/machinery/kinds/index.ts";
+import { JOB_TRACKING_FINALIZER } from "../../../models/machinery/well-known.ts";
 import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../../cluster/ledger.ts";
@@ -19,6 +21,8 @@ export const jobPodsStayUntilCounted: ClusterProperty = {
     // Outside the sync of its Job, a pod may lose the finalizer only if the Job is gone or finished. Both are final.
     leadersOf(context).listen("job", {
       requested({ leader, key }, exchange) {
+        if (adoptsUntracked(exchange.request))
+          context.violate(`Job ${key}: ${leader.id} adopts a pod without adding its finalizer`);
         const pod = removesFinalizer(exchange) ? exchange.view.get<Pod>("pods", keyOfRequest(exchange.request)) : null;
         if (!pod || !key.endsWith(`:${keyOf(pod)}`)) return;
         const job = ledger.byUid(controllerOf(pod)?.uid ?? "")?.object as Job | undefined;
@@ -33,6 +37,11 @@ export const jobPodsStayUntilCounted: ClusterProperty = {
     });
   },
 };
+
+function adoptsUntracked(request: ApiRequest): boolean {
+  const metadata = request.verb === "patch" ? (request.patch as Partial<Pod>).metadata : undefined;
+  return metadata?.ownerReferences?.[0]?.controller === true && !metadata.finalizers?.includes(JOB_TRACKING_FINALIZER);
+}
 
 function whyTracked({ sync, facts, ending }: JobSync, pod: Pod): string | null {
   const written = sync.sent.flatMap((one) => (statusWritten(one) === null ? [] : (answerOf<Job>(one) ?? [])));

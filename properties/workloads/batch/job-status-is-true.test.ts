@@ -19,6 +19,9 @@ test.each([
   [{ failed: 1 }, /1 failures, but knows of 0/],
   [{ startTime: at(1) }, /in place of/],
   [{ conditions: conditions("Suspended") }, /Suspended=true/],
+  [{ conditions: [{ type: "Suspended", status: "False" }] }, /has never been true/],
+  [{ conditions: [{ type: "FailureTarget", status: "True" }] }, /FailureTarget last changed at/],
+  [{ completionTime: at(0) }, /with Complete=false/],
 ])("violated by %j", (changes, message) => {
   expect(writes(changes).violated).toMatch(message);
 });
@@ -35,4 +38,14 @@ test("a sync that fails to create a pod must still count the others", () => {
     story().sees(jobOf({}, status), jobPodOf("a")).creates(jobPodOf("b")).refused(403, "Forbidden", "retries").violated;
   expect(left({ active: 1, ready: 1 })).toBeNull();
   expect(left({})).toMatch(/fails to create a pod, and then leaves a status with 0 active pods, but knows of 1/);
+});
+
+test("three consecutive indexes are written as a range, and two are not", () => {
+  const job = jobOf({ completionMode: "Indexed", completions: 9 }, { completedIndexes: "0,1,4,5" });
+  const written = (completedIndexes: string) =>
+    story()
+      .sees(job, jobPodOf("a", { index: 2, exitCode: 0 }))
+      .writes(job, { ...job.status, succeeded: 5, completedIndexes }).violated;
+  expect(written("0-2,4,5")).toBeNull();
+  expect(written("0-2,4-5")).toMatch(/instead of "0-2,4,5"/);
 });

@@ -1,9 +1,9 @@
 import type { JobConfig } from "../../../models/controllers/job/types.ts";
 import type { Job, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { isDeleting, isReady, isTrue, microsOf } from "../../cluster/objects.ts";
+import { conditionOf, isDeleting, isReady, isTrue, microsOf } from "../../cluster/objects.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
-import { type Exchange, failsWith, isAccepted, statusWritten } from "../../controllers/sync.ts";
+import { type Exchange, failsWith, isAccepted, type Sync, statusWritten } from "../../controllers/sync.ts";
 import { announcedEnding, hasSucceeded, indexesIn, isManagedElsewhere, totalOf } from "./job-facts.ts";
 import { changesOwner, type JobSync, jobSyncsOf, podCreated, podDeleted, podUntracked } from "./job-syncs.ts";
 
@@ -36,7 +36,12 @@ export const jobStatusIsTrue: ClusterProperty = {
 };
 
 function violationOf(jobSync: JobSync, job: Job): string | null {
-  return violationOfPods(jobSync, job) ?? violationOfTotals(jobSync, job) ?? violationOfStart(jobSync, job);
+  return (
+    violationOfPods(jobSync, job) ??
+    violationOfTotals(jobSync, job) ??
+    violationOfStart(jobSync, job) ??
+    violationOfConditions(jobSync, job)
+  );
 }
 
 /**
@@ -77,10 +82,22 @@ function wasRemoved({ sync, facts, ending }: JobSync, pod: Pod): boolean {
   return sync.sent.some((one) => podDeleted(facts, one) === pod && (isAccepted(one) || failsWith(one, "NotFound")));
 }
 
+/** Formats ascending indexes. Three or more consecutive ones become a range, as in `1,3-5,7` (JobStatus). */
+function compressed(indexes: ReadonlySet<number>): string {
+  const isInner = (index: number) => indexes.has(index - 1) && indexes.has(index + 1);
+  return [...indexes]
+    .map((index) => (isInner(index) ? "-" : index))
+    .join()
+    .replace(/,(-,)+/g, "-");
+}
+
 function violationOfTotals({ sync, facts }: JobSync, job: Job): string | null {
   for (const field of facts.isIndexed ? (["completedIndexes", "failedIndexes"] as const) : []) {
     const [told, right] = [indexesIn(job.status?.[field]).join(), [...facts[field]].join()];
     if (told !== right) return `${field} [${told}], but knows of [${right}]`;
+    const text = job.status?.[field] ?? "";
+    if (text !== (facts.job.status?.[field] ?? "") && text !== compressed(facts[field]))
+      return `${field} "${text}" instead of "${compressed(facts[field])}"`;
   }
   // A Job that fails counts its unfinished pods as failed. Otherwise a failed pod may wait for its successor.
   const type = announcedEnding(job)?.type;
@@ -109,9 +126,29 @@ function violationOfStart({ sync, facts }: JobSync, { spec, status = {} }: Job):
   if (is && !was) return startTime === undefined ? null : "a start time with the suspension";
   if (suspend || (old.startTime !== undefined && is === was))
     return startTime === old.startTime ? null : `the start time ${startTime} in place of ${old.startTime}`;
+  return isNow(sync, startTime) ? null : `the start time ${startTime} for a Job that starts now`;
+}
+
+/** Whether a timestamp lies within a sync. */
+function isNow(sync: Sync, time: string | undefined): boolean {
   // The clock may have jumped during the sync.
   const walls = sync.sent.map(({ wall }) => wall);
-  const at = startTime === undefined ? Number.NaN : microsOf(startTime);
-  const isNow = at > Math.min(...walls) - 1_000_000 && at <= Math.max(...walls);
-  return isNow ? null : `the start time ${startTime} for a Job that starts now`;
+  const at = time === undefined ? Number.NaN : microsOf(time);
+  return at > Math.min(...walls) - 1_000_000 && at <= Math.max(...walls);
+}
+
+/** A Job keeps its conditions, gives each one the time of its last change, and has a completion time once complete. */
+function violationOfConditions({ sync, facts }: JobSync, { status = {} }: Job): string | null {
+  const [before = [], after = []] = [facts.job.status?.conditions, status.conditions];
+  const lost = before.find(({ type }) => conditionOf(after, type) === undefined);
+  if (lost !== undefined) return `a status without its condition ${lost.type}`;
+  for (const { type, status, lastTransitionTime } of after) {
+    const old = conditionOf(before, type);
+    if (old === undefined && status === "False") return `${type}=False, which has never been true`;
+    if (old?.status !== status && !isNow(sync, lastTransitionTime))
+      return `that ${type} last changed at ${lastTransitionTime}`;
+  }
+  return isTrue(after, "Complete") === (status.completionTime !== undefined)
+    ? null
+    : `the completion time ${status.completionTime} with Complete=${isTrue(after, "Complete")}`;
 }

@@ -46,3 +46,13 @@ test("an index may wait while all indexes that one sync can pick are in their ba
   expect(idle(4)).toBeNull();
   expect(idle(3)).toMatch(/no backoff is left/);
 });
+
+test("violated by an orphan that the Job selects, or by a pod that stays uncounted", () => {
+  const idle = (status: object, ...pods: object[]) =>
+    story()
+      .sees(jobOf({ parallelism: 0 }, status), ...pods)
+      .idles(6).violated;
+  expect(idle({})).toBeNull();
+  expect(idle({}, jobPodOf("a", { owner: undefined, metadata: {} }))).toMatch(/has not adopted a/);
+  expect(idle({ uncountedTerminatedPods: { failed: ["gone"] } })).toMatch(/uncountedTerminatedPods/);
+});

@@ -5,6 +5,7 @@ import { controllerOf, isDeleting, isReady, isTrue, joinKey, keyOf, uidOf } from
 import type { Owner } from "../../cluster/view.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
 import { failsWith, type Sync } from "../../controllers/sync.ts";
+import { unclaimed } from "../apps/idle.ts";
 import { mayHaveMissedEvents, type Poll, wasRefused, watchExpectedActions } from "./expected-actions.ts";
 import { backoffEnds, type Streak } from "./job-backoff.ts";
 import { announcedEnding, finalConditionOf, isManagedElsewhere, isTracked, type JobFacts } from "./job-facts.ts";
@@ -77,7 +78,7 @@ function isAbandoned(pod: Pod, { view }: Poll, isLeftBehind: boolean): boolean {
   return finalConditionOf(job) !== undefined && !isManagedElsewhere(job) && (isLeftBehind || isDeleting(pod));
 }
 
-function overdueAlways(facts: JobFacts, { timerWall }: Poll): string | null {
+function overdueAlways(facts: JobFacts, { timerWall, view }: Poll): string | null {
   const { job, active, terminating, newSuccesses, newFailures } = facts;
   const { status = {} } = job;
   const ending = facts.endingAt(timerWall);
@@ -90,6 +91,12 @@ function overdueAlways(facts: JobFacts, { timerWall }: Poll): string | null {
     ...newFailures.filter((pod) => facts.predecessorsOf(facts.indexOf(pod)).length === 0),
   ];
   if (finished !== undefined) return `without counting pod ${finished.metadata.name}`;
+  const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
+  const awaits = (uid: string) =>
+    facts.pods.some((pod) => uidOf(pod) === uid && facts.predecessorsOf(facts.indexOf(pod)).includes(pod));
+  if (![...succeeded, ...failed].every(awaits)) return "with pods in uncountedTerminatedPods";
+  const claim = unclaimed({ owner: job as Owner, view }, "pods");
+  if (claim !== null) return `idle although ${claim}`;
   // A Job that is resumed while it ends gets its start time with its next status.
   return ending === null && job.spec.suspend !== true && status.startTime === undefined ? "without a start time" : null;
 }

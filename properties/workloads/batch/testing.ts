@@ -128,7 +128,11 @@ export function jobPodOf(name: string, { index, annotations, exitCode, endedAt =
     node: "node-1",
     labels: indexed,
     spec: { restartPolicy: "Never", hostname: `work-${index}` },
-    metadata: { finalizers: [JOB_TRACKING_FINALIZER], annotations: { ...indexed, ...annotations } },
+    metadata: {
+      generateName: `work-${index}-`,
+      finalizers: [JOB_TRACKING_FINALIZER],
+      annotations: { ...indexed, ...annotations },
+    },
     ...(exitCode !== undefined && { phase: exitCode === 0 ? "Succeeded" : "Failed", status: { containerStatuses } }),
     ...more,
   });
