@@ -172,6 +172,14 @@ describe("a missing action", () => {
     },
   );
 
+  test.each(["replicaset", "deployment", "statefulset", "daemonset"])(
+    "is noticed if the controller %s only retries",
+    (name) => {
+      const violation = violationWith(name, () => ({ sync: () => ({ kind: "retry", error: "no reason" }) }));
+      expect(violation?.explanation).toContain("keeps retrying");
+    },
+  );
+
   test("is noticed before it is due if the controller sets no timer", () => {
     const violation = violationWith("ttl-after-finished", ({ sync }) => ({
       sync(turn, key) {

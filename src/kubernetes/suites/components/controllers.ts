@@ -15,6 +15,7 @@ import { withUntimedConditions } from "./malformed.ts";
 import { LABELS, membership, ownerMetadata, podChange, replicaSet, somePods, workloadChange } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
 import { TAKES_DELAYS, withFailedAdoption, withReplacement } from "./replacements.ts";
+import { foreignCondition, optionalFields, withOwnerChange } from "./workloads.ts";
 
 const ownedBy = (set: string) =>
   fc.constant({ metadata: { ...controlledBy("ReplicaSet", set), labels: { app: set } } });
@@ -36,18 +37,19 @@ const replicaSetObjects = fc
     replicas: fc.constantFrom(0, 1, 1, 2, 2, 3, 6, null, null, null),
     minReadySeconds: fc.constantFrom(0, 15, 30),
     own: ownerMetadata,
+    further: merged(optionalFields, foreignCondition),
     status: withProbability(0.15, oneOf({ status: FAILED_STATUS })),
     pods: somePods("web", 7, membership("ReplicaSet")),
     others: fc.oneof(fc.constant(null), fc.constant(null), somePods("old", 2, ownedBy("old"))),
   })
-  .map(({ replicas, minReadySeconds, own, status, pods, others }) => {
+  .map(({ replicas, minReadySeconds, own, further, status, pods, others }) => {
     const metadata = others === null ? {} : controlledBy("Deployment", "web");
     const labels = { app: "old" };
     const spec = { selector: { matchLabels: labels }, template: { metadata: { labels } } };
     const sibling = others === null ? [] : [replicaSet("old", others.length, { metadata, spec }), ...others];
     const size = replicas ?? (pods as unknown as Pod[]).filter(isPodActive).length;
     const part = { metadata: { ...metadata, ...own }, spec: { minReadySeconds, template: FURTHER_LABEL }, ...status };
-    return [replicaSet("web", size, part), ...pods, ...sibling];
+    return [overlay(replicaSet("web", size, part), further), ...pods, ...sibling];
   });
 
 /**
@@ -57,6 +59,7 @@ const replicaSetObjects = fc
 export const REPLICASET: Component = {
   subject: ofKind("ReplicaSet"),
   properties: ofApps(
+    "syncs-see-own-writes",
     "scale-down-order",
     "replicaset-changes-are-justified",
     "adoptions-are-justified",
@@ -70,14 +73,18 @@ export const REPLICASET: Component = {
   inputs: withRefusals(
     withFailedAdoption(
       withReplacement(
-        changing(
-          withUntimedConditions(replicaSetObjects),
-          [
-            podChange,
-            fc.oneof(workloadChange("replicasets"), anyOf(applying(ORPHAN))),
-            anyOf(patching(objectRef("pods", "default", "web-1"), FURTHER_LABEL)),
-          ],
-          fc.constantFrom({}, {}, { burstReplicas: 2 }),
+        withOwnerChange(
+          changing(
+            withUntimedConditions(replicaSetObjects),
+            [
+              podChange,
+              fc.oneof(workloadChange("replicasets"), anyOf(applying(ORPHAN))),
+              anyOf(patching(objectRef("pods", "default", "web-1"), FURTHER_LABEL)),
+            ],
+            fc.constantFrom({}, {}, { burstReplicas: 2 }),
+          ),
+          "Pod",
+          "pods",
         ),
         "replicasets",
       ),

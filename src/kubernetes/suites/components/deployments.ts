@@ -1,11 +1,14 @@
 /** Small inputs for the Deployment controller: the arithmetic of rollouts, their progress, and their history. */
 import { deepEqual } from "../../../../models/machinery/equality.ts";
+import { templateHash } from "../../../../models/machinery/hash.ts";
 import type { Deployment, Pod, ReplicaSet } from "../../../../models/machinery/kinds/index.ts";
 import { isPodTerminal } from "../../../../models/machinery/pods.ts";
 import * as keys from "../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { asKubeObject } from "../../cluster/system/requests.ts";
+import { asStored } from "../../cluster/system/stub-api.ts";
 import { objectRef } from "../shared/episode.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, type Change, changing, deleting, patching, reporting } from "./changes.ts";
@@ -23,6 +26,7 @@ import {
 } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
 import { TAKES_DELAYS, withConflict } from "./replacements.ts";
+import { foreignCondition, optionalFields, withOwnerChange } from "./workloads.ts";
 
 const bound = fc.constantFrom<(number | string)[]>(0, 1, 2, 3, "10%", "25%", "50%", "100%");
 
@@ -38,8 +42,10 @@ const set = fc.record({
   missing: weighted([8, 0], [2, 1], [2, -1]),
   unavailable: weighted([3, 0], [1, 1], [1, 8]),
   relation: membership("Deployment"),
+  /** Whether the pods that are not available are ready, as they are during `minReadySeconds`. */
+  areReady: weighted([3, false], [1, true]),
   oddity: withProbability(
-    0.15,
+    0.2,
     oneOf(
       { metadata: BEING_DELETED },
       { metadata: { creationTimestamp: ago(500) } },
@@ -49,6 +55,8 @@ const set = fc.record({
       { spec: { minReadySeconds: 5 } },
       { status: { observedGeneration: 0 } },
       { status: { conditions: [FAILURE] } },
+      { status: { terminatingReplicas: 1 } },
+      { metadata: { annotations: { [keys.REVISION_ANNOTATION]: "7" } } },
     ),
   ),
 });
@@ -94,7 +102,29 @@ const choices = fc.record({
     revisionHistoryLimit: fc.constantFrom(0, 1, 2, 10),
   }),
   metadata: ownerMetadata,
-  annotations: withProbability(0.08, oneOf({ note: "a" }, { [keys.LAST_APPLIED_ANNOTATION]: "{}" })),
+  optional: optionalFields,
+  foreignCondition,
+  /** Whether the last two sets have the same template. */
+  hasTwins: weighted([11, false], [1, true]),
+  /** Whether all sets report a failure, with reasons that differ. */
+  allFail: weighted([14, false], [1, true]),
+  /** The annotations of all sets. The longest history has room for exactly one more revision. */
+  setAnnotations: withProbability(
+    0.2,
+    oneOf(
+      { note: "old", own: "a" },
+      ...["", "1,2", `${"1,".repeat(998)}10`, `${"1,".repeat(999)}10`].map((history) => ({
+        [keys.REVISION_HISTORY_ANNOTATION]: history,
+      })),
+    ),
+  ),
+  /** The fields of a set that already has the name of the Deployment's next one. It has another owner or template. */
+  collision: weighted<object | null>(
+    [8, null],
+    [1, { metadata: controlledBy("Deployment", "other") }],
+    [1, { metadata: controlledBy("Deployment", "web"), spec: { template: { spec: { hostname: "other" } } } }],
+  ),
+  annotations: withProbability(0.15, oneOf({ note: "a" }, { [keys.LAST_APPLIED_ANNOTATION]: "{}" })),
   progressing: fc.option(progressing, { freq: 5 }),
   /** By how many pods the counts in the Deployment's status lag behind those of its sets. */
   lag: weighted([4, 0], [1, 1], [1, -1]),
@@ -128,7 +158,7 @@ function countsOf(drawn: Choices) {
     const size = i === sets.length - 1 ? last : stage === "any" || stage === "full" ? own : 0;
     const replicas = Math.max(0, size - missing);
     // The controller notices surplus available pods only in its oldest set (deployment-counts-pods-on-their-way-out).
-    const mayExceed = i === 0 && size > 0 && sets.length + Math.min(0, drawn.offset) > 1;
+    const mayExceed = i === 0 && size > 0 && sets.length - Number(drawn.offset < 0 || drawn.hasTwins) > 1;
     const most = mayExceed ? replicas : Math.min(Math.floor(size * share), replicas);
     return { size, replicas, available: Math.max(0, most - unavailable) };
   });
@@ -141,20 +171,33 @@ function objectsOf(drawn: Choices): readonly ManifestSpec[] {
   const replicaSets = counts.map(({ size, replicas, available }, i) => {
     const labels = { [keys.POD_TEMPLATE_HASH_LABEL]: `hash-${i + 1}` };
     const annotations = {
+      ...drawn.setAnnotations,
       [keys.REVISION_ANNOTATION]: String(i + 1),
       [keys.DESIRED_REPLICAS_ANNOTATION]: String(sizes[0]),
       [keys.MAX_REPLICAS_ANNOTATION]: String(mostOf(drawn) + drawn.lostSurge),
     };
+    const version = drawn.hasTwins && i === sets.length - 2 ? sets.length : i + 1;
+    const failure = drawn.allFail && { conditions: [{ ...FAILURE, reason: i % 2 ? "FailedDelete" : "FailedCreate" }] };
     const usual = replicaSet(`web-${i + 1}`, size, {
       metadata: { labels, annotations, creationTimestamp: ago(100 - i) },
       spec: {
         minReadySeconds: drawn.spec.minReadySeconds,
         selector: { matchLabels: labels },
-        template: { metadata: { ...templateOf(i + 1).metadata, labels } },
+        template: { metadata: { ...templateOf(version).metadata, labels } },
       },
-      status: { observedGeneration: 1, replicas, readyReplicas: available, availableReplicas: available },
+      status: {
+        observedGeneration: 1,
+        replicas,
+        readyReplicas: sets[i]!.areReady ? replicas : available,
+        availableReplicas: available,
+        ...failure,
+      },
     });
-    return overlay(overlay(usual, sets[i]!.relation), sets[i]!.oddity);
+    return [
+      { spec: { template: drawn.optional.spec.template } },
+      sets[i]!.relation,
+      sets[i]!.oddity,
+    ].reduce<ManifestSpec>(overlay, usual);
   });
   const [replicas, available] = (["replicas", "available"] as const).map((field) =>
     Math.max(0, counts.reduce((sum, one) => sum + one[field], 0) - lag),
@@ -181,11 +224,18 @@ function objectsOf(drawn: Choices): readonly ManifestSpec[] {
   // Only the strategy Recreate looks at pods.
   const member = { labels: { [keys.POD_TEMPLATE_HASH_LABEL]: "hash-1" }, ...controlledBy("ReplicaSet", "web-1") };
   const pods = rollingUpdate === null ? drawn.oldPods.map((pod) => overlay(pod, { metadata: member })) : [];
-  return [
+  const deployment = overlay<ManifestSpec>(
     { apiVersion: "apps/v1", kind: "Deployment", metadata, spec, ...(status && { status }) },
-    ...replicaSets,
-    ...pods,
-  ];
+    { ...drawn.optional, ...drawn.foreignCondition },
+  );
+  const colliding = drawn.collision !== null && offset > 0 ? [overlay(nextSetOf(deployment), drawn.collision)] : [];
+  return [deployment, ...colliding, ...replicaSets, ...pods];
+}
+
+/** Returns an empty ReplicaSet with the name and the template that a Deployment gives to its next one. */
+function nextSetOf(deployment: ManifestSpec): ManifestSpec {
+  const { template } = (asStored(asKubeObject(deployment)) as Deployment).spec;
+  return replicaSet(`web-${templateHash(template, null)}`, 0, { spec: { template } });
 }
 
 const deploymentObjects = withMalformedCounts(
@@ -267,7 +317,15 @@ export const DEPLOYMENT: Component = {
   durationMs: 2100,
   ...TAKES_DELAYS,
   inputs: withRefusals(
-    withConflict(changing(deploymentObjects, [deploymentChange, fc.constant(losingPods)]), "ReplicaSet", "replicasets"),
+    withConflict(
+      withOwnerChange(
+        changing(deploymentObjects, [deploymentChange, fc.constant(losingPods)]),
+        "ReplicaSet",
+        "replicasets",
+      ),
+      "ReplicaSet",
+      "replicasets",
+    ),
     "replicasets.apps",
   ),
 };

@@ -9,11 +9,12 @@ import { objectRef } from "../shared/episode.ts";
 import { failurePolicy, indexedSpec } from "../shared/features/batch/jobs.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, changing, deleting, patching } from "./changes.ts";
-import { ago, type Component, listOf, ofBatch, ofKind, oneOf, withProbability } from "./component.ts";
+import { ago, type Component, type Inputs, listOf, ofBatch, ofKind, oneOf, withProbability } from "./component.ts";
 import { withMalformedCounts, withUntimedConditions } from "./malformed.ts";
 import { LABELS, membership, ownerMetadata, podChange } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
 import { TAKES_DELAYS, withReplacement } from "./replacements.ts";
+import { foreignCondition, optionalFields, withOwnerChange } from "./workloads.ts";
 
 /** Returns the spec of a Job's pod, which has an init container, two sidecars and a main container. */
 const podSpecWith = (restartPolicy: string) => ({
@@ -151,6 +152,7 @@ const choices = fc.record({
     ...[99, 100, 105, 400].map((activeDeadlineSeconds) => [1, { activeDeadlineSeconds }] as const),
   ),
   metadata: ownerMetadata,
+  further: merged(optionalFields, foreignCondition),
   /** The environment variables of the template. The controller adds the one with the index unless it is among them. */
   variables: fc.subarray(["MODE", "JOB_COMPLETION_INDEX"]),
   pods: listOf(pod, 0, 5),
@@ -262,13 +264,18 @@ const matchingPolicies = fc
     return [{ ...spec, podFailurePolicy: { rules } }, "Never"];
   });
 
+/** Generates a pod that has just ended. The order of such pods decides which failures count for a backoff. */
+const justEnded = fc
+  .tuple(pod, weighted([2, "failed"], [1, "succeeded"]), fc.constantFrom(2, 8, 12, 18))
+  .map(([pod, stage, age]): PodChoices => ({ ...pod, stage, age, counting: "new", isLikeOthers: false }));
+
 /**
  * Generates the choices of a running Job that has just lost pods, and has room to replace them. Its backoff decides only
  * if no limit and no condition does, which independent choices seldom achieve.
  */
 const replacing = fc.record({
   policies: fc.oneof(policies, perIndex, matchingPolicies, matchingPolicies),
-  pods: listOf(pod, 1, 4),
+  pods: fc.oneof(listOf(pod, 1, 4), listOf(pod, 1, 4), listOf(justEnded, 2, 4)),
   shared: fc
     .tuple(fc.constantFrom(2, 8, 12, 18), oneOf({}, { index: null }, { index: 0 }))
     .map(([age, place]): Choices["shared"] => ({ stage: "failed", counting: "new", age, ...place })),
@@ -299,7 +306,7 @@ function objectsOf(given: Choices): readonly ManifestSpec[] {
   );
   const typed = job as unknown as Job;
   return [
-    progress === null ? job : { ...job, status: { ...progress, ...countsOf(drawn, typed) } },
+    overlay(progress === null ? job : { ...job, status: { ...progress, ...countsOf(drawn, typed) } }, drawn.further),
     ...pods.map((pod, i) => podOf(pod, i, typed)),
   ];
 }
@@ -324,6 +331,16 @@ const jobObjects = withMalformedCounts(
   keys.INDEX_IGNORED_FAILURES_ANNOTATION,
 );
 
+/** In a tenth of the inputs, gives the Job a name that must be shortened in the names of its pods. */
+function withLongName(inputs: Arbitrary<Inputs>): Arbitrary<Inputs> {
+  const name = "web".repeat(20);
+  const rename = (key: string, value: unknown) =>
+    key === "name" && value === "web" ? name : value === stubUid("Job", "web") ? stubUid("Job", name) : value;
+  return fc
+    .tuple(inputs, weighted([9, false], [1, true]))
+    .map(([own, isLong]) => (isLong ? (JSON.parse(JSON.stringify(own), rename) as Inputs) : own));
+}
+
 /** A Job whose pods may be initializing, restarting, terminating or ended, and counted in part. */
 export const JOB: Component = {
   weight: 6,
@@ -343,15 +360,22 @@ export const JOB: Component = {
   ...TAKES_DELAYS,
   inputs: withRefusals(
     withReplacement(
-      changing(
-        withUntimedConditions(jobObjects),
-        [podChange, jobChange],
-        weighted(
-          [6, {}],
-          [1, { burst: 2 }],
-          [1, { maxUncountedPods: 2 }],
-          [1, { podBackoffMaxUs: 15_000_000 }],
-          [1, { podBackoffMaxUs: 20_000_000 }],
+      withLongName(
+        withOwnerChange(
+          changing(
+            withUntimedConditions(jobObjects),
+            [podChange, jobChange],
+            weighted(
+              [6, {}],
+              [1, { burst: 2 }],
+              [1, { burst: 1 }],
+              [1, { maxUncountedPods: 2 }],
+              [1, { podBackoffMaxUs: 15_000_000 }],
+              [1, { podBackoffMaxUs: 20_000_000 }],
+            ),
+          ),
+          "Pod",
+          "pods",
         ),
       ),
       "jobs",

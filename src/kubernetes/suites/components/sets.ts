@@ -26,6 +26,7 @@ import {
 import { LABELS, membership, ownerMetadata, podChange, somePods, TEMPLATE, workloadChange } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
 import { TAKES_DELAYS, withFailedAdoption, withReplacement } from "./replacements.ts";
+import { foreignCondition, optionalFields, withOwnerChange } from "./workloads.ts";
 
 const setOf = (kind: string, metadata: object, spec: object): ManifestSpec => ({
   apiVersion: "apps/v1",
@@ -36,6 +37,7 @@ const setOf = (kind: string, metadata: object, spec: object): ManifestSpec => ({
 
 /** The properties that both controllers share. */
 const COMMON = ofApps(
+  "syncs-see-own-writes",
   "adoptions-are-justified",
   "pods-match-their-template",
   "history-is-kept",
@@ -48,12 +50,13 @@ const REVISIONS = "controllerrevisions.apps";
 
 const setMetadata = merged(ownerMetadata, withProbability(0.2, oneOf({ annotations: { note: "a" } })));
 const minReadySeconds = fc.constantFrom(0, 15, 30, 300);
-const revisionHistoryLimit = weighted([5, 10], [1, 0], [1, 1]);
+const revisionHistoryLimit = weighted([4, 10], [1, 0], [1, 1], [1, 2]);
 
 /**
  * Generates the templates of a set's revisions, oldest first, as letters. The set's own template is `a`. It may be the
  * latest one, have no revision yet, have an earlier one as after a rollback, or have two. A capital letter stands for
- * a revision without an owner. The revision `x` has the name that the set would give to the revision of `a`.
+ * a revision without an owner. The revision `x` has the name that the set would give to the revision of `a`. So has
+ * `X`, which also has the template `a`, but which the set does not select.
  */
 const history = weighted(
   [2, "a"],
@@ -66,6 +69,8 @@ const history = weighted(
   [1, "aba"],
   [1, "bA"],
   [1, "cbA"],
+  [2, "DCba"],
+  [1, "X"],
   [2, "xcb"],
 );
 
@@ -78,18 +83,18 @@ function revisionsOf(set: ManifestSpec, letters: string): readonly ManifestSpec[
   const ownHash = () =>
     kind === "StatefulSet" ? revisionHash(templatePatch(spec.template), 0) : templateHash(spec.template, null);
   return [...letters].map((letter, i) => {
-    const name = letter === "x" ? `web-${ownHash()}` : `web-r${i + 1}`;
+    const name = letter.toLowerCase() === "x" ? `web-${ownHash()}` : `web-r${i + 1}`;
     const template = overlay(
       spec.template,
-      letter.toLowerCase() === "a" ? {} : { metadata: { annotations: { revision: letter } } },
+      "aAX".includes(letter) ? {} : { metadata: { annotations: { revision: letter } } },
     );
     return {
       apiVersion: "apps/v1",
       kind: "ControllerRevision",
       metadata: {
         name,
-        labels: { ...LABELS, [keys.REVISION_HASH_LABEL]: name },
-        ...(letter !== "A" && controlledBy(kind, "web")),
+        labels: { ...(letter !== "X" && LABELS), [keys.REVISION_HASH_LABEL]: name },
+        ...(letter === letter.toLowerCase() && controlledBy(kind, "web")),
       },
       data: { spec: { template: { ...template, $patch: "replace" } } },
       revision: i + 1,
@@ -121,12 +126,19 @@ const CO_OWNED = { ownerReferences: [{ apiVersion: "v1", kind: "ConfigMap", name
  */
 const claimOf = (pod: string) =>
   weighted<object | "usual" | null>(
-    [30, "usual"],
+    [36, "usual"],
     [2, {}],
     [3, null],
     [1, controlledBy("StatefulSet", "web")],
     [1, controlledBy("Pod", pod, "v1")],
-    [1, { ownerReferences: [{ apiVersion: "v1", kind: "Pod", name: pod, uid: "earlier", controller: true }] }],
+    // The owner is an earlier one of that name, or an older version of Kubernetes has written the reference.
+    ...[controlledBy("StatefulSet", "web"), controlledBy("Pod", pod, "v1")].flatMap(({ ownerReferences: [owner] }) =>
+      [{ uid: "earlier" }, { controller: null }].map(
+        (part) => [1, { ownerReferences: [overlay(owner, part)] }] as const,
+      ),
+    ),
+    [1, controlledBy("StatefulSet", "other")],
+    [1, controlledBy("ReplicaSet", "web")],
     [1, controlledBy("ReplicaSet", "other")],
     [1, CO_OWNED],
     [1, overlay(CO_OWNED, controlledBy("StatefulSet", "web"))],
@@ -172,18 +184,28 @@ const statefulSetObjects = fc
     ownVolumes: withProbability(0.2, oneOf({ spec: { volumes: [{ name: "logs", emptyDir: {} }] } })),
     /** Whether the first pod also exists with the ordinal 0, which most sets do not have. */
     hasPodZero: weighted([9, false], [1, true]),
+    /** The name of a further pod that the set selects, although it is not named after the set. */
+    stranger: weighted([18, null], [1, "other-1"], [1, "web-extra"]),
+    optional: optionalFields,
+    rare: withProbability(
+      0.15,
+      oneOf({ serviceName: null }, { volumeClaimTemplates: null }, { revisionHistoryLimit: -1 }),
+    ),
+    claimMetadata: withProbability(0.3, oneOf({ labels: { app: "disk", tier: "fast" }, annotations: { note: "c" } })),
   })
-  .map(({ spec, metadata, more, letters, currentBehind, pods, updated, states, claims, ownVolumes, hasPodZero }) => {
-    const volumeClaimTemplates = claims.map(([name]) => ({ metadata: { name }, spec: CLAIM }));
+  .map(({ spec, metadata, more, letters, currentBehind, pods, updated, states, claims, ...drawn }) => {
+    const { ownVolumes, hasPodZero, stranger, optional, rare, claimMetadata } = drawn;
+    const volumeClaimTemplates = claims.map(([name]) => ({ metadata: { name, ...claimMetadata }, spec: CLAIM }));
     const template = overlay(TEMPLATE, ownVolumes);
     const replicas = Math.max(0, pods.length + more);
-    const set = setOf("StatefulSet", metadata, {
+    const plain = setOf("StatefulSet", metadata, {
       ...spec,
       replicas,
       serviceName: "web",
       template,
       volumeClaimTemplates,
     });
+    const set = overlay(overlay(plain, optional), { spec: rare });
     const status = { replicas: pods.length, currentRevision: revisionAt(letters, currentBehind) };
     const members = [pods[0]!, ...pods].flatMap((pod, ordinal) => {
       const [any, state] = states[ordinal]!;
@@ -198,6 +220,7 @@ const statefulSetObjects = fc
       }));
       return [overlay(pod, { metadata: { name, labels }, spec: { volumes } })];
     });
+    if (stranger !== null) members.push(overlay(pods[0]!, { metadata: { name: stranger, ownerReferences: null } }));
     const goesWithSet = spec.persistentVolumeClaimRetentionPolicy.whenDeleted === "Delete";
     const usual = goesWithSet ? controlledBy("StatefulSet", "web") : {};
     const existing = claims.flatMap(([claim, ofPods]) =>
@@ -223,10 +246,14 @@ export const STATEFULSET: Component = {
   ...TAKES_DELAYS,
   inputs: withRefusals(
     withFailedAdoption(
-      changing(
-        statefulSetObjects,
-        [podChange, fc.oneof(workloadChange("statefulsets"), templateChange("statefulsets"))],
-        weighted([5, {}], [2, { allowsMaxUnavailable: true }], [2, { replacesBrokenPods: true }]),
+      withOwnerChange(
+        changing(
+          statefulSetObjects,
+          [podChange, fc.oneof(workloadChange("statefulsets"), templateChange("statefulsets"))],
+          weighted([5, {}], [2, { allowsMaxUnavailable: true }], [2, { replacesBrokenPods: true }]),
+        ),
+        "Pod",
+        "pods",
       ),
       "statefulsets",
     ),
@@ -262,6 +289,13 @@ const placement = oneOf(
   { tolerations: [{ key: "t", operator: "Exists" }] },
   { tolerations: [{ key: "t", operator: "Exists", effect: "NoSchedule" }] },
   { tolerations: [{ key: keys.UNREACHABLE_TAINT, operator: "Exists", effect: "NoExecute", tolerationSeconds: 5 }] },
+  // Each differs in one field from a toleration that all daemon pods get.
+  {
+    tolerations: [
+      { key: keys.UNREACHABLE_TAINT, operator: "Exists", effect: "NoSchedule" },
+      { key: keys.UNSCHEDULABLE_TAINT, operator: "Equal", effect: "NoSchedule" },
+    ],
+  },
   { hostNetwork: true },
   { nodeName: "node-1" },
 );
@@ -286,10 +320,19 @@ function pinned(pod: ManifestSpec, nodeName: string): object {
 const FIRST_NODE = objectRef("nodes", "", "node-1");
 
 const nodeChange = anyOf(
-  ...[null, [{ key: "t", effect: "NoExecute" }]].map((taints) => patching(FIRST_NODE, { spec: { taints } })),
+  ...[null, ...["NoExecute", "NoSchedule"].map((effect) => [{ key: "t", effect }])].map((taints) =>
+    patching(FIRST_NODE, { spec: { taints } }),
+  ),
   ...[null, "web"].map((role) => patching(FIRST_NODE, { metadata: { labels: { role } } })),
   deleting(FIRST_NODE),
   applying({ apiVersion: "v1", kind: "Node", metadata: { name: "node-6" } }),
+  // A pod may already be bound to this node.
+  applying({
+    apiVersion: "v1",
+    kind: "Node",
+    metadata: { name: "node-4" },
+    spec: { taints: [{ key: "t", effect: "NoExecute" }] },
+  }),
 );
 
 const daemonSetObjects = fc
@@ -299,6 +342,7 @@ const daemonSetObjects = fc
       revisionHistoryLimit,
       updateStrategy: oneOf(
         { type: "OnDelete" },
+        { type: "OnDelete", rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } },
         ...[1, 2, "50%", "50%"].map((maxUnavailable) => ({ rollingUpdate: { maxUnavailable } })),
         ...[1, 1, "50%"].map((maxSurge) => ({ rollingUpdate: { maxUnavailable: 0, maxSurge } })),
       ),
@@ -306,8 +350,11 @@ const daemonSetObjects = fc
     metadata: setMetadata,
     placement: withProbability(0.5, fewParts(placement)),
     nodes: forEachPod(node),
+    further: merged(optionalFields, foreignCondition),
+    /** Whether all pods have failed on the first node, so that each deletion doubles its backoff. */
+    keepsFailing: weighted([14, false], [1, true]),
     /** By how many the nodes outnumber the pods. */
-    more: weighted([5, 0], [4, -1], [1, -2], [2, 1]),
+    more: weighted([5, 0], [4, -1], [1, -2], [2, 1], [1, 4]),
     letters: history,
     pods: somePods("web", 5, membership("DaemonSet"), 1),
     /**
@@ -315,11 +362,11 @@ const daemonSetObjects = fc
      * is not ready during a surge. Only then does a sync take the next step of the update.
      */
     isSteady: fc.boolean(),
-    /** A pod is on the next node in turn, or on the one with this number, which may be gone. */
-    states: forEachPod(fc.tuple(revisionsBehind, weighted([18, 0], [1, 1], [1, 4]))),
+    /** A pod is on the next node in turn, or on the one with this number, which may be gone. Node 7 never binds it. */
+    states: forEachPod(fc.tuple(revisionsBehind, weighted([18, 0], [1, 1], [2, 4], [1, 7]))),
   })
-  .map(({ spec, metadata, placement, nodes, more, letters, pods, isSteady, states }) => {
-    const set = overlay(setOf("DaemonSet", metadata, spec), {
+  .map(({ spec, metadata, placement, nodes, more, letters, pods, isSteady, states, further, keepsFailing }) => {
+    const set = overlay(overlay(setOf("DaemonSet", metadata, spec), further), {
       spec: { template: { spec: isSteady ? {} : placement } },
     });
     const surges = (set as unknown as DaemonSet).spec.updateStrategy?.rollingUpdate?.maxSurge !== undefined;
@@ -332,10 +379,22 @@ const daemonSetObjects = fc
         parts.reduce<ManifestSpec>(overlay, { apiVersion: "v1", kind: "Node", metadata: { name: `node-${i + 1}` } }),
       ),
       ...pods.map((pod, i) => {
+        if (keepsFailing)
+          return overlay(pod, {
+            metadata: { labels: { [keys.REVISION_HASH_LABEL]: revisionAt(letters, 0) } },
+            spec: pinned(pod, "node-1"),
+            status: { phase: "Failed", conditions: null },
+          });
         const [any, number] = states[i]!;
         const [isSurge, hasSurge] = [isSteady && i >= count, isSteady && i + count < pods.length];
         const labels = { [keys.REVISION_HASH_LABEL]: revisionAt(letters, isSurge ? 0 : hasSurge ? 1 : any) };
         const node = `node-${isSteady || number === 0 ? (i % present.length) + 1 : number}`;
+        if (node === "node-7")
+          return overlay(pod, {
+            metadata: { labels, deletionTimestamp: null, deletionGracePeriodSeconds: null },
+            spec: { ...pinned(pod, node), nodeName: null },
+            status: { phase: "Pending", conditions: null },
+          });
         const starting = isSurge ? { status: { phase: "Pending", conditions: null } } : {};
         return overlay(pod, { metadata: { labels }, spec: pinned(pod, node), ...starting });
       }),
@@ -348,7 +407,7 @@ export const DAEMONSET: Component = {
   subject: ofKind("DaemonSet"),
   properties: [
     ...COMMON,
-    ...ofApps("daemonset-changes-are-justified", "idle-daemonsets-are-done"),
+    ...ofApps("daemonset-changes-are-justified", "failed-daemons-back-off", "idle-daemonsets-are-done"),
     "workloads/daemonset-update-within-bounds",
   ],
   durationMs: 2100,
@@ -356,7 +415,19 @@ export const DAEMONSET: Component = {
   inputs: withRefusals(
     withFailedAdoption(
       withReplacement(
-        changing(daemonSetObjects, [podChange, fc.oneof(nodeChange, nodeChange, templateChange("daemonsets"))]),
+        withOwnerChange(
+          changing(
+            daemonSetObjects,
+            [podChange, fc.oneof(nodeChange, nodeChange, templateChange("daemonsets"))],
+            weighted<object>(
+              [3, {}],
+              [1, { burstReplicas: 1 }],
+              [2, { failedPodsBackoffUs: 200_000, failedPodsBackoffMaxUs: 500_000 }],
+            ),
+          ),
+          "Pod",
+          "pods",
+        ),
         "daemonsets",
       ),
       "daemonsets",
