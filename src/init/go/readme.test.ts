@@ -18,6 +18,8 @@ test.each([
   ["--password hunter2 -api-token=abc -id 1", "--password * -api-token=* -id 1"],
   ["--db=postgres://u:hunter2@db/x redis://:hunter2@cache", "--db=postgres://db/x redis://cache"],
   ["--private --tls-key test.key --token=abc data", "--private --tls-key test.key --token=* data"],
+  ["-dsn postgres://u:p@db/x -db root:hunter2@tcp(db)/x", "-dsn postgres://db/x -db tcp(db)/x"],
+  ["--private-addr :7000 --max-keys 1000000 -dsn a.db", "--private-addr :7000 --max-keys 1000000 -dsn a.db"],
 ])("the command line %s loses its secrets", (given, expected) => {
   const args = argsWithoutSecrets(given.split(" "), (value) => value === "test.key");
   expect(args.join(" ").replace(/made-up-secret\S+/g, "*")).toBe(expected);

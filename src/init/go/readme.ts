@@ -60,6 +60,11 @@ export function commandLinesIn(
   return commands.filter((args, i) => i === 0 || optionsOf(args).size > 0);
 }
 
+/** Matches the names of flags that have no secret, whatever other words they contain, such as `--private-addr`. */
+const PLAIN_FLAG = /^(MAX|MIN|NUM)_|(^|_)(ADDR(ESS)?|HOST|PORT|DIR|PATH|FILE)$/;
+const LOCAL_PATH = /^\.\.?\/|^[\w/-]+\.(db|sqlite3?)$/;
+const MYSQL_USER = /^\S+@(?=(tcp|unix)\()/;
+
 /**
  * Removes secrets from a command line, as if each flag were an environment variable.
  *
@@ -74,7 +79,10 @@ export function argsWithoutSecrets(args: readonly string[], isFile: (value: stri
       .replace(/^-+|=$/g, "")
       .replace(/\W/g, "_")
       .toUpperCase();
-    return value === "" || isFile(value) ? word : prefix + withoutSecrets(name, value);
+    if (value === "" || isFile(value) || LOCAL_PATH.test(value)) return word;
+    const isAddress = value.includes("://") || MYSQL_USER.test(value);
+    const isPlain = PLAIN_FLAG.test(name) || (name === "DSN" && isAddress);
+    return prefix + withoutSecrets(isPlain ? "" : name, value).replace(MYSQL_USER, "");
   });
 }
 
