@@ -199,7 +199,9 @@ function whyKept(sync: Sync<Versioned>, revisions: readonly ControllerRevision[]
   if (exchanges.some(({ request }) => deletedBy(request, REVISIONS) === name)) return `deletes revision ${name} twice`;
   const revision = revisions.find(({ metadata }) => metadata.name === name);
   if (revision !== undefined && same(templateIn(revision), owner.spec.template)) return unlabelledPod(sync, revision);
-  const { unused, excess } = historyOf(owner, revisions, membersIn<Pod>(sync, "pods", view));
+  // The duplicates of a StatefulSet's update revision count against its limit (truncateHistory).
+  const update = owner.kind === "StatefulSet" ? updateRevisionOf(owner, revisions) : undefined;
+  const { unused, excess } = historyOf(owner, revisions, membersIn<Pod>(sync, "pods", view), update);
   if (revision === undefined || !unused.includes(revision)) return `deletes revision ${name}, which is in use`;
   return unused.indexOf(revision) < excess ? null : `deletes revision ${name}, which is within its history limit`;
 }

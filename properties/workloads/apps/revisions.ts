@@ -85,10 +85,19 @@ export function unlessClaimingRevisions<O extends Versioned>(checkRequest: Reque
 /**
  * Returns the old ControllerRevisions of a StatefulSet or DaemonSet that no pod uses, oldest first, and the number by
  * which its history exceeds `revisionHistoryLimit`.
+ *
+ * @param update the only revision that is not old. By default, no revision of the current template is.
  */
-export function historyOf(owner: Versioned, revisions: readonly ControllerRevision[], pods: readonly Pod[]) {
+export function historyOf(
+  owner: Versioned,
+  revisions: readonly ControllerRevision[],
+  pods: readonly Pod[],
+  update?: ControllerRevision,
+) {
   const current = owner.kind === "StatefulSet" ? owner.status?.currentRevision : undefined;
-  const old = oldestFirst(revisions).filter((one) => !same(templateIn(one), owner.spec.template));
+  const old = oldestFirst(revisions).filter((one) =>
+    update ? one !== update : !same(templateIn(one), owner.spec.template),
+  );
   const unused = old.filter(
     (one) => one.metadata.name !== current && !pods.some((pod) => hasRevision(owner, pod, one)),
   );

@@ -42,6 +42,7 @@ type Workload = ReplicaSet | Deployment | StatefulSet | DaemonSet;
 
 /** Describes a status write that loses a condition or an annotation, or that is a sync's first request and changes nothing. */
 function wrongWrite({ owner, controller, exchanges }: Sync<Workload>, request: ApiRequest): string | null {
+  if (request.verb !== "update" || request.subresource !== "status") return null;
   const after = updatedBy<Workload>(request, resourceOf(controller));
   if (after === null || after.metadata.resourceVersion !== owner.metadata.resourceVersion) return null;
   // The real controller of StatefulSets builds each status from scratch (stateful_set_control.go, updateStatefulSet).

@@ -65,7 +65,8 @@ function unseenWrite(before: Sync, { moments }: Sync, own: ResourceName): string
 function unseenDeletion(before: Sync, { owner, leader }: Sync, request: ApiRequest | null): string | null {
   const name = request && owner.kind !== "StatefulSet" ? deletedBy(request, "pods") : null;
   const { view, now } = before.moments[0]!;
-  if (name === null || leader.nowUs - now >= EXPECTATIONS_US) return null;
+  const timeoutUs = leader.setting(before.controller, "expectationsTimeoutUs", EXPECTATIONS_US);
+  if (name === null || leader.nowUs - now >= timeoutUs) return null;
   // The deletion of the owner clears its expectations, even during a sync.
   const cached = leader.view.get(resourceOf(before.controller), before.key);
   if (cached?.metadata.uid !== uidOf(owner) || view.objects("pods") !== leader.view.objects("pods")) return null;

@@ -143,7 +143,8 @@ function violationOfConditions({ sync, facts }: JobSync, { status = {} }: Job): 
   const lost = before.find(({ type }) => conditionOf(after, type) === undefined);
   if (lost !== undefined) return `a status without its condition ${lost.type}`;
   for (const { type, status, lastTransitionTime } of after) {
-    const old = conditionOf(before, type);
+    // The real controller may append a second condition of a type.
+    const old = before.find((one) => one.type === type && one.status === status) ?? conditionOf(before, type);
     if (old === undefined && status === "False") return `${type}=False, which has never been true`;
     if (old?.status !== status && !isNow(sync, lastTransitionTime))
       return `that ${type} last changed at ${lastTransitionTime}`;
