@@ -89,3 +89,13 @@ test("a DaemonSet relabels pods exactly when it merges their revision", () => {
   expect(story(twin).deletes(twin).violated).toMatch(/whose hash a pod still has/);
   expect(story().patches(relabelled, patch).violated).toMatch(/has no duplicate revision/);
 });
+
+test("a duplicate of a StatefulSet's update revision counts against its limit", () => {
+  const [old, twin] = [webRevision("StatefulSet", 1), webRevision("StatefulSet", 2)];
+  const update = { ...withMeta(twin, { name: "v2-copy", uid: "copy" }), revision: 3 };
+  const violated = (revisionHistoryLimit: number) =>
+    new SyncStory(historyIsKept, web("StatefulSet", { revisionHistoryLimit }), [old, twin, update]).deletes(old)
+      .violated;
+  expect(violated(1)).toBeNull();
+  expect(violated(2)).toMatch(/within its history limit/);
+});
