@@ -44,6 +44,8 @@ let isPreloaded = false;
  */
 export function registerHooks(file, options) {
   guardTsxCache();
+  // The thread of the hooks inherits a temporary cache when it starts. It would never remove one of its own.
+  if (isCheckout) sourceCache();
   const { emitWarning } = process;
   process.emitWarning = () => {};
   try {
