@@ -20,7 +20,8 @@ edits:
     replace: |2
           wrote(turn, sight.job, response);
           const { made = {} } = turn.state;
-          turn.state = { ...turn.state, made: { ...made, [key]: [...(made[key] ?? []), keyOf((response as Extract<ApiResponse, { object: unknown }>).object)] } };
+          if (response?.kind === "object")
+            turn.state = { ...turn.state, made: { ...made, [key]: [...(made[key] ?? []), keyOf(response.object)] } };
   - file: models/controllers/job/sync.ts
     find: |2
         const job = turn.view<Job>("jobs").byKey(key);
