@@ -1,6 +1,7 @@
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
+import { LongestFirst } from "./test/longest-first.ts";
 import { SkipReporter } from "./test/skip-reporter.ts";
 import { TimeReporter } from "./test/time-reporter.ts";
 
@@ -31,6 +32,7 @@ export default defineConfig({
       new SkipReporter(process.env["SEATRIAL_TEST_STRICT"] === "1"),
       ...(timesFile ? [new TimeReporter(timesFile)] : []),
     ],
+    sequence: { sequencer: LongestFirst },
     testTimeout: 60_000,
     // The end-to-end tests remove some dozens of projects that have installed the package.
     teardownTimeout: 120_000,

@@ -13,6 +13,14 @@ interface Project {
   seatrial(args: readonly string[]): Finished;
 }
 
+/** Each further worker would load and optimize the same code again. The test of Raft has the default number. */
+function withOneWorker(project: Project): Project {
+  return {
+    path: project.path,
+    seatrial: (args) => project.seatrial(args[0] === "report" ? args : [...args, "--workers", "1"]),
+  };
+}
+
 /** Replaces a text in a file, and returns the function that restores it. */
 function breakRule({ path }: Project, file: string, right: string, wrong: string) {
   const source = readFileSync(join(path, file), "utf8");
@@ -96,14 +104,9 @@ describe("in a checkout", () => {
     const fix = breakRule(checkout, "models/controllers/deployment/rolling.ts", rule, `${rule} - 9`);
     // The guard would run all named scenarios twice, which takes minutes. They have a test of their own.
     rmSync(join(checkout.path, "scenarios/control-plane"), { recursive: true });
-    // Each further worker would load and optimize the models again. The other tests have the default number.
-    const withOneWorker: Project = {
-      path: checkout.path,
-      seatrial: (args) => checkout.seatrial(args[0] === "report" ? args : [...args, "--workers", "1"]),
-    };
     // The replay shrinks it, which takes less long for the small scenarios of this profile.
-    const replay = redBuild(withOneWorker, ["control-plane", "--runs", "100", "--no-shrink"], "smoke");
-    const { stdout, yaml } = keepAsRegression(withOneWorker, replay, guard("control-plane"), fix);
+    const replay = redBuild(withOneWorker(checkout), ["control-plane", "--runs", "100", "--no-shrink"], "smoke");
+    const { stdout, yaml } = keepAsRegression(withOneWorker(checkout), replay, guard("control-plane"), fix);
     // A component run may have no operation to lose, but its objects lose the sidecar of the generated template.
     expect(stdout).toMatch(/Shrunk from|Shrinking did not shorten/);
     expect(yaml).not.toContain("initContainers");
@@ -159,7 +162,7 @@ describe("in a project that has installed seatrial", () => {
     project.write("server.mjs", SERVER);
     project.write("simulation.mjs", simulation("seatrial"));
     const fix = breakRule(project, "server.mjs", ...LOSSY);
-    const replay = redBuild(project, ["simulation.mjs", "--runs", "200"]);
+    const replay = redBuild(withOneWorker(project), ["simulation.mjs", "--runs", "200"]);
     expect(replay).toContain("--inline");
     const piped = project.run("bash", [
       "-c",
@@ -168,7 +171,7 @@ describe("in a project that has installed seatrial", () => {
       ...replay,
     ]);
     expect(piped.status).toBe(1);
-    const { yaml } = keepAsRegression(project, replay, ["simulation.mjs", "--runs", "0"], fix);
+    const { yaml } = keepAsRegression(withOneWorker(project), replay, ["simulation.mjs", "--runs", "0"], fix);
     expect(yaml).toContain("module: simulation.mjs");
     expect(yaml.split("\n").length).toBeLessThan(25);
   });
@@ -185,7 +188,7 @@ describe("in a project that has installed seatrial", () => {
     expect(red.status).toBe(1);
     rmSync(project.at("reports"), { recursive: true });
     const replay = split(/Replay: npx seatrial (.*)/.exec(red.stderr)![1]!);
-    const saved = project.seatrial([...replay, "--save"]);
+    const saved = withOneWorker(project).seatrial([...replay, "--save"]);
     expect(saved.status, saved.stderr).toBe(1);
     // Vitest now starts above the folder of the test and its scenarios.
     mkdirSync(project.at("sim"));
@@ -200,7 +203,7 @@ describe("in a project that has installed seatrial", () => {
       moved.replace('"counter"', '"tally"').replace(/}\);\s*$/, "}, { runs: 1 });"),
     );
     expect(vitest().stderr).toContain("tally: 1 saved scenario did not run");
-    const renamed = project.seatrial(["run", "sim/counter.test.mjs", "--runs", "1"]);
+    const renamed = withOneWorker(project).seatrial(["run", "sim/counter.test.mjs", "--runs", "1"]);
     expect(renamed.stdout.replace(/\s+/g, " ")).toContain("counter.test.mjs no longer defines its suite counter");
     expect(renamed.status).toBe(3);
   });
