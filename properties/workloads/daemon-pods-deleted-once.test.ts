@@ -6,7 +6,7 @@ import { TermStory } from "./lifecycle/testing.ts";
 const pod = webPod("DaemonSet", 1);
 const terminating = webPod("DaemonSet", 1, 2, { deleting: true });
 const story = () => new TermStory(daemonPodsDeletedOnce, "daemonset").put(pod);
-const again = (run: TermStory) => run.end().after(1).put(terminating).asks("delete", pod).violated;
+const again = (run: TermStory) => run.after(1).put(terminating).asks("delete", pod).violated;
 
 test("holds when the first deletion was not answered, or another client has requested it", () => {
   expect(again(story().asks("delete", pod).timesOut())).toBeNull();
@@ -19,6 +19,6 @@ test("violated by a second deletion after the first was confirmed and seen", () 
 });
 
 test("holds if the cache shows the first deletion only after the sync has begun", () => {
-  const run = story().asks("delete", pod).end().asks("create", webPod("DaemonSet", 2));
+  const run = story().asks("delete", pod).after(0).asks("create", webPod("DaemonSet", 2));
   expect(run.put(terminating).asks("delete", pod).violated).toBeNull();
 });
