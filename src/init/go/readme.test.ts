@@ -24,3 +24,14 @@ test.each([
   const args = argsWithoutSecrets(given.split(" "), (value) => value === "test.key");
   expect(args.join(" ").replace(/made-up-secret\S+/g, "*")).toBe(expected);
 });
+
+test.each([
+  "-dsn ./a.db?_auth_pass=hunter2",
+  "-dsn sqlserver://db;user=sa;password=hunter2",
+  "-dsn postgres://u:a/hunter2@db/x",
+  "-dsn root@tcp(db)/x?password=hunter2",
+  "-db root:hunter2@/x",
+  "-db root:hunter2@tcp6(db)/x",
+])("the data source in %s loses its password", (given) => {
+  expect(argsWithoutSecrets(given.split(" "), () => false).join()).not.toContain("hunter2");
+});

@@ -62,8 +62,9 @@ export function commandLinesIn(
 
 /** Matches the names of flags that have no secret, whatever other words they contain, such as `--private-addr`. */
 const PLAIN_FLAG = /^(MAX|MIN|NUM)_|(^|_)(ADDR(ESS)?|HOST|PORT|DIR|PATH|FILE)$/;
-const LOCAL_PATH = /^\.\.?\/|^[\w/-]+\.(db|sqlite3?)$/;
-const MYSQL_USER = /^\S+@(?=(tcp|unix)\()/;
+const LOCAL_PATH = /^(\.\.?\/[\w./-]*|(file:)?[\w/-]+\.(db|sqlite3?)|:memory:)$/;
+/** Matches the user and password of an address for MySQL, as in `root:secret@tcp(db)/app`. */
+const MYSQL_USER = /^\S+@(?=(tcp\d?|unix)?[(/])/;
 
 /**
  * Removes secrets from a command line, as if each flag were an environment variable.
@@ -80,9 +81,10 @@ export function argsWithoutSecrets(args: readonly string[], isFile: (value: stri
       .replace(/\W/g, "_")
       .toUpperCase();
     if (value === "" || isFile(value) || LOCAL_PATH.test(value)) return word;
-    const isAddress = value.includes("://") || MYSQL_USER.test(value);
-    const isPlain = PLAIN_FLAG.test(name) || (name === "DSN" && isAddress);
-    return prefix + withoutSecrets(isPlain ? "" : name, value).replace(MYSQL_USER, "");
+    const plain = withoutSecrets("", value).replace(MYSQL_USER, "");
+    // A data source keeps its address only if nothing is left that could hold a password.
+    const isAddress = name === "DSN" && plain.includes("/") && !/[@=]/.test(plain);
+    return prefix + (isAddress || PLAIN_FLAG.test(name) ? plain : withoutSecrets(name, plain));
   });
 }
 
