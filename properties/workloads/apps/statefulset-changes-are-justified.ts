@@ -162,7 +162,9 @@ function ofNewOwners(sync: Sync<StatefulSet>, { metadata }: KubeObject, { view }
   const lost = before.find((one) => !own.includes(one.uid) && !after.some((other) => same(one, other)));
   if (lost !== undefined) return `takes claim ${name} from its owner ${lost.kind} ${lost.name}`;
   const added = after.filter((one) => !before.some((other) => same(one, other)));
-  if (added.some((one) => !one.controller)) return `gives claim ${name} an owner that does not control it`;
+  // A claim that blocks the deletion of its pod is the known finding surplus-pod-and-its-claim-wait.
+  if (added.some((one) => !one.controller || (one.kind !== "Pod" && !one.blockOwnerDeletion)))
+    return `gives claim ${name} an owner that does not control it, or does not wait for its deletion`;
   return after.filter(({ controller }) => controller).length > 1 ? `gives claim ${name} a second controller` : null;
 }
 

@@ -66,7 +66,7 @@ function unseenDeletion(before: Sync, { owner, leader }: Sync, request: ApiReque
   const name = request && owner.kind !== "StatefulSet" ? deletedBy(request, "pods") : null;
   const { view, now } = before.moments[0]!;
   const timeoutUs = leader.setting(before.controller, "expectationsTimeoutUs", EXPECTATIONS_US);
-  if (name === null || leader.nowUs - now >= timeoutUs) return null;
+  if (name === null || leader.nowUs - now >= Math.min(timeoutUs, EXPECTATIONS_US)) return null;
   // The deletion of the owner clears its expectations, even during a sync.
   const cached = leader.view.get(resourceOf(before.controller), before.key);
   if (cached?.metadata.uid !== uidOf(owner) || view.objects("pods") !== leader.view.objects("pods")) return null;

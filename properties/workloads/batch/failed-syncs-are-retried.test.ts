@@ -14,3 +14,9 @@ test("violated if the sync ends as if it had succeeded", () => {
     /does not retry job default\/work after it failed to create pods/,
   );
 });
+
+test.each(["replicaset", "daemonset"])("the controller %s must retry too", (controller) => {
+  const story = () => new SyncStory(failedSyncsAreRetried, controller).creates(jobPodOf("a"));
+  expect(story().refused(403, "Forbidden", "retries").violated).toBeNull();
+  expect(story().refused(403, "Forbidden", "forgets").violated).toContain(`does not retry ${controller}`);
+});

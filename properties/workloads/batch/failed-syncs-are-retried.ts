@@ -2,7 +2,7 @@ import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
 import { type Exchange, failsWith, isAccepted, statusWritten } from "../../controllers/sync.ts";
 
-const CONTROLLERS = ["job", "cronjob", "ttl-after-finished", "disruption"];
+const CONTROLLERS = ["job", "cronjob", "ttl-after-finished", "disruption", "replicaset", "daemonset"];
 
 /**
  * Checks that a controller queues a key again if a request of its sync has failed. A failed request causes no event, so
@@ -11,9 +11,10 @@ const CONTROLLERS = ["job", "cronjob", "ttl-after-finished", "disruption"];
 export const failedSyncsAreRetried: ClusterProperty = {
   id: "workloads/batch/failed-syncs-are-retried",
   kind: "always",
-  summary: "The controllers of Jobs, CronJobs and budgets queue a key again if a request of its sync has failed.",
+  summary:
+    "The controllers of Jobs, CronJobs, budgets, ReplicaSets and DaemonSets queue a key again if a request of its sync has failed.",
   source:
-    "kubernetes pkg/controller/{job,cronjob,ttlafterfinished,disruption}, processNextWorkItem: AddRateLimited after an error",
+    "kubernetes pkg/controller/{job,cronjob,ttlafterfinished,disruption,replicaset,daemon}, processNextWorkItem: AddRateLimited after an error",
   monitor(context) {
     const leaders = leadersOf(context);
     for (const controller of CONTROLLERS)

@@ -61,6 +61,7 @@ export const REPLICASET: Component = withConnectionFaults(["pods", "pods", "repl
   subject: ofKind("ReplicaSet"),
   properties: [
     "workloads/replicaset-no-overshoot",
+    "workloads/batch/failed-syncs-are-retried",
     ...ofApps(
       "scale-down-order",
       "replicaset-changes-are-justified",

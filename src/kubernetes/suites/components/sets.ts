@@ -411,6 +411,7 @@ export const DAEMONSET: Component = withConnectionFaults(["pods", "pods", "daemo
     "workloads/daemonset-update-within-bounds",
     "workloads/daemon-pods-deleted-once",
     "workloads/one-daemon-pod-on-a-node",
+    "workloads/batch/failed-syncs-are-retried",
   ],
   durationMs: 2100,
   inputs: withRefusals(
