@@ -96,7 +96,7 @@ It belongs to another profile of the scheduler, another command or another contr
   - "controllers/job/ttl.ts"
   - "controllers/shared/mapping.ts"
 
-It needs a lagging cache or a kubelet, which only whole clusters have:
+It needs a lagging cache, which few component runs have, or a kubelet:
   - "scheduler/storage.ts: revisionOf(object) >"
   - "controllers/daemonset/plan.ts: Math.min(2 * backoff.us"
   - "controllers/job/manage.ts: own.some("
