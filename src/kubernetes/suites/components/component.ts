@@ -55,7 +55,7 @@ export interface Inputs {
   readonly faults?: readonly Fault[];
   /** Further fields of the scenario's `system`. */
   readonly system?: object;
-  /** Further fields of its `config`. */
+  /** Further fields of the scenario's `system.config`. */
   readonly config?: object;
   /** Further settings of a controller, such as its feature gates. */
   readonly settings?: object;

@@ -17,12 +17,12 @@ function withEdit(objects: Objects, edits: Arbitrary<(object: ManifestSpec) => M
 }
 
 /** Half of these texts are the first number beyond 32 bits, so that a campaign meets that boundary. */
-const NO_COUNTS = ["", "many", "-1", "1.5", "0x1"].flatMap((text) => [text, "2147483648"]);
+const INVALID_COUNTS = ["", "many", "-1", "1.5", "0x1"].flatMap((text) => [text, "2147483648"]);
 
 /** Sometimes replaces the number in one of these annotations by a text that is not a count of 32 bits. */
 export function withMalformedCounts(objects: Objects, ...annotations: readonly string[]): Objects {
   const edits = fc
-    .tuple(fc.constantFrom(...annotations), fc.constantFrom(...NO_COUNTS))
+    .tuple(fc.constantFrom(...annotations), fc.constantFrom(...INVALID_COUNTS))
     .map(([key, text]) => (one: ManifestSpec) => {
       const hasKey = asKubeObject(one).metadata.annotations?.[key] !== undefined;
       return hasKey ? overlay(one, { metadata: { annotations: { [key]: text } } }) : one;
