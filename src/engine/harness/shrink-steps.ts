@@ -1,5 +1,6 @@
 /** The candidates that shrinking tries in the scenarios of every suite. */
 import { isObject } from "../../../models/kernel/index.ts";
+import type { PausedPlaces } from "../simulator/fault-fields.ts";
 import { durationMsOf, type Fault } from "../simulator/faults.ts";
 import type { Violation } from "./run-result.ts";
 import type { Operation, Scenario } from "./scenario.ts";
@@ -124,11 +125,24 @@ function* simplerActions(action: Record<string, unknown>): Iterable<Record<strin
         const round: number = Math.floor(value / unit) * unit;
         if (round !== value && (round > 0 || key === "atMs")) yield { ...action, [key]: round };
       }
+    if (key === "goroutine" && action["kind"] === "pause" && isObject(value))
+      for (const goroutine of halvesOf(value as PausedPlaces)) yield { ...action, goroutine };
     if (key === "torn" && value === true) yield { ...action, torn: false };
     if (key === "direction" && value !== "both") yield { ...action, direction: "both" };
     if (Array.isArray(value) && value.length > 1)
       for (let i = 0; i < value.length; i++) yield { ...action, [key]: value.filter((_, at) => at !== i) };
   }
+}
+
+function halvesOf(places: PausedPlaces): readonly PausedPlaces[] {
+  const { first, last } = places;
+  const middle = Math.floor((first + last) / 2);
+  return first < last
+    ? [
+        { ...places, last: middle },
+        { ...places, first: middle + 1 },
+      ]
+    : [];
 }
 
 /** Describes the edit that turns `before` into `after`. The same edit has the same key after other parts have changed. */

@@ -114,6 +114,10 @@ function describeFault({ fault, targets, others }: FaultEvent): readonly [start:
     case "kill":
       return [`${target} is killed, and stays down for ${time}`];
     case "pause":
+      if (typeof fault.goroutine === "object")
+        return [
+          `for ${time}, goroutines of ${target} pause for ${fault.goroutine.eachMs} ms at some places in the code`,
+        ];
       if (fault.goroutine !== undefined) return [`one goroutine of ${target} is paused for up to ${time}`];
       return [`${target} is paused for ${time}`];
     case "slow":

@@ -29,6 +29,17 @@ export const PointSchema = described(
  */
 export type FaultPointSpec = typeof PointSchema.Type;
 
+/** How many numbers there are for the places in a Go program. Several places may have the same number. */
+export const PLACE_NUMBERS = 4096;
+
+export const PausedPlacesSchema = Schema.Struct({
+  first: described(integer(0, PLACE_NUMBERS - 1), "The lowest number of a place at which goroutines pause."),
+  last: described(integer(0, PLACE_NUMBERS - 1), "The highest number of such a place."),
+  eachMs: described(integer(1, 3_600_000), "How long each pause lasts, unless the fault ends earlier."),
+});
+
+export type PausedPlaces = typeof PausedPlacesSchema.Type;
+
 /** The schema of a non-empty list of targets, each a process id, a role or a host name. */
 export const TargetNames = Schema.Array(Schema.String).check(Schema.isMinLength(1));
 

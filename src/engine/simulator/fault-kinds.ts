@@ -13,6 +13,8 @@ import {
   lastingTargetFields,
   linkFields,
   noiseFields,
+  type PausedPlaces,
+  PausedPlacesSchema,
   shutdownFields,
   startFields,
   TargetNames,
@@ -40,8 +42,8 @@ export const FaultSchema = Schema.Union([
   kind("pause", "The target takes no step. Its clock runs on.", {
     ...lastingTargetFields,
     goroutine: optional(
-      integer(1, 1_000_000),
-      "Pauses only one goroutine of a Go program: the one that begins the n-th lock or channel operation during the fault.",
+      Schema.Union([integer(1, 1_000_000), PausedPlacesSchema]),
+      "Pauses only single goroutines of a Go program, before a lock or channel operation. A number n pauses the one that begins the n-th such operation during the fault. A range pauses the first eight goroutines at each of some places in the code, which are numbered by a hash of the stack.",
     ),
   }),
   kind("slow", "Each step of the target takes longer.", {
@@ -266,10 +268,14 @@ export function injectProcessFault<T extends MachineTypes>(
   }
 }
 
-function pauseGoroutine<T extends MachineTypes>(world: World<T>, id: ProcessId, nth: number): HealFault | null {
+function pauseGoroutine<T extends MachineTypes>(
+  world: World<T>,
+  id: ProcessId,
+  which: number | PausedPlaces,
+): HealFault | null {
   const process = world.process(id);
   const { incarnation } = process;
-  const messages = world.system.goroutinePause?.(process, nth, world.faultTally.begun.get("pause") ?? 0) ?? null;
+  const messages = world.system.goroutinePause?.(process, which, world.faultTally.begun.get("pause") ?? 0) ?? null;
   if (messages === null) return null;
   world.signal(id, messages.begin);
   return () => {

@@ -9,6 +9,7 @@ import type {
 } from "../../../models/kernel/index.ts";
 import type { Picker } from "./choices.ts";
 import type { FailureRules } from "./failures.ts";
+import type { PausedPlaces } from "./fault-fields.ts";
 import type { Secrets } from "./secrets.ts";
 import type { Storage } from "./storage.ts";
 
@@ -83,14 +84,14 @@ export interface System<T extends MachineTypes> {
    */
   readonly concurrentSyncs?: boolean;
   /**
-   * Returns the messages that begin and end the pause of one goroutine, or null if the process has no goroutines.
+   * Returns the messages that begin and end the pause of single goroutines, or null if the process has no goroutines.
    *
-   * @param nth the number of the lock or channel operation before which the goroutine pauses
+   * @param which the number of the lock or channel operation before which a goroutine pauses, or places in the code
    * @param id a number that no other pause of the run has
    */
   goroutinePause?(
     process: ProcessView<T>,
-    nth: number,
+    which: number | PausedPlaces,
     id: number,
   ): Readonly<Record<"begin" | "end", T["message"]>> | null;
   /** Returns the kind of fault that has affected a call, if a write or a message of a process to itself shows that. */

@@ -159,7 +159,9 @@ export class Execution implements Tenant {
     const frames = () => this.#instance.frames();
     const onRequest = (method: string, path: string) => this.#observations?.onRequest?.(method, path, frames);
     const onBusyLoop = () => this.#observations?.addBusyLoop(frames());
-    const kernel = new Kernel(config, { shippedFile, reportGap, frames, onRequest, onBusyLoop }, reading, disk);
+    const stackDepth = () => this.#instance.stackDepth;
+    const host = { shippedFile, reportGap, frames, stackDepth, onRequest, onBusyLoop };
+    const kernel = new Kernel(config, host, reading, disk);
     this.#counters = new Counters();
     this.#calls = { ...this.#counters.calls, ...processCalls(kernel), ...streamCalls(kernel), ...fileCalls(kernel) };
     return kernel;

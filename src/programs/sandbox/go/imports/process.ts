@@ -58,7 +58,7 @@ export function processCalls(kernel: Kernel): Calls {
       return kernel.newPid ?? USUAL_PID;
     },
     may_pause: () => Number(kernel.pauses.isArmed),
-    pauses: (_memory, goroutine: number) => Number(kernel.pauses.reach(goroutine, kernel.host.frames)),
+    pauses: (_memory, goroutine: number) => Number(kernel.pauses.reach(goroutine, kernel.host.stackDepth())),
     sched_yield() {},
     proc_exit(_memory, code: number) {
       kernel.exitCode = code & 0xff;

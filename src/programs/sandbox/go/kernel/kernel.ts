@@ -39,6 +39,8 @@ export interface KernelHost {
    * initializers run.
    */
   frames(): readonly GoFrame[];
+  /** Returns the size of that stack, in bytes. */
+  stackDepth(): number;
   /** Called when a goroutine begins an HTTP request. */
   onRequest(method: string, path: string): void;
   /** Called when the running goroutine turns out to wait in a busy loop. */
@@ -120,7 +122,12 @@ export class Kernel {
       () => `${this.clock.now}.${++this.#serial}`,
       () => this.clock.now,
     );
-    this.pauses = new GoroutinePauses(this.events, (message) => send(id, message));
+    this.pauses = new GoroutinePauses({
+      resume: (goroutine) => void this.events.push(goroutine),
+      tell: (message) => send(id, message),
+      after,
+      frames: host.frames,
+    });
     this.sockets = new Sockets(id, goPeers, this.network, this.#tcp);
 
     const disk = createDisk(

@@ -73,6 +73,8 @@ const FRAMES_MAX = 200;
  * on its size.
  */
 const THREAD = { offsetInG: 48, bytesMax: 4096 };
+/** The offset of the field `g.stack.hi`. */
+const STACK_END_OFFSET = 8;
 
 /**
  * An instance of a Go WebAssembly module. Processes reuse it one after another, because creating an instance is slow.
@@ -117,6 +119,12 @@ export class Instance {
    */
   get polls(): number {
     return this.#exports.polls.value;
+  }
+
+  /** The number of bytes on the stack of the running goroutine. */
+  get stackDepth(): number {
+    const { sp, g } = this.#exports;
+    return this.memory.uint32(Number(g.value) + STACK_END_OFFSET) - sp.value;
   }
 
   /** Runs the program until it pauses. */
