@@ -56,3 +56,14 @@ test("violated by an orphan that the Job selects, or by a pod that stays uncount
   expect(idle({}, jobPodOf("a", { owner: undefined, metadata: {} }))).toMatch(/has not adopted a/);
   expect(idle({ uncountedTerminatedPods: { failed: ["gone"] } })).toMatch(/uncountedTerminatedPods/);
 });
+
+test("a pod that a terminating namespace has refused may count as active, but no further one", () => {
+  const idle = (active: number) =>
+    story()
+      .sees(jobOf({ parallelism: 1 }, { active }))
+      .creates(jobPodOf("a"))
+      .refused(403, "NamespaceTerminating", "forgets")
+      .idles(6).violated;
+  expect([idle(0), idle(1)]).toEqual([null, null]);
+  expect(idle(2)).toMatch(/2 active pods in its status, but sees 0/);
+});

@@ -78,12 +78,16 @@ function isAbandoned(pod: Pod, { view }: Poll, isLeftBehind: boolean): boolean {
   return finalConditionOf(job) !== undefined && !isManagedElsewhere(job) && (isLeftBehind || isDeleting(pod));
 }
 
-function overdueAlways(facts: JobFacts, { timerWall, view }: Poll): string | null {
+function overdueAlways(facts: JobFacts, { timerWall, view, lastSync }: Poll): string | null {
   const { job, active, terminating, newSuccesses, newFailures } = facts;
   const { status = {} } = job;
   const ending = facts.endingAt(timerWall);
   if (ending !== null && active.length > 0) return `with active pods although it must end with ${ending.reason}`;
   const seen = { active: active.length, ready: active.filter(isReady).length, terminating: terminating.length };
+  // A pod that a terminating namespace refuses counts as active (manageJob). If the status thus stays the same, no event
+  // causes another sync.
+  const refused = lastSync(keyOf(job))?.exchanges.filter((one) => failsWith(one, "NamespaceTerminating")) ?? [];
+  if (status.active === seen.active + refused.length) seen.active = status.active;
   const wrong = (["active", "ready", "terminating"] as const).find((field) => (status[field] ?? 0) !== seen[field]);
   if (wrong !== undefined) return `with ${status[wrong] ?? 0} ${wrong} pods in its status, but sees ${seen[wrong]}`;
   const [finished] = [
