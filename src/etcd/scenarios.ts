@@ -1,5 +1,5 @@
 /** Fits the scenarios of the store suite to real members, and refuses those that real members cannot carry out. */
-import { weighted } from "../engine/generators/arbitrary.ts";
+import { inTimeOrder, weighted } from "../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
 import { decode } from "../engine/harness/schema.ts";
 import type { Profile, Suite } from "../engine/harness/suite.ts";
@@ -7,13 +7,17 @@ import type { FaultPointSpec } from "../engine/simulator/fault-fields.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import { hashData } from "../engine/simulator/hash.ts";
 import { storeScenarioWith } from "../raft/suites/store/arbitrary.ts";
+import { withUniqueValues } from "../raft/suites/store/operation-maker.ts";
 import {
+  clientIdsOf,
   isClientId,
+  memberIdsOf,
   type StoreOperation,
   type StoreScenario,
   type StoreSystemSpec,
   SystemSchema,
 } from "../raft/suites/store/scenario.ts";
+import { busyPeriod } from "./busy-periods.ts";
 import { avoidKnownBugs } from "./known-bugs.ts";
 import { NOTES } from "./member.ts";
 
@@ -49,6 +53,8 @@ export const UNFIT_FAULTS: readonly Fault["kind"][] = [
 ];
 /** The messages between clients and members. Those between real members are only bytes. */
 const CLIENT_MESSAGE = /^(call|answer|watch[A-Z]\w+)$/;
+/** The time for the reads and watches at the end of a busy period. */
+const PERIOD_GAP_MS = 300;
 const FILE_CALLS = ["file write", "file sync"];
 
 export function realStoreScenario(profile: Profile): Arbitrary<StoreScenario> {
@@ -65,13 +71,42 @@ export function realStoreScenario(profile: Profile): Arbitrary<StoreScenario> {
       members,
       config: fitConfig({ ...system.config, ...settings, heartbeatIntervalMs: 100, electionTimeoutMs: 500 }),
     }));
-  return storeScenarioWith(profile, fitSystem).map((scenario) => ({
+  const usual = storeScenarioWith(profile, fitSystem);
+  const busy = usual.chain((scenario) => withBusyPeriods(scenario, profile));
+  return fc.noBias(fc.oneof({ weight: 1, arbitrary: usual }, { weight: 2, arbitrary: busy })).map((scenario) => ({
     ...scenario,
     // The other schedules reorder events, also the segments of a TCP connection.
     schedule: { kind: "timed" },
     workload: avoidKnownBugs(scenario.workload.map(fitTrigger)),
     faults: scenario.faults.filter(({ kind }) => !UNFIT_FAULTS.includes(kind)).map(fitFault),
   }));
+}
+
+/** Replaces the workload and the faults by busy periods, one after the other. */
+function withBusyPeriods(scenario: StoreScenario, { episodesMax }: Profile): Arbitrary<StoreScenario> {
+  const system = { ...scenario.system, clients: Math.max(3, scenario.system.members) };
+  const scope = { members: memberIdsOf(system), clients: clientIdsOf(system), sessions: 3, keys: ["k1", "k2", "k3"] };
+  const periods = fc.array(busyPeriod(scope), { minLength: 2, maxLength: Math.max(2, episodesMax), size: "max" });
+  // A client asks for the progress of a watch after this silence.
+  return fc.tuple(periods, weighted([1, 40], [3, 500])).map(([periods, watchSilenceMs]) => {
+    const [workload, faults]: [StoreOperation[], Fault[]] = [[], []];
+    let chaosMs = 0;
+    const shifted = <T extends { readonly atMs: number }>(action: T) => ({ ...action, atMs: action.atMs + chaosMs });
+    for (const period of periods) {
+      workload.push(...period.workload.map(shifted));
+      faults.push(...period.faults.map(shifted));
+      chaosMs += period.durationMs + PERIOD_GAP_MS;
+    }
+    return {
+      ...scenario,
+      system: { ...system, client: { ...system.client, sessions: scope.sessions, watchSilenceMs } },
+      // A lost message would keep its session waiting for most of a period.
+      network: { ...scenario.network, loss: 0, duplicate: 0, reorder: 0 },
+      workload: withUniqueValues(inTimeOrder(workload, chaosMs)),
+      faults: inTimeOrder(faults, chaosMs),
+      phases: { ...scenario.phases, chaosMs, stayDown: [], stayApart: [] },
+    };
+  });
 }
 
 function fitConfig(config: Config): Config {
@@ -97,8 +132,19 @@ function fitFault(given: Fault): Fault {
   const draw = hashData(given) >>> 0;
   const detail = FILE_CALLS[draw % FILE_CALLS.length]!;
   const fault: Fault = isReachable(given.on) ? given : { ...given, on: { ...given.on!, effect: "persist", detail } };
-  if (fault.kind === "pause" && draw % 4 < 2 && fault.target !== "holder" && !isClientId(fault.target))
+  if (
+    fault.kind === "pause" &&
+    fault.goroutine === undefined &&
+    draw % 4 < 2 &&
+    fault.target !== "holder" &&
+    !isClientId(fault.target)
+  )
     return { ...fault, goroutine: 1 + ((draw >>> 2) % 50) };
+  // A segment that is lost every time would hold its connection up until long after the fault.
+  if (fault.kind === "link" && fault.loss === 1) {
+    const { atMs, durationMs, from, to, on } = fault;
+    return { kind: "clog", atMs, durationMs, from, to, ...(on && { on }) };
+  }
   if (fault.kind !== "clog" || !namesPeerMessages(fault)) return fault;
   const { messages: _, ...wholeLink } = fault;
   return wholeLink;

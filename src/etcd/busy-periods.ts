@@ -1,0 +1,138 @@
+/**
+ * Generates short periods in which clients call one member without a break, while faults disturb that member. A run of
+ * real members costs seconds, so it cannot wait for a random fault to meet a random call. No period aims at a particular
+ * bug: its calls, its disturbance and its end are drawn independently.
+ */
+import { weighted } from "../engine/generators/arbitrary.ts";
+import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
+import { type FaultPointSpec, PLACE_NUMBERS } from "../engine/simulator/fault-fields.ts";
+import type { Fault } from "../engine/simulator/faults.ts";
+import type { StoreEpisode } from "../raft/suites/store/episodes/context.ts";
+import { OPERATION_KINDS, storeOperation } from "../raft/suites/store/operation-arbitrary.ts";
+import { OperationMaker, type WorkloadScope } from "../raft/suites/store/operation-maker.ts";
+import type { RevisionSpec, StoreOperation } from "../raft/suites/store/scenario.ts";
+
+/** A period begins at time 0. */
+export interface BusyPeriod extends StoreEpisode {
+  readonly durationMs: number;
+}
+
+/** The recipes are left out, because a session that holds a lock or a lease makes no other call. */
+const CALLS = OPERATION_KINDS.filter((kind) => ["get", "delete", "txn", "lease", "watch", "compact"].includes(kind));
+/** The time that a member needs after a restart until it serves again, if it needs no election. */
+const RECOVERY_MS = 400;
+
+export function busyPeriod(scope: WorkloadScope): Arbitrary<BusyPeriod> {
+  const isAlone = scope.members.length === 1;
+  return fc
+    .record({
+      target: fc.oneof(fc.constant(isAlone ? "m1" : "leader"), fc.constantFrom(...scope.members)),
+      // Only the longest period outlasts an election.
+      busyMs: isAlone ? fc.constantFrom(100, 300, 600) : fc.constantFrom(300, 600, 1600),
+      kinds: fc.subarray(CALLS, { minLength: 1 }),
+    })
+    .chain(({ target, busyMs, kinds }) =>
+      fc
+        .record({
+          calls: fc.array(storeOperation(kinds, scope, busyMs), { minLength: 10, maxLength: 25 }),
+          watches: fc.array(watch(scope, busyMs), { maxLength: 3 }),
+          disturbances: fc.array(disturbance(scope, target, busyMs), { minLength: 1, maxLength: 2 }),
+          end: lastCalls(scope, target, busyMs),
+          crashes: fc.option(crashes(target, busyMs), { freq: 4 }),
+        })
+        .map(({ calls, watches, disturbances, end, crashes }) => {
+          const durationMs = busyMs + RECOVERY_MS * (crashes === null ? 1 : 2);
+          return {
+            workload: [...calls, ...watches, ...end, ...audit(scope, durationMs)],
+            faults: [...disturbances.flat(), ...(crashes ?? [])],
+            durationMs,
+          };
+        }),
+    );
+}
+
+/** A watch of all keys that lasts beyond the period. */
+function watch(scope: WorkloadScope, busyMs: number): Arbitrary<StoreOperation> {
+  const from = fc.constantFrom<RevisionSpec>(0, 0, 1, "seen", "seen+5", "seen+20", "seen+100");
+  return fc
+    .tuple(fc.oneof(fc.nat(20), fc.nat(busyMs)), from)
+    .map(([atMs, from]) => ({ ...new OperationMaker(scope).watch(atMs, from), forMs: busyMs + 2000 }));
+}
+
+function disturbance({ members, clients }: WorkloadScope, target: string, busyMs: number): Arbitrary<readonly Fault[]> {
+  const lasting = { atMs: 0, durationMs: busyMs + 100 };
+  const slowPlaces = fc
+    .tuple(fc.constantFrom(16, 32, 64), fc.nat(PLACE_NUMBERS - 1), fc.constantFrom(5, 30, 120, 120, 700))
+    .map(([parts, place, eachMs]): Fault[] => {
+      const width = PLACE_NUMBERS / parts;
+      const first = place - (place % width);
+      return [{ kind: "pause", ...lasting, target, goroutine: { first, last: first + width - 1, eachMs } }];
+    });
+  const slowDisk = fc.constantFrom(5, 20).map((syncMs): Fault[] => [{ kind: "slowDisk", ...lasting, target, syncMs }]);
+  // The member is cut off from its peers, but not from the clients.
+  const isolation = fc
+    .tuple(fc.nat(busyMs / 4), fc.constantFrom("cut", "cut", "deaf", "paused"))
+    .map(([atMs, how]): Fault[] => {
+      const when = { atMs, durationMs: busyMs - atMs };
+      if (how === "paused") return [{ kind: "pause", ...when, target }];
+      if (how === "deaf") return members.map((from) => ({ kind: "clog", ...when, from, to: target }));
+      return members.flatMap((peer) => [
+        { kind: "clog", ...when, from: peer, to: target },
+        { kind: "clog", ...when, from: target, to: peer },
+      ]);
+    });
+  const slowClient = fc.constantFrom(...clients).map((to): Fault[] => [{ kind: "clog", ...lasting, from: target, to }]);
+  return fc.oneof(
+    { weight: 6, arbitrary: slowPlaces },
+    { weight: 1, arbitrary: slowDisk },
+    { weight: 1, arbitrary: slowClient },
+    { weight: busyMs > 1000 ? 16 : 0, arbitrary: isolation },
+  );
+}
+
+/** The work that a crash at the end of the period interrupts: writes, a compaction or a defragmentation. */
+function lastCalls(scope: WorkloadScope, target: string, atMs: number): Arbitrary<readonly StoreOperation[]> {
+  return fc
+    .tuple(fc.constantFrom("write", "compact", "defragment"), fc.integer({ min: 5, max: 40 }), weighted([3, 0], [1, 2]))
+    .map(([work, earlierMs, keep]) => {
+      const maker = new OperationMaker(scope);
+      const session = maker.as(maker.place(earlierMs));
+      const writes = session.burst(atMs - earlierMs, 2);
+      if (work === "write") return [...writes, session.put(atMs, undefined, 3)];
+      return [...writes, work === "compact" ? session.compactTo(atMs, keep) : { kind: work, atMs, to: target }];
+    });
+}
+
+/** A crash at one of the member's next effects. A second one may interrupt the recovery. */
+function crashes(target: string, atMs: number): Arbitrary<readonly Fault[]> {
+  const point = (effect: FaultPointSpec["effect"], detail: string, max: number) =>
+    fc
+      .record({ nth: fc.integer({ min: 1, max }), edge: fc.constantFrom("before", "after") })
+      .map((when): FaultPointSpec => ({ process: target, effect, detail, ...when }));
+  const crash = (atMs: number) =>
+    fc
+      .record({
+        on: fc.oneof(
+          { weight: 4, arbitrary: point("persist", "file sync", 8) },
+          { weight: 1, arbitrary: point("persist", "file write", 20) },
+          { weight: 2, arbitrary: point("send", "answer", 2) },
+        ),
+        how: fc.constantFrom({ kind: "kill" }, { kind: "crash", torn: false }, { kind: "crash", torn: true }),
+        downMs: fc.constantFrom(1, 100),
+      })
+      .map(({ how, ...rest }): Fault => ({ ...how, ...rest, atMs, target: "self" }));
+  return fc
+    .tuple(crash(atMs), fc.option(fc.integer({ min: 1, max: 6 }), { freq: 2 }))
+    .map(([first, later]) =>
+      later === null ? [first] : [first, { ...first, on: { ...first.on!, nth: first.on!.nth + later } }],
+    );
+}
+
+/** Reads the content of each member, and the history from its oldest revision on. */
+function audit(scope: WorkloadScope, atMs: number): readonly StoreOperation[] {
+  const maker = new OperationMaker(scope);
+  return scope.members.flatMap((to, i) => {
+    const session = maker.as(maker.place(i));
+    return [session.get(atMs, { to, all: true, serializable: true }), { ...session.watch(atMs, 1), forMs: 1000 }];
+  });
+}
