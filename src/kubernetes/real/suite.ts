@@ -4,6 +4,7 @@ import type { Machine } from "../../../models/kernel/index.ts";
 import type { ClusterProperty } from "../../../properties/cluster/cluster-property.ts";
 import type { RealFields } from "../../engine/harness/variant.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
+import { missingFixRemarks } from "../../programs/sandbox/go/fixes.ts";
 import type { ProgramConfig } from "../../programs/sandbox/node/machine.ts";
 import type { ClusterSuite } from "../suites/shared/suite-base.ts";
 import { programConfig } from "./bridge/program.ts";
@@ -47,9 +48,11 @@ export function withRealComponents(models: ClusterSuite, build: RealBuild, real:
   };
   const skipped = suite.properties.filter(({ id, kind }) => !isFit(id) && kind !== "sometimes").map(({ id }) => id);
   const remarks = [
-    ["these properties are not checked, because they read the data of a model", skipped],
-    [`these known findings are not recognized, because their fixes do not fit ${origin}`, missingFixes],
-  ] as const;
+    ...(skipped.length === 0
+      ? []
+      : [`these properties are not checked, because they read the data of a model: ${skipped.join(", ")}`]),
+    ...missingFixRemarks(origin, missingFixes),
+  ];
   return {
     ...suite,
     campaign: `${real.text}; all other components are models. ${smallWorlds ? "Small worlds and the" : "The"} named scenarios and failures of the models are left out`,
@@ -70,7 +73,7 @@ export function withRealComponents(models: ClusterSuite, build: RealBuild, real:
       )
         ? ["a trigger waits for a rule of a replaced model, which the real code does not report"]
         : []),
-      ...remarks.flatMap(([text, names]) => (names.length === 0 ? [] : [`${text}: ${names.join(", ")}`])),
+      ...remarks,
     ],
     componentRuns: {
       ...suite.componentRuns!,

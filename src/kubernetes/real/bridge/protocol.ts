@@ -9,6 +9,7 @@ import type { ApiRequest, ApiResponse, ResourceName } from "../../../../models/m
 import type { InformerEvent } from "../../../../models/machinery/client/types.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import type { SyncName } from "../../../../properties/controllers/events.ts";
+import { fixSwitches } from "../../../programs/sandbox/go/fixes.ts";
 import { customResources } from "../../cluster/http/discovery/resources.ts";
 import { jsonLine } from "../../cluster/http/http.ts";
 import { type ApiCall, parseApiRequest, toHttpResponse } from "../../cluster/http/index.ts";
@@ -94,9 +95,8 @@ export function startMessage(settings: object): string {
   return line("start", JSON.stringify(settings));
 }
 
-/** Says which fixes apply. All choices give a line of one length, so that they leave Go's heap the same. */
 export function fixesMessage(all: readonly string[], applied: readonly string[]): string {
-  return line("fixes", all.map((id) => `${applied.includes(id) ? "+" : "-"}${id},`).join(""));
+  return line("fixes", fixSwitches(all, applied));
 }
 
 export function listMessage(resource: ResourceName, version: string, items: readonly KubeObject[]): string {

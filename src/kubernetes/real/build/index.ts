@@ -1,18 +1,12 @@
 /** Builds the real components for the Go sandbox. */
 import "../../../programs/sandbox/for-runner.ts";
-import { existsSync, readFileSync } from "node:fs";
-import { basename, join } from "node:path";
-import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
+import { basename } from "node:path";
 import type { RealBinary } from "../../../engine/harness/variant.ts";
-import {
-  BuildRefusal,
-  type GoProgram,
-  prepareGoProgram,
-  type TestedModule,
-} from "../../../programs/sandbox/go/build/index.ts";
+import type { GoProgram } from "../../../programs/sandbox/go/build/index.ts";
 import { packageClauseIn } from "../../../programs/sandbox/go/build/source.ts";
+import { buildWithFixes, type Recipe } from "../../../programs/sandbox/go/fixes.ts";
 import { openSentBinary } from "../../../programs/sandbox/go/modules.ts";
-import type { GoEdit, RealSource } from "./source.ts";
+import type { RealSource } from "./source.ts";
 import { goSourcesIn, kubernetesSource, mainPackageFor, PINNED_RELEASE } from "./workspace.ts";
 
 /** A program with real components, ready to run. */
@@ -25,13 +19,6 @@ export interface RealBuild {
   readonly missingFixes: readonly string[];
 }
 
-/** The choices of a build that its worker threads must repeat, even if the checkout has changed since. */
-interface Recipe {
-  readonly main: string;
-  readonly root: string;
-  readonly fixes: readonly string[];
-}
-
 /**
  * Builds a program, unless it is cached.
  *
@@ -40,23 +27,8 @@ interface Recipe {
  */
 export function buildReal(source: RealSource, checkout: string | undefined): RealBuild {
   const origin = originOf(checkout);
-  const key = `seatrial:real:${source.folder}:${origin}`;
-  let recipe = (getEnvironmentData(key) as Recipe | undefined) ?? recipeFor(source, checkout);
-  for (;;) {
-    const { main, root, fixes } = recipe;
-    try {
-      const program = prepareGoProgram(main, {}, testedModule(source, origin, root, fixes));
-      setEnvironmentData(key, recipe);
-      return buildOf(source, origin, program, fixes);
-    } catch (error) {
-      // A fix may use names that a checkout no longer has.
-      const left = fixes.filter(
-        (id) => !(error instanceof BuildRefusal && isNamedIn(error.message, id, source.fixes[id]!, root)),
-      );
-      if (left.length === fixes.length || checkout === undefined) throw error;
-      recipe = { ...recipe, fixes: left };
-    }
-  }
+  const { program, fixes } = buildWithFixes(`${source.folder}:${origin}`, () => recipeFor(source, checkout));
+  return buildOf(source, origin, program, fixes);
 }
 
 /**
@@ -78,30 +50,21 @@ function buildOf(source: RealSource, origin: string, program: GoProgram, fixes: 
 
 function recipeFor(source: RealSource, checkout: string | undefined): Recipe {
   const root = kubernetesSource(checkout);
-  const applies = ({ file, find, places = 1 }: GoEdit) =>
-    existsSync(join(root, file)) && readFileSync(join(root, file), "utf8").split(find).length === places + 1;
-  const fixes = Object.keys(source.fixes).filter((id) => source.fixes[id]!.every(applies));
-  return { main: mainPackageFor(root, source.folder), root, fixes };
-}
-
-/** Whether the compiler's output names a file that the fix of a finding adds, or a line that it edits. */
-function isNamedIn(output: string, finding: string, edits: readonly GoEdit[], root: string): boolean {
-  const edited = edits.flatMap(({ file, find }) =>
-    readFileSync(join(root, file), "utf8")
-      .split("\n")
-      .flatMap((line, i) => (line.includes(find) ? [`/${basename(file)}:${i + 1}:`] : [])),
-  );
-  return [`seatrial-${finding}.`, ...edited].some((name) => output.includes(name));
-}
-
-function testedModule(source: RealSource, origin: string, root: string, fixes: readonly string[]): TestedModule {
   const packages = [source.root, ...source.packages.map((path) => `${source.root}/${path}`)];
+  const folderOf = (text: string) => packages.find((path) => basename(path) === packageClauseIn(text).name);
+  const byPath = (files: readonly (readonly [string, string])[]) =>
+    Object.fromEntries(files.map(([file, text]) => [`${folderOf(text)}/seatrial-${file}`, text]));
+  const ofFixes = [...goSourcesIn(`${source.folder}/fixes`)];
   // The name of a fix's file begins with the id of its finding.
-  const ofFixes = [...goSourcesIn(`${source.folder}/fixes`)].filter(([file]) => fixes.includes(file.split(".")[0]!));
-  const added = [...goSourcesIn(`${source.folder}/added`), ...ofFixes].map(([file, text]) => {
-    const { name: own } = packageClauseIn(text);
-    return [`${packages.find((path) => basename(path) === own)}/seatrial-${file}`, text];
-  });
-  const edits = [...new Set(fixes.flatMap((id) => source.fixes[id]!))];
-  return { name: `${source.name} of ${origin}`, root, packages, added: Object.fromEntries(added), edits };
+  const fixes = Object.entries(source.fixes).map(([id, edits]) => [
+    id,
+    { edits, added: byPath(ofFixes.filter(([file]) => file.startsWith(`${id}.`))) },
+  ]);
+  const added = byPath([...goSourcesIn(`${source.folder}/added`)]);
+  return {
+    main: mainPackageFor(root, source.folder),
+    tested: { name: `${source.name} of ${originOf(checkout)}`, root, packages, added, edits: [] },
+    fixes: Object.fromEntries(fixes),
+    isPinned: checkout === undefined,
+  };
 }

@@ -1,10 +1,5 @@
 /** Describes a program that is built from Kubernetes' source. */
-import type { TestedModule } from "../../../programs/sandbox/go/build/index.ts";
-
-export type GoEdit = TestedModule["edits"][number] & {
-  /** The number of places that have the text `find`. Default: 1. */
-  readonly places?: number;
-};
+import type { GoEdit } from "../../../programs/sandbox/go/fixes.ts";
 
 export interface RealSource {
   /** The name by which progress lines call the program. */

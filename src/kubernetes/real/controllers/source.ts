@@ -1,5 +1,6 @@
 /** The part of Kubernetes' source that has the real controllers, with the fixes of their known findings. */
-import { editsBelow, type GoEdit, type RealSource } from "../build/source.ts";
+import type { GoEdit } from "../../../programs/sandbox/go/fixes.ts";
+import { editsBelow, type RealSource } from "../build/source.ts";
 
 const ROOT = "pkg/controller";
 const { replacing, before, after, and, first, wrapping } = editsBelow(ROOT);
