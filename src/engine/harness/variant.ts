@@ -1,5 +1,6 @@
 /** Describes which code a suite runs, as plain data for threads, queue workers, a base revision and stored files. */
 import type { Patch } from "./bugs.ts";
+import type { Scenario } from "./scenario.ts";
 import type { AnySuite } from "./suite.ts";
 
 /** A version of the suites. `loadVariant` loads it. */
@@ -40,6 +41,8 @@ export interface RealFields {
   readonly real: RealComponents & { readonly binary: RealBinary };
   /** The ids of the models' properties that the suite leaves out. */
   readonly unfitProperties: readonly string[];
+  /** Whether a known finding can occur in a scenario. If it cannot, no run is made with its fix. Default: true. */
+  canShowFinding?(id: string, scenario: Scenario): boolean;
 }
 
 /** Returns the real components of a loaded suite, or undefined if it has none. */
@@ -50,6 +53,11 @@ export function realOf(suite: Partial<AnySuite> | null | undefined): RealFields[
 /** Returns the properties that a suite with real components leaves out, or undefined for any other suite. */
 export function unfitPropertiesOf(suite: AnySuite): readonly string[] | undefined {
   return (suite as Partial<RealFields>).unfitProperties;
+}
+
+/** Whether a known finding can occur in a scenario, as far as its suite can tell without a run. */
+export function canShowFinding(suite: AnySuite, id: string, scenario: Scenario): boolean {
+  return (suite as Partial<RealFields>).canShowFinding?.(id, scenario) ?? true;
 }
 
 /** Returns the name of the option that chooses the source of a suite's real components. */

@@ -16,6 +16,7 @@ import type { IsSameCause } from "../../engine/harness/shrink.ts";
 import type { OtherCause, Trial } from "../../engine/harness/shrink-trial.ts";
 import type { Counterexample, SmallWorld } from "../../engine/harness/small-worlds.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
+import { canShowFinding } from "../../engine/harness/variant.ts";
 import type { Attribution, Attributor } from "../../engine/searches/attributor.ts";
 import type { Job } from "../../engine/searches/strategy.ts";
 import type { PatchedSuites } from "../loader/patched-suites.ts";
@@ -148,7 +149,7 @@ export class ViolationAttributor implements Attributor {
     }
     // If the scenario exists to show one finding, that one is tried first.
     const isExpected = ({ id }: PatchedFinding) => id === scenario.expect?.finding;
-    const suspects = [...this.#findings].sort((a, b) => Number(isExpected(b)) - Number(isExpected(a)));
+    const suspects = (await this.#possibleIn(scenario)).sort((a, b) => Number(isExpected(b)) - Number(isExpected(a)));
     const broken: string[] = [];
     const findings = await attributeToFindings(
       violation,
@@ -221,7 +222,7 @@ export class ViolationAttributor implements Attributor {
    * the only new thing about it.
    */
   async violationAfterFixes(scenario: Scenario, { property }: Violation): Promise<Violation | null> {
-    const candidates = candidateFindings(this.#findings, property).map(({ id }) => id);
+    const candidates = candidateFindings(await this.#possibleIn(scenario), property).map(({ id }) => id);
     const verdict = candidates.length === 0 ? undefined : (await this.#runFixed(scenario, candidates))?.verdict;
     return verdict?.kind === "violated" && verdict.violation.property !== property ? verdict.violation : null;
   }
@@ -267,10 +268,17 @@ export class ViolationAttributor implements Attributor {
     const suspects = candidateFindings(this.#findings, property).map(({ id }) => id);
     if (suspects.length === 0) return undefined;
     const fixes = [...suspects.map((id) => [id]), ...(suspects.length > 1 ? [suspects] : [])];
-    const fixed = (await Promise.all(fixes.map((ids) => this.#tryFixes(ids, [], async (suite) => suite)))).filter(
-      (suite) => suite !== null,
-    );
-    return (scenario, run) => !fixed.some((suite) => isFixed(run(suite, scenario), isLiveness, violation));
+    const fixed = await Promise.all(fixes.map((ids) => this.#tryFixes(ids, [], async (suite) => ({ ids, suite }))));
+    return (scenario, run) =>
+      !fixed
+        .filter((one) => one !== null)
+        .filter(({ ids, suite }) => ids.some((id) => canShowFinding(suite, id, scenario)))
+        .some(({ suite }) => isFixed(run(suite, scenario), isLiveness, violation));
+  }
+
+  async #possibleIn(scenario: Scenario): Promise<PatchedFinding[]> {
+    const suite = await this.original();
+    return this.#findings.filter(({ id }) => canShowFinding(suite, id, scenario));
   }
 
   /**

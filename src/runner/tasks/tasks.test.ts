@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { scenarioOf } from "../../engine/harness/campaign.ts";
+import { runScenario } from "../../engine/harness/run.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { raftSuite } from "../../raft/suites/raft/suite.ts";
 import { type PatchedBug, type PatchedFinding, ViolationAttributor } from "./attribution.ts";
@@ -35,6 +36,18 @@ test("a violation shows a seeded bug only if no known finding explains it", asyn
   expect(await violationsWith(BUG, finding("unrelated"))).toBe(1);
   expect(await violationsWith(BUG, finding("unrelated"), finding("fix"))).toBe(0);
   expect(await violationsWith({ ...BUG, properties: ["test"] }, finding("fix"))).toBe(1);
+});
+
+test.each([true, false])("a fix counts only if the scenario can show its finding: %s", async (canShow) => {
+  const load: typeof suite = async (name, fixes = []) => ({
+    ...(await suite(name, [BUG.patch, ...fixes])),
+    canShowFinding: () => canShow,
+  });
+  const attributor = new ViolationAttributor({ suite: load }, "raft", [finding("fix")], null);
+  const scenario = scenarioOf(raftSuite, { profile: raftSuite.profiles.smoke!, seed: 1 }, 0);
+  const violation = { property: "test", explanation: "wrong", evidence: {}, event: 0, atUs: 0 };
+  expect((await attributor.attribute(scenario, violation)).kind).toBe(canShow ? "known" : "new");
+  expect((await attributor.isSameCause(violation))!(scenario, runScenario)).toBe(!canShow);
 });
 
 test("among many findings, one whose fix changes no machine still explains a violation", async () => {
