@@ -1,15 +1,16 @@
 /** Builds etcd's server for the Go sandbox. */
 import "../programs/sandbox/for-runner.ts";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { RealComponents } from "../engine/harness/variant.ts";
 import { folderFor } from "../programs/sandbox/go/build/cache.ts";
-import { BuildRefusal, type GoProgram, prepareGoProgram } from "../programs/sandbox/go/build/index.ts";
+import { BuildRefusal } from "../programs/sandbox/go/build/index.ts";
+import { buildWithFixes, type FixedProgram, type Recipe, readSource } from "../programs/sandbox/go/fixes.ts";
 import { fetchDependencies, fetchModule } from "../programs/sandbox/go/modules.ts";
+import { fixesFor, SERVER } from "./fixes.ts";
 import { APPLY_PREFIX } from "./member.ts";
 
 const PINNED_RELEASE = "v3.7.4";
-const SERVER = "go.etcd.io/etcd/server/v3";
 
 const MAIN = `package main
 
@@ -22,7 +23,7 @@ import (
 func main() { etcdmain.Main(os.Args) }
 `;
 
-/** The only change to etcd: it prints each entry before it applies it. JSON hides how each release declares an entry. */
+/** Makes etcd print each entry before it applies it. JSON hides how each release declares an entry. */
 const OBSERVER = `package etcdserver
 
 import (
@@ -52,11 +53,15 @@ export function originOf({ checkout, release = PINNED_RELEASE }: RealComponents)
  *
  * @throws BuildRefusal
  */
-export function buildEtcd(real: RealComponents): GoProgram {
+export function buildEtcd(real: RealComponents): FixedProgram {
+  return buildWithFixes(originOf(real), () => recipeFor(real));
+}
+
+function recipeFor(real: RealComponents): Recipe {
   const { checkout, release = PINNED_RELEASE } = real;
   const name = originOf(real);
   const root = checkout === undefined ? fetchModule(SERVER, release, name) : resolve(checkout, "server");
-  const read = (path: string) => (existsSync(join(root, path)) ? readFileSync(join(root, path), "utf8") : "");
+  const read = (path: string) => readSource(root, path);
   const theirs = read("go.mod");
   if (!theirs.includes(`module ${SERVER}`))
     throw new BuildRefusal(
@@ -82,9 +87,10 @@ export function buildEtcd(real: RealComponents): GoProgram {
       writeFileSync(join(draft, file), text);
     fetchDependencies(draft, "etcd");
   });
-  return prepareGoProgram(
+  return {
     main,
-    {},
-    { name, root, packages: PACKAGES, added: { "etcdserver/seatrial-apply.go": OBSERVER }, edits: [EDIT] },
-  );
+    tested: { name, root, packages: PACKAGES, added: { "etcdserver/seatrial-apply.go": OBSERVER }, edits: [EDIT] },
+    fixes: fixesFor(read),
+    isPinned: checkout === undefined && release === PINNED_RELEASE,
+  };
 }

@@ -1,0 +1,197 @@
+/**
+ * The fixes of etcd's known findings, in Go.
+ *
+ * One more lock or allocation changes the order of all later goroutines, and a rerun in another order could pass by
+ * chance. So each fix tests for its bug in every run, and reads its switch last. A run with a fix then equals the run
+ * without it until the bug occurs.
+ */
+import { fixSwitches, type GoEdit, type GoFix } from "../programs/sandbox/go/fixes.ts";
+
+/** The environment variable that has the switches. */
+export const FIXES_VARIABLE = "SEATRIAL_FIXES";
+
+interface Draft {
+  /** The first edit is in the package that gets `code`. */
+  readonly edits: readonly GoEdit[];
+  readonly imports?: readonly string[];
+  readonly code?: string;
+}
+
+type ReadSource = (file: string) => string;
+/** @param isOn the name of the Go variable that says whether the run applies the fix */
+type Fix = (isOn: string, read: ReadSource) => Draft;
+
+/** The Go module of etcd's server. */
+export const SERVER = "go.etcd.io/etcd/server/v3";
+
+const bootstrapAgain: Fix = (isOn, read) => {
+  const find = "return len(names) != 0";
+  const file = fileWith(find, ["storage/wal/util.go", "wal/util.go"], read);
+  const wal = folderOf(file);
+  const hasPointers = read(`${wal}/wal.go`).includes("walDir string, snap *walpb.Snapshot");
+  return {
+    edits: [{ file, find, replace: `${find} && !discardIfUnused(dir)` }],
+    imports: [`${SERVER}/${wal}/walpb`],
+    code: `
+var hasCheckedUse bool
+
+// A member without a stored term has neither voted nor acknowledged an entry, so it may start from scratch.
+func discardIfUnused(dir string) bool {
+	if hasCheckedUse {
+		return false
+	}
+	hasCheckedUse = true
+	state, err := Verify(nil, dir, ${hasPointers ? "&" : ""}walpb.Snapshot{})
+	return err == nil && state.${hasPointers ? "GetTerm()" : "Term"} == 0 && ${isOn} && os.RemoveAll(dir) == nil
+}`,
+  };
+};
+
+const discardTornBackend: Fix = (isOn, read) => {
+  const find = "haveWAL := wal.Exist(cfg.WALDir())";
+  const file = fileWith(find, ["etcdserver/bootstrap.go", "etcdserver/server.go"], read);
+  return {
+    edits: [{ file, find, replace: `${find}; if !haveWAL { discardIfTorn(cfg.BackendPath()) }` }],
+    code: `
+// bbolt begins a file with four pages, each of which has its type in its header.
+func discardIfTorn(path string) {
+	const pages, typeOffset = 4, 8
+	content, _ := os.ReadFile(path)
+	isWhole := len(content) >= pages*os.Getpagesize()
+	for page := 0; page < pages && isWhole; page++ {
+		isWhole = content[page*os.Getpagesize()+typeOffset] != 0
+	}
+	if len(content) > 0 && !isWhole && ${isOn} {
+		os.Remove(path)
+	}
+}`,
+  };
+};
+
+const acceptNegativeRevision: Fix = (isOn, read) => {
+  const find = "req.Revision < rv.FirstRev()";
+  const file = fileWith(find, ["etcdserver/txn/range.go", "etcdserver/txn/txn.go", "etcdserver/apply.go"], read);
+  return { edits: [{ file, find, replace: `${find} && !(req.Revision < 0 && ${isOn})` }] };
+};
+
+/** The model's fix asks a quorum before every renewal, which would change every run that has a lease. */
+const confirmRenewal: Fix = (isOn, read) => {
+  const file = "etcdserver/server.go";
+  const hasPointers = read(file).includes("Process(ctx context.Context, m *raftpb.Message)");
+  const [step, lessor] = ["return s.r.Step(ctx, m)", "confirmingLessor{s.lessor, s}"];
+  return {
+    edits: [
+      {
+        file,
+        find: step,
+        replace: `s.noteContact(${hasPointers ? "m.GetFrom(), m.GetTerm()" : "m.From, m.Term"}); ${step}`,
+      },
+      { file, find: "leasehttp.NewHandler(s.lessor", replace: `leasehttp.NewHandler(${lessor}` },
+      { file: "etcdserver/v3_server.go", find: "s.lessor.Renew(id)", replace: `(${lessor}).Renew(id)` },
+    ],
+    imports: ["context", "time", `${SERVER}/lease`],
+    code: `
+type peerContact struct {
+	term uint64
+	// The times of the peer's last message, and of its last one after a silence.
+	heardAt, resumedAt time.Time
+}
+
+// The sandbox switches goroutines only at locks, channels and calls that wait, so this needs no lock.
+var peerContacts = map[uint64]peerContact{}
+
+func (s *EtcdServer) noteContact(from, term uint64) {
+	contact, now := peerContacts[from], time.Now()
+	if term == contact.term && now.Sub(contact.heardAt) > s.Cfg.ElectionTimeout() {
+		contact.resumedAt = now
+	}
+	if term != 0 {
+		peerContacts[from] = peerContact{term, now, contact.resumedAt}
+	}
+}
+
+// Messages that follow a silence prove nothing, because they may have waited while this member was paused.
+func (s *EtcdServer) mayHaveSuccessor() bool {
+	voters, timeout, inTouch := s.cluster.VotingMemberIDs(), s.Cfg.ElectionTimeout(), 1
+	for _, id := range voters {
+		contact := peerContacts[uint64(id)]
+		if time.Since(contact.heardAt) < timeout && time.Since(contact.resumedAt) > timeout {
+			inTouch++
+		}
+	}
+	return 2*inTouch <= len(voters)
+}
+
+type confirmingLessor struct {
+	lease.Lessor
+	server *EtcdServer
+}
+
+func (l confirmingLessor) Renew(id lease.LeaseID) (int64, error) {
+	ttl, err := l.Lessor.Renew(id)
+	if s := l.server; err == nil && s.mayHaveSuccessor() && ${isOn} {
+		ctx, cancel := context.WithTimeout(s.ctx, s.Cfg.ReqTimeout())
+		defer cancel()
+		if s.LinearizableReadNotify(ctx) != nil || !s.isLeader() {
+			return -1, lease.ErrNotPrimary
+		}
+	}
+	return ttl, err
+}`,
+  };
+};
+
+/** Only the lease comes from the backend, so the fix cannot hide another bug of a read from the index. */
+const addLeaseToKey: Fix = (isOn) => {
+  const find = "modifies[i].Main,";
+  return {
+    edits: [{ file: "storage/mvcc/kvstore_txn.go", find, replace: `${find} Lease: tr.leaseAt(modifies[i]),` }],
+    imports: ["go.etcd.io/etcd/api/v3/mvccpb", `${SERVER}/storage/schema`, "google.golang.org/protobuf/proto"],
+    code: `
+func (tr *storeTxnCommon) leaseAt(revision Revision) int64 {
+	var kv mvccpb.KeyValue
+	_, values := tr.tx.UnsafeRange(schema.Key, RevToBytes(revision, NewRevBytes()), nil, 0)
+	if len(values) == 1 && proto.Unmarshal(values[0], &kv) == nil && ${isOn} {
+		return kv.Lease
+	}
+	return 0
+}`,
+  };
+};
+
+const FIXES: Readonly<Record<string, Fix>> = {
+  "etcd-12578": bootstrapAgain,
+  "etcd-13871": acceptNegativeRevision,
+  "etcd-18428": confirmRenewal,
+  "etcd-22209": addLeaseToKey,
+  "new-backend-is-torn": discardTornBackend,
+};
+
+export const FIXED_FINDINGS: readonly string[] = Object.keys(FIXES);
+
+/** Returns the fixes by the ids of their findings, adapted to the files and types of one release. */
+export function fixesFor(read: ReadSource): Readonly<Record<string, GoFix>> {
+  return Object.fromEntries(FIXED_FINDINGS.map((id) => [id, complete(id, read)]));
+}
+
+function complete(id: string, read: ReadSource): GoFix {
+  const isOn = `fixes_${id.replaceAll("-", "_")}`;
+  const { edits, imports = [], code = "" } = FIXES[id]!(isOn, read);
+  const folder = folderOf(edits[0]!.file);
+  const lines = [
+    `package ${folder.split("/").at(-1)}`,
+    ...["os", "strings", ...imports].map((path) => `import "${path}"`),
+    `var ${isOn} = strings.Contains(os.Getenv("${FIXES_VARIABLE}"), "${fixSwitches([id], [id])}")`,
+    code,
+  ];
+  return { edits, added: { [`${folder}/seatrial-${id}.go`]: `${lines.join("\n")}\n` } };
+}
+
+/** Returns the file that has a text. If none has it, the build leaves the fix out. */
+function fileWith(text: string, files: readonly string[], read: ReadSource): string {
+  return files.find((file) => read(file).includes(text)) ?? files[0]!;
+}
+
+function folderOf(file: string): string {
+  return file.slice(0, file.lastIndexOf("/"));
+}
