@@ -21,6 +21,7 @@ import { isReadRequest } from "../engine/checkers/models/store.ts";
 import { truncate } from "../engine/narration/text.ts";
 import { evidenceOfPanic, exitMessageOf } from "../programs/program-output.ts";
 import { guardProperties } from "../programs/sandbox-limits.ts";
+import { clusterStarts } from "./first-start.ts";
 import type { RealMemberState } from "./member.ts";
 import { termAt } from "./wal.ts";
 
@@ -186,6 +187,7 @@ function noted(name: string, note: string, source: string): StoreProperty {
 
 export const REAL_STORE_PROPERTIES: readonly StoreProperty[] = guardProperties([
   membersDoNotCrash,
+  clusterStarts,
   writesStayInLogs,
   sameEntriesApplied,
   ...raftInvariants<StoreWorldTypes>(statusOf, true).map((property) => ({

@@ -18,7 +18,6 @@ import {
   SystemSchema,
 } from "../raft/suites/store/scenario.ts";
 import { busyPeriod } from "./busy-periods.ts";
-import { avoidKnownBugs } from "./known-bugs.ts";
 import { NOTES } from "./member.ts";
 
 type Config = StoreSystemSpec["config"];
@@ -77,7 +76,7 @@ export function realStoreScenario(profile: Profile): Arbitrary<StoreScenario> {
     ...scenario,
     // The other schedules reorder events, also the segments of a TCP connection.
     schedule: { kind: "timed" },
-    workload: avoidKnownBugs(scenario.workload.map(fitTrigger)),
+    workload: scenario.workload.map(fitTrigger),
     faults: scenario.faults.filter(({ kind }) => !UNFIT_FAULTS.includes(kind)).map(fitFault),
   }));
 }

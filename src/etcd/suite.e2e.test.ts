@@ -11,7 +11,6 @@ import { encodeMessage } from "../programs/sandbox/grpc/messages.ts";
 import { StoreScenarioSchema } from "../raft/suites/store/scenario.ts";
 import { Bridge } from "./bridge.ts";
 import { loadStore } from "./index.ts";
-import { avoidKnownBugs } from "./known-bugs.ts";
 import { commandIn, ETCD_TYPES, grpcCallOf, storeResponseOf } from "./messages.ts";
 import { realStoreSuite } from "./suite.ts";
 import { type Bug, smallEtcd, WAL_FILE, walWriter } from "./testdata/small-etcd.ts";
@@ -102,16 +101,6 @@ describe("the suite", () => {
     expect(shrunk.scenario).toMatchObject({ workload: BASE.workload, faults: [], phases: { chaosMs: 200 } });
   });
 
-  test("avoids only the reads that a known bug could affect", () => {
-    const reads = ["k", "other"].map((key) => ({ kind: "get", key, keysOnly: true, revision: -2 }));
-    const avoided = (...workload: unknown[]) => avoidKnownBugs(scenarioWith({ workload }).workload);
-    const leased = { kind: "put", key: "k", value: "v", lease: 1 };
-    expect(avoided(...reads, leased)).toMatchObject([{ keysOnly: false, revision: -2 }, reads[1], leased]);
-    const txn = { kind: "txn", failure: [reads[0]] };
-    expect(avoided(txn)[0]).toMatchObject({ failure: [{ keysOnly: true, revision: -1 }] });
-    expect(avoided(txn, { kind: "compactTo" })[0]).toMatchObject({ failure: [{ revision: 0 }] });
-  });
-
   test("generates only scenarios that it accepts", () => {
     const { arbitrary, profiles, contradiction } = suiteWith();
     const scenarios = fc.sample(arbitrary(profiles["quick"]!), { seed: 1, numRuns: 60 });
@@ -184,9 +173,7 @@ describe("the write-ahead log", () => {
   });
 });
 
-test("the pinned etcd survives the loss of its leader, and has its known bugs", { timeout: 900_000 }, async ({
-  skip,
-}) => {
+test("the pinned etcd survives the loss of its leader", { timeout: 900_000 }, async ({ skip }) => {
   if (process.env["SEATRIAL_UPSTREAM"] !== "1") skip("SEATRIAL_UPSTREAM=1 runs it: its build takes minutes");
   const files = new Reports();
   onTestFinished(() => files.remove());
@@ -197,11 +184,4 @@ test("the pinned etcd survives the loss of its leader, and has its known bugs", 
   expect(await replay({ system: { members: 3 } })).toContain("Verdict: HOLDS");
   const first = [100, 200, 900].map((atMs) => ({ kind: "compact", atMs, revision: 0 }));
   expect(await replay({ workload: first })).toContain("Verdict: HOLDS");
-  const leased = [
-    { kind: "leaseHold", keys: ["k"] },
-    { kind: "get", atMs: 200, session: 1, key: "k", keysOnly: true },
-  ];
-  expect(await replay({ workload: leased })).toContain("VIOLATED store/linearizable-history");
-  const workload = [{ kind: "txn", atMs: 100, success: [{ kind: "get", key: "k", revision: -2 }] }];
-  expect(await replay({ workload })).toMatch(/ERROR compacted[\s\S]*VIOLATED store\/linearizable-history/);
 });

@@ -9,6 +9,7 @@ import type { RealFields } from "../engine/harness/variant.ts";
 import type { World } from "../engine/simulator/world.ts";
 import { ALL_KEYS } from "../raft/suites/store/requests.ts";
 import { storeSuite } from "../raft/suites/store/suite.ts";
+import { withFirstStartFaults } from "./first-start.ts";
 import { NOTES } from "./member.ts";
 import { RealStoreNarrator } from "./narrator.ts";
 import { CONTENT_PROBE, REAL_STORE_PROPERTIES } from "./properties.ts";
@@ -28,7 +29,7 @@ export function realStoreSuite(
   const unchecked = unfit.filter(({ kind }) => kind !== "sometimes").map(({ id }) => id);
   return {
     ...{ name, summary, schema, perform, excuse, simplify, simplifyOperation: simplifyOperation! },
-    campaign: `The members are ${origin}, and the clients are models. Faults begin after the first election, and do not include ${UNFIT_FAULTS.join(", ")}. The named scenarios and failures of the models are left out`,
+    campaign: `The members are ${origin}, and the clients are models. Faults do not include ${UNFIT_FAULTS.join(", ")}. The named scenarios and failures of the models are left out`,
     leftOut: [`${unchecked.length} properties of the model`],
     binaries: { etcd: program.hash },
     profiles: standardProfiles(
@@ -43,7 +44,7 @@ export function realStoreSuite(
     unfitProperties: unfit.map(({ id }) => id),
     rules: [...NOTES.keys(), ...CLIENT_NOTES],
     slowShrinking: SLOW_SHRINKING,
-    arbitrary: realStoreScenario,
+    arbitrary: (profile) => withFirstStartFaults(realStoreScenario(profile)),
     contradiction: (scenario) => storeSuite.contradiction(scenario) ?? findUnfitPart(scenario),
     system: (scenario) => realStoreSystem(program, scenario),
     probe(world, poll) {

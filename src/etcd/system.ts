@@ -16,6 +16,8 @@ import { CLUSTER_TOKEN, ETCD_METHODS, peerUrlOf } from "./messages.ts";
 /** The binary of the members, and the machine that runs it. */
 export interface MemberProgram extends Pick<GoProgram, "file" | "root" | "hash"> {
   readonly machine: Machine<ProgramTypes>;
+  /** Further environment variables. */
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 const CLIENT_PORT = 2379;
@@ -65,14 +67,20 @@ export function realStoreSystem(program: MemberProgram, scenario: StoreScenario)
       restarts: () => false,
       // The log begins with an entry for each member, and the next one comes from the first leader.
       isReady: ({ state }) => state.kind !== "member" || state.raft.lastApplied > members.length,
-      setup: { services: members, jobs: [], runToEnd: null, limitMs: 0, failureOf: () => null },
+      setup: {
+        services: scenario.system.coldStart ? [] : members,
+        jobs: [],
+        runToEnd: null,
+        limitMs: 0,
+        failureOf: () => null,
+      },
     },
   };
   return system;
 }
 
 function configOf(
-  { file, root }: MemberProgram,
+  { file, root, env }: MemberProgram,
   { seed, system }: StoreScenario,
   id: string,
   model: MemberConfig,
@@ -115,7 +123,7 @@ function configOf(
     leaseTtlMinUs: Math.ceil((Math.floor(1.5 * electionTicks) * config.heartbeatIntervalMs) / 1000) * 1_000_000,
     ...{ id, program: file, root, seed, peers, goPeers: peers, socketPeers: { programs: peers, remote: peers } },
     args: [`--config-file=${CONFIG_FILE}`],
-    env: { ETCD_UNSUPPORTED_ARCH: "wasm" },
+    env: { ETCD_UNSUPPORTED_ARCH: "wasm", ...env },
     files: { [CONFIG_FILE]: JSON.stringify(settings) },
     port: CLIENT_PORT,
     grpcMethods: ETCD_METHODS,

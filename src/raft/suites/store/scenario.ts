@@ -43,6 +43,8 @@ export const SystemSchema = Schema.Struct({
   clients: withDefault(integer(1, 10), 3),
   config: withDefault(Schema.Struct({ ...raftConfigFields, ...memberConfigFields }), {}),
   client: withDefault(Schema.Struct(clientConfigFields), {}),
+  /** Whether the scenario begins at the first start of real members, not after their election. Models always do. */
+  coldStart: Schema.optionalKey(Schema.Boolean),
 });
 
 const trigger = { atMs: withDefault(Milliseconds, 0), on: Schema.optionalKey(PointSchema) };
