@@ -1,4 +1,5 @@
 /** A real member as a process of the store suite. */
+
 import { append, type Effect, emptyVector, type Input, type Machine, type Step } from "../../models/kernel/index.ts";
 import type { Entry, Log } from "../../models/raft/types.ts";
 import { applyCommand } from "../../models/store/apply.ts";
@@ -11,6 +12,7 @@ import { isClientId } from "../raft/suites/store/scenario.ts";
 import { Bridge } from "./bridge.ts";
 import { commandIn, type RawEntry } from "./messages.ts";
 import { WalReader, type WrittenLog } from "./wal.ts";
+import { BLOCKED_LINE } from "./watch-limits.ts";
 
 /**
  * The state of the program, in the shape of a modelled member. Of that shape, `role`, `currentTerm` and `lastApplied`
@@ -46,6 +48,7 @@ export const NOTES: ReadonlyMap<string, RegExp> = new Map([
   ["store/compaction/compacted", /"compact tree index"/],
   ["store/compaction/history-removed", /"finished scheduled compaction"/],
   ["store/defragmented", /"finished defragmenting directory"/],
+  ["store/watch/blocked", new RegExp(BLOCKED_LINE)],
 ]);
 
 /** The entries that the members of one run have applied, and the content of a correct store after each. */

@@ -117,7 +117,7 @@ export function watchCallOf(create: WatchCreate): StreamStart {
 
 /** @param json a message of the stream, or null if the stream has ended */
 export function watchResponseOf(watchId: string, sequence: number, json: string | null): WatchResponse {
-  const { header, events = [], ...fields } = json === null ? ({} as Fields) : JSON.parse(json);
+  const { header, events = [], padding: _, ...fields } = json === null ? ({} as Fields) : JSON.parse(json);
   return {
     ...{
       kind: "watchResponse",

@@ -9,6 +9,7 @@ import { requestText } from "../raft/etcd/store-narration.ts";
 import { StoreNarrator } from "../raft/suites/store/narrator.ts";
 import { isClientId } from "../raft/suites/store/scenario.ts";
 import { type RealMemberState, ROLE_LINE } from "./member.ts";
+import { BLOCKED_LINE } from "./watch-limits.ts";
 
 type Entry = TraceEntry<StoreWorldTypes>;
 
@@ -64,7 +65,8 @@ export class RealStoreNarrator implements Narrator<StoreWorldTypes> {
     const hasCrashed = (entry.process!.state as RealMemberState | null)?.exitCode;
     return this.#program[method](entry as unknown as TraceEntry<ProgramTypes>).map((line) => {
       const isRoutine = line.whom !== undefined || /^(logs|prints) /.test(line.what);
-      if (hasCrashed || !isRoutine || ROLE_LINE.test(line.what) || NOTABLE_LINE.test(line.what)) return line;
+      const isNotable = ROLE_LINE.test(line.what) || NOTABLE_LINE.test(line.what) || line.what.includes(BLOCKED_LINE);
+      if (hasCrashed || !isRoutine || isNotable) return line;
       const { role: _, ...plain } = line;
       return { ...plain, weight: WEIGHT.plumbing };
     });

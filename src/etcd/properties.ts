@@ -198,6 +198,8 @@ export const REAL_STORE_PROPERTIES: readonly StoreProperty[] = guardProperties([
   membersServe,
   noted("snapshot-installed", "store/state-installed", "Raft fig. 13: InstallSnapshot"),
   noted("history-compacted", "store/compaction/history-removed", "etcd, data model: compaction"),
+  noted("watcher-blocked", "store/watch/blocked", "etcd, watchableStore: victims"),
+  noted("fragments-assembled", "client/watch/fragments-assembled", "etcd, rpc.proto, WatchCreateRequest: fragment"),
   // An unknown error counts as a timeout, so these calls could otherwise fail every time.
   noted("defragmented", "store/defragmented", "etcd, maintenance: defragmentation"),
   noted("transfer-started", "transfer/started", "Raft thesis 3.10: leadership transfer"),

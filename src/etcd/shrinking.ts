@@ -26,6 +26,7 @@ export const SLOW_SHRINKING: SlowShrinking<StoreScenario> = {
     // A lone member makes all later trials cheaper.
     withLoneMember,
     (scenario) => ({ ...scenario, faults: [] }),
+    ({ system: { watchLimits: _, ...system }, ...scenario }) => ({ ...scenario, system }),
     ...FEATURES.map((kinds) => (scenario: StoreScenario) => ({
       ...scenario,
       workload: scenario.workload.filter(({ kind }) => !kinds.includes(kind)),

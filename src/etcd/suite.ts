@@ -9,6 +9,7 @@ import type { RealFields } from "../engine/harness/variant.ts";
 import type { World } from "../engine/simulator/world.ts";
 import { ALL_KEYS } from "../raft/suites/store/requests.ts";
 import { storeSuite } from "../raft/suites/store/suite.ts";
+import { findScenarioError } from "../raft/suites/store/validation.ts";
 import { NOTES } from "./member.ts";
 import { RealStoreNarrator } from "./narrator.ts";
 import { CONTENT_PROBE, REAL_STORE_PROPERTIES } from "./properties.ts";
@@ -44,7 +45,7 @@ export function realStoreSuite(
     rules: [...NOTES.keys(), ...CLIENT_NOTES],
     slowShrinking: SLOW_SHRINKING,
     arbitrary: realStoreScenario,
-    contradiction: (scenario) => storeSuite.contradiction(scenario) ?? findUnfitPart(scenario),
+    contradiction: (scenario) => findScenarioError(scenario) ?? findUnfitPart(scenario),
     system: (scenario) => realStoreSystem(program, scenario),
     probe(world, poll) {
       storeSuite.probe(world, poll);

@@ -1,4 +1,5 @@
 /** The system of the store suite, with programs in place of the modelled members. */
+
 import type { StoreWorldTypes } from "../../models/client/types.ts";
 import type { Machine } from "../../models/kernel/index.ts";
 import type { MemberConfig, MemberState } from "../../models/store/types.ts";
@@ -12,6 +13,7 @@ import { isClientId, memberIdsOf, type StoreScenario } from "../raft/suites/stor
 import { storeSystem } from "../raft/suites/store/system.ts";
 import { AppliedLog, type RealMemberTypes, realMember } from "./member.ts";
 import { CLUSTER_TOKEN, ETCD_METHODS, peerUrlOf } from "./messages.ts";
+import { watchEnvironment } from "./watch-limits.ts";
 
 /** The binary of the members, and the machine that runs it. */
 export interface MemberProgram extends Pick<GoProgram, "file" | "root" | "hash"> {
@@ -115,7 +117,7 @@ function configOf(
     leaseTtlMinUs: Math.ceil((Math.floor(1.5 * electionTicks) * config.heartbeatIntervalMs) / 1000) * 1_000_000,
     ...{ id, program: file, root, seed, peers, goPeers: peers, socketPeers: { programs: peers, remote: peers } },
     args: [`--config-file=${CONFIG_FILE}`],
-    env: { ETCD_UNSUPPORTED_ARCH: "wasm" },
+    env: { ETCD_UNSUPPORTED_ARCH: "wasm", ...watchEnvironment(system) },
     files: { [CONFIG_FILE]: JSON.stringify(settings) },
     port: CLIENT_PORT,
     grpcMethods: ETCD_METHODS,

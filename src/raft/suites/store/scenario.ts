@@ -34,6 +34,16 @@ const clientConfigFields = {
   watchSilenceMs: withDefault(numberIn(1, 600_000), 2000),
 } as const;
 
+/** The limits of a real member's watches. The defaults are etcd's. */
+const WatchLimitsSchema = Schema.Struct({
+  /** The number of responses that wait for a full connection before the watcher is blocked. */
+  channelResponses: withDefault(integer(1, 128), 128),
+  /** The maximum number of revisions in a response to a watcher that is behind. */
+  batchRevisions: withDefault(integer(1, 1000), 1000),
+  /** The size from which a response is split, if its watch allows fragments. */
+  fragmentBytes: withDefault(integer(1, 2_097_152), 2_097_152),
+});
+
 /**
  * A cluster and its clients: members m1, m2, …, all of them voters, and clients c1, c2, …. A client asks the members in
  * turn: the first client begins at m1, the second at m2, and so on.
@@ -43,6 +53,8 @@ export const SystemSchema = Schema.Struct({
   clients: withDefault(integer(1, 10), 3),
   config: withDefault(Schema.Struct({ ...raftConfigFields, ...memberConfigFields }), {}),
   client: withDefault(Schema.Struct(clientConfigFields), {}),
+  /** Only for real members. With this field, each response with events also fills the connection of its watch. */
+  watchLimits: Schema.optionalKey(WatchLimitsSchema),
 });
 
 const trigger = { atMs: withDefault(Milliseconds, 0), on: Schema.optionalKey(PointSchema) };

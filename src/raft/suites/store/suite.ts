@@ -14,7 +14,7 @@ import { ALL_KEYS, performOperation } from "./requests.ts";
 import { isClientId, type StoreScenario, StoreScenarioSchema } from "./scenario.ts";
 import { simplerOperations, simplerScenarios } from "./simplify.ts";
 import { membersOf, storeSystem } from "./system.ts";
-import { findScenarioError } from "./validation.ts";
+import { findRealPart, findScenarioError } from "./validation.ts";
 
 /**
  * After the faults have been healed, the simulator polls the store until it has recovered. On one in this many polls,
@@ -40,7 +40,7 @@ export const storeSuite: SuiteOf<StoreWorldTypes, StoreScenario> = {
   rules: [...RAFT_NOTES.filter(isReachable), ...STORE_NOTES, ...CLIENT_NOTES],
   notes: { system: storeSystem, names: [...RAFT_NOTES, ...STORE_NOTES, ...CLIENT_NOTES] },
   arbitrary: storeScenario,
-  contradiction: findScenarioError,
+  contradiction: (scenario) => findRealPart(scenario) ?? findScenarioError(scenario),
   system: storeSystem,
   perform: performOperation,
   probe(world, poll) {

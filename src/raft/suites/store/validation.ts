@@ -29,6 +29,12 @@ export function findScenarioError({ system, workload, faults, phases }: StoreSce
   );
 }
 
+/** Returns the first part of a scenario that only real members can carry out, or null. */
+export function findRealPart({ system }: StoreScenario): ScenarioError | null {
+  const message = "only real members have this, so it needs --real";
+  return system.watchLimits === undefined ? null : { path: ["system", "watchLimits"], message };
+}
+
 function clientConfigError({ client }: StoreSystemSpec): ScenarioError | null {
   if (client.backoffMaxMs < client.backoffMs)
     return expectedAt(["system", "client", "backoffMaxMs"], "at least backoffMs");
