@@ -1,4 +1,5 @@
 /** Builds etcd's server for the Go sandbox. */
+import { watchChanges } from "./watch-limits.ts";
 import "../programs/sandbox/for-runner.ts";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -22,7 +23,7 @@ import (
 func main() { etcdmain.Main(os.Args) }
 `;
 
-/** The only change to etcd: it prints each entry before it applies it. JSON hides how each release declares an entry. */
+/** Makes etcd print each entry before it applies it. JSON hides how each release declares an entry. */
 const OBSERVER = `package etcdserver
 
 import (
@@ -82,9 +83,16 @@ export function buildEtcd(real: RealComponents): GoProgram {
       writeFileSync(join(draft, file), text);
     fetchDependencies(draft, "etcd");
   });
+  const watches = watchChanges(existsSync(join(root, "mvcc")) ? "mvcc" : "storage/mvcc");
   return prepareGoProgram(
     main,
     {},
-    { name, root, packages: PACKAGES, added: { "etcdserver/seatrial-apply.go": OBSERVER }, edits: [EDIT] },
+    {
+      name,
+      root,
+      packages: PACKAGES,
+      added: { "etcdserver/seatrial-apply.go": OBSERVER, ...watches.added },
+      edits: [EDIT, ...watches.edits],
+    },
   );
 }
