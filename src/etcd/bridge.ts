@@ -1,9 +1,12 @@
 /** Turns the messages of the modelled clients into gRPC calls at one real member, and its replies into their messages. */
+
 import type { Effect, Input, Micros, ProcessId, RequestId } from "../../models/kernel/index.ts";
 import type { ClientMessage, MemberTypes, StoreRequest } from "../../models/store/types.ts";
 import type { ObservedWatchResponse } from "../../properties/store/watch-ledger.ts";
 import { type HttpAnswer, UNREAD_LENGTH_MAX } from "../programs/sandbox/node/http.ts";
 import type { ProgramTypes } from "../programs/sandbox/node/machine.ts";
+import { asClusterRequest, type ClusterRequest, clusterCallOf, clusterResponseOf } from "./cluster-calls.ts";
+import type { Membership } from "./membership.ts";
 import { grpcCallOf, storeResponseOf, watchCallOf, watchResponseOf } from "./messages.ts";
 
 /** A request for the program, or the effects with which the bridge answers by itself. */
@@ -28,10 +31,13 @@ export class Bridge {
   readonly #revisions: ReadonlyMap<RequestId, number>;
   /** The open calls. Those of an operator have no client. */
   readonly #calls = new Map<RequestId, { readonly client: ProcessId | null; readonly kind: StoreRequest["kind"] }>();
+  readonly #clusterCalls = new Map<RequestId, ClusterRequest>();
+  readonly #membership: Membership;
   readonly #watches = new Map<RequestId, OpenWatch>();
 
   /** @param revisions the revision after the command of each call that was applied */
-  constructor(timeoutUs: Micros, revisions: ReadonlyMap<RequestId, number>) {
+  constructor(timeoutUs: Micros, revisions: ReadonlyMap<RequestId, number>, membership: Membership) {
+    this.#membership = membership;
     this.#revisions = revisions;
     this.#timeoutUs = timeoutUs;
   }
@@ -70,6 +76,8 @@ export class Bridge {
   }
 
   fromProgram(id: RequestId, answer: HttpAnswer): readonly Effect<MemberTypes>[] {
+    const asked = this.#clusterCalls.get(id);
+    if (asked !== undefined) return [{ kind: "reply", id, response: clusterResponseOf(asked, answer) as never }];
     const call = this.#calls.get(id);
     if (call !== undefined) {
       this.#calls.delete(id);
@@ -94,7 +102,13 @@ export class Bridge {
   }
 
   #call(client: ProcessId | null, id: RequestId, request: StoreRequest): Translation {
+    const ofCluster = asClusterRequest(request);
+    if (ofCluster !== null) {
+      this.#clusterCalls.set(id, ofCluster);
+      return { id, body: clusterCallOf(ofCluster, this.#membership, this.#timeoutUs) };
+    }
     this.#calls.set(id, { client, kind: request.kind });
-    return { id, body: grpcCallOf(id, request, this.#timeoutUs) };
+    const sent = request.kind === "moveLeader" ? { ...request, to: this.#membership.idOf(request.to) } : request;
+    return { id, body: grpcCallOf(id, sent, this.#timeoutUs) };
   }
 }

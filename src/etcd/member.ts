@@ -1,15 +1,18 @@
 /** A real member as a process of the store suite. */
 
 import { append, type Effect, emptyVector, type Input, type Machine, type Step } from "../../models/kernel/index.ts";
-import type { Entry, Log } from "../../models/raft/types.ts";
+import type { Configuration, Entry, Log } from "../../models/raft/types.ts";
 import { applyCommand } from "../../models/store/apply.ts";
 import { INITIAL_STORE } from "../../models/store/state.ts";
 import type { Command, MemberConfig, MemberState, MemberTypes, StoreState } from "../../models/store/types.ts";
 import { COMMANDS } from "../../properties/store/commands.ts";
 import type { ProgramConfig, ProgramTypes } from "../programs/sandbox/node/machine.ts";
 import type { DiskRecord } from "../programs/sandbox/node/realm/disk-records.ts";
+import { storeRefusal } from "../raft/etcd/connections.ts";
 import { isClientId } from "../raft/suites/store/scenario.ts";
 import { Bridge } from "./bridge.ts";
+import { designedExitOf, FAILED_JOIN_LINE, isIdle } from "./launcher.ts";
+import type { Membership } from "./membership.ts";
 import { commandIn, type RawEntry } from "./messages.ts";
 import { WalReader, type WrittenLog } from "./wal.ts";
 import { BLOCKED_LINE } from "./watch-limits.ts";
@@ -22,6 +25,9 @@ import { BLOCKED_LINE } from "./watch-limits.ts";
 export type RealMemberState = ProgramTypes["state"] &
   MemberState & {
     readonly wal: WrittenLog;
+    /** The configuration that the member must have at `lastApplied`. */
+    readonly configuration: Configuration;
+    readonly designedExit: ReturnType<typeof designedExitOf>;
     /** Describes an entry that this member has applied in place of the one that was first applied at its index. */
     readonly conflict: string | null;
   };
@@ -31,7 +37,7 @@ export interface RealMemberTypes
     Pick<MemberTypes, "request" | "response"> {
   readonly state: RealMemberState;
   readonly message: ProgramTypes["message"] | MemberTypes["message"];
-  readonly config: ProgramConfig & MemberConfig;
+  readonly config: ProgramConfig & MemberConfig & { membership(): Membership };
 }
 
 /** The prefix of the line that a member prints before it applies an entry. */
@@ -44,6 +50,7 @@ export const NOTES: ReadonlyMap<string, RegExp> = new Map([
   ["election/won", /became leader at term/],
   ["election/leader-stepped-down", /stepped down to follower/],
   ["transfer/started", /starts to transfer leadership/],
+  ["configuration/switched", /switched to configuration/],
   ["store/state-installed", /"applied snapshot"/],
   ["store/compaction/compacted", /"compact tree index"/],
   ["store/compaction/history-removed", /"finished scheduled compaction"/],
@@ -60,7 +67,7 @@ export class AppliedLog {
   readonly #first: (RawEntry & { readonly member: string })[] = [];
 
   /** Returns the conflict with the entries that were applied before, or null. */
-  add({ id, leaseTtlMinUs }: RealMemberTypes["config"], entry: RawEntry): string | null {
+  add({ id, leaseTtlMinUs, membership }: RealMemberTypes["config"], entry: RawEntry): string | null {
     const { index, term, data } = entry;
     const first = this.#first[index];
     if (first !== undefined) {
@@ -70,6 +77,7 @@ export class AppliedLog {
     if (index !== this.contents.length)
       return `${id} applies index ${index}, but no member has applied index ${this.contents.length}`;
     this.#first[index] = { ...entry, member: id };
+    membership().apply(entry);
     this.#append(entry, commandIn(entry, leaseTtlMinUs));
     return null;
   }
@@ -96,6 +104,7 @@ export function realMember(
 ): Machine<RealMemberTypes> {
   let start: { readonly config: RealMemberTypes["config"]; readonly bridge: Bridge; readonly reader: WalReader };
   let inner: ProgramTypes["state"];
+  let hasFailedToJoin = false;
 
   function translate({ effects }: Step<ProgramTypes>): readonly Effect<RealMemberTypes>[] {
     return effects.flatMap((effect): readonly unknown[] =>
@@ -130,6 +139,7 @@ export function realMember(
         continue;
       }
       printed.push(line);
+      hasFailedToJoin ||= FAILED_JOIN_LINE.test(line);
       bridge.noteCompaction(Number(COMPACTION_LINE.exec(line)?.[1] ?? 0));
       const change = ROLE_LINE.exec(line);
       if (change !== null) [role, currentTerm] = [change[1] as typeof role, Number(change[2])];
@@ -144,9 +154,21 @@ export function realMember(
       log: applied.log,
       application: applied.contents[lastApplied]!,
     };
+    const configuration = config.membership().at(lastApplied);
+    const designedExit = designedExitOf(inner, config, config.membership(), hasFailedToJoin);
     const lessor = { ...blank.server.lessor, primaryTerm: role === "leader" ? currentTerm : 0 };
     return {
-      state: { ...inner, ...blank, printed, raft, server: { ...blank.server, lessor }, wal, conflict },
+      state: {
+        ...inner,
+        ...blank,
+        printed,
+        raft,
+        server: { ...blank.server, lessor },
+        wal,
+        conflict,
+        configuration,
+        designedExit,
+      },
       effects: [...translate(step), ...notes],
     };
   }
@@ -154,13 +176,22 @@ export function realMember(
   return {
     disk: program.disk as unknown as Machine<RealMemberTypes>["disk"],
     boot(records, config, reading) {
-      start = { config, bridge: new Bridge(config.requestTimeoutUs, applied.revisions), reader: new WalReader() };
+      hasFailedToJoin = false;
+      start = {
+        config,
+        bridge: new Bridge(config.requestTimeoutUs, applied.revisions, config.membership()),
+        reader: new WalReader(),
+      };
       start.reader.read(records as readonly DiskRecord[]);
       return observe(null, program.boot(records, config, reading));
     },
     step(state, input) {
       if (input.kind === "timer" || (input.kind === "receive" && !isClientId(input.from)))
         return observe(state, program.step(inner, input as Input<ProgramTypes>));
+      if (input.kind === "receive" && isIdle(inner)) {
+        const message = storeRefusal(input.message as MemberTypes["message"]);
+        return { state, effects: message === null ? [] : [{ kind: "send", to: input.from, message }] };
+      }
       const translated = start.bridge.toProgram(input as Parameters<Bridge["toProgram"]>[0]);
       if ("effects" in translated)
         return { state: { ...state, printed: [] }, effects: translated.effects as readonly Effect<RealMemberTypes>[] };

@@ -1,5 +1,4 @@
 /** Translates between the requests and responses of the store model and etcd's messages in `etcd.proto`. */
-import { createHash } from "node:crypto";
 import { fileURLToPath } from "node:url";
 import protobuf from "protobufjs";
 import type { Micros, RequestId } from "../../models/kernel/index.ts";
@@ -25,6 +24,7 @@ export const ETCD_TYPES = protobuf.loadSync(PROTO);
 
 export const CLUSTER_TOKEN = "seatrial";
 export const peerUrlOf = (member: string) => `http://${member}:2380`;
+export const memberAt = (peerUrl: string) => new URL(peerUrl).hostname;
 
 const SECOND_US = 1_000_000;
 /** With this header, a member without a leader refuses a call and ends a stream (clientv3.WithRequireLeader). */
@@ -41,11 +41,17 @@ const ERRORS = new Map<string, ErrorCode>([
   ["too many operations in txn request", "tooManyOps"],
   ["duplicate key given in txn request", "duplicateKey"],
   ["no leader", "noLeader"],
+  // The model has no learners. After either error, the call has had no effect, and clientv3 tries another member.
+  ["rpc not supported for learner", "noLeader"],
   ["not leader", "notLeader"],
   ["too many requests", "tooManyRequests"],
   ["bad leader transferee", "badTransferee"],
   ["leader changed", "leaderChanged"],
 ]);
+
+export function deadlineOf(timeoutUs: Micros): Record<string, string> {
+  return { "grpc-timeout": `${Math.ceil(timeoutUs / 1000)}m` };
+}
 
 export function grpcCallOf(id: RequestId, request: StoreRequest, timeoutUs: Micros): HttpRequest {
   const { kind } = request;
@@ -53,7 +59,7 @@ export function grpcCallOf(id: RequestId, request: StoreRequest, timeoutUs: Micr
   const isLocal = kind === "defragment" || (kind === "range" && request.serializable);
   return {
     grpc: kind[0]!.toUpperCase() + kind.slice(1),
-    headers: { "grpc-timeout": `${Math.ceil(timeoutUs / 1000)}m`, ...(!isLocal && REQUIRE_LEADER) },
+    headers: { ...deadlineOf(timeoutUs), ...(!isLocal && REQUIRE_LEADER) },
     body: { ...fieldsOf(request), ...(isLogged && { call: id }) },
   };
 }
@@ -74,16 +80,6 @@ function fieldsOf(request: StoreRequest): Fields {
       return { id: request.id, seconds: Math.ceil(request.ttlUs / SECOND_US) };
     case "leaseTimeToLive":
       return { id: request.id, keys: true };
-    case "moveLeader":
-      // etcd derives the id of a founding member from its URL and the token (membership.computeMemberId).
-      return {
-        to: String(
-          createHash("sha1")
-            .update(peerUrlOf(request.to) + CLUSTER_TOKEN)
-            .digest()
-            .readBigUInt64BE(),
-        ),
-      };
     default: {
       const { kind: _, ...fields } = request;
       return fields;

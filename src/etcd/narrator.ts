@@ -6,16 +6,19 @@ import { noticeKindOf, type TraceEntry } from "../engine/simulator/trace.ts";
 import { ProgramNarrator } from "../programs/program-narrator.ts";
 import type { ProgramTypes } from "../programs/sandbox/node/machine.ts";
 import { requestText } from "../raft/etcd/store-narration.ts";
-import { StoreNarrator } from "../raft/suites/store/narrator.ts";
+import { OPERATOR, StoreNarrator } from "../raft/suites/store/narrator.ts";
 import { isClientId } from "../raft/suites/store/scenario.ts";
+import { asClusterRequest, asClusterResponse, describeChange } from "./cluster-calls.ts";
+import { isIdle } from "./launcher.ts";
 import { type RealMemberState, ROLE_LINE } from "./member.ts";
+import { describeConfiguration, membershipIn } from "./membership.ts";
 import { BLOCKED_LINE } from "./watch-limits.ts";
 
 type Entry = TraceEntry<StoreWorldTypes>;
 
 /** The few of etcd's many log lines that a story shows by default. */
 const NOTABLE_LINE =
-  /^logs .{0,12}(appl(ying|ied) snapshot|saved snapshot|(finished|resume) scheduled compaction|defragmenting|finished defragmenting)/;
+  /^logs .{0,12}(appl(ying|ied) snapshot|saved snapshot|(finished|resume) scheduled compaction|starting an etcd server|server error|defragmenting|finished defragmenting)/;
 
 /** Describes clients and their messages as the store suite does, and everything else of a member as that of a program. */
 export class RealStoreNarrator implements Narrator<StoreWorldTypes> {
@@ -29,7 +32,7 @@ export class RealStoreNarrator implements Narrator<StoreWorldTypes> {
     const to =
       what.kind === "lost" ? what.to : what.kind === "effect" && what.effect.kind === "send" ? what.effect.to : "";
     if (isClientId(process.id) || isClientId(to) || (what.kind === "effect" && what.effect.kind === "reply"))
-      return this.#store.tell(entry);
+      return clusterLines(entry) ?? this.#store.tell(entry);
     if (what.kind !== "step")
       return [...this.#ofProgram("tell", entry), ...(noticeKindOf(what) === "stepResult" ? this.#applied(entry) : [])];
     const { input } = what;
@@ -37,7 +40,7 @@ export class RealStoreNarrator implements Narrator<StoreWorldTypes> {
       return [...this.#ofProgram("tell", entry), ...this.#applied(entry)];
     // Each narrator gets only its part of the step: the input, or the program's output.
     return [
-      ...this.#store.tell({ ...entry, what: { ...what, before: null as never } }),
+      ...(clusterLines(entry) ?? this.#store.tell({ ...entry, what: { ...what, before: null as never } })),
       ...this.#ofProgram("tell", { ...entry, what: { ...what, input: { ...input, kind: "timer", name: "" } } }),
       ...this.#applied(entry),
     ];
@@ -49,10 +52,10 @@ export class RealStoreNarrator implements Narrator<StoreWorldTypes> {
     this.#lastApplied.delete(process.id);
     const { firstIndex, entries } = (process.state as RealMemberState).wal;
     const last = `index ${firstIndex + entries.length - 1}`;
-    return [
-      { who: process.id, what: `has a write-ahead log up to ${last}`, weight: WEIGHT.change, about: [last] },
-      ...this.#ofProgram("tellStart", entry),
-    ];
+    const what = isIdle(process.state as RealMemberState)
+      ? "does not start etcd, because it is no member"
+      : `has a write-ahead log up to ${last}`;
+    return [{ who: process.id, what, weight: WEIGHT.change, about: [last] }, ...this.#ofProgram("tellStart", entry)];
   }
 
   shownState(state: StoreWorldTypes["state"]): unknown {
@@ -81,6 +84,11 @@ export class RealStoreNarrator implements Narrator<StoreWorldTypes> {
       index <= raft.lastApplied;
       index++
     ) {
+      const version = membershipIn([process!]).versions.find((one) => one.index === index);
+      if (version !== undefined) {
+        const what = `applies index ${index}: ${describeChange(version.change)}, which gives ${describeConfiguration(version.configuration)}`;
+        lines.push({ who, what, weight: WEIGHT.change, about: [`index ${index}`] });
+      }
       const command = commandOf(entryAt(raft.log, index)!);
       if (command === null || command.op.kind === "leaseCheckpoint") continue;
       const what = `applies index ${index}: ${requestText(command.op)}`;
@@ -89,4 +97,29 @@ export class RealStoreNarrator implements Narrator<StoreWorldTypes> {
     this.#lastApplied.set(who, raft.lastApplied);
     return lines;
   }
+}
+
+/** Returns the line for an operator's call about the membership or for its answer, and null for any other entry. */
+function clusterLines({ what, process }: Entry): readonly NarratedLine[] | null {
+  const lines = (who: string, whom: string, id: string, text: string, isChange: boolean) => [
+    { who, whom, what: `${id}: ${text}`, weight: isChange ? WEIGHT.turn : WEIGHT.detail, about: [id] },
+  ];
+  if (what.kind === "step" && what.input.kind === "request") {
+    const request = asClusterRequest(what.input.body);
+    return (
+      request && lines(OPERATOR, process!.id, what.input.id, describeChange(request.change), request.change !== null)
+    );
+  }
+  if (what.kind !== "effect" || what.effect.kind !== "reply") return null;
+  const answer = asClusterResponse(what.effect.response);
+  return (
+    answer &&
+    lines(
+      process!.id,
+      OPERATOR,
+      what.effect.id,
+      `${answer.isOk ? "OK, with" : "ERROR"} ${answer.text}`,
+      answer.change !== null,
+    )
+  );
 }

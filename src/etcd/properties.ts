@@ -1,8 +1,9 @@
 /** The properties that judge real members. */
+
 import type { StoreWorldTypes } from "../../models/client/types.ts";
 import type { RequestId } from "../../models/kernel/index.ts";
 import { entryAt } from "../../properties/raft/log.ts";
-import { takesPart } from "../../properties/raft/quorum.ts";
+import { isQuorum, takesPart } from "../../properties/raft/quorum.ts";
 import { acknowledgedWritesSurvive } from "../../properties/store/acknowledged-writes-survive.ts";
 import { storeProperties } from "../../properties/store/index.ts";
 import { type AppliedCommand, storeLedgerOf } from "../../properties/store/ledger.ts";
@@ -15,13 +16,15 @@ import {
   type StoreProperty,
 } from "../../properties/store/store-property.ts";
 import { raftInvariants } from "../api/invariants/raft/index.ts";
-import type { RaftStatus } from "../api/invariants/raft/status.ts";
+import type { ExtendedRaftStatus, RaftStatus } from "../api/invariants/raft/status.ts";
 import { toKebabCase } from "../api/names.ts";
 import { isReadRequest } from "../engine/checkers/models/store.ts";
 import { truncate } from "../engine/narration/text.ts";
 import { evidenceOfPanic, exitMessageOf } from "../programs/program-output.ts";
 import { guardProperties } from "../programs/sandbox-limits.ts";
 import type { RealMemberState } from "./member.ts";
+import { membershipIn } from "./membership.ts";
+import { activeMembers, MEMBERSHIP_PROPERTIES } from "./membership-properties.ts";
 import { termAt } from "./wal.ts";
 
 /** The models' properties that apply here too. They read only the clients, their messages and the applied entries. */
@@ -62,9 +65,9 @@ export const CONTENT_PROBE = "content";
 
 const stateOf = ({ state }: Pick<StoreProcess, "state">) => state as RealMemberState;
 
-function statusOf(process: Pick<StoreProcess, "state">): RaftStatus | null | undefined {
+function statusOf(process: Pick<StoreProcess, "state">): ExtendedRaftStatus | null | undefined {
   if (process.state.kind !== "member") return null;
-  const { raft, wal } = stateOf(process);
+  const { raft, wal, configuration } = stateOf(process);
   if (raft.currentTerm === 0) return undefined;
   // etcd writes a new commit index only together with later entries.
   const hasApplied = termAt(wal, raft.lastApplied) === entryAt(raft.log, raft.lastApplied)?.term;
@@ -75,22 +78,24 @@ function statusOf(process: Pick<StoreProcess, "state">): RaftStatus | null | und
     log: wal.entries,
     firstIndex: wal.firstIndex,
     commitIndex,
+    voters: configuration.voters,
+    learners: configuration.learners,
   };
 }
 
 const membersDoNotCrash: StoreProperty = {
   id: "real/members-do-not-crash",
   kind: "always",
-  summary: "No real member panics or exits.",
+  summary: "No real member panics, or exits other than by design.",
   source: "etcd ends itself when it finds that one of its own invariants is broken",
   monitor(context) {
     const lastPrinted = new Map<string, readonly string[]>();
     const check = (process: StoreProcess) => {
       if (!isMember(process)) return;
-      const { printed, exitCode } = stateOf(process);
+      const { printed, exitCode, designedExit } = stateOf(process);
       if (printed.length > 0) lastPrinted.set(process.id, printed);
       const lines = lastPrinted.get(process.id) ?? [];
-      if (exitCode !== null)
+      if (exitCode !== null && designedExit === null)
         context.violate(`${process.id} has crashed: ${truncate(exitMessageOf(lines), 500)}`, evidenceOfPanic(lines));
     };
     return { onBoot: check, onStep: check };
@@ -132,12 +137,18 @@ const writesStayInLogs: StoreProperty = {
         onBoot(process) {
           if (last === undefined || !isMember(process)) return;
           const { index, term, text, command } = last;
-          const holders = members
-            .map(stateOf)
-            .filter(({ wal }) => index < wal.firstIndex || termAt(wal, index) === term);
-          if (2 * holders.length <= members.length)
+          const holders = members.flatMap((member) => {
+            const { wal } = stateOf(member);
+            return index < wal.firstIndex || termAt(wal, index) === term ? member.id : [];
+          });
+          // The previous configuration has committed the latest change, and perhaps entries after it.
+          const {
+            versions,
+            current: { voters },
+          } = membershipIn(context.processes);
+          if (!versions.slice(-2).some(({ configuration }) => isQuorum(configuration, holders)))
             context.violate(
-              `${text} was acknowledged, but after the restart of ${process.id}, ${holders.length} of ${members.length} write-ahead logs have index ${index} of term ${term}`,
+              `${text} was acknowledged, but after the restart of ${process.id}, ${voters.filter((id) => holders.includes(id)).length} of ${voters.length} write-ahead logs have index ${index} of term ${term}`,
               { call: command.id, index, term },
               "lost-from-logs",
             );
@@ -150,7 +161,7 @@ const writesStayInLogs: StoreProperty = {
 const membersServe: StoreProperty = {
   id: "real/members-serve",
   kind: "eventually",
-  summary: "Every member answers a linearizable read of all keys, which shows whether its content is right.",
+  summary: "Every member answers a read of all keys, which shows whether its content is right.",
   source: 'etcd, failure modes: "the cluster automatically recovers once the majority of members become available"',
   monitor(context) {
     const asked = new Map<RequestId, string | null>();
@@ -167,7 +178,7 @@ const membersServe: StoreProperty = {
           context.undecided("no client is left that could read the members' content");
           return null;
         }
-        const silent = membersOf(context.processes).find((member) => takesPart(member) && !served.has(member.id));
+        const silent = activeMembers(context.processes).find(({ id }) => !served.has(id));
         return silent === undefined ? null : `${silent.id} has not answered a read of all keys since the faults ended`;
       },
     };
@@ -188,7 +199,7 @@ export const REAL_STORE_PROPERTIES: readonly StoreProperty[] = guardProperties([
   membersDoNotCrash,
   writesStayInLogs,
   sameEntriesApplied,
-  ...raftInvariants<StoreWorldTypes>(statusOf, true).map((property) => ({
+  ...raftInvariants<StoreWorldTypes>({ status: statusOf, membership: true }, true).map((property) => ({
     ...property,
     id: property.id.replace(/^raft/, "store"),
   })),
@@ -196,6 +207,7 @@ export const REAL_STORE_PROPERTIES: readonly StoreProperty[] = guardProperties([
     .filter(({ id }) => REUSED.includes(id))
     .map((property) => (property.kind === "sometimes" ? { ...property, required: true } : property)),
   membersServe,
+  ...MEMBERSHIP_PROPERTIES,
   noted("snapshot-installed", "store/state-installed", "Raft fig. 13: InstallSnapshot"),
   noted("history-compacted", "store/compaction/history-removed", "etcd, data model: compaction"),
   noted("watcher-blocked", "store/watch/blocked", "etcd, watchableStore: victims"),

@@ -4,7 +4,7 @@
  */
 import type { SlowShrinking } from "../engine/harness/suite.ts";
 import type { StoreOperation, StoreScenario } from "../raft/suites/store/scenario.ts";
-import { withMembers } from "../raft/suites/store/simplify.ts";
+import { withMembers, withSpares } from "../raft/suites/store/simplify.ts";
 
 /** Groups of operations that are removed together. Those that violations rarely need come first. */
 const FEATURES: readonly (readonly StoreOperation["kind"][])[] = [
@@ -12,6 +12,7 @@ const FEATURES: readonly (readonly StoreOperation["kind"][])[] = [
   ["setAdd", "enqueue", "dequeue"],
   ["grant", "revoke", "keepAlive", "leaseHold", "lock", "campaign"],
   ["defragment", "moveLeader"],
+  ["addMember", "promoteMember", "removeMember"],
   ["increment", "transfer"],
   ["watch"],
   ["txn"],
@@ -25,6 +26,7 @@ export const SLOW_SHRINKING: SlowShrinking<StoreScenario> = {
   guesses: [
     // A lone member makes all later trials cheaper.
     withLoneMember,
+    (scenario) => withSpares(scenario, 0),
     (scenario) => ({ ...scenario, faults: [] }),
     ({ system: { watchLimits: _, ...system }, ...scenario }) => ({ ...scenario, system }),
     ...FEATURES.map((kinds) => (scenario: StoreScenario) => ({

@@ -12,6 +12,7 @@ import { StoreScenarioSchema } from "../raft/suites/store/scenario.ts";
 import { Bridge } from "./bridge.ts";
 import { loadStore } from "./index.ts";
 import { avoidKnownBugs } from "./known-bugs.ts";
+import { Membership } from "./membership.ts";
 import { commandIn, ETCD_TYPES, grpcCallOf, storeResponseOf } from "./messages.ts";
 import { realStoreSuite } from "./suite.ts";
 import { type Bug, smallEtcd, WAL_FILE, walWriter } from "./testdata/small-etcd.ts";
@@ -130,7 +131,7 @@ describe("the messages", () => {
     [4, 4],
     [8, 8],
   ])("a compaction at revision 5 whose answer has revision %i reports %i", (given, revision) => {
-    const bridge = new Bridge(1, new Map(Object.entries({ op0: 5, op1: 7 })));
+    const bridge = new Bridge(1, new Map(Object.entries({ op0: 5, op1: 7 })), new Membership([]));
     bridge.toProgram({ kind: "request", now: 0, wall: 0, id: "op0", body: { kind: "compact", revision: 2 } });
     const answer = { status: 200, code: "OK", body: JSON.stringify({ header: { revision: given } }) };
     expect(bridge.fromProgram("op0", answer)).toMatchObject([{ response: { kind: "compact", revision } }]);

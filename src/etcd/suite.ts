@@ -3,14 +3,18 @@
 import { CLIENT_NOTES } from "../../models/client/index.ts";
 import type { StoreWorldTypes } from "../../models/client/types.ts";
 import { takesPart } from "../../properties/raft/quorum.ts";
-import { isClient, membersOf } from "../../properties/store/store-property.ts";
+import { isClient } from "../../properties/store/store-property.ts";
 import { standardProfiles } from "../engine/generators/profiles.ts";
 import type { RealFields } from "../engine/harness/variant.ts";
 import type { World } from "../engine/simulator/world.ts";
 import { ALL_KEYS } from "../raft/suites/store/requests.ts";
+import { changesMembership } from "../raft/suites/store/scenario.ts";
 import { storeSuite } from "../raft/suites/store/suite.ts";
 import { findScenarioError } from "../raft/suites/store/validation.ts";
+import { callCluster, performChange } from "./cluster-calls.ts";
 import { NOTES } from "./member.ts";
+import { membershipIn } from "./membership.ts";
+import { activeMembers, lackOfQuorum, listingVoters } from "./membership-properties.ts";
 import { RealStoreNarrator } from "./narrator.ts";
 import { CONTENT_PROBE, REAL_STORE_PROPERTIES } from "./properties.ts";
 import { findUnfitPart, realStoreScenario, UNFIT_FAULTS } from "./scenarios.ts";
@@ -24,11 +28,11 @@ export function realStoreSuite(
   program: MemberProgram,
   origin: string,
 ): typeof storeSuite & Pick<RealFields, "unfitProperties"> {
-  const { name, summary, schema, perform, excuse, simplify, simplifyOperation } = storeSuite;
+  const { name, summary, schema, simplify, simplifyOperation } = storeSuite;
   const unfit = storeSuite.properties.filter(({ id }) => !REAL_STORE_PROPERTIES.some((one) => one.id === id));
   const unchecked = unfit.filter(({ kind }) => kind !== "sometimes").map(({ id }) => id);
   return {
-    ...{ name, summary, schema, perform, excuse, simplify, simplifyOperation: simplifyOperation! },
+    ...{ name, summary, schema, simplify, simplifyOperation: simplifyOperation! },
     campaign: `The members are ${origin}, and the clients are models. Faults begin after the first election, and do not include ${UNFIT_FAULTS.join(", ")}. The named scenarios and failures of the models are left out`,
     leftOut: [`${unchecked.length} properties of the model`],
     binaries: { etcd: program.hash },
@@ -47,9 +51,16 @@ export function realStoreSuite(
     arbitrary: realStoreScenario,
     contradiction: (scenario) => findScenarioError(scenario) ?? findUnfitPart(scenario),
     system: (scenario) => realStoreSystem(program, scenario),
+    perform: (world, operation, ...rest) =>
+      changesMembership(operation)
+        ? performChange(world, operation, ...rest)
+        : storeSuite.perform(world, operation, ...rest),
+    excuse: ({ processes }) => lackOfQuorum(processes),
     probe(world, poll) {
       storeSuite.probe(world, poll);
-      if (poll % CONTENT_POLLS === 0) readContents(world, poll);
+      if (poll % CONTENT_POLLS !== 0) return;
+      readContents(world, poll);
+      for (const id of listingVoters(world.processes)) callCluster(world, id, `members${poll}.${id}`, null);
     },
     remarks: () => [
       `these properties are not checked, because they have not been adapted to real members: ${unchecked.join(", ")}`,
@@ -62,15 +73,17 @@ export function realStoreSuite(
 function readContents(world: World<StoreWorldTypes>, poll: number): void {
   const client = world.processes.findLast((process) => isClient(process) && takesPart(process));
   if (client === undefined) return;
-  const request = {
+  const range = {
     kind: "range",
     ...ALL_KEYS,
     limit: 0,
     revision: 0,
-    serializable: false,
     keysOnly: false,
     countOnly: false,
   } as const;
-  for (const { id } of membersOf(world.processes).filter(takesPart))
+  for (const { id } of activeMembers(world.processes)) {
+    // A learner refuses linearizable reads.
+    const request = { ...range, serializable: membershipIn(world.processes).current.learners.includes(id) };
     world.request(client.id, `${CONTENT_PROBE}${poll}.${id}`, { kind: "call", session: 0, request, endpoint: id });
+  }
 }

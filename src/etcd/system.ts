@@ -9,9 +9,18 @@ import { programSystem } from "../programs/program.ts";
 import { CALENDAR_START_MS } from "../programs/sandbox/calendar.ts";
 import type { GoProgram } from "../programs/sandbox/go/build/index.ts";
 import type { ProgramTypes } from "../programs/sandbox/node/machine.ts";
-import { isClientId, memberIdsOf, type StoreScenario } from "../raft/suites/store/scenario.ts";
+import {
+  changesMembership,
+  isClientId,
+  memberIdsOf,
+  type StoreScenario,
+  serverIdsOf,
+} from "../raft/suites/store/scenario.ts";
 import { storeSystem } from "../raft/suites/store/system.ts";
+import { isIdle, launcher } from "./launcher.ts";
 import { AppliedLog, type RealMemberTypes, realMember } from "./member.ts";
+import { Membership } from "./membership.ts";
+import { survivesLoss } from "./membership-properties.ts";
 import { CLUSTER_TOKEN, ETCD_METHODS, peerUrlOf } from "./messages.ts";
 import { watchEnvironment } from "./watch-limits.ts";
 
@@ -29,6 +38,7 @@ export function realStoreSystem(program: MemberProgram, scenario: StoreScenario)
   const programs = programSystem("journaling", []);
   const members = memberIdsOf(scenario.system);
   const applied = new AppliedLog();
+  const membership = new Membership(members);
   const areMembers = (...ids: string[]) => !ids.some(isClientId);
   // Each function of the two systems gets only the states and messages that it knows, which no type can express.
   // biome-ignore lint/suspicious/noExplicitAny: see above
@@ -39,12 +49,22 @@ export function realStoreSystem(program: MemberProgram, scenario: StoreScenario)
       const { id, machine, config } = process;
       if (config.kind !== "member") return process;
       const blank = machine.boot(machine.disk.empty, config, { now: 0, wall: 0, hostBoots: 1 }).state as MemberState;
+      const files: Record<string, string> = {};
+      const configure = () => {
+        files[CONFIG_FILE] = JSON.stringify(settingsOf(scenario, id, membership));
+      };
       return {
         ...process,
-        machine: realMember(program.machine, blank, applied),
-        config: configOf(program, scenario, id, config),
+        machine: realMember(launcher(program.machine, membership, configure), blank, applied),
+        config: { ...configOf(program, scenario, id, config), files, membership: () => membership },
       };
     }),
+    resolve: (role, processes) =>
+      models.resolve(
+        role,
+        processes.filter(({ id, state }) => isClientId(id) || !isIdle(state)),
+      ),
+    survives: survivesLoss,
     calendarStartUs: CALENDAR_START_MS * 1000,
     concurrentSyncs: true,
     retransmits: areMembers,
@@ -64,32 +84,31 @@ export function realStoreSystem(program: MemberProgram, scenario: StoreScenario)
     digestState: (state) => (state.kind === "member" ? programs : models).digestState!(state),
     supervision: {
       sigterm: { kind: "sigterm" },
-      restarts: () => false,
+      restarts: ({ state }) => state.designedExit !== null,
       // The log begins with an entry for each member, and the next one comes from the first leader.
-      isReady: ({ state }) => state.kind !== "member" || state.raft.lastApplied > members.length,
-      setup: { services: members, jobs: [], runToEnd: null, limitMs: 0, failureOf: () => null },
+      isReady: ({ state }) => state.kind !== "member" || isIdle(state) || state.raft.lastApplied > members.length,
+      setup: { services: serverIdsOf(scenario.system), jobs: [], runToEnd: null, limitMs: 0, failureOf: () => null },
     },
   };
   return system;
 }
 
-function configOf(
-  { file, root }: MemberProgram,
-  { seed, system }: StoreScenario,
-  id: string,
-  model: MemberConfig,
-): RealMemberTypes["config"] {
+function settingsOf({ system, workload }: StoreScenario, id: string, { current }: Membership): object {
   const { config } = system;
-  const peers = memberIdsOf(system);
+  const isFounder = memberIdsOf(system).includes(id);
+  const peers = isFounder ? memberIdsOf(system) : [...current.voters, ...current.learners];
   // Releases up to 3.5 have other names for some settings. Every release ignores the names that it does not know.
   const renamed = {
     "compaction-batch-limit": 3,
     "watch-progress-notify-interval": config.watchProgressIntervalMs * NS_PER_MS,
   };
-  const settings = {
+  return {
     name: id,
     "data-dir": "/data",
     "initial-cluster": peers.map((peer) => `${peer}=${peerUrlOf(peer)}`).join(","),
+    ...(!isFounder && { "initial-cluster-state": "existing" }),
+    // The check refuses changes until the members have been connected for five seconds, which is most of a run.
+    ...(workload.some(changesMembership) && { "strict-reconfig-check": false }),
     "initial-cluster-token": CLUSTER_TOKEN,
     "initial-advertise-peer-urls": peerUrlOf(id),
     "listen-peer-urls": peerUrlOf("0.0.0.0"),
@@ -110,6 +129,16 @@ function configOf(
     ...renamed,
     ...Object.fromEntries(Object.entries(renamed).map(([name, value]) => [`experimental-${name}`, value])),
   };
+}
+
+function configOf(
+  { file, root }: MemberProgram,
+  { seed, system }: StoreScenario,
+  id: string,
+  model: MemberConfig,
+): Omit<RealMemberTypes["config"], "membership"> {
+  const { config } = system;
+  const peers = serverIdsOf(system);
   const electionTicks = Math.floor(config.electionTimeoutMs / config.heartbeatIntervalMs);
   return {
     ...model,
@@ -118,7 +147,6 @@ function configOf(
     ...{ id, program: file, root, seed, peers, goPeers: peers, socketPeers: { programs: peers, remote: peers } },
     args: [`--config-file=${CONFIG_FILE}`],
     env: { ETCD_UNSUPPORTED_ARCH: "wasm", ...watchEnvironment(system) },
-    files: { [CONFIG_FILE]: JSON.stringify(settings) },
     port: CLIENT_PORT,
     grpcMethods: ETCD_METHODS,
   };

@@ -17,7 +17,7 @@ import {
 } from "../../etcd/store-narration.ts";
 
 /** The name under which traces show the sender of a request to a process. */
-const OPERATOR = "user";
+export const OPERATOR = "user";
 
 /** Describes a run of a store and its clients in the terms of etcd's log and `etcdctl`. */
 export class StoreNarrator implements Narrator<StoreWorldTypes> {

@@ -1,17 +1,24 @@
 import type { ClientRequest, StoreWorldTypes } from "../../../../models/client/types.ts";
-import { unreachable } from "../../../../models/kernel/index.ts";
+import { assert, unreachable } from "../../../../models/kernel/index.ts";
 import type { KeyRange, Revision, StoreRequest, TxnOp } from "../../../../models/store/types.ts";
 import { requestId } from "../../../engine/harness/run.ts";
 import { noticeEvent } from "../../../engine/simulator/trace.ts";
 import type { World } from "../../../engine/simulator/world.ts";
 import { msToUs } from "../../etcd/raft-config.ts";
-import { isClientId, type RevisionSpec, type StoreOperation, type TxnOpSpec } from "./scenario.ts";
+import {
+  changesMembership,
+  isClientId,
+  type MembershipOperation,
+  type RevisionSpec,
+  type StoreOperation,
+  type TxnOpSpec,
+} from "./scenario.ts";
 
 /** All keys (etcd: `WithFromKey` on the first possible key). */
 export const ALL_KEYS: KeyRange = { key: "\0", rangeEnd: "\0" };
 
 /** An operation that goes to a client, not to a member. */
-export type ClientOperation = Exclude<StoreOperation, { kind: "defragment" | "moveLeader" }>;
+export type ClientOperation = Exclude<StoreOperation, { kind: "defragment" | "moveLeader" } | MembershipOperation>;
 
 /**
  * Carries out an operation of the workload. It does nothing if the operation names a process that is missing or of the
@@ -23,6 +30,7 @@ export function performOperation(
   index: number,
   self: string | null,
 ): void {
+  assert(!changesMembership(operation), "modelled members have a fixed membership");
   const missing =
     operation.kind === "defragment" || operation.kind === "moveLeader"
       ? performAtMember(world, operation, index, self)
@@ -38,7 +46,7 @@ export function performOperation(
  */
 function performAtMember(
   world: World<StoreWorldTypes>,
-  operation: Exclude<StoreOperation, ClientOperation>,
+  operation: Exclude<StoreOperation, ClientOperation | MembershipOperation>,
   index: number,
   self: string | null,
 ): string | null {
@@ -82,7 +90,7 @@ function performByClient(
  * Resolves a name or role to the id of a member, or to null if it is not one. `self` is the member that reached the
  * fault point for which the operation waited.
  */
-function resolveMember(world: World<StoreWorldTypes>, name: string, self: string | null): string | null {
+export function resolveMember(world: World<StoreWorldTypes>, name: string, self: string | null): string | null {
   const id = resolveProcess(world, name, self);
   return id === null || isClientId(id) ? null : id;
 }

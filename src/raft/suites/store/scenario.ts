@@ -53,6 +53,8 @@ export const SystemSchema = Schema.Struct({
   clients: withDefault(integer(1, 10), 3),
   config: withDefault(Schema.Struct({ ...raftConfigFields, ...memberConfigFields }), {}),
   client: withDefault(Schema.Struct(clientConfigFields), {}),
+  /** Only for real members: the number of hosts s1, s2, …, each of which starts etcd once `addMember` has added it. */
+  spares: Schema.optionalKey(integer(1, 4)),
   /** Only for real members. With this field, each response with events also fills the connection of its watch. */
   watchLimits: Schema.optionalKey(WatchLimitsSchema),
 });
@@ -70,6 +72,8 @@ const byClient = { ...trigger, client: withDefault(Schema.String, "c1"), session
 const call = { ...byClient, to: Schema.optionalKey(Schema.String) };
 /** The fields of a request that an operator sends directly to the member `to`. */
 const byOperator = { ...trigger, to: withDefault(Schema.String, "leader") };
+/** The fields of a change of the membership. `member` is an id or a role. */
+const change = { ...byOperator, member: Schema.String };
 /** The field `count`, which repeats an operation. The repetitions write `x`, `x.1`, `x.2` and so on. */
 const counted = { count: withDefault(integer(1, 1000), 1) };
 
@@ -203,6 +207,10 @@ export const OperationSchema = Schema.Union([
   Schema.Struct({ kind: Schema.Literal("defragment"), ...byOperator }),
   /** Asks the leader to hand leadership over to a member, given by its id or a role. */
   Schema.Struct({ kind: Schema.Literal("moveLeader"), ...byOperator, target: Schema.String }),
+  // Only real members can change their membership.
+  Schema.Struct({ kind: Schema.Literal("addMember"), ...change, learner: withDefault(Schema.Boolean, false) }),
+  Schema.Struct({ kind: Schema.Literal("promoteMember"), ...change }),
+  Schema.Struct({ kind: Schema.Literal("removeMember"), ...change }),
 ]);
 
 export const StoreScenarioSchema = Schema.Struct({
@@ -215,12 +223,26 @@ export const StoreScenarioSchema = Schema.Struct({
 
 export type StoreSystemSpec = typeof SystemSchema.Type;
 export type StoreOperation = typeof OperationSchema.Type;
+export type MembershipOperation = Extract<StoreOperation, { readonly member: string }>;
 export type StoreScenario = typeof StoreScenarioSchema.Type;
 export type TxnOpSpec = typeof TxnOpSchema.Type;
 export type RevisionSpec = typeof RevisionSchema.Type;
 
 export function memberIdsOf({ members }: Pick<StoreSystemSpec, "members">): string[] {
   return numberedIds("m", members);
+}
+
+export function spareIdsOf({ spares = 0 }: Pick<StoreSystemSpec, "spares">): string[] {
+  return numberedIds("s", spares);
+}
+
+/** Returns the ids of the founding members and of the spares. */
+export function serverIdsOf(system: StoreSystemSpec): string[] {
+  return [...memberIdsOf(system), ...spareIdsOf(system)];
+}
+
+export function changesMembership(operation: StoreOperation): operation is MembershipOperation {
+  return "member" in operation;
 }
 
 export function clientIdsOf({ clients }: Pick<StoreSystemSpec, "clients">): string[] {

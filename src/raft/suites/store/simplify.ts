@@ -17,6 +17,7 @@ import {
   type StoreScenario,
   type StoreSystemSpec,
   SystemSchema,
+  spareIdsOf,
   TxnOpSchema,
 } from "./scenario.ts";
 
@@ -35,6 +36,7 @@ export function* simplerScenarios(scenario: StoreScenario): Iterable<StoreScenar
 export function* simplerSystems(scenario: StoreScenario): Iterable<StoreScenario> {
   const { system } = scenario;
   for (const members of fewerVoters(system.members)) yield withMembers(scenario, members);
+  if (system.spares !== undefined) yield withSpares(scenario, system.spares - 1);
   if (system.clients > 1) {
     yield withSystem(scenario, { ...system, clients: 1 }, (name) => (isClientId(name) ? "c1" : name));
     for (let left = system.clients; left >= 1; left--)
@@ -120,6 +122,16 @@ function first<T>(values: Iterable<T>): T | null {
 export function withMembers(scenario: StoreScenario, members: number): StoreScenario {
   const { system } = scenario;
   return withSystem(scenario, { ...system, members }, withoutAfter(memberIdsOf(system), members));
+}
+
+/** Returns the scenario with only its first spares, and without the actions that name only the others. */
+export function withSpares(scenario: StoreScenario, spares: number): StoreScenario {
+  const { spares: _, ...system } = scenario.system;
+  return withSystem(
+    scenario,
+    spares === 0 ? system : { ...system, spares },
+    withoutAfter(spareIdsOf(scenario.system), spares),
+  );
 }
 
 function withSystem(scenario: StoreScenario, system: StoreSystemSpec, rename: Rename): StoreScenario {

@@ -11,7 +11,7 @@ import { bypassesDisk } from "../../etcd/disk-bypass.ts";
 import { msToUs, raftConfigOf } from "../../etcd/raft-config.ts";
 import { changedRaftFields, quorumLost, RAFT_FIELDS, type RaftMember, resolveRole } from "../../etcd/raft-members.ts";
 import { digestMessage, digestState } from "../../etcd/store-digest.ts";
-import { clientIdsOf, isClientId, memberIdsOf, type StoreScenario } from "./scenario.ts";
+import { clientIdsOf, isClientId, memberIdsOf, type StoreScenario, serverIdsOf } from "./scenario.ts";
 
 /** Roles that a scenario may name instead of a client. `holder` is the first client that believes it holds a lock. */
 export const CLIENT_ROLE_NAMES = ["holder"] as const;
@@ -27,9 +27,9 @@ const client = storeClient as unknown as Machine<StoreWorldTypes>;
  */
 export function storeSystem(scenario: StoreScenario): System<StoreWorldTypes> {
   const { system } = scenario;
-  const members = memberIdsOf(system);
+  const members = serverIdsOf(system);
   const clients = clientIdsOf(system);
-  const initial: Configuration = { voters: members, votersOutgoing: [], learners: [], learnersNext: [] };
+  const initial: Configuration = { voters: memberIdsOf(system), votersOutgoing: [], learners: [], learnersNext: [] };
   return {
     processes: [
       ...members.map((id) => ({

@@ -2,7 +2,15 @@ import { expectedAt } from "../../../engine/harness/schema.ts";
 import { NameValidator, type ScenarioError } from "../../etcd/name-checks.ts";
 import { raftConfigError } from "../../etcd/raft-config.ts";
 import { ROLE_NAMES } from "../../etcd/raft-members.ts";
-import { clientIdsOf, memberIdsOf, type StoreOperation, type StoreScenario, type StoreSystemSpec } from "./scenario.ts";
+import {
+  changesMembership,
+  clientIdsOf,
+  type StoreOperation,
+  type StoreScenario,
+  type StoreSystemSpec,
+  serverIdsOf,
+  spareIdsOf,
+} from "./scenario.ts";
 import { CLIENT_ROLE_NAMES } from "./system.ts";
 
 /**
@@ -10,13 +18,20 @@ import { CLIENT_ROLE_NAMES } from "./system.ts";
  * other.
  */
 export function findScenarioError({ system, workload, faults, phases }: StoreScenario): ScenarioError | null {
-  const processes = [...memberIdsOf(system), ...clientIdsOf(system)];
-  const members = new NameValidator([...memberIdsOf(system), ...ROLE_NAMES]);
+  const processes = [...serverIdsOf(system), ...clientIdsOf(system)];
+  const members = new NameValidator([...serverIdsOf(system), ...ROLE_NAMES]);
   const clients = new NameValidator([...clientIdsOf(system), ...CLIENT_ROLE_NAMES]);
   const all = new NameValidator([...processes, ...ROLE_NAMES, ...CLIENT_ROLE_NAMES]);
   const inConfig = raftConfigError(system.config) ?? clientConfigError(system);
   if (inConfig !== null) return inConfig;
+  const unused = new Set(spareIdsOf(system));
   for (const [index, operation] of workload.entries()) {
+    // A host that joined again would need an empty disk.
+    if (operation.kind === "addMember" && !unused.delete(operation.member))
+      return expectedAt(
+        ["workload", index, "member"],
+        "one of system.spares, such as s1, that no other operation adds",
+      );
     const found = operationError(operation, index, system, members, clients);
     if (found !== null) return found;
     const at = all.unknown(["workload", index, "on", "process"], operation.on?.process);
@@ -25,14 +40,17 @@ export function findScenarioError({ system, workload, faults, phases }: StoreSce
   return (
     all.unknownInFaults(faults) ??
     new NameValidator(processes).unknownInList(["phases", "stayDown"], phases.stayDown) ??
-    new NameValidator(memberIdsOf(system)).unknownInList(["phases", "stayApart"], phases.stayApart)
+    new NameValidator(serverIdsOf(system)).unknownInList(["phases", "stayApart"], phases.stayApart)
   );
 }
 
 /** Returns the first part of a scenario that only real members can carry out, or null. */
-export function findRealPart({ system }: StoreScenario): ScenarioError | null {
+export function findRealPart({ system, workload }: StoreScenario): ScenarioError | null {
   const message = "only real members have this, so it needs --real";
-  return system.watchLimits === undefined ? null : { path: ["system", "watchLimits"], message };
+  const field = ["spares", "watchLimits"].find((name) => name in system);
+  if (field !== undefined) return { path: ["system", field], message };
+  const index = workload.findIndex(changesMembership);
+  return index < 0 ? null : { path: ["workload", index, "kind"], message };
 }
 
 function clientConfigError({ client }: StoreSystemSpec): ScenarioError | null {
@@ -55,6 +73,7 @@ function operationError(
     if (found !== null) return found;
   }
   if (operation.kind === "moveLeader") return members.unknown([...path, "target"], operation.target, waits);
+  if (changesMembership(operation)) return members.unknown([...path, "member"], operation.member, waits);
   if (operation.kind === "defragment") return null;
   const unknownClient = clients.unknown([...path, "client"], operation.client, waits);
   if (unknownClient !== null) return unknownClient;
