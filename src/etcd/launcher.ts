@@ -1,5 +1,8 @@
 /** Starts etcd on a host as an operator would, and tells the exits that etcd makes by design from crashes. */
+
 import type { Effect, Machine, Step } from "../../models/kernel/index.ts";
+import { hasEndedByItself } from "../programs/deployment/ending.ts";
+import { diskStateOf } from "../programs/sandbox/node/disk-state.ts";
 import {
   createProgramState,
   type ProgramConfig,
@@ -14,6 +17,7 @@ export const FAILED_JOIN_LINE =
   /"fatal".*(cannot fetch cluster info|error validating peerURLs|incompatible with current running cluster)/;
 
 const POLL: Effect<ProgramTypes> = { kind: "setTimer", name: "launch", minUs: 20_000, maxUs: 200_000 };
+export const EXIT = { kind: "note", name: "exit" } as const;
 const NO_PROGRAM = { connections: [], durations: [] } as never;
 const IDLE = createProgramState({ exports: {}, seen: null, exitCode: null, printed: [] }, NO_PROGRAM, "");
 
@@ -48,7 +52,7 @@ export function launcher(
       if (input.kind === "timer") return launch(input);
       if (input.kind === "request")
         return { state, effects: [{ kind: "reply", id: input.id, response: { error: "etcd is not running" } }] };
-      return { state, effects: refusalsOf(input) };
+      return { state, effects: input.message.kind === "sigterm" ? [EXIT] : refusalsOf(input) };
     },
   };
 }
@@ -61,6 +65,9 @@ export function designedExitOf(
   hasFailedToJoin: boolean,
 ) {
   if (state.exitCode === null) return null;
+  if (diskStateOf(config).hasReturnedError) return "disk-error";
+  // A fatal error has the exit code 1, and is a crash also during a shutdown.
+  if (!hasEndedByItself(state) && state.exitCode !== 1) return "sigterm";
   if (state.exitCode === 0 && !membership.has(config.id)) return "removed";
   return state.exitCode === 1 && hasFailedToJoin ? "failed-join" : null;
 }

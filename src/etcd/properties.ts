@@ -195,6 +195,18 @@ function noted(name: string, note: string, source: string): StoreProperty {
   };
 }
 
+function exited(name: string, reason: RealMemberState["designedExit"], source: string): StoreProperty {
+  return {
+    id: `real/sometimes/${name}`,
+    kind: "sometimes",
+    source,
+    required: true,
+    monitor: (context) => ({
+      onCrash: (process) => void (stateOf(process).designedExit === reason && context.reach()),
+    }),
+  };
+}
+
 export const REAL_STORE_PROPERTIES: readonly StoreProperty[] = guardProperties([
   membersDoNotCrash,
   writesStayInLogs,
@@ -212,6 +224,8 @@ export const REAL_STORE_PROPERTIES: readonly StoreProperty[] = guardProperties([
   noted("history-compacted", "store/compaction/history-removed", "etcd, data model: compaction"),
   noted("watcher-blocked", "store/watch/blocked", "etcd, watchableStore: victims"),
   noted("fragments-assembled", "client/watch/fragments-assembled", "etcd, rpc.proto, WatchCreateRequest: fragment"),
+  exited("exit-after-disk-error", "disk-error", "etcd ends itself if it cannot write its log or its backend"),
+  exited("graceful-shutdown", "sigterm", "etcd, osutil.HandleInterrupts"),
   // An unknown error counts as a timeout, so these calls could otherwise fail every time.
   noted("defragmented", "store/defragmented", "etcd, maintenance: defragmentation"),
   noted("transfer-started", "transfer/started", "Raft thesis 3.10: leadership transfer"),

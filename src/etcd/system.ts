@@ -17,7 +17,7 @@ import {
   serverIdsOf,
 } from "../raft/suites/store/scenario.ts";
 import { storeSystem } from "../raft/suites/store/system.ts";
-import { isIdle, launcher } from "./launcher.ts";
+import { EXIT, isIdle, launcher } from "./launcher.ts";
 import { AppliedLog, type RealMemberTypes, realMember } from "./member.ts";
 import { Membership } from "./membership.ts";
 import { survivesLoss } from "./membership-properties.ts";
@@ -47,7 +47,7 @@ export function realStoreSystem(program: MemberProgram, scenario: StoreScenario)
     ...programs,
     processes: models.processes.map((process) => {
       const { id, machine, config } = process;
-      if (config.kind !== "member") return process;
+      if (config.kind !== "member") return { ...process, machine: endingAtSigterm(machine) };
       const blank = machine.boot(machine.disk.empty, config, { now: 0, wall: 0, hostBoots: 1 }).state as MemberState;
       const files: Record<string, string> = {};
       const configure = () => {
@@ -73,10 +73,13 @@ export function realStoreSystem(program: MemberProgram, scenario: StoreScenario)
     noticeOfRefusal: (message) => ("connection" in message ? programs.noticeOfRefusal!(message) : null),
     reset: (ended, told, last) => (areMembers(ended, told) ? programs : models).reset!(ended, told, last),
     goroutinePause: (process, ...rest) => (areMembers(process.id) ? programs.goroutinePause!(process, ...rest) : null),
+    connectionsOf: (process, nowUs) => (areMembers(process.id) ? programs.connectionsOf!(process, nowUs) : []),
     storage: {
       ...programs.storage!,
       losePower: (process, isTorn) =>
         areMembers(process.id) ? programs.storage!.losePower(process, isTorn) : (durable) => durable,
+      failCalls: (process, fault) => (areMembers(process.id) ? programs.storage!.failCalls(process, fault) : null),
+      interimState: (state) => ({ ...programs.storage!.interimState(state), designedExit: null }),
       isOutput: (effect, id) =>
         programs.storage!.isOutput(effect, id) || (effect.kind === "send" && isClientId(effect.to)),
     },
@@ -91,6 +94,16 @@ export function realStoreSystem(program: MemberProgram, scenario: StoreScenario)
     },
   };
   return system;
+}
+
+function endingAtSigterm(client: Machine<StoreWorldTypes>): Machine<StoreWorldTypes> {
+  return {
+    ...client,
+    step: (state, input) =>
+      input.kind === "receive" && (input.message.kind as string) === "sigterm"
+        ? { state, effects: [EXIT] }
+        : client.step(state, input),
+  };
 }
 
 function settingsOf({ system, workload }: StoreScenario, id: string, { current }: Membership): object {

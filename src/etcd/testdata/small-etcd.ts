@@ -80,7 +80,7 @@ export function smallEtcd(bug?: Bug): Machine<ProgramTypes> {
       exitCode: bug === "panics" && term > 1 ? 2 : null,
       printed: printed.splice(0),
     };
-    return { state: createProgramState(view, {} as never, ""), effects: effects.splice(0) };
+    return { state: createProgramState(view, { status: {} } as never, ""), effects: effects.splice(0) };
   };
   return {
     disk: nodeProgram.disk,
