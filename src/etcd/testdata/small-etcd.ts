@@ -35,7 +35,13 @@ export function walWriter() {
   };
 }
 
+export function confChange(action: string, id: string, context: object): Buffer {
+  return encode("ConfChange", { action, id, context: JSON.stringify(context) });
+}
+
 export type Bug =
+  | "drops a change"
+  | "forgets a member"
   | "loses its log"
   | "loses its keys"
   | "loses its revision"
@@ -45,21 +51,22 @@ export type Bug =
 
 /**
  * The member serves puts, reads of all keys, and watches of all keys. A restart keeps its memory. It begins compactions,
- * but never refuses a watch, and it logs only a compaction to its current revision as done.
+ * but never refuses a watch, and it logs only a compaction to its current revision as done. It can add a learner.
  */
 export function smallEtcd(bug?: Bug): Machine<ProgramTypes> {
   const write = walWriter();
   const keys = new Map<string, { key: string; createRevision: number; version: number }>();
   const events: object[] = [];
   const watches = new Set<string>();
+  const members: unknown[] = [{ peerUrls: ["http://m1:2380"] }];
   let [term, index, revision] = [0, 0, 1];
   const printed: string[] = [];
   const effects: Effect<ProgramTypes>[] = [];
   const persist = (record: DiskRecord) => effects.push({ kind: "persist", record, sync: false });
-  const apply = (base64 = "") => {
+  const apply = (base64 = "", type = 0) => {
     const record = write("Entry", { term, index: ++index, data: { base64 } });
     if (bug !== "loses its log") persist(record);
-    printed.push(APPLY_PREFIX + JSON.stringify({ Term: term, Index: index, Data: base64 }));
+    printed.push(APPLY_PREFIX + JSON.stringify({ Type: type, Term: term, Index: index, Data: base64 }));
   };
   const applyCommand = (command: object) =>
     apply(Buffer.concat([encode("Envelope", { header: {} }), encode("Command", command)]).toString("base64"));
@@ -105,7 +112,13 @@ export function smallEtcd(bug?: Bug): Machine<ProgramTypes> {
         if ((body as { create: WatchCreate }).create.startRevision === 1) reply(id, grpc, { events });
       } else if (grpc === "Range")
         reply(id, grpc, { kvs: [...keys.keys()].sort().map((key) => keys.get(key)), count: keys.size });
-      else if (grpc === "Compact") {
+      else if (grpc === "MemberList") reply(id, grpc, { members });
+      else if (grpc === "MemberAdd") {
+        const context = { peerURLs: (body as { peerUrls: string[] }).peerUrls };
+        if (bug !== "drops a change") apply(confChange("addLearnerNode", "1", context).toString("base64"), 1);
+        if (bug !== "forgets a member") members.push(body);
+        reply(id, grpc, { members });
+      } else if (grpc === "Compact") {
         applyCommand({ compact: body });
         if ((body as { revision: number }).revision === revision)
           printed.push(JSON.stringify({ msg: "compact tree index", revision }));
