@@ -26,9 +26,9 @@ export const SLOW_SHRINKING: SlowShrinking<StoreScenario> = {
   guesses: [
     // A lone member makes all later trials cheaper.
     withLoneMember,
-    (scenario) => withSpares(scenario, 0),
+    (scenario) => (scenario.system.spares === undefined ? scenario : withSpares(scenario, 0)),
     (scenario) => ({ ...scenario, faults: [] }),
-    ({ system: { watchLimits: _, ...system }, ...scenario }) => ({ ...scenario, system }),
+    withoutWatchLimits,
     ...FEATURES.map((kinds) => (scenario: StoreScenario) => ({
       ...scenario,
       workload: scenario.workload.filter(({ kind }) => !kinds.includes(kind)),
@@ -39,4 +39,9 @@ export const SLOW_SHRINKING: SlowShrinking<StoreScenario> = {
 function withLoneMember(scenario: StoreScenario): StoreScenario {
   if (scenario.system.members === 1) return scenario;
   return withMembers({ ...scenario, phases: { ...scenario.phases, stayDown: [], stayApart: [] } }, 1);
+}
+
+function withoutWatchLimits(scenario: StoreScenario): StoreScenario {
+  const { watchLimits, ...system } = scenario.system;
+  return watchLimits === undefined ? scenario : { ...scenario, system };
 }
