@@ -20,6 +20,7 @@ interface OpenWatch {
   readonly ends: number[];
   readonly compactedAtRequest: number;
   readLength: number;
+  awaitsFragment: boolean;
 }
 
 const NOTHING: Translation = { effects: [] };
@@ -56,7 +57,13 @@ export class Bridge {
     const watch = this.#watches.get(id);
     switch (message.kind) {
       case "watchCreate":
-        this.#watches.set(id, { client, ends: [], readLength: 0, compactedAtRequest: this.#compacted });
+        this.#watches.set(id, {
+          client,
+          ends: [],
+          readLength: 0,
+          awaitsFragment: false,
+          compactedAtRequest: this.#compacted,
+        });
         return { id, body: watchCallOf(message.create) };
       case "watchCancel":
         this.#watches.delete(id);
@@ -95,7 +102,10 @@ export class Bridge {
     if (watch === undefined) return [];
     const { client, ends, compactedAtRequest } = watch;
     const json = "isPartial" in answer ? answer.body : null;
-    const message: ObservedWatchResponse = { ...watchResponseOf(id, ends.length, json), compactedAtRequest };
+    const response = watchResponseOf(id, ends.length, json);
+    // The end of a stream must not count as a last fragment, or the client would deliver an incomplete response.
+    if (json !== null) watch.awaitsFragment = response.fragment;
+    const message: ObservedWatchResponse = { ...response, fragment: watch.awaitsFragment, compactedAtRequest };
     ends.push((ends.at(-1) ?? 0) + (json?.length ?? 0));
     if (message.canceled) this.#watches.delete(id);
     return [{ kind: "send", to: client, message }];

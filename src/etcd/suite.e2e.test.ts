@@ -137,6 +137,16 @@ describe("the messages", () => {
     expect(bridge.fromProgram("op0", answer)).toMatchObject([{ response: { kind: "compact", revision } }]);
   });
 
+  test("the end of a stream does not complete a fragmented response", () => {
+    const bridge = new Bridge(1, new Map(), new Membership([]));
+    const message = { kind: "watchCreate", watchId: "w", create: {} as never } as const;
+    bridge.toProgram({ kind: "receive", now: 0, wall: 0, from: "c1", message });
+    bridge.fromProgram("w", { status: 200, isPartial: true, body: '{"fragment":true,"canceled":false}' });
+    expect(bridge.fromProgram("w", { error: "hang up" })).toMatchObject([
+      { message: { canceled: true, fragment: true } },
+    ]);
+  });
+
   test.each<StoreRequest>([
     { kind: "leaseGrant", id: 2 ** 50, ttlUs: 2_000_000 },
     {
