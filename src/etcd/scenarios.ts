@@ -1,4 +1,5 @@
 /** Fits the scenarios of the store suite to real members, and refuses those that real members cannot carry out. */
+
 import { weighted } from "../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
 import { decode } from "../engine/harness/schema.ts";
@@ -16,6 +17,9 @@ import {
 } from "../raft/suites/store/scenario.ts";
 import { avoidKnownBugs } from "./known-bugs.ts";
 import { NOTES } from "./member.ts";
+import { withMembershipChanges } from "./membership-scenarios.ts";
+import { withProgramFaults } from "./program-faults.ts";
+import { withSlowReader } from "./slow-readers.ts";
 
 type Config = StoreSystemSpec["config"];
 
@@ -38,15 +42,8 @@ const ELECTION_HEARTBEATS_MIN = 5;
 /** etcd raises a shorter interval to this one (v3rpc.minWatchProgressInterval). */
 const PROGRESS_INTERVAL_MS_MIN = 100;
 
-/** etcd exits after these faults by design, and the suite cannot tell such an exit from a bug yet. */
-const DISK_FAULTS: readonly Fault["kind"][] = ["fullDisk", "corrupt", "diskError"];
-export const UNFIT_FAULTS: readonly Fault["kind"][] = [
-  ...DISK_FAULTS,
-  "terminate",
-  "rollingRestart",
-  "reset",
-  "halfOpen",
-];
+/** A member with a damaged file may refuse to start, or lose entries that it has acknowledged. */
+export const UNFIT_FAULTS: readonly Fault["kind"][] = ["corrupt"];
 /** The messages between clients and members. Those between real members are only bytes. */
 const CLIENT_MESSAGE = /^(call|answer|watch[A-Z]\w+)$/;
 const FILE_CALLS = ["file write", "file sync"];
@@ -65,13 +62,22 @@ export function realStoreScenario(profile: Profile): Arbitrary<StoreScenario> {
       members,
       config: fitConfig({ ...system.config, ...settings, heartbeatIntervalMs: 100, electionTimeoutMs: 500 }),
     }));
-  return storeScenarioWith(profile, fitSystem).map((scenario) => ({
-    ...scenario,
-    // The other schedules reorder events, also the segments of a TCP connection.
-    schedule: { kind: "timed" },
-    workload: avoidKnownBugs(scenario.workload.map(fitTrigger)),
-    faults: scenario.faults.filter(({ kind }) => !UNFIT_FAULTS.includes(kind)).map(fitFault),
-  }));
+  const fitted = storeScenarioWith(profile, fitSystem).map(
+    (scenario): StoreScenario => ({
+      ...scenario,
+      // The other schedules reorder events, also the segments of a TCP connection.
+      schedule: { kind: "timed" },
+      workload: avoidKnownBugs(scenario.workload.map(fitTrigger)),
+      faults: scenario.faults.filter(({ kind }) => !UNFIT_FAULTS.includes(kind)).map(fitFault),
+    }),
+  );
+  return [withSlowReader, withMembershipChanges, withProgramFaults].reduce(
+    (scenarios, extend) =>
+      scenarios.chain((one) =>
+        weighted([3, false], [1, true]).chain((isUsed) => (isUsed ? extend(one) : fc.constant(one))),
+      ),
+    fitted,
+  );
 }
 
 function fitConfig(config: Config): Config {
