@@ -1,9 +1,12 @@
 /** Turns the messages of the modelled clients into gRPC calls at one real member, and its replies into their messages. */
+
 import type { Effect, Input, Micros, ProcessId, RequestId } from "../../models/kernel/index.ts";
 import type { ClientMessage, MemberTypes, StoreRequest } from "../../models/store/types.ts";
 import type { ObservedWatchResponse } from "../../properties/store/watch-ledger.ts";
 import { type HttpAnswer, UNREAD_LENGTH_MAX } from "../programs/sandbox/node/http.ts";
 import type { ProgramTypes } from "../programs/sandbox/node/machine.ts";
+import { asClusterRequest, type ClusterRequest, clusterCallOf, clusterResponseOf } from "./cluster-calls.ts";
+import type { Membership } from "./membership.ts";
 import { grpcCallOf, storeResponseOf, watchCallOf, watchResponseOf } from "./messages.ts";
 
 /** A request for the program, or the effects with which the bridge answers by itself. */
@@ -17,6 +20,7 @@ interface OpenWatch {
   readonly ends: number[];
   readonly compactedAtRequest: number;
   readLength: number;
+  awaitsFragment: boolean;
 }
 
 const NOTHING: Translation = { effects: [] };
@@ -28,10 +32,13 @@ export class Bridge {
   readonly #revisions: ReadonlyMap<RequestId, number>;
   /** The open calls. Those of an operator have no client. */
   readonly #calls = new Map<RequestId, { readonly client: ProcessId | null; readonly kind: StoreRequest["kind"] }>();
+  readonly #clusterCalls = new Map<RequestId, ClusterRequest>();
+  readonly #membership: Membership;
   readonly #watches = new Map<RequestId, OpenWatch>();
 
   /** @param revisions the revision after the command of each call that was applied */
-  constructor(timeoutUs: Micros, revisions: ReadonlyMap<RequestId, number>) {
+  constructor(timeoutUs: Micros, revisions: ReadonlyMap<RequestId, number>, membership: Membership) {
+    this.#membership = membership;
     this.#revisions = revisions;
     this.#timeoutUs = timeoutUs;
   }
@@ -50,7 +57,13 @@ export class Bridge {
     const watch = this.#watches.get(id);
     switch (message.kind) {
       case "watchCreate":
-        this.#watches.set(id, { client, ends: [], readLength: 0, compactedAtRequest: this.#compacted });
+        this.#watches.set(id, {
+          client,
+          ends: [],
+          readLength: 0,
+          awaitsFragment: false,
+          compactedAtRequest: this.#compacted,
+        });
         return { id, body: watchCallOf(message.create) };
       case "watchCancel":
         this.#watches.delete(id);
@@ -70,6 +83,8 @@ export class Bridge {
   }
 
   fromProgram(id: RequestId, answer: HttpAnswer): readonly Effect<MemberTypes>[] {
+    const asked = this.#clusterCalls.get(id);
+    if (asked !== undefined) return [{ kind: "reply", id, response: clusterResponseOf(asked, answer) as never }];
     const call = this.#calls.get(id);
     if (call !== undefined) {
       this.#calls.delete(id);
@@ -87,14 +102,23 @@ export class Bridge {
     if (watch === undefined) return [];
     const { client, ends, compactedAtRequest } = watch;
     const json = "isPartial" in answer ? answer.body : null;
-    const message: ObservedWatchResponse = { ...watchResponseOf(id, ends.length, json), compactedAtRequest };
+    const response = watchResponseOf(id, ends.length, json);
+    // The end of a stream must not count as a last fragment, or the client would deliver an incomplete response.
+    if (json !== null) watch.awaitsFragment = response.fragment;
+    const message: ObservedWatchResponse = { ...response, fragment: watch.awaitsFragment, compactedAtRequest };
     ends.push((ends.at(-1) ?? 0) + (json?.length ?? 0));
     if (message.canceled) this.#watches.delete(id);
     return [{ kind: "send", to: client, message }];
   }
 
   #call(client: ProcessId | null, id: RequestId, request: StoreRequest): Translation {
+    const ofCluster = asClusterRequest(request);
+    if (ofCluster !== null) {
+      this.#clusterCalls.set(id, ofCluster);
+      return { id, body: clusterCallOf(ofCluster, this.#membership, this.#timeoutUs) };
+    }
     this.#calls.set(id, { client, kind: request.kind });
-    return { id, body: grpcCallOf(id, request, this.#timeoutUs) };
+    const sent = request.kind === "moveLeader" ? { ...request, to: this.#membership.idOf(request.to) } : request;
+    return { id, body: grpcCallOf(id, sent, this.#timeoutUs) };
   }
 }

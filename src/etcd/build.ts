@@ -9,6 +9,7 @@ import { buildWithFixes, type FixedProgram, type Recipe, readSource } from "../p
 import { fetchDependencies, fetchModule } from "../programs/sandbox/go/modules.ts";
 import { fixesFor, SERVER } from "./fixes.ts";
 import { APPLY_PREFIX } from "./member.ts";
+import { watchChanges } from "./watch-limits.ts";
 
 const PINNED_RELEASE = "v3.7.4";
 
@@ -87,9 +88,16 @@ function recipeFor(real: RealComponents): Recipe {
       writeFileSync(join(draft, file), text);
     fetchDependencies(draft, "etcd");
   });
+  const watches = watchChanges(read("mvcc/kv.go") === "" ? "storage/mvcc" : "mvcc");
   return {
     main,
-    tested: { name, root, packages: PACKAGES, added: { "etcdserver/seatrial-apply.go": OBSERVER }, edits: [EDIT] },
+    tested: {
+      name,
+      root,
+      packages: PACKAGES,
+      added: { "etcdserver/seatrial-apply.go": OBSERVER, ...watches.added },
+      edits: [EDIT, ...watches.edits],
+    },
     fixes: fixesFor(read),
     isPinned: checkout === undefined && release === PINNED_RELEASE,
   };

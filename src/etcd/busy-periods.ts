@@ -1,19 +1,26 @@
 /**
- * Generates short periods in which clients call one member without a break, while faults disturb that member. A run of
+ * Generates short periods in which clients make calls without a break, while faults disturb one member. A run of
  * real members costs seconds, so it cannot wait for a random fault to meet a random call. No period aims at a particular
  * bug: its calls, its disturbance and its end are drawn independently.
  */
-import { weighted } from "../engine/generators/arbitrary.ts";
+import { inTimeOrder, weighted } from "../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
+import type { Profile } from "../engine/harness/suite.ts";
 import { type FaultPointSpec, PLACE_NUMBERS } from "../engine/simulator/fault-fields.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import type { StoreEpisode } from "../raft/suites/store/episodes/context.ts";
 import { OPERATION_KINDS, storeOperation } from "../raft/suites/store/operation-arbitrary.ts";
-import { OperationMaker, type WorkloadScope } from "../raft/suites/store/operation-maker.ts";
-import type { RevisionSpec, StoreOperation } from "../raft/suites/store/scenario.ts";
+import { OperationMaker, type WorkloadScope, withUniqueValues } from "../raft/suites/store/operation-maker.ts";
+import {
+  clientIdsOf,
+  memberIdsOf,
+  type RevisionSpec,
+  type StoreOperation,
+  type StoreScenario,
+} from "../raft/suites/store/scenario.ts";
 
 /** A period begins at time 0. */
-export interface BusyPeriod extends StoreEpisode {
+interface BusyPeriod extends StoreEpisode {
   readonly durationMs: number;
 }
 
@@ -21,8 +28,37 @@ export interface BusyPeriod extends StoreEpisode {
 const CALLS = OPERATION_KINDS.filter((kind) => ["get", "delete", "txn", "lease", "watch", "compact"].includes(kind));
 /** The time that a member needs after a restart until it serves again, if it needs no election. */
 const RECOVERY_MS = 400;
+/** The time for the reads and watches at the end of a busy period. */
+const PERIOD_GAP_MS = 300;
 
-export function busyPeriod(scope: WorkloadScope): Arbitrary<BusyPeriod> {
+/** Replaces the workload and the faults by busy periods, one after the other. */
+export function withBusyPeriods(scenario: StoreScenario, { episodesMax }: Profile): Arbitrary<StoreScenario> {
+  const system = { ...scenario.system, clients: Math.max(3, scenario.system.members) };
+  const scope = { members: memberIdsOf(system), clients: clientIdsOf(system), sessions: 3, keys: ["k1", "k2", "k3"] };
+  const periods = fc.array(busyPeriod(scope), { minLength: 2, maxLength: Math.max(2, episodesMax), size: "max" });
+  // A client asks for the progress of a watch after this silence.
+  return fc.tuple(periods, weighted([1, 40], [3, 500])).map(([periods, watchSilenceMs]) => {
+    const [workload, faults]: [StoreOperation[], Fault[]] = [[], []];
+    let chaosMs = 0;
+    const shifted = <T extends { readonly atMs: number }>(action: T) => ({ ...action, atMs: action.atMs + chaosMs });
+    for (const period of periods) {
+      workload.push(...period.workload.map(shifted));
+      faults.push(...period.faults.map(shifted));
+      chaosMs += period.durationMs + PERIOD_GAP_MS;
+    }
+    return {
+      ...scenario,
+      system: { ...system, client: { ...system.client, sessions: scope.sessions, watchSilenceMs } },
+      // A lost message would keep its session waiting for most of a period.
+      network: { ...scenario.network, loss: 0, duplicate: 0, reorder: 0 },
+      workload: withUniqueValues(inTimeOrder(workload, chaosMs)),
+      faults: inTimeOrder(faults, chaosMs),
+      phases: { ...scenario.phases, chaosMs, stayDown: [], stayApart: [] },
+    };
+  });
+}
+
+function busyPeriod(scope: WorkloadScope): Arbitrary<BusyPeriod> {
   const isAlone = scope.members.length === 1;
   return fc
     .record({

@@ -1,5 +1,5 @@
 /** Fits the scenarios of the store suite to real members, and refuses those that real members cannot carry out. */
-import { inTimeOrder, weighted } from "../engine/generators/arbitrary.ts";
+import { weighted } from "../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
 import { decode } from "../engine/harness/schema.ts";
 import type { Profile, Suite } from "../engine/harness/suite.ts";
@@ -7,18 +7,19 @@ import type { FaultPointSpec } from "../engine/simulator/fault-fields.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import { hashData } from "../engine/simulator/hash.ts";
 import { storeScenarioWith } from "../raft/suites/store/arbitrary.ts";
-import { withUniqueValues } from "../raft/suites/store/operation-maker.ts";
 import {
-  clientIdsOf,
   isClientId,
-  memberIdsOf,
   type StoreOperation,
   type StoreScenario,
   type StoreSystemSpec,
   SystemSchema,
 } from "../raft/suites/store/scenario.ts";
-import { busyPeriod } from "./busy-periods.ts";
+import { withBusyPeriods } from "./busy-periods.ts";
+import { withFirstStartFaults } from "./first-start.ts";
 import { NOTES } from "./member.ts";
+import { withMembershipChanges } from "./membership-scenarios.ts";
+import { withProgramFaults } from "./program-faults.ts";
+import { withSlowReader } from "./slow-readers.ts";
 
 type Config = StoreSystemSpec["config"];
 
@@ -41,19 +42,10 @@ const ELECTION_HEARTBEATS_MIN = 5;
 /** etcd raises a shorter interval to this one (v3rpc.minWatchProgressInterval). */
 const PROGRESS_INTERVAL_MS_MIN = 100;
 
-/** etcd exits after these faults by design, and the suite cannot tell such an exit from a bug yet. */
-const DISK_FAULTS: readonly Fault["kind"][] = ["fullDisk", "corrupt", "diskError"];
-export const UNFIT_FAULTS: readonly Fault["kind"][] = [
-  ...DISK_FAULTS,
-  "terminate",
-  "rollingRestart",
-  "reset",
-  "halfOpen",
-];
+/** A member with a damaged file may refuse to start, or lose entries that it has acknowledged. */
+export const UNFIT_FAULTS: readonly Fault["kind"][] = ["corrupt"];
 /** The messages between clients and members. Those between real members are only bytes. */
 const CLIENT_MESSAGE = /^(call|answer|watch[A-Z]\w+)$/;
-/** The time for the reads and watches at the end of a busy period. */
-const PERIOD_GAP_MS = 300;
 const FILE_CALLS = ["file write", "file sync"];
 
 export function realStoreScenario(profile: Profile): Arbitrary<StoreScenario> {
@@ -72,40 +64,23 @@ export function realStoreScenario(profile: Profile): Arbitrary<StoreScenario> {
     }));
   const usual = storeScenarioWith(profile, fitSystem);
   const busy = usual.chain((scenario) => withBusyPeriods(scenario, profile));
-  return fc.noBias(fc.oneof({ weight: 1, arbitrary: usual }, { weight: 2, arbitrary: busy })).map((scenario) => ({
-    ...scenario,
-    // The other schedules reorder events, also the segments of a TCP connection.
-    schedule: { kind: "timed" },
-    workload: scenario.workload.map(fitTrigger),
-    faults: scenario.faults.filter(({ kind }) => !UNFIT_FAULTS.includes(kind)).map(fitFault),
-  }));
-}
-
-/** Replaces the workload and the faults by busy periods, one after the other. */
-function withBusyPeriods(scenario: StoreScenario, { episodesMax }: Profile): Arbitrary<StoreScenario> {
-  const system = { ...scenario.system, clients: Math.max(3, scenario.system.members) };
-  const scope = { members: memberIdsOf(system), clients: clientIdsOf(system), sessions: 3, keys: ["k1", "k2", "k3"] };
-  const periods = fc.array(busyPeriod(scope), { minLength: 2, maxLength: Math.max(2, episodesMax), size: "max" });
-  // A client asks for the progress of a watch after this silence.
-  return fc.tuple(periods, weighted([1, 40], [3, 500])).map(([periods, watchSilenceMs]) => {
-    const [workload, faults]: [StoreOperation[], Fault[]] = [[], []];
-    let chaosMs = 0;
-    const shifted = <T extends { readonly atMs: number }>(action: T) => ({ ...action, atMs: action.atMs + chaosMs });
-    for (const period of periods) {
-      workload.push(...period.workload.map(shifted));
-      faults.push(...period.faults.map(shifted));
-      chaosMs += period.durationMs + PERIOD_GAP_MS;
-    }
-    return {
+  const fitted = fc.oneof({ weight: 1, arbitrary: usual }, { weight: 2, arbitrary: busy }).map(
+    (scenario): StoreScenario => ({
       ...scenario,
-      system: { ...system, client: { ...system.client, sessions: scope.sessions, watchSilenceMs } },
-      // A lost message would keep its session waiting for most of a period.
-      network: { ...scenario.network, loss: 0, duplicate: 0, reorder: 0 },
-      workload: withUniqueValues(inTimeOrder(workload, chaosMs)),
-      faults: inTimeOrder(faults, chaosMs),
-      phases: { ...scenario.phases, chaosMs, stayDown: [], stayApart: [] },
-    };
-  });
+      // The other schedules reorder events, also the segments of a TCP connection.
+      schedule: { kind: "timed" },
+      workload: scenario.workload.map(fitTrigger),
+      faults: scenario.faults.filter(({ kind }) => !UNFIT_FAULTS.includes(kind)).map(fitFault),
+    }),
+  );
+  const extended = [withSlowReader, withMembershipChanges, withProgramFaults].reduce(
+    (scenarios, extend) =>
+      scenarios.chain((one) =>
+        weighted([3, false], [1, true]).chain((isUsed) => (isUsed ? extend(one) : fc.constant(one))),
+      ),
+    withFirstStartFaults(fitted),
+  );
+  return fc.noBias(extended);
 }
 
 function fitConfig(config: Config): Config {

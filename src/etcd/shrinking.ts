@@ -4,7 +4,7 @@
  */
 import type { SlowShrinking } from "../engine/harness/suite.ts";
 import type { StoreOperation, StoreScenario } from "../raft/suites/store/scenario.ts";
-import { withMembers } from "../raft/suites/store/simplify.ts";
+import { withMembers, withSpares } from "../raft/suites/store/simplify.ts";
 
 /** Groups of operations that are removed together. Those that violations rarely need come first. */
 const FEATURES: readonly (readonly StoreOperation["kind"][])[] = [
@@ -12,6 +12,7 @@ const FEATURES: readonly (readonly StoreOperation["kind"][])[] = [
   ["setAdd", "enqueue", "dequeue"],
   ["grant", "revoke", "keepAlive", "leaseHold", "lock", "campaign"],
   ["defragment", "moveLeader"],
+  ["addMember", "promoteMember", "removeMember"],
   ["increment", "transfer"],
   ["watch"],
   ["txn"],
@@ -25,7 +26,9 @@ export const SLOW_SHRINKING: SlowShrinking<StoreScenario> = {
   guesses: [
     // A lone member makes all later trials cheaper.
     withLoneMember,
+    (scenario) => (scenario.system.spares === undefined ? scenario : withSpares(scenario, 0)),
     (scenario) => ({ ...scenario, faults: [] }),
+    withoutWatchLimits,
     ...FEATURES.map((kinds) => (scenario: StoreScenario) => ({
       ...scenario,
       workload: scenario.workload.filter(({ kind }) => !kinds.includes(kind)),
@@ -36,4 +39,9 @@ export const SLOW_SHRINKING: SlowShrinking<StoreScenario> = {
 function withLoneMember(scenario: StoreScenario): StoreScenario {
   if (scenario.system.members === 1) return scenario;
   return withMembers({ ...scenario, phases: { ...scenario.phases, stayDown: [], stayApart: [] } }, 1);
+}
+
+function withoutWatchLimits(scenario: StoreScenario): StoreScenario {
+  const { watchLimits, ...system } = scenario.system;
+  return watchLimits === undefined ? scenario : { ...scenario, system };
 }

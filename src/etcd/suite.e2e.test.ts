@@ -11,6 +11,7 @@ import { encodeMessage } from "../programs/sandbox/grpc/messages.ts";
 import { StoreScenarioSchema } from "../raft/suites/store/scenario.ts";
 import { Bridge } from "./bridge.ts";
 import { loadStore } from "./index.ts";
+import { Membership } from "./membership.ts";
 import { commandIn, ETCD_TYPES, grpcCallOf, storeResponseOf } from "./messages.ts";
 import { realStoreSuite } from "./suite.ts";
 import { type Bug, smallEtcd, WAL_FILE, walWriter } from "./testdata/small-etcd.ts";
@@ -119,10 +120,20 @@ describe("the messages", () => {
     [4, 4],
     [8, 8],
   ])("a compaction at revision 5 whose answer has revision %i reports %i", (given, revision) => {
-    const bridge = new Bridge(1, new Map(Object.entries({ op0: 5, op1: 7 })));
+    const bridge = new Bridge(1, new Map(Object.entries({ op0: 5, op1: 7 })), new Membership([]));
     bridge.toProgram({ kind: "request", now: 0, wall: 0, id: "op0", body: { kind: "compact", revision: 2 } });
     const answer = { status: 200, code: "OK", body: JSON.stringify({ header: { revision: given } }) };
     expect(bridge.fromProgram("op0", answer)).toMatchObject([{ response: { kind: "compact", revision } }]);
+  });
+
+  test("the end of a stream does not complete a fragmented response", () => {
+    const bridge = new Bridge(1, new Map(), new Membership([]));
+    const message = { kind: "watchCreate", watchId: "w", create: {} as never } as const;
+    bridge.toProgram({ kind: "receive", now: 0, wall: 0, from: "c1", message });
+    bridge.fromProgram("w", { status: 200, isPartial: true, body: '{"fragment":true,"canceled":false}' });
+    expect(bridge.fromProgram("w", { error: "hang up" })).toMatchObject([
+      { message: { canceled: true, fragment: true } },
+    ]);
   });
 
   test.each<StoreRequest>([

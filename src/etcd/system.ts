@@ -1,4 +1,5 @@
 /** The system of the store suite, with programs in place of the modelled members. */
+
 import type { StoreWorldTypes } from "../../models/client/types.ts";
 import type { Machine } from "../../models/kernel/index.ts";
 import type { MemberConfig, MemberState } from "../../models/store/types.ts";
@@ -8,10 +9,20 @@ import { programSystem } from "../programs/program.ts";
 import { CALENDAR_START_MS } from "../programs/sandbox/calendar.ts";
 import type { GoProgram } from "../programs/sandbox/go/build/index.ts";
 import type { ProgramTypes } from "../programs/sandbox/node/machine.ts";
-import { isClientId, memberIdsOf, type StoreScenario } from "../raft/suites/store/scenario.ts";
+import {
+  changesMembership,
+  isClientId,
+  memberIdsOf,
+  type StoreScenario,
+  serverIdsOf,
+} from "../raft/suites/store/scenario.ts";
 import { storeSystem } from "../raft/suites/store/system.ts";
+import { EXIT, isIdle, launcher } from "./launcher.ts";
 import { AppliedLog, type RealMemberTypes, realMember } from "./member.ts";
+import { Membership } from "./membership.ts";
+import { survivesLoss } from "./membership-properties.ts";
 import { CLUSTER_TOKEN, ETCD_METHODS, peerUrlOf } from "./messages.ts";
+import { watchEnvironment } from "./watch-limits.ts";
 
 /** The binary of the members, and the machine that runs it. */
 export interface MemberProgram extends Pick<GoProgram, "file" | "root" | "hash"> {
@@ -29,6 +40,7 @@ export function realStoreSystem(program: MemberProgram, scenario: StoreScenario)
   const programs = programSystem("journaling", []);
   const members = memberIdsOf(scenario.system);
   const applied = new AppliedLog();
+  const membership = new Membership(members);
   const areMembers = (...ids: string[]) => !ids.some(isClientId);
   // Each function of the two systems gets only the states and messages that it knows, which no type can express.
   // biome-ignore lint/suspicious/noExplicitAny: see above
@@ -37,14 +49,24 @@ export function realStoreSystem(program: MemberProgram, scenario: StoreScenario)
     ...programs,
     processes: models.processes.map((process) => {
       const { id, machine, config } = process;
-      if (config.kind !== "member") return process;
+      if (config.kind !== "member") return { ...process, machine: endingAtSigterm(machine) };
       const blank = machine.boot(machine.disk.empty, config, { now: 0, wall: 0, hostBoots: 1 }).state as MemberState;
+      const files: Record<string, string> = {};
+      const configure = () => {
+        files[CONFIG_FILE] = JSON.stringify(settingsOf(scenario, id, membership));
+      };
       return {
         ...process,
-        machine: realMember(program.machine, blank, applied),
-        config: configOf(program, scenario, id, config),
+        machine: realMember(launcher(program.machine, membership, configure), blank, applied),
+        config: { ...configOf(program, scenario, id, config), files, membership: () => membership },
       };
     }),
+    resolve: (role, processes) =>
+      models.resolve(
+        role,
+        processes.filter(({ id, state }) => isClientId(id) || !isIdle(state)),
+      ),
+    survives: survivesLoss,
     calendarStartUs: CALENDAR_START_MS * 1000,
     concurrentSyncs: true,
     retransmits: areMembers,
@@ -53,10 +75,13 @@ export function realStoreSystem(program: MemberProgram, scenario: StoreScenario)
     noticeOfRefusal: (message) => ("connection" in message ? programs.noticeOfRefusal!(message) : null),
     reset: (ended, told, last) => (areMembers(ended, told) ? programs : models).reset!(ended, told, last),
     goroutinePause: (process, ...rest) => (areMembers(process.id) ? programs.goroutinePause!(process, ...rest) : null),
+    connectionsOf: (process, nowUs) => (areMembers(process.id) ? programs.connectionsOf!(process, nowUs) : []),
     storage: {
       ...programs.storage!,
       losePower: (process, isTorn) =>
         areMembers(process.id) ? programs.storage!.losePower(process, isTorn) : (durable) => durable,
+      failCalls: (process, fault) => (areMembers(process.id) ? programs.storage!.failCalls(process, fault) : null),
+      interimState: (state) => ({ ...programs.storage!.interimState(state), designedExit: null }),
       isOutput: (effect, id) =>
         programs.storage!.isOutput(effect, id) || (effect.kind === "send" && isClientId(effect.to)),
     },
@@ -64,11 +89,11 @@ export function realStoreSystem(program: MemberProgram, scenario: StoreScenario)
     digestState: (state) => (state.kind === "member" ? programs : models).digestState!(state),
     supervision: {
       sigterm: { kind: "sigterm" },
-      restarts: () => false,
+      restarts: ({ state }) => state.designedExit !== null,
       // The log begins with an entry for each member, and the next one comes from the first leader.
-      isReady: ({ state }) => state.kind !== "member" || state.raft.lastApplied > members.length,
+      isReady: ({ state }) => state.kind !== "member" || isIdle(state) || state.raft.lastApplied > members.length,
       setup: {
-        services: scenario.system.coldStart ? [] : members,
+        services: scenario.system.coldStart ? [] : serverIdsOf(scenario.system),
         jobs: [],
         runToEnd: null,
         limitMs: 0,
@@ -79,23 +104,32 @@ export function realStoreSystem(program: MemberProgram, scenario: StoreScenario)
   return system;
 }
 
-function configOf(
-  { file, root, env }: MemberProgram,
-  { seed, system }: StoreScenario,
-  id: string,
-  model: MemberConfig,
-): RealMemberTypes["config"] {
+function endingAtSigterm(client: Machine<StoreWorldTypes>): Machine<StoreWorldTypes> {
+  return {
+    ...client,
+    step: (state, input) =>
+      input.kind === "receive" && (input.message.kind as string) === "sigterm"
+        ? { state, effects: [EXIT] }
+        : client.step(state, input),
+  };
+}
+
+function settingsOf({ system, workload }: StoreScenario, id: string, { current }: Membership): object {
   const { config } = system;
-  const peers = memberIdsOf(system);
+  const isFounder = memberIdsOf(system).includes(id);
+  const peers = isFounder ? memberIdsOf(system) : [...current.voters, ...current.learners];
   // Releases up to 3.5 have other names for some settings. Every release ignores the names that it does not know.
   const renamed = {
     "compaction-batch-limit": 3,
     "watch-progress-notify-interval": config.watchProgressIntervalMs * NS_PER_MS,
   };
-  const settings = {
+  return {
     name: id,
     "data-dir": "/data",
     "initial-cluster": peers.map((peer) => `${peer}=${peerUrlOf(peer)}`).join(","),
+    ...(!isFounder && { "initial-cluster-state": "existing" }),
+    // The check refuses changes until the members have been connected for five seconds, which is most of a run.
+    ...(workload.some(changesMembership) && { "strict-reconfig-check": false }),
     "initial-cluster-token": CLUSTER_TOKEN,
     "initial-advertise-peer-urls": peerUrlOf(id),
     "listen-peer-urls": peerUrlOf("0.0.0.0"),
@@ -116,6 +150,16 @@ function configOf(
     ...renamed,
     ...Object.fromEntries(Object.entries(renamed).map(([name, value]) => [`experimental-${name}`, value])),
   };
+}
+
+function configOf(
+  { file, root, env }: MemberProgram,
+  { seed, system }: StoreScenario,
+  id: string,
+  model: MemberConfig,
+): Omit<RealMemberTypes["config"], "membership"> {
+  const { config } = system;
+  const peers = serverIdsOf(system);
   const electionTicks = Math.floor(config.electionTimeoutMs / config.heartbeatIntervalMs);
   return {
     ...model,
@@ -123,8 +167,7 @@ function configOf(
     leaseTtlMinUs: Math.ceil((Math.floor(1.5 * electionTicks) * config.heartbeatIntervalMs) / 1000) * 1_000_000,
     ...{ id, program: file, root, seed, peers, goPeers: peers, socketPeers: { programs: peers, remote: peers } },
     args: [`--config-file=${CONFIG_FILE}`],
-    env: { ETCD_UNSUPPORTED_ARCH: "wasm", ...env },
-    files: { [CONFIG_FILE]: JSON.stringify(settings) },
+    env: { ETCD_UNSUPPORTED_ARCH: "wasm", ...env, ...watchEnvironment(system) },
     port: CLIENT_PORT,
     grpcMethods: ETCD_METHODS,
   };
