@@ -15,6 +15,7 @@ import {
   type StoreProcess,
   type StoreProperty,
 } from "../../properties/store/store-property.ts";
+import { watchLedgerOf } from "../../properties/store/watch-ledger.ts";
 import { raftInvariants } from "../api/invariants/raft/index.ts";
 import type { ExtendedRaftStatus, RaftStatus } from "../api/invariants/raft/status.ts";
 import { toKebabCase } from "../api/names.ts";
@@ -186,6 +187,51 @@ const membersServe: StoreProperty = {
   },
 };
 
+const progressIsNotEarly: StoreProperty = {
+  id: "real/watch-progress-is-not-early",
+  kind: "always",
+  summary: "No watch is told of progress at a revision from which its client would resume before the watch's start.",
+  source: "etcd, clientv3, serveSubstream: a watch resumes after its last progress notification; etcd#20221",
+  monitor(context) {
+    const ledger = watchLedgerOf(context);
+    ledger.listen({
+      sent({ id, create: { startRevision } }, { created, canceled, events, revision }, member) {
+        if (!created && !canceled && events.length === 0 && revision + 1 < startRevision)
+          context.violate(
+            `stream ${id} starts at revision ${startRevision}, but ${member.id} reports its progress at revision ${revision}`,
+            { startRevision, revision },
+          );
+      },
+    });
+    return ledger.feed.with();
+  },
+};
+
+/** Creates the situation that a fault ends a member between two lines of its log. */
+function interrupted(work: string, begin: string, end: string): StoreProperty {
+  return {
+    id: `real/sometimes/crash-during-${work}`,
+    kind: "sometimes",
+    source: "etcd, tests/robustness: failpoints",
+    required: true,
+    monitor(context) {
+      const working = new Set<string>();
+      const read = (process: StoreProcess) => {
+        for (const line of isMember(process) ? stateOf(process).printed : [])
+          if (line.includes(begin)) working.add(process.id);
+          else if (line.includes(end)) working.delete(process.id);
+      };
+      return {
+        onBoot: read,
+        onStep: read,
+        onCrash(process) {
+          if (working.delete(process.id) && stateOf(process).exitCode === null) context.reach();
+        },
+      };
+    },
+  };
+}
+
 function noted(name: string, note: string, source: string): StoreProperty {
   return {
     id: `real/sometimes/${name}`,
@@ -220,10 +266,14 @@ export const REAL_STORE_PROPERTIES: readonly StoreProperty[] = guardProperties([
   ...storeProperties
     .filter(({ id }) => REUSED.includes(id))
     .map((property) => (property.kind === "sometimes" ? { ...property, required: true } : property)),
+  progressIsNotEarly,
   membersServe,
   ...MEMBERSHIP_PROPERTIES,
   noted("snapshot-installed", "store/state-installed", "Raft fig. 13: InstallSnapshot"),
   noted("history-compacted", "store/compaction/history-removed", "etcd, data model: compaction"),
+  interrupted("compaction", '"compact tree index"', '"finished scheduled compaction"'),
+  interrupted("defragmentation", '"defragmenting"', '"finished defragmenting directory"'),
+  interrupted("recovery", '"member-initialized":true', '"ready to serve client requests"'),
   noted("watcher-blocked", "store/watch/blocked", "etcd, watchableStore: victims"),
   noted("fragments-assembled", "client/watch/fragments-assembled", "etcd, rpc.proto, WatchCreateRequest: fragment"),
   exited("exit-after-disk-error", "disk-error", "etcd ends itself if it cannot write its log or its backend"),
