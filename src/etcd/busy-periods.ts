@@ -9,7 +9,7 @@ import type { Profile } from "../engine/harness/suite.ts";
 import { type FaultPointSpec, PLACE_NUMBERS } from "../engine/simulator/fault-fields.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import type { StoreEpisode } from "../raft/suites/store/episodes/context.ts";
-import { OPERATION_KINDS, storeOperation } from "../raft/suites/store/operation-arbitrary.ts";
+import { type OperationKind, storeOperation } from "../raft/suites/store/operation-arbitrary.ts";
 import { OperationMaker, type WorkloadScope, withUniqueValues } from "../raft/suites/store/operation-maker.ts";
 import {
   clientIdsOf,
@@ -24,20 +24,41 @@ interface BusyPeriod extends StoreEpisode {
   readonly durationMs: number;
 }
 
-/** The recipes are left out, because a session that holds a lock or a lease makes no other call. */
-const CALLS = OPERATION_KINDS.filter((kind) => ["get", "delete", "txn", "lease", "watch", "compact"].includes(kind));
+/** The features that one run uses. A run ends at its first violation, so a bug in a common feature would hide others. */
+interface Features {
+  readonly kinds: readonly OperationKind[];
+  /** The silence after which a client asks for the progress of a watch, or null if it wants none. */
+  readonly progressAfterMs: number | null;
+}
+
+const features: Arbitrary<Features> = fc.record({
+  // The recipes are left out, because a session that holds a lock or a lease makes no other call.
+  kinds: fc.subarray<OperationKind>(["get", "delete", "txn", "lease", "watch", "compact"], { minLength: 1 }),
+  progressAfterMs: weighted<number | null>([1, 40], [1, 500], [4, null]),
+});
+
+/** A silence that is longer than the watches of a period. */
+const LONG_SILENCE_MS = 4000;
 /** The time that a member needs after a restart until it serves again, if it needs no election. */
 const RECOVERY_MS = 400;
 /** The time for the reads and watches at the end of a busy period. */
 const PERIOD_GAP_MS = 300;
 
 /** Replaces the workload and the faults by busy periods, one after the other. */
-export function withBusyPeriods(scenario: StoreScenario, { episodesMax }: Profile): Arbitrary<StoreScenario> {
+export function withBusyPeriods(scenario: StoreScenario, profile: Profile): Arbitrary<StoreScenario> {
+  return features.chain((drawn) => busyScenario(scenario, drawn, profile));
+}
+
+function busyScenario(scenario: StoreScenario, features: Features, { episodesMax }: Profile): Arbitrary<StoreScenario> {
   const system = { ...scenario.system, clients: Math.max(3, scenario.system.members) };
   const scope = { members: memberIdsOf(system), clients: clientIdsOf(system), sessions: 3, keys: ["k1", "k2", "k3"] };
-  const periods = fc.array(busyPeriod(scope), { minLength: 2, maxLength: Math.max(2, episodesMax), size: "max" });
-  // A client asks for the progress of a watch after this silence.
-  return fc.tuple(periods, weighted([1, 40], [3, 500])).map(([periods, watchSilenceMs]) => {
+  const periods = fc.array(busyPeriod(scope, features), {
+    minLength: 2,
+    maxLength: Math.max(2, episodesMax),
+    size: "max",
+  });
+  const watchSilenceMs = features.progressAfterMs ?? LONG_SILENCE_MS;
+  return periods.map((periods) => {
     const [workload, faults]: [StoreOperation[], Fault[]] = [[], []];
     let chaosMs = 0;
     const shifted = <T extends { readonly atMs: number }>(action: T) => ({ ...action, atMs: action.atMs + chaosMs });
@@ -58,22 +79,21 @@ export function withBusyPeriods(scenario: StoreScenario, { episodesMax }: Profil
   });
 }
 
-function busyPeriod(scope: WorkloadScope): Arbitrary<BusyPeriod> {
+function busyPeriod(scope: WorkloadScope, features: Features): Arbitrary<BusyPeriod> {
   const isAlone = scope.members.length === 1;
   return fc
     .record({
       target: fc.oneof(fc.constant(isAlone ? "m1" : "leader"), fc.constantFrom(...scope.members)),
       // Only the longest period outlasts an election.
       busyMs: isAlone ? fc.constantFrom(100, 300, 600) : fc.constantFrom(300, 600, 1600),
-      kinds: fc.subarray(CALLS, { minLength: 1 }),
     })
-    .chain(({ target, busyMs, kinds }) =>
+    .chain(({ target, busyMs }) =>
       fc
         .record({
-          calls: fc.array(storeOperation(kinds, scope, busyMs), { minLength: 10, maxLength: 25 }),
-          watches: fc.array(watch(scope, busyMs), { maxLength: 3 }),
+          calls: fc.array(storeOperation(features.kinds, scope, busyMs), { minLength: 10, maxLength: 25 }),
+          watches: fc.array(watch(scope, features, busyMs), { maxLength: 3 }),
           disturbances: fc.array(disturbance(scope, target, busyMs), { minLength: 1, maxLength: 2 }),
-          end: lastCalls(scope, target, busyMs),
+          end: lastCalls(scope, features, target, busyMs),
           crashes: fc.option(crashes(target, busyMs), { freq: 4 }),
         })
         .map(({ calls, watches, disturbances, end, crashes }) => {
@@ -88,11 +108,15 @@ function busyPeriod(scope: WorkloadScope): Arbitrary<BusyPeriod> {
 }
 
 /** A watch of all keys that lasts beyond the period. */
-function watch(scope: WorkloadScope, busyMs: number): Arbitrary<StoreOperation> {
+function watch(scope: WorkloadScope, { progressAfterMs }: Features, busyMs: number): Arbitrary<StoreOperation> {
   const from = fc.constantFrom<RevisionSpec>(0, 0, 1, "seen", "seen+5", "seen+20", "seen+100");
   return fc
     .tuple(fc.oneof(fc.nat(20), fc.nat(busyMs)), from)
-    .map(([atMs, from]) => ({ ...new OperationMaker(scope).watch(atMs, from), forMs: busyMs + 2000 }));
+    .map(([atMs, from]) => ({
+      ...new OperationMaker(scope).watch(atMs, from),
+      forMs: busyMs + 2000,
+      ...(progressAfterMs === null && { progressNotify: false }),
+    }));
 }
 
 function disturbance({ members, clients }: WorkloadScope, target: string, busyMs: number): Arbitrary<readonly Fault[]> {
@@ -127,9 +151,22 @@ function disturbance({ members, clients }: WorkloadScope, target: string, busyMs
 }
 
 /** The work that a crash at the end of the period interrupts: writes, a compaction or a defragmentation. */
-function lastCalls(scope: WorkloadScope, target: string, atMs: number): Arbitrary<readonly StoreOperation[]> {
+function lastCalls(
+  scope: WorkloadScope,
+  { kinds }: Features,
+  target: string,
+  atMs: number,
+): Arbitrary<readonly StoreOperation[]> {
   return fc
-    .tuple(fc.constantFrom("write", "compact", "defragment"), fc.integer({ min: 5, max: 40 }), weighted([3, 0], [1, 2]))
+    .tuple(
+      weighted<"write" | "defragment" | "compact">(
+        [2, "write"],
+        [1, "defragment"],
+        [kinds.includes("compact") ? 5 : 0, "compact"],
+      ),
+      fc.integer({ min: 5, max: 40 }),
+      weighted([3, 0], [1, 2]),
+    )
     .map(([work, earlierMs, keep]) => {
       const maker = new OperationMaker(scope);
       const session = maker.as(maker.place(earlierMs));

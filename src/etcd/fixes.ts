@@ -159,11 +159,34 @@ func (tr *storeTxnCommon) leaseAt(revision Revision) int64 {
   };
 };
 
+/** A transaction without such an overlap takes the same path, so the interval of the deletion stays as it is. */
+const refusePutInOpenRange: Fix = (isOn) => {
+  const find = "dels := adt.NewIntervalTree()";
+  const refusal = `if putsIntoOpenRange(reqs) && ${isOn} { return nil, dels, rpctypes.ErrGRPCDuplicateKey }`;
+  return {
+    edits: [{ file: "etcdserver/api/v3rpc/key.go", find, replace: `${find}; ${refusal}` }],
+    imports: ["go.etcd.io/etcd/api/v3/etcdserverpb"],
+    code: `
+func putsIntoOpenRange(ops []*etcdserverpb.RequestOp) bool {
+	for _, one := range ops {
+		for _, other := range ops {
+			deletion, put := one.GetRequestDeleteRange(), other.GetRequestPut()
+			if string(deletion.GetRangeEnd()) == "\\x00" && put != nil && string(put.Key) >= string(deletion.Key) {
+				return true
+			}
+		}
+	}
+	return false
+}`,
+  };
+};
+
 const FIXES: Readonly<Record<string, Fix>> = {
   "etcd-12578": bootstrapAgain,
   "etcd-13871": acceptNegativeRevision,
   "etcd-18428": confirmRenewal,
   "etcd-22209": addLeaseToKey,
+  "etcd-22445": refusePutInOpenRange,
   "new-backend-is-torn": discardTornBackend,
 };
 

@@ -2,6 +2,7 @@
 
 import type { StoreWorldTypes } from "../../models/client/types.ts";
 import type { RequestId } from "../../models/kernel/index.ts";
+import { validateRequest } from "../../models/store/validate.ts";
 import { entryAt } from "../../properties/raft/log.ts";
 import { isQuorum, takesPart } from "../../properties/raft/quorum.ts";
 import { acknowledgedWritesSurvive } from "../../properties/store/acknowledged-writes-survive.ts";
@@ -23,6 +24,7 @@ import { isReadRequest } from "../engine/checkers/models/store.ts";
 import { truncate } from "../engine/narration/text.ts";
 import { evidenceOfPanic, exitMessageOf } from "../programs/program-output.ts";
 import { guardProperties } from "../programs/sandbox-limits.ts";
+import { requestText } from "../raft/etcd/store-narration.ts";
 import { clusterStarts } from "./first-start.ts";
 import type { RealMemberState } from "./member.ts";
 import { membershipIn } from "./membership.ts";
@@ -187,6 +189,29 @@ const membersServe: StoreProperty = {
   },
 };
 
+/** This must precede the properties of answers and watches, which cannot tell what such a request should have done. */
+const invalidRequestsAreRefused: StoreProperty = {
+  id: "real/invalid-requests-are-refused",
+  kind: "always",
+  summary: "No member applies a write without a key, or a transaction that is too long or changes a key twice.",
+  source: 'etcd, rpc.proto, Txn: "It is not allowed to modify the same key several times within one txn"',
+  monitor(context) {
+    const { txnOpsMax } = membersOf(context.processes)[0]!.config;
+    return storeLedgerOf(context).monitor({
+      applied({ index, command: { id, op } }) {
+        if (op.kind !== "txn" && op.kind !== "put" && op.kind !== "deleteRange") return;
+        const error = validateRequest(op, txnOpsMax);
+        if (error !== null)
+          context.violate(
+            `index ${index} has a request that must fail with ${error}: ${requestText(op)}`,
+            { call: id, index },
+            error,
+          );
+      },
+    });
+  },
+};
+
 const progressIsNotEarly: StoreProperty = {
   id: "real/watch-progress-is-not-early",
   kind: "always",
@@ -259,6 +284,7 @@ export const REAL_STORE_PROPERTIES: readonly StoreProperty[] = guardProperties([
   clusterStarts,
   writesStayInLogs,
   sameEntriesApplied,
+  invalidRequestsAreRefused,
   ...raftInvariants<StoreWorldTypes>({ status: statusOf, membership: true }, true).map((property) => ({
     ...property,
     id: property.id.replace(/^raft/, "store"),
