@@ -181,6 +181,23 @@ func putsIntoOpenRange(ops []*etcdserverpb.RequestOp) bool {
   };
 };
 
+/** The bridge opens one watch on each stream, so the stream identifies a watch whose options are not stored yet. */
+const readOptionsOfNewWatch: Fix = (isOn) => {
+  const append = (find: string, text: string) => ({
+    file: "etcdserver/api/v3rpc/watch.go",
+    find,
+    replace: find + text,
+  });
+  return {
+    edits: [
+      append("filters := FiltersFromRequest(creq)", "; awaitsPrevKV[sws] = creq.PrevKv"),
+      append("sws.prevKV[id] = true", "; delete(awaitsPrevKV, sws)"),
+      append("needPrevKV := sws.prevKV[wresp.WatchID]", ` || (awaitsPrevKV[sws] && ${isOn})`),
+    ],
+    code: "var awaitsPrevKV = map[*serverWatchStream]bool{}",
+  };
+};
+
 const FIXES: Readonly<Record<string, Fix>> = {
   "etcd-12578": bootstrapAgain,
   "etcd-13871": acceptNegativeRevision,
@@ -188,6 +205,7 @@ const FIXES: Readonly<Record<string, Fix>> = {
   "etcd-22209": addLeaseToKey,
   "etcd-22445": refusePutInOpenRange,
   "new-backend-is-torn": discardTornBackend,
+  "new-watch-lacks-previous-values": readOptionsOfNewWatch,
 };
 
 export const FIXED_FINDINGS: readonly string[] = Object.keys(FIXES);

@@ -75,7 +75,9 @@ function statusOf(process: Pick<StoreProcess, "state">): ExtendedRaftStatus | nu
   if (raft.currentTerm === 0) return undefined;
   // etcd writes a new commit index only together with later entries.
   const hasApplied = termAt(wal, raft.lastApplied) === entryAt(raft.log, raft.lastApplied)?.term;
-  const commitIndex = Math.max(wal.commitIndex, hasApplied ? raft.lastApplied : 0);
+  // In release 3.5, a lone voter writes entries together with their commit index. They are committed only after the sync.
+  const written = configuration.voters.length === 1 ? Math.min(wal.commitIndex, raft.lastApplied) : wal.commitIndex;
+  const commitIndex = Math.max(written, hasApplied ? raft.lastApplied : 0);
   return {
     term: raft.currentTerm,
     role: raft.role as RaftStatus["role"],

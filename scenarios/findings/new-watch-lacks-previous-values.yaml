@@ -1,0 +1,13 @@
+id: new-watch-lacks-previous-values
+title: The first events of a new watch lack the previous values that it has asked for
+reference: unreported; compare kubernetes#76624
+affects: etcd 3.5.17 and 3.7.4
+evidence: reproduced
+reproducedOn: simulator
+severity: minor
+consequence: An update or a deletion arrives without its previous value, although that value is not compacted.
+preconditions: The goroutine that creates the watch is delayed until the watch has its first event.
+suites: [store]
+properties: [store/watch-previous-value]
+# recvLoop stores the options of a watch only after it has registered the watcher.
+edits: only-real
