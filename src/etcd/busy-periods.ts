@@ -3,12 +3,12 @@
  * real members costs seconds, so it cannot wait for a random fault to meet a random call. No period aims at a particular
  * bug: its calls, its disturbance and its end are drawn independently.
  */
-import { inTimeOrder, weighted } from "../engine/generators/arbitrary.ts";
+import { inTimeOrder, mostly, weighted } from "../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
 import type { Profile } from "../engine/harness/suite.ts";
 import { type FaultPointSpec, PLACE_NUMBERS } from "../engine/simulator/fault-fields.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
-import type { StoreEpisode } from "../raft/suites/store/episodes/context.ts";
+import { anySession, type StoreEpisode } from "../raft/suites/store/episodes/context.ts";
 import { type OperationKind, storeOperation } from "../raft/suites/store/operation-arbitrary.ts";
 import { OperationMaker, type WorkloadScope, withUniqueValues } from "../raft/suites/store/operation-maker.ts";
 import {
@@ -37,6 +37,18 @@ const features: Arbitrary<Features> = fc.record({
   progressAfterMs: weighted<number | null>([1, 40], [1, 500], [4, null]),
 });
 
+/** The work that a crash at the end of a period interrupts, with the effect by which a member reports it as done. */
+const WORK_ENDS = {
+  write: { effect: "send", detail: "answer" },
+  compact: { effect: "note", detail: "store/compaction/history-removed" },
+  defragment: { effect: "note", detail: "store/defragmented" },
+} as const;
+type Work = keyof typeof WORK_ENDS;
+
+/** The length of a period in which the others can replace a member that is cut off, and leave it behind. */
+const OUTLASTS_ELECTION_MS = 2000;
+/** A client gives a call up after this time, so that a member that is cut off cannot hold all sessions. */
+const CALL_TIMEOUT_MS = 400;
 /** A silence that is longer than the watches of a period. */
 const LONG_SILENCE_MS = 4000;
 /** The time that a member needs after a restart until it serves again, if it needs no election. */
@@ -69,7 +81,10 @@ function busyScenario(scenario: StoreScenario, features: Features, { episodesMax
     }
     return {
       ...scenario,
-      system: { ...system, client: { ...system.client, sessions: scope.sessions, watchSilenceMs } },
+      system: {
+        ...system,
+        client: { ...system.client, sessions: scope.sessions, watchSilenceMs, requestTimeoutMs: CALL_TIMEOUT_MS },
+      },
       // A lost message would keep its session waiting for most of a period.
       network: { ...scenario.network, loss: 0, duplicate: 0, reorder: 0 },
       workload: withUniqueValues(inTimeOrder(workload, chaosMs)),
@@ -80,43 +95,50 @@ function busyScenario(scenario: StoreScenario, features: Features, { episodesMax
 }
 
 function busyPeriod(scope: WorkloadScope, features: Features): Arbitrary<BusyPeriod> {
-  const isAlone = scope.members.length === 1;
+  const { members } = scope;
+  const compactions = features.kinds.includes("compact") ? 5 : 0;
   return fc
     .record({
-      target: fc.oneof(fc.constant(isAlone ? "m1" : "leader"), fc.constantFrom(...scope.members)),
-      // Only the longest period outlasts an election.
-      busyMs: isAlone ? fc.constantFrom(100, 300, 600) : fc.constantFrom(300, 600, 1600),
+      target: members.length === 1 ? fc.constant("m1") : fc.constantFrom(...members.flatMap((id) => [id, "leader"])),
+      busyMs: fc.constantFrom(300, 600, members.length === 1 ? 100 : OUTLASTS_ELECTION_MS),
+      work: weighted<Work>([2, "write"], [1, "defragment"], [compactions, "compact"]),
     })
-    .chain(({ target, busyMs }) =>
+    .chain(({ target, busyMs, work }) =>
       fc
         .record({
           calls: fc.array(storeOperation(features.kinds, scope, busyMs), { minLength: 10, maxLength: 25 }),
-          watches: fc.array(watch(scope, features, busyMs), { maxLength: 3 }),
+          watches: fc.array(watch(scope, features, target, busyMs), { maxLength: 3 }),
           disturbances: fc.array(disturbance(scope, target, busyMs), { minLength: 1, maxLength: 2 }),
-          end: lastCalls(scope, features, target, busyMs),
-          crashes: fc.option(crashes(target, busyMs), { freq: 4 }),
+          end: lastCalls(scope, work, target, busyMs),
+          // A member that has fallen behind should mostly get the time to catch up.
+          crashes: weighted([busyMs === OUTLASTS_ELECTION_MS ? 6 : 1, false], [3, true]).chain((hasCrash) =>
+            hasCrash ? crashes(work, target, busyMs) : fc.constant([]),
+          ),
         })
         .map(({ calls, watches, disturbances, end, crashes }) => {
-          const durationMs = busyMs + RECOVERY_MS * (crashes === null ? 1 : 2);
+          const durationMs = busyMs + RECOVERY_MS * (crashes.length === 0 ? 1 : 2);
           return {
-            workload: [...calls, ...watches, ...end, ...audit(scope, durationMs)],
-            faults: [...disturbances.flat(), ...(crashes ?? [])],
+            workload: [...watches.flat(), ...calls, ...end, ...audit(scope, durationMs)],
+            faults: [...disturbances.flat(), ...crashes],
             durationMs,
           };
         }),
     );
 }
 
-/** A watch of all keys that lasts beyond the period. */
-function watch(scope: WorkloadScope, { progressAfterMs }: Features, busyMs: number): Arbitrary<StoreOperation> {
+/** A watch of all keys that lasts beyond the period. A read comes first, because it moves the session to the member. */
+function watch(
+  scope: WorkloadScope,
+  { progressAfterMs }: Features,
+  to: string,
+  busyMs: number,
+): Arbitrary<readonly StoreOperation[]> {
   const from = fc.constantFrom<RevisionSpec>(0, 0, 1, "seen", "seen+5", "seen+20", "seen+100");
-  return fc
-    .tuple(fc.oneof(fc.nat(20), fc.nat(busyMs)), from)
-    .map(([atMs, from]) => ({
-      ...new OperationMaker(scope).watch(atMs, from),
-      forMs: busyMs + 2000,
-      ...(progressAfterMs === null && { progressNotify: false }),
-    }));
+  return fc.tuple(fc.oneof(fc.nat(20), fc.nat(busyMs)), anySession(scope), from).map(([atMs, caller, from]) => {
+    const session = new OperationMaker(scope, caller);
+    const options = { forMs: busyMs + 1500, ...(progressAfterMs === null && { progressNotify: false }) };
+    return [session.get(atMs, { to, serializable: true }), { ...session.watch(atMs, from), ...options }];
+  });
 }
 
 function disturbance({ members, clients }: WorkloadScope, target: string, busyMs: number): Arbitrary<readonly Fault[]> {
@@ -146,56 +168,41 @@ function disturbance({ members, clients }: WorkloadScope, target: string, busyMs
     { weight: 6, arbitrary: slowPlaces },
     { weight: 1, arbitrary: slowDisk },
     { weight: 1, arbitrary: slowClient },
-    { weight: busyMs > 1000 ? 16 : 0, arbitrary: isolation },
+    { weight: busyMs === OUTLASTS_ELECTION_MS ? 16 : 0, arbitrary: isolation },
   );
 }
 
-/** The work that a crash at the end of the period interrupts: writes, a compaction or a defragmentation. */
-function lastCalls(
-  scope: WorkloadScope,
-  { kinds }: Features,
-  target: string,
-  atMs: number,
-): Arbitrary<readonly StoreOperation[]> {
+/** One session writes a key, mostly deletes it, and then begins the work. */
+function lastCalls(scope: WorkloadScope, work: Work, to: string, atMs: number): Arbitrary<readonly StoreOperation[]> {
   return fc
-    .tuple(
-      weighted<"write" | "defragment" | "compact">(
-        [2, "write"],
-        [1, "defragment"],
-        [kinds.includes("compact") ? 5 : 0, "compact"],
-      ),
-      fc.integer({ min: 5, max: 40 }),
-      weighted([3, 0], [1, 2]),
-    )
-    .map(([work, earlierMs, keep]) => {
-      const maker = new OperationMaker(scope);
-      const session = maker.as(maker.place(earlierMs));
-      const writes = session.burst(atMs - earlierMs, 2);
+    .tuple(anySession(scope), fc.integer({ min: atMs - 40, max: atMs }), mostly(true), weighted([3, 0], [1, 2]))
+    .map(([caller, writeMs, deletes, keep]) => {
+      const session = new OperationMaker(scope, caller);
+      const writes = [session.put(writeMs), ...(deletes ? [session.remove(writeMs)] : [])];
       if (work === "write") return [...writes, session.put(atMs, undefined, 3)];
-      return [...writes, work === "compact" ? session.compactTo(atMs, keep) : { kind: work, atMs, to: target }];
+      return [...writes, work === "compact" ? session.compactTo(atMs, keep) : { kind: work, atMs, to }];
     });
 }
 
 /** A crash at one of the member's next effects. A second one may interrupt the recovery. */
-function crashes(target: string, atMs: number): Arbitrary<readonly Fault[]> {
+function crashes(work: Work, target: string, atMs: number): Arbitrary<readonly Fault[]> {
   const point = (effect: FaultPointSpec["effect"], detail: string, max: number) =>
     fc
       .record({ nth: fc.integer({ min: 1, max }), edge: fc.constantFrom("before", "after") })
       .map((when): FaultPointSpec => ({ process: target, effect, detail, ...when }));
-  const crash = (atMs: number) =>
-    fc
-      .record({
-        on: fc.oneof(
-          { weight: 4, arbitrary: point("persist", "file sync", 8) },
-          { weight: 1, arbitrary: point("persist", "file write", 20) },
-          { weight: 2, arbitrary: point("send", "answer", 2) },
-        ),
-        how: fc.constantFrom({ kind: "kill" }, { kind: "crash", torn: false }, { kind: "crash", torn: true }),
-        downMs: fc.constantFrom(1, 100),
-      })
-      .map(({ how, ...rest }): Fault => ({ ...how, ...rest, atMs, target: "self" }));
+  const crash = fc
+    .record({
+      on: fc.oneof(
+        { weight: 4, arbitrary: point("persist", "file sync", 8) },
+        { weight: 1, arbitrary: point("persist", "file write", 20) },
+        { weight: 3, arbitrary: point(WORK_ENDS[work].effect, WORK_ENDS[work].detail, 1) },
+      ),
+      how: fc.constantFrom({ kind: "kill" }, { kind: "crash", torn: false }, { kind: "crash", torn: true }),
+      downMs: fc.constantFrom(1, 100),
+    })
+    .map(({ how, ...rest }): Fault => ({ ...how, ...rest, atMs, target: "self" }));
   return fc
-    .tuple(crash(atMs), fc.option(fc.integer({ min: 1, max: 6 }), { freq: 2 }))
+    .tuple(crash, fc.option(fc.integer({ min: 1, max: 6 }), { freq: 2 }))
     .map(([first, later]) =>
       later === null ? [first] : [first, { ...first, on: { ...first.on!, nth: first.on!.nth + later } }],
     );

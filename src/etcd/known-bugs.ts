@@ -1,6 +1,6 @@
 /** Tells which scenarios can show the known findings of etcd. That saves reruns, which take seconds each. */
 import { covers } from "../../models/store/key-range.ts";
-import { rangeOf } from "../raft/suites/store/requests.ts";
+import { ALL_KEYS, rangeOf } from "../raft/suites/store/requests.ts";
 import type { StoreOperation, StoreScenario, TxnOpSpec } from "../raft/suites/store/scenario.ts";
 
 type Read = Extract<TxnOpSpec, { readonly kind: "get" }>;
@@ -26,6 +26,19 @@ export function meetsPreconditions(finding: string, { workload, faults }: StoreS
     default:
       return true;
   }
+}
+
+/** Changes the transactions that would show etcd#13871 or etcd#22445, which need no fault. */
+export function avoidBugsOfTransactions(scenario: StoreScenario): StoreScenario {
+  const fit = (op: TxnOpSpec, _index: number, branch: readonly TxnOpSpec[]): TxnOpSpec => {
+    if (op.kind === "get" && Number(op.revision) < 0) return { ...op, revision: 0 };
+    const isOpen = op.kind === "delete" && rangeOf(op).rangeEnd === ALL_KEYS.rangeEnd;
+    return isOpen && branch.some(({ kind }) => kind === "put") ? { ...op, prefix: false, rangeEnd: "" } : op;
+  };
+  const workload = scenario.workload.map((one) =>
+    one.kind === "txn" ? { ...one, success: one.success.map(fit), failure: one.failure.map(fit) } : one,
+  );
+  return { ...scenario, workload };
 }
 
 /** Whether an operation may attach a lease to a key in the range of a read. */

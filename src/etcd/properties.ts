@@ -73,10 +73,14 @@ function statusOf(process: Pick<StoreProcess, "state">): ExtendedRaftStatus | nu
   if (process.state.kind !== "member") return null;
   const { raft, wal, configuration } = stateOf(process);
   if (raft.currentTerm === 0) return undefined;
+  // In release 3.5, a lone voter needs no sync to win an election or to raise its commit index. A power failure may undo
+  // both, but only until the member has applied an entry because of them.
+  const isAlone = configuration.voters.length === 1;
+  if (isAlone && raft.role === "leader" && entryAt(raft.log, raft.lastApplied)?.term !== raft.currentTerm)
+    return undefined;
   // etcd writes a new commit index only together with later entries.
   const hasApplied = termAt(wal, raft.lastApplied) === entryAt(raft.log, raft.lastApplied)?.term;
-  // In release 3.5, a lone voter writes entries together with their commit index. They are committed only after the sync.
-  const written = configuration.voters.length === 1 ? Math.min(wal.commitIndex, raft.lastApplied) : wal.commitIndex;
+  const written = isAlone ? Math.min(wal.commitIndex, raft.lastApplied) : wal.commitIndex;
   const commitIndex = Math.max(written, hasApplied ? raft.lastApplied : 0);
   return {
     term: raft.currentTerm,

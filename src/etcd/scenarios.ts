@@ -16,6 +16,7 @@ import {
 } from "../raft/suites/store/scenario.ts";
 import { withBusyPeriods } from "./busy-periods.ts";
 import { withFirstStartFaults } from "./first-start.ts";
+import { avoidBugsOfTransactions } from "./known-bugs.ts";
 import { NOTES } from "./member.ts";
 import { withMembershipChanges } from "./membership-scenarios.ts";
 import { withProgramFaults } from "./program-faults.ts";
@@ -51,7 +52,7 @@ const FILE_CALLS = ["file write", "file sync"];
 export function realStoreScenario(profile: Profile): Arbitrary<StoreScenario> {
   const own = fc.record({
     // A lone member costs the least, and has all bugs of the backend and of watches.
-    members: weighted([4, 1], [5, 3], [1, 5]),
+    members: weighted([8, 1], [11, 3], [1, 5]),
     snapshotEntries: fc.constantFrom(0, 5, 5, 20),
     snapshotCatchUpEntries: fc.constantFrom(1, 5),
     requestTimeoutMs: fc.constantFrom(1500, 7000),
@@ -80,7 +81,10 @@ export function realStoreScenario(profile: Profile): Arbitrary<StoreScenario> {
       ),
     withFirstStartFaults(fitted),
   );
-  return fc.noBias(extended);
+  // Each run that shows a known finding is repeated, so most runs stay away from the frequent ones.
+  return fc.noBias(
+    fc.oneof({ weight: 1, arbitrary: extended }, { weight: 7, arbitrary: extended.map(avoidBugsOfTransactions) }),
+  );
 }
 
 function fitConfig(config: Config): Config {
