@@ -2,12 +2,13 @@ import { inTimeOrder } from "../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
 import { decode } from "../engine/harness/schema.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
-import { OperationSchema, type StoreScenario } from "../raft/suites/store/scenario.ts";
+import { CLIENTS_MAX, OperationSchema, type StoreScenario } from "../raft/suites/store/scenario.ts";
 
 /** Lowers the limits of all watches, and adds a client that reads slowly while another writes and compacts. */
 export function withSlowReader(scenario: StoreScenario): Arbitrary<StoreScenario> {
   const { system, phases } = scenario;
-  const clients = Math.max(2, system.clients);
+  // A slow client with other work would hardly read at all.
+  const clients = Math.min(system.clients + 1, CLIENTS_MAX);
   // The other sessions may be waiting for a lock.
   const session = system.client.sessions;
   const drawn = fc.record({

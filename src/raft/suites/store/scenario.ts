@@ -44,13 +44,15 @@ const WatchLimitsSchema = Schema.Struct({
   fragmentBytes: withDefault(integer(1, 2_097_152), 2_097_152),
 });
 
+export const CLIENTS_MAX = 10;
+
 /**
  * A cluster and its clients: members m1, m2, …, all of them voters, and clients c1, c2, …. A client asks the members in
  * turn: the first client begins at m1, the second at m2, and so on.
  */
 export const SystemSchema = Schema.Struct({
   members: integer(1, 9),
-  clients: withDefault(integer(1, 10), 3),
+  clients: withDefault(integer(1, CLIENTS_MAX), 3),
   config: withDefault(Schema.Struct({ ...raftConfigFields, ...memberConfigFields }), {}),
   client: withDefault(Schema.Struct(clientConfigFields), {}),
   /** Whether the scenario begins at the first start of real members, not after their election. Models always do. */
