@@ -84,6 +84,35 @@ describe("the suite", () => {
     expect(runScenario(suiteWith(), scenarioWith({ workload, faults: [] }), options).verdict).toMatchObject(verdict);
   });
 
+  test.each([
+    [2, { kind: "holds" }],
+    [3, { violation: { property: "real/watch-progress-is-not-early" } }],
+  ])("judges progress at revision 1 for a watch from revision %i", (startRevision, verdict) => {
+    const scenario = scenarioWith({ workload: [{ ...BASE.workload[0], startRevision }] });
+    expect(runScenario(suiteWith("reports progress too early"), scenario).verdict).toMatchObject(verdict);
+  });
+
+  test("finds a member that applies an invalid request", () => {
+    const { verdict } = runScenario(suiteWith(), scenarioWith({ workload: [{ ...BASE.workload[1], key: "" }] }));
+    expect(verdict).toMatchObject({ violation: { property: "real/invalid-requests-are-refused", code: "emptyKey" } });
+  });
+
+  test("holds if a member dies between an answer and the next file call of the same step", () => {
+    const faults = [{ ...BASE.faults[0], atMs: 0, target: "self", on: { effect: "send", detail: "answer" } }];
+    const result = runScenario(suiteWith(), scenarioWith({ workload: [BASE.workload[1]], faults }));
+    expect([result.verdict, result.faultCounts]).toEqual([{ kind: "holds" }, { kill: 1 }]);
+  });
+
+  test("reaches a crash during a compaction only if one has begun", () => {
+    const isReached = (atMs: number) => {
+      const workload = [BASE.workload[1], { kind: "compact", atMs, session: 1, revision: 3 }];
+      return runScenario(suiteWith(), scenarioWith({ workload })).reached.includes(
+        "real/sometimes/crash-during-compaction",
+      );
+    };
+    expect([200, 800].map(isReached)).toEqual([true, false]);
+  });
+
   test("is undecided if no client is left to read the content", () => {
     const scenario = scenarioWith({ phases: { chaosMs: 1000, stayDown: ["c1"] } });
     expect(runScenario(suiteWith(), scenario).verdict).toMatchObject({ reason: expect.stringContaining("no client") });

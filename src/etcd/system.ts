@@ -81,12 +81,8 @@ export function realStoreSystem(program: MemberProgram, scenario: StoreScenario)
       losePower: (process, isTorn) =>
         areMembers(process.id) ? programs.storage!.losePower(process, isTorn) : (durable) => durable,
       failCalls: (process, fault) => (areMembers(process.id) ? programs.storage!.failCalls(process, fault) : null),
-      interimState(before, after) {
-        // A step may answer a call before its last file call, so the properties must know the entries that it applies.
-        const { lastApplied, log, application } = after.raft;
-        const raft = { ...before.raft, lastApplied, log, application };
-        return { ...programs.storage!.interimState(before, after), raft, designedExit: null };
-      },
+      showsStateBeforeOutput: true,
+      interimState: (state) => ({ ...programs.storage!.interimState(state), designedExit: null }),
       isOutput: (effect, id) =>
         programs.storage!.isOutput(effect, id) || (effect.kind === "send" && isClientId(effect.to)),
     },

@@ -164,7 +164,7 @@ export class Executor<T extends MachineTypes> {
     const count = storage === undefined ? 0 : effectsBeforeResult(process, effects, storage, this.points);
     if (count === 0) return effects;
     const result: StepResult<T> = { kind: "stepResult", state: process.state, input };
-    process.state = storage!.interimState(before, result.state);
+    process.state = storage!.interimState(before);
     return effects.toSpliced(count, 0, result as unknown as Effect<T>);
   }
 

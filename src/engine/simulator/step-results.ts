@@ -26,7 +26,7 @@ export function effectsBeforeResult<T extends MachineTypes>(
   if (count === 0) return 0;
   const calls = effects.slice(0, count);
   const reached = points.reachedBy(id, calls);
-  if (reached.some(({ victim }) => victim === "self" || victim === id)) return count;
+  if (!storage.showsStateBeforeOutput && reached.some(({ victim }) => victim === "self" || victim === id)) return count;
   // No other process may learn of a state that properties cannot see yet.
   const output = calls.findIndex((effect) => storage.isOutput(effect, id));
   const unseen = output < 0 ? calls : calls.slice(0, output);

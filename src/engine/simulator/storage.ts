@@ -24,6 +24,11 @@ export interface Storage<T extends MachineTypes> {
   isCompletedCall(this: void, effect: Effect<T>): boolean;
   /** Whether an effect of the process `id` passes the program's data to a client or another process. */
   isOutput(effect: Effect<T>, id: ProcessId): boolean;
-  /** Returns the state that stands in while a step's file calls are being made. It has no output and no exit. */
-  interimState(before: T["state"], after: T["state"]): T["state"];
+  /**
+   * Whether properties see a step's state before its first output even if a fault ends the process within that step.
+   * They need that if they compare answers with the state.
+   */
+  readonly showsStateBeforeOutput?: boolean;
+  /** Returns a state without its output and its exit, to stand in while a step's file calls are being made. */
+  interimState(state: T["state"]): T["state"];
 }

@@ -47,6 +47,7 @@ export type Bug =
   | "loses its revision"
   | "skips an event"
   | "reuses an index"
+  | "reports progress too early"
   | "panics";
 
 /**
@@ -109,6 +110,7 @@ export function smallEtcd(bug?: Bug): Machine<ProgramTypes> {
       if (grpc === "Watch") {
         watches.add(id);
         reply(id, grpc, { created: true });
+        if (bug === "reports progress too early") reply(id, grpc, {});
         if ((body as { create: WatchCreate }).create.startRevision === 1) reply(id, grpc, { events });
       } else if (grpc === "Range")
         reply(id, grpc, { kvs: [...keys.keys()].sort().map((key) => keys.get(key)), count: keys.size });
@@ -130,6 +132,8 @@ export function smallEtcd(bug?: Bug): Machine<ProgramTypes> {
         keys.set(key, kv);
         events.push({ kv });
         reply(id, "Put", {});
+        // Like etcd, the member writes to its backend after it has answered.
+        persist({ op: "write", node: 3, at: 0, text: value, serial: index } as DiskRecord);
         if (bug !== "skips an event" || revision > 2)
           for (const watch of watches) reply(watch, "Watch", { events: [{ kv }] });
       }
