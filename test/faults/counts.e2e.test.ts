@@ -2,14 +2,15 @@ import { expect, test } from "vitest";
 import { findIneffectiveFaults } from "../../src/engine/harness/fault-trials.ts";
 import { runScenario } from "../../src/engine/harness/run.ts";
 import { decode } from "../../src/engine/harness/schema.ts";
+import { shrink } from "../../src/engine/harness/shrink.ts";
 import type { AnySuite } from "../../src/engine/harness/suite.ts";
 import { simulate } from "../../src/index.ts";
 import { HAS_GO } from "../go.ts";
 import { systemOf } from "./machine.ts";
 import { PAIRS } from "./pairs.ts";
 
-const twinOf = (effect: string) =>
-  PAIRS.find((pair) => pair.effect.startsWith(effect))!.simulation({ hasBug: false, subject: "Go" });
+const twinOf = (effect: string, hasBug = false) =>
+  PAIRS.find((pair) => pair.effect.startsWith(effect))!.simulation({ hasBug, subject: "Go" });
 
 test.each([
   ["that syncs", twinOf("Each sync takes longer"), ["corrupt", "diskError"]],
@@ -32,4 +33,24 @@ test.skipIf(!HAS_GO)("a pause counts only if a goroutine reaches it", () => {
     ).faultCounts;
   });
   expect(counts).toEqual([{ pause: 1 }, {}]);
+});
+
+test.skipIf(!HAS_GO)("pauses at a range of places find a stall, and shrink to one place", () => {
+  const [faulty, fixed] = [true, false].map(
+    (hasBug): AnySuite => simulate("places", twinOf("One goroutine stalls", hasBug) as never),
+  );
+  const pausing = (first: number, last: number) => {
+    const faults = [{ kind: "pause", target: "n1", durationMs: 900, goroutine: { first, last, eachMs: 70 } }];
+    return decode(faulty!.schema, { suite: "places", phases: { chaosMs: 1000, settleMs: 1000 }, faults }, "a test");
+  };
+  expect(runScenario(fixed!, pausing(0, 4095))).toMatchObject({
+    verdict: { kind: "holds" },
+    faultCounts: { pause: 1 },
+  });
+  const { scenario } = shrink(faulty!, pausing(0, 4095), { executionsMax: 200, eventsMax: 1_000_000 });
+  const { first, last } = Reflect.get(scenario.faults[0]!, "goroutine");
+  expect(first).toBe(last);
+  expect(runScenario(faulty!, pausing(first, last)).verdict.kind).toBe("violated");
+  expect(runScenario(faulty!, pausing(first ^ 1, first ^ 1)).verdict.kind).toBe("holds");
+  expect(() => pausing(2, 1)).toThrow("at most last");
 });

@@ -36,7 +36,7 @@ export const PausedPlacesSchema = Schema.Struct({
   first: described(integer(0, PLACE_NUMBERS - 1), "The lowest number of a place at which goroutines pause."),
   last: described(integer(0, PLACE_NUMBERS - 1), "The highest number of such a place."),
   eachMs: described(integer(1, 3_600_000), "How long each pause lasts, unless the fault ends earlier."),
-});
+}).check(Schema.makeFilter(({ first, last }) => first <= last || "expected first to be at most last"));
 
 export type PausedPlaces = typeof PausedPlacesSchema.Type;
 
