@@ -184,28 +184,29 @@ function lastCalls(scope: WorkloadScope, work: Work, to: string, atMs: number): 
     });
 }
 
-/** A crash at one of the member's next effects. A second one may interrupt the recovery. */
+/** A crash while the member is still disturbed, or at one of its next effects. A second may interrupt the recovery. */
 function crashes(work: Work, target: string, atMs: number): Arbitrary<readonly Fault[]> {
   const point = (effect: FaultPointSpec["effect"], detail: string, max: number) =>
     fc
       .record({ nth: fc.integer({ min: 1, max }), edge: fc.constantFrom("before", "after") })
       .map((when): FaultPointSpec => ({ process: target, effect, detail, ...when }));
-  const crash = fc
+  return fc
     .record({
       on: fc.oneof(
-        { weight: 4, arbitrary: point("persist", "file sync", 8) },
+        { weight: 3, arbitrary: point("persist", "file sync", 8) },
         { weight: 1, arbitrary: point("persist", "file write", 20) },
         { weight: 3, arbitrary: point(WORK_ENDS[work].effect, WORK_ENDS[work].detail, 1) },
+        { weight: work === "write" ? 10 : 1, arbitrary: fc.constant(null) },
       ),
       how: fc.constantFrom({ kind: "kill" }, { kind: "crash", torn: false }, { kind: "crash", torn: true }),
       downMs: fc.constantFrom(1, 100),
+      later: fc.option(fc.integer({ min: 1, max: 6 }), { freq: 2 }),
     })
-    .map(({ how, ...rest }): Fault => ({ ...how, ...rest, atMs, target: "self" }));
-  return fc
-    .tuple(crash, fc.option(fc.integer({ min: 1, max: 6 }), { freq: 2 }))
-    .map(([first, later]) =>
-      later === null ? [first] : [first, { ...first, on: { ...first.on!, nth: first.on!.nth + later } }],
-    );
+    .map(({ on, how, downMs, later }): Fault[] => {
+      if (on === null) return [{ ...how, downMs, atMs, target }];
+      const counts = later === null || on.effect !== "persist" ? [on.nth] : [on.nth, on.nth + later];
+      return counts.map((nth) => ({ ...how, downMs, atMs, target: "self", on: { ...on, nth } }));
+    });
 }
 
 /** Reads the content of each member, and the history from its oldest revision on. */

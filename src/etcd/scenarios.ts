@@ -55,6 +55,8 @@ export function realStoreScenario(profile: Profile): Arbitrary<StoreScenario> {
     members: weighted([8, 1], [11, 3], [1, 5]),
     snapshotEntries: fc.constantFrom(0, 5, 5, 20),
     snapshotCatchUpEntries: fc.constantFrom(1, 5),
+    // With a low limit, the backend hardly ever has uncommitted writes.
+    backendBatchLimit: weighted([1, 1], [1, 5], [6, 100]),
     requestTimeoutMs: fc.constantFrom(1500, 7000),
   });
   const fitSystem = (system: StoreSystemSpec) =>
