@@ -40,9 +40,32 @@ export class ControlPlane {
     for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => this.stop().then(() => process.exit(1)));
   }
 
+  /** Starts or restarts etcd, and returns its client URL once it is healthy. */
+  async startEtcd(more: Readonly<Record<string, string>> = {}): Promise<string> {
+    const [client, peer] = [`http://${LOCAL}:${await freePort()}`, `http://${LOCAL}:${await freePort()}`];
+    this.run("etcd", {
+      "data-dir": join(this.folder, "etcd"),
+      "listen-client-urls": client,
+      "advertise-client-urls": client,
+      "listen-peer-urls": peer,
+      "initial-advertise-peer-urls": peer,
+      "initial-cluster": `default=${peer}`,
+      "unsafe-no-fsync": "true",
+      "log-level": "warn",
+      ...more,
+    });
+    await until("etcd to be ready", () =>
+      fetch(`${client}/health`).then(
+        ({ ok }) => ok,
+        () => false,
+      ),
+    );
+    return client;
+  }
+
   /** Starts etcd and the API server, which gets these further options. */
   async start(more: Readonly<Record<string, string>> = {}): Promise<void> {
-    const [client, peer] = [`http://${LOCAL}:${await freePort()}`, `http://${LOCAL}:${await freePort()}`];
+    const client = await this.startEtcd();
     this.#port = await freePort();
     const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
     const tokens = join(this.folder, "tokens.csv");
@@ -58,16 +81,6 @@ export class ControlPlane {
       [this.kubeconfig]: JSON.stringify({ apiVersion: "v1", kind: "Config", "current-context": "local", ...parts }),
     };
     for (const [file, content] of Object.entries(files)) writeFileSync(file, content, { mode: 0o600 });
-    this.run("etcd", {
-      "data-dir": join(this.folder, "etcd"),
-      "listen-client-urls": client,
-      "advertise-client-urls": client,
-      "listen-peer-urls": peer,
-      "initial-advertise-peer-urls": peer,
-      "initial-cluster": `default=${peer}`,
-      "unsafe-no-fsync": "true",
-      "log-level": "warn",
-    });
     this.run("kube-apiserver", {
       "etcd-servers": client,
       "bind-address": LOCAL,

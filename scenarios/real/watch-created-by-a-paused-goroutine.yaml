@@ -1,0 +1,18 @@
+title: A key changes while the goroutine that creates its watch is paused
+suite: store
+module: seatrial:real?suite=store
+
+system: { members: 1, clients: 1 }
+
+workload:
+  - { kind: put, atMs: 100, key: k, value: old }
+  - { kind: watch, atMs: 230, session: 1, key: k, startRevision: 3, prevKv: true }
+  - { kind: put, atMs: 300, key: k, value: new }
+
+faults:
+  # The number selects the `sws.mu.Lock()` that follows `watchStream.Watch` in recvLoop.
+  - { kind: pause, atMs: 230, target: m1, goroutine: 56, durationMs: 200 }
+
+phases: { chaosMs: 500 }
+
+expect: { verdict: violated, finding: new-watch-lacks-previous-values, property: store/watch-previous-value }
