@@ -170,6 +170,8 @@ function explain(blocker: Blocker): string {
     case "spinWait":
       return `${host} runs a loop that does not end${place}. It may be waiting for the clock or for another goroutine without blocking, which cannot be simulated. If the step is only slow, raise stepLimitMs`;
     case "gap":
+      if (blocker.exitMessage !== undefined)
+        return `${host} seems to have ended because a package has only a stub for WebAssembly, for which seatrial builds it: ${blocker.exitMessage}. If it would also end on Linux, name "${blocker.name}" in allowUnsupported`;
       return (
         explainPostgresGap(host, blocker.name) ??
         explainWithheld(host, blocker) ??

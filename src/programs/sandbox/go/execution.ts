@@ -11,6 +11,7 @@ import { SystemError } from "./kernel/errors.ts";
 import { Kernel } from "./kernel/kernel.ts";
 import { type Observations, observationsOf } from "./observations.ts";
 import { culpritsOf, type GoFrame } from "./output/stack.ts";
+import { gapOfExit } from "./stub-exits.ts";
 import type { Calls, Instance, Tenant } from "./wasm/instance.ts";
 import { type Invoke, Journal } from "./wasm/journal.ts";
 import { GoModule } from "./wasm/module.ts";
@@ -47,6 +48,8 @@ export class Execution implements Tenant {
   /** The Go program counter at the last check for an endless loop. The watchdog uses it to read the program's stack. */
   #pc = 0;
   #printedAtPoll: number | undefined;
+  /** A program may print its error in one step and exit in a later one. */
+  #lastPrinted: readonly string[] = [];
   #ticksOfStep = 0;
   #fuel = POLL_FUEL;
   /** Null while the program repeats work: its package initializers, or the steps of an earlier execution. */
@@ -105,7 +108,20 @@ export class Execution implements Tenant {
     if (this.printedBeforeStall !== null) return [];
     this.#counters.collect(this.#config.program, this.#instance.memory);
     this.kernel.files.mappings.store(this.#instance.memory);
-    return this.kernel.finish();
+    const effects = this.kernel.finish();
+    this.#checkExit();
+    return effects;
+  }
+
+  #checkExit(): void {
+    const { output, exitCode } = this.kernel;
+    if (output.printed.length > 0) this.#lastPrinted = output.printed;
+    if (exitCode === null) return;
+    const { told, hasCrashed } = this.kernel.status;
+    if (told === "sigterm" && !hasCrashed) return;
+    const gap = gapOfExit(this.#lastPrinted);
+    if (gap !== null && !this.#config.allowUnsupported?.includes(gap.name))
+      reportUnsupported(this.#config, { kind: "gap", ...gap, host: this.#config.id, stack: [] });
   }
 
   call(name: string, args: readonly unknown[]): number | bigint {

@@ -261,6 +261,32 @@ ${sdk} v0.4.3-default-no-op/go.mod h1:IUpT2DPAKh6i/YhSbt6Gl3v2yvUZjmKncl7U91fup7
   });
 });
 
+describe.skipIf(!HAS_GO)("a package with a stub for WebAssembly", () => {
+  const withLinuxFile = (code: string) =>
+    moduleWith({
+      "main.go": `package main
+import ("os"; "time")
+func main() {
+  if err := open(); err != nil { println(err.Error()); time.Sleep(time.Millisecond); os.Exit(1) }
+  println("opened")
+}`,
+      "open_wasip1.go": 'package main\nimport "syscall"\nfunc open() error {\n\treturn syscall.ENOSYS\n}\n',
+      "open_linux.go": `package main\nimport "syscall"\nfunc open() error { return syscall.Access("/", 0) }\n${code}\n`,
+    });
+
+  test("is built from its files for Linux", () => {
+    const { printed, blocker } = run("", { program: withLinuxFile("") });
+    expect([printed, blocker()]).toEqual([["opened"], null]);
+  });
+
+  test("keeps the stub if those do not compile, and an exit with its error is a gap", () => {
+    const program = withLinuxFile("var _ = syscall.SysProcAttr{Setpgid: true}");
+    const name = "a stub for WebAssembly";
+    expect(run("", { program }).blocker()).toMatchObject({ name, exitMessage: "not implemented on wasip1" });
+    expect(run("", { program, allowUnsupported: [name] }).blocker()).toBe(null);
+  });
+});
+
 describe.skipIf(!HAS_GO)("what cannot be simulated", () => {
   test.each([
     ["udp", { kind: "gap", name: "UDP" }, "udp"],

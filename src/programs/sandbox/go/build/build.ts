@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import process from "node:process";
 import { joinNames } from "../../../../engine/narration/text.ts";
@@ -35,6 +35,9 @@ export class Build {
   readonly #porter: Porter;
   readonly #stamps: Stamps;
   #progress: Omit<ProgressState, "total">;
+  /** Creates another build of the same package, without the changes that this one has made. */
+  readonly #restart: () => Build;
+  #hasPortedStubs = false;
 
   /**
    * @param scratch an empty folder for the build's temporary files
@@ -49,6 +52,7 @@ export class Build {
     this.#instrumenter = new Instrumenter(go, this.#overlay, tested);
     this.#porter = new Porter(go, this.#overlay, (one, name) => this.#instrumenter.sourceOf(one, name));
     this.#stamps = new Stamps(go.settings);
+    this.#restart = () => new Build(go, options, mkdtempSync(join(scratch, "again-")), label, tested);
   }
 
   /**
@@ -57,10 +61,24 @@ export class Build {
    * @throws BuildRefusal if the program cannot be built
    */
   run(): BuildResult {
+    try {
+      return this.#run(true);
+    } catch (error) {
+      if (!(error instanceof BuildRefusal && this.#hasPortedStubs)) throw error;
+      // The files for Linux may be impossible to port, and the program may never call the stubs.
+      return this.#restart().#run(false);
+    }
+  }
+
+  #run(portsStubs: boolean): BuildResult {
     changeLibrary(this.#go, this.#overlay);
     // Go keeps each package that compiles, so another round costs little.
     for (;;) {
       const packages = this.#list();
+      if (portsStubs && this.#porter.portStubs(packages.filter((one) => !this.#instrumenter.isTested(one)))) {
+        this.#hasPortedStubs = true;
+        continue;
+      }
       this.#instrumenter.apply(packages);
       const failures = this.#compile(packages.length);
       if (failures.length === 0) return this.#result(packages);

@@ -6,6 +6,7 @@ import { importsIn, packageClauseIn } from "../source.ts";
 import { type GoPackage, isBelow, LINUX, type Toolchain, WASI } from "../toolchain.ts";
 import { lacksSdkOutput, SDK_OUTPUT } from "./antithesis.ts";
 import {
+  hasStub,
   isUnusedImport,
   portedName,
   portFile,
@@ -27,6 +28,12 @@ import {
  * only returns errors.
  */
 const ALWAYS_PORTED = [UNIX, "github.com/fsnotify/fsnotify", "gopkg.in/fsnotify.v1"];
+
+/** Matches the names of files that Go builds only for WebAssembly. */
+const FOR_WASM = /_(wasip1|wasm)\.go$/;
+
+/** Badger's package for mapped files. Its file_linux.go needs `mremap`, whereas file_default.go maps a file again. */
+const RISTRETTO = /^github\.com\/dgraph-io\/ristretto(\/v\d+)?\/z$/;
 
 /** The common build tags that select Go implementations instead of assembly. */
 const WITHOUT_ASSEMBLY = ["purego", "noasm"];
@@ -83,6 +90,13 @@ export class Porter {
     const isEvident = ({ ImportPath, Error: error }: GoPackage) =>
       ALWAYS_PORTED.includes(ImportPath) || error?.Err.includes("build constraints exclude all Go files") === true;
     return this.#port(packages.filter(isEvident));
+  }
+
+  /** Ports the packages whose files for WebAssembly have stubs. Returns whether any package was ported. */
+  portStubs(packages: readonly GoPackage[]): boolean {
+    const hasStubs = ({ Standard, Dir, GoFiles = [] }: GoPackage) =>
+      Standard !== true && GoFiles.some((name) => FOR_WASM.test(name) && hasStub(this.#overlay.read(join(Dir!, name))));
+    return this.#port(packages.filter(hasStubs));
   }
 
   /**
@@ -159,7 +173,8 @@ export class Porter {
       this.#renumber ??= this.#addSyscallPackage();
       const folder = this.#changeableFolderOf(linux);
       for (const name of [...(wasi.GoFiles ?? []), ...(wasi.SFiles ?? [])]) this.#overlay.hide(join(folder, name));
-      for (const name of GoFiles) {
+      const avoidsRemap = RISTRETTO.test(ImportPath) && wasi.GoFiles?.includes("file_default.go");
+      for (const name of GoFiles.map((one) => (avoidsRemap && one === "file_linux.go" ? "file_default.go" : one))) {
         const source = portFile(ImportPath, this.#sourceOf(linux, name));
         this.#overlay.write(join(folder, portedName(name)), ImportPath === UNIX ? this.#renumber(source) : source);
         this.#origins.set(join(folder, portedName(name)), join(Dir, name));

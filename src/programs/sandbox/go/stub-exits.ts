@@ -1,0 +1,23 @@
+import { truncate } from "../../../engine/narration/text.ts";
+import type { Gap } from "../node/modules/withheld.ts";
+import { exitMessageOf } from "./output/exit-message.ts";
+
+const MISSING = "(?:not (?:yet )?|un)(?:implemented|supported|available)";
+const PLATFORM = "(?:platform|os|goos|operating system|architecture)";
+
+/** Matches the usual errors of code for other systems than Linux. Go's text for ENOSYS is "not implemented on wasip1". */
+const ABOUT_PLATFORM = new RegExp(
+  `${MISSING}(?:.{0,30}\\bwasip1| (?:on|for|in|by) (?:wasm|wasi|(?:this|the current|your) ${PLATFORM})| ${PLATFORM})\\b|\\bwasip1\\S* (?:is )?${MISSING}`,
+  "i",
+);
+
+/**
+ * Returns a gap if the last output of a Go program blames its exit on the platform, or else null. The call of a stub
+ * alone is no gap, because many programs do without the feature.
+ */
+export function gapOfExit(printed: readonly string[]): Gap | null {
+  const message = exitMessageOf(printed);
+  const found = ABOUT_PLATFORM.exec(message);
+  if (found === null) return null;
+  return { name: "a stub for WebAssembly", exitMessage: truncate(message.slice(Math.max(0, found.index - 200)), 400) };
+}
