@@ -99,7 +99,8 @@ export function linearizable<T extends MachineTypes, State, Op, const Given exte
     dependsOn: "history",
     monitor: (context) => ({
       atEnd() {
-        const calls = entriesOf(context).flatMap(toCall);
+        const entries = entriesOf(context);
+        const calls = entries.flatMap(toCall);
         // The property is exercised only if some answer does not fit the initial state. Other answers would be the same
         // if nothing had ever been written.
         const needsWrite = ({ op, returnedAt }: Call<Attempt<Op>>) =>
@@ -107,7 +108,7 @@ export function linearizable<T extends MachineTypes, State, Op, const Given exte
         if (calls.some(needsWrite)) context.reach();
         const verdict = checkLinearizability(ofAttempts, calls, { stepsMax, memoryBytesMax: MEMORY_BYTES_MAX });
         if (verdict.kind === "unknown") context.undecided(`the search gave up, ${verdict.reason}; see stepsMax`);
-        if (verdict.kind === "notLinearizable") context.violate(...explain(ofAttempts, verdict.evidence));
+        if (verdict.kind === "notLinearizable") context.violate(...explain(ofAttempts, verdict.evidence, entries));
       },
     }),
   };
@@ -150,16 +151,23 @@ function operationsOf<T extends MachineTypes, Op>(operationOf: OperationOf<Recor
 function explain<State, Op>(
   model: SequentialModel<State, Op>,
   { partition, longest, stuck }: LinearizabilityEvidence<Op>,
+  entries: readonly Mapped<unknown>[],
 ): [string, Evidence] {
   const describe = ({ op, process }: Call<Op>) => `${model.describe(op)} (${process})`;
   const { call, reason } = stuck[0]!;
   const last = longest.at(-1);
+  const entryOf = ({ process }: Call<Op>) => entries.find(({ label }) => label === process)!.entry;
+  const unexplained = entryOf(call);
+  const shown = [...longest.slice(-CALLS_SHOWN), ...stuck.slice(0, CALLS_SHOWN)].map((one) => entryOf(one.call));
   return [
     `no order of the calls explains ${describe(call)}${last ? ` after ${describe(last.call)}` : ""}: ${reason}`,
     {
       ...(partition !== null && { partition }),
       longestOrder: longest.slice(-CALLS_SHOWN).map(({ call, state }) => `${describe(call)} -> ${state}`),
       stuck: stuck.slice(0, CALLS_SHOWN).map(({ call, reason }) => `${describe(call)}: ${reason}`),
+      // The story marks this request, and ends at this time.
+      ...("id" in unexplained && { unexplainedRequest: unexplained.id }),
+      evidentAtMs: Math.max(...shown.map(({ outcome, startMs, endMs }) => (outcome === "unknown" ? startMs : endMs!))),
     },
   ];
 }

@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
 import { ConditionError } from "../../engine/harness/condition-error.ts";
+import { decode } from "../../engine/harness/schema.ts";
 import { simulate } from "../../entries/simulate.ts";
+import { replayScenario } from "../../runner/tasks/replay.ts";
 import type { Simulation } from "../simulate.ts";
 import { atMostOnce, linearizable, type Model, noLostWrites, replicasConverge } from "./index.ts";
 import { campaign } from "./testdata/campaign.ts";
@@ -51,6 +53,24 @@ test.each<[number, Bug, RegExp]>([
   [3, "sends only once", /^replicas-converge .* a has \[.*\], but b has \[/],
 ])("property %i finds a store that %s", (i, bug, problem) => {
   expect(run([PROPERTIES[i]!], 200, bug)).toEqual([expect.stringMatching(problem)]);
+});
+
+test("the story of a stale read marks that read, and ends with it", () => {
+  const bug = "reads at the backup";
+  const suite = simulate<Store>("store", {
+    machine: {
+      ...store,
+      step: (state, input) => (input.kind === "receive" ? { state, effects: [] } : store.step(state, input)),
+    },
+    processes: { a: { isPrimary: true, bug }, b: { isPrimary: false, bug } },
+    request: (n) => (n === 0 ? { kind: "add", item: n } : { kind: "list" }),
+    properties: [PROPERTIES[0]!],
+  });
+  const workload = ["a", "b", "a"].map((to, n) => ({ kind: "request", atMs: 10 + 1000 * n, to, n }));
+  const parts = { suite: "store", seed: 1, workload, phases: { chaosMs: 3000, settleMs: 1000 } };
+  const { story } = replayScenario(suite, { suite: "store", scenario: decode(suite.schema, parts, "a scenario") });
+  expect(story.slice(-2).map(({ what }) => what.split(":")[0])).toEqual(["is asked op1", "answers op1"]);
+  expect(story.filter(({ isDecisive }) => isDecisive)).toEqual(story.slice(-2));
 });
 
 test("without writes, no property has had anything to check", () => {

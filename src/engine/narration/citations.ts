@@ -70,6 +70,11 @@ export class CitationFinder {
     return [...requests, ...facts, ...this.#withAnswers(origins)].filter(({ event }) => event <= incident.event);
   }
 
+  /** Returns the lines of one request and its response. */
+  linesOf(request: unknown): readonly StoryLine[] {
+    return this.#ofRequest.get(request as string) ?? [];
+  }
+
   /** Returns the lines of all requests and their responses, unless there are too many, as in a run that is not shrunk. */
   requests({ event }: StorySubject): readonly StoryLine[] {
     const asked = [...this.#ofRequest.values()].map((own) => own.filter((line) => line.event <= event));

@@ -173,6 +173,24 @@ export class Story {
 
   /** The lines of {@link of}, with the steps behind them. */
   traced(incident: StorySubject): readonly TracedLine[] {
+    const marked = new Set(
+      this.#citations.linesOf(incident.evidence["unexplainedRequest"]).map(({ number }) => number),
+    );
+    const lines = this.#linesOf(this.#backdate(incident));
+    return lines.map((line) => (marked.has(line.number) ? { ...line, isDecisive: true } : line));
+  }
+
+  /** Moves an incident back to the end of its story. */
+  #backdate(incident: StorySubject): StorySubject {
+    const atUs = storyEndOf(incident);
+    if (atUs === incident.atUs) return incident;
+    // In a long run, only the cited lines may be left from that time.
+    const lines = [...this.#changes, ...this.#others, ...this.#citations.of(incident, [])];
+    const event = lines.reduce((last, line) => (line.atUs <= atUs ? Math.max(last, line.event) : last), 0);
+    return { ...incident, atUs, event, decisive: undefined };
+  }
+
+  #linesOf(incident: StorySubject): readonly TracedLine[] {
     const selected = this.#select(incident);
     const all = this.#scripted?.filter(({ event }) => event <= incident.event) ?? [];
     const isShort = all.length <= (this.#beforeHeal > 0 ? this.#beforeHeal + LINES_MAX : SCRIPT_LINES_MAX);
@@ -267,6 +285,15 @@ export class Story {
   #isInStep({ atUs }: StorySubject): boolean {
     return this.#last === atUs;
   }
+}
+
+/**
+ * Returns the time at which the story of an incident ends. A property that is checked at the end of a run can name an
+ * earlier time in its evidence, as `evidentAtMs`.
+ */
+function storyEndOf({ evidence, atUs }: StorySubject): Micros {
+  const ms = evidence["evidentAtMs"];
+  return typeof ms === "number" ? Math.min(atUs, Math.round(ms * 1000)) : atUs;
 }
 
 /** Returns a line as plain data. */
