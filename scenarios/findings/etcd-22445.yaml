@@ -1,11 +1,11 @@
 id: etcd-22445
 title: A transaction may delete all keys from a key on, and put one of them
 reference: etcd#22445; the fix is proposed in etcd#22395
-affects: etcd 3.5.2 and 3.7.4
+affects: etcd 3.7.4, and 3.5.17 in the simulator
 evidence: reproduced
-reproducedOn: simulator
+reproducedOn: servers
 severity: unsafe
-consequence: A key changes twice in one revision. According to etcd#22376, a compaction can then lose its value.
+consequence: A key changes twice in one revision. After a compaction at that revision, a read of the key crashes etcd 3.7.4, and the key is lost (etcd#22376).
 preconditions: A transaction puts a key, and deletes a range without an end that covers it. No fault is needed.
 suites: [store]
 properties: [real/invalid-requests-are-refused]
