@@ -291,7 +291,7 @@ export class Story {
  * Returns the time at which the story of an incident ends. A property that is checked at the end of a run can name an
  * earlier time in its evidence, as `evidentAtMs`.
  */
-function storyEndOf({ evidence, atUs }: StorySubject): Micros {
+export function storyEndOf({ evidence, atUs }: Pick<StorySubject, "evidence" | "atUs">): Micros {
   const ms = evidence["evidentAtMs"];
   return typeof ms === "number" ? Math.min(atUs, Math.round(ms * 1000)) : atUs;
 }

@@ -8,6 +8,7 @@ import type { Scenario } from "../../engine/harness/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite.ts";
 import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
 import { actorsOf, ColumnFormatter, preciseTimeText, relativeTimeText } from "../../engine/narration/render.ts";
+import { storyEndOf } from "../../engine/narration/story.ts";
 import { printable, printableLines, truncate } from "../../engine/narration/text.ts";
 import { formatSeconds, wrapText } from "../../engine/reporters/format.ts";
 import { nameOfFinding } from "../../engine/reporters/known-findings.ts";
@@ -156,8 +157,9 @@ function eventLines(
   { story, outcome, isScripted, waiting = [], decisive = [], rules = [] }: ReplayResult,
   width: number,
 ): string[] {
-  const atUs = violationOf(outcome)?.atUs;
-  if (atUs === undefined) return [];
+  const violation = violationOf(outcome);
+  if (!violation) return [];
+  const atUs = storyEndOf(violation);
   const actors = Math.max(...story.map((line) => Math.min(30, actorsOf(line).length)));
   const columns = new ColumnFormatter(width, actors);
   const times = story.map((line) => (isScripted === true ? preciseTimeText : relativeTimeText)(atUs - line.atUs));
