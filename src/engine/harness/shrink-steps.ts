@@ -137,7 +137,7 @@ function* simplerActions(action: Record<string, unknown>): Iterable<Record<strin
 function halvesOf(places: PausedPlaces): readonly PausedPlaces[] {
   const { first, last } = places;
   const middle = Math.floor((first + last) / 2);
-  return first < last
+  return first < last && places.at === undefined
     ? [
         { ...places, last: middle },
         { ...places, first: middle + 1 },

@@ -43,7 +43,7 @@ export const FaultSchema = Schema.Union([
     ...lastingTargetFields,
     goroutine: optional(
       Schema.Union([integer(1, 1_000_000), PausedPlacesSchema]),
-      "Pauses only single goroutines of a Go program, before a lock or channel operation. A number n pauses the one that begins the n-th such operation during the fault. A range pauses the first eight goroutines at each of some places in the code, which are numbered by a hash of the stack.",
+      "Pauses only single goroutines of a Go program, before a lock or channel operation. A number n pauses the one that begins the n-th such operation during the fault. An object selects places in the code, and pauses a goroutine the first eight times that each is reached. Places are numbered by a hash of the stack.",
     ),
   }),
   kind("slow", "Each step of the target takes longer.", {

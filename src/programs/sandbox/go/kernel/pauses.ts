@@ -44,7 +44,7 @@ export class GoroutinePauses {
   /** For each fault that has no goroutine yet: the number of operations to wait for. */
   readonly #armed = new Map<number, { left: number }>();
   /** The faults that pause goroutines at some places, with the number of pauses so far at each place. */
-  #ranges: readonly (PausedPlaces & { readonly pause: number; readonly counts: Map<number, number> })[] = [];
+  #ranges: readonly (PausedPlaces & { readonly pause: number; readonly counts: Map<string, number> })[] = [];
   readonly #paused = new Set<{ readonly pause: number; readonly goroutine: number }>();
   readonly #host: PauseHost;
 
@@ -91,10 +91,11 @@ export class GoroutinePauses {
       return true;
     }
     const place = lowest + ((hashText(`${frame.function} ${caller?.function}`) >>> 0) % PLACES_PER_DEPTH);
-    for (const { first, last, eachMs, pause, counts } of this.#ranges) {
-      const count = counts.get(place) ?? 0;
-      if (place < first || place > last || count === PAUSES_PER_PLACE) continue;
-      counts.set(place, count + 1);
+    const line = `${place} ${text}`;
+    for (const { first, last, at = "", eachMs, pause, counts } of this.#ranges) {
+      const count = counts.get(line) ?? 0;
+      if (place < first || place > last || !text.includes(at) || count === PAUSES_PER_PLACE) continue;
+      counts.set(line, count + 1);
       const paused = { pause, goroutine };
       this.#paused.add(paused);
       this.#host.after(eachMs * 1000, () => this.#paused.delete(paused) && this.#host.resume(goroutine));
