@@ -10,8 +10,8 @@ workload:
   - { kind: put, atMs: 300, key: k, value: new }
 
 faults:
-  # The number selects the `sws.mu.Lock()` that follows `watchStream.Watch` in recvLoop.
-  - { kind: pause, atMs: 230, target: m1, goroutine: 56, durationMs: 200 }
+  # The first lock in recvLoop follows the call of `watchStream.Watch`.
+  - { kind: pause, atMs: 230, target: m1, goroutine: { at: recvLoop, eachMs: 200 }, durationMs: 200 }
 
 phases: { chaosMs: 500 }
 

@@ -184,7 +184,10 @@ function lastCalls(scope: WorkloadScope, work: Work, to: string, atMs: number): 
     });
 }
 
-/** A crash while the member is still disturbed, or at one of its next effects. A second may interrupt the recovery. */
+/**
+ * A crash before the disturbances end, or at one of the target's next effects. A second one may interrupt the recovery.
+ * If the target is the leader, that may be another member by then.
+ */
 function crashes(work: Work, target: string, atMs: number): Arbitrary<readonly Fault[]> {
   const point = (effect: FaultPointSpec["effect"], detail: string, max: number) =>
     fc

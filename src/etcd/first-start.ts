@@ -21,9 +21,9 @@ const interruption = fc.record({
   victims: fc.constantFrom(1, 2, 5),
 });
 
-/** In about one scenario of twelve, stops some members at a file call of their first start. */
+/** In about one scenario of six, stops some members at a file call of their first start. */
 export function withFirstStartFaults(scenarios: Arbitrary<StoreScenario>): Arbitrary<StoreScenario> {
-  return fc.tuple(scenarios, weighted([11, false], [1, true]), interruption).map(([scenario, isChosen, drawn]) => {
+  return fc.tuple(scenarios, weighted([5, false], [1, true]), interruption).map(([scenario, isChosen, drawn]) => {
     if (!isChosen) return scenario;
     const { stop, downMs, victims, ...point } = drawn;
     const faults = memberIdsOf(scenario.system)

@@ -23,6 +23,7 @@ type Fix = (isOn: string, read: ReadSource) => Draft;
 
 /** The Go module of etcd's server. */
 export const SERVER = "go.etcd.io/etcd/server/v3";
+const WATCH_SERVER = "etcdserver/api/v3rpc/watch.go";
 
 const bootstrapAgain: Fix = (isOn, read) => {
   const find = "return len(names) != 0";
@@ -74,7 +75,10 @@ const acceptNegativeRevision: Fix = (isOn, read) => {
   return { edits: [{ file, find, replace: `${find} && !(req.Revision < 0 && ${isOn})` }] };
 };
 
-/** The model's fix asks a quorum before every renewal, which would change every run that has a lease. */
+/**
+ * The model's fix asks a quorum before every renewal, which would change every run that has a lease. This one does so
+ * only at a leader that has lost contact. Unlike the other fixes, it may thus change a run in which its bug does not occur.
+ */
 const confirmRenewal: Fix = (isOn, read) => {
   const file = "etcdserver/server.go";
   const hasPointers = read(file).includes("Process(ctx context.Context, m *raftpb.Message)");
@@ -183,18 +187,29 @@ func putsIntoOpenRange(ops []*etcdserverpb.RequestOp) bool {
 
 /** The bridge opens one watch on each stream, so the stream identifies a watch whose options are not stored yet. */
 const readOptionsOfNewWatch: Fix = (isOn) => {
-  const append = (find: string, text: string) => ({
-    file: "etcdserver/api/v3rpc/watch.go",
-    find,
-    replace: find + text,
-  });
   return {
     edits: [
-      append("filters := FiltersFromRequest(creq)", "; awaitsPrevKV[sws] = creq.PrevKv"),
-      append("sws.prevKV[id] = true", "; delete(awaitsPrevKV, sws)"),
-      append("needPrevKV := sws.prevKV[wresp.WatchID]", ` || (awaitsPrevKV[sws] && ${isOn})`),
+      appending(WATCH_SERVER, "filters := FiltersFromRequest(creq)", "; awaitsPrevKV[sws] = creq.PrevKv"),
+      appending(WATCH_SERVER, "sws.prevKV[id] = true", "; delete(awaitsPrevKV, sws)"),
+      appending(WATCH_SERVER, "needPrevKV := sws.prevKV[wresp.WatchID]", ` || (awaitsPrevKV[sws] && ${isOn})`),
     ],
     code: "var awaitsPrevKV = map[*serverWatchStream]bool{}",
+  };
+};
+
+/** One variable is enough, because no lock is taken between the start of a watcher and the return of `Watch`. */
+const reportStartOfNewWatch: Fix = (isOn, read) => {
+  const [watcher, start] = ["type watcher struct {", "wa.minRev = s.store.currentRev + 1"];
+  const [call, refusal] = ["creq.StartRevision, filters...)", "wr.CancelReason = err.Error()"];
+  const store = fileWith(start, ["storage/mvcc/watchable_store.go", "mvcc/watchable_store.go"], read);
+  const isLate = "creq.StartRevision == 0 && wr.Header.Revision > startedAt";
+  return {
+    edits: [
+      appending(WATCH_SERVER, call, "; startedAt := mvcc.RevisionAtLastWatch"),
+      appending(WATCH_SERVER, refusal, `} else if ${isLate} && ${isOn} { wr.Header.Revision = startedAt`),
+      appending(store, start, "; RevisionAtLastWatch = s.store.currentRev"),
+      { file: store, find: watcher, replace: `var RevisionAtLastWatch int64; ${watcher}` },
+    ],
   };
 };
 
@@ -206,6 +221,7 @@ const FIXES: Readonly<Record<string, Fix>> = {
   "etcd-22445": refusePutInOpenRange,
   "new-backend-is-torn": discardTornBackend,
   "new-watch-lacks-previous-values": readOptionsOfNewWatch,
+  "new-watch-reports-a-late-start": reportStartOfNewWatch,
 };
 
 export const FIXED_FINDINGS: readonly string[] = Object.keys(FIXES);
@@ -231,6 +247,10 @@ function complete(id: string, read: ReadSource): GoFix {
 /** Returns the file that has a text. If none has it, the build leaves the fix out. */
 function fileWith(text: string, files: readonly string[], read: ReadSource): string {
   return files.find((file) => read(file).includes(text)) ?? files[0]!;
+}
+
+function appending(file: string, find: string, text: string): GoEdit {
+  return { file, find, replace: find + text };
 }
 
 function folderOf(file: string): string {

@@ -2,6 +2,7 @@
 
 import type { Effect, Machine, Step } from "../../models/kernel/index.ts";
 import { hasEndedByItself } from "../programs/deployment/ending.ts";
+import { exitMessageOf } from "../programs/program-output.ts";
 import { diskStateOf } from "../programs/sandbox/node/disk-state.ts";
 import {
   createProgramState,
@@ -65,6 +66,8 @@ export function designedExitOf(
   hasFailedToJoin: boolean,
 ) {
   if (state.exitCode === null) return null;
+  // etcd panics on purpose after a disk error, but never with an error of Go's runtime.
+  if (exitMessageOf(state.printed).includes("runtime error:")) return null;
   if (diskStateOf(config).hasReturnedError) return "disk-error";
   // A fatal error has the exit code 1, and is a crash also during a shutdown.
   if (!hasEndedByItself(state) && state.exitCode !== 1) return "sigterm";

@@ -1,10 +1,9 @@
 /** Follows the configuration of a real cluster through the entries that its members apply. */
-import { createHash } from "node:crypto";
 import type { Configuration } from "../../models/raft/types.ts";
 import { isMember } from "../../properties/raft/quorum.ts";
 import { decodeMessage } from "../programs/sandbox/grpc/messages.ts";
 import type { MembershipOperation } from "../raft/suites/store/scenario.ts";
-import { CLUSTER_TOKEN, ETCD_TYPES, memberAt, peerUrlOf, type RawEntry } from "./messages.ts";
+import { ETCD_TYPES, foundingIdOf, memberAt, type RawEntry } from "./messages.ts";
 
 export interface Change {
   readonly kind: MembershipOperation["kind"];
@@ -54,9 +53,7 @@ export class Membership {
 
   /** Returns etcd's id of a member. A spare that was not added gets an id that the cluster does not know. */
   idOf(member: string): string {
-    // etcd derives the id of a founding member from its URL and the token (membership.computeMemberId).
-    const hash = createHash("sha1").update(peerUrlOf(member) + CLUSTER_TOKEN);
-    return this.#ids.get(member) ?? String(hash.digest().readBigUInt64BE());
+    return this.#ids.get(member) ?? foundingIdOf(member);
   }
 
   /** Like etcd, ignores a committed change that does not fit (RaftCluster.ValidateConfigurationChange). */

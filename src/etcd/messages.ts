@@ -1,4 +1,5 @@
 /** Translates between the requests and responses of the store model and etcd's messages in `etcd.proto`. */
+import { createHash } from "node:crypto";
 import { fileURLToPath } from "node:url";
 import protobuf from "protobufjs";
 import type { Micros, RequestId } from "../../models/kernel/index.ts";
@@ -25,6 +26,12 @@ export const ETCD_TYPES = protobuf.loadSync(PROTO);
 export const CLUSTER_TOKEN = "seatrial";
 export const peerUrlOf = (member: string) => `http://${member}:2380`;
 export const memberAt = (peerUrl: string) => new URL(peerUrl).hostname;
+
+/** etcd derives the id of a founding member from its URL and the token (membership.computeMemberId). */
+export function foundingIdOf(member: string): string {
+  const hash = createHash("sha1").update(peerUrlOf(member) + CLUSTER_TOKEN);
+  return String(hash.digest().readBigUInt64BE());
+}
 
 const SECOND_US = 1_000_000;
 /** With this header, a member without a leader refuses a call and ends a stream (clientv3.WithRequireLeader). */

@@ -18,7 +18,7 @@ type Entry = TraceEntry<StoreWorldTypes>;
 
 /** The few of etcd's many log lines that a story shows by default. */
 const NOTABLE_LINE =
-  /^logs .{0,12}(appl(ying|ied) snapshot|saved snapshot|(finished|resume) scheduled compaction|starting an etcd server|server error|defragmenting|finished defragmenting)/;
+  /^logs .{0,12}(appl(ying|ied) snapshot|saved snapshot|(finished|resume) scheduled compaction|server error|defragmenting|finished defragmenting)/;
 
 /** Describes clients and their messages as the store suite does, and everything else of a member as that of a program. */
 export class RealStoreNarrator implements Narrator<StoreWorldTypes> {

@@ -65,9 +65,7 @@ export function realStoreScenario(profile: Profile): Arbitrary<StoreScenario> {
       members,
       config: fitConfig({ ...system.config, ...settings, heartbeatIntervalMs: 100, electionTimeoutMs: 500 }),
     }));
-  const usual = storeScenarioWith(profile, fitSystem);
-  const busy = usual.chain((scenario) => withBusyPeriods(scenario, profile));
-  const fitted = fc.oneof({ weight: 1, arbitrary: usual }, { weight: 2, arbitrary: busy }).map(
+  const usual = storeScenarioWith(profile, fitSystem).map(
     (scenario): StoreScenario => ({
       ...scenario,
       // The other schedules reorder events, also the segments of a TCP connection.
@@ -76,12 +74,13 @@ export function realStoreScenario(profile: Profile): Arbitrary<StoreScenario> {
       faults: scenario.faults.filter(({ kind }) => !UNFIT_FAULTS.includes(kind)).map(fitFault),
     }),
   );
+  const busy = usual.chain((scenario) => withBusyPeriods(scenario, profile));
   const extended = [withSlowReader, withMembershipChanges, withProgramFaults].reduce(
     (scenarios, extend) =>
       scenarios.chain((one) =>
         weighted([3, false], [1, true]).chain((isUsed) => (isUsed ? extend(one) : fc.constant(one))),
       ),
-    withFirstStartFaults(fitted),
+    fc.oneof({ weight: 1, arbitrary: withFirstStartFaults(usual) }, { weight: 2, arbitrary: busy }),
   );
   // Each run that shows a known finding is repeated, so most runs stay away from the frequent ones.
   return fc.noBias(
@@ -112,13 +111,7 @@ function fitFault(given: Fault): Fault {
   const draw = hashData(given) >>> 0;
   const detail = FILE_CALLS[draw % FILE_CALLS.length]!;
   const fault: Fault = isReachable(given.on) ? given : { ...given, on: { ...given.on!, effect: "persist", detail } };
-  if (
-    fault.kind === "pause" &&
-    fault.goroutine === undefined &&
-    draw % 4 < 2 &&
-    fault.target !== "holder" &&
-    !isClientId(fault.target)
-  )
+  if (fault.kind === "pause" && draw % 4 < 2 && fault.target !== "holder" && !isClientId(fault.target))
     return { ...fault, goroutine: 1 + ((draw >>> 2) % 50) };
   // A segment that is lost every time would hold its connection up until long after the fault.
   if (fault.kind === "link" && fault.loss === 1) {
