@@ -66,11 +66,14 @@ export function designedExitOf(
   hasFailedToJoin: boolean,
 ) {
   if (state.exitCode === null) return null;
+  const message = exitMessageOf(state.printed);
   // etcd panics on purpose after a disk error, but never with an error of Go's runtime.
-  if (exitMessageOf(state.printed).includes("runtime error:")) return null;
+  if (message.includes("runtime error:")) return null;
   if (diskStateOf(config).hasReturnedError) return "disk-error";
   // A fatal error has the exit code 1, and is a crash also during a shutdown.
   if (!hasEndedByItself(state) && state.exitCode !== 1) return "sigterm";
-  if (state.exitCode === 0 && !membership.has(config.id)) return "removed";
+  // A member that is removed before it is ready reports its own shutdown as a fatal error.
+  const hasShutDown = state.exitCode === 0 || message.includes("listener failed: server is stopping");
+  if (hasShutDown && !membership.has(config.id)) return "removed";
   return state.exitCode === 1 && hasFailedToJoin ? "failed-join" : null;
 }
