@@ -29,3 +29,14 @@ test("violated if the Job finishes while a pod terminates", () => {
   const failed = { conditions: conditions("Failed/DeadlineExceeded") };
   expect(sync.writes(deadline, failed).violated).toMatch(/before pod a has ended/);
 });
+
+test("a counted pod counts again only after an adoption has given its finalizer back", () => {
+  const [failed, job] = [jobPodOf("a", { exitCode: 1 }), jobOf({ backoffLimit: 1 }, { failed: 1 })];
+  const orphan = { ...failed, metadata: { ...failed.metadata, finalizers: [], ownerReferences: [] } };
+  const counted = () => story().sees(job, failed).untracks(failed).told(orphan).ends();
+  const fails = (sync: SyncStory) =>
+    sync.writes(job, { conditions: conditions("FailureTarget/BackoffLimitExceeded") }).violated;
+  expect(fails(counted())).toMatch(/1 failures and no reason/);
+  const adoption = { verb: "patch", resource: "pods", name: "a", patch: { metadata: failed.metadata } };
+  expect(fails(counted().sees(orphan).sends(adoption).told(failed).ends().sees(failed))).toBeNull();
+});

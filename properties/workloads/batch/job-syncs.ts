@@ -11,7 +11,7 @@ import type { LeaderSession } from "../../controllers/leader-session.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
 import { type Exchange, failsWith, isAccepted, type Sync, statusWritten } from "../../controllers/sync.ts";
 import { NO_STREAK, type Streak, streakAfter } from "./job-backoff.ts";
-import { type Ending, JobFacts } from "./job-facts.ts";
+import { type Ending, isTracked, JobFacts } from "./job-facts.ts";
 
 /** A sync of a Job, as of the moment at which it read its caches. */
 export interface JobSync {
@@ -95,7 +95,11 @@ class JobSyncs {
     }
     const jobSync = this.#latest.get(name);
     if (jobSync?.sync !== sync) return;
-    if (sent.some(changesOwner)) this.#memoryOf(leader, jobSync.facts.job).streak = null;
+    const memory = this.#memoryOf(leader, jobSync.facts.job);
+    // The controller forgets a removal once it has seen it. An adoption adds the finalizer again (getPodsForJob).
+    if (changesOwner(exchange))
+      for (const pod of exchange.view.all<Pod>("pods")) if (!isTracked(pod)) memory.released.delete(uidOf(pod));
+    if (sent.some(changesOwner)) memory.streak = null;
     else for (const checkRequest of this.#checks) checkRequest(jobSync, exchange);
   }
 
