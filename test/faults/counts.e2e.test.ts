@@ -39,8 +39,10 @@ test.skipIf(!HAS_GO)("pauses at a range of places find a stall, and shrink to on
   const [faulty, fixed] = [true, false].map(
     (hasBug): AnySuite => simulate("places", twinOf("One goroutine stalls", hasBug) as never),
   );
-  const pausing = (first: number, last: number, at = "main.go") => {
-    const faults = [{ kind: "pause", target: "n1", durationMs: 900, goroutine: { first, last, at, eachMs: 70 } }];
+  const pausing = (first: number, last: number, at?: string) => {
+    const faults = [
+      { kind: "pause", target: "n1", durationMs: 900, goroutine: { first, last, eachMs: 70, ...(at && { at }) } },
+    ];
     return decode(faulty!.schema, { suite: "places", phases: { chaosMs: 1000, settleMs: 1000 }, faults }, "a test");
   };
   expect(runScenario(fixed!, pausing(0, 4095))).toMatchObject({
@@ -50,7 +52,7 @@ test.skipIf(!HAS_GO)("pauses at a range of places find a stall, and shrink to on
   const { scenario } = shrink(faulty!, pausing(0, 4095), { executionsMax: 200, eventsMax: 1_000_000 });
   const { first, last } = Reflect.get(scenario.faults[0]!, "goroutine");
   expect(first).toBe(last);
-  expect(runScenario(faulty!, pausing(first, last)).verdict.kind).toBe("violated");
+  expect(runScenario(faulty!, pausing(first, last, "main.go")).verdict.kind).toBe("violated");
   expect(runScenario(faulty!, pausing(first ^ 1, first ^ 1)).verdict.kind).toBe("holds");
   expect(runScenario(faulty!, pausing(first, last, "other.go")).faultCounts).toEqual({});
   expect(() => pausing(2, 1)).toThrow("at most last");

@@ -32,15 +32,18 @@ export type FaultPointSpec = typeof PointSchema.Type;
 /** How many numbers there are for the places in a Go program. Several places may have the same number. */
 export const PLACE_NUMBERS = 4096;
 
-export const PausedPlacesSchema = Schema.Struct({
-  first: withDefault(integer(0, PLACE_NUMBERS - 1), 0, "The lowest number of a place at which goroutines pause."),
-  last: withDefault(integer(0, PLACE_NUMBERS - 1), PLACE_NUMBERS - 1, "The highest number of such a place."),
-  at: optional(
-    Schema.NonEmptyString,
-    "Only the places whose function or `file:line` contains this text. Unlike numbers, these are the same in other builds.",
-  ),
-  eachMs: described(integer(1, 3_600_000), "How long each pause lasts, unless the fault ends earlier."),
-}).check(Schema.makeFilter(({ first, last }) => first <= last || "expected first to be at most last"));
+export const PausedPlacesSchema = described(
+  Schema.Struct({
+    first: withDefault(integer(0, PLACE_NUMBERS - 1), 0, "The lowest number of a place at which goroutines pause."),
+    last: withDefault(integer(0, PLACE_NUMBERS - 1), PLACE_NUMBERS - 1, "The highest number of such a place."),
+    at: optional(
+      Schema.NonEmptyString,
+      "Only the places whose function or `file:line` contains this text. Unlike numbers, these are the same in other builds.",
+    ),
+    eachMs: described(integer(1, 3_600_000), "How long each pause lasts, unless the fault ends earlier."),
+  }),
+  "Pauses a goroutine the first eight times that each of some places in the code is reached. Places are numbered by a hash of the stack.",
+).check(Schema.makeFilter(({ first, last }) => first <= last || "expected first to be at most last"));
 
 export type PausedPlaces = typeof PausedPlacesSchema.Type;
 

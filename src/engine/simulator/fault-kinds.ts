@@ -42,8 +42,11 @@ export const FaultSchema = Schema.Union([
   kind("pause", "The target takes no step. Its clock runs on.", {
     ...lastingTargetFields,
     goroutine: optional(
-      Schema.Union([integer(1, 1_000_000), PausedPlacesSchema]),
-      "Pauses only single goroutines of a Go program, before a lock or channel operation. A number n pauses the one that begins the n-th such operation during the fault. An object selects places in the code, and pauses a goroutine the first eight times that each is reached. Places are numbered by a hash of the stack.",
+      Schema.Union([
+        described(integer(1, 1_000_000), "Pauses the goroutine that begins the n-th such operation during the fault."),
+        PausedPlacesSchema,
+      ]),
+      "Pauses only single goroutines of a Go program, before a lock or channel operation.",
     ),
   }),
   kind("slow", "Each step of the target takes longer.", {

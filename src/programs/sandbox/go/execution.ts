@@ -45,6 +45,8 @@ export class Execution implements Tenant {
    */
   #journal: Journal | null = null;
   #hasGap = false;
+  /** Whether the program has got the error of an allowed gap, which has the same text as that of a stub. */
+  #hasAllowedGap = false;
   /** The Go program counter at the last check for an endless loop. The watchdog uses it to read the program's stack. */
   #pc = 0;
   #printedAtPoll: number | undefined;
@@ -116,7 +118,7 @@ export class Execution implements Tenant {
   #checkExit(): void {
     const { output, exitCode } = this.kernel;
     if (output.printed.length > 0) this.#lastPrinted = output.printed;
-    if (exitCode === null) return;
+    if (exitCode === null || this.#hasAllowedGap) return;
     const { told, hasCrashed } = this.kernel.status;
     if (told === "sigterm" && !hasCrashed) return;
     const gap = gapOfExit(this.#lastPrinted);
@@ -164,7 +166,10 @@ export class Execution implements Tenant {
     const { root, files = {} } = config;
     if (!projects.has(root)) projects.set(root, new Project(root));
     const report = (gap: Gap) => {
-      if (config.allowUnsupported?.includes(gap.name)) return;
+      if (config.allowUnsupported?.includes(gap.name)) {
+        this.#hasAllowedGap = true;
+        return;
+      }
       this.#hasGap = true;
       // Without an instance, this is the replay of a journal. The program then starts again, and meets the gap itself.
       const stack = this.#instance === undefined ? null : describe(this.#instance.frames());
