@@ -1,7 +1,7 @@
 /**
  * Generates short periods in which clients make calls without a break, while faults disturb one member. A run of
- * real members costs seconds, so it cannot wait for a random fault to meet a random call. No period aims at a particular
- * bug: its calls, its disturbance and its end are drawn independently.
+ * real members costs seconds, so it cannot wait for a random fault to meet a random call. A period combines random calls,
+ * faults and crash points. Their weights favour the states that etcd's published bugs need.
  */
 import { inTimeOrder, mostly, weighted } from "../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
@@ -118,7 +118,7 @@ function busyPeriod(scope: WorkloadScope, features: Features): Arbitrary<BusyPer
         .map(({ calls, watches, disturbances, end, crashes }) => {
           const durationMs = busyMs + RECOVERY_MS * (crashes.length === 0 ? 1 : 2);
           return {
-            workload: [...watches.flat(), ...calls, ...end, ...audit(scope, durationMs)],
+            workload: [...watches.flat(), ...calls, ...end, ...finalReads(scope, durationMs)],
             faults: [...disturbances.flat(), ...crashes],
             durationMs,
           };
@@ -153,11 +153,11 @@ function disturbance({ members, clients }: WorkloadScope, target: string, busyMs
   const slowDisk = fc.constantFrom(5, 20).map((syncMs): Fault[] => [{ kind: "slowDisk", ...lasting, target, syncMs }]);
   // The member is cut off from its peers, but not from the clients.
   const isolation = fc
-    .tuple(fc.nat(busyMs / 4), fc.constantFrom("cut", "cut", "deaf", "paused"))
+    .tuple(fc.nat(busyMs / 4), fc.constantFrom("cut", "cut", "inbound", "paused"))
     .map(([atMs, how]): Fault[] => {
       const when = { atMs, durationMs: busyMs - atMs };
       if (how === "paused") return [{ kind: "pause", ...when, target }];
-      if (how === "deaf") return members.map((from) => ({ kind: "clog", ...when, from, to: target }));
+      if (how === "inbound") return members.map((from) => ({ kind: "clog", ...when, from, to: target }));
       return members.flatMap((peer) => [
         { kind: "clog", ...when, from: peer, to: target },
         { kind: "clog", ...when, from: target, to: peer },
@@ -213,7 +213,7 @@ function crashes(work: Work, target: string, atMs: number): Arbitrary<readonly F
 }
 
 /** Reads the content of each member, and the history from its oldest revision on. */
-function audit(scope: WorkloadScope, atMs: number): readonly StoreOperation[] {
+function finalReads(scope: WorkloadScope, atMs: number): readonly StoreOperation[] {
   const maker = new OperationMaker(scope);
   return scope.members.flatMap((to, i) => {
     const session = maker.as(maker.place(i));
