@@ -12,7 +12,7 @@ system:
 
 workload:
   - { kind: propose, atMs: 3000, command: x, count: 5 }
-  - { kind: propose, atMs: 5000, command: without it }
+  - { kind: propose, atMs: 5950, command: without it }
   # m3 goes and m4 comes, at once.
   - kind: changeMembership
     atMs: 6000

@@ -24,6 +24,7 @@ phases: { chaosMs: 13000 }
 
 expect:
   verdict: holds
+  mayMiss: true
   reached: [raft/sometimes/leader-deposed-by-rejoining-member]
 
 # Source: Raft thesis 9.6

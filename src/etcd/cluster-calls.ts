@@ -2,7 +2,6 @@
 import type { StoreWorldTypes } from "../../models/client/types.ts";
 import type { Micros, RequestId } from "../../models/kernel/index.ts";
 import { requestId } from "../engine/harness/run.ts";
-import { noticeEvent } from "../engine/simulator/trace.ts";
 import type { World } from "../engine/simulator/world.ts";
 import type { HttpAnswer, HttpRequest } from "../programs/sandbox/node/http.ts";
 import { resolveMember } from "../raft/suites/store/requests.ts";
@@ -50,8 +49,7 @@ export function performChange(
   index: number,
   self: string | null,
 ): void {
-  const miss = (why: string) =>
-    world.tell(() => `operation ${index}: ${why}`, noticeEvent({ kind: "operationMissed" }));
+  const miss = (why: string) => world.skipOperation(index, why);
   const [to, member] = [resolveMember(world, operation.to, self), resolveMember(world, operation.member, self)];
   if (to === null || member === null)
     return void miss(`there is no ${to === null ? operation.to : operation.member} for it`);

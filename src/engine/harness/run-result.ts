@@ -31,8 +31,10 @@ export type Verdict =
 export interface MissedAction {
   readonly list: "faults" | "workload";
   readonly index: number;
-  /** `untriggered`: its point or its time never came. `noTarget`: no process had the role that a fault names. */
+  /** `untriggered`: its point or its time never came. `noTarget`: no suitable process had the role that it names. */
   readonly cause: "untriggered" | "noTarget";
+  /** Why an operation found no target. */
+  readonly reason?: string;
 }
 
 export interface RunResult {

@@ -506,7 +506,10 @@ class Run<T extends MachineTypes> {
     const operations = [...this.#untriggered].map(
       (index) => ({ list: "workload", index, cause: "untriggered" }) as const,
     );
-    return [...faults, ...operations];
+    const skipped = [...this.#world.skippedOperations].map(
+      ([index, reason]) => ({ list: "workload", index, cause: "noTarget", reason }) as const,
+    );
+    return [...faults, ...operations, ...skipped];
   }
 
   #verdict(): Verdict {

@@ -30,6 +30,8 @@ export class World<T extends MachineTypes> {
   readonly faultCounts: Map<string, number> = this.faultTally.counts;
   /** @deprecated Use `faultCounts`. */
   readonly struck = this.faultCounts;
+  /** The reason why an operation could not be performed, by its index in the workload. */
+  readonly skippedOperations = new Map<number, string>();
   /** {@link run} stops after this number of events. */
   eventsMax = Number.POSITIVE_INFINITY;
   /** The origin of the times in a scenario: the virtual time at which its setup ended. */
@@ -408,6 +410,12 @@ export class World<T extends MachineTypes> {
   /** Adds an entry to the trace, if tracing is on. */
   tell(text: () => string, what: TraceEvent<T> = EVENT_WORDS): void {
     this.#executor.tell(null, text, what);
+  }
+
+  /** Records that the operation at an index of the workload cannot be performed. */
+  skipOperation(index: number, reason: string): void {
+    this.skippedOperations.set(index, reason);
+    this.tell(() => `operation ${index}: ${reason}`, noticeEvent({ kind: "operationMissed" }));
   }
 
   /** Adds an entry to the trace which says that a fault of this kind has no target. */

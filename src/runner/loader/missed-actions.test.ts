@@ -53,6 +53,7 @@ describe("a scenario whose action does not happen", () => {
     [NEVER, "faults[0] (partition) was never triggered: from 0 ms on, it waited for a process to reach note"],
     [cutOff("effect: send, detail: requestVot"), "send requestVot (did you mean requestVote?)"],
     ["faults: [{ kind: kill, atMs: 1, target: leader, downMs: 1 }]", "faults[0] (kill) found no target"],
+    ["workload: [{ kind: propose, atMs: 1, command: x }]", "workload[0] (propose) was skipped: there is no leader"],
     [
       "workload: [{ kind: propose, atMs: 0, command: x, on: { effect: persist, detail: snapshot } }]",
       "workload[0] (propose) was never triggered",

@@ -1,4 +1,4 @@
-/** Keeps a scenario file from passing silently if its faults, or its operations with a trigger, do not happen. */
+/** Keeps a scenario file from passing silently if its faults or operations do not happen. */
 import type { MissedAction, RunResult } from "../../engine/harness/run.ts";
 import type { Scenario } from "../../engine/harness/scenario.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
@@ -35,9 +35,14 @@ function mustInjectAll(entry: LoadedScenario): boolean {
 }
 
 /** @param known the names of rules and messages, for a suggestion */
-function describeMissed(scenario: Scenario, { list, index, cause }: MissedAction, known: readonly string[]): string {
+function describeMissed(
+  scenario: Scenario,
+  { list, index, cause, reason }: MissedAction,
+  known: readonly string[],
+): string {
   const { kind, on, atMs } = scenario[list][index]!;
   const action = `${list}[${index}] (${kind})`;
+  if (reason !== undefined) return `${action} was skipped: ${reason}`;
   if (cause === "noTarget") return `${action} found no target`;
   if (on === undefined) return `${action} was due after the end of the run`;
   const { process = "a process", effect, detail, nth } = on;

@@ -4,7 +4,6 @@ import { raftProperties } from "../../../../properties/raft/index.ts";
 import { standardProfiles } from "../../../engine/generators/profiles.ts";
 import { requestId } from "../../../engine/harness/run.ts";
 import type { SuiteOf } from "../../../engine/harness/suite.ts";
-import { noticeEvent } from "../../../engine/simulator/trace.ts";
 import type { World } from "../../../engine/simulator/world.ts";
 import { NameValidator, type ScenarioError } from "../../etcd/name-checks.ts";
 import { raftConfigError } from "../../etcd/raft-config.ts";
@@ -67,7 +66,7 @@ export const raftSuite: SuiteOf<RaftSuiteTypes, RaftScenario> = { ...suite, smal
 function perform(world: World<RaftSuiteTypes>, operation: RaftOperation, index: number, self: string | null): void {
   const to = operation.to === "self" ? self : world.resolve(operation.to)?.id;
   if (to === undefined || to === null) {
-    world.tell(() => `operation ${index}: there is no ${operation.to}`, noticeEvent({ kind: "operationMissed" }));
+    world.skipOperation(index, `there is no ${operation.to}`);
     return;
   }
   const send = (request: RaftRequest, number = 0) => world.request(to, requestId(index, number), request);
