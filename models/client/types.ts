@@ -69,7 +69,14 @@ export type ClientRequest =
    * Watches for `forUs`, and is then answered. With 0 it watches until the end of the run, and is never answered. If
    * its stream breaks, it opens another that begins after the last revision that it has seen.
    */
-  | { readonly kind: "watch"; readonly session: number; readonly create: WatchCreate; readonly forUs: Micros }
+  | {
+      readonly kind: "watch";
+      readonly session: number;
+      readonly create: WatchCreate;
+      readonly forUs: Micros;
+      /** The member of the first stream. By default, it is the one that the session currently uses. */
+      readonly endpoint?: ProcessId;
+    }
   /** Compacts up to the latest revision that the client has seen, less `keep`. */
   | { readonly kind: "compactTo"; readonly session: number; readonly keep: number };
 

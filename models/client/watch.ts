@@ -10,13 +10,11 @@ const NO_EVENTS: readonly StoreEvent[] = [];
 
 type WatchRequest = Extract<ClientRequest, { readonly kind: "watch" }>;
 
-/**
- * Starts a watch at the member that the session currently uses. The watch runs concurrently with the session's work.
- */
+/** Starts a watch, which runs concurrently with the session's work. */
 export function beginWatch(turn: ClientTurn, session: number, work: RequestId, request: WatchRequest): void {
   const { state, now } = turn;
   const { create, forUs } = request;
-  const endpoint = state.config.endpoints[state.sessions[session]!.endpoint]!;
+  const endpoint = request.endpoint ?? state.config.endpoints[state.sessions[session]!.endpoint]!;
   const watch: OpenWatch = {
     watchId: "",
     phase: "waiting",

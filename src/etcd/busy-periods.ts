@@ -103,6 +103,8 @@ function busyPeriod(scope: WorkloadScope, features: Features): Arbitrary<BusyPer
       busyMs: fc.constantFrom(300, 600, members.length === 1 ? 100 : OUTLASTS_ELECTION_MS),
       work: weighted<Work>([2, "write"], [1, "defragment"], [compactions, "compact"]),
     })
+    // A follower later gets all that was sent while it was cut off, so it is a deposed leader that needs a snapshot.
+    .map((drawn) => (drawn.busyMs === OUTLASTS_ELECTION_MS ? { ...drawn, target: "leader" } : drawn))
     .chain(({ target, busyMs, work }) =>
       fc
         .record({
@@ -117,8 +119,11 @@ function busyPeriod(scope: WorkloadScope, features: Features): Arbitrary<BusyPer
         })
         .map(({ calls, watches, disturbances, end, crashes }) => {
           const durationMs = busyMs + RECOVERY_MS * (crashes.length === 0 ? 1 : 2);
+          // These writes let the leader discard the entries that a member needs if it is cut off.
+          const missedWrites =
+            busyMs === OUTLASTS_ELECTION_MS ? [new OperationMaker(scope).put(busyMs - 400, "leader", 8)] : [];
           return {
-            workload: [...watches.flat(), ...calls, ...end, ...finalReads(scope, durationMs)],
+            workload: [...watches, ...calls, ...missedWrites, ...end, ...finalCalls(scope, durationMs)],
             faults: [...disturbances.flat(), ...crashes],
             durationMs,
           };
@@ -126,18 +131,18 @@ function busyPeriod(scope: WorkloadScope, features: Features): Arbitrary<BusyPer
     );
 }
 
-/** A watch of all keys that lasts beyond the period. A read comes first, because it moves the session to the member. */
+/** A watch of all keys that lasts beyond the period. */
 function watch(
   scope: WorkloadScope,
   { progressAfterMs }: Features,
   to: string,
   busyMs: number,
-): Arbitrary<readonly StoreOperation[]> {
+): Arbitrary<StoreOperation> {
   const from = fc.constantFrom<RevisionSpec>(0, 0, 1, "seen", "seen+5", "seen+20", "seen+100");
-  return fc.tuple(fc.oneof(fc.nat(20), fc.nat(busyMs)), anySession(scope), from).map(([atMs, caller, from]) => {
+  return fc.tuple(fc.oneof(fc.nat(20), fc.nat(busyMs / 4), fc.nat(busyMs)), anySession(scope), from).map(([atMs, caller, from]) => {
     const session = new OperationMaker(scope, caller);
-    const options = { forMs: busyMs + 1500, ...(progressAfterMs === null && { progressNotify: false }) };
-    return [session.get(atMs, { to, serializable: true }), { ...session.watch(atMs, from), ...options }];
+    const options = { to, forMs: busyMs + 1500, ...(progressAfterMs === null && { progressNotify: false }) };
+    return { ...session.watch(atMs, from), ...options };
   });
 }
 
@@ -212,11 +217,12 @@ function crashes(work: Work, target: string, atMs: number): Arbitrary<readonly F
     });
 }
 
-/** Reads the content of each member, and the history from its oldest revision on. */
-function finalReads(scope: WorkloadScope, atMs: number): readonly StoreOperation[] {
+/** Reads the content of each member, and the history from its oldest revision on. A write then tests the watches. */
+function finalCalls(scope: WorkloadScope, atMs: number): readonly StoreOperation[] {
   const maker = new OperationMaker(scope);
-  return scope.members.flatMap((to, i) => {
+  const reads = scope.members.flatMap((to, i) => {
     const session = maker.as(maker.place(i));
-    return [session.get(atMs, { to, all: true, serializable: true }), { ...session.watch(atMs, 1), forMs: 1000 }];
+    return [session.get(atMs, { to, all: true, serializable: true }), { ...session.watch(atMs, 1), to, forMs: 1000 }];
   });
+  return [...reads, maker.put(atMs + PERIOD_GAP_MS / 2)];
 }

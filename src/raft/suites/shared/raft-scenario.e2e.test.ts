@@ -125,7 +125,9 @@ describe("the generator of the store suite", () => {
   });
 
   test("varies every field of every operation, also within transactions", () => {
-    expect(constantOperationFields(store.OperationSchema.members, operations)).toEqual([]);
+    // The generator for real members adds the changes of the membership, and chooses the members of watches.
+    const kinds = store.OperationSchema.members.filter(({ fields }) => !("member" in fields));
+    expect(constantOperationFields(kinds, operations)).toEqual(["watch.to"]);
     const txns = operations.filter((operation) => operation.kind === "txn");
     for (const branch of ["success", "failure"] as const)
       expect(

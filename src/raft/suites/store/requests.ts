@@ -2,7 +2,6 @@ import type { ClientRequest, StoreWorldTypes } from "../../../../models/client/t
 import { assert, unreachable } from "../../../../models/kernel/index.ts";
 import type { KeyRange, Revision, StoreRequest, TxnOp } from "../../../../models/store/types.ts";
 import { requestId } from "../../../engine/harness/run.ts";
-import { noticeEvent } from "../../../engine/simulator/trace.ts";
 import type { World } from "../../../engine/simulator/world.ts";
 import { msToUs } from "../../etcd/raft-config.ts";
 import {
@@ -35,8 +34,7 @@ export function performOperation(
     operation.kind === "defragment" || operation.kind === "moveLeader"
       ? performAtMember(world, operation, index, self)
       : performByClient(world, operation, index, self);
-  if (missing !== null)
-    world.tell(() => `operation ${index}: there is no ${missing} for it`, noticeEvent({ kind: "operationMissed" }));
+  if (missing !== null) world.skipOperation(index, `there is no ${missing} for it`);
 }
 
 /**
@@ -150,7 +148,8 @@ export function clientRequest(operation: ClientOperation, context: RequestContex
       const { prevKv, filters, progressNotify, fragment } = operation;
       const startRevision = revisionOf(operation.startRevision, seen);
       const create = { ...rangeOf(operation), startRevision, prevKv, filters, progressNotify, fragment };
-      return { kind: "watch", session, create, forUs: msToUs(operation.forMs) };
+      const { endpoint } = context;
+      return { kind: "watch", session, create, forUs: msToUs(operation.forMs), ...(endpoint !== null && { endpoint }) };
     }
     case "compactTo":
       return { kind: "compactTo", session, keep: operation.keep };

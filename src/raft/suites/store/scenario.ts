@@ -195,7 +195,7 @@ export const OperationSchema = Schema.Union([
   Schema.Struct({ kind: Schema.Literal("timeToLive"), ...call, lease }),
   Schema.Struct({
     kind: Schema.Literal("watch"),
-    ...byClient,
+    ...call,
     ...ranged,
     startRevision: withDefault(RevisionSchema, 0),
     prevKv: withDefault(Schema.Boolean, false),
