@@ -4,7 +4,7 @@ import type { Micros, ProcessId } from "../../../models/kernel/index.ts";
 import type { Job, Pod, Uid } from "../../../models/machinery/kinds/index.ts";
 import type { Monitor } from "../../../src/engine/checkers/property.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
-import { isActive, isDeleting, selects, uidOf } from "../../cluster/objects.ts";
+import { controllerOf, isActive, isDeleting, selects, uidOf } from "../../cluster/objects.ts";
 import { sharedByRun } from "../../cluster/shared.ts";
 import type { View } from "../../cluster/view.ts";
 import type { LeaderSession } from "../../controllers/leader-session.ts";
@@ -30,6 +30,8 @@ export interface JobSync {
 /** The facts that a leader has learned about a Job from the responses to its own requests. */
 interface Memory {
   readonly released: Set<Uid>;
+  /** The pods that it has seen without a finalizer while they were the Job's. An orphan's event does not count (updatePod). */
+  readonly seenReleased: Set<Uid>;
   streak: Streak | null;
 }
 
@@ -49,6 +51,13 @@ class JobSyncs {
       requested: (sync, exchange) => this.#requested(sync, exchange),
       answered: (sync, exchange) => this.#answered(sync, exchange),
     });
+    leadersOf(context).watch(context, (leader) =>
+      leader.onSeen<Pod>("pods", (_key, before, pod) => {
+        if (pod === undefined || isTracked(pod)) return;
+        for (const owner of [before && controllerOf(before), controllerOf(pod)])
+          if (owner !== undefined) this.#memories.get(leader)?.get(owner.uid)?.seenReleased.add(uidOf(pod));
+      }),
+    );
   }
 
   /**
@@ -98,7 +107,7 @@ class JobSyncs {
     const memory = this.#memoryOf(leader, jobSync.facts.job);
     // The controller forgets a removal once it has seen it. An adoption adds the finalizer again (getPodsForJob).
     if (changesOwner(exchange))
-      for (const pod of exchange.view.all<Pod>("pods")) if (!isTracked(pod)) memory.released.delete(uidOf(pod));
+      for (const uid of memory.seenReleased) if (memory.released.delete(uid)) memory.seenReleased.delete(uid);
     if (sent.some(changesOwner)) memory.streak = null;
     else for (const checkRequest of this.#checks) checkRequest(jobSync, exchange);
   }
@@ -122,7 +131,7 @@ class JobSyncs {
 
   #memoryOf(leader: LeaderSession, job: Job): Memory {
     const memories = this.#memories.get(leader) ?? new Map<Uid, Memory>();
-    const memory = memories.get(uidOf(job)) ?? { released: new Set(), streak: NO_STREAK };
+    const memory = memories.get(uidOf(job)) ?? { released: new Set(), seenReleased: new Set(), streak: NO_STREAK };
     this.#memories.set(leader, memories.set(uidOf(job), memory));
     return memory;
   }
