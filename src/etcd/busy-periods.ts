@@ -83,7 +83,7 @@ function busyScenario(scenario: StoreScenario, features: Features, { episodesMax
       ...scenario,
       system: {
         ...system,
-        client: { ...system.client, sessions: scope.sessions, watchSilenceMs, requestTimeoutMs: CALL_TIMEOUT_MS },
+        client: { ...system.client, sessions: scope.sessions + 1, watchSilenceMs, requestTimeoutMs: CALL_TIMEOUT_MS },
       },
       // A lost message would keep its session waiting for most of a period.
       network: { ...scenario.network, loss: 0, duplicate: 0, reorder: 0 },
@@ -97,38 +97,40 @@ function busyScenario(scenario: StoreScenario, features: Features, { episodesMax
 function busyPeriod(scope: WorkloadScope, features: Features): Arbitrary<BusyPeriod> {
   const { members } = scope;
   const compactions = features.kinds.includes("compact") ? 5 : 0;
-  return fc
-    .record({
-      target: members.length === 1 ? fc.constant("m1") : fc.constantFrom(...members.flatMap((id) => [id, "leader"])),
-      busyMs: fc.constantFrom(300, 600, members.length === 1 ? 100 : OUTLASTS_ELECTION_MS),
-      work: weighted<Work>([2, "write"], [1, "defragment"], [compactions, "compact"]),
-    })
-    // A follower later gets all that was sent while it was cut off, so it is a deposed leader that needs a snapshot.
-    .map((drawn) => (drawn.busyMs === OUTLASTS_ELECTION_MS ? { ...drawn, target: "leader" } : drawn))
-    .chain(({ target, busyMs, work }) =>
-      fc
-        .record({
-          calls: fc.array(storeOperation(features.kinds, scope, busyMs), { minLength: 10, maxLength: 25 }),
-          watches: fc.array(watch(scope, features, target, busyMs), { maxLength: 3 }),
-          disturbances: fc.array(disturbance(scope, target, busyMs), { minLength: 1, maxLength: 2 }),
-          end: lastCalls(scope, work, target, busyMs),
-          // A member that has fallen behind should mostly get the time to catch up.
-          crashes: weighted([busyMs === OUTLASTS_ELECTION_MS ? 6 : 1, false], [3, true]).chain((hasCrash) =>
-            hasCrash ? crashes(work, target, busyMs) : fc.constant([]),
-          ),
-        })
-        .map(({ calls, watches, disturbances, end, crashes }) => {
-          const durationMs = busyMs + RECOVERY_MS * (crashes.length === 0 ? 1 : 2);
-          // These writes let the leader discard the entries that a member needs if it is cut off.
-          const missedWrites =
-            busyMs === OUTLASTS_ELECTION_MS ? [new OperationMaker(scope).put(busyMs - 400, "leader", 8)] : [];
-          return {
-            workload: [...watches, ...calls, ...missedWrites, ...end, ...finalCalls(scope, durationMs)],
-            faults: [...disturbances.flat(), ...crashes],
-            durationMs,
-          };
-        }),
-    );
+  return (
+    fc
+      .record({
+        target: members.length === 1 ? fc.constant("m1") : fc.constantFrom(...members.flatMap((id) => [id, "leader"])),
+        busyMs: fc.constantFrom(300, 600, members.length === 1 ? 100 : OUTLASTS_ELECTION_MS),
+        work: weighted<Work>([2, "write"], [1, "defragment"], [compactions, "compact"]),
+      })
+      // A follower later gets all that was sent while it was cut off, so it is a deposed leader that needs a snapshot.
+      .map((drawn) => (drawn.busyMs === OUTLASTS_ELECTION_MS ? { ...drawn, target: "leader" } : drawn))
+      .chain(({ target, busyMs, work }) =>
+        fc
+          .record({
+            calls: fc.array(storeOperation(features.kinds, scope, busyMs), { minLength: 10, maxLength: 25 }),
+            watches: fc.array(watch(scope, features, target, busyMs), { maxLength: 3 }),
+            disturbances: fc.array(disturbance(scope, target, busyMs), { minLength: 1, maxLength: 2 }),
+            end: lastCalls(scope, work, target, busyMs),
+            // A member that has fallen behind should mostly get the time to catch up.
+            crashes: weighted([busyMs === OUTLASTS_ELECTION_MS ? 6 : 1, false], [3, true]).chain((hasCrash) =>
+              hasCrash ? crashes(work, target, busyMs) : fc.constant([]),
+            ),
+          })
+          .map(({ calls, watches, disturbances, end, crashes }) => {
+            const durationMs = busyMs + RECOVERY_MS * (crashes.length === 0 ? 1 : 2);
+            // These writes let the leader discard the entries that a member needs if it is cut off.
+            const missedWrites =
+              busyMs === OUTLASTS_ELECTION_MS ? [freeSession(scope, 0).put(busyMs - 400, "leader", 12)] : [];
+            return {
+              workload: [...watches, ...calls, ...missedWrites, ...end, ...finalCalls(scope, durationMs)],
+              faults: [...disturbances.flat(), ...crashes],
+              durationMs,
+            };
+          }),
+      )
+  );
 }
 
 /** A watch of all keys that lasts beyond the period. */
@@ -139,11 +141,13 @@ function watch(
   busyMs: number,
 ): Arbitrary<StoreOperation> {
   const from = fc.constantFrom<RevisionSpec>(0, 0, 1, "seen", "seen+5", "seen+20", "seen+100");
-  return fc.tuple(fc.oneof(fc.nat(20), fc.nat(busyMs / 4), fc.nat(busyMs)), anySession(scope), from).map(([atMs, caller, from]) => {
-    const session = new OperationMaker(scope, caller);
-    const options = { to, forMs: busyMs + 1500, ...(progressAfterMs === null && { progressNotify: false }) };
-    return { ...session.watch(atMs, from), ...options };
-  });
+  return fc
+    .tuple(fc.oneof(fc.nat(20), fc.nat(busyMs / 4), fc.nat(busyMs)), anySession(scope), from)
+    .map(([atMs, caller, from]) => {
+      const session = new OperationMaker(scope, caller);
+      const options = { to, forMs: busyMs + 1500, ...(progressAfterMs === null && { progressNotify: false }) };
+      return { ...session.watch(atMs, from), ...options };
+    });
 }
 
 function disturbance({ members, clients }: WorkloadScope, target: string, busyMs: number): Arbitrary<readonly Fault[]> {
@@ -219,10 +223,14 @@ function crashes(work: Work, target: string, atMs: number): Arbitrary<readonly F
 
 /** Reads the content of each member, and the history from its oldest revision on. A write then tests the watches. */
 function finalCalls(scope: WorkloadScope, atMs: number): readonly StoreOperation[] {
-  const maker = new OperationMaker(scope);
   const reads = scope.members.flatMap((to, i) => {
-    const session = maker.as(maker.place(i));
+    const session = freeSession(scope, i);
     return [session.get(atMs, { to, all: true, serializable: true }), { ...session.watch(atMs, 1), to, forMs: 1000 }];
   });
-  return [...reads, maker.put(atMs + PERIOD_GAP_MS / 2)];
+  return [...reads, freeSession(scope, 0).put(atMs + PERIOD_GAP_MS / 2)];
+}
+
+/** Returns the session of a client that makes no random calls, behind which its calls would have to wait. */
+function freeSession(scope: WorkloadScope, client: number): OperationMaker {
+  return new OperationMaker(scope, { client: scope.clients[client]!, session: scope.sessions });
 }
