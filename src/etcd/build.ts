@@ -9,6 +9,7 @@ import { buildWithFixes, type FixedProgram, type Recipe, readSource } from "../p
 import { fetchDependencies, fetchModule } from "../programs/sandbox/go/modules.ts";
 import { fixesFor, SERVER } from "./fixes.ts";
 import { APPLY_PREFIX } from "./member.ts";
+import { renameSettings } from "./renamed-settings.ts";
 import { watchChanges } from "./watch-limits.ts";
 
 const PINNED_RELEASE = "v3.7.4";
@@ -39,10 +40,10 @@ func seatrialApply(entry interface{}) {
 `;
 const EDIT = { file: "etcdserver/server.go", find: "e := es[i]", replace: "e := es[i]; seatrialApply(e)" };
 
-/** The packages whose coverage is counted. Release 3.6 has moved the last three into `storage`. */
+/** The packages that can be edited, and whose coverage is counted. Release 3.6 has moved the last three into `storage`. */
 const PACKAGES = [
   ...["etcdserver", "etcdserver/apply", "etcdserver/txn", "etcdserver/read", "etcdserver/api/v3rpc", "lease"],
-  ...["storage/mvcc", "storage/backend", "storage/wal", "mvcc", "mvcc/backend", "wal"],
+  ...["embed", "storage/mvcc", "storage/backend", "storage/wal", "mvcc", "mvcc/backend", "wal"],
 ];
 
 export function originOf({ checkout, release = PINNED_RELEASE }: RealComponents): string {
@@ -96,7 +97,7 @@ function recipeFor(real: RealComponents): Recipe {
       root,
       packages: PACKAGES,
       added: { "etcdserver/seatrial-apply.go": OBSERVER, ...watches.added },
-      edits: [EDIT, ...watches.edits],
+      edits: [EDIT, ...watches.edits, ...renameSettings(checkout ?? release, read)],
     },
     fixes: fixesFor(read),
     isPinned: checkout === undefined && release === PINNED_RELEASE,

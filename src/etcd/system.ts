@@ -119,11 +119,6 @@ function settingsOf({ system, workload }: StoreScenario, id: string, { current }
   const { config } = system;
   const isFounder = memberIdsOf(system).includes(id);
   const peers = isFounder ? memberIdsOf(system) : [...current.voters, ...current.learners];
-  // Releases up to 3.5 have other names for some settings. Every release ignores the names that it does not know.
-  const renamed = {
-    "compaction-batch-limit": 3,
-    "watch-progress-notify-interval": config.watchProgressIntervalMs * NS_PER_MS,
-  };
   return {
     name: id,
     "data-dir": "/data",
@@ -144,12 +139,11 @@ function settingsOf({ system, workload }: StoreScenario, id: string, { current }
     "pre-vote": config.preVote,
     "snapshot-count": config.snapshotEntries,
     "snapshot-catchup-entries": config.snapshotCatchUpEntries,
-    SnapshotCatchUpEntries: config.snapshotCatchUpEntries,
     "backend-batch-interval": config.backendBatchIntervalMs * NS_PER_MS,
     "backend-batch-limit": config.backendBatchLimit,
     "max-txn-ops": config.txnOpsMax,
-    ...renamed,
-    ...Object.fromEntries(Object.entries(renamed).map(([name, value]) => [`experimental-${name}`, value])),
+    "compaction-batch-limit": 3,
+    "watch-progress-notify-interval": config.watchProgressIntervalMs * NS_PER_MS,
   };
 }
 
