@@ -1,9 +1,9 @@
 id: new-watch-reports-a-late-start
 title: A watch without a start revision gets events from before the revision that confirms it
-reference: unreported
+reference: unreported; etcd#20243 asks for a test of this revision
 affects: etcd 3.7.4
 evidence: reproduced
-reproducedOn: simulator
+reproducedOn: servers
 severity: minor
 consequence: A client that reads the keys at the confirmed revision, and then applies the events, sees old values again.
 preconditions: A key changes while the goroutine that creates the watch is delayed.
