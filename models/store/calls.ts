@@ -15,6 +15,9 @@ export const CALLS_TIMER = "calls";
 export const NOBODY: Asker = { kind: "nobody", process: "" };
 export const OPERATOR: Asker = { kind: "operator", process: "" };
 
+/** etcd's answers to `defragment` and `moveLeader` have no header (v3rpc/maintenance.go). */
+const NO_REVISION = 0;
+
 type Forward = Extract<PeerMessage, { kind: "forward" }>;
 
 /** Handles a request from a client or the operator (etcd, v3_server.go). */
@@ -54,7 +57,7 @@ export function call(turn: MemberTurn, asker: Asker, id: RequestId, request: Sto
     case "defragment":
       commitBackend(turn, true);
       turn.note(note.backendDefragmented);
-      turn.answer(asker, id, { kind: "defragment", revision: turn.store.revision });
+      turn.answer(asker, id, { kind: "defragment", revision: NO_REVISION });
       return;
     case "moveLeader":
       moveLeader(turn, asker, id, request.to);
@@ -83,7 +86,7 @@ export function transfersEnded(turn: MemberTurn): void {
   for (const { id, asker, transferee } of server.waits) {
     if (transferee !== raft.leaderId) continue;
     takeWait(turn, id);
-    turn.answer(asker, id, { kind: "moveLeader", revision: turn.store.revision });
+    turn.answer(asker, id, { kind: "moveLeader", revision: NO_REVISION });
   }
 }
 

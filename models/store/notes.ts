@@ -42,6 +42,7 @@ export const note = {
   leaseCarriedOver: define("store/lease/remaining-time-carried-over"),
 
   watchCreated: define("store/watch/created"),
+  watchRefused: define("store/watch/refused"),
   watchCreatedInFuture: define("store/watch/created-in-future"),
   watchCreatedBehind: define("store/watch/created-behind"),
   watchFellBehind: define("store/watch/fell-behind"),

@@ -190,5 +190,6 @@ function copyOfWatcher(watcher: Watcher): Watcher {
     acked: watcher.acked,
     heardAt: watcher.heardAt,
     progressWanted: watcher.progressWanted,
+    skipsProgress: watcher.skipsProgress,
   };
 }

@@ -269,8 +269,11 @@ export type ClientMessage =
   | { readonly kind: "call"; readonly id: RequestId; readonly request: StoreRequest }
   | { readonly kind: "watchCreate"; readonly watchId: WatchId; readonly create: WatchCreate }
   | { readonly kind: "watchCancel"; readonly watchId: WatchId }
-  /** Asks up to which revision all events were sent (etcd, WatchProgressRequest). */
-  | { readonly kind: "watchProgress"; readonly watchId: WatchId }
+  /**
+   * Asks up to which revision all events were sent (etcd, WatchProgressRequest). A member may drop the request. With
+   * `keepalive`, it also stands for gRPC's ping, so the member answers as soon as the watcher is synced and has room.
+   */
+  | { readonly kind: "watchProgress"; readonly watchId: WatchId; readonly keepalive?: true }
   /** Acknowledges a watch response, which makes room on the stream for another (flow control). */
   | { readonly kind: "watchAck"; readonly watchId: WatchId; readonly sequence: number };
 
@@ -450,8 +453,10 @@ export interface Watcher {
   readonly acked: number;
   /** When the client last gave a sign of life (local monotonic time). */
   readonly heardAt: Micros;
-  /** Whether the client has sent a progress request that has not been answered yet. */
+  /** Whether the client has sent a progress request with `keepalive` that has not been answered yet. */
   readonly progressWanted: boolean;
+  /** Whether the next periodic notification is left out, because events were sent in its interval (etcd, sendLoop). */
+  readonly skipsProgress: boolean;
 }
 
 /** A member's in-memory state, apart from Raft's. */

@@ -25,6 +25,12 @@ export function createWatch(turn: MemberTurn, client: ProcessId, watchId: WatchI
   const { config, server } = turn.state;
   if (server.watchers.some((watcher) => watcher.watchId === watchId)) return;
   const { revision } = turn.store;
+  // etcd refuses a negative revision (recvLoop) and an empty range (watchStream.Watch).
+  if (create.startRevision < 0 || !covers(create, create.key)) {
+    turn.note(note.watchRefused);
+    turn.send(client, response(watchId, 0, revision, { created: true, canceled: true }));
+    return;
+  }
   const nextRevision = create.startRevision === 0 ? revision + 1 : create.startRevision;
   const synced = nextRevision > revision;
   turn.note(note.watchCreated);
@@ -40,6 +46,7 @@ export function createWatch(turn: MemberTurn, client: ProcessId, watchId: WatchI
     acked: -1,
     heardAt: turn.now,
     progressWanted: false,
+    skipsProgress: false,
   };
   respond(turn, watcher, { created: true });
   server.watchers = [...server.watchers, watcher];
@@ -69,13 +76,13 @@ export function handleWatchMessage(
       if (message.sequence <= watcher.acked) return;
       watcher.acked = message.sequence;
       watcher.heardAt = turn.now;
-      // The stream may have been full when the client asked for progress.
+      // The stream may have been full when a keepalive arrived.
       if (watcher.synced && watcher.progressWanted) notifyProgress(turn, watcher);
       if (!watcher.synced) armSync(turn);
       return;
     case "watchProgress":
       watcher.heardAt = turn.now;
-      watcher.progressWanted = true;
+      if (message.keepalive) watcher.progressWanted = true;
       notifyProgress(turn, watcher);
   }
 }
@@ -220,7 +227,8 @@ export function progressTimer(turn: MemberTurn): void {
       turn.note(note.watchStreamClosed);
       continue;
     }
-    if (watcher.create.progressNotify) notifyProgress(turn, watcher);
+    if (watcher.skipsProgress) watcher.skipsProgress = false;
+    else if (watcher.create.progressNotify) notifyProgress(turn, watcher);
     left.push(watcher);
   }
   server.watchers = left;
@@ -229,14 +237,15 @@ export function progressTimer(turn: MemberTurn): void {
 
 /**
  * Sends a progress notification: a response without events, which means that all events up to its revision have been
- * sent. Only a synced watcher may receive one (etcd#15220). A requested notification is delayed until the watcher has
- * caught up and the stream has room.
+ * sent. Only a synced watcher may receive one (etcd#15220), and only if the store has reached its start revision (etcd,
+ * progressIfSync). Otherwise a request is dropped, unless it is a keepalive.
  */
 function notifyProgress(turn: MemberTurn, watcher: Draft<Watcher>): void {
   if (!watcher.synced || isFull(turn, watcher)) {
     turn.note(note.watchProgressWaits);
     return;
   }
+  if (turn.store.revision < watcher.create.startRevision && !watcher.progressWanted) return;
   turn.note(note.watchProgress);
   respond(turn, watcher, {});
   watcher.progressWanted = false;
@@ -255,6 +264,7 @@ function respondWith(
   revision: Revision,
 ): void {
   const { watchFragmentEvents } = turn.state.config;
+  watcher.skipsProgress = watcher.create.progressNotify;
   if (!watcher.create.fragment || events.length <= watchFragmentEvents) {
     respond(turn, watcher, { events, revision });
     return;

@@ -94,7 +94,7 @@ export function answerOf(response: StoreResponse | ErrorCode): StoreMessage {
 export function watcherWith(changes: Partial<Watcher> = {}): Watcher {
   const options = { prevKv: false, filters: [], progressNotify: false, fragment: false };
   const create = { key: "a", rangeEnd: "", startRevision: 0, ...options };
-  const stream = { sequence: 1, acked: 0, heardAt: 0, progressWanted: false };
+  const stream = { sequence: 1, acked: 0, heardAt: 0, progressWanted: false, skipsProgress: false };
   return { watchId: "w", client: "c1", create, synced: true, nextRevision: 2, ...stream, ...changes };
 }
 

@@ -1,5 +1,6 @@
 import type { Micros } from "../../models/kernel/index.ts";
 import { memoryByProcess } from "../../src/engine/checkers/step-audit.ts";
+import { isKeyInRange } from "../../src/engine/checkers/watch.ts";
 import { auditMembers, isTimer, type MemberStep, TOPIC, unacknowledged, watcherOf, watchResponses } from "./steps.ts";
 import type { StoreProperty } from "./store-property.ts";
 
@@ -40,8 +41,10 @@ function checkRequest(step: MemberStep): string | null {
   const { kind, watchId } = input.message;
   const [response] = watchResponses(step, watchId);
   const isOpen = watcherOf(after, watchId) !== undefined;
-  if (kind === "watchCreate") return response?.created === true && isOpen ? null : `does not open stream ${watchId}`;
-  const ends = kind === "watchCancel" || watcherOf(before, watchId) === undefined;
+  const create = input.message.kind === "watchCreate" ? input.message.create : null;
+  if (create !== null && !response?.created) return `does not open stream ${watchId}`;
+  const isInvalid = create !== null && (create.startRevision < 0 || !isKeyInRange(create, create.key));
+  const ends = isInvalid || kind === "watchCancel" || (create === null && watcherOf(before, watchId) === undefined);
   if (ends === !isOpen && ends === (response?.canceled ?? false)) return null;
   return `${ends ? "does not cancel" : "cancels"} stream ${watchId} after ${kind}`;
 }

@@ -97,7 +97,7 @@ export function streamDue(turn: ServerTurn): void {
       return;
     case "open": {
       turn.note(note.streamProbed);
-      turn.send(endpoint, { kind: "watchProgress", watchId });
+      turn.send(endpoint, { kind: "watchProgress", watchId, keepalive: true });
       const wakeAt = turn.now + turn.state.config.storeProbeUs;
       turn.reflector.stream = { watchId, endpoint, phase: "probing", sequence, wakeAt, failures };
       return;
@@ -123,7 +123,7 @@ export function askProgress(turn: ServerTurn): void {
   const { stream, progressAskedAt } = turn.reflector;
   if (stream === null || (stream.phase !== "open" && stream.phase !== "probing")) return;
   if (progressAskedAt !== 0 && turn.now - progressAskedAt < turn.state.config.progressIntervalUs) return;
-  turn.send(stream.endpoint, { kind: "watchProgress", watchId: stream.watchId });
+  turn.send(stream.endpoint, { kind: "watchProgress", watchId: stream.watchId, keepalive: true });
   turn.reflector.progressAskedAt = turn.now;
 }
 

@@ -26,7 +26,8 @@ import { renderDisk, renderEffect, renderMessage, renderState } from "./render.t
  * Commands: `cluster a b c [option=value]`, `elect a`, `call a REQUEST` (sent by a client; see `requestOf`), `operate a
  * REQUEST` (sent by the operator at the member itself); `watch a w KEY [since=2] [end=] [prevKv] [noPut] [noDelete]
  * [progress] [fragment]`, `ack a w [5]` (acknowledges all responses, or those up to number 5), `cancel a w`, `progress
- * a w`; `deliver a->b [kind] [copy]`, `drop a->b [kind]`, `settle`, `heartbeat a` (also settles), `isolate a` (`settle`
+ * a w`, `keepalive a w` (a progress request that the member must answer, because it also stands for a ping);
+ * `deliver a->b [kind] [copy]`, `drop a->b [kind]`, `settle`, `heartbeat a` (also settles), `isolate a` (`settle`
  * no longer delivers its packets), `lose` (drops those packets), `heal`; `fire a lease`, `wait 100` (ms), `crash a`,
  * `restart a`, `state a`, `disk a`, `network`, `timers` (shows timers from now on). `cut 2` before a command crashes
  * the member after two of that command's effects, counting Raft's.
@@ -105,6 +106,9 @@ class Transcript implements TranscriptRun {
         return;
       case "progress":
         cluster.tell(first, CLIENT, { kind: "watchProgress", watchId: second });
+        return;
+      case "keepalive":
+        cluster.tell(first, CLIENT, { kind: "watchProgress", watchId: second, keepalive: true });
         return;
       case "heartbeat":
         cluster.fire(first, "heartbeat");

@@ -227,7 +227,8 @@ class Walk {
     const { watchId, member } = stream;
     if (!this.#cluster.states.has(member)) return;
     if (kind === 3) this.#cluster.tell(member, CLIENT, { kind: "watchCancel", watchId });
-    else if (kind < 7) this.#cluster.tell(member, CLIENT, { kind: "watchProgress", watchId });
+    else if (kind < 5) this.#cluster.tell(member, CLIENT, { kind: "watchProgress", watchId });
+    else if (kind < 7) this.#cluster.tell(member, CLIENT, { kind: "watchProgress", watchId, keepalive: true });
     else this.#cluster.tell(member, CLIENT, { kind: "watchAck", watchId, sequence: stream.sequence - 1 });
   }
 
@@ -238,7 +239,7 @@ class Walk {
     const isRange = which % 3 > 0;
     const create = {
       key: KEYS[(which >>> 2) % 2]!,
-      rangeEnd: isRange ? "\0" : "",
+      rangeEnd: which % 29 === 1 ? KEYS[0]! : isRange ? "\0" : "",
       startRevision: which % 2 === 0 ? 0 : Math.max(1, this.#revision - ((which >>> 4) % 12) + 3),
       prevKv: false,
       filters: which % 5 === 0 ? (["noDelete"] as const) : [],

@@ -28,6 +28,7 @@ const watcher: Watcher = {
   acked: -1,
   heardAt: 0,
   progressWanted: false,
+  skipsProgress: false,
 };
 const synced = (harness: StoreHarness, ...states: readonly boolean[]) => {
   for (const synced of states) harness.step("m1", { server: { watchers: [{ ...watcher, synced }] } });
