@@ -19,6 +19,8 @@ test.skipIf(!HAS_GO)("a build leaves out the fixes that do not fit its source", 
   };
   const tested = { name: "a test", root, packages: ["."], added: {}, edits: [] };
   const build = (isPinned: boolean) => buildWithFixes(root, () => ({ main: root, tested, fixes, isPinned }));
+  const untested = { main: root, tested: { ...tested, packages: [] }, fixes, isPinned: true };
+  expect(() => buildWithFixes(root, () => untested)).toThrow("main.go cannot be edited");
   expect(() => build(true)).toThrow("undefined: unknown");
   expect(build(false).fixes).toEqual(["fits"]);
 });

@@ -3,7 +3,7 @@
  * would take too long.
  */
 import { existsSync, readFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 import { BuildRefusal, type GoProgram, prepareGoProgram, type TestedModule } from "./build/index.ts";
 
@@ -96,10 +96,13 @@ function isNamedIn(output: string, { edits, added }: GoFix, root: string): boole
 
 function fixedModule({ tested, fixes }: Recipe): TestedModule {
   const parts = [tested, ...Object.values(fixes)];
+  // Several fixes may share an edit.
+  const edits = [...new Set(parts.flatMap(({ edits }) => edits))];
+  const ignored = edits.find(({ file }) => !tested.packages.includes(dirname(file)));
+  if (ignored !== undefined) throw new Error(`${ignored.file} cannot be edited, because its package is not tested`);
   return {
     ...tested,
     added: Object.fromEntries(parts.flatMap(({ added }) => Object.entries(added))),
-    // Several fixes may share an edit.
-    edits: [...new Set(parts.flatMap(({ edits }) => edits))],
+    edits,
   };
 }
