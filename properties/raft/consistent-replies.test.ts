@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { consistentReplies } from "./consistent-replies.ts";
+import { consistentReplies, consistentRepliesOfChain } from "./consistent-replies.ts";
 import { commandOf, logOf, RaftHarness } from "./testing.ts";
 
 const harness = () => new RaftHarness(consistentReplies, ["m1", "m2", "m3"]);
@@ -34,4 +34,17 @@ test("violated when a proposal is reported as superseded and was applied, before
   expect(before.violated).toBe("a is told superseded, but its entry of index 1 and term 1 was committed and applied");
   const after = harness().propose("m1", "a", "x").reply("m1", "a", superseded).step("m2", applied);
   expect(after.violated).toBe("m2 applies index 1 of term 1, after its proposer was told that it is superseded");
+});
+
+test.each([
+  [{ kind: "read", readIndex: 1, appliedIndex: 1 }, "1:000000ff"],
+  [{ kind: "committed", index: 1, term: 1 }, "000000ff"],
+] as const)("the result of %j is that of the state at its index", (response, right) => {
+  const violated = (result: string, lastApplied = 1) =>
+    new RaftHarness(consistentRepliesOfChain, ["m1"])
+      .step("m1", { log, lastApplied, application: { count: 1, hash: 255 } })
+      .reply("m1", "r", { ...response, result }).violated;
+  expect(violated(right)).toBeNull();
+  expect(violated("other")).toBe(`m1 answers r with "other", but its state gives "${right}"`);
+  expect(violated("other", 2)).toBeNull();
 });

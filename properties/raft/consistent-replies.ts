@@ -1,4 +1,5 @@
 import type { RequestId } from "../../models/kernel/index.ts";
+import type { ChainState } from "../../models/raft/chain.ts";
 import type { Index, Term } from "../../models/raft/types.ts";
 import { IndexWindow } from "./index-window.ts";
 import { entryAt, termAt } from "./log.ts";
@@ -120,6 +121,32 @@ export const consistentReplies: RaftProperty = {
             );
         }
         highestApplied = Math.max(highestApplied, end);
+      },
+    };
+  },
+};
+
+/**
+ * A variant for members whose application is `chain`, which also checks the results of reads and commands. A result is
+ * compared with the member's state, unless the member has already applied a later entry.
+ */
+export const consistentRepliesOfChain: RaftProperty = {
+  ...consistentReplies,
+  monitor(context) {
+    const monitor = consistentReplies.monitor(context);
+    return {
+      ...monitor,
+      onReply(process, id, response) {
+        monitor.onReply!(process, id, response);
+        if (response.kind !== "read" && response.kind !== "committed") return;
+        const { lastApplied, log, application } = process.state;
+        const isRead = response.kind === "read";
+        if ((isRead ? response.appliedIndex : response.index) !== lastApplied) return;
+        if (!isRead && entryAt(log, lastApplied)?.kind !== "command") return;
+        const { count, hash } = application as ChainState;
+        const right = (isRead ? `${count}:` : "") + hash.toString(16).padStart(8, "0");
+        if (response.result !== right)
+          context.violate(`${process.id} answers ${id} with "${response.result}", but its state gives "${right}"`);
       },
     };
   },

@@ -9,7 +9,7 @@ import { commitOnlyCurrentTerm } from "./commit-only-current-term.ts";
 import { commitsArePrompt } from "./commits-are-prompt.ts";
 import { committedEntriesStay } from "./committed-entries-stay.ts";
 import { configurationInForce } from "./configuration-in-force.ts";
-import { consistentReplies } from "./consistent-replies.ts";
+import { consistentReplies, consistentRepliesOfChain } from "./consistent-replies.ts";
 import { durableAcknowledgements } from "./durable-acknowledgements.ts";
 import { electedByQuorum } from "./elected-by-quorum.ts";
 import { electionSafety } from "./election-safety.ts";
@@ -55,7 +55,7 @@ import { votesAreAnswered } from "./votes-are-answered.ts";
 export type { RaftProperty } from "./raft-property.ts";
 
 reading(ROLE_AND_TERM, [electionSafety]);
-reading(RAFT_STATE, [stateMachineSafetyOfEntries]);
+reading(RAFT_STATE, [stateMachineSafetyOfEntries, consistentRepliesOfChain]);
 
 /**
  * The properties of a Raft cluster. A run ends at the first violation. If one event violates several, the first in this

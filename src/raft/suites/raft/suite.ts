@@ -1,5 +1,6 @@
 import { RAFT_NOTES } from "../../../../models/raft/index.ts";
 import type { RaftRequest } from "../../../../models/raft/types.ts";
+import { consistentReplies, consistentRepliesOfChain } from "../../../../properties/raft/consistent-replies.ts";
 import { raftProperties } from "../../../../properties/raft/index.ts";
 import { standardProfiles } from "../../../engine/generators/profiles.ts";
 import { requestId } from "../../../engine/harness/run.ts";
@@ -35,7 +36,7 @@ const suite: SuiteOf<RaftSuiteTypes, RaftScenario> = {
       long: { chaosMsMax: 120_000, operationsMax: 200, faultsMax: 40, episodesMax: 20 },
     },
   ),
-  properties: raftProperties,
+  properties: raftProperties.map((one) => (one === consistentReplies ? consistentRepliesOfChain : one)),
   rules: RAFT_NOTES,
   notes: { system: raftSystem, names: RAFT_NOTES },
   arbitrary: raftScenario,
