@@ -2,7 +2,7 @@ import type { StatefulSetConfig } from "../../models/controllers/statefulset/typ
 import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { StatefulSet } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { isDeleting, isTerminal, scaled } from "../cluster/objects.ts";
+import { isDeleting, isTerminal } from "../cluster/objects.ts";
 import type { Moment, Sync } from "../controllers/sync.ts";
 import { count } from "./apps/counts.ts";
 import { hasRevision, unlessClaimingRevisions, updateRevisionIn } from "./apps/revisions.ts";
@@ -10,6 +10,7 @@ import {
   firstUnavailable,
   isOrdered,
   isRunningAndReady,
+  maxUnavailableOf,
   ordinalOf,
   ordinalsOf,
   podsIn,
@@ -52,8 +53,7 @@ function checkRequest(sync: Sync<StatefulSet>, request: ApiRequest, { wall }: Mo
   const why = firstUnavailable(set, pods, awaited, wall);
   if (why !== null) return `updates pod ${name}, but ${why}`;
   const isUnavailable = (other: number) => gone.has(other) || whyUnavailable(set, pods.get(other), wall) !== null;
-  const { maxUnavailable = 1 } = set.spec.updateStrategy?.rollingUpdate ?? {};
-  const most = allowsMaxUnavailable ? Math.max(1, scaled(maxUnavailable, wanted.length, false)) : 1;
+  const most = allowsMaxUnavailable ? maxUnavailableOf(set) : 1;
   const unavailable = count(allowsMaxUnavailable ? wanted : above, isUnavailable);
   return unavailable < most ? null : `updates pod ${name} while ${unavailable} are unavailable, and ${most} may be`;
 }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { type Loose, podOf, withMeta } from "../../cluster/testing.ts";
 import { adoptionsAreJustified } from "./adoptions-are-justified.ts";
-import { SyncStory, web, webPod } from "./testing.ts";
+import { SyncStory, web, webPod, webRevision } from "./testing.ts";
 
 const set = web("ReplicaSet");
 const adoption = { metadata: { uid: "Pod-stray", ownerReferences: [{}] } };
@@ -27,4 +27,16 @@ test("a sync creates nothing after an adoption has failed", () => {
   expect(story(stray).gets(set).patches(stray, adoption).creates(podOf("")).violated).toBeNull();
   const refused = story(stray).gets(withMeta(set, { uid: "other" }));
   expect(refused.creates(podOf("")).violated).toBe("creates pods although an adoption or a release has failed");
+});
+
+test.each([
+  ["StatefulSet", null],
+  ["DaemonSet", "goes on although it has not released v1"],
+])("a %s claims its revisions before it writes anything else", (kind, ofUnselected) => {
+  const orphan = withMeta(webRevision(kind, 1), { ownerReferences: [] });
+  const patch = { metadata: { uid: orphan.metadata.uid, ownerReferences: [{}] } };
+  const seeing = (revision: Loose) => new SyncStory(adoptionsAreJustified, web(kind), [revision]);
+  expect(seeing(orphan).gets(web(kind)).patches(orphan, patch).creates(podOf("")).violated).toBeNull();
+  expect(seeing(orphan).creates(podOf("")).violated).toBe("goes on although it has not adopted v1");
+  expect(seeing(withMeta(webRevision(kind, 1), { labels: {} })).creates(podOf("")).violated).toBe(ofUnselected);
 });

@@ -2,8 +2,10 @@ import type { ApiRequest, ApiResponse } from "../../../models/machinery/api.ts";
 import { isInvalid, isNotFound, isSuccess, objectOf } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, selects, uidOf } from "../../cluster/objects.ts";
-import type { Owner } from "../../cluster/view.ts";
+import type { Owner, View } from "../../cluster/view.ts";
 import type { Moment, Sync } from "../../controllers/sync.ts";
+import { unclaimed } from "./idle.ts";
+import { REVISIONS } from "./revisions.ts";
 import { checkRequests } from "./workload-syncs.ts";
 
 export const adoptionsAreJustified: ClusterProperty = {
@@ -43,11 +45,24 @@ function confirms(response: ApiResponse | null, owner: Owner): boolean {
   return live !== null && uidOf(live) === uidOf(owner) && !isDeleting(live);
 }
 
+/**
+ * Describes a ControllerRevision that a sync should have adopted or released before any other write, or returns null.
+ * Changes of revisions trigger no sync, so an idle owner may still lack one. A StatefulSet releases none.
+ */
+function skippedRevision({ owner, sent }: Sync<Owner>, view: View): string | null {
+  if (isDeleting(owner) || (owner.kind !== "StatefulSet" && owner.kind !== "DaemonSet")) return null;
+  const why = unclaimed({ owner, view }, REVISIONS, (one) => {
+    const isTried = sent.some(({ request }) => request.verb === "patch" && request.name === one.metadata.name);
+    return !isTried && (owner.kind === "DaemonSet" || controllerOf(one) === undefined);
+  });
+  return why && `goes on although ${why}`;
+}
+
 function checkRequest(sync: Sync<Owner>, request: ApiRequest, { view }: Moment): string | null {
   const { owner, exchanges } = sync;
   if ((request.verb === "create" || request.verb === "delete") && afterFailedClaim(sync))
     return `${request.verb}s ${request.resource} although an adoption or a release has failed`;
-  if (request.verb !== "patch") return null;
+  if (request.verb !== "patch") return request.verb === "get" ? null : skippedRevision(sync, view);
   const { uid, ownerReferences: [reference] = [] } = (request.patch as OwnerPatch).metadata ?? {};
   if (reference === undefined) return null;
   const isRelease = reference.$patch === "delete";

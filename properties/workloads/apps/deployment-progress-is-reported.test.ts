@@ -57,3 +57,10 @@ test("a status with new counts reports a deadline that has passed", () => {
   expect(counted(4)).toBeNull();
   expect(counted(7)).toBe("does not report that its deadline has passed");
 });
+
+test("a Deployment without a deadline may keep or remove the condition, but reports nothing new", () => {
+  const spec = { progressDeadlineSeconds: 2 ** 31 - 1 };
+  expect(reported(3, {}, spec)).toBeNull();
+  expect(reported(3, status("ReplicaSetUpdated", 0), spec)).toBeNull();
+  expect(reported(3, status("FoundNewReplicaSet", 3), spec)).toBe("reports FoundNewReplicaSet, but has no deadline");
+});

@@ -51,10 +51,9 @@ export function deadlineOf({ spec }: Deployment, { lastUpdateTime = "" }: Condit
  * they have a stale resourceVersion and are refused.
  */
 function checkRequest(sync: Sync<Deployment>, request: ApiRequest, { wall }: Moment): string | null {
-  const { owner } = sync;
   const status = updatedBy<Deployment>(request, "deployments")?.status;
   if (status === undefined || sync.exchanges.some((one) => updatedBy(one.request, "deployments") !== null)) return null;
-  return wrongTransition(sync, status, wall) ?? (hasDeadline(owner) ? wrongProgress(sync, status, wall) : null);
+  return wrongTransition(sync, status, wall) ?? wrongProgress(sync, status, wall);
 }
 
 /**
@@ -86,6 +85,8 @@ function reasonOfCreation({ exchanges }: Sync<Deployment>): string | null {
 function wrongProgress(sync: Sync<Deployment>, status: DeploymentStatus, wall: Micros): string | null {
   const { owner } = sync;
   const [old, next] = [owner.status, status].map((one) => conditionOf(one?.conditions, "Progressing"));
+  if (!hasDeadline(owner))
+    return next === undefined || next.reason === old?.reason ? null : `reports ${next.reason}, but has no deadline`;
   const hasProgressed = isProgress(owner.status, status);
   const created = reasonOfCreation(sync);
   if (created !== null && next?.reason !== created) return `does not report ${created}`;

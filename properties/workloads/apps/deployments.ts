@@ -206,3 +206,10 @@ export function resizeBy(sync: Sync<Deployment>, request: ApiRequest): Resize | 
 export function isInherited(annotation: string): boolean {
   return annotation !== LAST_APPLIED_ANNOTATION && !/^(deployment\.kubernetes\.io\/|deprecated\.)/.test(annotation);
 }
+
+/** Whether a request scales an old set down in a rolling update, which ignores a failure (reconcileOldReplicaSets). */
+export function scalesDownInRollout(sync: Sync<Deployment>, request: ApiRequest): boolean {
+  const set = updatedBy(request, "replicasets");
+  if (set === null || isRecreate(sync.owner) || isScaling(sync.owner, membersIn(sync, "replicasets"))) return false;
+  return set.metadata.name !== newSetOf(sync.owner, setsIn(sync))?.metadata.name;
+}

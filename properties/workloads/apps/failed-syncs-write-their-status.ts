@@ -7,7 +7,7 @@ import { leadersOf } from "../../controllers/leaders.ts";
 import { type Exchange, resourceOf, type Sync } from "../../controllers/sync.ts";
 import { wrongCount } from "./counts.ts";
 import { CREATE_ERROR, hasDeadline } from "./deployment-progress-is-reported.ts";
-import { deploymentCounts, isRecreate, isScaling, newSetOf, setsIn } from "./deployments.ts";
+import { deploymentCounts, scalesDownInRollout, setsIn } from "./deployments.ts";
 import { claimsRevisions } from "./revisions.ts";
 import { STATUS_CHECKS } from "./statuses-match-the-view.ts";
 import {
@@ -17,7 +17,6 @@ import {
   type RequestCheck,
   reportSync,
   type Subjects,
-  updatedBy,
 } from "./workload-syncs.ts";
 
 /**
@@ -72,10 +71,8 @@ function outdatedBy<O extends ReplicaSet | StatefulSet | DaemonSet>(check: Reque
 /** A rolling update goes on after it has failed to scale an old set down. Any other failure ends the sync. */
 function outdatedRollout(sync: Sync<Deployment>): string | null {
   const { owner, exchanges } = sync;
-  const sets = setsIn(sync);
-  const refused = updatedBy(exchanges.findLast(isFailedChange)!.request, "replicasets");
-  if (refused === null || refused.metadata.name === newSetOf(owner, sets)?.metadata.name) return null;
-  return isRecreate(owner) || isScaling(owner, sets) ? null : wrongCount(owner.status, deploymentCounts(owner, sets));
+  const goesOn = scalesDownInRollout(sync, exchanges.findLast(isFailedChange)!.request);
+  return goesOn ? wrongCount(owner.status, deploymentCounts(owner, setsIn(sync))) : null;
 }
 
 function unreportedCreation({ owner, exchanges }: Sync<Deployment>): string | null {

@@ -4,9 +4,20 @@ import { type Loose, withMeta } from "../../cluster/testing.ts";
 import { historyIsKept } from "./history-is-kept.ts";
 import { SyncStory, web, webPod, webRevision, webSet } from "./testing.ts";
 
+const COMPLETE = { status: { replicas: 3, updatedReplicas: 3, availableReplicas: 3 } };
+
+test("a Deployment keeps its history during a rollout, unless it is paused", () => {
+  const deleted = (paused: boolean) =>
+    new SyncStory(historyIsKept, web("Deployment", { revisionHistoryLimit: 0, paused }), [webSet(1, 0)]).deletes(
+      webSet(1, 0),
+    ).violated;
+  expect(deleted(true)).toBeNull();
+  expect(deleted(false)).toBe("deletes web-1 before its rollout is complete");
+});
+
 test("a Deployment deletes only its oldest sets beyond the limit, when they have no pods", () => {
   const deleted = (set: Loose) =>
-    new SyncStory(historyIsKept, web("Deployment", { revisionHistoryLimit: 1 }), [
+    new SyncStory(historyIsKept, web("Deployment", { revisionHistoryLimit: 1 }, COMPLETE), [
       webSet(0, 0),
       webSet(1, 0),
       webSet(2, 3),
@@ -72,7 +83,8 @@ test.each(["Deployment", "StatefulSet", "DaemonSet"])(
   "one sync of a %s deletes all that is beyond the limit",
   (kind) => {
     const all = [0, 1, 2].map((version) => (kind === "Deployment" ? webSet(version, 0) : webRevision(kind, version)));
-    const begun = () => new SyncStory(historyIsKept, web(kind, { revisionHistoryLimit: 0 }), all).deletes(all[0]);
+    const begun = () =>
+      new SyncStory(historyIsKept, web(kind, { revisionHistoryLimit: 0 }, COMPLETE), all).deletes(all[0]);
     expect(begun().deletes(all[1]).ends().violated).toBeNull();
     expect(begun().ends().violated).toBe(`stops trimming its history before ${all[1].metadata.name}`);
   },

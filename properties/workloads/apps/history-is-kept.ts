@@ -13,7 +13,7 @@ import { controllerOf, isDeleting, same, selects, uidOf } from "../../cluster/ob
 import type { View } from "../../cluster/view.ts";
 import { answerOf, type Moment, type Sync } from "../../controllers/sync.ts";
 import { count } from "./counts.ts";
-import { isUnused, newSetOf, revisionOf, setsIn } from "./deployments.ts";
+import { isComplete, isUnused, newSetOf, revisionOf, setsIn } from "./deployments.ts";
 import {
   claimsRevisions,
   hasRevision,
@@ -127,7 +127,8 @@ function ofDeployment(sync: Sync<Deployment>, request: ApiRequest): string | nul
   const set = old.find(({ metadata }) => metadata.name === name);
   if (set === undefined) return `deletes ${name}, which is none of its old sets`;
   if (!isUnused(set)) return `deletes ${name}, which may still have pods`;
-  const { revisionHistoryLimit = 10 } = sync.owner.spec;
+  const { revisionHistoryLimit = 10, paused } = sync.owner.spec;
+  if (!paused && !isComplete(sync.owner, sync.owner.status)) return `deletes ${name} before its rollout is complete`;
   const newer = count(old, (one) => one !== set && revisionOf(one) >= revisionOf(set));
   return newer >= revisionHistoryLimit ? null : `deletes ${name}, one of its last ${revisionHistoryLimit} old sets`;
 }

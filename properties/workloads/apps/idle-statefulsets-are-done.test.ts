@@ -32,3 +32,12 @@ test("a controller that replaces broken pods does not wait for an old one, unles
   expect(left({}, false, config)).toBe("it waits for pod web-0, which has an old revision and is not ready");
   expect(left({ updateStrategy: { rollingUpdate: { partition: 1 } } }, false, config)).toBeNull();
 });
+
+test("the update of a parallel set waits only for higher pods, or for room within maxUnavailable", () => {
+  const spec = { replicas: 1, podManagementPolicy: "Parallel" };
+  const gated = (maxUnavailable: number) =>
+    left({ ...spec, updateStrategy: { rollingUpdate: { maxUnavailable } } }, false, { allowsMaxUnavailable: true });
+  expect(left(spec, false)).toBe("pod web-0 is due for its update");
+  expect(gated(1)).toBeNull();
+  expect(gated(2)).toBe("pod web-0 is due for its update");
+});

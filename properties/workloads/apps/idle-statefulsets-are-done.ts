@@ -13,6 +13,7 @@ import {
   isOrdered,
   isRolledOut,
   isRunningAndReady,
+  maxUnavailableOf,
   ordinalOf,
   ordinalsOf,
   statefulSetCounts,
@@ -89,9 +90,13 @@ function podsLeft({ owner: set, config, view }: Idle<StatefulSet>, pods: Readonl
     ordinal === surplus.at(-1) && (isHealthy(ordinal) || surplus.slice(0, -1).every(isHealthy));
   const next = surplus.find((ordinal) => !isDeleting(pods.get(ordinal)!) && (!isOrdered(set) || isNext(ordinal)));
   if (next !== undefined) return `pod ${set.metadata.name}-${next} is surplus`;
-  if ((isOrdered(set) && surplus.length > 0) || !ordinals.every(isHealthy)) return null;
-  const due = ordinals.findLast(isDue);
-  return due === undefined ? null : `pod ${set.metadata.name}-${due} is due for its update`;
+  const due = ordinals.findLast((ordinal) => pods.has(ordinal) && !isDeleting(pods.get(ordinal)!) && isDue(ordinal));
+  if (due === undefined || (isOrdered(set) && surplus.length > 0)) return null;
+  const unhealthy = ordinals.filter((ordinal) => !isHealthy(ordinal));
+  const hasRoom = (config as StatefulSetConfig).allowsMaxUnavailable
+    ? unhealthy.length < maxUnavailableOf(set)
+    : unhealthy.every((ordinal) => ordinal <= due);
+  return hasRoom ? `pod ${set.metadata.name}-${due} is due for its update` : null;
 }
 
 /** Whether a new pod must wait until a claim that an earlier pod of its name owns is gone (PodClaimIsStale). */

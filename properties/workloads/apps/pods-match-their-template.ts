@@ -14,7 +14,7 @@ import { toleratedTaints, tolerates } from "../../cluster/desired.ts";
 import { controllerOf, same, selects, uidOf } from "../../cluster/objects.ts";
 import type { Sync } from "../../controllers/sync.ts";
 import { hasRevision, revisionsIn, templateIn, unlessClaimingRevisions, updateRevisionIn } from "./revisions.ts";
-import { isRolledOut, ordinalOf } from "./statefulsets.ts";
+import { hasClaims, isRolledOut, ordinalOf } from "./statefulsets.ts";
 import { checkRequests, createdBy } from "./workload-syncs.ts";
 
 export const podsMatchTheirTemplate: ClusterProperty = {
@@ -73,9 +73,9 @@ function wrongStatefulPod(sync: Sync<StatefulSet>, pod: Pod): string | null {
   const template = templateIn(revision);
   const claims = (set.spec.volumeClaimTemplates ?? []).map(({ metadata }) => metadata.name);
   const others = ({ volumes = [] }: PodSpec) => volumes.filter((volume) => !claims.includes(volume.name));
-  const claimOf = (volume: string) => pod.spec.volumes?.find((one) => one.name === volume)?.persistentVolumeClaim;
-  if (claims.some((volume) => claimOf(volume)?.claimName !== `${volume}-${name}`)) return "claims";
-  if (claims.some((volume) => claimOf(volume)?.readOnly)) return "access to its claims";
+  if (!hasClaims(set, pod)) return "claims";
+  if (pod.spec.volumes?.some((one) => claims.includes(one.name) && one.persistentVolumeClaim?.readOnly))
+    return "access to its claims";
   if (!same(others(template.spec), others(pod.spec))) return "volumes";
   if ((pod.spec.volumes?.length ?? 0) > claims.length + others(pod.spec).length) return "number of volumes";
   return difference(set, template, pod, ["hostname", "subdomain", "volumes"]);

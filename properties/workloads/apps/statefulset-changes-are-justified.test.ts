@@ -66,3 +66,20 @@ test("a claim stays with an earlier set of the same name", () => {
     /from its owner StatefulSet web/,
   );
 });
+
+test("a claim is created only if it is missing, and not under a running pod that mounts it", () => {
+  const spec = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data-web-0" } }] };
+  const created = (seen: Loose) => story({ volumeClaimTemplates }, seen).creates(claim).violated;
+  expect(created(claim)).toBe("creates claim data-web-0, which exists");
+  expect(created(webPod("StatefulSet", 0, 2, { spec }))).toMatch(/has already started/);
+  expect(created(webPod("StatefulSet", 0, 2, { spec, phase: "Pending" }))).toBeNull();
+  expect(created(pod(0))).toBeNull();
+});
+
+test("an update of a pod restores its name label and keeps the others", () => {
+  const labelled = (labels: Loose) => withMeta(pod(0), { labels });
+  const repaired = (had: Loose, next: Loose) => story({}, labelled(had)).updates(next).violated;
+  expect(repaired({ app: "web" }, pod(0))).toBeNull();
+  expect(repaired({ app: "web" }, labelled({ app: "web" }))).toMatch(/without its name label/);
+  expect(repaired({ app: "web", team: "a" }, pod(0))).toMatch(/removes another label/);
+});

@@ -1,13 +1,14 @@
 import { canonical } from "../../../models/apiserver/kinds/stored/forms.ts";
 import type { ApiRequest } from "../../../models/machinery/api.ts";
-import type { KubeObject, PersistentVolumeClaim, StatefulSet } from "../../../models/machinery/kinds/index.ts";
+import type { KubeObject, PersistentVolumeClaim, Pod, StatefulSet } from "../../../models/machinery/kinds/index.ts";
 import { isSuccess } from "../../../models/machinery/status.ts";
+import { POD_NAME_LABEL } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, isTerminal, phaseOf, same, selects, uidOf } from "../../cluster/objects.ts";
 import type { View } from "../../cluster/view.ts";
 import type { Moment, Sync } from "../../controllers/sync.ts";
 import { hasRevision, unlessClaimingRevisions, updateRevisionIn } from "./revisions.ts";
-import { isOrdered, isRolledOut, ordinalOf, ordinalsOf, podsIn, whyUnavailable } from "./statefulsets.ts";
+import { hasClaims, isOrdered, isRolledOut, ordinalOf, ordinalsOf, podsIn, whyUnavailable } from "./statefulsets.ts";
 import { checkRequests, createdBy, deletedBy, updatedBy } from "./workload-syncs.ts";
 
 export const statefulSetChangesAreJustified: ClusterProperty = {
@@ -30,11 +31,13 @@ function checkRequest(sync: Sync<StatefulSet>, request: ApiRequest, moment: Mome
   if (created !== null) return ofCreation(sync, created.metadata.name, moment);
   const deleted = deletedBy(request, "pods");
   if (deleted !== null) return ofDeletion(sync, deleted, moment);
+  const repaired = updatedBy<Pod>(request, "pods");
+  if (repaired !== null) return ofRepair(repaired, moment);
   const updated = updatedBy(request, CLAIMS);
   const why = updated && ofNewOwners(sync, updated, moment);
   if (why !== null) return why;
   const claim = createdBy<PersistentVolumeClaim>(request, CLAIMS) ?? updatedBy<PersistentVolumeClaim>(request, CLAIMS);
-  return claim && ofClaim(sync, claim, request.verb === "create");
+  return claim && ofClaim(sync, claim, request.verb === "create", moment.view);
 }
 
 function claimNames({ spec }: StatefulSet, pod: string): readonly string[] {
@@ -55,6 +58,14 @@ function ofCreation(sync: Sync<StatefulSet>, name: string, { view }: Moment): st
     if (goes(set, name, seen)) return `creates pod ${name}, but its claim ${claim} goes`;
   }
   return null;
+}
+
+/** An update of a pod restores its name label, and removes no label (stateful_set_utils.go, updateIdentity). */
+function ofRepair({ metadata: { namespace, name, resourceVersion, labels = {} } }: Pod, { view }: Moment) {
+  const seen = view.named("pods", namespace, name)?.metadata;
+  const had = seen?.resourceVersion === resourceVersion ? seen?.labels : {};
+  const isRight = labels[POD_NAME_LABEL] === name && Object.keys(had ?? {}).every((key) => key in labels);
+  return isRight ? null : `updates pod ${name} without its name label, or removes another label`;
 }
 
 function ofDeletion(sync: Sync<StatefulSet>, name: string, { view }: Moment): string | null {
@@ -168,13 +179,18 @@ function ofNewOwners(sync: Sync<StatefulSet>, { metadata }: KubeObject, { view }
   return after.filter(({ controller }) => controller).length > 1 ? `gives claim ${name} a second controller` : null;
 }
 
-function ofClaim(sync: Sync<StatefulSet>, claim: PersistentVolumeClaim, isNew: boolean): string | null {
+function ofClaim(sync: Sync<StatefulSet>, claim: PersistentVolumeClaim, isNew: boolean, view: View): string | null {
   const { owner: set } = sync;
   const { name, labels } = claim.metadata;
   const ordinal = Number(name.slice(name.lastIndexOf("-") + 1));
   if (!isNew) return hasWrongOwner(sync, claim, ordinal) ? `gives claim ${name} an owner against its policy` : null;
   if (!ordinalsOf(set).includes(ordinal) || !claimNames(set, `${set.metadata.name}-${ordinal}`).includes(name))
     return `creates claim ${name}, which none of its pods needs`;
+  if (view.named(CLAIMS, set.metadata.namespace, name) !== undefined) return `creates claim ${name}, which exists`;
+  const pod = podsIn(sync).get(ordinal);
+  // The real controller also creates the claims of a pod that lacks their volumes (storageMatches).
+  if (pod !== undefined && phaseOf(pod) !== "Pending" && hasClaims(set, pod))
+    return `creates claim ${name} for a pod that has already started`;
   const { matchLabels = {} } = set.spec.selector;
   if (!selects({ matchLabels }, labels)) return `creates claim ${name} without the labels of its selector`;
   const template = set.spec.volumeClaimTemplates![claimNames(set, `${set.metadata.name}-${ordinal}`).indexOf(name)]!;

@@ -1,7 +1,7 @@
 /** The rules for StatefulSets, written independently from the Kubernetes documentation. */
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { Pod, StatefulSet } from "../../../models/machinery/kinds/index.ts";
-import { isDeleting, isReady, phaseOf } from "../../cluster/objects.ts";
+import { isDeleting, isReady, phaseOf, scaled } from "../../cluster/objects.ts";
 import type { Sync } from "../../controllers/sync.ts";
 import { type Counts, count, isAvailable } from "./counts.ts";
 import { sizeOf } from "./replicasets.ts";
@@ -74,4 +74,16 @@ export function statefulSetCounts(set: StatefulSet, pods: readonly Pod[], wall: 
     readyReplicas: count(pods, isRunningAndReady),
     availableReplicas: count(pods, (pod) => isRunningAndReady(pod) && isAvailable(pod, set, wall)),
   };
+}
+
+/** The number of pods that an update may leave unavailable, with the feature gate MaxUnavailableStatefulSet. */
+export function maxUnavailableOf(set: StatefulSet): number {
+  return Math.max(1, scaled(set.spec.updateStrategy?.rollingUpdate?.maxUnavailable ?? 1, sizeOf(set), false));
+}
+
+/** Whether a pod has a volume for each claim template of its set, with its own claim. */
+export function hasClaims({ spec }: StatefulSet, pod: Pod): boolean {
+  const claimOf = (volume: string) => pod.spec.volumes?.find(({ name }) => name === volume)?.persistentVolumeClaim;
+  const volumes = (spec.volumeClaimTemplates ?? []).map(({ metadata }) => metadata.name);
+  return volumes.every((volume) => claimOf(volume)?.claimName === `${volume}-${pod.metadata.name}`);
 }

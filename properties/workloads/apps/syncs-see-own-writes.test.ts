@@ -21,3 +21,13 @@ test("a ReplicaSet does not repeat a deletion that its cache has yet to show", (
   expect(afterDeleting().deletes(second).violated).toBeNull();
   expect(afterDeleting().deletes(first).violated).toBe("deletes pod web-0 again before its cache shows the deletion");
 });
+
+test.each(["ReplicaSet", "Job"])("a %s waits for the patch of a pod that it then controls", (kind) => {
+  const afterPatching = (more: object) =>
+    new SyncStory(syncsSeeOwnWrites, web(kind))
+      .patches(withMeta(webPod(kind, 0, 2, more), { resourceVersion: "9999" }), {})
+      .ends()
+      .updates(web(kind)).violated;
+  expect(afterPatching({})).toBe("begins a sync before its cache of pods shows its write of web-0");
+  expect(afterPatching({ owner: undefined })).toBeNull();
+});

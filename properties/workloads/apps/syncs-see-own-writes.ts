@@ -1,14 +1,14 @@
 import type { ApiRequest, ResourceName } from "../../../models/machinery/api.ts";
-import type { DaemonSet, KubeObject } from "../../../models/machinery/kinds/index.ts";
+import type { DaemonSet, KubeObject, Pod } from "../../../models/machinery/kinds/index.ts";
 import { isSuccess, objectOf } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { uidOf } from "../../cluster/objects.ts";
+import { controllerOf, uidOf } from "../../cluster/objects.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
-import { resourceOf, type Sync } from "../../controllers/sync.ts";
+import { type Exchange, resourceOf, type Sync } from "../../controllers/sync.ts";
 import { EXPECTATIONS_US } from "../known-pods.ts";
-import { createdBy, deletedBy, followSyncs, reportSync, updatedBy } from "./workload-syncs.ts";
+import { createdBy, deletedBy, reportSync, updatedBy } from "./workload-syncs.ts";
 
-const CONTROLLERS = ["replicaset", "statefulset", "daemonset"] as const;
+const CONTROLLERS = ["replicaset", "statefulset", "daemonset", "job"];
 
 /**
  * Checks that a workload is not synced again before the caches show the writes of its last sync. Expectations and
@@ -18,21 +18,24 @@ export const syncsSeeOwnWrites: ClusterProperty = {
   id: "workloads/apps/syncs-see-own-writes",
   kind: "always",
   summary:
-    "A ReplicaSet, StatefulSet or DaemonSet is not worked on again before the caches show the pods and the status that its last sync wrote.",
+    "A ReplicaSet, StatefulSet, DaemonSet or Job is not worked on again before the caches show the pods and the status that its last sync wrote.",
   source:
-    "kubernetes pkg/controller/util/consistency, EnsureReady; feature gates StaleControllerConsistencyReplicaSet, StatefulSet and DaemonSet",
+    "kubernetes pkg/controller/util/consistency, EnsureReady; feature gates StaleControllerConsistencyReplicaSet, StatefulSet, DaemonSet and Job",
   monitor(context) {
     for (const controller of CONTROLLERS) {
       /** The latest sync of each workload, by leader and UID. */
       const latest = new Map<string, Sync>();
-      followSyncs(context, controller, (sync, request) => {
+      const requested = (sync: Sync, { request }: Exchange) => {
+        // The Job controller also has keys for orphaned pods.
+        if (sync.owner === undefined) return;
         const key = `${sync.leader.identity} ${uidOf(sync.owner)}`;
         const before = latest.get(key);
         latest.set(key, sync);
         if (before === undefined || before === sync) return;
         const why = unseenWrite(before, sync, resourceOf(controller)) ?? unseenDeletion(before, sync, request);
         if (why !== null) reportSync(context, sync, why);
-      });
+      };
+      leadersOf(context).listen(controller, { requested });
     }
     return leadersOf(context).with();
   },
@@ -48,8 +51,12 @@ function collisionsOf(object: KubeObject): number {
 
 function unseenWrite(before: Sync, { moments }: Sync, own: ResourceName): string | null {
   for (const { request, response } of before.exchanges) {
-    const written = (createdBy(request, "pods") ?? updatedBy(request, own)) && objectOf(response);
+    // The model of DaemonSets does not wait for a patch of labels.
+    const isPatch =
+      request.verb === "patch" && request.resource === "pods" && !(request.patch as Partial<Pod>).metadata?.labels;
+    const written = (isPatch || createdBy(request, "pods") || updatedBy(request, own)) && objectOf(response);
     if (!written || collisionsOf(written) > collisionsOf(before.owner)) continue;
+    if (isPatch && controllerOf(written)?.uid !== uidOf(before.owner)) continue;
     const seen = moments[0]!.view.informer(request.resource)?.resourceVersion;
     const { name, resourceVersion } = written.metadata;
     if (Number(seen) < Number(resourceVersion))
@@ -60,10 +67,11 @@ function unseenWrite(before: Sync, { moments }: Sync, own: ResourceName): string
 
 /**
  * Describes a deletion that a sync repeats although its cache of pods has not changed since the sync before. No event
- * can then have met the expectations (controller_utils.go, ControllerExpectations). A StatefulSet has no expectations.
+ * can then have met the expectations (controller_utils.go, ControllerExpectations). A StatefulSet has no expectations,
+ * and a Job that ends sets none.
  */
-function unseenDeletion(before: Sync, { owner, leader }: Sync, request: ApiRequest | null): string | null {
-  const name = request && owner.kind !== "StatefulSet" ? deletedBy(request, "pods") : null;
+function unseenDeletion(before: Sync, { owner, leader }: Sync, request: ApiRequest): string | null {
+  const name = owner.kind !== "StatefulSet" && owner.kind !== "Job" ? deletedBy(request, "pods") : null;
   const { view, now } = before.moments[0]!;
   const timeoutUs = leader.setting(before.controller, "expectationsTimeoutUs", EXPECTATIONS_US);
   if (name === null || leader.nowUs - now >= Math.min(timeoutUs, EXPECTATIONS_US)) return null;

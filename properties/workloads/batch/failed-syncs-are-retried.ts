@@ -1,8 +1,19 @@
+import type { Deployment } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
-import { type Exchange, failsWith, isAccepted, statusWritten } from "../../controllers/sync.ts";
+import { type Exchange, failsWith, isAccepted, type Sync, statusWritten } from "../../controllers/sync.ts";
+import { scalesDownInRollout } from "../apps/deployments.ts";
 
-const CONTROLLERS = ["job", "cronjob", "ttl-after-finished", "disruption", "replicaset", "daemonset"];
+const CONTROLLERS = [
+  "job",
+  "cronjob",
+  "ttl-after-finished",
+  "disruption",
+  "replicaset",
+  "deployment",
+  "statefulset",
+  "daemonset",
+];
 
 /**
  * Checks that a controller queues a key again if a request of its sync has failed. A failed request causes no event, so
@@ -11,21 +22,19 @@ const CONTROLLERS = ["job", "cronjob", "ttl-after-finished", "disruption", "repl
 export const failedSyncsAreRetried: ClusterProperty = {
   id: "workloads/batch/failed-syncs-are-retried",
   kind: "always",
-  summary:
-    "The controllers of Jobs, CronJobs, budgets, ReplicaSets and DaemonSets queue a key again if a request of its sync has failed.",
+  summary: "The controllers of workloads and budgets queue a key again if a request of its sync has failed.",
   source:
-    "kubernetes pkg/controller/{job,cronjob,ttlafterfinished,disruption,replicaset,daemon}, processNextWorkItem: AddRateLimited after an error",
+    "kubernetes pkg/controller/{job,cronjob,ttlafterfinished,disruption,replicaset,deployment,statefulset,daemon}, processNextWorkItem: AddRateLimited after an error",
   monitor(context) {
     const leaders = leadersOf(context);
     for (const controller of CONTROLLERS)
       leaders.listen(controller, {
-        ended({ leader, key, sent }, isRetried) {
+        ended(sync, isRetried) {
           if (isRetried) return;
-          const failed = sent.find((one, at) => {
-            // The real controller only logs that it could not trim a history (cronjob_controllerv2.go, deleteJob).
-            if (controller === "cronjob" && one.request.verb === "delete") return false;
-            return mayPass(one) && !isMadeGood(one, sent.slice(at + 1));
-          });
+          const { leader, key, sent } = sync;
+          const failed = sent.find(
+            (one, at) => mayPass(one) && !mayDrop(sync, one) && !isMadeGood(one, sent.slice(at + 1)),
+          );
           if (failed === undefined) return;
           const { verb, resource } = failed.request;
           context.violate(`${leader.id} does not retry ${controller} ${key} after it failed to ${verb} ${resource}`);
@@ -34,6 +43,19 @@ export const failedSyncsAreRetried: ClusterProperty = {
     return leaders.with();
   },
 };
+
+/** Whether the real controller may drop a failure on purpose. */
+function mayDrop(sync: Sync, failed: Exchange): boolean {
+  const { controller, isRetry } = sync;
+  const { request } = failed;
+  // A CronJob only logs that it could not trim its history (cronjob_controllerv2.go, deleteJob).
+  if (controller === "cronjob") return request.verb === "delete";
+  // A StatefulSet reads its cache again after a conflict, and may then have nothing to write (RetryOnConflict).
+  if (controller === "statefulset")
+    return request.verb === "update" && request.resource !== "statefulsets" && failsWith(failed, "Conflict");
+  // A Deployment has a limit of retries (deployment_controller.go, maxRetries).
+  return controller === "deployment" && (isRetry || scalesDownInRollout(sync as Sync<Deployment>, request));
+}
 
 /** Whether a request has failed for a reason that may be temporary. */
 function mayPass(exchange: Exchange): boolean {

@@ -58,3 +58,19 @@ test("violated by a pod without the Job as its controller", () => {
   const orphan = jobPodOf("new", { owner: undefined });
   expect(story().sees(jobOf()).creates(orphan).violated).toMatch("that the Job does not control");
 });
+
+test("violated after a live read has shown that a cache is stale", () => {
+  const job = (resourceVersion: string) => withMeta(jobOf(), { resourceVersion });
+  const afterGet = (live: string) =>
+    story().sees(job("1")).sends({ verb: "get", resource: "jobs", name: "work" }).told(job(live)).creates(fresh)
+      .violated;
+  expect(afterGet("1")).toBeNull();
+  expect(afterGet("9")).toMatch(/another version of the Job/);
+  const afterList = (name: string) => {
+    const listing = story().sees(jobOf(), jobPodOf("a")).sends({ verb: "list", resource: "pods" });
+    return Object.assign(listing, { response: { kind: "list", items: [jobPodOf(name)] } } as object).creates(fresh)
+      .violated;
+  };
+  expect(afterList("a")).toBeNull();
+  expect(afterList("b")).toMatch(/its cache lacks pod b/);
+});

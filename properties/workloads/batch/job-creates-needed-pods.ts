@@ -7,8 +7,8 @@ import {
   JOB_INDEX_VARIABLE,
 } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { controllerOf, isDeleting, same, selects, uidOf } from "../../cluster/objects.ts";
-import { failsWith, isAccepted } from "../../controllers/sync.ts";
+import { controllerOf, isDeleting, keyOf, same, selects, uidOf } from "../../cluster/objects.ts";
+import { afterFailedBatch } from "../apps/replicaset-changes-are-justified.ts";
 import { finalConditionOf, isManagedElsewhere, isTracked, type JobFacts, numberIn } from "./job-facts.ts";
 import { type JobSync, jobSyncsOf, podCreated } from "./job-syncs.ts";
 
@@ -23,7 +23,9 @@ export const jobCreatesNeededPods: ClusterProperty = {
     jobSyncsOf(context).checkExchanges(context, (jobSync, exchange) => {
       const pod = podCreated(exchange);
       const violation =
-        pod === undefined ? null : (whyUnneeded(jobSync) ?? whyTooFast(jobSync) ?? violationOfPod(jobSync, pod));
+        pod === undefined
+          ? null
+          : (whyUnneeded(jobSync) ?? whyStale(jobSync) ?? whyTooFast(jobSync) ?? violationOfPod(jobSync, pod));
       return violation && `creates a pod ${violation}`;
     }),
 };
@@ -40,6 +42,17 @@ function whyUnneeded({ sync, facts, ending }: JobSync): string | null {
   return `too many: ${count} beside ${active.length} active and ${terminating.length} terminating ones, but the Job wants ${wanted}`;
 }
 
+/** Describes what a sync has read from the API that its caches have not shown, or returns null (kubernetes#99963). */
+function whyStale({ sync, facts }: JobSync): string | null {
+  const { moments, key } = sync;
+  const live = sync.told("jobs", key)?.metadata.resourceVersion;
+  if (live !== undefined && moments.every(({ view }) => view.get("jobs", key)?.metadata.resourceVersion !== live))
+    return "although the API has another version of the Job than its cache";
+  const own = sync.listed("pods")?.filter((pod) => controllerOf(pod)?.uid === uidOf(facts.job));
+  const unseen = own?.find((pod) => moments.every(({ view }) => view.get("pods", keyOf(pod)) === undefined));
+  return unseen === undefined ? null : `although its cache lacks pod ${unseen.metadata.name}, which the API has listed`;
+}
+
 /**
  * Returns why a sync creates a pod too early, or null. A sync creates pods in batches of 1, 2, 4, …, up to its limit,
  * and stops after a batch with a failure.
@@ -48,9 +61,7 @@ function whyTooFast({ sync }: JobSync): string | null {
   const earlier = sync.sent.filter(podCreated).slice(0, -1);
   const { burst } = sync.config as JobConfig;
   if (earlier.length >= burst) return `beyond the ${burst} that one sync may create`;
-  const finishedBatches = earlier.slice(0, 2 ** Math.floor(Math.log2(earlier.length + 1)) - 1);
-  const hasFailed = finishedBatches.some((one) => !isAccepted(one) && !failsWith(one, "NamespaceTerminating"));
-  return hasFailed ? "in a new batch although a creation has failed" : null;
+  return afterFailedBatch(sync) ? "in a new batch although a creation has failed" : null;
 }
 
 function violationOfPod({ sync, facts }: JobSync, pod: Pod): string | null {

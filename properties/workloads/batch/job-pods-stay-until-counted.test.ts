@@ -20,3 +20,13 @@ test("only the pod of a Job that has finished is an orphan", () => {
   expect(orphan(jobOf({}, { conditions: conditions("Complete") })).untracks(done).violated).toBeNull();
   expect(orphan(jobOf()).untracks(done).violated).toMatch(/for an orphan/);
 });
+
+test("a Job that fails records its unfinished pods too", () => {
+  const untracked = (condition: string, failed: string[]) => {
+    const job = jobOf({}, { conditions: conditions(condition), uncountedTerminatedPods: { failed } });
+    return story().sees(job, jobPodOf("a")).untracks(done).violated;
+  };
+  expect(untracked("FailureTarget", ["Pod-a"])).toBeNull();
+  expect(untracked("FailureTarget", [])).toMatch(/not recorded/);
+  expect(untracked("SuccessCriteriaMet", [])).toBeNull();
+});

@@ -47,7 +47,9 @@ function whyTracked({ sync, facts, ending }: JobSync, pod: Pod): string | null {
   const written = sync.sent.flatMap((one) => (statusWritten(one) === null ? [] : (answerOf<Job>(one) ?? [])));
   const job = written.at(-1) ?? facts.job;
   const isOver = isDeleting(job) || announcedEnding(job) !== null;
-  if (!hasSucceeded(pod) && !facts.hasFailed(pod)) {
+  // A Job that fails counts its unfinished pods as failed.
+  const fails = !isDeleting(job) && [ending, announcedEnding(job)].every((one) => one?.type === "FailureTarget");
+  if (!hasSucceeded(pod) && !facts.hasFailed(pod) && !fails) {
     const isSurplus = job.spec.suspend === true || facts.isIndexed || facts.active.length > facts.wanted;
     return isOver || (ending === null && isSurplus && facts.active.includes(pod)) ? null : "which has not finished";
   }

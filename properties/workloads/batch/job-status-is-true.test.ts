@@ -49,3 +49,28 @@ test("three consecutive indexes are written as a range, and two are not", () => 
   expect(written("0-2,4,5")).toBeNull();
   expect(written("0-2,4-5")).toMatch(/instead of "0-2,4,5"/);
 });
+
+test("a status lists no more uncounted pods than the limit", () => {
+  const pods = Array.from({ length: 11 }, (_, i) => jobPodOf(`p${i}`, { exitCode: i % 2 }));
+  const listing = (count: number) => {
+    const [succeeded, failed] = [0, 1].map((exitCode) =>
+      pods.filter((_, i) => i < count && i % 2 === exitCode).map(({ metadata }) => metadata.uid),
+    );
+    return story()
+      .sees(jobOf(), ...pods)
+      .writes(jobOf(), { startTime: at(0), uncountedTerminatedPods: { succeeded, failed } }).violated;
+  };
+  expect(listing(10)).toBeNull();
+  expect(listing(11)).toMatch(/11 uncounted pods, but the limit is 10/);
+});
+
+test("a condition that stays the same keeps its time", () => {
+  const [condition] = conditions("Suspended");
+  const job = jobOf({ suspend: true }, { conditions: [condition] });
+  const written = (lastTransitionTime: string) =>
+    story()
+      .sees(job)
+      .writes(job, { ...job.status, conditions: [{ ...condition, lastTransitionTime }] }).violated;
+  expect(written(at(0))).toBeNull();
+  expect(written(at(1))).toMatch(/a new time for its unchanged condition Suspended/);
+});

@@ -91,6 +91,11 @@ function compressed(indexes: ReadonlySet<number>): string {
     .replace(/,(-,)+/g, "-");
 }
 
+function uncountedIn({ status }: Job): number {
+  const { succeeded = [], failed = [] } = status?.uncountedTerminatedPods ?? {};
+  return succeeded.length + failed.length;
+}
+
 function violationOfTotals({ sync, facts }: JobSync, job: Job): string | null {
   for (const field of facts.isIndexed ? (["completedIndexes", "failedIndexes"] as const) : []) {
     const [told, right] = [indexesIn(job.status?.[field]).join(), [...facts[field]].join()];
@@ -106,6 +111,9 @@ function violationOfTotals({ sync, facts }: JobSync, job: Job): string | null {
   const waiting = counted.filter((pod) => facts.predecessorsOf(facts.indexOf(pod)).includes(pod)).length;
   // A status write lists at most `maxUncountedPods` pods, so with more pods the totals may be incomplete.
   const { maxUncountedPods } = sync.config as JobConfig;
+  // The limit is checked after each pod, so a list that is already full may grow by one.
+  if (uncountedIn(job) > Math.max(maxUncountedPods, uncountedIn(facts.job) + 1))
+    return `${uncountedIn(job)} uncounted pods, but the limit is ${maxUncountedPods}`;
   const mayBeCut = facts.pods.length >= maxUncountedPods;
   const [succeeded, failed] = [totalOf(job, "succeeded"), totalOf(job, "failed")];
   if (succeeded > facts.succeeded || (succeeded < facts.succeeded && !mayBeCut))
@@ -142,6 +150,16 @@ function violationOfConditions({ sync, facts }: JobSync, { status = {} }: Job): 
   const [before = [], after = []] = [facts.job.status?.conditions, status.conditions];
   const lost = before.find(({ type }) => conditionOf(after, type) === undefined);
   if (lost !== undefined) return `a status without its condition ${lost.type}`;
+  for (const { type, status, reason, message, lastTransitionTime } of before) {
+    const now = conditionOf(after, type)!;
+    const isSame = now.status === status && now.reason === reason && now.message === message;
+    if (
+      isSame &&
+      lastTransitionTime &&
+      !after.some((one) => one.type === type && one.lastTransitionTime === lastTransitionTime)
+    )
+      return `a new time for its unchanged condition ${type}`;
+  }
   for (const { type, status, lastTransitionTime } of after) {
     // The real controller may append a second condition of a type.
     const old = before.find((one) => one.type === type && one.status === status) ?? conditionOf(before, type);

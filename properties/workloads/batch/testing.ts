@@ -15,7 +15,7 @@ const SETTINGS = {
   burst: 4,
   podBackoffUs: 10_000_000,
   podBackoffMaxUs: 600_000_000,
-  maxUncountedPods: 500,
+  maxUncountedPods: 10,
   deletionTimeoutUs: 120_000_000,
   staleTargetUs: 120_000_000,
 };

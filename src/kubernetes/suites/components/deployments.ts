@@ -314,6 +314,7 @@ export const DEPLOYMENT: Component = withConnectionFaults(["replicasets", "repli
       "failed-syncs-write-their-status",
       "idle-deployments-are-done",
     ),
+    "workloads/batch/failed-syncs-are-retried",
   ],
   durationMs: 2100,
   inputs: withRefusals(

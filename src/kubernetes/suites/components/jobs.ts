@@ -346,16 +346,19 @@ function withLongName(inputs: Arbitrary<Inputs>): Arbitrary<Inputs> {
 export const JOB: Component = withConnectionFaults(["pods", "pods", "jobs"], {
   weight: 6,
   subject: ofKind("Job"),
-  properties: ofBatch(
-    "job-creates-needed-pods",
-    "job-waits-for-backoff",
-    "job-deletes-surplus-pods",
-    "job-ends-for-its-reason",
-    "job-status-is-true",
-    "job-pods-stay-until-counted",
-    "jobs-act-in-time",
-    "failed-syncs-are-retried",
-  ),
+  properties: [
+    ...ofBatch(
+      "job-creates-needed-pods",
+      "job-waits-for-backoff",
+      "job-deletes-surplus-pods",
+      "job-ends-for-its-reason",
+      "job-status-is-true",
+      "job-pods-stay-until-counted",
+      "jobs-act-in-time",
+      "failed-syncs-are-retried",
+    ),
+    "workloads/apps/syncs-see-own-writes",
+  ],
   settings: { batchUs: 0 },
   durationMs: 8100,
   inputs: withRefusals(

@@ -242,6 +242,7 @@ export const STATEFULSET: Component = withConnectionFaults(["pods", "statefulset
     ...ofApps("statefulset-changes-are-justified", "idle-statefulsets-are-done"),
     "workloads/statefulset-ordered",
     "workloads/statefulset-updates-in-turn",
+    "workloads/batch/failed-syncs-are-retried",
   ],
   durationMs: 2100,
   inputs: withRefusals(
