@@ -4,6 +4,7 @@ suite: control-plane
 source: kubernetes pkg/controller/job/job_controller.go, ensureJobConditionStatus
 violates: [workloads/writes-cease]
 faults: none
+properties: [workloads/writes-cease]
 edits:
   - file: models/controllers/job/status.ts
     find: |2
