@@ -25,9 +25,11 @@ export const syncsSeeOwnWrites: ClusterProperty = {
     for (const controller of CONTROLLERS) {
       /** The latest sync of each workload, by leader and UID. */
       const latest = new Map<string, Sync>();
+      let hasOrphans = false;
       const requested = (sync: Sync, { request }: Exchange) => {
-        // The Job controller also has keys for orphaned pods.
-        if (sync.owner === undefined) return;
+        // The real controller forgets a Job's writes when it patches an orphan of its predecessor (ensureWrittenRecord).
+        hasOrphans ||= sync.owner === undefined;
+        if (hasOrphans) return;
         const key = `${sync.leader.identity} ${uidOf(sync.owner)}`;
         const before = latest.get(key);
         latest.set(key, sync);

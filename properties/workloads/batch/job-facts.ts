@@ -226,9 +226,13 @@ export function totalOf({ status }: Job, outcome: "succeeded" | "failed"): numbe
 }
 
 /** Whether a Job's status lists the pod in `uncountedTerminatedPods`. */
-export function isListed({ status }: Job, pod: Pod): boolean {
-  const { succeeded = [], failed = [] } = status?.uncountedTerminatedPods ?? {};
-  return succeeded.includes(uidOf(pod)) || failed.includes(uidOf(pod));
+export function isListed(job: Job, pod: Pod): boolean {
+  return uncountedIn(job).includes(uidOf(pod));
+}
+
+export function uncountedIn(job: Job | null | undefined): readonly string[] {
+  const { succeeded = [], failed = [] } = job?.status?.uncountedTerminatedPods ?? {};
+  return [...succeeded, ...failed];
 }
 
 export function isTracked(pod: Pod): boolean {

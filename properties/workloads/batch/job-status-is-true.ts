@@ -4,7 +4,7 @@ import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, isDeleting, isReady, isTrue, microsOf } from "../../cluster/objects.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
 import { type Exchange, failsWith, isAccepted, type Sync, statusWritten } from "../../controllers/sync.ts";
-import { announcedEnding, hasSucceeded, indexesIn, isManagedElsewhere, totalOf } from "./job-facts.ts";
+import { announcedEnding, hasSucceeded, indexesIn, isManagedElsewhere, totalOf, uncountedIn } from "./job-facts.ts";
 import { changesOwner, type JobSync, jobSyncsOf, podCreated, podDeleted, podUntracked } from "./job-syncs.ts";
 
 export const jobStatusIsTrue: ClusterProperty = {
@@ -91,11 +91,6 @@ function compressed(indexes: ReadonlySet<number>): string {
     .replace(/,(-,)+/g, "-");
 }
 
-function uncountedIn({ status }: Job): number {
-  const { succeeded = [], failed = [] } = status?.uncountedTerminatedPods ?? {};
-  return succeeded.length + failed.length;
-}
-
 function violationOfTotals({ sync, facts }: JobSync, job: Job): string | null {
   for (const field of facts.isIndexed ? (["completedIndexes", "failedIndexes"] as const) : []) {
     const [told, right] = [indexesIn(job.status?.[field]).join(), [...facts[field]].join()];
@@ -112,8 +107,8 @@ function violationOfTotals({ sync, facts }: JobSync, job: Job): string | null {
   // A status write lists at most `maxUncountedPods` pods, so with more pods the totals may be incomplete.
   const { maxUncountedPods } = sync.config as JobConfig;
   // The limit is checked after each pod, so a list that is already full may grow by one.
-  if (uncountedIn(job) > Math.max(maxUncountedPods, uncountedIn(facts.job) + 1))
-    return `${uncountedIn(job)} uncounted pods, but the limit is ${maxUncountedPods}`;
+  if (uncountedIn(job).length > Math.max(maxUncountedPods, uncountedIn(facts.job).length + 1))
+    return `${uncountedIn(job).length} uncounted pods, but the limit is ${maxUncountedPods}`;
   const mayBeCut = facts.pods.length >= maxUncountedPods;
   const [succeeded, failed] = [totalOf(job, "succeeded"), totalOf(job, "failed")];
   if (succeeded > facts.succeeded || (succeeded < facts.succeeded && !mayBeCut))

@@ -18,6 +18,7 @@ import { cachedObject } from "../../cluster/informers.ts";
 import type { Change } from "../../cluster/ledger.ts";
 import { conditionOf, controllerOf, isDeleting, quantityOf, same } from "../../cluster/objects.ts";
 import { type Situation, sometimes } from "../../cluster/situation.ts";
+import { uncountedIn } from "../batch/job-facts.ts";
 import { usersOf } from "../claims-in-use-stay.ts";
 
 const begins = ({ before, after }: Change) =>
@@ -207,13 +208,7 @@ const SITUATIONS: readonly Situation[] = [
   {
     id: "workloads/sometimes/job-pod-counted-in-two-phases",
     source: "kubernetes KEP-2307: uncountedTerminatedPods, then the finalizer, then the count",
-    changes: [
-      "jobs",
-      ({ before }: Change<Job>) => {
-        const { succeeded = [], failed = [] } = before?.status?.uncountedTerminatedPods ?? {};
-        return succeeded.length + failed.length > 0;
-      },
-    ],
+    changes: ["jobs", ({ before }: Change<Job>) => uncountedIn(before).length > 0],
   },
   {
     id: "workloads/sometimes/job-failed",
