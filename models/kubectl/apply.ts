@@ -1,3 +1,4 @@
+import { memoized } from "../kernel/index.ts";
 import type { ApiResponse, Status } from "../machinery/api.ts";
 import { createRequest, getRequest, patchRequest } from "../machinery/client/requests.ts";
 import type { Json, KubeObject } from "../machinery/kinds/index.ts";
@@ -98,8 +99,10 @@ const ANNOTATED_LENGTH_MAX = 250_000;
  * would have installed such a definition with `kubectl create` or Helm.
  */
 function isLargeDefinition(manifest: KubeObject): boolean {
-  return manifest.kind === "CustomResourceDefinition" && JSON.stringify(manifest).length > ANNOTATED_LENGTH_MAX;
+  return manifest.kind === "CustomResourceDefinition" && lengthOf(manifest) > ANNOTATED_LENGTH_MAX;
 }
+
+const lengthOf = memoized((manifest: KubeObject) => JSON.stringify(manifest).length);
 
 /** The patch that makes the stored object match the manifest. */
 function applyPatch(manifest: KubeObject, current: KubeObject): { readonly [key: string]: Json } {

@@ -1,4 +1,4 @@
-import { isObject } from "../../../kernel/index.ts";
+import { isObject, memoized } from "../../../kernel/index.ts";
 import type { Json } from "../../../machinery/kinds/index.ts";
 import { structNamed } from "../../../machinery/types/index.ts";
 import type { FieldError } from "../../strategy.ts";
@@ -58,7 +58,7 @@ function defaults(definition: Definition): Definition {
   const complete = Object.assign({ singular, listKind }, names, { singular, listKind });
   const versions = withItems(spec.versions ?? [], (version) => {
     const schema = version.schema?.openAPIV3Schema;
-    const read = schema === undefined ? schema : (decodedSchema(schema as Json, []) as Schema);
+    const read = schema === undefined ? schema : decodingOf(schema).schema;
     return read === schema ? version : { ...version, schema: { openAPIV3Schema: read! } };
   });
   const next = { conversion: { strategy: "None" }, ...spec, names: complete, versions };
@@ -106,10 +106,14 @@ function schemasOf({ spec }: Definition): readonly Schema[] {
 }
 
 function mistyped(definition: Definition): readonly FieldError[] {
-  const errors: FieldError[] = [];
-  for (const schema of schemasOf(definition)) decodedSchema(schema as Json, errors);
-  return errors;
+  return schemasOf(definition).flatMap((schema) => decodingOf(schema).errors);
 }
+
+/** Decodes the schema of a version. The result is remembered, so that the memos of its validation find it again. */
+const decodingOf = memoized((given: Schema) => {
+  const errors: FieldError[] = [];
+  return { schema: decodedSchema(given as Json, errors) as Schema, errors };
+});
 
 /**
  * Returns a schema as Go decodes it. `items` and `additionalProperties` can each have two types, so the type table does

@@ -1,6 +1,6 @@
 /** Checks the schema in a definition (apiextensions-apiserver apis/apiextensions/validation). */
 
-import { isObject } from "../../../kernel/index.ts";
+import { isObject, memoized } from "../../../kernel/index.ts";
 import type { Json } from "../../../machinery/kinds/index.ts";
 import { ownField } from "../../../machinery/meta.ts";
 import { type Errors, forbidden, invalid, notSupported, required } from "../fields.ts";
@@ -22,7 +22,17 @@ export function validateSchema(
   libraries: SchemaLibraries,
   errors: Errors,
 ): void {
-  const before = errors.length;
+  const known = knownErrors(libraries)(schema);
+  const key = `${hasStatus} ${path}`;
+  if (!known.has(key)) known.set(key, schemaErrors(schema, path, hasStatus, libraries));
+  for (const error of known.get(key)!) errors.push(error);
+}
+
+/** The errors of each schema are remembered, because every run of an operator installs the same megabytes of them. */
+const knownErrors = memoized((_libraries: SchemaLibraries) => memoized((_schema: Schema) => new Map<string, Errors>()));
+
+function schemaErrors(schema: Schema, path: string, hasStatus: boolean, libraries: SchemaLibraries): Errors {
+  const errors: Errors = [];
   if (hasStatus) validateRootWithStatus(schema, path, errors);
   if (schema.nullable === true) errors.push(forbidden(`${path}.nullable`, "nullable cannot be true at the root"));
   const isReadable = !someSchema(schema, isUnsupported);
@@ -32,8 +42,8 @@ export function validateSchema(
   for (const error of found) errors.push(error);
   if (isReadable && found.length === 0) errors.push(...(libraries.rules?.check(schema, path) ?? []));
   // Every other unsupported keyword has an error of its own.
-  if (!isReadable && errors.length === before)
-    errors.push(invalid(path, "", "OpenAPIV3Schema 'schema' is not supported"));
+  if (!isReadable && errors.length === 0) errors.push(invalid(path, "", "OpenAPIV3Schema 'schema' is not supported"));
+  return errors;
 }
 
 const UNSUPPORTED = ["id", "additionalItems", "patternProperties", "definitions", "dependencies", "$ref"];

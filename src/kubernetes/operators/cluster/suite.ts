@@ -1,6 +1,6 @@
 import * as Schema from "effect/Schema";
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
-import type { ProcessId } from "../../../../models/kernel/index.ts";
+import { memoized, type ProcessId } from "../../../../models/kernel/index.ts";
 import { clusterLedgerOf } from "../../../../properties/cluster/ledger.ts";
 import { type ClientRequest, requestSchema } from "../../../api/clients/requests.ts";
 import { toKebabCase, withIdsIn } from "../../../api/names.ts";
@@ -197,6 +197,12 @@ export function clusterParts(
   const schema = Schema.Struct({ ...fields, workload: withDefault(Schema.Array(Schema.Union(operations)), []) });
   const base = CLUSTER_SUITE_BASE as unknown as OperatorSuite;
   const ignoredIn = ignoredBySimulation(spec, ids.length > 0, account !== null);
+  // The runs of a fault plan all begin with the same objects, and validating large definitions is slow.
+  const remarksOnInitial = memoized((initial: ClusterSpec["objects"]) => [
+    ...remarksOnRefusals(initial, RULES.strategyFor),
+    // Remark only on the user's own objects, not on generated workloads.
+    ...(own === undefined ? [] : remarksOnObjects(initial, ignoredIn)),
+  ]);
   const suite: OperatorSuite = {
     ...base,
     ...binariesOf(bundles),
@@ -205,11 +211,8 @@ export function clusterParts(
       read: (files) => readUserManifests(files, ignoredIn, RULES.strategyFor),
     },
     remarks(scenario) {
-      const { objects } = followed.resolve(scenario).system;
       return [
-        ...remarksOnRefusals(objects, RULES.strategyFor),
-        // Remark only on the user's own objects, not on generated workloads.
-        ...(own === undefined ? [] : remarksOnObjects(objects, ignoredIn)),
+        ...remarksOnInitial(followed.resolve(scenario).system.objects),
         ...(areTested ? followed.remarksOn(scenario) : []),
         ...installation.remarks,
         ...remarksOnBuilds(bundles),
