@@ -254,6 +254,11 @@ export interface Suite<
    *   number of runs
    */
   planFaults?(seed: number, profile: Profile, given?: readonly unknown[], run?: number): FaultPlan<S>;
+  /**
+   * Gives the suite a cache that the worker threads of a campaign share, or takes it away with null. A value must depend
+   * only on its key, and survive `structuredClone`. `compute` must not use the cache.
+   */
+  useSharedCache?(cache: { get<Value>(key: string, compute: () => Value): Value } | null): void;
   /** If set, a campaign makes walks beside its generated runs. */
   readonly walks?: Walks<Op>;
   /** If set, a campaign makes runs of single components beside its generated runs. */

@@ -212,7 +212,17 @@ async function ineffectiveFaultsOf(
   return (await unlessAborted(trials, signal)) ?? [];
 }
 
-function runGenerated(run: SuiteRun, interleaved: InterleavedWork): Promise<CampaignOutcome> {
+/**
+ * Creates the cache that the workers of a campaign share, if its suite uses one. There is none with coverage, because
+ * the hits of a shared computation would be lost with a batch that `--bail` discards.
+ */
+async function sharedCacheFor({ suite, pool, coverage }: SuiteRun): Promise<CampaignOptions["cache"]> {
+  if (suite.useSharedCache === undefined || pool.workers === 1 || coverage !== undefined) return undefined;
+  const { SharedCache } = await import("../tasks/shared-cache.ts");
+  return new SharedCache();
+}
+
+async function runGenerated(run: SuiteRun, interleaved: InterleavedWork): Promise<CampaignOutcome> {
   const { work, plan, progress, signal, bail, selfCheck, secondsMax, runSecondsMax } = run;
   const total = plan.runs === RUNS_UNBOUNDED ? null : runCount(plan);
   const searching = plan.verification && new SearchProgress(progress, plan.verification);
@@ -243,6 +253,7 @@ function runGenerated(run: SuiteRun, interleaved: InterleavedWork): Promise<Camp
     ...limits,
     signal,
     coverage,
+    cache: await sharedCacheFor(run),
     onBatch,
     interleaved,
     ...screening,

@@ -28,6 +28,8 @@ export interface BatchTask extends PlanTask {
   readonly selfCheck: boolean;
   /** Shared 32-bit integers that the worker sets: its current run, the states of its search, and a count of its steps. */
   readonly progress: SharedArrayBuffer;
+  /** The memory of the campaign's shared cache. */
+  readonly cacheMemory?: SharedArrayBuffer | undefined;
   /** The time at which long searches stop, in milliseconds since 1970. */
   readonly untilMs?: number | undefined;
   /** Wraps each search. Only the thread that performs the task can set it. */
@@ -58,13 +60,17 @@ export async function performBatch(
     strategy: task.wrap?.(strategy) ?? strategy,
     row,
   }));
+  if (task.cacheMemory !== undefined) {
+    const { SharedCache } = await import("./shared-cache.ts");
+    suite.useSharedCache?.(new SharedCache(task.cacheMemory));
+  }
   const batch = await runAttributedBatch(
     suite,
     plan,
     runs,
     { ...hooks, stopAtViolation, completesRuns, selfCheck },
     searches,
-  );
+  ).finally(() => suite.useSharedCache?.(null));
   return outsidePromiseJobs(suite, () => redactBatch(suite, plan, batch));
 }
 

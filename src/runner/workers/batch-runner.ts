@@ -2,6 +2,7 @@ import { performance } from "node:perf_hooks";
 import { type BatchResult, type CampaignPlan, joinBatches } from "../../engine/harness/campaign.ts";
 import { secondsSince } from "../progress.ts";
 import type { PatchedBug } from "../tasks/attribution.ts";
+import type { SharedCache } from "../tasks/shared-cache.ts";
 import type { BatchTask } from "../tasks/tasks.ts";
 import { WorkerDeath } from "./pool.ts";
 
@@ -32,6 +33,8 @@ export interface BatchOptions {
   readonly runSecondsMax: number;
   /** The time at which long searches stop, in milliseconds since 1970. */
   readonly untilMs?: number | undefined;
+  /** The cache that the workers give to the suite. It must serve no other suite or variant. */
+  readonly cache?: SharedCache | undefined;
   /** Called every second during an exhaustive search, with its run number and its number of states. */
   readonly onStates?: (run: number, states: number) => void;
 }
@@ -66,7 +69,7 @@ export class LocalBatchRunner implements BatchRunner {
   /** Executes a batch of runs in a worker. If one run kills the worker, the other runs of the batch are repeated. */
   async make(runs: readonly number[], giveUp: AbortSignal): Promise<BatchResult | null> {
     if (runs.length === 0) return joinBatches([]);
-    const { bail, completesRuns, selfCheck, bug, untilMs } = this.#options;
+    const { bail, completesRuns, selfCheck, bug, untilMs, cache } = this.#options;
     const progress = new SharedArrayBuffer(12);
     const current = new Int32Array(progress).fill(-1);
     const task = {
@@ -77,6 +80,7 @@ export class LocalBatchRunner implements BatchRunner {
       completesRuns,
       selfCheck,
       progress,
+      cacheMemory: cache?.memory,
       bug,
       untilMs,
     };
@@ -85,6 +89,7 @@ export class LocalBatchRunner implements BatchRunner {
       return await this.#pool.run("batch", task, watch.signal).finally(watch.stop);
     } catch (error) {
       if (!(error instanceof WorkerDeath)) throw error;
+      cache?.close();
       if (giveUp.aborted) return null;
       const at = Math.max(0, runs.indexOf(Atomics.load(current, 0)));
       const death = internalErrorResult(runs[at]!, `the worker died: ${error.message}`, error.name);

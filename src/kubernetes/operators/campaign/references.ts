@@ -10,6 +10,7 @@ import { resourceAmong } from "../../../../models/machinery/resources.ts";
 import type { Property } from "../../../engine/checkers/property.ts";
 import { requestId, runScenario } from "../../../engine/harness/run.ts";
 import { decode } from "../../../engine/harness/schema.ts";
+import type { AnySuite } from "../../../engine/harness/suite.ts";
 import { groupBy, sumBy } from "../../../engine/simulator/collections.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import { hashTexts } from "../../../engine/simulator/hash.ts";
@@ -32,7 +33,7 @@ import { deletesDerivedPod } from "./resources/pods.ts";
 import { hotLoopIn, patternOf } from "./rest.ts";
 import { endMsOf, isCommand, isStep, type Scenario, type Step } from "./scenario.ts";
 
-/** The results of one fault-free reference run. */
+/** The results of one fault-free reference run. They are plain data, because threads share them. */
 export interface Reference {
   readonly outcome: Outcome;
   readonly answers: readonly (KubectlResponse | undefined)[];
@@ -105,6 +106,8 @@ export const CALM = {
 } as const;
 
 export class References {
+  /** The reference runs of all worker threads, during a campaign that has several. */
+  shared: Parameters<NonNullable<AnySuite["useSharedCache"]>>[0] = null;
   readonly #parts: ClusterParts;
   readonly #ignored: IgnoreRules;
   readonly #settleMs: number;
@@ -215,9 +218,10 @@ export class References {
       this.#digests.get(system)!,
       JSON.stringify([steps, calendarStartMs, usesManifests, variant, untilUs, delays]),
     ]);
-    const reference =
-      this.#cache.get(key) ??
-      this.#run(withDelays(this.#faultFree(scenario, steps, variant, untilUs), delays), untilUs);
+    const run = () => this.#run(withDelays(this.#faultFree(scenario, steps, variant, untilUs), delays), untilUs);
+    // Each thread makes its first run itself, so that all threads load the program at the same time.
+    const shared = this.#cache.size === 0 ? null : this.shared;
+    const reference = this.#cache.get(key) ?? shared?.get(key, run) ?? run();
     this.#cache.delete(key);
     this.#cache.set(key, reference);
     if (this.#cache.size > CACHED_MAX) this.#cache.delete(this.#cache.keys().next().value!);

@@ -132,6 +132,9 @@ function operatorSuite(name: string, simulation: ClusterSimulation, parts: Clust
     schema: schema as unknown as RecordingSuite["schema"],
     properties: parts.adapt([...builtIn, ...properties]),
     planFaults: planOf,
+    useSharedCache(cache) {
+      references.shared = cache;
+    },
     arbitrary: (profile, given) => planOf(1, profile, given).random,
     // Do not shrink the cluster: it is already minimal, and any other cluster would need its own reference runs.
     simplify: () => [],
