@@ -25,3 +25,21 @@ test("pending while the API, the kubelet and the runtime disagree", () => {
   );
   expect(runs(harness(true), "runtime-1").pending).toMatch(/wrong about whether container main runs/);
 });
+
+test.each([
+  ["OnFailure", 0, "setup", true],
+  ["Always", 0, "setup", false],
+  ["OnFailure", 1, "setup", false],
+  ["OnFailure", 0, "main", false],
+])(
+  "with %s, and an init container that has exited with %i, a running %s excuses it: %s",
+  (restartPolicy, exitCode, container, isExcused) => {
+    const { spec, status, ...rest } = pod(false);
+    const run = harness(false).put({
+      ...rest,
+      spec: { ...spec, restartPolicy, initContainers: [{ name: "setup" }] },
+      status: { ...status, initContainerStatuses: [{ name: "setup", state: { terminated: { exitCode } } }] },
+    });
+    expect(runs(run, "runtime-1", { ...containerOf("web"), id: "again", container }).pending === null).toBe(isExcused);
+  },
+);

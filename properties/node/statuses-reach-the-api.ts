@@ -45,6 +45,12 @@ function differenceOf({ workers, reports, calls }: KubeletState, running: Runnin
   // `node/stops-are-not-late` checks that a call ends in time.
   if (worker.calls.some((id) => mapHas(calls, id)) || worker.waitsFor.some((victim) => running.of(victim).length > 0))
     return null;
+  const real = running.of(uid).map(({ container }) => container.container);
+  // A new sandbox repeats the init containers, and the API refuses that status (ValidateInitContainerStateTransition).
+  for (const { name, restartPolicy = pod.spec.restartPolicy } of pod.spec.initContainers ?? []) {
+    const hasSucceeded = statusNamed(pod.status, name)?.state?.terminated?.exitCode === 0;
+    if (restartPolicy !== "Always" && hasSucceeded && real.includes(name)) return null;
+  }
   const own = mapGet(reports, uid)?.status;
   if (own?.phase !== phaseOf(pod) || isTrue(own.conditions, "Ready") !== isReady(pod))
     return "has another phase or readiness than its kubelet has computed";
@@ -52,10 +58,7 @@ function differenceOf({ workers, reports, calls }: KubeletState, running: Runnin
   if (!same(own.initContainerStatuses, pod.status?.initContainerStatuses))
     return "has other init containers than its kubelet knows";
   if (own.podIPs !== undefined && !same(own.podIPs, pod.status?.podIPs)) return "has other addresses than its sandbox";
-  const real = running.of(uid);
-  const wrong = containersOf(pod.spec).find(({ name }) => {
-    const isShown = statusNamed(pod.status, name)?.state?.running !== undefined;
-    return isShown !== real.some(({ container }) => container.container === name);
-  });
+  const isShown = (name: string) => statusNamed(pod.status, name)?.state?.running !== undefined;
+  const wrong = containersOf(pod.spec).find(({ name }) => isShown(name) !== real.includes(name));
   return wrong === undefined ? null : `is wrong about whether container ${wrong.name} runs`;
 }
