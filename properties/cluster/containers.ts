@@ -29,3 +29,9 @@ export function restartsAfter(spec: PodSpec, container: Container, exitCode: num
   const policy = container.restartPolicy ?? spec.restartPolicy ?? "Always";
   return policy === "Always" || (policy === "OnFailure" && exitCode !== 0);
 }
+
+/** Whether the exit code of one container may restart all others. */
+export function mayRestartAll(spec: PodSpec): boolean {
+  const rules = containersOf(spec).flatMap(({ restartPolicyRules }) => restartPolicyRules ?? []);
+  return rules.some(({ action }) => action === "RestartAllContainers");
+}

@@ -5,7 +5,7 @@ import type { RuntimeContainer, RuntimeDurable, RuntimeState } from "../../model
 import type { Revision } from "../../models/store/types.ts";
 import { type CallLedger, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
-import { containerNamed, restartsAfter } from "../cluster/containers.ts";
+import { containerNamed, mayRestartAll, restartsAfter } from "../cluster/containers.ts";
 import { runningLedgerOf } from "../cluster/running.ts";
 
 /**
@@ -94,7 +94,7 @@ function checkPolicy(
   if (pod === undefined || process.state.kind !== "runtime") return;
   const container = pod.spec.containers.find(({ name }) => name === now.container);
   const policy = container?.restartPolicy ?? pod.spec.restartPolicy ?? "Always";
-  if (policy === "Always" || container === undefined || mayRestartAll(pod)) return;
+  if (policy === "Always" || container === undefined || mayRestartAll(pod.spec)) return;
   const before = lastBefore(process.state, now);
   if (before === undefined || before.state !== "exited" || before.startedAt === 0 || replaced.has(before.id)) return;
   // A container with a new image restarts whatever its policy.
@@ -102,13 +102,6 @@ function checkPolicy(
   context.violate(
     `container ${now.container} of pod ${now.podNamespace}/${now.podName} restarts at ${process.id} after exit code ${before.exitCode}, but ${container.restartPolicy === undefined ? "the pod's" : "its"} restartPolicy is ${policy}`,
     { uid: now.podUid, attempt: now.attempt },
-  );
-}
-
-/** Whether the exit code of one container may restart all others. */
-function mayRestartAll({ spec }: Pod): boolean {
-  return [...(spec.initContainers ?? []), ...spec.containers].some(({ restartPolicyRules }) =>
-    restartPolicyRules?.some(({ action }) => action === "RestartAllContainers"),
   );
 }
 

@@ -26,20 +26,20 @@ test("pending while the API, the kubelet and the runtime disagree", () => {
   expect(runs(harness(true), "runtime-1").pending).toMatch(/wrong about whether container main runs/);
 });
 
-test.each([
-  ["OnFailure", 0, "setup", true],
-  ["Always", 0, "setup", false],
-  ["OnFailure", 1, "setup", false],
-  ["OnFailure", 0, "main", false],
-])(
-  "with %s, and an init container that has exited with %i, a running %s excuses it: %s",
-  (restartPolicy, exitCode, container, isExcused) => {
+test("a pod is exempt while an init container runs again, but only if the API must refuse that status", () => {
+  const isExempt = (init: object, exitCode = 0, container = "setup") => {
     const { spec, status, ...rest } = pod(false);
     const run = harness(false).put({
       ...rest,
-      spec: { ...spec, restartPolicy, initContainers: [{ name: "setup" }] },
+      spec: { ...spec, restartPolicy: "OnFailure", initContainers: [{ name: "setup", ...init }] },
       status: { ...status, initContainerStatuses: [{ name: "setup", state: { terminated: { exitCode } } }] },
     });
-    expect(runs(run, "runtime-1", { ...containerOf("web"), id: "again", container }).pending === null).toBe(isExcused);
-  },
-);
+    return runs(run, "runtime-1", containerOf("web", { container })).pending === null;
+  };
+  const restartPolicyRules = [{ action: "RestartAllContainers", exitCodes: { operator: "In", values: [7] } }];
+  expect(isExempt({})).toBe(true);
+  expect(isExempt({ restartPolicy: "Always" })).toBe(false);
+  expect(isExempt({ restartPolicyRules })).toBe(false);
+  expect(isExempt({}, 1)).toBe(false);
+  expect(isExempt({}, 0, "main")).toBe(false);
+});

@@ -2,7 +2,7 @@ import { mapGet, mapHas } from "../../models/kernel/index.ts";
 import type { KubeletState } from "../../models/kubelet/types.ts";
 import type { Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { containersOf } from "../cluster/containers.ts";
+import { containersOf, mayRestartAll, restartsAfter } from "../cluster/containers.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { isActive, isReady, isTrue, phaseOf, same, uidOf } from "../cluster/objects.ts";
 import { type RunningLedger, runningLedgerOf } from "../cluster/running.ts";
@@ -47,9 +47,9 @@ function differenceOf({ workers, reports, calls }: KubeletState, running: Runnin
     return null;
   const real = running.of(uid).map(({ container }) => container.container);
   // A new sandbox repeats the init containers, and the API refuses that status (ValidateInitContainerStateTransition).
-  for (const { name, restartPolicy = pod.spec.restartPolicy } of pod.spec.initContainers ?? []) {
-    const hasSucceeded = statusNamed(pod.status, name)?.state?.terminated?.exitCode === 0;
-    if (restartPolicy !== "Always" && hasSucceeded && real.includes(name)) return null;
+  for (const init of pod.spec.initContainers ?? []) {
+    const runsAgain = statusNamed(pod.status, init.name)?.state?.terminated?.exitCode === 0 && real.includes(init.name);
+    if (runsAgain && !restartsAfter(pod.spec, init, 0) && !mayRestartAll(pod.spec)) return null;
   }
   const own = mapGet(reports, uid)?.status;
   if (own?.phase !== phaseOf(pod) || isTrue(own.conditions, "Ready") !== isReady(pod))

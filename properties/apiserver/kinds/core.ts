@@ -1,5 +1,5 @@
 /** Validation rules for core kinds and budgets (kubernetes pkg/apis/core/validation, pkg/apis/policy/validation). */
-import { containersOf, restartsAfter } from "../../cluster/containers.ts";
+import { containersOf, mayRestartAll, restartsAfter } from "../../cluster/containers.ts";
 import { quantityOf, same } from "../../cluster/objects.ts";
 import { type KindRules, map, object, required, rule, type Shape, type Value } from "./shape.ts";
 import { anything, flag, isSubdomain, METADATA, notNegative, onlyMetadata, text } from "./values.ts";
@@ -70,10 +70,9 @@ function staysEnded({ spec, status = {} }: Value, old: Value, list: string): boo
     const now = status[list]?.find((one: Value) => one.name === name)?.state;
     const container = containersOf(spec).find((one) => one.name === name);
     if (state?.terminated === undefined || now === undefined || now.terminated !== undefined) return true;
-    const restartsAll = containersOf(spec).some((one) =>
-      one.restartPolicyRules?.some(({ action }) => action === "RestartAllContainers"),
+    return (
+      mayRestartAll(spec) || (container !== undefined && restartsAfter(spec, container, state.terminated.exitCode))
     );
-    return restartsAll || (container !== undefined && restartsAfter(spec, container, state.terminated.exitCode));
   });
 }
 
