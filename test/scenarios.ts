@@ -43,7 +43,7 @@ export function describeScenarios(suite: AnySuite, folder: string): (name: strin
       // mismatchOf accepts undecided runs, and runs that are unexpectedly excused from liveness. Here both are errors.
       expect(result.verdict.kind).toBe(scenario.expect!.verdict);
       expect(obstacleOf(result) !== null).toBe(scenario.expect!.excused ?? false);
-      if (scenario.expect?.mayMiss !== true) expect(result.missed).toBeUndefined();
+      expect(result.missed).toBeUndefined();
       expect(Object.values(result.faultCounts).reduce((sum, count) => sum + count, 0)).toBe(scenario.faults.length);
       expect(runScenario(suite, scenario).hash).toBe(result.hash);
     });

@@ -10,7 +10,7 @@ system:
 workload:
   - { kind: propose, atMs: 3000, command: before }
   - { kind: propose, atMs: 6000, command: during }
-  - { kind: propose, atMs: 9200, command: at once }
+  - { kind: propose, atMs: 9200, to: m3, command: at once }
   - { kind: propose, atMs: 12000, command: after }
 
 faults:

@@ -11,8 +11,8 @@ system:
 workload:
   - { kind: propose, atMs: 3000, command: before }
   - { kind: propose, atMs: 6000, command: during }
-  # By now the leader has met the higher term and has stepped down. There is nobody to take this.
-  - { kind: propose, atMs: 9200, command: at once }
+  # By now the leader, m3, has met the higher term and has stepped down. It refuses this.
+  - { kind: propose, atMs: 9200, to: m3, command: at once }
   - { kind: propose, atMs: 12000, command: after }
 
 faults:
@@ -24,7 +24,6 @@ phases: { chaosMs: 13000 }
 
 expect:
   verdict: holds
-  mayMiss: true
   reached: [raft/sometimes/leader-deposed-by-rejoining-member]
 
 # Source: Raft thesis 9.6
