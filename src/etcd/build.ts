@@ -12,7 +12,7 @@ import { APPLY_PREFIX } from "./member.ts";
 import { renameSettings } from "./renamed-settings.ts";
 import { watchChanges } from "./watch-limits.ts";
 
-const PINNED_RELEASE = "v3.7.4";
+const PINNED_RELEASE = "v3.7.5";
 
 const MAIN = `package main
 
