@@ -48,3 +48,13 @@ test.each([
   expect(violated("other")).toBe(`m1 answers r with "other", but its state gives "${right}"`);
   expect(violated("other", 2)).toBeNull();
 });
+
+test.each([null, 7, { count: 1 }, { count: 1, hash: 2, keys: {} }])(
+  "the application %j may give any result",
+  (application) => {
+    const { violated } = new RaftHarness(consistentRepliesOfChain, ["m1"])
+      .step("m1", { log, lastApplied: 1, application })
+      .reply("m1", "r", { kind: "read", readIndex: 1, appliedIndex: 1, result: "other" });
+    expect(violated).toBeNull();
+  },
+);

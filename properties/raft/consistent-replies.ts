@@ -127,7 +127,7 @@ export const consistentReplies: RaftProperty = {
 };
 
 /**
- * A variant for members whose application is `chain`, which also checks the results of reads and commands. A result is
+ * A variant that also checks the results of reads and commands if the application has the state of `chain`. A result is
  * compared with the member's state, unless the member has already applied a later entry.
  */
 export const consistentRepliesOfChain: RaftProperty = {
@@ -140,6 +140,7 @@ export const consistentRepliesOfChain: RaftProperty = {
         monitor.onReply!(process, id, response);
         if (response.kind !== "read" && response.kind !== "committed") return;
         const { lastApplied, log, application } = process.state;
+        if (Object.keys(application ?? {}).join() !== "count,hash") return;
         const isRead = response.kind === "read";
         if ((isRead ? response.appliedIndex : response.index) !== lastApplied) return;
         if (!isRead && entryAt(log, lastApplied)?.kind !== "command") return;
