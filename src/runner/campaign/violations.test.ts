@@ -40,6 +40,23 @@ test("an announced violation is in the row of its cause, or else in the first ro
   ]);
 });
 
+test("a row names the violation that remains with the fixes of known findings", async () => {
+  const remaining = { property: "lamps/stay-cool", explanation: "the lamp burns" };
+  const context = {
+    failures: "failures",
+    modules: [],
+    signal: new AbortController().signal,
+    progress: { begin: () => {} },
+    output: { writeFailure: () => true },
+    work: { finish: async () => null },
+    pool: { run: async (kind: string) => (kind === "afterFixes" ? remaining : null) },
+  };
+  const first = found(1, "the lamp is off", "patch");
+  const collector = new ViolationCollector(context as unknown as RunContext, { name: "lamps" });
+  const [row] = await collector.finish([{ first, occurrences: 1 }], () => first);
+  expect(row!.notes).toEqual([expect.stringContaining("lamps/stay-cool: the lamp burns")]);
+});
+
 test.each<[string, string, boolean, RegExp, string?]>([
   ["names the failure file", "", true, /replay failures\/\S+\.json --findings known --shrink$/],
   ["needs no file in CI", "true", true, /^portable$/],

@@ -15,7 +15,7 @@ import { TERMINATED, unlessAborted } from "../abort.ts";
 import { type FoundRun, failureFileName, failureOf, fileReplayCommand } from "../failure-files.ts";
 import { type CorpusEntry, isInSearchCorpus, type Mismatch, scenarioOfEntry } from "../loader/corpus.ts";
 import type { ReplayCommands } from "../replay/command.ts";
-import { countActions, storyLines } from "../replay/report.ts";
+import { afterFixesText, countActions, storyLines } from "../replay/report.ts";
 import { STORY_FORMAT } from "../tasks/replay.ts";
 import type { FinishedViolation } from "../tasks/tasks.ts";
 import type { RunContext, Session } from "./suite-run.ts";
@@ -227,6 +227,8 @@ export class ViolationCollector {
     const shrinking = work.finish({ suite: this.#suite, scenario: found.scenario, shrink }, control);
     const { finished, saved } = await saveCounterexample(found, shrinking, file, this.#context, suite !== null);
     const { violation, scenario } = finished ?? found;
+    const details = detailsOf(violation);
+    const remaining = await this.#violationAfterFixes(scenario, violation);
     const row: ViolationRow = {
       property: violation.property,
       explanation: violation.explanation,
@@ -235,12 +237,20 @@ export class ViolationCollector {
       ...(found.attempt !== undefined && { attempt: found.attempt }),
       occurrences,
       ...(found.comparison !== undefined && { comparison: found.comparison }),
-      ...detailsOf(violation),
+      ...details,
+      ...(remaining && { notes: [afterFixesText(remaining), ...(details.notes ?? [])] }),
       ...figuresOf(found, finished ?? found),
       replay: this.#commands?.forViolation(found, finished) ?? (saved && fileReplayCommand(file, modules, found.real)),
     };
     const shape = finished?.shrinking ? shapeOf(scenario, violation) : null;
     return { causes: [causeKeyOf(found.violation)], shape, scenario, row };
+  }
+
+  async #violationAfterFixes(scenario: Scenario, violation: Violation): Promise<Violation | null> {
+    const { pool, signal } = this.#context;
+    if (signal.aborted) return null;
+    const rerun = pool.run("afterFixes", { suite: this.#suite, scenario, violation });
+    return orNull(rerun, "a violation could not be run with the fixes of known findings", this.#context);
   }
 
   #fileOf(found: FoundRun): string {

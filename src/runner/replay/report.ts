@@ -46,7 +46,7 @@ export interface ReplayedRun extends ReplaySource {
   /** The known findings that explain the run's violation. */
   readonly known: readonly Finding[];
   /**
-   * The violation of a different property that the run has once the fixes of all known findings that could explain it
+   * The other violation that the run has once the fixes of all known findings that could explain it
    * are applied. It is set only if no known finding explains the original violation.
    */
   readonly afterFixes?: Violation | null;
@@ -110,8 +110,8 @@ export function findingLines({ paint, width, known, afterFixes }: ReplayedRun): 
   ];
 }
 
-function afterFixesText({ property, explanation }: Violation): string {
-  return `Known findings can violate this property, but do not explain the run. With their fixes, it violates ${property} instead: ${explanation}`;
+export function afterFixesText({ property, explanation }: Violation): string {
+  return `Known findings can violate this property, but do not explain the run. With their fixes, it has another violation, of ${property}: ${explanation}`;
 }
 
 /** The values that prove the violation, the code that checks the property, and its source. */

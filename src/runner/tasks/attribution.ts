@@ -217,14 +217,27 @@ export class ViolationAttributor implements Attributor {
   }
 
   /**
-   * Runs the scenario with the fixes of all findings that may violate this property. Returns the violation of a
-   * different property in that run, or null. Such a violation keeps the findings from explaining the run, and may be
-   * the only new thing about it.
+   * Runs the scenario with the fixes of all findings that may violate this property, and then also with those for the
+   * property that still fails. Returns the violation that remains, or null if it is the given one. Such a violation keeps
+   * the findings from explaining the run, and may be the only new thing about it.
    */
-  async violationAfterFixes(scenario: Scenario, { property }: Violation): Promise<Violation | null> {
-    const candidates = candidateFindings(await this.#possibleIn(scenario), property).map(({ id }) => id);
-    const verdict = candidates.length === 0 ? undefined : (await this.#runFixed(scenario, candidates))?.verdict;
-    return verdict?.kind === "violated" && verdict.violation.property !== property ? verdict.violation : null;
+  async violationAfterFixes(scenario: Scenario, first: Violation): Promise<Violation | null> {
+    const possible = await this.#possibleIn(scenario);
+    const applied = new Set<string>();
+    let left = first;
+    for (;;) {
+      const added = candidateFindings(possible, left.property).filter(({ id }) => !applied.has(id));
+      if (added.length === 0) break;
+      for (const { id } of added) applied.add(id);
+      const verdict = (await this.#runFixed(scenario, [...applied]))?.verdict;
+      if (verdict?.kind !== "violated") break;
+      left = verdict.violation;
+    }
+    if (left === first) return null;
+    // The given violation may be redacted already.
+    const redactor = redactorFor(await this.original(), scenario);
+    const isSame = [left.explanation, redactor.text(left.explanation)].includes(first.explanation);
+    return isSame && left.property === first.property ? null : left;
   }
 
   /**

@@ -75,6 +75,19 @@ test("a violation that a known finding hides is named", async () => {
   expect(await afterFixes(suite, finding("fix"))).toBeNull();
 });
 
+test.each(["test", "third"])("a violation of %s is named behind two known findings", async (last) => {
+  const load: typeof suite = async (_name, fixes = []) => {
+    const monitor = ({ violate }: { violate(text: string): void }) => ({ atEnd: () => violate(`bug ${fixes.length}`) });
+    const id = ["test", "second", last][fixes.length]!;
+    return { ...raftSuite, properties: [{ id, kind: "always", summary: "", source: "", monitor }] };
+  };
+  const findings = [finding("one"), { ...finding("two"), properties: ["second"] as const }];
+  const attributor = new ViolationAttributor({ suite: load }, "raft", findings, null);
+  const scenario = scenarioOf(raftSuite, { profile: raftSuite.profiles.smoke!, seed: 1 }, 0);
+  const first = { property: "test", explanation: "bug 0", evidence: {}, event: 0, atUs: 0 };
+  expect(await attributor.violationAfterFixes(scenario, first)).toMatchObject({ property: last, explanation: "bug 2" });
+});
+
 test("a campaign that stops at a violation makes component runs first, and goes on after a known finding", async () => {
   const plan = { suite: "raft", profile: raftSuite.profiles.smoke!, seed: 1, runs: 1, shard: { index: 0, of: 1 } };
   const componentRuns = { arbitrary: fc.constant(scenarioOf(raftSuite, plan, 1)), count: () => 3, of: raftSuite };
