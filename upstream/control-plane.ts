@@ -124,6 +124,10 @@ export class ControlPlane {
     this.#running.set(name, spawn(join(this.#binaries, program), args, { stdio: ["ignore", log, log] }));
   }
 
+  pidOf(name: string): number {
+    return this.#running.get(name)!.pid!;
+  }
+
   /** SIGKILL is a loss of power, SIGSTOP a cut network, which SIGCONT mends. */
   signal(name: string, signal: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void {
     this.#running.get(name)?.kill(signal);

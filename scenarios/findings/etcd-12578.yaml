@@ -1,7 +1,7 @@
 id: etcd-12578
 title: A new cluster never elects a leader if its members are killed just after they have created their logs
 reference: etcd#12578, closed as stale; etcd#2877 was the same
-affects: etcd 3.4.16, 3.5.2 and 3.7.4
+affects: etcd 3.4.16, 3.5.2, 3.7.4 and 3.7.5
 evidence: reproduced
 reproducedOn: servers
 severity: stuck

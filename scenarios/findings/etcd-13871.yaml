@@ -1,7 +1,7 @@
 id: etcd-13871
 title: A transaction fails as compacted if it reads at a negative revision
 reference: etcd#13871, closed as stale
-affects: etcd 3.5.2 and 3.7.4
+affects: etcd 3.5.2, 3.7.4 and 3.7.5
 evidence: reproduced
 reproducedOn: simulator
 severity: minor

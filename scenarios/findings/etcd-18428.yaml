@@ -3,7 +3,7 @@
 id: etcd-18428
 title: A leader that is cut off renews leases that its successor has revoked
 reference: etcd#18428 (raised and disputed in its review; not reported as a bug)
-affects: etcd 3.6.9 and 3.7.4, and main in August 2026; by their changelogs also later releases of 3.5 and 3.4
+affects: etcd 3.6.9, 3.7.4 and 3.7.5, and main in August 2026; by their changelogs also later releases of 3.5 and 3.4
 evidence: reproduced
 reproducedOn: servers
 severity: unsafe

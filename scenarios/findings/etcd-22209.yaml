@@ -1,7 +1,7 @@
 id: etcd-22209
 title: A read of keys without their values omits their leases
 reference: etcd#22209; fix in PR 22212, open
-affects: etcd 3.7.4, but not 3.6
+affects: etcd 3.7.4 and 3.7.5, but not 3.6
 evidence: reproduced
 reproducedOn: simulator
 severity: minor

@@ -1,7 +1,7 @@
 id: etcd-22445
 title: A transaction may delete all keys from a key on, and put one of them
 reference: etcd#22445; the fix is proposed in etcd#22395
-affects: etcd 3.7.4, and 3.5.17 in the simulator
+affects: etcd 3.7.4, and 3.5.17 and 3.7.5 in the simulator
 evidence: reproduced
 reproducedOn: servers
 severity: unsafe

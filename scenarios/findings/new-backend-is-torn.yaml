@@ -1,7 +1,7 @@
 id: new-backend-is-torn
 title: A new member of etcd panics at every start if a power failure has torn the first write of its backend
 reference: etcd#16596; bbolt's README lists it as a limitation
-affects: etcd 3.7.4
+affects: etcd 3.7.4 and 3.7.5
 evidence: reproduced
 reproducedOn: simulator
 severity: intended

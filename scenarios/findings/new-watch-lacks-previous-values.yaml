@@ -1,7 +1,7 @@
 id: new-watch-lacks-previous-values
 title: The first events of a new watch lack the previous values that it has asked for
 reference: unreported; etcd#10681 and kubernetes#76624 have the same symptom after a compaction
-affects: etcd 3.7.4, and 3.5.17 in the simulator
+affects: etcd 3.7.4, and 3.5.17 and 3.7.5 in the simulator
 evidence: reproduced
 reproducedOn: servers
 severity: minor

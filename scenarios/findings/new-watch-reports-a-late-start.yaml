@@ -1,7 +1,7 @@
 id: new-watch-reports-a-late-start
 title: A watch without a start revision gets events from before the revision that confirms it
 reference: unreported; etcd#20243 asks for a test of this revision
-affects: etcd 3.7.4
+affects: etcd 3.7.4 and 3.7.5
 evidence: reproduced
 reproducedOn: servers
 severity: minor

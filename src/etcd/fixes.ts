@@ -9,6 +9,8 @@ import { fixSwitches, type GoEdit, type GoFix } from "../programs/sandbox/go/fix
 
 /** The environment variable that has the switches. */
 export const FIXES_VARIABLE = "SEATRIAL_FIXES";
+/** This file exists at a member's start if an fsync has failed on its host since the last power failure. */
+export const FAILED_SYNC_FILE = "/etc/failed-sync";
 
 interface Draft {
   /** The first edit is in the package that gets `code`. */
@@ -69,6 +71,56 @@ func discardIfTorn(path string) {
   };
 };
 
+/**
+ * A process cannot tell which cached pages its disk lacks, so a real fix would act at every start. This one acts only
+ * after a failed fsync. It may still change a run in which no power failure would have destroyed those pages.
+ */
+const rewriteCachedPages: Fix = (isOn) => {
+  const find = "func NewServer(cfg config.ServerConfig) (srv *EtcdServer, err error) {";
+  const call = "if err := rewriteAfterFailedSync(cfg.WALDir(), cfg.BackendPath()); err != nil { return nil, err };";
+  return {
+    edits: [appending("etcdserver/server.go", find, call)],
+    imports: ["bytes", "io", "path/filepath"],
+    code: `
+func rewriteAfterFailedSync(walDir, backend string) error {
+	if _, err := os.Stat("${FAILED_SYNC_FILE}"); err != nil || !${isOn} {
+		return nil
+	}
+	segments, _ := filepath.Glob(filepath.Join(walDir, "*.wal"))
+	for _, path := range append(segments, backend) {
+		if err := rewriteUsedPages(path); err != nil && !os.IsNotExist(err) {
+			return err
+		}
+	}
+	return nil
+}
+
+// A page of zeros ends a log. Of a backend, only the first pages can be in use without a successful fsync.
+func rewriteUsedPages(path string) error {
+	file, err := os.OpenFile(path, os.O_RDWR, 0)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	var used []byte
+	for page := make([]byte, os.Getpagesize()); ; {
+		count, err := file.Read(page)
+		if err != nil && err != io.EOF {
+			return err
+		}
+		if bytes.Count(page[:count], []byte{0}) == count {
+			break
+		}
+		used = append(used, page[:count]...)
+	}
+	if _, err := file.WriteAt(used, 0); err != nil {
+		return err
+	}
+	return file.Sync()
+}`,
+  };
+};
+
 const acceptNegativeRevision: Fix = (isOn, read) => {
   const find = "req.Revision < rv.FirstRev()";
   const file = fileWith(find, ["etcdserver/txn/range.go", "etcdserver/txn/txn.go", "etcdserver/apply.go"], read);
@@ -77,7 +129,7 @@ const acceptNegativeRevision: Fix = (isOn, read) => {
 
 /**
  * The model's fix asks a quorum before every renewal, which would change every run that has a lease. This one does so
- * only at a leader that has lost contact. Unlike the other fixes, it may thus change a run in which its bug does not occur.
+ * only at a leader that has lost contact. It may thus change a run in which its bug does not occur.
  */
 const confirmRenewal: Fix = (isOn, read) => {
   const file = "etcdserver/server.go";
@@ -219,6 +271,7 @@ const FIXES: Readonly<Record<string, Fix>> = {
   "etcd-18428": confirmRenewal,
   "etcd-22209": addLeaseToKey,
   "etcd-22445": refusePutInOpenRange,
+  "log-after-a-failed-fsync": rewriteCachedPages,
   "new-backend-is-torn": discardTornBackend,
   "new-watch-lacks-previous-values": readOptionsOfNewWatch,
   "new-watch-reports-a-late-start": reportStartOfNewWatch,

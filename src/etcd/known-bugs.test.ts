@@ -3,10 +3,10 @@ import { decode } from "../engine/harness/schema.ts";
 import { StoreScenarioSchema } from "../raft/suites/store/scenario.ts";
 import { meetsPreconditions } from "./known-bugs.ts";
 
-const scenarioWith = (workload: readonly object[]) =>
+const scenarioWith = (workload: readonly object[], faults: readonly object[] = []) =>
   decode(
     StoreScenarioSchema,
-    { suite: "store", system: { members: 1 }, phases: { chaosMs: 1000 }, workload },
+    { suite: "store", system: { members: 1 }, phases: { chaosMs: 1000 }, workload, faults },
     "a test",
   );
 
@@ -21,4 +21,16 @@ test.each([
   [[inTxn({ revision: -1 }), { kind: "compactTo" }], ["etcd-13871"]],
 ])("the workload %j can show %j", (workload, findings) => {
   expect(["etcd-13871", "etcd-22209"].filter((id) => meetsPreconditions(id, scenarioWith(workload)))).toEqual(findings);
+});
+
+test.each([
+  ["sync", "crash", true],
+  ["sync", "kill", false],
+  ["write", "crash", false],
+])("a failed %s and a %s can leave a hole in a log: %s", (calls, kind, canShow) => {
+  const faults = [
+    { kind: "diskError", target: "m1", durationMs: 10, calls },
+    { kind, target: "m1", downMs: 10 },
+  ];
+  expect(meetsPreconditions("log-after-a-failed-fsync", scenarioWith([], faults))).toBe(canShow);
 });

@@ -8,6 +8,7 @@ type Read = Extract<TxnOpSpec, { readonly kind: "get" }>;
 /** Returns false if a known finding cannot occur in a scenario with real members. */
 export function meetsPreconditions(finding: string, { workload, faults }: StoreScenario): boolean {
   const inTxns = workload.flatMap((one) => (one.kind === "txn" ? [...one.success, ...one.failure] : []));
+  const losesPower = faults.some(({ kind }) => kind === "crash" || kind === "crashByFile");
   switch (finding) {
     case "etcd-13871": {
       // A transaction compares the revision with that of the last compaction, which is -1 at first.
@@ -19,7 +20,9 @@ export function meetsPreconditions(finding: string, { workload, faults }: StoreS
       return all.some((op) => op.kind === "get" && op.keysOnly && all.some((other) => leasesKeyIn(op, other)));
     }
     case "new-backend-is-torn":
-      return faults.some(({ kind }) => kind === "crash" || kind === "crashByFile");
+      return losesPower;
+    case "log-after-a-failed-fsync":
+      return losesPower && faults.some((fault) => fault.kind === "diskError" && fault.calls === "sync");
     case "lease-checkpoint-overlooked":
       // Real members run without lease checkpoints.
       return false;

@@ -11,6 +11,7 @@ import {
   realmOfState,
   refusalsOf,
 } from "../programs/sandbox/node/machine.ts";
+import type { DiskRecord } from "../programs/sandbox/node/realm/disk-records.ts";
 import type { Membership } from "./membership.ts";
 
 /** The errors with which a new member gives up if its peers are unreachable or behind (bootstrapExistingClusterNoWAL). */
@@ -30,12 +31,12 @@ export function isIdle(state: ProgramTypes["state"]): boolean {
 /**
  * Returns a machine that starts the program only while its host is a member, and refuses connections until then.
  *
- * @param configure writes the configuration file before each start
+ * @param configure writes the configuration files before each start, given the records of the disk
  */
 export function launcher(
   program: Machine<ProgramTypes>,
   membership: Membership,
-  configure: () => void,
+  configure: (records: readonly DiskRecord[]) => void,
 ): Machine<ProgramTypes> {
   let launch: (clock: { readonly now: number; readonly wall: number }) => Step<ProgramTypes>;
   return {
@@ -43,7 +44,7 @@ export function launcher(
     boot(records, config: ProgramConfig, reading) {
       launch = ({ now, wall }) => {
         if (!membership.has(config.id)) return { state: IDLE, effects: [POLL] };
-        configure();
+        configure(records as readonly DiskRecord[]);
         return program.boot(records, config, { ...reading, now, wall });
       };
       return launch(reading);

@@ -1,7 +1,6 @@
 import { inTimeOrder } from "../engine/generators/arbitrary.ts";
 import { type FaultContext, faultArbitrary } from "../engine/generators/fault-arbitrary.ts";
 import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
-import type { Fault } from "../engine/simulator/faults.ts";
 import { type StoreScenario, serverIdsOf } from "../raft/suites/store/scenario.ts";
 
 const OF_PROCESSES = ["fullDisk", "diskError", "terminate"] as const;
@@ -23,12 +22,7 @@ export function withProgramFaults(scenario: StoreScenario): Arbitrary<StoreScena
     clockRates: [],
   };
   const kinds = [...OF_PROCESSES, ...(processes.length > 1 ? OF_CLUSTERS : [])];
-  // After a failed fsync, etcd restarts from the page cache and appends to records that the disk will never get. A later
-  // power failure then cuts its log. The properties make no exception for that.
-  const losesPower = scenario.faults.some(({ kind }) => kind === "crash" || kind === "crashByFile");
-  const fit = (fault: Fault): Fault =>
-    losesPower && fault.kind === "diskError" && fault.calls === "sync" ? { ...fault, calls: "write" } : fault;
   return fc
-    .array(fc.oneof(...kinds.map((kind) => faultArbitrary(kind, context).map(fit))), { minLength: 1, maxLength: 3 })
+    .array(fc.oneof(...kinds.map((kind) => faultArbitrary(kind, context))), { minLength: 1, maxLength: 3 })
     .map((faults) => ({ ...scenario, faults: inTimeOrder([...scenario.faults, ...faults], phases.chaosMs) }));
 }

@@ -9,6 +9,7 @@ import { programSystem } from "../programs/program.ts";
 import { CALENDAR_START_MS } from "../programs/sandbox/calendar.ts";
 import type { GoProgram } from "../programs/sandbox/go/build/index.ts";
 import type { ProgramTypes } from "../programs/sandbox/node/machine.ts";
+import type { DiskRecord } from "../programs/sandbox/node/realm/disk-records.ts";
 import {
   changesMembership,
   isClientId,
@@ -17,6 +18,7 @@ import {
   serverIdsOf,
 } from "../raft/suites/store/scenario.ts";
 import { storeSystem } from "../raft/suites/store/system.ts";
+import { FAILED_SYNC_FILE } from "./fixes.ts";
 import { EXIT, isIdle, launcher } from "./launcher.ts";
 import { AppliedLog, type RealMemberTypes, realMember } from "./member.ts";
 import { Membership } from "./membership.ts";
@@ -52,8 +54,11 @@ export function realStoreSystem(program: MemberProgram, scenario: StoreScenario)
       if (config.kind !== "member") return { ...process, machine: endingAtSigterm(machine) };
       const blank = machine.boot(machine.disk.empty, config, { now: 0, wall: 0, hostBoots: 1 }).state as MemberState;
       const files: Record<string, string> = {};
-      const configure = () => {
+      const configure = (records: readonly DiskRecord[]) => {
         files[CONFIG_FILE] = JSON.stringify(settingsOf(scenario, id, membership));
+        const last = records.findLast(({ op }) => op === "failedSync" || op === "settled");
+        if (last?.op === "failedSync") files[FAILED_SYNC_FILE] = "yes";
+        else delete files[FAILED_SYNC_FILE];
       };
       return {
         ...process,
