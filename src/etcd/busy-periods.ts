@@ -45,6 +45,12 @@ const WORK_ENDS = {
 } as const;
 type Work = keyof typeof WORK_ENDS;
 
+/**
+ * The functions that take the store's main locks, in all releases. Most random places are in libraries, where a pause
+ * only keeps the calls away from the store.
+ */
+const STORE_PARTS = ["(*store).Write", "(*store).Read", "(*batchTx).", "(*watchableStore).", "(*lessor)."];
+
 /** The length of a period in which the others can replace a member that is cut off, and leave it behind. */
 const OUTLASTS_ELECTION_MS = 2000;
 /** A client gives a call up after this time, so that a member that is cut off cannot hold all sessions. */
@@ -95,41 +101,48 @@ function busyScenario(scenario: StoreScenario, features: Features, { episodesMax
 }
 
 function busyPeriod(scope: WorkloadScope, features: Features): Arbitrary<BusyPeriod> {
-  const { members } = scope;
-  const compactions = features.kinds.includes("compact") ? 5 : 0;
-  return (
-    fc
+  const compactions = features.kinds.includes("compact") ? 4 : 0;
+  const work = weighted<Work>([3, "write"], [1, "defragment"], [compactions, "compact"]);
+  return fc.tuple(targetAndLength(scope), work).chain(([{ target, busyMs }, work]) => {
+    const isLong = busyMs === OUTLASTS_ELECTION_MS;
+    const disturbances = fc.array(disturbance(scope, target, busyMs), { minLength: 1, maxLength: 2 });
+    return fc
       .record({
-        target: members.length === 1 ? fc.constant("m1") : fc.constantFrom(...members.flatMap((id) => [id, "leader"])),
-        busyMs: fc.constantFrom(300, 600, members.length === 1 ? 100 : OUTLASTS_ELECTION_MS),
-        work: weighted<Work>([2, "write"], [1, "defragment"], [compactions, "compact"]),
+        calls: fc.array(storeOperation(features.kinds, scope, busyMs), { minLength: 10, maxLength: 25 }),
+        watches: fc.array(watch(scope, features, target, busyMs), { minLength: isLong ? 2 : 0, maxLength: 3 }),
+        // A disturbed member has often not begun its maintenance when it crashes.
+        disturbances: isLong || work === "write" ? disturbances : fc.oneof(disturbances, fc.constant([])),
+        end: lastCalls(scope, work, target, busyMs),
+        // A member that has fallen behind should mostly get the time to catch up.
+        crashes: weighted([isLong ? 6 : 1, false], [3, true]).chain((hasCrash) =>
+          hasCrash ? crashes(work, target, busyMs) : fc.constant([]),
+        ),
       })
-      // A follower later gets all that was sent while it was cut off, so it is a deposed leader that needs a snapshot.
-      .map((drawn) => (drawn.busyMs === OUTLASTS_ELECTION_MS ? { ...drawn, target: "leader" } : drawn))
-      .chain(({ target, busyMs, work }) =>
-        fc
-          .record({
-            calls: fc.array(storeOperation(features.kinds, scope, busyMs), { minLength: 10, maxLength: 25 }),
-            watches: fc.array(watch(scope, features, target, busyMs), { maxLength: 3 }),
-            disturbances: fc.array(disturbance(scope, target, busyMs), { minLength: 1, maxLength: 2 }),
-            end: lastCalls(scope, work, target, busyMs),
-            // A member that has fallen behind should mostly get the time to catch up.
-            crashes: weighted([busyMs === OUTLASTS_ELECTION_MS ? 6 : 1, false], [3, true]).chain((hasCrash) =>
-              hasCrash ? crashes(work, target, busyMs) : fc.constant([]),
-            ),
-          })
-          .map(({ calls, watches, disturbances, end, crashes }) => {
-            const durationMs = busyMs + RECOVERY_MS * (crashes.length === 0 ? 1 : 2);
-            // These writes let the leader discard the entries that a member needs if it is cut off.
-            const missedWrites =
-              busyMs === OUTLASTS_ELECTION_MS ? [freeSession(scope, 0).put(busyMs - 400, "leader", 12)] : [];
-            return {
-              workload: [...watches, ...calls, ...missedWrites, ...end, ...finalCalls(scope, durationMs)],
-              faults: [...disturbances.flat(), ...crashes],
-              durationMs,
-            };
-          }),
-      )
+      .map(({ calls, watches, disturbances, end, crashes }) => {
+        const durationMs = busyMs + RECOVERY_MS * (crashes.length === 0 ? 1 : 2);
+        // A member gets the first write before it is cut off. The others let the leader discard the entries that it needs.
+        const writer = freeSession(scope, 0);
+        const writes = isLong ? [writer.put(150, "leader"), writer.put(busyMs - 400, "leader", 12)] : [];
+        return {
+          workload: [...watches, ...calls, ...writes, ...end, ...finalCalls(scope, durationMs)],
+          faults: [...disturbances.flat(), ...crashes],
+          durationMs,
+        };
+      });
+  });
+}
+
+function targetAndLength({ members }: WorkloadScope): Arbitrary<{ target: string; busyMs: number }> {
+  if (members.length === 1) return fc.record({ target: fc.constant("m1"), busyMs: fc.constantFrom(100, 300, 600) });
+  return fc.constantFrom(300, 600, OUTLASTS_ELECTION_MS).chain((busyMs) =>
+    fc.record({
+      busyMs: fc.constant(busyMs),
+      target: fc.oneof(
+        // A follower later gets all that was sent while it was cut off, so it is a deposed leader that needs a snapshot.
+        { weight: busyMs === OUTLASTS_ELECTION_MS ? 3 : 1, arbitrary: fc.constant("leader") },
+        { weight: 1, arbitrary: fc.constantFrom(...members) },
+      ),
+    }),
   );
 }
 
@@ -159,10 +172,15 @@ function disturbance({ members, clients }: WorkloadScope, target: string, busyMs
       const first = place - (place % width);
       return [{ kind: "pause", ...lasting, target, goroutine: { first, last: first + width - 1, eachMs } }];
     });
+  const slowPart = fc
+    .record({ at: fc.constantFrom(...STORE_PARTS), eachMs: fc.constantFrom(30, 120, 120) })
+    .map((part): Fault[] => [
+      { kind: "pause", ...lasting, target, goroutine: { first: 0, last: PLACE_NUMBERS - 1, ...part } },
+    ]);
   const slowDisk = fc.constantFrom(5, 20).map((syncMs): Fault[] => [{ kind: "slowDisk", ...lasting, target, syncMs }]);
   // The member is cut off from its peers, but not from the clients.
   const isolation = fc
-    .tuple(fc.nat(busyMs / 4), fc.constantFrom("cut", "cut", "inbound", "paused"))
+    .tuple(fc.integer({ min: busyMs / 10, max: busyMs / 4 }), fc.constantFrom("cut", "cut", "inbound", "paused"))
     .map(([atMs, how]): Fault[] => {
       const when = { atMs, durationMs: busyMs - atMs };
       if (how === "paused") return [{ kind: "pause", ...when, target }];
@@ -174,19 +192,20 @@ function disturbance({ members, clients }: WorkloadScope, target: string, busyMs
     });
   const slowClient = fc.constantFrom(...clients).map((to): Fault[] => [{ kind: "clog", ...lasting, from: target, to }]);
   return fc.oneof(
-    { weight: 6, arbitrary: slowPlaces },
+    { weight: 4, arbitrary: slowPlaces },
+    { weight: 3, arbitrary: slowPart },
     { weight: 1, arbitrary: slowDisk },
     { weight: 1, arbitrary: slowClient },
-    { weight: busyMs === OUTLASTS_ELECTION_MS ? 16 : 0, arbitrary: isolation },
+    { weight: busyMs === OUTLASTS_ELECTION_MS ? 18 : 0, arbitrary: isolation },
   );
 }
 
 /** One session writes a key, mostly deletes it, and then begins the work. */
 function lastCalls(scope: WorkloadScope, work: Work, to: string, atMs: number): Arbitrary<readonly StoreOperation[]> {
   return fc
-    .tuple(anySession(scope), fc.integer({ min: atMs - 40, max: atMs }), mostly(true), weighted([3, 0], [1, 2]))
-    .map(([caller, writeMs, deletes, keep]) => {
-      const session = new OperationMaker(scope, caller);
+    .tuple(fc.integer({ min: atMs - 40, max: atMs }), mostly(true), weighted([3, 0], [1, 2]))
+    .map(([writeMs, deletes, keep]) => {
+      const session = freeSession(scope, 1);
       const writes = [session.put(writeMs), ...(deletes ? [session.remove(writeMs)] : [])];
       if (work === "write") return [...writes, session.put(atMs, undefined, 3)];
       return [...writes, work === "compact" ? session.compactTo(atMs, keep) : { kind: work, atMs, to }];
