@@ -13,6 +13,7 @@ properties:
   - store/linearizable-history
   - store/serializable-reads
   - store/watch-reliable
+  - store/calls-happen-once
 scenario: scenarios/real/negative-revision-in-a-transaction.yaml
 # checkRange takes only 0 for the newest revision.
 edits: only-real
