@@ -3,7 +3,12 @@ import type { Revision } from "../../models/store/types.ts";
 import type { Call, SearchBounds } from "../../src/engine/checkers/history.ts";
 import type { RecordedCall } from "../../src/engine/checkers/history-recorder.ts";
 import { checkLinearizability } from "../../src/engine/checkers/linearizability.ts";
-import { isReadRequest, type StoreOp, storeModel } from "../../src/engine/checkers/models/store.ts";
+import {
+  contradictsRevision,
+  isReadRequest,
+  type StoreOp,
+  storeModel,
+} from "../../src/engine/checkers/models/store.ts";
 import { describeRequest, isSerializable } from "./calls.ts";
 import { type StoreLedger, storeLedgerOf } from "./ledger.ts";
 import type { StoreProperty } from "./store-property.ts";
@@ -19,7 +24,7 @@ const SHOWN_MAX = 6;
  *
  * The order in which members apply the commands serves as a witness. Each response is compared with it at once; if the
  * witness explains the response, no search is needed. Otherwise the property searches the history so far for another
- * order. A response with a revision below one that a client already knew is a violation without any search.
+ * order. No search is needed if a revision goes back, or if a read differs from the content at its own revision.
  */
 export const linearizableHistory: StoreProperty = {
   id: "store/linearizable-history",
@@ -84,6 +89,8 @@ export const linearizableHistory: StoreProperty = {
         });
       } else if (verdict.kind === "unknown" && last === null)
         context.undecided(`${why}; and a search for another order is ${verdict.reason}`);
+      else if (verdict.kind === "unknown" && !ledger.incomplete && contradictsRevision(ledger.committed, last!.op))
+        context.violate(`an answer differs from the content at its revision: ${why}`, { call: shown(last!) });
     }
 
     return ledger.monitor(

@@ -353,6 +353,13 @@ export function stateAtRevision(state: StoreModelState, revision: Revision): Sto
   return kvs === undefined ? undefined : copyWith(state, { revision, kvs, compactRevision: 0 });
 }
 
+/** Whether a read has returned something else than the store had at the revision that the answer names. */
+export function contradictsRevision(state: StoreModelState, { request, response }: StoreOp): boolean {
+  if (response === null || response.kind === "error" || !isReadRequest(request)) return false;
+  const earlier = stateAtRevision(state, response.revision);
+  return earlier !== undefined && !matchesResponse(applyRequest(earlier, request).response, response);
+}
+
 function kvsIn(kvs: OrderedMap<KeyValue>, { key, rangeEnd }: KeyRange): readonly KeyValue[] {
   if (rangeEnd === "") {
     const found = mapGet(kvs, key);
