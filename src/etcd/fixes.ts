@@ -265,12 +265,28 @@ const reportStartOfNewWatch: Fix = (isOn, read) => {
   };
 };
 
+/** The watcher moves on only at the moment at which it would be canceled. */
+const keepIdleWatch: Fix = (isOn, read) => {
+  const [restore, isCompacted] = ["err := s.store.Restore(b)", "if w.minRev < compactRev {"];
+  const file = fileWith(restore, ["storage/mvcc/watchable_store.go", "mvcc/watchable_store.go"], read);
+  const remember = "for wa := range s.synced.watchers { resumesAt[wa] = s.store.currentRev + 1 }";
+  const moveOn = `if w.minRev < compactRev && resumesAt[w] >= compactRev && ${isOn} { w.minRev = compactRev }`;
+  return {
+    edits: [
+      { file, find: restore, replace: `${remember}; ${restore}` },
+      { file: `${folderOf(file)}/watcher_group.go`, find: isCompacted, replace: `${moveOn}; ${isCompacted}` },
+    ],
+    code: "var resumesAt = map[*watcher]int64{}",
+  };
+};
+
 const FIXES: Readonly<Record<string, Fix>> = {
   "etcd-12578": bootstrapAgain,
   "etcd-13871": acceptNegativeRevision,
   "etcd-18428": confirmRenewal,
   "etcd-22209": addLeaseToKey,
   "etcd-22445": refusePutInOpenRange,
+  "idle-watch-ends-after-a-snapshot": keepIdleWatch,
   "log-after-a-failed-fsync": rewriteCachedPages,
   "new-backend-is-torn": discardTornBackend,
   "new-watch-lacks-previous-values": readOptionsOfNewWatch,

@@ -1,0 +1,14 @@
+id: idle-watch-ends-after-a-snapshot
+title: A member that installs a snapshot cancels watches as compacted, although they have missed no compacted revision
+reference: unreported
+affects: etcd 3.7.5
+evidence: reproduced
+reproducedOn: simulator
+severity: minor
+consequence: The client must read all its keys again and open a new watch. No event is lost unnoticed.
+preconditions: A watch has had no event since before the last compaction, and its member falls behind until it needs a snapshot.
+suites: [store]
+properties: [store/watch-compaction]
+scenario: scenarios/real/idle-watch-and-a-snapshot.yaml
+# Only an event raises the minRev of a synced watcher, and Restore lets the watcher catch up from there.
+edits: only-real

@@ -1,0 +1,28 @@
+title: A member with a watch of an unchanged key installs a snapshot after a compaction
+suite: store
+module: seatrial:real?suite=store
+
+system:
+  members: 3
+  clients: 2
+  config:
+    heartbeatIntervalMs: 100
+    electionTimeoutMs: 500
+    electionTimeoutMaxMs: 1000
+    snapshotEntries: 5
+    snapshotCatchUpEntries: 1
+    watchProgressIntervalMs: 200
+
+workload:
+  - { kind: moveLeader, atMs: 100, target: m1 }
+  - { kind: watch, atMs: 400, client: c1, to: m1, key: idle, forMs: 6000 }
+  - { kind: put, atMs: 500, client: c2, to: m2, key: k, value: a, count: 3 }
+  - { kind: compact, atMs: 700, client: c2, to: m2, revision: 4 }
+  - { kind: put, atMs: 3000, client: c2, to: m2, key: k, value: b, count: 12 }
+
+faults:
+  - { kind: partition, atMs: 1200, side: [m1, c1], durationMs: 2300 }
+
+phases: { chaosMs: 7000 }
+
+expect: { verdict: violated, finding: idle-watch-ends-after-a-snapshot, property: store/watch-compaction }
