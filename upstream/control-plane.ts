@@ -211,7 +211,7 @@ export async function until(what: string, holds: () => boolean | Promise<boolean
     if (performance.now() > end) throw new Error(`waited too long for ${what}`);
 }
 
-async function freePort(): Promise<number> {
+export async function freePort(): Promise<number> {
   const server = createServer().listen(0, LOCAL);
   await once(server, "listening");
   const { port } = server.address() as { port: number };
