@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { chain } from "../../models/raft/chain.ts";
 import { consistentReplies, consistentRepliesOfChain } from "./consistent-replies.ts";
 import { commandOf, logOf, RaftHarness } from "./testing.ts";
 
@@ -42,7 +43,7 @@ test.each([
 ] as const)("the result of %j is that of the state at its index", (response, right) => {
   const violated = (result: string, lastApplied = 1) =>
     new RaftHarness(consistentRepliesOfChain, ["m1"])
-      .step("m1", { log, lastApplied, application: { count: 1, hash: 255 } })
+      .step("m1", { log, lastApplied, application: { ...chain.apply(chain.initial, "a", 1, false).state, hash: 255 } })
       .reply("m1", "r", { ...response, result }).violated;
   expect(violated(right)).toBeNull();
   expect(violated("other")).toBe(`m1 answers r with "other", but its state gives "${right}"`);

@@ -3,12 +3,7 @@ import type { Revision } from "../../models/store/types.ts";
 import type { Call, SearchBounds } from "../../src/engine/checkers/history.ts";
 import type { RecordedCall } from "../../src/engine/checkers/history-recorder.ts";
 import { checkLinearizability } from "../../src/engine/checkers/linearizability.ts";
-import {
-  contradictsRevision,
-  isReadRequest,
-  type StoreOp,
-  storeModel,
-} from "../../src/engine/checkers/models/store.ts";
+import { isReadRequest, isWrongRead, type StoreOp, storeModel } from "../../src/engine/checkers/models/store.ts";
 import { describeRequest, isSerializable } from "./calls.ts";
 import { type StoreLedger, storeLedgerOf } from "./ledger.ts";
 import type { StoreProperty } from "./store-property.ts";
@@ -24,7 +19,7 @@ const SHOWN_MAX = 6;
  *
  * The order in which members apply the commands serves as a witness. Each response is compared with it at once; if the
  * witness explains the response, no search is needed. Otherwise the property searches the history so far for another
- * order. No search is needed if a revision goes back, or if a read differs from the content at its own revision.
+ * order. A revision that goes back needs no search. If the search gives up, a read must still match its own revision.
  */
 export const linearizableHistory: StoreProperty = {
   id: "store/linearizable-history",
@@ -89,8 +84,8 @@ export const linearizableHistory: StoreProperty = {
         });
       } else if (verdict.kind === "unknown" && last === null)
         context.undecided(`${why}; and a search for another order is ${verdict.reason}`);
-      else if (verdict.kind === "unknown" && !ledger.incomplete && contradictsRevision(ledger.committed, last!.op))
-        context.violate(`an answer differs from the content at its revision: ${why}`, { call: shown(last!) });
+      else if (verdict.kind === "unknown" && !ledger.incomplete && isWrongRead(ledger.committed, last!.op))
+        context.violate(`no order of the calls explains the answers: ${why}`, { call: shown(last!) });
     }
 
     return ledger.monitor(

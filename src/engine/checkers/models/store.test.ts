@@ -4,6 +4,7 @@ import type { Call } from "../history.ts";
 import { checkLinearizability } from "../linearizability.ts";
 import {
   applyRequest,
+  isWrongRead,
   type StoreModelRequest,
   type StoreModelState,
   type StoreOp,
@@ -183,4 +184,14 @@ describe("as a sequential model", () => {
     const grants = [7, 8].map((id) => ({ kind: "leaseGrant" as const, id, ttlUs: 9 }));
     expect(identity(...grants)).toBe(identity(...grants.reverse()));
   });
+});
+
+test("a read is wrong only if it differs from the content at a known revision", () => {
+  const first = applyRequest(storeModel.initial, put("a", "1")).state;
+  const { state } = applyRequest(first, put("a", "2"));
+  const request = range("a");
+  const { response } = applyRequest(first, request);
+  const isWrongAt = (revision: number) =>
+    isWrongRead(state, { request, response: { ...response, revision } as StoreResponse });
+  expect([2, 3, 4].map(isWrongAt)).toEqual([false, true, false]);
 });

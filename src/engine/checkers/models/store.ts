@@ -354,7 +354,7 @@ export function stateAtRevision(state: StoreModelState, revision: Revision): Sto
 }
 
 /** Whether a read has returned something else than the store had at the revision that the answer names. */
-export function contradictsRevision(state: StoreModelState, { request, response }: StoreOp): boolean {
+export function isWrongRead(state: StoreModelState, { request, response }: StoreOp): boolean {
   if (response === null || response.kind === "error" || !isReadRequest(request)) return false;
   const earlier = stateAtRevision(state, response.revision);
   return earlier !== undefined && !matchesResponse(applyRequest(earlier, request).response, response);
