@@ -66,6 +66,19 @@ describe("the answers of etcd", () => {
     expect(accepted(carriedOut({ kind: "compact", revision: 1 }).state)).toEqual([false, false, true]);
   });
 
+  test("a transaction with an invalid read and an invalid put may fail because of either", () => {
+    const accepted = (lease: number) => {
+      const success = [range("a", { revision: 9 }), put("a", "1", { lease })];
+      const request: TxnRequest = { kind: "txn", compare: [], success, failure: [put("a", "1", { lease: 7 })] };
+      return ["futureRevision", "leaseNotFound", "compacted"].filter(
+        (code) =>
+          storeModel.step(storeModel.initial, { request, response: error(code) as StoreResponse }) ===
+          storeModel.initial,
+      );
+    };
+    expect([7, 0].map(accepted)).toEqual([["futureRevision", "leaseNotFound"], ["futureRevision"]]);
+  });
+
   test("a deleted key starts again at version 1, and deleting nothing makes no revision", () => {
     expect(carriedOut(put("a", "1"), remove("a")).response).toMatchObject({ revision: 3, deleted: 1 });
     expect(carriedOut(put("a", "1"), remove("b")).response).toMatchObject({ revision: 2, deleted: 0, prevKvs: [] });

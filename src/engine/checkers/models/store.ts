@@ -87,6 +87,10 @@ function isRange({ kind }: TxnOp): boolean {
   return kind === "range";
 }
 
+function isPut({ kind }: TxnOp): boolean {
+  return kind === "put";
+}
+
 const INITIAL: StoreModelState = {
   revision: 1,
   compactRevision: 0,
@@ -118,7 +122,11 @@ export const storeModel: SequentialModel<StoreModelState, StoreOp> = {
     if (request.kind === "compact" && request.revision === 0 && response.kind === "compact")
       return state.compactRevision === 0 && response.revision === state.revision ? state : undefined;
     const done = applyRequest(state, request);
-    return matchesResponse(done.response, response) ? done.state : undefined;
+    if (matchesResponse(done.response, response)) return done.state;
+    // If several operations of a transaction are invalid, etcd 3.5 reports a put first, and later releases the first one.
+    if (request.kind !== "txn" || response.kind !== "error" || response.code !== "leaseNotFound") return undefined;
+    const onlyPuts = { ...request, success: request.success.filter(isPut), failure: request.failure.filter(isPut) };
+    return matchesResponse(applyRequest(state, onlyPuts).response, response) ? state : undefined;
   },
   identity: ({ revision, compactRevision, changesSum, changesSumOther, leasesSum }) =>
     `${revision} ${compactRevision} ${changesSum} ${changesSumOther} ${leasesSum}`,
