@@ -75,14 +75,14 @@ export class FaultLines {
       ...injected,
       ...missed.map((fault, i) => {
         const what = `${FAULT_LABEL} ${fault.kind} of ${describeTarget(fault)} is not injected: ${whyNotInjected(fault, incident)}`;
-        return lineAt(startOf(fault), what, i);
+        return lineAt(startOf(fault, incident.originUs), what, i);
       }),
     ];
   }
 }
 
-function startOf({ atMs }: Fault): number {
-  return Math.round(atMs * 1000);
+function startOf({ atMs }: Fault, originUs = 0): number {
+  return originUs + Math.round(atMs * 1000);
 }
 
 /** The target of a fault, as the scenario names it. */
@@ -94,9 +94,10 @@ function describeTarget(fault: Fault): string {
   return "groups" in fault ? joinNames(fault.groups.flat()) : "the whole network";
 }
 
-function whyNotInjected(fault: Fault, { atUs }: StorySubject): string {
+function whyNotInjected(fault: Fault, { atUs, originUs }: StorySubject): string {
   const { on } = fault;
-  if (startOf(fault) > atUs) return `it is due ${formatMicros(startOf(fault) - atUs)} later`;
+  const dueUs = startOf(fault, originUs);
+  if (dueUs > atUs) return `it is due ${formatMicros(dueUs - atUs)} later`;
   if (on === undefined) return "the run or its chaos phase ended first";
   const effect = `${on.effect}${on.detail === undefined ? "" : ` ${on.detail}`}`;
   return `it waits for ${on.nth > 1 ? `number ${on.nth} of ` : ""}"${effect}" by ${on.process ?? "any process"}, which does not come`;

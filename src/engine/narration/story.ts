@@ -45,6 +45,8 @@ export interface StorySubject {
   readonly evidence: Readonly<Record<string, unknown>>;
   readonly event: number;
   readonly atUs: Micros;
+  /** The end of the setup, from which the times of the scenario count. */
+  readonly originUs?: Micros;
   /** The fields that the property reads. With them, the story follows causes and changes of state, and not names. */
   readonly reads?: readonly FieldRead[] | undefined;
   /** The step that the incident is about, and a test for its lines. It may be earlier than the incident's event. */
