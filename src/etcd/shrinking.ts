@@ -3,6 +3,7 @@
  * needs, so removing those rarely succeeds. A violation usually needs only a few of etcd's features, however.
  */
 import type { SlowShrinking } from "../engine/harness/suite.ts";
+import type { Fault } from "../engine/simulator/faults.ts";
 import type { StoreOperation, StoreScenario } from "../raft/suites/store/scenario.ts";
 import { withMembers, withSpares } from "../raft/suites/store/simplify.ts";
 
@@ -21,6 +22,17 @@ const FEATURES: readonly (readonly StoreOperation["kind"][])[] = [
   ["put"],
 ];
 
+/** Groups of faults that are removed together, in the same order. */
+const FAULT_GROUPS: readonly (readonly Fault["kind"][])[] = [
+  ["fullDisk", "diskError", "terminate", "rollingRestart", "reset", "halfOpen", "slowDisk"],
+  ["clog", "slow"],
+  ["pause"],
+  ["kill", "crash"],
+];
+
+/** The lengths of a long and of a short busy period, with some time for the violation. */
+const LAST_PERIOD_MS = [3400, 1700];
+
 export const SLOW_SHRINKING: SlowShrinking<StoreScenario> = {
   secondsMax: 600,
   guesses: [
@@ -28,13 +40,32 @@ export const SLOW_SHRINKING: SlowShrinking<StoreScenario> = {
     withLoneMember,
     (scenario) => (scenario.system.spares === undefined ? scenario : withSpares(scenario, 0)),
     (scenario) => ({ ...scenario, faults: [] }),
+    ...LAST_PERIOD_MS.map((ms) => (scenario: StoreScenario) => withOnlyLast(scenario, ms)),
     withoutWatchLimits,
     ...FEATURES.map((kinds) => (scenario: StoreScenario) => ({
       ...scenario,
       workload: scenario.workload.filter(({ kind }) => !kinds.includes(kind)),
     })),
+    ...FAULT_GROUPS.map((kinds) => (scenario: StoreScenario) => ({
+      ...scenario,
+      faults: scenario.faults.filter(({ kind }) => !kinds.includes(kind)),
+    })),
+    (scenario) => ({
+      ...scenario,
+      workload: scenario.workload.map((one) => ("count" in one ? { ...one, count: 1 } : one)),
+    }),
   ],
 };
+
+/** Keeps the end of the fault phase, and moves it to the start. */
+function withOnlyLast(scenario: StoreScenario, chaosMs: number): StoreScenario {
+  const { workload, faults, phases } = scenario;
+  const fromMs = phases.chaosMs - chaosMs;
+  if (fromMs <= 0) return scenario;
+  const moved = <T extends { readonly atMs: number }>(actions: readonly T[]) =>
+    actions.filter(({ atMs }) => atMs >= fromMs).map((action) => ({ ...action, atMs: action.atMs - fromMs }));
+  return { ...scenario, workload: moved(workload), faults: moved(faults), phases: { ...phases, chaosMs } };
+}
 
 function withLoneMember(scenario: StoreScenario): StoreScenario {
   if (scenario.system.members === 1) return scenario;

@@ -131,6 +131,15 @@ describe("the suite", () => {
     expect(shrunk.scenario).toMatchObject({ workload: BASE.workload, faults: [], phases: { chaosMs: 200 } });
   });
 
+  test("shrinks to the last busy period in one step", () => {
+    const late = BASE.workload.map((one) => ({ ...one, atMs: 5000 + (one.atMs ?? 0) }));
+    const workload = [{ kind: "get", key: "k" }, ...late];
+    const scenario = scenarioWith({ workload, faults: [], phases: { chaosMs: 5200 } });
+    const system = (given: typeof scenario) => suiteWith("skips an event").system(given);
+    const shrunk = shrink({ ...suiteWith(), system }, scenario, { executionsMax: 2, eventsMax: 100_000 });
+    expect(shrunk.scenario).toMatchObject({ workload: [{ atMs: 3200 }, { atMs: 3300 }], phases: { chaosMs: 3400 } });
+  });
+
   test("generates only scenarios that it accepts", () => {
     const { arbitrary, profiles, contradiction } = suiteWith();
     const scenarios = fc.sample(arbitrary(profiles["quick"]!), { seed: 1, numRuns: 60 });
