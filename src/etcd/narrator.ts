@@ -1,13 +1,17 @@
 import type { StoreWorldTypes } from "../../models/client/types.ts";
+import { applyCommand } from "../../models/store/apply.ts";
+import { INITIAL_STORE } from "../../models/store/state.ts";
 import { entryAt } from "../../properties/raft/log.ts";
 import { commandOf } from "../../properties/store/ledger.ts";
 import { type NarratedLine, type Narrator, WEIGHT } from "../engine/narration/narrator.ts";
 import { noticeKindOf, type TraceEntry } from "../engine/simulator/trace.ts";
 import { ProgramNarrator } from "../programs/program-narrator.ts";
 import type { ProgramTypes } from "../programs/sandbox/node/machine.ts";
+import type { DiskRecord } from "../programs/sandbox/node/realm/disk-records.ts";
 import { requestText } from "../raft/etcd/store-narration.ts";
 import { OPERATOR, StoreNarrator } from "../raft/suites/store/narrator.ts";
 import { isClientId } from "../raft/suites/store/scenario.ts";
+import { readConsistentIndex } from "./backend.ts";
 import { asClusterRequest, asClusterResponse, describeChange } from "./cluster-calls.ts";
 import { isIdle } from "./launcher.ts";
 import { type RealMemberState, ROLE_LINE } from "./member.ts";
@@ -16,15 +20,21 @@ import { BLOCKED_LINE } from "./watch-limits.ts";
 
 type Entry = TraceEntry<StoreWorldTypes>;
 
+/** Output, and the file calls that each start makes. */
+const ROUTINE_LINE = /^(logs|prints|removes \S+\.touch|truncates \S+\.wal) /;
 /** The few of etcd's many log lines that a story shows by default. */
 const NOTABLE_LINE =
-  /^logs .{0,12}(appl(ying|ied) snapshot|saved snapshot|(finished|resume) scheduled compaction|server error|defragmenting|finished defragmenting)/;
+  /^logs .{0,12}(appl(ying|ied) snapshot|saved snapshot|server error|kvstore restored \(current-rev=(?!1 )|defragmenting|finished defragmenting)/;
+const COMPACTION_LINE = /^logs (finished|resume) scheduled compaction .*compact-revision=(\d+)/;
 
 /** Describes clients and their messages as the store suite does, and everything else of a member as that of a program. */
 export class RealStoreNarrator implements Narrator<StoreWorldTypes> {
   readonly #store = new StoreNarrator();
   readonly #program = new ProgramNarrator();
   readonly #lastApplied = new Map<string, number>();
+  readonly #shown = new Set<string>();
+  /** The consistent index with which each member has last started. It skips the entries up to that one. */
+  readonly #consistentIndex = new Map<string, number>();
 
   tell(entry: Entry): readonly NarratedLine[] {
     const { what, process } = entry;
@@ -32,7 +42,7 @@ export class RealStoreNarrator implements Narrator<StoreWorldTypes> {
     const to =
       what.kind === "lost" ? what.to : what.kind === "effect" && what.effect.kind === "send" ? what.effect.to : "";
     if (isClientId(process.id) || isClientId(to) || (what.kind === "effect" && what.effect.kind === "reply"))
-      return clusterLines(entry) ?? this.#store.tell(entry);
+      return clusterLines(entry) ?? this.#ofClient(entry);
     if (what.kind !== "step")
       return [...this.#ofProgram("tell", entry), ...(noticeKindOf(what) === "stepResult" ? this.#applied(entry) : [])];
     const { input } = what;
@@ -40,7 +50,7 @@ export class RealStoreNarrator implements Narrator<StoreWorldTypes> {
       return [...this.#ofProgram("tell", entry), ...this.#applied(entry)];
     // Each narrator gets only its part of the step: the input, or the program's output.
     return [
-      ...(clusterLines(entry) ?? this.#store.tell({ ...entry, what: { ...what, before: null as never } })),
+      ...(clusterLines(entry) ?? this.#ofClient({ ...entry, what: { ...what, before: null as never } })),
       ...this.#ofProgram("tell", { ...entry, what: { ...what, input: { ...input, kind: "timer", name: "" } } }),
       ...this.#applied(entry),
     ];
@@ -55,7 +65,11 @@ export class RealStoreNarrator implements Narrator<StoreWorldTypes> {
     const what = isIdle(process.state as RealMemberState)
       ? "does not start etcd, because it is no member"
       : `has a write-ahead log up to ${last}`;
-    return [{ who: process.id, what, weight: WEIGHT.change, about: [last] }, ...this.#ofProgram("tellStart", entry)];
+    return [
+      { who: process.id, what, weight: WEIGHT.change, about: [last] },
+      ...this.#backend(entry),
+      ...this.#ofProgram("tellStart", entry),
+    ];
   }
 
   shownState(state: StoreWorldTypes["state"]): unknown {
@@ -64,11 +78,49 @@ export class RealStoreNarrator implements Narrator<StoreWorldTypes> {
     return { role: raft.role, term: raft.currentTerm, lastApplied: raft.lastApplied, wal };
   }
 
+  /** Shows the progress of watches, and hides the lines with which a client only passes a call or its answer on. */
+  #ofClient(entry: Entry): readonly NarratedLine[] {
+    const { what } = entry;
+    const event = what.kind === "step" ? what.input : what.kind === "effect" ? what.effect : null;
+    const message = event?.kind === "send" || event?.kind === "receive" ? event.message : null;
+    const isPassedOn =
+      (event?.kind === "request" && (event.body.kind === "call" || event.body.kind === "watch")) ||
+      (event?.kind === "reply" && event.response.kind === "done" && event.response.outcome === "ok");
+    return this.#store.tell(entry).map((line) => {
+      if (isPassedOn) return { ...line, weight: WEIGHT.plumbing };
+      if (message?.kind === "watchProgress")
+        return this.#shownOnce({ ...line, what: `asks for the progress of watch ${message.watchId}` });
+      return message?.kind === "watchResponse" && line.weight === WEIGHT.plumbing ? this.#shownOnce(line) : line;
+    });
+  }
+
+  #shownOnce(line: NarratedLine): NarratedLine {
+    if (this.#shown.has(line.what)) return line;
+    this.#shown.add(line.what);
+    return { ...line, weight: WEIGHT.detail };
+  }
+
+  #backend({ process }: Entry): readonly NarratedLine[] {
+    const { id: who, state, recovered } = process!;
+    const index = readConsistentIndex(recovered as unknown as readonly DiskRecord[]) ?? 0;
+    this.#consistentIndex.set(who, index);
+    if (index === 0) return [];
+    const revision = revisionAt(state as RealMemberState, index);
+    const what = `has a backend with the consistent index ${index}, at which the store must have revision ${revision}`;
+    return [{ who, what, weight: WEIGHT.turn, about: [`index ${index}`] }];
+  }
+
   #ofProgram(method: "tell" | "tellStart", entry: Entry): readonly NarratedLine[] {
     const hasCrashed = (entry.process!.state as RealMemberState | null)?.exitCode;
     return this.#program[method](entry as unknown as TraceEntry<ProgramTypes>).map((line) => {
-      const isRoutine = line.whom !== undefined || /^(logs|prints) /.test(line.what);
-      const isNotable = ROLE_LINE.test(line.what) || NOTABLE_LINE.test(line.what) || line.what.includes(BLOCKED_LINE);
+      // Even a long story keeps the compactions to a revision that its violation names.
+      const [, eventKind, revision] = COMPACTION_LINE.exec(line.what) ?? [];
+      if (eventKind !== undefined) return { ...line, eventKind, facts: [`revision ${revision}`] };
+      const isRoutine = line.whom !== undefined || ROUTINE_LINE.test(line.what);
+      const [, role, term] = ROLE_LINE.exec(line.what) ?? [];
+      // The first election is in term 2.
+      const isNewRole = role === "leader" || (role === "follower" && Number(term) > 2);
+      const isNotable = isNewRole || NOTABLE_LINE.test(line.what) || line.what.includes(BLOCKED_LINE);
       if (hasCrashed || !isRoutine || isNotable) return line;
       const { role: _, ...plain } = line;
       return { ...plain, weight: WEIGHT.plumbing };
@@ -91,12 +143,24 @@ export class RealStoreNarrator implements Narrator<StoreWorldTypes> {
       }
       const command = commandOf(entryAt(raft.log, index)!);
       if (command === null || command.op.kind === "leaseCheckpoint") continue;
-      const what = `applies index ${index}: ${requestText(command.op)}`;
-      lines.push({ who, what, weight: WEIGHT.detail, about: [`index ${index}`, command.id] });
+      const consistentIndex = this.#consistentIndex.get(who) ?? 0;
+      const what = `${index <= consistentIndex ? "skips" : "applies"} index ${index}: ${requestText(command.op)}`;
+      const weight = index < consistentIndex ? WEIGHT.plumbing : WEIGHT.detail;
+      lines.push({ who, what, weight, about: [`index ${index}`, command.id] });
     }
     this.#lastApplied.set(who, raft.lastApplied);
     return lines;
   }
+}
+
+function revisionAt({ raft }: RealMemberState, lastIndex: number): number {
+  let store = INITIAL_STORE;
+  for (let index = 1; index <= lastIndex; index++) {
+    const entry = entryAt(raft.log, index);
+    const command = entry && commandOf(entry);
+    if (command) store = applyCommand(store, command, index).state;
+  }
+  return store.revision;
 }
 
 /** Returns the line for an operator's call about the membership or for its answer, and null for any other entry. */

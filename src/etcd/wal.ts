@@ -22,6 +22,13 @@ export function termAt({ entries, firstIndex }: WrittenLog, index: number): numb
   return entries[index - firstIndex]?.term;
 }
 
+/** Returns the content of a file after a change, with one character for each byte. Zeros at its end may be missing. */
+export function contentAfter(content: string, change: Extract<DiskRecord, { readonly op: "size" | "write" }>): string {
+  if (change.op === "size") return content.slice(0, change.size);
+  const { at, text } = change;
+  return content.slice(0, at).padEnd(at, "\0") + text + content.slice(at + text.length);
+}
+
 export class WalReader {
   #log = EMPTY;
   #node: number | null = null;
@@ -37,12 +44,8 @@ export class WalReader {
       if (record.op === "entry" && record.name === FIRST_SEGMENT) {
         this.#node = record.node;
         this.#change(0, "");
-      } else if (record.op === "size" && record.node === this.#node)
-        this.#change(record.size, this.#content.slice(0, record.size));
-      else if (record.op === "write" && record.node === this.#node) {
-        const { at, text } = record;
-        this.#change(at, this.#content.slice(0, at).padEnd(at, "\0") + text + this.#content.slice(at + text.length));
-      }
+      } else if ((record.op === "size" || record.op === "write") && record.node === this.#node)
+        this.#change(record.op === "size" ? record.size : record.at, contentAfter(this.#content, record));
     }
     while (records.length > 0 && this.#readRecord());
     return this.#log;
