@@ -40,7 +40,7 @@ export default {
   compilers: { json: compileCompatMap },
   // The first three are loaded with `require`, the last by programs that tests write.
   ignoreDependencies: ["hpack.js", "test-exclude", "ws", "postgres"],
-  ignoreBinaries: ["kubectl", "helm", "go", "taskset", "unshare", "redis-server", "pngquant"],
+  ignoreBinaries: ["kubectl", "helm", "go", "taskset", "unshare", "redis-server", "pngquant", "strace"],
   // Only the build writes imports of `#products`.
   exclude: ["subpaths"],
   ignoreExportsUsedInFile: { interface: true, type: true },
