@@ -15,7 +15,7 @@ const BUGS = [
   ["18089", "v3.5.2", /deleted, revision (\d+).*compact-revision=\1 .*from revision \1/s],
   ["18667", "v3.5.2", /get k2 at revision 1, put .*ERROR compacted.*: revision 12/s],
   ["20221-progress", "v3.5.2", /from revision 20.*no changes up to revision 3/s],
-  ["19179", "v3.5.17", /power failure on m3.*resume scheduled compaction .*revision=27.*from revision 27/s],
+  ["19179", "v3.5.17", /deleted, revision 4.*resume scheduled compaction .*revision=4.*from revision 4/s],
   ["20221-events", "v3.5.17", /from revision 20.*applied snapshot.*at revision 14/s],
 ] as const;
 
