@@ -8,8 +8,6 @@ import { describeRequest, isSerializable } from "./calls.ts";
 import { type StoreLedger, storeLedgerOf } from "./ledger.ts";
 import type { StoreProperty } from "./store-property.ts";
 
-/** The limits on the steps and the memory of a search for a linearization. */
-const BOUNDS: SearchBounds = { stepsMax: 400_000, memoryBytesMax: 128 * 2 ** 20 };
 /** The maximum number of calls that a report shows from the longest order that a search has found. */
 const SHOWN_MAX = 6;
 
@@ -19,9 +17,9 @@ const SHOWN_MAX = 6;
  *
  * The order in which members apply the commands serves as a witness. Each response is compared with it at once; if the
  * witness explains the response, no search is needed. Otherwise the property searches the history so far for another
- * order. A revision that goes back needs no search. If the search gives up, a read must still match its own revision.
+ * order. A revision that goes back needs no search. If the search gives up, the applied commands judge the answer.
  */
-export const linearizableHistory: StoreProperty = {
+export const linearizableWithin = (bounds: SearchBounds): StoreProperty => ({
   id: "store/linearizable-history",
   kind: "always",
   needsNoConvergence: true,
@@ -73,7 +71,8 @@ export const linearizableHistory: StoreProperty = {
     }
 
     function search(why: string, last: RecordedCall<StoreOp> | null): void {
-      const verdict = checkLinearizability(storeModel, historyOf(ledger), BOUNDS);
+      const contradictsLog = last && (ledger.placeOf(last.id) !== undefined || isWrongRead(ledger.committed, last.op));
+      const verdict = checkLinearizability(storeModel, historyOf(ledger), bounds);
       if (verdict.kind === "notLinearizable") {
         const { longest, stuck } = verdict.evidence;
         context.violate(`no order of the calls explains the answers: ${why}`, {
@@ -84,7 +83,7 @@ export const linearizableHistory: StoreProperty = {
         });
       } else if (verdict.kind === "unknown" && last === null)
         context.undecided(`${why}; and a search for another order is ${verdict.reason}`);
-      else if (verdict.kind === "unknown" && !ledger.incomplete && isWrongRead(ledger.committed, last!.op))
+      else if (verdict.kind === "unknown" && !ledger.incomplete && contradictsLog)
         context.violate(`no order of the calls explains the answers: ${why}`, { call: shown(last!) });
     }
 
@@ -107,7 +106,9 @@ export const linearizableHistory: StoreProperty = {
       },
     );
   },
-};
+});
+
+export const linearizableHistory = linearizableWithin({ stepsMax: 400_000, memoryBytesMax: 128 * 2 ** 20 });
 
 /**
  * Returns the history in which a linearization is searched. Besides the clients' calls, it has the commands of the
@@ -120,8 +121,7 @@ function historyOf(ledger: StoreLedger): readonly Call<StoreOp>[] {
   for (const { command, member, index } of ledger.commands()) {
     const { op: request } = command;
     if (known.has(command.id) || request.kind === "leaseCheckpoint" || isReadRequest(request)) continue;
-    // The time at which the command was proposed is unknown, so let it be ordered anywhere from the start of the
-    // history on.
+    // The time at which the command was proposed is unknown, so it may be ordered anywhere in the history.
     const invokedAt = index - ledger.upTo - 1;
     const process = `${member}/${command.id}`;
     own.push({ process, op: { request, response: null }, invokedAt, returnedAt: Number.POSITIVE_INFINITY });

@@ -1,4 +1,4 @@
-/** Reads a member's backend from the records of its simulated disk (bbolt, internal/common). Only stories use it. */
+/** Reads a member's backend from the records of its simulated disk (bbolt, internal/common). */
 import type { DiskRecord } from "../programs/sandbox/node/realm/disk-records.ts";
 import { contentAfter } from "./wal.ts";
 

@@ -10,6 +10,7 @@ import type { ProgramConfig, ProgramTypes } from "../programs/sandbox/node/machi
 import type { DiskRecord } from "../programs/sandbox/node/realm/disk-records.ts";
 import { storeRefusal } from "../raft/etcd/connections.ts";
 import { isClientId } from "../raft/suites/store/scenario.ts";
+import { readConsistentIndex } from "./backend.ts";
 import { Bridge } from "./bridge.ts";
 import { designedExitOf, FAILED_JOIN_LINE, isIdle } from "./launcher.ts";
 import type { Membership } from "./membership.ts";
@@ -20,7 +21,8 @@ import { BLOCKED_LINE } from "./watch-limits.ts";
 /**
  * The state of the program, in the shape of a modelled member. Of that shape, `role`, `currentTerm` and `lastApplied`
  * are observed. `log` has the entries that the cluster has applied, and `application` has the content that the member
- * must have at `lastApplied`. The other fields keep their initial values.
+ * must have at `lastApplied`, or at the consistent index of an installed snapshot if that is higher. The other fields
+ * keep their initial values.
  */
 export type RealMemberState = ProgramTypes["state"] &
   MemberState & {
@@ -43,6 +45,8 @@ export interface RealMemberTypes
 /** The prefix of the line that a member prints before it applies an entry. */
 export const APPLY_PREFIX = "seatrial:apply ";
 export const ROLE_LINE = /became (?:pre-)?(leader|follower|candidate) at term (\d+)/;
+/** A member logs this when the backend of a snapshot has replaced its own, and before it serves from the new one. */
+const RESTORE_LINE = '"restoring mvcc store"';
 const COMPACTION_LINE = /"compact tree index","revision":(\d+)/;
 
 /** The notes of the model for which scenarios may wait, each with the line that etcd logs at that moment. */
@@ -105,6 +109,8 @@ export function realMember(
   let start: { readonly config: RealMemberTypes["config"]; readonly bridge: Bridge; readonly reader: WalReader };
   let inner: ProgramTypes["state"];
   let hasFailedToJoin = false;
+  let disk: DiskRecord[];
+  let restoredIndex = 0;
 
   function translate({ effects }: Step<ProgramTypes>): readonly Effect<RealMemberTypes>[] {
     return effects.flatMap((effect): readonly unknown[] =>
@@ -114,9 +120,9 @@ export function realMember(
 
   function observe(before: RealMemberState | null, step: Step<ProgramTypes>): Step<RealMemberTypes> {
     const { config, bridge, reader } = start;
-    const wal = reader.read(
-      step.effects.flatMap((effect) => (effect.kind === "persist" ? (effect.record as DiskRecord) : [])),
-    );
+    const written = step.effects.flatMap((effect) => (effect.kind === "persist" ? (effect.record as DiskRecord) : []));
+    disk.push(...written);
+    const wal = reader.read(written);
     if (step.state === inner && wal === before?.wal) return { state: before, effects: translate(step) };
     inner = step.state;
 
@@ -141,6 +147,7 @@ export function realMember(
       printed.push(line);
       hasFailedToJoin ||= FAILED_JOIN_LINE.test(line);
       bridge.noteCompaction(Number(COMPACTION_LINE.exec(line)?.[1] ?? 0));
+      if (line.includes(RESTORE_LINE)) restoredIndex = readConsistentIndex(disk) ?? 0;
       const change = ROLE_LINE.exec(line);
       if (change !== null) [role, currentTerm] = [change[1] as typeof role, Number(change[2])];
       for (const [name, pattern] of NOTES) if (pattern.test(line)) notes.push({ kind: "note", name });
@@ -152,7 +159,7 @@ export function realMember(
       currentTerm,
       lastApplied,
       log: applied.log,
-      application: applied.contents[lastApplied]!,
+      application: applied.contents[Math.max(lastApplied, restoredIndex)] ?? applied.contents[lastApplied]!,
     };
     const configuration = config.membership().at(lastApplied);
     const designedExit = designedExitOf(inner, config, config.membership(), hasFailedToJoin);
@@ -177,12 +184,14 @@ export function realMember(
     disk: program.disk as unknown as Machine<RealMemberTypes>["disk"],
     boot(records, config, reading) {
       hasFailedToJoin = false;
+      disk = [...records] as DiskRecord[];
+      restoredIndex = 0;
       start = {
         config,
         bridge: new Bridge(config.requestTimeoutUs, applied.revisions, config.membership()),
         reader: new WalReader(),
       };
-      start.reader.read(records as readonly DiskRecord[]);
+      start.reader.read(disk);
       return observe(null, program.boot(records, config, reading));
     },
     step(state, input) {

@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 import process from "node:process";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { StoreRequest } from "../../models/store/types.ts";
+import { linearizableWithin } from "../../properties/store/linearizable-history.ts";
 import { Reports, seatrial } from "../../test/cli.ts";
 import { fc } from "../engine/harness/fast-check.ts";
 import { runScenario } from "../engine/harness/run.ts";
@@ -11,10 +12,11 @@ import { encodeMessage } from "../programs/sandbox/grpc/messages.ts";
 import { StoreScenarioSchema } from "../raft/suites/store/scenario.ts";
 import { Bridge } from "./bridge.ts";
 import { loadStore } from "./index.ts";
+import { APPLY_PREFIX } from "./member.ts";
 import { Membership } from "./membership.ts";
 import { commandIn, ETCD_TYPES, grpcCallOf, storeResponseOf } from "./messages.ts";
 import { realStoreSuite } from "./suite.ts";
-import { type Bug, smallEtcd, WAL_FILE, walWriter } from "./testdata/small-etcd.ts";
+import { type Bug, backendWith, smallEtcd, WAL_FILE, walWriter } from "./testdata/small-etcd.ts";
 import { crc32c, WalReader } from "./wal.ts";
 
 const suiteWith = (bug?: Bug) =>
@@ -90,6 +92,33 @@ describe("the suite", () => {
   ])("judges progress at revision 1 for a watch from revision %i", (startRevision, verdict) => {
     const scenario = scenarioWith({ workload: [{ ...BASE.workload[0], startRevision }] });
     expect(runScenario(suiteWith("reports progress too early"), scenario).verdict).toMatchObject(verdict);
+  });
+
+  test.each([
+    [4, { kind: "holds" }],
+    [3, { violation: { property: "store/watch-bookmarks", evidence: { sent: 3, revision: 2 } } }],
+  ])("judges a watch that gets the revision of index 4 from a restored backend with index %i", (index, verdict) => {
+    const plain = smallEtcd();
+    const boot: typeof plain.boot = (records, ...rest) => {
+      const step = plain.boot(records, ...rest);
+      if (records.length === 0) return step;
+      return {
+        state: { ...step.state, printed: [`${APPLY_PREFIX}{"Term":1,"Index":1}`, '{"msg":"restoring mvcc store"}'] },
+        effects: backendWith(index).map((record) => ({ kind: "persist", record, sync: false })),
+      };
+    };
+    const suite = realStoreSuite({ file: "small.wasm", root: "/", hash: "", machine: { ...plain, boot } }, "small");
+    const scenario = scenarioWith({ workload: [BASE.workload[1], { ...BASE.workload[0], atMs: 700 }] });
+    expect(runScenario(suite, scenario, { properties: ["store/watch-bookmarks"] }).verdict).toMatchObject(verdict);
+  });
+
+  test.each([
+    [undefined, "holds"],
+    ["refuses a valid put", "violated"],
+  ] as const)("compares a write with its entry if the search for an order gives up (bug: %s)", (bug, kind) => {
+    const suite = { ...suiteWith(bug), properties: [linearizableWithin({ stepsMax: 0, memoryBytesMax: 0 })] };
+    const scenario = scenarioWith({ workload: [{ kind: "get", key: "k" }, BASE.workload[1]], faults: [] });
+    expect(runScenario(suite, scenario).verdict.kind).toBe(kind);
   });
 
   test("finds a member that applies an invalid request", () => {

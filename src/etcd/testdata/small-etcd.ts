@@ -39,12 +39,28 @@ export function confChange(action: string, id: string, context: object): Buffer 
   return encode("ConfChange", { action, id, context: JSON.stringify(context) });
 }
 
+/** Returns the records that create a backend, which has nothing but its consistent index. */
+export function backendWith(consistentIndex: number): readonly DiskRecord[] {
+  const words = (...values: number[]) => Buffer.from(Uint32Array.from(values).buffer);
+  const leaf = (key: string, ...value: Buffer[]) =>
+    Buffer.concat([words(0, 0, 0x1_0002, 0, 0, 16, key.length, 0), Buffer.from(key), ...value]);
+  const [pageSize, rootPage] = [256, 2];
+  const metaPages = Buffer.concat([words(0, 0, 0, 0, 0, 0, pageSize, 0, rootPage)], rootPage * pageSize);
+  const index = words(consistentIndex, 0).reverse();
+  const root = leaf("meta", words(0, 0, 0, 0), leaf("consistent_index", index));
+  return [
+    { op: "write", node: 4, at: 0, text: Buffer.concat([metaPages, root]).toString("latin1") },
+    { op: "entry", directory: 1, name: "db", node: 4 },
+  ];
+}
+
 export type Bug =
   | "drops a change"
   | "forgets a member"
   | "loses its log"
   | "loses its keys"
   | "loses its revision"
+  | "refuses a valid put"
   | "skips an event"
   | "reuses an index"
   | "reports progress too early"
@@ -124,6 +140,10 @@ export function smallEtcd(bug?: Bug): Machine<ProgramTypes> {
         applyCommand({ compact: body });
         if ((body as { revision: number }).revision === revision)
           printed.push(JSON.stringify({ msg: "compact tree index", revision }));
+      } else if (bug === "refuses a valid put") {
+        applyCommand({ put: body });
+        const response = { status: 404, code: "NOT_FOUND", body: "etcdserver: requested lease not found" };
+        effects.push({ kind: "reply", id, response });
       } else {
         applyCommand({ put: body });
         const { key, value } = body as { key: string; value: string };

@@ -208,3 +208,13 @@ test("a read is wrong only if it differs from the content at a known revision", 
     isWrongRead(state, { request, response: { ...response, revision } as StoreResponse });
   expect([2, 3, 4].map(isWrongAt)).toEqual([false, true, false]);
 });
+
+test("a read may be refused as compacted only if it names a compacted revision", () => {
+  const { state } = carriedOut(put("a", "1"), { kind: "compact", revision: 2 });
+  const isWrong = (request: StoreModelRequest) =>
+    isWrongRead(state, { request, response: error("compacted") as StoreResponse });
+  const reads = [-2, 0, 1, 2].map((revision) => range("a", { revision }));
+  const txns = reads.map((read): TxnRequest => ({ kind: "txn", compare: [], success: [read], failure: [range("a")] }));
+  expect(reads.map(isWrong)).toEqual([true, true, false, true]);
+  expect(txns.map(isWrong)).toEqual([true, true, false, true]);
+});

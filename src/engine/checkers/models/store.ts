@@ -361,9 +361,17 @@ export function stateAtRevision(state: StoreModelState, revision: Revision): Sto
   return kvs === undefined ? undefined : copyWith(state, { revision, kvs, compactRevision: 0 });
 }
 
-/** Whether a read has returned something else than the store had at the revision that the answer names. */
+/**
+ * Whether a read has returned something else than the store had at the revision that the answer names, or was refused
+ * as compacted although it names no compacted revision.
+ */
 export function isWrongRead(state: StoreModelState, { request, response }: StoreOp): boolean {
-  if (response === null || response.kind === "error" || !isReadRequest(request)) return false;
+  if (response === null || !isReadRequest(request)) return false;
+  if (response.kind === "error") {
+    const ops = request.kind === "txn" ? [...request.success, ...request.failure] : [request];
+    const isCompacted = ops.some((op) => op.kind === "range" && rangeRefusal(state, op) === "compacted");
+    return response.code === "compacted" && !isCompacted;
+  }
   const earlier = stateAtRevision(state, response.revision);
   return earlier !== undefined && !matchesResponse(applyRequest(earlier, request).response, response);
 }
