@@ -74,6 +74,11 @@ export function isPlanned(incident: string): boolean {
   return incident.split("+").every((part) => PLANNED.includes(part));
 }
 
+/** Whether an incident hits nodes, and so may hit a workload and its dependencies alike. */
+export function isOfNodes(incident: string): boolean {
+  return incident.split("+").some((part) => ![START, "pod-killed", "rollout", "rollout-broken"].includes(part));
+}
+
 /**
  * Returns the blocked drains and rollouts that should have completed. The rollout of a broken version is excluded,
  * because it is supposed to stall.

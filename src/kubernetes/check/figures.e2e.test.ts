@@ -391,10 +391,12 @@ test("a refusal with several errors names its object once", () => {
 describe("a weakly guessed dependency", () => {
   const web = app("web", 2, { pod: apart("web"), container: { ...PROBED, args: ["--search=http://search"] } });
 
-  test("is left out of the figures and the risk, and named among the guesses", () => {
+  test("is left out of the figures, and named in the risk and among the guesses", () => {
     const { service, risks, assessed } = checked([...web, ...app("search", 1)], "aa", "node-restarted");
     expect(service("web").outageSeconds).toBe(0);
-    expect(risks()[0]!.text).toMatch(/^takes Service default\/search down for \d+ s in node-restarted$/);
+    expect(risks()[0]!.text).toMatch(
+      /^takes Service default\/search down for \d+ s in node-restarted; web may need it$/,
+    );
     expect(assessed().guesses).toMatchObject([
       {
         assumed: "may need Service default/search, which the figures leave out",

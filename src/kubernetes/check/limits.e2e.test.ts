@@ -30,7 +30,7 @@ test("a workload without a Service for its work is a ranked risk, and exceeds no
   expect(lostSeconds! / failingSeconds!).toBeCloseTo(0.5, 1);
   expect(riskOf("worker")).toMatchObject({ severity: "warning", cause: "spec.replicas: 1" });
   expect(riskOf("worker").text).toMatch(/^has no ready pod for 35\d s in node-lost$/);
-  expect(linesOf("worker")).toMatch(/two replicas.*\nwith it: 0 s in node-lost$/);
+  expect(linesOf("worker")).toMatch(/two replicas.*\nwith it, counting only its own pods: 0 s in node-lost$/);
   expect(renderSummary(result)).toMatch(/\nDeployment default\/worker +35\d/);
   expect(scopeInWords(result)).toBe("1 Service keeps its limits in node-lost; Deployment default/worker has none.");
   const incidents = result.incidents.map((one) => ({ ...one, cutShortBecause: "a reason" }));

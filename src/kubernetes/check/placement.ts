@@ -310,6 +310,7 @@ function findingOf(
       // The scheduler heeds a preference unless nodes are full, and few workloads must survive the loss of a zone.
       severity: (domain.name === "node" ? !isPreferred : isQuorum) ? "warning" : "note",
       field: "spec.template.spec",
+      placementSeconds: isSilentForever(worst) ? null : worst.outageSeconds,
       text: `may have ${which} ${domain.name === "node" ? "on one node" : "in one zone"}, since ${isPreferred ? "its rules only prefer" : "nothing demands"} another placement: ${result.incident} then ${harm} ${time}${isDrainable ? "; without a PodDisruptionBudget, a drain evicts them at once" : ""}`,
       fix: `add a topologySpreadConstraint for ${domain.label} with maxSkew: 1 and whenUnsatisfiable: DoNotSchedule${isDrainable ? ", and a budget" : ""}`,
     },

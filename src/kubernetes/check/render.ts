@@ -52,7 +52,7 @@ export function renderIncidents({ loaded, incidents, problems = [] }: CheckResul
 }
 
 export const ASSUMPTIONS =
-  "Assumed, unless guessed or stated otherwise: programs start within 2 s and stop answering at SIGTERM, and nobody deletes a lost node.";
+  "Assumed, unless guessed or stated otherwise: programs start within 2 s, stop answering at SIGTERM and need no other Service; nobody deletes a lost node or undoes a broken rollout.";
 
 function figureTables(incidents: readonly IncidentResult[]): readonly string[] {
   const names = [...new Set(incidents.map(({ incident }) => incident))];

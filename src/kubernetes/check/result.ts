@@ -76,6 +76,8 @@ export interface Finding extends CheckFinding, Partial<SourceLocation> {
   readonly missingNamespace?: string;
   /** For a webhook with a single workload behind it: the display name of that workload. */
   readonly servedBy?: string;
+  /** For a finding about the worst placement: the downtime in that placement, or null if it lasts forever. */
+  readonly placementSeconds?: number | null;
 }
 
 /**
@@ -113,6 +115,8 @@ export interface Advice {
   readonly condition?: string;
   /** The evidence from the manifests that calls for this advice rather than the usual one. */
   readonly reason?: string;
+  /** The harm that the change leaves or brings, and that its `effect` does not show. Each entry is a clause. */
+  readonly caveats?: readonly string[];
   readonly outcome: "helps" | "no-help" | "not-simulated";
   /** The result of the simulation. Omitted if there was none. */
   readonly effect?: AdviceEffect;
@@ -133,8 +137,10 @@ export interface AdviceEffect {
   readonly isUnblocked?: true;
   /** Why the changed manifests are no use: their pods do not start, or a drain or rollout is blocked. */
   readonly obstacle?: string;
-  /** The other workloads that took the same service down in this incident. The advice does not concern them. */
+  /** The workload's dependencies that go down in this incident. The advice and its figures do not cover them. */
   readonly otherCauses?: readonly ObjectName[];
+  /** The same for the dependencies that are only weak guesses. */
+  readonly possibleCauses?: readonly ObjectName[];
 }
 
 /** The kinds of change to manifests that `check` can write as a patch. */
@@ -278,7 +284,7 @@ export interface ServiceFigures {
   readonly kind?: string;
   readonly namespace: string;
   readonly name: string;
-  /** The time in which no request was answered. */
+  /** The time in which no request was answered during the run. If `failedShareAtEnd` is 1, the outage is endless. */
   readonly outageSeconds: number;
   /** The best-case value of `outageSeconds`, if the outage depends on the timing of a node's last heartbeat. */
   readonly outageSecondsMin?: number;

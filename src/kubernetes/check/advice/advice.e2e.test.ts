@@ -20,14 +20,14 @@ test("advice comes with its measured effect and with what remains, and --fix has
     fix: true,
   });
   expect(linesOf("web")).toMatch(
-    /fix: if the program can run as several instances.*\nwith it: 0 s down in node-lost, but 50 % of the requests fail for 5\d s \(until .*\); it still goes down with db$/,
+    /fix: if the program can run as several instances.*\nwith it, counting only its own pods: 0 s down in node-lost, but 50 % of the requests fail for 5\d s \(until .*\); it still goes down with db$/,
   );
   expect(detailsOf(result.risks!.find((one) => one.name === "web" && one.unconfirmed)!).join()).toContain(
     "with it: 0 s in rollout",
   );
   expect(linesOf("proxy")).toContain("fix: run two replicas");
   expect(riskOf("db").seconds).toBeNull();
-  expect(linesOf("db")).toMatch(/out-of-service.*\nwith it: down for \d\d s in node-lost/);
+  expect(linesOf("db")).toMatch(/out-of-service.*\nwith it, counting only its own pods: down for \d\d s in node-lost/);
   const changes = result.fix!.workloads.find(({ name }) => name === "web")!.changes.join();
   for (const change of ["2 replicas", "different nodes", "PodDisruptionBudget", "SIGTERM"])
     expect(changes).toContain(change);
@@ -61,8 +61,12 @@ test("the advice for a blocked rollout and a blocked drain is simulated, with th
   const { linesOf } = await check([...nodesIn("aa"), claim, budget, ...web], {
     incidents: ["node-drained", "rollout"],
   });
-  expect(linesOf("web", "blocked-rollout")).toMatch(/with it: no longer blocked; down for \d+ s in rollout/);
-  expect(linesOf("web", "blocked-drain")).toMatch(/with it: no longer blocked; down for \d+ s in node-drained/);
+  expect(linesOf("web", "blocked-rollout")).toMatch(
+    /with it: no longer blocked; down for \d+ s in rollout.*; a broken rollout then/,
+  );
+  expect(linesOf("web", "blocked-drain")).toMatch(
+    /with it, counting only its own pods: no longer blocked; down for \d+ s in node-drained/,
+  );
 });
 
 test("a spread rule is tried in the worst placement, and --fix proposes it too", async () => {
@@ -70,7 +74,9 @@ test("a spread rule is tried in the worst placement, and --fix proposes it too",
     incidents: ["node-lost"],
     fix: true,
   });
-  expect(linesOf("web", "may-share-a-node")).toContain("with it: 0 s down in node-lost, but 50 %");
+  expect(linesOf("web", "may-share-a-node")).toContain(
+    "with it, counting only its own pods: 0 s down in node-lost, but 50 %",
+  );
   expect(JSON.stringify(result.fix!.patches)).toContain("DoNotSchedule");
 });
 
@@ -223,6 +229,7 @@ test("releasing lost nodes brings back neither node-local data nor the disk of a
   expect(local.linesOf("db")).toMatch(
     /data stays on its node\)\nsuggestion \(not simulated\): move its data .*local-path.*$/,
   );
+  expect(local.riskOf("db").text).toContain("its data cannot follow it");
   expect(scopeInWords(local.result)).toContain("node-local data on Deployment default/db");
   const zonal = await check(store("ssd"), { incidents: ["zone-lost"] });
   expect(zonal.linesOf("db")).toMatch(
@@ -289,7 +296,7 @@ test("the advice of a rule for a budget is simulated only if a drain shows the h
   const parts = { spec: { replicas: 2 }, container };
   const objects = [...nodesIn("abc"), ...app("web", parts), ...app("api", { ...parts, pod: { affinity } })];
   const { linesOf } = await check(objects, { incidents: ["node-drained"] });
-  expect(linesOf("web", "no-budget")).toContain("with it: 0 s in node-drained");
+  expect(linesOf("web", "no-budget")).toContain("with it, counting only its own pods: 0 s in node-drained");
   expect(linesOf("api", "no-budget")).toContain("(not simulated)");
 });
 
@@ -324,7 +331,7 @@ test("the advice of a rule for a webhook's replicas is simulated, and its altern
   };
   const { linesOf } = await check([...nodesIn("ab"), ...app("web"), configuration], { incidents: ["node-restarted"] });
   expect(linesOf("policy", "webhook-guards-all-pods")).toMatch(
-    /two replicas.*\nwith it: 0 s down.*\nsuggestion \(not simulated\): .*objectSelector$/,
+    /two replicas.*\nwith it, counting only its own pods: 0 s down.*\nsuggestion \(not simulated\): .*objectSelector$/,
   );
 });
 
@@ -424,7 +431,9 @@ test("a headless Service that keeps unready pods does not hide the outage of the
   expect(result.risks![0]!.text).toMatch(
     /^takes Service default\/api-plain \(and 1 more\) down for 35\d s in node-lost$/,
   );
-  expect(linesOf("api")).toMatch(/with it: 0 s down in node-lost, but 50 % of the requests fail for 5\d s/);
+  expect(linesOf("api")).toMatch(
+    /with it, counting only its own pods: 0 s down in node-lost, but 50 % of the requests fail for 5\d s/,
+  );
   expect(riskOf("api", "unready-endpoints")).toMatchObject({
     services: ["Service default/api-peers"],
     incidents: ["node-lost", "rollout-broken"],

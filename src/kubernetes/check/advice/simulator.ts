@@ -3,7 +3,7 @@
 import { groupBy } from "../../../engine/simulator/collections.ts";
 import { displayName, displayNameOf } from "../../cluster/driver/names.ts";
 import { podsOf } from "../../cluster/driver/workloads.ts";
-import { blockedIn, DRAINS, includesTarget, START } from "../expectations.ts";
+import { blockedIn, DRAINS, includesTarget, isOfNodes, START } from "../expectations.ts";
 import { type ModelledState, subjectsToMeasure } from "../experiment.ts";
 import { type ManifestChange, mergeChanges, possibleChanges } from "../fix/changes.ts";
 import { startupAsIncident } from "../fix/needs.ts";
@@ -14,7 +14,16 @@ import { runAtWorstPhase } from "../index.ts";
 import type { MeasuredSubjects } from "../meter.ts";
 import { OF_ONE_NODE, packed } from "../placement.ts";
 import { parseDisplayName, type RemedyOutcome, type RemedyTest } from "../report/draft.ts";
-import { isTolerable, type Loss, largestFirst, lossesOf, ruleOf, secondsOf, shareOf } from "../report/losses.ts";
+import {
+  isTolerable,
+  type Loss,
+  largestFirst,
+  lossesOf,
+  ruleOf,
+  secondsOf,
+  serviceOf,
+  shareOf,
+} from "../report/losses.ts";
 import { explain } from "../report/remedies.ts";
 import type { AdviceEffect, IncidentResult } from "../result.ts";
 import { release } from "../scripts/nodes.ts";
@@ -169,7 +178,11 @@ export class AdviceSimulator {
   #judge(test: RemedyTest, result: IncidentResult, { workloads }: MeasuredCluster): RemedyOutcome {
     if (result.cutShortBecause !== undefined) return { outcome: "not-simulated" };
     const { workload, problem, incident } = test;
-    const { subjects } = workloads.find(({ object }) => displayNameOf(object) === workload)!;
+    const {
+      subjects,
+      dependencies = [],
+      possibleDependencies = [],
+    } = workloads.find(({ object }) => displayNameOf(object) === workload)!;
     const before = this.#checked.results.filter((one) => one.incident === incident);
     const wasBlocking = (name: string) => before.some((one) => blockedIn(one).some(({ by }) => by === name));
     const blocked = blockedIn(result).find(({ by }) =>
@@ -180,7 +193,10 @@ export class AdviceSimulator {
       // No manifest prevents the losses at a load balancer, and they are a risk of their own.
       .toSorted((a, b) => Number(a.isOfBalancer ?? false) - Number(b.isOfBalancer ?? false) || largestFirst(a, b));
     const seconds = left === undefined ? 0 : secondsOf(left);
-    const otherCauses = problem.kind === "failures" ? this.#otherCauses(workload, problem.service, before) : [];
+    // A rollout of this workload leaves its dependencies running.
+    const shared = isOfNodes(incident) ? before : [];
+    const others = this.#takingDown(dependencies, shared);
+    const possible = this.#takingDown(possibleDependencies, shared).filter((name) => !others.includes(name));
     const effect: AdviceEffect = {
       incident,
       ...(problem.kind === "failures" && { subject: subjectOf(problem.service) }),
@@ -188,19 +204,18 @@ export class AdviceSimulator {
       failedShare: left === undefined ? 0 : shareOf(left),
       ...(left === undefined ? {} : { cause: remainingCause(test, left) }),
       ...(problem.kind === "blocked" ? { isUnblocked: true } : {}),
-      ...(otherCauses.length === 0 ? {} : { otherCauses }),
+      ...(others.length === 0 ? {} : { otherCauses: others.map(parseDisplayName) }),
+      ...(possible.length === 0 ? {} : { possibleCauses: possible.map(parseDisplayName) }),
     };
     return { outcome: isHelp(test, left) ? "helps" : "no-help", effect };
   }
 
-  /** Returns the dependencies that took a service down in the original experiments. */
-  #otherCauses(workload: string, service: string, results: readonly IncidentResult[]) {
-    const names = results
+  /** Returns the workloads behind `services` that took one of them down, the one with the longest outage first. */
+  #takingDown(services: readonly string[], results: readonly IncidentResult[]): readonly string[] {
+    const losses = (services.length === 0 ? [] : results)
       .flatMap((result) => lossesOf(result, this.#workloads))
-      .filter((loss) => subjectName(loss.service) === service && shareOf(loss) === 1)
-      .filter((loss) => loss.workload?.subjects.includes(service) === false)
-      .map(({ culprit }) => displayName(culprit));
-    return [...new Set(names)].filter((name) => name !== workload).map(parseDisplayName);
+      .filter((loss) => services.includes(subjectName(loss.service)) && serviceOf(loss) && shareOf(loss) === 1);
+    return [...new Set(losses.toSorted(largestFirst).map(({ culprit }) => displayName(culprit)))];
   }
 }
 

@@ -5,8 +5,8 @@ import { displayNameOf } from "../../cluster/driver/names.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
 import { BROKER_PORTS, imageNameOf, isMonitoring, isScraper, knownProgramOf, STORE_PORTS } from "./known-programs.ts";
 import { containersOf, isForMetrics, selects, serviceKey, servingIndexOf } from "./selection.ts";
-import { type Configured, lineOf, type Setting } from "./settings.ts";
-import type { Dependency, Fact, Provider } from "./types.ts";
+import { type Configured, lineOf, possibleSettingsOf, type Setting } from "./settings.ts";
+import type { Application, Dependency, Fact, Program, Provider } from "./types.ts";
 
 /** Returns the Services that select at least one workload, by `namespace/name`. */
 export function providersIn(
@@ -44,14 +44,10 @@ const HOST =
  */
 const SRV_PREFIX = /(?<![\w.-])_[a-z0-9-]+\._(?:tcp|udp)\./g;
 
-export function inferNeeds(
-  workload: KubeObject,
-  containers: readonly Configured[],
-  providers: ReadonlyMap<string, Provider>,
-  awaitedHosts: readonly Fact<string>[] = [],
-): readonly Fact<Dependency>[] {
+/** Returns the Services of other workloads that the settings name, except those that the program can do without. */
+function mentionsIn(workload: KubeObject, containers: readonly Configured[], providers: ReadonlyMap<string, Provider>) {
   const { namespace = "default" } = workload.metadata;
-  const found = containers.flatMap(({ container, settings }) => {
+  return containers.flatMap(({ container, settings }) => {
     if (container !== containers[0]!.container && OPTIONAL.test(`${container.name} ${imageNameOf(container)}`))
       return [];
     // The files of a scraper list its targets.
@@ -61,23 +57,42 @@ export function inferNeeds(
     return used.flatMap((setting) =>
       providersNamedIn(setting, namespace, providers)
         .filter(({ service, workloads }) => !workloads.includes(workload) && !isOptional(service, setting))
-        // Files name all sorts of peers.
-        .filter((provider) => setting.kind !== "file" || forwardsBy(container, setting) || isStore(provider))
         .filter((provider) => !isOnlyMonitoring(provider, container))
-        .map((provider) => ({
-          provider,
-          setting,
-          isStrong: isStrong(provider, setting, container),
-          isLikely: isStrong(provider, asOwn(setting), container),
-        })),
+        .map((provider) => ({ provider, setting, container })),
     );
   });
+}
+
+function podsKeyOf({ provider }: { readonly provider: Provider }): string {
+  return provider.workloads.map(displayNameOf).join();
+}
+
+export function inferNeeds(
+  workload: KubeObject,
+  containers: readonly Configured[],
+  providers: ReadonlyMap<string, Provider>,
+  awaitedHosts: readonly Fact<string>[] = [],
+  objects: readonly KubeObject[] = [],
+): readonly Fact<Dependency>[] {
+  const { namespace = "default" } = workload.metadata;
+  const found = mentionsIn(workload, containers, providers)
+    // Files name all sorts of peers, so their other hosts are only possible dependencies.
+    .filter(
+      ({ provider, setting, container }) =>
+        setting.kind !== "file" || forwardsBy(container, setting) || isStore(provider),
+    )
+    .map(({ provider, setting, container }) => ({
+      provider,
+      setting,
+      isStrong: isStrong(provider, setting, container),
+      isLikely: isStrong(provider, asOwn(setting), container),
+    }));
   const awaited = awaitedHosts.flatMap((wait) => {
     const provider = resolve(wait.value, namespace, providers);
     if (provider === undefined || provider.workloads.includes(workload)) return [];
     return [{ provider, setting: wait, isStrong: isStore(provider) && !isBroker(provider) }];
   });
-  const byPods = groupBy([...found, ...awaited], ({ provider }) => provider.workloads.map(displayNameOf).join());
+  const byPods = groupBy([...found, ...awaited], podsKeyOf);
   const needs = [...byPods.values()].map((group): Fact<Dependency> => {
     const wait = awaited.find((one) => group.includes(one));
     // A pod may wait only for another one to set something up. If its program has the address too, it uses it.
@@ -93,7 +108,47 @@ export function inferNeeds(
       ...(isWeak && wait !== undefined && { isAwaited: true }),
     };
   });
-  return [...needs, ...(needs.length > 0 ? needOfDns(workload, providers) : [])];
+  // The sidecars of a scraper mount its list of targets too, and a store often shares a ConfigMap with its clients.
+  const isClient = !containers.some(
+    ({ container }, i) => (i === 0 && isScraper(container)) || knownProgramOf(container).keepsData,
+  );
+  const readers = containers.map((one) => ({
+    ...one,
+    settings: [...one.settings, ...possibleSettingsOf(workload, one.container, objects)],
+  }));
+  const further = isClient ? mentionsIn(workload, readers, providers).filter((one) => !byPods.has(podsKeyOf(one))) : [];
+  const possible = [...groupBy(further, podsKeyOf).values()].map((group): Fact<Dependency> => {
+    const { evidence, field } = group[0]!.setting;
+    return {
+      value: [...new Set(group.map(({ provider }) => serviceKey(provider.service)))],
+      evidence,
+      field,
+      isWeak: true,
+    };
+  });
+  return [...needs, ...possible, ...(needs.length > 0 ? needOfDns(workload, providers) : [])];
+}
+
+/**
+ * Returns the keys of the Services that a program needs, directly or through other programs.
+ *
+ * @param countsWeak whether one step on the way may be a weak guess. Longer chains of them would reach almost everything
+ */
+export function servicesNeededBy(
+  program: Program,
+  { programs, providers }: Application,
+  countsWeak: boolean,
+): readonly string[] {
+  const behind = (key: string) => providers.get(key)?.workloads.map((one) => programs.get(displayNameOf(one))!) ?? [];
+  const strongOf = ({ needs }: Program) => needs.flatMap(({ value, isWeak }) => (isWeak ? [] : value));
+  const closureOf = (first: readonly string[]) => {
+    const keys = new Set(first);
+    for (const key of keys) for (const next of behind(key).flatMap(strongOf)) keys.add(next);
+    return [...keys].filter((key) => !program.services.includes(key));
+  };
+  const strong = closureOf(strongOf(program));
+  if (!countsWeak) return strong;
+  return closureOf([program, ...strong.flatMap(behind)].flatMap(({ needs }) => needs.flatMap(({ value }) => value)));
 }
 
 export function isProxy(container: Container): boolean {

@@ -98,3 +98,18 @@ test.each([
   const { needs } = programOf({ image: "registry:5000/shop/app:1", envFrom }, {}, others);
   expect(needs.map(({ isWeak }) => !isWeak)).toEqual([isStrong]);
 });
+
+test.each([
+  ["mounted", "ring.json", '[{"endpoints":["temporal-0.temporal.shop:7233"]}]', "temporal"],
+  ["mounted", "app.yaml", "hosts:\n  - temporal", "temporal"],
+  ["web", "application.properties", "spring.datasource.host: postgres", "postgres"],
+  ["web", "db.host", "postgres", "postgres"],
+  ["other", "db.host", "postgres", undefined],
+])("ConfigMap %s with %s gives at most a possible dependency, which affects no limit", (name, key, text, host) => {
+  const config = { apiVersion: "v1", kind: "ConfigMap", metadata: { name, namespace: "shop" }, data: { [key]: text } };
+  const pod = { volumes: [{ name: "files", configMap: { name: "mounted" } }] };
+  const { needs } = programOf({ volumeMounts: [{ name: "files", mountPath: "/conf" }] }, pod, [config]);
+  expect(needs.map(({ value, isWeak, isLikely }) => [value, isWeak, isLikely])).toEqual(
+    host === undefined ? [] : [[[`shop/${host}`], true, undefined]],
+  );
+});

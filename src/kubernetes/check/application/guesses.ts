@@ -79,17 +79,16 @@ function guessesAbout(
         ),
       ),
   ];
-  if (!isServed) return isReplaced ? timing : [];
   return [
     ...(isReplaced ? timing : []),
-    ...(quorum === null || figures.length === 0
+    ...(!isServed || quorum === null || figures.length === 0
       ? []
       : about(
           quorum,
           `answers only while ${quorum.value.majority} of ${quorum.value.members} members run`,
           "quorum: false",
         )),
-    ...(single === null || fewest > 0 ? [] : about(single, "cannot have more replicas", "single: false")),
+    ...(!isServed || single === null || fewest > 0 ? [] : about(single, "cannot have more replicas", "single: false")),
     ...needs.flatMap((fact) => {
       if (!fact.value.every((key) => failed.has(`Service ${key}`))) return [];
       const others = needs.filter((one) => one !== fact && !one.isWeak).map(({ value }) => value[0]);

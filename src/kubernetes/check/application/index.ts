@@ -114,7 +114,7 @@ function programOf(
           : null,
     needs:
       needs?.value.map((service) => ({ ...needs, value: [service] })) ??
-      inferNeeds(object, containers, providers, awaitedHosts(object, objects)),
+      inferNeeds(object, containers, providers, awaitedHosts(object, objects), objects),
   };
 }
 

@@ -9,7 +9,7 @@ import type {
 import { allowsManyNodes } from "../../cluster/driver/disks.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { desiredPodCount, podSpecOf } from "../../cluster/manifests/index.ts";
-import { imageNameOf, knownProgramOf, STORE_PORTS } from "./known-programs.ts";
+import { imageNameOf, isMonitoring, knownProgramOf, STORE_PORTS } from "./known-programs.ts";
 import { containersOf } from "./selection.ts";
 import { type Configured, findSetting } from "./settings.ts";
 import type { Fact, Quorum } from "./types.ts";
@@ -151,6 +151,14 @@ export function inferSingle(
   const isScaled = (autoscalerOf(workload, objects)?.spec.maxReplicas ?? 1) > 1;
   if (workload.kind !== "Deployment" || surgesInRollouts(workload, 1) || isScaled) return null;
   return { value: STRATEGY_SAYS_SINGLE, evidence: "maxSurge: 0", field: "spec.strategy.rollingUpdate.maxSurge" };
+}
+
+/** Whether the image or the name of a workload suggests a database or a message broker. */
+export function looksLikeStore(workload: KubeObject): boolean {
+  return (
+    containersOf(workload).some((one) => knownProgramOf(one).keepsData && !isMonitoring(one)) ||
+    STORE_NAME.test(workload.metadata.name)
+  );
 }
 
 export function isRecreated(workload: KubeObject): boolean {

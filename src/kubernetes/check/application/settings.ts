@@ -57,10 +57,7 @@ export function settingsOf(
 ): readonly Setting[] {
   const at = fieldOfContainer(workload, container);
   const { namespace = "default" } = workload.metadata;
-  const contents = (kind: string, name: string | undefined) =>
-    contentsOf(
-      objects.find((one) => one.kind === kind && one.metadata.name === name && one.metadata.namespace === namespace),
-    );
+  const contents = contentsIn(objects, namespace);
   const variables = new Map<string, Setting>();
   const expanded = (text: string) => text.replace(/\$\((\w+)\)/g, (all, name) => variables.get(name)?.text ?? all);
   const set = (name: string, text: string | undefined, field: string, isShared = false) => {
@@ -94,6 +91,43 @@ export function settingsOf(
     argumentsIn((container[part] ?? []).map(expanded), `${at}.${part}`),
   );
   return [...variables.values(), ...words, ...files];
+}
+
+function contentsIn(objects: readonly KubeObject[], namespace: string) {
+  return (kind: string, name: string | undefined) =>
+    contentsOf(
+      objects.find((one) => one.kind === kind && one.metadata.name === name && one.metadata.namespace === namespace),
+    );
+}
+
+/**
+ * Returns the entries of the ConfigMaps and Secrets that a container may read: those that it mounts, and those with the
+ * name of its workload, which frameworks such as Spring Cloud read through the API. A single value counts as a variable.
+ */
+export function possibleSettingsOf(
+  workload: KubeObject,
+  container: Container,
+  objects: readonly KubeObject[],
+): readonly Setting[] {
+  const { name: own, namespace = "default" } = workload.metadata;
+  const at = fieldOfContainer(workload, container);
+  const sources = [
+    ...mountedSources(workload, container).map(([kind, name, i]) => ({
+      kind,
+      name,
+      field: `${at}.volumeMounts[${i}]`,
+    })),
+    ...["ConfigMap", "Secret"].map((kind) => ({ kind, name: own, field: "metadata.name" })),
+  ];
+  return sources.flatMap(({ kind, name, field }) =>
+    [...contentsIn(objects, namespace)(kind, name)].flatMap(([key, text]): Setting[] => {
+      const isFile = /\s|^[{[<]|^[\w.-]+=/.test(text.trim());
+      if (text.length > FILE_LENGTH_MAX || !(isFile || name === own)) return [];
+      // Without its bracket or dash, the first item of a list follows its key like any other value.
+      const flat = text.replace(/:\s*(\[|- )/g, ": ");
+      return [{ kind: isFile ? "file" : "env", name: key, text: flat, evidence: `${key} of ${kind} ${name}`, field }];
+    }),
+  );
 }
 
 function sourcesOf(container: Container): readonly Source[] {

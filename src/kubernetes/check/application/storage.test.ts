@@ -25,3 +25,13 @@ test.each([
   const workload = { apiVersion: "apps/v1", kind: "StatefulSet", metadata: { name: "db" }, spec } as KubeObject;
   expect(localDataOf(workload, objects as unknown as KubeObject[])?.isPinning).toBe(isPinning);
 });
+
+test.each([
+  [{}, "a node-local PersistentVolume"],
+  [{ volumeName: "one" }, "the node-local PersistentVolume one"],
+])("a claim with %j has its data in %s", (binding, place) => {
+  const volumeClaimTemplates = [{ spec: { accessModes, storageClassName: "fast", ...binding } }];
+  const spec = { volumeClaimTemplates, template: { spec: { containers: [] } } };
+  const workload = { apiVersion: "apps/v1", kind: "StatefulSet", metadata: { name: "db" }, spec } as KubeObject;
+  expect(localDataOf(workload, [volume({ hostPath: {} })] as unknown as KubeObject[])?.place).toBe(place);
+});

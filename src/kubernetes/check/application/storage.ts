@@ -34,6 +34,15 @@ export function hasDisk(workload: KubeObject, objects: readonly KubeObject[]): b
   return !claimsOf(workload, objects).every(allowsManyNodes);
 }
 
+/** The kinds of volume that keep nothing for the next pod. */
+const EPHEMERAL: readonly string[] = ["emptyDir", "ephemeral", "configMap", "secret", "projected", "downwardAPI"];
+
+/** Whether everything that a pod of the workload writes is deleted with that pod. */
+export function startsEmpty(workload: KubeObject): boolean {
+  const isEphemeral = (volume: object) => Object.keys(volume).every((key) => key === "name" || EPHEMERAL.includes(key));
+  return claimsOf(workload, []).length === 0 && volumesOf(workload).every(isEphemeral);
+}
+
 /** Returns the claims and claim templates of a workload. A claim that is not among the manifests has an empty spec. */
 function claimsOf(workload: KubeObject, objects: readonly KubeObject[]): readonly PersistentVolumeClaim[] {
   const { namespace } = workload.metadata;
@@ -59,7 +68,10 @@ function localDataIn(claim: PersistentVolumeClaim, objects: readonly KubeObject[
   if (volumes.length > 0) {
     if (!volumes.every(({ spec }) => "hostPath" in spec || "local" in spec)) return null;
     const { metadata, spec } = volumes[0]!;
-    return { place: `the node-local PersistentVolume ${metadata.name}`, isPinning: spec.nodeAffinity !== undefined };
+    // Any claim of its class may get a volume that is not reserved.
+    const isCertain = volumes.length === 1 && Boolean(claim.spec.volumeName || spec.claimRef);
+    const place = isCertain ? `the node-local PersistentVolume ${metadata.name}` : "a node-local PersistentVolume";
+    return { place, isPinning: spec.nodeAffinity !== undefined };
   }
   const { provisioner = NO_PROVISIONER } = storageClass ?? {};
   if (allowsManyNodes(claim) || !NODE_LOCAL.test(provisioner === NO_PROVISIONER ? className : provisioner)) return null;

@@ -12,10 +12,11 @@ import { matchesLabels, selectorOf } from "../../../../models/machinery/selector
 import { backendService, backendsOf, hasBackends } from "../../cluster/driver/ingress.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { desiredPodCount, podSpecOf } from "../../cluster/manifests/index.ts";
+import { servicesNeededBy } from "../application/dependencies.ts";
 import { applicationOf, type Program, type Statement } from "../application/index.ts";
-import { autoscalerOf } from "../application/replication.ts";
+import { autoscalerOf, looksLikeStore } from "../application/replication.ts";
 import { selects } from "../application/selection.ts";
-import { hasDisk, localDataOf } from "../application/storage.ts";
+import { hasDisk, localDataOf, startsEmpty } from "../application/storage.ts";
 import { isStandIn } from "../input/rollouts.ts";
 import type { Shortfall } from "./needs.ts";
 
@@ -44,6 +45,13 @@ export interface ServedWorkload {
   readonly localData?: string | undefined;
   /** Whether the workload has a volume that only one node can use at a time. */
   readonly hasDisk?: boolean;
+  /** Whether the workload has no volume that outlasts its pod. */
+  readonly startsEmpty?: boolean;
+  readonly isStore?: boolean;
+  /** The keys of the Services that the program needs, directly or indirectly. */
+  readonly dependencies?: readonly string[];
+  /** The same, including the weak guesses. */
+  readonly possibleDependencies?: readonly string[];
   /** Whether the manifests show that several pods of the workload work as one service. */
   readonly isScalable?: boolean;
   /** Whether `seatrial.expect` states these timings of the program. */
@@ -75,10 +83,11 @@ export function servedWorkloads(
   objects: readonly KubeObject[],
   statements: readonly Statement[],
 ): readonly ServedWorkload[] {
-  const { programs, endpointDelays } = applicationOf({
+  const application = applicationOf({
     objects: objects.map((object) => ({ object, file: "", line: 0 })),
     statements,
   });
+  const { programs, endpointDelays } = application;
   const allServices = objects.filter((one): one is Service => one.kind === "Service");
   return [...programs.values()].map((program) => {
     const { object, quorum } = program;
@@ -113,6 +122,10 @@ export function servedWorkloads(
       nodeName: podSpecOf(object)?.nodeName || undefined,
       localData: localDataOf(object, objects)?.place,
       hasDisk: hasDisk(object, objects),
+      startsEmpty: startsEmpty(object),
+      isStore: looksLikeStore(object),
+      dependencies: servicesNeededBy(program, application, false),
+      possibleDependencies: servicesNeededBy(program, application, true),
       isScalable: Boolean(program.scalable),
       stated: { start: program.start?.isStated === true, shutdown: program.shutdown.some(({ isStated }) => isStated) },
       majority: quorum === null ? 0 : quorum.value.majority - (quorum.value.members - desiredPodCount(object)),

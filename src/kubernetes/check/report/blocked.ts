@@ -18,7 +18,9 @@ export function blockedRisks(
   return [...groupBy(all, (one) => `${isDrain(one)} ${one.by}`).values()].map((group) => {
     const first = group[0]!;
     const names = [...new Set(group.map(({ incident }) => incident))];
-    const { field, remedy, alternative } = isDrain(first) ? drainAdvice(first, workloads) : rolloutAdvice(first);
+    const { field, remedy, alternative } = isDrain(first)
+      ? drainAdvice(first, workloads)
+      : rolloutAdvice(first, workloads);
     const risk: Risk = {
       ...parseDisplayName(first.by),
       severity: "warning",
@@ -68,11 +70,14 @@ function drainAdvice(blocked: Blocked, workloads: readonly ServedWorkload[]): Ex
   return { field, remedy: tested(text, blocked, displayNameOf(guarded.object), "budget") };
 }
 
-function rolloutAdvice(blocked: Blocked): Explanation {
+function rolloutAdvice(blocked: Blocked, workloads: readonly ServedWorkload[]): Explanation {
   const { by, waitsFor, reason } = blocked;
   const isDeployment = parseDisplayName(by).kind === "Deployment";
   const field = isDeployment ? "spec.strategy" : "spec.updateStrategy";
-  const ofStrategy = (text: string) => ({ field, remedy: tested(text, blocked, by, "strategy") });
+  const isAlone = workloads.some(({ object, wanted }) => displayNameOf(object) === by && wanted === 1);
+  const harm =
+    isAlone || waitsFor === "disk" ? { caveats: ["a broken rollout then takes it down until it is undone"] } : {};
+  const ofStrategy = (text: string) => ({ field, remedy: { ...tested(text, blocked, by, "strategy"), ...harm } });
   if (isDeployment && waitsFor === "disk")
     return ofStrategy("set spec.strategy.type: Recreate, so that the old pod releases the disk first");
   const inPlace = ofStrategy("set maxUnavailable: 1 and maxSurge: 0, so that an old pod makes room for the new one");

@@ -1,14 +1,16 @@
 import { joinNames } from "../../../engine/narration/text.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
 import { entryPointName } from "../../cluster/driver/ingress.ts";
-import { displayName } from "../../cluster/driver/names.ts";
+import { displayName, displayNameOf } from "../../cluster/driver/names.ts";
+import { HANDOVER_SECONDS, isOfNodes } from "../expectations.ts";
 import type { ServedWorkload } from "../fix/unit.ts";
 import type { CheckProblem, IncidentResult, Risk } from "../result.ts";
 import { likelyCausesOf } from "../worst.ts";
-import { type RiskDraft, WEIGHTS } from "./draft.ts";
+import { isAboutAsLong, type RiskDraft, WEIGHTS } from "./draft.ts";
 import { assumptionOf, doubtAboutLoss } from "./evidence.ts";
 import {
   fieldOf,
+  isDownForever,
   isOfMetrics,
   isTolerable,
   type Loss,
@@ -53,7 +55,7 @@ export function downtimeRisks(
     return PARTS.filter((name) => parts.has(name)).map((name, i): RiskDraft => {
       const part = parts.get(name)!;
       return {
-        ...draftOf(part, i === 0 ? "" : name, name === "failing" ? named : part, incidents),
+        ...draftOf(part, i === 0 ? "" : name, name === "failing" ? named : part, incidents, workloads),
         explains: (problem) => Number(part.some((loss) => loss === blamed.get(problem))),
       };
     });
@@ -104,6 +106,7 @@ function draftOf(
   part: string,
   named: readonly Loss[],
   results: readonly IncidentResult[],
+  workloads: readonly ServedWorkload[],
 ): Omit<RiskDraft, "explains"> {
   const worst = named[0]!;
   const id = ruleOf(worst);
@@ -115,13 +118,14 @@ function draftOf(
     ["unnoticed-node", "restarted-node", "single-pod-service"].includes(id) || losses.every(isTolerable);
   const { remedies, ...explanation } = remediesFor(named);
   const clients = servicesOf(losses.filter((loss) => !serviceOf(loss)));
-  const likely = likelyClientsOf(worst, results).filter((name) => !services.includes(name));
+  const experiment = results.find(({ incident, target }) => incident === worst.incident && target === worst.target)!;
+  const unmeasured = unmeasuredClientsOf(worst, services, experiment, workloads);
   const risk: Risk = {
     ...worst.culprit,
     id,
     ...(key === "" ? {} : { key }),
     severity: isExpected ? "note" : "warning",
-    text: effectOf(named) + (likely.length === 0 ? "" : `; it is probably needed by ${joinNames(likely, 2)}`),
+    text: [effectOf(named, experiment), ...unmeasured.clauses, ...(leavesData(named) ? [DATA_STAYS] : [])].join("; "),
     incidents,
     services,
     seconds: Number.isFinite(seconds) ? seconds : null,
@@ -132,15 +136,58 @@ function draftOf(
     remedies,
     // One measured loss confirms a failure.
     doubt: named.every(assumptionOf) ? doubtAboutLoss(worst) : undefined,
-    dependants: clients.length + likely.length,
+    dependants: clients.length + unmeasured.count,
     weight: losses.every(isOfMetrics) ? Math.min(sizeOf(worst), WEIGHTS.metrics) : sizeOf(worst),
   };
 }
 
-/** Returns the services that a loss takes with it if their likely dependencies are real. */
-function likelyClientsOf({ incident, target, culprit }: Loss, results: readonly IncidentResult[]): readonly string[] {
-  const { services } = results.find((one) => one.incident === incident && one.target === target)!;
-  return services.filter((one) => likelyCausesOf(one).includes(displayName(culprit))).map(entryPointName);
+/**
+ * Describes and counts the clients that a loss may take with it, although no figure shows that.
+ *
+ * @param measured the display names of the services whose figures show the loss
+ */
+function unmeasuredClientsOf(
+  loss: Loss,
+  measured: readonly string[],
+  { services }: IncidentResult,
+  workloads: readonly ServedWorkload[],
+): { readonly clauses: readonly string[]; readonly count: number } {
+  const likely = services
+    .filter((one) => likelyCausesOf(one).includes(displayName(loss.culprit)))
+    .map(entryPointName)
+    .filter((name) => !measured.includes(name));
+  const isOutage =
+    shareOf(loss) === 1 && secondsOf(loss) > HANDOVER_SECONDS && ruleOf(loss) === "downtime" && !isTolerable(loss);
+  const includesIt = (keys: readonly string[] = []) => keys.some((key) => loss.workload?.subjects.includes(key));
+  const clients = workloads.filter((one) => includesIt(one.possibleDependencies));
+  const untold = clients.filter(
+    (one) => isOutage && !one.services.some((service) => [...measured, ...likely].includes(displayNameOf(service))),
+  );
+  const namesOf = (isStrong: boolean) =>
+    untold.filter((one) => includesIt(one.dependencies) === isStrong).map(({ object }) => object.metadata.name);
+  const [probable, possible] = [[...likely, ...namesOf(true)], namesOf(false)];
+  if (isOutage && loss.workload?.isStore && clients.length === 0 && workloads.length > 1)
+    return { clauses: ["its clients are unknown, and may go down too"], count: 0.5 };
+  return {
+    clauses: [
+      ...(probable.length === 0 ? [] : [`it is probably needed by ${joinNames(probable, 2)}`]),
+      ...(possible.length === 0 ? [] : [`${joinNames(possible, 3)} may need it`]),
+    ],
+    count: probable.length + possible.length / 2,
+  };
+}
+
+const DATA_STAYS = "its data cannot follow it to another node";
+
+/** Whether the real harm may exceed the figures, because the simulation lets a pod work without its node-local data. */
+function leavesData(losses: readonly Loss[]): boolean {
+  return losses.some(
+    (loss) =>
+      loss.workload?.localData !== undefined &&
+      loss.culprit.kind !== "DaemonSet" &&
+      isOfNodes(loss.incident) &&
+      ruleOf(loss) === "downtime",
+  );
 }
 
 function servicesOf(losses: readonly Loss[]): readonly string[] {
@@ -154,9 +201,11 @@ function incidentsOf(losses: readonly Loss[]): readonly string[] {
 /**
  * Describes the effect of a risk, such as `takes Service shop/web down for 351 s in node-lost; also in node-drained`.
  */
-function effectOf(losses: readonly Loss[]): string {
-  const [services, incidents] = [servicesOf(losses), incidentsOf(losses)];
+function effectOf(losses: readonly Loss[], experiment: IncidentResult): string {
   const worst = losses[0]!;
+  // The figure must hold for each service that is counted with it.
+  const alike = experiment.services.filter((service) => isAsBad({ ...worst, service }, worst)).map(entryPointName);
+  const services = servicesOf(losses).filter((name, i) => i === 0 || alike.includes(name));
   const seconds = secondsOf(worst);
   const time = `${Number.isFinite(seconds) ? "for " : ""}${worst.isCutShort && seconds >= 1 ? "at least " : ""}${durationInWords(seconds)}`;
   const who = services.length === 1 ? services[0]! : `${services[0]} (and ${services.length - 1} more)`;
@@ -169,9 +218,31 @@ function effectOf(losses: readonly Loss[]): string {
       : shareOf(worst) === 1
         ? `takes ${who} down`
         : `fails ${isPeak ? "up to " : ""}${Math.max(1, Math.round(100 * shareOf(worst)))} % of the requests to ${who}`;
-  const others =
-    incidents.length === 1
-      ? ""
-      : `; also in ${incidents.length === 2 ? incidents[1] : `${incidents.length - 1} more incidents`}`;
-  return `${what} ${time} in ${worst.incident}${worst.isCutShort ? ", which was cut short" : ""}${others}`;
+  return `${what} ${time} in ${incidentsInWords(losses)}`;
+}
+
+/** Whether a loss lasts about as long as `worst`, or longer, and is an outage if that is one. */
+function isAsBad(loss: Loss, worst: Loss): boolean {
+  if (shareOf(worst) < 1) return shareOf(loss) > 0 && isAboutAsLong(secondsOf(loss), secondsOf(worst));
+  const { outageSeconds } = loss.service;
+  return isDownForever(loss) || (outageSeconds > 0 && isAboutAsLong(outageSeconds, secondsOf(worst)));
+}
+
+/** Names the incident of the worst loss and all others in which it is endless too, and counts the remaining ones. */
+function incidentsInWords(losses: readonly Loss[]): string {
+  const worst = losses[0]!;
+  const others = [...groupBy(losses, ({ incident }) => incident).values()].slice(1).map((group) => group[0]!);
+  const endless = others.filter((loss) => isDownForever(worst) && isDownForever(loss));
+  const rest = others.filter((loss) => !endless.includes(loss));
+  const names = incidentsOf([worst, ...endless]);
+  const first = joinNames(names, names.length) + (worst.isCutShort ? ", which was cut short" : "");
+  if (rest.length === 0) return first;
+  const where = rest.length === 1 ? rest[0]!.incident : `${rest.length} more incidents`;
+  const longest = Math.max(...rest.map(secondsOf));
+  const isBounded =
+    !leavesData(losses) &&
+    isDownForever(worst) &&
+    Number.isFinite(longest) &&
+    !rest.some(({ isCutShort }) => isCutShort);
+  return `${first}; ${isBounded ? `for ${rest.length === 1 ? "" : "up to "}${durationInWords(longest)}` : "also"} in ${where}`;
 }

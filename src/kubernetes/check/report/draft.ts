@@ -13,7 +13,7 @@ export interface RiskDraft {
   readonly doubt?: string | undefined;
   /** The weight by which risks are sorted, highest first. See {@link WEIGHTS}. */
   readonly weight: number;
-  /** The number of affected Services, Ingresses and routes, without the Services of the workload itself. */
+  /** The number of other Services, Ingresses, routes and workloads that are affected. A possible one counts half. */
   readonly dependants?: number;
   readonly waitsFor?: AwaitedResource | undefined;
   /**
@@ -24,7 +24,7 @@ export interface RiskDraft {
 }
 
 /** A piece of advice before its simulation. */
-export interface Remedy extends Pick<Advice, "text" | "condition" | "reason"> {
+export interface Remedy extends Pick<Advice, "text" | "condition" | "reason" | "caveats"> {
   /** The experiment that shows whether the advice helps. Omitted if it cannot be simulated. */
   readonly test?: RemedyTest;
 }
@@ -63,6 +63,8 @@ export const WEIGHTS = {
   broken: 9000,
   blocked: 8000,
   endlessDowntime: 7000,
+  /** The weight of downtime that lasts until somebody rolls a broken version back. */
+  untilRollback: 6900,
   unsimulated: 6000,
   longDowntime: 5000,
   /**
@@ -82,6 +84,15 @@ export const WEIGHTS = {
   /** The weight of a broken object that nothing uses, or of a harm that is only a guess. */
   doubtful: 0,
 } as const;
+
+/** Two losses count as equally long if they differ by at most this share, or by at most this many seconds. */
+const TIE_SHARE = 0.1;
+const TIE_SECONDS = 5;
+
+/** Whether a duration or weight is at most slightly below `longest`. */
+export function isAboutAsLong(seconds: number, longest: number): boolean {
+  return seconds >= Math.min((1 - TIE_SHARE) * longest, longest - TIE_SECONDS);
+}
 
 /** Parses a name such as `Deployment shop/web`. This is the inverse of `displayName`. */
 export function parseDisplayName(text: string): ObjectName {

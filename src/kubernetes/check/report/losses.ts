@@ -187,18 +187,25 @@ export function shareOf({ service }: Loss): number {
   return service.outageSeconds > 0 ? 1 : (service.failedShareMax ?? service.failedShare);
 }
 
-/**
- * The downtime that is assumed for a broken version: five minutes, because it stays only until somebody rolls it back.
- */
+/** A broken version that fails only a part of the requests is ranked as if somebody rolled it back after this time. */
 const ROLLBACK_SECONDS = 300;
 
 function isEndless(loss: Loss): boolean {
   return !Number.isFinite(secondsOf(loss)) && !includesIncident(["rollout-broken"], loss.incident);
 }
 
+export function isDownForever(loss: Loss): boolean {
+  return !Number.isFinite(secondsOf(loss)) && shareOf(loss) === 1;
+}
+
+export function isDownUntilRollback(loss: Loss): boolean {
+  return isDownForever(loss) && !isEndless(loss);
+}
+
 export function sizeOf(loss: Loss): number {
   const seconds = secondsOf(loss);
   if (isEndless(loss)) return WEIGHTS.endlessDowntime * shareOf(loss);
+  if (isDownUntilRollback(loss)) return WEIGHTS.untilRollback;
   return (Number.isFinite(seconds) ? Math.min(seconds, WEIGHTS.longDowntime) : ROLLBACK_SECONDS) * shareOf(loss);
 }
 

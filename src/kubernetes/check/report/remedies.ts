@@ -5,12 +5,23 @@ import { entryPointName } from "../../cluster/driver/ingress.ts";
 import { displayName } from "../../cluster/driver/names.ts";
 import { isRecreated, STRATEGY_SAYS_SINGLE } from "../application/replication.ts";
 import { RELEASE_LOST_NODES } from "../deciding-fields.ts";
-import { HANDOVER_SECONDS, includesIncident } from "../expectations.ts";
+import { HANDOVER_SECONDS, includesIncident, isOfNodes } from "../expectations.ts";
 import { MAY_RUN_TWICE, overlapsInRollouts } from "../fix/changes.ts";
 import type { ChangeKind, Risk } from "../result.ts";
 import { subjectName } from "../worst.ts";
 import type { Remedy, RemedyTest } from "./draft.ts";
-import { fieldOf, type Loss, type Rule, ruleOf, secondsOf, shareOf } from "./losses.ts";
+import { assumptionOf } from "./evidence.ts";
+import {
+  fieldOf,
+  isDownForever,
+  isDownUntilRollback,
+  isTolerable,
+  type Loss,
+  type Rule,
+  ruleOf,
+  secondsOf,
+  shareOf,
+} from "./losses.ts";
 import { durationInWords } from "./wording.ts";
 
 interface Explanation extends Pick<Risk, "field"> {
@@ -56,21 +67,58 @@ export function remediesFor(losses: readonly Loss[]): Explanation {
   const routine = others.find(
     (loss) => loss.incident === "rollout" && (long === undefined || fieldOf(loss) !== fieldOf(long)),
   );
-  // A cause that each release has must not look like one of broken releases only.
-  const usual = others.find(
-    (one) => one.incident === "rollout" && long !== undefined && fieldOf(one) === fieldOf(long),
+  const broken = losses.find((loss) => isDownUntilRollback(loss) && !isTolerable(loss));
+  // A rollout strategy does not explain the outages in other incidents.
+  const unrelated = losses.find((loss) => broken === worst && isOfNodes(loss.incident) && !isTolerable(loss));
+  const causes = [worst, broken, unrelated, long, routine]
+    .flatMap((loss) => (loss === undefined ? [] : { ...explain(loss), loss }))
+    .filter(({ cause }, i, all) => all.findIndex((one) => one.cause === cause) === i);
+  const placeOf = (loss: Loss) => {
+    // A cause that each release has must not look like one of broken releases only.
+    const isUsual =
+      loss === broken && losses.some((one) => one.incident === "rollout" && fieldOf(one) === fieldOf(loss));
+    return (isUsual ? "rollouts" : loss.incident) + (isOfOther(loss) ? ` for ${entryPointName(loss.service)}` : "");
+  };
+  const fixable = causes.filter(({ remedies }) => remedies.some(({ test }) => test)).map(({ loss }) => fieldOf(loss));
+  const unfixed = losses.filter(
+    (loss) => isDownForever(loss) && !isOfOther(loss) && (losesDiskWithZone(loss) || !fixable.includes(fieldOf(loss))),
   );
-  const more = [usual ?? long, routine].flatMap((loss) => {
-    if (loss === undefined) return [];
-    const where = isOfOther(loss) ? `${loss.incident} for ${entryPointName(loss.service)}` : loss.incident;
-    return { ...explain(loss), where };
-  });
-  const remedies = [first, ...more].flatMap((one) => one.remedies);
+  const remedies = causes
+    .flatMap((one) => one.remedies)
+    .filter(({ text }, i, all) => all.findIndex((one) => one.text === text) === i)
+    .map((remedy) => withCaveats(remedy, worst, unfixed));
+  const { isStore, startsEmpty, wanted } = worst.workload ?? {};
+  const losesData = isStore && startsEmpty && wanted === 1 && !assumptionOf(worst);
   return {
     ...first,
-    cause: [first.cause, ...more.map(({ where, cause }) => `in ${where}, ${cause}`)].join("; "),
-    remedies: remedies.filter(({ text }, i) => remedies.findIndex((one) => one.text === text) === i),
+    cause: causes.map(({ loss, cause }) => (loss === worst ? cause : `in ${placeOf(loss)}, ${cause}`)).join("; "),
+    remedies: losesData && !remedies.some(releasesNodes) ? [...remedies, ADD_VOLUME] : remedies,
   };
+}
+
+const ROLL_BACK = "test new images first; if a rollout stalls, undo it";
+const ADD_VOLUME: Remedy = { text: "add a persistent volume if its data matters, because each new pod starts empty" };
+
+function releasesNodes({ test }: Remedy): boolean {
+  return test?.changes === "release-nodes";
+}
+
+/**
+ * Adds the harm that the test of a remedy does not show.
+ *
+ * @param unfixed the endless outages of the risk that none of its tested remedies ends
+ */
+function withCaveats(remedy: Remedy, { workload }: Loss, unfixed: readonly Loss[]): Remedy {
+  const places = unfixed.map(
+    (loss) => `in ${loss.incident}${losesDiskWithZone(loss) ? " (if its disk is zonal)" : ""}`,
+  );
+  const caveats = [
+    ...(places.length === 0 ? [] : [`still down forever ${[...new Set(places)].join(" and ")}`]),
+    ...(releasesNodes(remedy) && workload?.startsEmpty
+      ? ["it has no persistent volume, so any data in the pod is lost"]
+      : []),
+  ];
+  return remedy.test === undefined || caveats.length === 0 ? remedy : { ...remedy, caveats };
 }
 
 /** Returns the cause of one loss, and the advice for it. */
@@ -143,12 +191,16 @@ function remediesOf(field: string, loss: Loss): readonly Remedy[] {
     ];
   if (field.endsWith("readinessProbe") && majority > 0)
     return [{ text: remedy!, condition: "its members can find each other before they are ready" }];
+  // A program that must run once has no old pod that could answer while its new version fails.
+  if (isDownUntilRollback(loss) && isAlone && single !== STRATEGY_SAYS_SINGLE && /replicas|strategy/.test(field))
+    return [{ text: loss.culprit.kind === "StatefulSet" ? `${ROLL_BACK}, then delete the stuck pod` : ROLL_BACK }];
   if (field === "spec.replicas" && wanted === 1 && workload !== undefined) return [moreReplicas(loss)];
   const movesPod = remedy === RELEASE_LOST_NODES || /\.(nodeName|nodeSelector|tolerations)$/.test(field);
   if (movesPod && workload?.localData !== undefined)
     return [
       {
-        text: `move its data to network storage first, because it stays on the node in ${workload.localData}; only then ${remedy}`,
+        text: `move its data from the node to network storage first, and only then ${remedy}`,
+        reason: `its data is in ${workload.localData}`,
       },
     ];
   if (losesDiskWithZone(loss))

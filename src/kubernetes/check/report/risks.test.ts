@@ -417,7 +417,7 @@ describe("advice for single pods", () => {
 
   test("is never extended to workloads that the paragraph does not name", () => {
     const summary = summaryOf(Object.fromEntries([..."abcdefghijk"].map((name) => [name, false])));
-    expect(summary).toContain("h (350 s) and i (350 s) … and 2 more: downtime from replicas (j and k)");
+    expect(summary).toContain("h (350 s) and i (350 s) … and 2 more: downtime from replicas (350 s: j and k)");
   });
 });
 

@@ -1,5 +1,6 @@
 import { joinNames } from "../../../engine/narration/text.ts";
 import { displayName, displayNameOf, type ObjectName } from "../../cluster/driver/names.ts";
+import { HANDOVER_SECONDS } from "../expectations.ts";
 import { SHARED_DISK } from "../findings/disks.ts";
 import { WITHOUT_SERVICE } from "../findings/keys.ts";
 import type { ServedWorkload } from "../fix/unit.ts";
@@ -7,6 +8,7 @@ import type { Advice, CheckProblem, CheckResult, LoadedObject, Risk, SourceLocat
 import { blockedRisks } from "./blocked.ts";
 import { downtimeRisks } from "./downtime.ts";
 import {
+  isAboutAsLong,
   parseDisplayName,
   type Remedy,
   type RemedyOutcome,
@@ -68,28 +70,25 @@ export function risksIn(
   return rated.map(({ risk, remedies }) => ({ ...locate(risk, risk.field), ...withAdvice(risk, remedies, outcomes) }));
 }
 
-/** Two losses count as equally long if they differ by at most this share, or by at most this many seconds. */
-const TIE_SHARE = 0.1;
-const TIE_SECONDS = 5;
-
-/** Sorts risks by section and weight. Of losses that are about equally long, the one with more dependants comes first. */
+/**
+ * Sorts risks by section and weight. Of losses that are about equally long, the one with more dependants comes first. A
+ * placement that is only possible comes after every measured outage that has dependants.
+ */
 function worstFirst(drafts: readonly RiskDraft[]): readonly RiskDraft[] {
-  const widerFirst = (a: RiskDraft, b: RiskDraft) =>
-    (b.dependants ?? 0) - (a.dependants ?? 0) || (b.risk.services?.length ?? 0) - (a.risk.services?.length ?? 0);
+  const isWider = (a: RiskDraft, b: RiskDraft) =>
+    ((a.dependants ?? 0) - (b.dependants ?? 0) || (a.risk.services?.length ?? 0) - (b.risk.services?.length ?? 0)) > 0;
+  const precedes = (a: RiskDraft, b: RiskDraft) =>
+    [a, b].every(({ risk }) => risk.seconds !== undefined) && isAboutAsLong(a.weight, b.weight) && isWider(a, b);
+  const isOfPlacement = ({ risk }: RiskDraft) => Number(risk.placementSeconds !== undefined);
   const { failures, ranked, observations, notes } = sectionsOf(drafts.map(({ risk }) => risk));
   return [failures, ranked, observations, notes].flatMap((section) => {
-    let longest = Number.POSITIVE_INFINITY;
-    return drafts
-      .filter(({ risk }) => section.includes(risk))
-      .sort((a, b) => b.weight - a.weight)
-      .map((draft) => {
-        const { weight, risk } = draft;
-        if (risk.seconds === undefined) return { draft, weight };
-        if (weight < Math.min((1 - TIE_SHARE) * longest, longest - TIE_SECONDS)) longest = weight;
-        return { draft, weight: longest };
-      })
-      .sort((a, b) => b.weight - a.weight || widerFirst(a.draft, b.draft))
-      .map(({ draft }) => draft);
+    const sorted: RiskDraft[] = [];
+    for (const draft of drafts.filter(({ risk }) => section.includes(risk)).sort((a, b) => b.weight - a.weight)) {
+      const at = sorted.findIndex((other) => precedes(draft, other));
+      sorted.splice(at < 0 ? sorted.length : at, 0, draft);
+    }
+    const end = 1 + sorted.findLastIndex(({ dependants, weight }) => dependants && weight > HANDOVER_SECONDS);
+    return [...sorted.slice(0, end).sort((a, b) => isOfPlacement(a) - isOfPlacement(b)), ...sorted.slice(end)];
   });
 }
 
@@ -170,9 +169,17 @@ const WEIGHTS_OF_RULES: Readonly<Record<string, number>> = {
   "shutdown-beyond-grace": WEIGHTS.restart,
 };
 
+/** The downtime in the worst placement counts half, because the scheduler may never choose that placement. */
+function placementWeightOf({ placementSeconds: seconds }: RatedFinding): number | undefined {
+  return seconds === undefined ? undefined : Math.min(seconds ?? WEIGHTS.longDowntime, WEIGHTS.longDowntime) / 2;
+}
+
 function findingRisk(finding: RatedFinding, remedies: readonly Remedy[]): RiskDraft {
   const isBroken = finding.severity === "failure" || isSilentService(finding);
-  const ofRule = finding.key === WITHOUT_SERVICE ? WEIGHTS.workerPlacement : WEIGHTS_OF_RULES[finding.id];
+  const ofRule =
+    finding.key === WITHOUT_SERVICE
+      ? WEIGHTS.workerPlacement
+      : (placementWeightOf(finding) ?? WEIGHTS_OF_RULES[finding.id]);
   const weight =
     finding.isUnused || finding.isGuessed ? WEIGHTS.doubtful : isBroken ? WEIGHTS.broken : (ofRule ?? WEIGHTS.finding);
   return { risk: finding, remedies, weight, doubt: doubtAboutFinding(finding), explains: isAbout(finding) };

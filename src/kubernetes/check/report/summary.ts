@@ -17,9 +17,10 @@ import {
 import type { CheckResult, Finding, Guess, Risk } from "../result.ts";
 import { downtimeRowsOf } from "../worst.ts";
 import { NOT_SIMULATED } from "./findings.ts";
-import { detailsInSection, HEADINGS, sectionsOf, suggestionsFor } from "./sections.ts";
+import { detailsInSection, HEADINGS, isBeside, sectionsOf, suggestionsFor } from "./sections.ts";
 import {
   adviceLines,
+  dependenciesLeftBy,
   detailsOf,
   durationInWords,
   guessInWords,
@@ -33,10 +34,13 @@ import {
 
 /** The number of lines that the summary may take to fit on one screen, not counting the verdict. */
 const SCREEN_LINES = 37;
+/** The number of risks that get a paragraph even if the summary then exceeds the screen. */
+const RISKS_MIN = 3;
 const RISKS_MAX = 5;
 /** The number of the summary's lines that risks may take if there is anything else to show. */
 const RISK_LINES = 29;
-const TEXT_LENGTH_MAX = 3 * WIDTH;
+const TEXT_LENGTH_MAX = 4 * WIDTH;
+const GUESSED = "Guessed (seatrial.expect overrides it):";
 
 /**
  * Renders the summary of a check: the worst risks, and the assumptions behind the figures. The table, notes and a
@@ -55,7 +59,10 @@ export function renderSummary(result: CheckResult, paint: Colors = NO_COLORS): s
     room -= heightOf(lines);
     return lines;
   };
-  const basis = fitting(...guessChoices(result.guesses ?? []).map((guessed) => basisLines(result, guessed)));
+  const bases = guessChoices(result.guesses ?? []).map((guessed) => basisLines(result, guessed));
+  // The figures would mislead without their assumptions, so these always have room.
+  const basis = bases.find((lines) => heightOf(lines) <= Math.max(room, heightOf(bases.at(-1)!) + 1))!;
+  room -= heightOf(basis);
   const table = fitting(rows.length === 0 ? [] : ["", ...serviceMatrix(names, rows)]);
   const notes = noteLines(risks).flatMap((line) => fitting([line]));
   const ofWorst = incidents.filter(({ incident }) => incident === worst);
@@ -134,7 +141,13 @@ const ALIKE_MAX = 8;
 
 /** Returns a key that is the same for risks whose paragraphs would differ only in names, figures and evidence. */
 function paragraphKeyOf({ severity, id, cause, fix, text, advice, unconfirmed }: Risk): string {
-  const parts = advice?.map((one) => [one.text, one.condition, one.outcome, one.effect?.failedShare === 1]);
+  const parts = advice?.map((one) => [
+    one.text,
+    one.condition,
+    one.caveats,
+    one.outcome,
+    one.effect?.failedShare === 1,
+  ]);
   return JSON.stringify([severity, id, !unconfirmed, parts ?? fix, OF_ONE_CAUSE.includes(id) ? "" : (cause ?? text)]);
 }
 
@@ -164,28 +177,38 @@ function layoutsOf(risks: readonly Risk[], paint: Colors): readonly (readonly st
     ...riskLines(first!, paint, 1),
     ...(alike.length === 0 ? [] : [indented(alsoLine(first!, alike))]),
   ];
+  const worst = risks.filter((risk) => risk.severity === "failure" || isRanked(risk)).slice(0, RISKS_MIN);
+  // Blocked operations and failures come first, but never take the room of the worst outage.
+  const outage = groups.find(([first]) => first!.id === "downtime" && !first!.unconfirmed);
   return groups.slice(0, RISKS_MAX).map((_, i) => {
-    const shown = groups.slice(0, i + 1).flat();
+    const shown = groups.filter((group, at) => at <= i || group === outage || worst.includes(group[0]!)).flat();
     const sections = sectionsOf(shown);
     return [
       ...(["failures", "ranked", "observations"] as const).flatMap((name) =>
         section(HEADINGS[name], [...groupBy(sections[name], paragraphKeyOf).values()].flatMap(paragraphOf)),
       ),
       ...restLines(risks.filter((risk) => !shown.includes(risk))),
-      ...section(HEADINGS.suggestions, paragraphs(suggestionsFor(shown))),
+      ...section(HEADINGS.suggestions, paragraphs(suggestionsFor(shown, true))),
     ];
   });
 }
 
-/** Counts the risks that have no paragraph, and names their rules. */
+/** Returns the duration of a risk's harm, which is Infinity if it is endless, or undefined if it has no figure. */
+function figureOf({ placementSeconds, seconds = placementSeconds }: Risk): number | undefined {
+  return seconds === null ? Number.POSITIVE_INFINITY : seconds;
+}
+
+/** Counts the risks that have no paragraph, and names their rules with the worst figures. Endless harm comes first. */
 function restLines(left: readonly Risk[]): readonly string[] {
-  const rules = [...groupBy(left, labelOf)].map(
-    ([id, group]) =>
-      `${id} (${joinNames(
-        group.map(({ name }) => name),
-        3,
-      )})`,
-  );
+  const isEndless = (risk: Risk) => figureOf(risk) === Number.POSITIVE_INFINITY;
+  const sorted = left.toSorted((a, b) => Number(isEndless(b)) - Number(isEndless(a)));
+  const rules = [...groupBy(sorted, (risk) => `${labelOf(risk)} ${isEndless(risk)}`).values()].map((group) => {
+    const figures = group.flatMap((risk) => figureOf(risk) ?? []);
+    const bound = new Set(figures.map(durationInWords)).size > 1 ? "up to " : "";
+    const time = figures.length === 0 ? "" : `${bound}${durationInWords(Math.max(...figures))}: `;
+    const names = group.map(({ name }) => name);
+    return `${labelOf(group[0]!)} (${time}${joinNames(names, 3)})`;
+  });
   const rest = truncateWords(`… and ${left.length} more: ${rules.join(", ")}`, 2 * WIDTH - 40);
   return left.length === 0 ? [] : paragraphs([rest]);
 }
@@ -207,10 +230,18 @@ function labelOf({ id, seconds, field }: Risk): string {
 /** Names the further objects of a paragraph, such as `also: Deployment shop/web (351 s, k8s/web.yaml:7)`. */
 function alsoLine(first: Risk, risks: readonly Risk[], namesMax = ALIKE_MAX): string {
   const names = risks.map((risk) => {
-    const time = risk.seconds === undefined ? "" : durationInWords(risk.seconds);
-    const facts = [time, risks.length === 1 ? placeOf(risk) : ""].filter((text) => text !== "");
-    const isBeside = risks.length > 1 && risk.kind === first.kind && risk.namespace === first.namespace;
-    const name = isBeside ? risk.name : displayName(risk);
+    const seconds = figureOf(risk);
+    const { needed, possible } = dependenciesLeftBy(risk);
+    const facts = [
+      seconds === undefined ? "" : durationInWords(seconds),
+      needed.length > 0
+        ? `needs ${joinNames(needed, 2)}`
+        : possible.length > 0
+          ? `may need ${joinNames(possible, 2)}`
+          : "",
+      risks.length === 1 ? placeOf(risk) : "",
+    ].filter((text) => text !== "");
+    const name = risks.length > 1 && isBeside(risk, first) ? risk.name : displayName(risk);
     return facts.length === 0 ? name : `${name} (${facts.join(", ")})`;
   });
   const hasCondition = first.advice?.some(({ condition, outcome }) => condition && outcome === "helps");
@@ -254,7 +285,10 @@ function indented(text: string): string {
  */
 function guessChoices(guesses: readonly Guess[]): readonly string[] {
   const full = guesses.map((guess) => `${shortNameOf(guess)} ${guess.assumed} (${guess.evidence})`).join("; ");
-  const clauses = [...groupBy(guesses, displayName).values()].map((group) => {
+  // The dependencies that the figures include matter most, so their objects are the last to be left out.
+  const hasNeeds = (group: readonly Guess[]) => Number(group.some(({ service, isWeak }) => service && !isWeak));
+  const groups = [...groupBy(guesses, displayName).values()].sort((a, b) => hasNeeds(b) - hasNeeds(a));
+  const clauses = groups.map((group) => {
     const [name, namespace] = [shortNameOf(group[0]!), group[0]!.namespace];
     const dependencies = (verb: string, isWeak: true | undefined) => {
       const services = group.flatMap((one) => (one.isWeak === isWeak ? (one.service ?? []) : []));
@@ -269,8 +303,13 @@ function guessChoices(guesses: readonly Guess[]): readonly string[] {
   });
   const first = (most: number) =>
     [...clauses.slice(0, most), `more about ${pluralize(clauses.length - most, "object")}`].join("; ");
-  const cuts = [8, 5, 3, 1, 0].filter((most) => most < clauses.length).map(first);
-  return [...(guesses.length <= 3 ? [full] : []), clauses.join("; "), ...cuts];
+  const cuts = [8, 5, 3, 2, 1].filter((most) => most < clauses.length).map(first);
+  return [
+    ...(guesses.length <= 3 ? [full] : []),
+    clauses.join("; "),
+    ...cuts,
+    truncateWords(clauses.join("; "), WIDTH - GUESSED.length - 4),
+  ];
 }
 
 function shortNameOf({ kind, name }: Guess): string {
@@ -281,7 +320,7 @@ function shortNameOf({ kind, name }: Guess): string {
 function basisLines({ findings, incidents }: CheckResult, guessed: string): readonly string[] {
   const taken = findings.filter(isTakenToExist).map(displayName);
   const lines = [
-    ...(guessed === "" ? [] : [`Guessed (seatrial.expect overrides it): ${guessed}.`]),
+    ...(guessed === "" ? [] : [`${GUESSED} ${guessed}${guessed.endsWith("…") ? "" : "."}`]),
     ...(taken.length === 0 ? [] : [`Not among the manifests, and taken to exist: ${joinNames(taken, 3)}.`]),
     ...(incidents.length === 0 ? [] : [ASSUMPTIONS]),
   ];

@@ -2,7 +2,7 @@ import { pluralize } from "../../../engine/narration/numbers.ts";
 import { joinNames } from "../../../engine/narration/text.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
 import { displayName } from "../../cluster/driver/names.ts";
-import { blockedIn, includesIncident, isDrain, START } from "../expectations.ts";
+import { blockedIn, includesIncident, isDrain, isOfNodes, START } from "../expectations.ts";
 import type { Advice, AdviceEffect, CheckResult, Guess, Risk, SourceLocation } from "../result.ts";
 import { subjectName } from "../worst.ts";
 import { hasUnsimulatedPods, isSilentService, PLACEMENT_CUT_SHORT } from "./findings.ts";
@@ -48,9 +48,9 @@ export function detailsOf(risk: Risk, violationsMax = Number.POSITIVE_INFINITY, 
 }
 
 /** Returns the parts of a risk's advice that were not simulated. */
-export function suggestionsOf({ fix, advice }: Risk): readonly string[] {
-  if (advice === undefined) return fix === undefined ? [] : [fix];
-  return advice.filter(({ outcome }) => outcome === "not-simulated").map(adviceInWords);
+export function suggestionsOf({ fix, advice }: Risk): readonly Omit<Advice, "outcome">[] {
+  if (advice === undefined) return fix === undefined ? [] : [{ text: fix }];
+  return advice.filter(({ outcome }) => outcome === "not-simulated");
 }
 
 /** Returns the lines with a risk's advice. Only advice that has helped in a simulation is called a fix. */
@@ -60,18 +60,31 @@ export function adviceLines(risk: Risk, hasSuggestions = true): readonly string[
   const [helping, refuted] = [having("helps"), having("no-help")];
   const effects = (some: readonly Advice[]) =>
     [...new Set(some.map(({ effect }) => otherSubjectOf(effect!, risk) + effectInWords(effect!)))].join("; ");
-  const untested = hasSuggestions ? suggestionsOf(risk) : [];
+  const untested = hasSuggestions ? suggestionsOf(risk).map(adviceInWords) : [];
   const remains = [
     ...(refuted.length === 0 ? [] : [`no fix found: even with the usual change, ${effects(refuted)}`]),
     ...(untested.length === 0 ? [] : [`suggestion (not simulated): ${untested.join("; ")}`]),
   ];
   if (helping.length === 0) return remains;
-  const others = [...new Set(helping.flatMap(({ effect }) => effect?.otherCauses ?? []).map(({ name }) => name))];
-  return [
-    `fix: ${helping.map(adviceInWords).join("; ")}`,
-    `with it: ${effects(helping)}${others.length === 0 ? "" : `; it still goes down with ${joinNames(others, 3)}`}`,
-    ...remains,
+  const { needed, possible } = dependenciesLeftBy(risk);
+  const clauses = [
+    effects(helping),
+    ...new Set(helping.flatMap(({ caveats = [] }) => caveats)),
+    ...(needed.length === 0 ? [] : [`it still goes down with ${joinNames(needed, 3)}`]),
+    ...(possible.length === 0 ? [] : [`it may still go down with ${joinNames(possible, 3)}`]),
   ];
+  // A program may have dependencies that no manifest shows.
+  const scope = helping.some(({ effect }) => isOfNodes(effect!.incident)) ? ", counting only its own pods" : "";
+  return [`fix: ${helping.map(adviceInWords).join("; ")}`, `with it${scope}: ${clauses.join("; ")}`, ...remains];
+}
+
+/** Returns the names of the workloads with which a risk's workload goes down, or may do so, in spite of its fix. */
+export function dependenciesLeftBy({ advice = [] }: Risk): Record<"needed" | "possible", readonly string[]> {
+  const effects = advice.flatMap(({ outcome, effect }) => (outcome === "helps" ? effect! : []));
+  const namesIn = (field: "otherCauses" | "possibleCauses") => [
+    ...new Set(effects.flatMap((effect) => effect[field] ?? []).map(({ name }) => name)),
+  ];
+  return { needed: namesIn("otherCauses"), possible: namesIn("possibleCauses") };
 }
 
 /** Names the service of an effect, unless the risk's headline is about that service. */
