@@ -239,10 +239,8 @@ function incidentsInWords(losses: readonly Loss[]): string {
   if (rest.length === 0) return first;
   const where = rest.length === 1 ? rest[0]!.incident : `${rest.length} more incidents`;
   const longest = Math.max(...rest.map(secondsOf));
-  const isBounded =
-    !leavesData(losses) &&
-    isDownForever(worst) &&
-    Number.isFinite(longest) &&
-    !rest.some(({ isCutShort }) => isCutShort);
-  return `${first}; ${isBounded ? `for ${rest.length === 1 ? "" : "up to "}${durationInWords(longest)}` : "also"} in ${where}`;
+  if (!isDownForever(worst)) return `${first}; also in ${where}`;
+  const isBounded = Number.isFinite(longest) && !leavesData(losses) && !rest.some(({ isCutShort }) => isCutShort);
+  const time = `for ${rest.length === 1 ? "" : "up to "}${durationInWords(longest)}`;
+  return `${first}; ${isBounded ? time : "at least briefly"} in ${where}`;
 }
