@@ -275,6 +275,14 @@ test.each([
   expect(risksOf(losing("node-lost", null))).toMatchObject([{ id: "downtime", severity: "warning" }]);
 });
 
+test("blocked drains leave one of the three first places to the longest outage", () => {
+  const drains = [..."abc"].map((name) => blocking("node-drained", "drain of a", `PodDisruptionBudget shop/${name}`));
+  const namesWith = (seconds: number) =>
+    assess({ incidents: [...drains, losing("node-lost", seconds)] }).risks!.map(({ name }) => name);
+  expect(namesWith(351)).toEqual(["a", "b", "web", "c"]);
+  expect(namesWith(40)).toEqual(["a", "b", "c", "web"]);
+});
+
 test("the worst cause is blamed, not the workload that was away longest", () => {
   const [web, db] = [losing("node-lost", 300), losing("node-lost", 20, 1, "db")];
   const services = [{ ...web.services[0]!, causedBy: [named("Deployment", "db"), named("Deployment")] }];

@@ -88,8 +88,16 @@ function worstFirst(drafts: readonly RiskDraft[]): readonly RiskDraft[] {
       sorted.splice(at < 0 ? sorted.length : at, 0, draft);
     }
     const end = 1 + sorted.findLastIndex(({ dependants, weight }) => dependants && weight > HANDOVER_SECONDS);
-    return [...sorted.slice(0, end).sort((a, b) => isOfPlacement(a) - isOfPlacement(b)), ...sorted.slice(end)];
+    const head = sorted.slice(0, end).sort((a, b) => isOfPlacement(a) - isOfPlacement(b));
+    return withOutageAmongWorst([...head, ...sorted.slice(end)]);
   });
+}
+
+/** Moves the worst outage up to the third place, unless it is short. It passes no object that is broken already. */
+function withOutageAmongWorst(sorted: readonly RiskDraft[]): readonly RiskDraft[] {
+  const from = sorted.findIndex(({ risk, weight }) => risk.seconds !== undefined && weight > WEIGHTS.metrics);
+  const to = Math.max(2, 1 + sorted.findLastIndex(({ weight }) => weight >= WEIGHTS.broken));
+  return from > to ? sorted.toSpliced(from, 1).toSpliced(to, 0, sorted[from]!) : sorted;
 }
 
 /** Gives a risk its advice, and as its `fix` the part of that advice which the simulation has not refuted. */
