@@ -13,6 +13,7 @@ import type { AccountName } from "../../../../../models/machinery/users.ts";
 import { DEFAULT_STORAGE_CLASS_ANNOTATION } from "../../../../../models/machinery/well-known.ts";
 import { joinNames } from "../../../../engine/narration/text.ts";
 import { groupBy } from "../../../../engine/simulator/collections.ts";
+import { inheritOrCompute } from "../../../../os/inherited.ts";
 import { readImageFiles, withoutMounted } from "../../../../programs/sandbox/image-files.ts";
 import { storageClass } from "../../../cluster/manifests/index.ts";
 import type { ChartOptions } from "../../../cluster/manifests/rendering/helm.ts";
@@ -97,10 +98,16 @@ export function installOperator(
   language: "go" | "node" | null,
 ): Installation {
   const imageFiles = readImageFiles(files);
-  const read = readSimulationManifests(name, cluster.objects, cluster.manifests, {
-    helm: cluster.helm ?? {},
-    samples: samples ?? [],
-  });
+  const sources = [
+    name,
+    cluster.objects,
+    cluster.manifests,
+    { helm: cluster.helm ?? {}, samples: samples ?? [] },
+  ] as const;
+  // Rendering and parsing large definitions takes seconds, and a chart may generate other values each time.
+  const read = inheritOrCompute(`seatrial:manifests:${JSON.stringify(sources)}`, () =>
+    readSimulationManifests(...sources),
+  );
   const objects = withoutReplaced(read.objects ?? [], cluster.objects);
   const isFitted = language === "go" || (language !== null && (read.isKubebuilder || typeof wanted === "string"));
   const deployment = isFitted && wanted !== false ? findDeployment(objects, wanted) : null;

@@ -88,9 +88,11 @@ function samplesAt(path: string, remarks: string[]): readonly KubeObject[] {
  * valid, uses the first one, so that its errors are reported.
  */
 function filesOfProject({ installations, definitions }: KubebuilderConfig, remarks: string[]): readonly ManifestFile[] {
+  const rendered = new Map<string, readonly ManifestFile[]>();
   const isValid = (path: string) => {
     try {
-      return objectsIn(filesAt(path), "").length > 0;
+      rendered.set(path, filesAt(path));
+      return objectsIn(rendered.get(path)!, "").length > 0;
     } catch {
       return false;
     }
@@ -101,7 +103,7 @@ function filesOfProject({ installations, definitions }: KubebuilderConfig, remar
     remarks.push(
       `the operator is installed from ${displayPath(chosen)}, because ${displayPath(first)} cannot be applied`,
     );
-  const files = filesAt(chosen);
+  const files = rendered.get(chosen) ?? filesAt(chosen);
   // Some projects install their CustomResourceDefinitions in a separate step.
   const hasDefinitions = files.some(({ text }) => /^kind: CustomResourceDefinition$/m.test(text));
   return hasDefinitions || definitions === null ? files : [...filesAt(definitions), ...files];

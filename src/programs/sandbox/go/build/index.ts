@@ -10,9 +10,10 @@ import {
 } from "node:fs";
 import { basename, dirname } from "node:path";
 import process from "node:process";
-import { getEnvironmentData, isMainThread, setEnvironmentData } from "node:worker_threads";
+import { isMainThread } from "node:worker_threads";
 import { printable } from "../../../../engine/narration/text.ts";
 import { createAtomically, useEntry } from "../../../../os/cache-directory.ts";
+import { inheritOrCompute } from "../../../../os/inherited.ts";
 import { cacheFor } from "../../node/modules/cache.ts";
 import { Build, shortened } from "./build.ts";
 import { cachePath, exclusively, sha256 } from "./cache.ts";
@@ -79,9 +80,7 @@ export function preparedGoPrograms(): readonly PreparedGoProgram[] {
  */
 export function prepareGoProgram(path: string, options: GoOptions = {}, tested?: TestedModule): GoProgram {
   const key = `seatrial:go:${JSON.stringify([path, options, tested])}`;
-  const inherited = isMainThread ? undefined : (getEnvironmentData(key) as GoProgram | undefined);
-  const program = inherited ?? findOrBuild(path, options, tested);
-  setEnvironmentData(key, program);
+  const program = inheritOrCompute(key, () => findOrBuild(path, options, tested));
   prepared.set(key, { path, options, program, tested });
   return program;
 }

@@ -4,11 +4,15 @@
  * could be by chance.
  */
 import { checkPrimeSync } from "node:crypto";
+import { LruCache } from "../../../../engine/simulator/lru-cache.ts";
 import type { GoFrame } from "../output/stack.ts";
 
 /** The sizes in bytes of the prime factors of RSA keys with 2048, 3072 and 4096 bits. */
 const PRIME_BYTES = [128, 192, 256];
 const RSA_PACKAGE = "crypto/internal/fips140/rsa.";
+
+/** The primes by the numbers at which their search began. Runs with the same seed draw the same numbers. */
+const found = new LruCache<bigint>(64);
 
 /**
  * Returns whether the program is requesting random bytes for a prime factor of an RSA key. Other functions of Go's RSA
@@ -24,7 +28,12 @@ export function isDrawOfPrime(length: number, frames: () => readonly GoFrame[]):
  * two and the lowest.
  */
 export function primeNear(bytes: Buffer): Buffer {
-  let candidate = BigInt(`0x${bytes.toString("hex")}`) | (3n << BigInt(8 * bytes.length - 2)) | 1n;
-  while (!checkPrimeSync(candidate)) candidate -= 2n;
+  const drawn = bytes.toString("hex");
+  let candidate = found.get(drawn);
+  if (candidate === undefined) {
+    candidate = BigInt(`0x${drawn}`) | (3n << BigInt(8 * bytes.length - 2)) | 1n;
+    while (!checkPrimeSync(candidate)) candidate -= 2n;
+    found.set(drawn, candidate);
+  }
   return Buffer.from(candidate.toString(16), "hex");
 }
