@@ -8,10 +8,9 @@ import type { Fault } from "../../../engine/simulator/faults.ts";
 import { describeWrite, type WriteFault } from "./faults.ts";
 import { isCustom, resourceOfId } from "./objects.ts";
 import type { RecordedWrite } from "./recorder.ts";
-import { REFERENCE_SEED } from "./references.ts";
 import { changesNode } from "./resources/nodes.ts";
 import { deletesPod } from "./resources/pods.ts";
-import { isStep, LEAD_MS, type Operation, type Scenario } from "./scenario.ts";
+import { isStep, LEAD_MS, type Operation, REFERENCE_SEED, type Scenario } from "./scenario.ts";
 import type { Stage } from "./stages.ts";
 
 export interface RankedPoint extends FaultPoint<Scenario> {
@@ -56,6 +55,11 @@ export const NEEDED_KIND = {
 const REPEATS_MAX = 8;
 /** The amount added to a point's rank if an earlier point of the step tests the same code with another object. */
 const SAME_CODE_RANK = 2;
+/**
+ * The amount added to the rank of a point before the user's first step. Such writes mostly set up certificates, and
+ * their runs cannot share the operator's start with other runs.
+ */
+const START_RANK = 2;
 const DOWN_MS = 1000;
 const LAG_MS = 3000;
 /** How long a write keeps failing at most. An exponential backoff then waits about as long again. */
@@ -88,7 +92,7 @@ export function pointsOf(stages: readonly Stage[], operator: Operator): readonly
       const name = describeWrite(all[at]!);
       return nth <= REPEATS_MAX || all.slice(0, at).filter((one) => describeWrite(one) === name).length < REPEATS_MAX;
     });
-    return [
+    const points = [
       ...atEachWrite(writes, (write, at) => atWrite(stage, write, writes.slice(at + 1))),
       ...atEachWrite(writes, (write, at) => shortLag(stage, write, writes[at - 1])),
       ...staleRestarts(stage, writes, later, ids),
@@ -100,6 +104,7 @@ export function pointsOf(stages: readonly Stage[], operator: Operator): readonly
             ...missedNodeChange(stage, later[0]),
           ]),
     ];
+    return i === 0 && stages.length > 1 ? points.map((one) => ({ ...one, rank: one.rank + START_RANK })) : points;
   });
 }
 

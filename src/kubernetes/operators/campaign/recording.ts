@@ -7,7 +7,9 @@ import { FAULT_LABEL } from "../../../engine/narration/faults.ts";
 import { formatMicros, joinNames } from "../../../engine/narration/text.ts";
 import { noticeEvent } from "../../../engine/simulator/trace.ts";
 import type { World } from "../../../engine/simulator/world.ts";
+import { shareSteps } from "../../../programs/sandbox/go/execution.ts";
 import { type GoFrame, shortNameOf } from "../../../programs/sandbox/go/output/stack.ts";
+import { isProgramConfig } from "../../../programs/sandbox/node/program-config.ts";
 import { commandApiServers } from "../../cluster/api-faults/inject.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";
@@ -18,7 +20,15 @@ import { describeWrite, isWriteFault, type Write, type WriteFault, writeFaultOf 
 import type { IgnoreRules } from "./ignore.ts";
 import { Interceptor } from "./interceptor.ts";
 import { Recorder } from "./recorder.ts";
-import { addedNodesOf, isCommand, isStep, type Operation, type Scenario } from "./scenario.ts";
+import {
+  ALL_VARIANTS,
+  addedNodesOf,
+  isCommand,
+  isStep,
+  type Operation,
+  REFERENCE_SEED,
+  type Scenario,
+} from "./scenario.ts";
 import { describeSite, keyOfStack, Senders } from "./senders.ts";
 
 export type ClusterParts = ReturnType<typeof clusterParts>;
@@ -102,6 +112,10 @@ export function recordingSuite(
         },
       });
       recorders.set(world, recorder);
+      const sharedUs = sharedUntilUs(scenario);
+      const isShared = () =>
+        injected.length === 0 && world.now < Math.min(sharedUs, Math.max(healUs, recorder.activeUs) + SHARED_IDLE_US);
+      for (const { config } of world.processes) if (isProgramConfig(config)) shareSteps(config, isShared);
       const { kubelets, nodes } = topologyOf(withAddedNodes(scenario).system);
       const added = new Map(addedNodesOf(scenario).map((node) => [node, kubelets[nodes.indexOf(node)]!]));
       addedKubelets.set(world, added);
@@ -139,6 +153,16 @@ function withAddedNodes(scenario: Scenario): Scenario {
   if (added.length === 0) return scenario;
   const nodeNames = [...topologyOf(scenario.system).nodes, ...added];
   return { ...scenario, system: { ...scenario.system, nodes: nodeNames.length, nodeNames } };
+}
+
+/** A run that has been idle for this long is shared by few others, because their next step comes sooner. */
+const SHARED_IDLE_US = 8_000_000;
+
+/** Returns the time until which a run is likely to equal other runs, unless a write triggers a fault. */
+function sharedUntilUs({ seed, workload, faults }: Scenario): Micros {
+  if (seed < REFERENCE_SEED || seed >= REFERENCE_SEED + ALL_VARIANTS) return 0;
+  // Reference runs use faults at the time 0 to start late.
+  return Math.min(...[...workload.filter(isApiFault), ...faults].flatMap(({ atMs }) => (atMs > 0 ? atMs * 1000 : [])));
 }
 
 const FAULTS_SHOWN = 4;

@@ -31,7 +31,7 @@ import { type ClusterParts, recordingSuite } from "./recording.ts";
 import { LASTING_US } from "./repeated-errors.ts";
 import { deletesDerivedPod } from "./resources/pods.ts";
 import { hotLoopIn, patternOf } from "./rest.ts";
-import { endMsOf, isCommand, isStep, type Scenario, type Step } from "./scenario.ts";
+import { ALL_VARIANTS, endMsOf, isCommand, isStep, REFERENCE_SEED, type Scenario, type Step } from "./scenario.ts";
 
 /** The results of one fault-free reference run. They are plain data, because threads share them. */
 export interface Reference {
@@ -68,11 +68,6 @@ export interface Reference {
 }
 
 /**
- * The random seed of the first fault-free reference run. A run with faults that uses this seed makes the same writes
- * until its first fault.
- */
-export const REFERENCE_SEED = 1;
-/**
  * How long nothing may change before a run counts as converged. Together with the polls that confirm it, this exceeds
  * the usual requeue interval of 30 s.
  */
@@ -82,11 +77,6 @@ const START_MS = 3000;
 
 /** The number of reference runs that every run is compared with. Two are enough to show which fields are random. */
 const FIRST_VARIANTS = 2;
-/**
- * The total number of fault-free reference runs for a scenario. Only the first few are normally executed; the rest are
- * needed only if a run's outcome differs from those.
- */
-const ALL_VARIANTS = 6;
 /** The lengths of long reference runs are multiples of this, so that runs of similar lengths share one. */
 const LENGTH_STEP_US = 90_000_000;
 /** How long after a step the creation of a Job or pod can still get a slow answer. */

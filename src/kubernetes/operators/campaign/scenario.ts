@@ -59,3 +59,14 @@ export function overtakenSteps({ faults, workload }: Scenario): readonly Step[] 
   const fromMs = Math.min(...[...faults, ...workload.filter((one) => !isStep(one))].map(({ atMs }) => atMs));
   return steps.filter((_, i) => fromMs < (steps[i + 1]?.atMs ?? 0) - LEAD_MS).filter(({ kind }) => kind !== "wait");
 }
+
+/**
+ * The random seed of the first fault-free reference run. A run with faults that uses this seed makes the same writes
+ * until its first fault.
+ */
+export const REFERENCE_SEED = 1;
+/**
+ * The total number of fault-free reference runs for a scenario. Only the first few are normally executed; the rest are
+ * needed only if a run's outcome differs from those.
+ */
+export const ALL_VARIANTS = 6;

@@ -1,4 +1,5 @@
 import type { ClockReading, Effect } from "../../../../models/kernel/index.ts";
+import { isCounting } from "../../../instrumentation/counters.ts";
 import { type BootDisk, type ProgramConfig, type ProgramTypes, reportUnsupported } from "../node/machine.ts";
 import { findShipped, Project } from "../node/modules/project.ts";
 import type { Gap } from "../node/modules/withheld.ts";
@@ -13,8 +14,9 @@ import { type Observations, observationsOf } from "./observations.ts";
 import { culpritsOf, type GoFrame } from "./output/stack.ts";
 import { gapOfExit } from "./stub-exits.ts";
 import type { Calls, Instance, Tenant } from "./wasm/instance.ts";
-import { type Invoke, Journal } from "./wasm/journal.ts";
-import { GoModule } from "./wasm/module.ts";
+import { type Caller, type Invoke, Journal } from "./wasm/journal.ts";
+import { GoModule, type Snapshot } from "./wasm/module.ts";
+import { newStepRecord, StepCache, StepCursor, type StepRecord } from "./wasm/step-cache.ts";
 
 /** Declared here because Node's type definitions do not include WebAssembly. */
 declare const WebAssembly: { readonly RuntimeError: ErrorConstructor };
@@ -26,6 +28,19 @@ declare const WebAssembly: { readonly RuntimeError: ErrorConstructor };
 const POLL_FUEL = 2048;
 
 const projects = new Map<string, Project>();
+const sharing = new WeakMap<ProgramConfig, () => boolean>();
+
+/**
+ * Lets a process skip the steps that a process of an earlier run has taken with the same inputs. That never changes a
+ * run. The config identifies the process, because each run has its own config objects.
+ *
+ * @param isWorthRecording says whether later runs are likely to give the process the same inputs up to now
+ */
+export function shareSteps(config: ProgramConfig, isWorthRecording: () => boolean): void {
+  sharing.set(config, isWorthRecording);
+}
+
+export type Input = Readonly<Parameters<Kernel["begin"]>>;
 
 /** A Go program that runs in a WebAssembly instance, together with its simulated kernel. */
 export class Execution implements Tenant {
@@ -44,6 +59,16 @@ export class Execution implements Tenant {
    * Records the program's calls to the host until its first pause, where a snapshot is taken. Null at all other times.
    */
   #journal: Journal | null = null;
+  /** Null if the process shares no steps, or has taken one that is not recorded. */
+  #cursor: StepCursor | null = null;
+  /** The virtual second of the last step that was not skipped. */
+  #lastSecond = 0;
+  /** The record of the step that is running, if it gets one. */
+  #record: StepRecord | null = null;
+  /** The program, or a journal that stands in for it during a call. */
+  #caller!: Caller;
+  /** All that the first step depends on. */
+  readonly #bootInput: unknown;
   #hasGap = false;
   /** Whether the program has got the error of an allowed gap, which has the same text as that of a stub. */
   #hasAllowedGap = false;
@@ -65,7 +90,13 @@ export class Execution implements Tenant {
     const key = JSON.stringify([id, args, env]);
     this.#config = config;
     this.#watchdog = new Watchdog(program, () => this.#instance.frames(this.#pc), stepLimitMs);
-    this.#keepSnapshot = (journal) => module.keepSnapshot(key, { paused: this.#instance.save(), journal });
+    this.#bootInput = [reading, disk, { ...config }];
+    this.#keepSnapshot = (journal) => {
+      const paused = this.#instance.save();
+      const kept = { paused, journal, steps: new StepCache(paused) };
+      module.keepSnapshot(key, kept);
+      this.#shareStepsOf(kept);
+    };
     this.kernel = this.#newKernel(reading, disk);
     let snapshot = module.snapshot(key);
     if (snapshot !== undefined && (!snapshot.journal.replay(this.#invoke) || this.#hasGap)) {
@@ -74,6 +105,12 @@ export class Execution implements Tenant {
     }
     if (snapshot === undefined) this.#journal = new Journal();
     this.#instance = module.lend(id, this, snapshot?.paused, isRepeated);
+    if (snapshot !== undefined) this.#shareStepsOf(snapshot);
+  }
+
+  #shareStepsOf({ steps }: Snapshot): void {
+    // A skipped step would not add to the counters of coverage.
+    if (sharing.has(this.#config) && !isCounting()) this.#cursor = new StepCursor(steps, this.#instance);
   }
 
   get hasInstance(): boolean {
@@ -81,16 +118,20 @@ export class Execution implements Tenant {
   }
 
   get timersNs(): readonly number[] {
+    this.#cursor?.catchUp();
     return this.#instance.timersNs();
   }
 
   /**
-   * Runs the program until all its goroutines wait, and returns the effects of the step.
+   * Runs the program until all its goroutines wait, and returns the effects of the step. Returns null if the record of
+   * a shared step does not fit the kernel. The process then needs a new execution, which shares no steps.
    *
+   * @param input null for the first step
    * @param isRepeated whether an earlier execution of this process has taken the same step
    */
-  step(kind: "boot" | "step", isRepeated = false): readonly Effect<ProgramTypes>[] {
-    this.#watchdog.begin(kind);
+  step(input: Input | null, isRepeated = false): readonly Effect<ProgramTypes>[] | null {
+    if (input !== null) this.kernel.begin(...input);
+    this.#watchdog.begin(input === null ? "boot" : "step");
     try {
       const journal = this.#journal;
       if (journal !== null) {
@@ -101,7 +142,12 @@ export class Execution implements Tenant {
       }
       this.kernel.clock.goLive();
       this.#observations = isRepeated ? null : observationsOf(this.#config);
-      this.#run();
+      const recorded = this.#cursor?.skip(input ?? this.#bootInput);
+      if (recorded === undefined) this.#runNewStep(input ?? this.#bootInput, isRepeated);
+      else if (!this.#replay(recorded)) {
+        sharing.delete(this.#config);
+        return null;
+      }
     } catch (error) {
       if (error !== STOPPED) this.#trapped(error);
     } finally {
@@ -113,6 +159,29 @@ export class Execution implements Tenant {
     const effects = this.kernel.finish();
     this.#checkExit();
     return effects;
+  }
+
+  #runNewStep(input: unknown, isRepeated: boolean): void {
+    const cursor = this.#cursor;
+    const second = Math.floor(this.kernel.clock.now / 1_000_000);
+    cursor?.catchUp();
+    // Work comes in bursts. At most one checkpoint in each virtual second keeps most checkpoints between them.
+    if (second > this.#lastSecond) cursor?.saveIfWorthwhile();
+    this.#lastSecond = second;
+    const record = cursor !== null && !isRepeated && sharing.get(this.#config)?.() ? newStepRecord(input) : null;
+    // A step in which the program exits or stalls ends with an exception, and is not kept.
+    [this.#cursor, this.#record] = [null, record];
+    this.#run();
+    if (record === null || this.#hasGap || this.kernel.files.mappings.areWritable) return;
+    record.ticks = this.#ticksOfStep;
+    if (cursor!.add(record)) this.#cursor = cursor;
+  }
+
+  /** Gives the kernel and the observations the effects of a recorded step. Returns whether the record fits. */
+  #replay({ journal, ticks, samples }: StepRecord): boolean {
+    if (!journal.replay(this.#invoke)) return false;
+    for (let nth = 1; nth <= ticks; nth++) this.#observations?.countTick(nth, () => samples.get(nth)!);
+    return true;
   }
 
   #checkExit(): void {
@@ -127,15 +196,15 @@ export class Execution implements Tenant {
   }
 
   call(name: string, args: readonly unknown[]): number | bigint {
-    const { memory } = this.#instance;
-    return this.#journal?.record(this.#invoke, memory, name, args) ?? this.#invoke(memory, name, args);
+    const journal = this.#journal ?? this.#record?.journal;
+    return journal?.record(this.#invoke, this.#instance, name, args) ?? this.#invoke(this.#instance, name, args);
   }
 
   tick(pc: number): number {
     this.#pc = pc;
     this.#printedAtPoll ??= this.kernel.output.printed.length;
     // While the watchdog looks for an endless loop, it asks for a tick at every call, and that depends on the machine.
-    if (this.#fuel === POLL_FUEL) this.#observations?.countTick(++this.#ticksOfStep, () => this.#instance.frames(pc));
+    if (this.#fuel === POLL_FUEL) this.#observations?.countTick(++this.#ticksOfStep, this.#sample);
     const ticks = this.#watchdog.poll(pc, this.#instance.polls);
     this.#fuel = ticks === 1 ? 1 : POLL_FUEL;
     if (ticks > 0) return this.#fuel;
@@ -144,13 +213,22 @@ export class Execution implements Tenant {
     throw STOPPED;
   }
 
-  readonly #invoke: Invoke = (memory, name, args) => {
+  readonly #sample = (): readonly GoFrame[] => {
+    const frames = this.#instance.frames(this.#pc);
+    this.#record?.samples.set(this.#ticksOfStep, frames);
+    return frames;
+  };
+
+  readonly #invoke: Invoke = (caller, name, args) => {
+    this.#caller = caller;
     try {
       const call = this.#calls[name] ?? this.kernel.unsupported(`the import ${name}`);
-      return (call(memory, ...(args as never[])) ?? 0) as number | bigint;
+      return (call(caller.memory, ...(args as never[])) ?? 0) as number | bigint;
     } catch (error) {
       if (error instanceof SystemError) return error.errno;
       throw error;
+    } finally {
+      this.#caller = this.#instance;
     }
   };
 
@@ -172,15 +250,15 @@ export class Execution implements Tenant {
       }
       this.#hasGap = true;
       // Without an instance, this is the replay of a journal. The program then starts again, and meets the gap itself.
-      const stack = this.#instance === undefined ? null : describe(this.#instance.frames());
+      const stack = this.#instance === undefined ? null : describe(this.#caller.frames());
       if (stack !== null) reportUnsupported(config, { kind: "gap", ...gap, host: config.id, stack });
     };
     const reportGap = (name: string) => report({ name });
     const shippedFile = (path: string) => findShipped(files, projects.get(root)!, path, report);
-    const frames = () => this.#instance.frames();
+    const frames = () => this.#caller.frames();
     const onRequest = (method: string, path: string) => this.#observations?.onRequest?.(method, path, frames);
     const onBusyLoop = () => this.#observations?.addBusyLoop(frames());
-    const stackDepth = () => this.#instance.stackDepth;
+    const stackDepth = () => this.#caller.stackDepth();
     const host = { shippedFile, reportGap, frames, stackDepth, onRequest, onBusyLoop };
     const kernel = new Kernel(config, host, reading, disk);
     this.#counters = new Counters();

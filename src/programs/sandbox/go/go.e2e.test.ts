@@ -17,13 +17,17 @@ import {
   type ProgramTypes,
   realmOfState,
 } from "../node/machine.ts";
+import { shareSteps } from "./execution.ts";
 import { observationsOf } from "./observations.ts";
+import { Instance } from "./wasm/instance.ts";
+import { Journal } from "./wasm/journal.ts";
 
 const SECOND = 1_000_000;
 const program = new URL("./testdata/modes", import.meta.url);
 
 interface Options extends Partial<ProgramSimulation> {
   readonly seed?: number;
+  readonly sharesSteps?: boolean;
   readonly config?: Partial<ProgramConfig>;
 }
 
@@ -37,7 +41,7 @@ function moduleWith(files: Readonly<Record<string, string>>): string {
 }
 
 /** A mode of the test program on hosts of its own, and everything that it prints and answers. */
-function start(mode: string, { seed = 1, config, ...options }: Options = {}) {
+function start(mode: string, { seed = 1, sharesSteps, config, ...options }: Options = {}) {
   const definition = programSuiteDefinition({ program, nodes: 1, args: [mode], properties: [], ...options });
   const configOf: typeof definition.configOf = (...args) => ({ ...definition.configOf(...args), ...config });
   const suite = createSuite("go", { ...definition, configOf, calendarStartMs: CALENDAR_START_MS });
@@ -59,6 +63,7 @@ function start(mode: string, { seed = 1, config, ...options }: Options = {}) {
       onReply: (_process, _id, response) => void answers.push(response),
     },
   ]);
+  if (sharesSteps) for (const one of world.processes) shareSteps(one.config, () => true);
   world.start();
   const runFor = (us: number) => world.run(world.now + us);
   return {
@@ -337,6 +342,44 @@ describe.skipIf(!HAS_GO)("runs of Go programs", () => {
     const [cold, other, warm] = [trace(1), trace(2), trace(1)];
     expect(warm).toBe(cold);
     expect(other).not.toBe(cold);
+  });
+
+  describe("that share their steps", () => {
+    const trace = (bodies: string, sharesSteps: boolean, onRequest = () => {}) => {
+      const { ask, runFor, printed, answers, effects, state } = start("garbage,server", { sharesSteps });
+      runFor(3 * SECOND);
+      for (const body of bodies) {
+        onRequest();
+        ask({ method: "POST", body });
+      }
+      expect(ask({})).toMatchObject({ body: bodies });
+      return { printed, answers, effects, state };
+    };
+    const outcome = (...args: Parameters<typeof trace>) => {
+      const { state, ...rest } = trace(...args);
+      return { ...rest, durations: realmOfState(state()).durations };
+    };
+
+    test("equal runs that share none, wherever they branch", () => {
+      for (const bodies of ["abc", "abd", "ax", "abc", "abde"])
+        expect(outcome(bodies, true)).toEqual(outcome(bodies, false));
+    });
+
+    test("do not run the program while all inputs are known", () => {
+      trace("ab", true);
+      const running = vi.spyOn(Instance.prototype, "run");
+      onTestFinished(() => running.mockRestore());
+      trace("ab", true);
+      expect(running).not.toHaveBeenCalled();
+    });
+
+    test("start again if the kernel gives another answer", () => {
+      trace("a", true);
+      const replay = vi.spyOn(Journal.prototype, "replay");
+      onTestFinished(() => replay.mockRestore());
+      expect(outcome("a", true, () => void replay.mockReturnValueOnce(false))).toEqual(outcome("a", false));
+      expect(replay).toHaveReturnedWith(false);
+    });
   });
 
   test("order goroutines by the seed", () => {

@@ -9,9 +9,7 @@ import {
 } from "../node/machine.ts";
 import type { Duration } from "../node/realm/durations.ts";
 import type { ProgramStatus } from "../node/realm/lifecycle.ts";
-import { Execution } from "./execution.ts";
-
-type Input = readonly [kind: string, reading: ClockReading, from: string, body: unknown];
+import { Execution, type Input } from "./execution.ts";
 
 /**
  * A timer duration of about this size or more means "never". Go programs use `math.MaxInt64` for a timer that must
@@ -27,7 +25,8 @@ const NEVER_NS = 2 ** 62;
  */
 export class GoProcess implements RunningProgram {
   readonly #start: (isRepeated: boolean) => Execution;
-  readonly #inputs: Input[] = [];
+  /** The inputs so far. Null stands for the start. */
+  readonly #inputs: (Input | null)[] = [];
   #execution: Execution;
   #state: ProgramTypes["state"] | null = null;
 
@@ -54,26 +53,30 @@ export class GoProcess implements RunningProgram {
   }
 
   boot(): Step<ProgramTypes> {
-    return this.#observe(this.#execution.step("boot"));
+    return this.#step(null);
   }
 
   take(kind: string, { now, wall }: ClockReading, from = "", body?: unknown): Step<ProgramTypes> {
     // A process that is stuck in a step takes nothing any more.
     if (this.#execution.printedBeforeStall !== null) return this.#standStill([]);
-    const execution = this.#revive();
-    this.#inputs.push([kind, { now, wall }, from, body]);
-    execution.kernel.begin(...this.#inputs.at(-1)!);
-    return this.#observe(execution.step("step"));
+    return this.#step([kind, { now, wall }, from, body]);
+  }
+
+  #step(input: Input | null): Step<ProgramTypes> {
+    const effects = this.#revive().step(input) ?? this.#replayInputs().step(input)!;
+    this.#inputs.push(input);
+    return this.#observe(effects);
   }
 
   #revive(): Execution {
-    if (this.#execution.hasInstance) return this.#execution;
+    return this.#execution.hasInstance ? this.#execution : this.#replayInputs();
+  }
+
+  #replayInputs(): Execution {
     const execution = this.#start(true);
-    execution.step("boot", true);
     for (const input of this.#inputs) {
       if (execution.printedBeforeStall !== null) break;
-      execution.kernel.begin(...input);
-      execution.step("step", true);
+      if (execution.step(input, true) === null) return this.#replayInputs();
     }
     this.#execution = execution;
     return execution;

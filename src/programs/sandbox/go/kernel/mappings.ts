@@ -31,6 +31,11 @@ export class Mappings {
     );
   }
 
+  /** Whether the program can change a file without a call. */
+  get areWritable(): boolean {
+    return this.#all.some(({ writes }) => writes);
+  }
+
   add(memory: Memory, mapping: Mapping): void {
     memory.setBytes(mapping.address, contentOf(mapping));
     this.#all = [...this.#all, mapping];
@@ -66,7 +71,7 @@ export class Mappings {
 
   /** Copies the changes of the program's memory into the files. */
   store(memory: Memory): void {
-    if (!this.#all.some(({ writes }) => writes)) return;
+    if (!this.areWritable) return;
     // Compare all mappings before the first store, because two of them may have the same page.
     const changes = this.#all.flatMap((mapping) => (mapping.writes ? changedPages(memory, mapping) : []));
     for (const { file, at, before, after } of changes) {

@@ -1,4 +1,5 @@
 import type { GoFrame } from "../output/stack.ts";
+import type { Caller, Journal } from "./journal.ts";
 import { LinearMemory, type Memory, type MemoryCopy, textAt, type WasmMemory } from "./memory.ts";
 
 interface Global<T> {
@@ -68,6 +69,7 @@ interface Layout {
  */
 const FIRST_FUNCTION = 0x1000;
 const FRAMES_MAX = 200;
+const FUEL_MAX = 2 ** 30;
 /**
  * The layout of the Go runtime's thread struct `m`: the offset of the field `g.m` that points to it, and an upper bound
  * on its size.
@@ -79,7 +81,7 @@ const STACK_END_OFFSET = 8;
 /**
  * An instance of a Go WebAssembly module. Processes reuse it one after another, because creating an instance is slow.
  */
-export class Instance {
+export class Instance implements Caller {
   readonly memory: LinearMemory;
   tenant: Tenant | null = null;
   readonly #exports: Exports;
@@ -122,7 +124,7 @@ export class Instance {
   }
 
   /** The number of bytes on the stack of the running goroutine. */
-  get stackDepth(): number {
+  stackDepth(): number {
     const { sp, g } = this.#exports;
     return this.memory.uint32(Number(g.value) + STACK_END_OFFSET) - sp.value;
   }
@@ -134,9 +136,18 @@ export class Instance {
     else this.#exports.resume();
   }
 
-  save(): Paused {
+  /** Runs the program until it pauses, with the answers that it got when it ran from the same state before. */
+  repeat(journal: Journal): void {
+    const { tenant } = this;
+    this.tenant = { call: journal.answersFor(this.memory), tick: () => FUEL_MAX };
+    this.run(FUEL_MAX);
+    this.tenant = tenant;
+  }
+
+  /** @param earlier a state with which the result shares memory */
+  save(earlier?: Paused): Paused {
     const [{ sp, g }, layout] = [this.#exports, this.#layout!];
-    return { memory: this.memory.copyFrom(layout.writableStart), sp: sp.value, g: g.value, layout };
+    return { memory: this.memory.copyFrom(layout.writableStart, earlier?.memory), sp: sp.value, g: g.value, layout };
   }
 
   restore({ memory, sp, g, layout }: Paused): void {

@@ -22,7 +22,9 @@ export interface WasmMemory {
 /** A copy of the part of a memory that a program can change. */
 export interface MemoryCopy {
   readonly start: number;
-  readonly bytes: Buffer;
+  readonly end: number;
+  /** Copies share the pages in which they do not differ. */
+  readonly pages: readonly Buffer[];
 }
 
 const PAGE_BYTES = 65_536;
@@ -66,14 +68,20 @@ export class LinearMemory implements Memory {
     this.#all = Buffer.from(this.#memory.buffer);
   }
 
-  copyFrom(start: number): MemoryCopy {
-    return { start, bytes: Buffer.from(this.#all.subarray(start, this.#end)) };
+  /** @param earlier a copy whose unchanged pages are used again */
+  copyFrom(start: number, earlier?: MemoryCopy): MemoryCopy {
+    const pages: Buffer[] = [];
+    for (let at = start; at < this.#end; at += PAGE_BYTES) {
+      const [page, old] = [this.#all.subarray(at, Math.min(at + PAGE_BYTES, this.#end)), earlier?.pages[pages.length]];
+      pages.push(old?.equals(page) ? old : Buffer.from(page));
+    }
+    return { start, end: this.#end, pages };
   }
 
-  restore({ start, bytes }: MemoryCopy): void {
-    const end = start + bytes.length;
+  restore({ start, end, pages }: MemoryCopy): void {
     this.grow(end);
-    this.#all.fill(0, end, this.#end).set(bytes, start);
+    this.#all.fill(0, end, this.#end);
+    for (const [i, page] of pages.entries()) this.#all.set(page, start + i * PAGE_BYTES);
     this.#end = end;
   }
 }

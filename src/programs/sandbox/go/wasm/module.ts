@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { Instance, type Paused, type Tenant } from "./instance.ts";
 import { instrument } from "./instrument.ts";
 import type { Journal } from "./journal.ts";
+import type { StepCache } from "./step-cache.ts";
 
 /** Declared here because Node's type definitions do not include WebAssembly. */
 declare const WebAssembly: { readonly Module: new (bytes: Uint8Array) => object };
@@ -13,6 +14,7 @@ declare const WebAssembly: { readonly Module: new (bytes: Uint8Array) => object 
 export interface Snapshot {
   readonly paused: Paused;
   readonly journal: Journal;
+  readonly steps: StepCache;
 }
 
 const MODULES_MAX = 8;
