@@ -50,7 +50,7 @@ test("a program has the effects of exactly its inputs, whatever the limits and t
 test.each([
   ["continues from the latest checkpoint", {}, "ex"],
   ["repeats the steps whose checkpoints were evicted", { checkpointBytesMax: 6 }, "abcdex"],
-  ["finds no steps after the journals have outgrown their limit", { journalBytesMax: 5 }, "abcdex"],
+  ["finds only the first steps after the journals have outgrown their limit", { journalBytesMax: 5 }, "cdex"],
 ])("a run %s", (_, limits, executed) => {
   const run = runnerWith({ ticksPerPage: 1, checkpointBytesMax: 100, journalBytesMax: 100, ...limits });
   run("abcdef");

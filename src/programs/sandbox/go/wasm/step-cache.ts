@@ -20,7 +20,9 @@ export interface StepRecord {
 interface Step {
   readonly record: StepRecord;
   readonly before: Step | null;
-  readonly next: Step[];
+  next: Step[];
+  /** The number of the newest process that has passed the step. */
+  lastUse: number;
 }
 
 /** The program's state after a step. */
@@ -48,9 +50,11 @@ export function newStepRecord(input: unknown): StepRecord {
 
 /** The recorded steps of all processes that have started from one snapshot. */
 export class StepCache {
-  readonly root: Step = { record: newStepRecord(null), before: null, next: [] };
+  readonly root: Step = { record: newStepRecord(null), before: null, next: [], lastUse: 0 };
   readonly start: Paused;
   readonly limits: CacheLimits;
+  /** The number of processes that have used the cache. */
+  processes = 0;
   readonly #checkpoints = new Map<Step, Checkpoint>();
   /** The priority of the last evicted checkpoint. It rises, so unused checkpoints age (Young's GreedyDual algorithm). */
   #evictedPriority = 0;
@@ -64,17 +68,29 @@ export class StepCache {
     this.limits = limits;
   }
 
-  /** Adds a step. If that exceeds the limit, forgets all steps instead, and returns null. */
-  add(before: Step, record: StepRecord): Step | null {
-    this.#journalBytes += record.journal.bytes;
-    if (this.#journalBytes > this.limits.journalBytesMax) {
-      this.#journalBytes = this.root.next.length = 0;
-      this.#evictDownTo(0);
-      return null;
-    }
-    const step = { record, before, next: [] };
+  /** Adds a step. Returns null if there is no room for it. */
+  add(before: Step, record: StepRecord, lastUse: number): Step | null {
+    const step = { record, before, next: [], lastUse };
     before.next.push(step);
-    return step;
+    this.#journalBytes += record.journal.bytes;
+    return this.#journalBytes <= this.limits.journalBytesMax || this.#prune().has(step) ? step : null;
+  }
+
+  /** Forgets the steps that were used longest ago, until a quarter of the room is free. Returns the other steps. */
+  #prune(): ReadonlySet<Step> {
+    const all = [...this.root.next];
+    for (const { next } of all) all.push(...next);
+    const kept = new Set([this.root]);
+    this.#journalBytes = 0;
+    // No step was used later than the one before it, so this order keeps whole paths.
+    for (const step of all.sort((a, b) => b.lastUse - a.lastUse)) {
+      if (this.#journalBytes + step.record.journal.bytes > 0.75 * this.limits.journalBytesMax) break;
+      this.#journalBytes += step.record.journal.bytes;
+      kept.add(step);
+    }
+    for (const step of kept) step.next = step.next.filter((one) => kept.has(one));
+    for (const step of this.#checkpoints.keys()) if (!kept.has(step)) this.#dropCheckpoint(step);
+    return kept;
   }
 
   checkpointAfter(step: Step): Paused | undefined {
@@ -87,16 +103,16 @@ export class StepCache {
     if (this.#checkpoints.has(step)) return;
     this.#checkpoints.set(step, { paused, ticks, priority: this.#evictedPriority + ticks });
     this.#countPages(paused, 1);
-    this.#evictDownTo(this.limits.checkpointBytesMax);
+    for (const [other, { priority }] of [...this.#checkpoints].sort(([, a], [, b]) => a.priority - b.priority)) {
+      if (this.#checkpointBytes <= this.limits.checkpointBytesMax) return;
+      this.#evictedPriority = priority;
+      this.#dropCheckpoint(other);
+    }
   }
 
-  #evictDownTo(bytes: number): void {
-    for (const [step, { paused, priority }] of [...this.#checkpoints].sort(([, a], [, b]) => a.priority - b.priority)) {
-      if (this.#checkpointBytes <= bytes) return;
-      this.#evictedPriority = priority;
-      this.#checkpoints.delete(step);
-      this.#countPages(paused, -1);
-    }
+  #dropCheckpoint(step: Step): void {
+    this.#countPages(this.#checkpoints.get(step)!.paused, -1);
+    this.#checkpoints.delete(step);
   }
 
   #countPages({ memory }: Paused, change: 1 | -1): void {
@@ -113,6 +129,7 @@ export class StepCache {
 /** The position of one process in a {@link StepCache}. */
 export class StepCursor {
   readonly #cache: StepCache;
+  readonly #process: number;
   readonly #instance: Pick<Instance, "save" | "restore" | "repeat">;
   /** The last step that the process has taken or skipped. */
   #last: Step;
@@ -125,6 +142,7 @@ export class StepCursor {
   /** @param instance an instance in the state of the cache's snapshot */
   constructor(cache: StepCache, instance: Pick<Instance, "save" | "restore" | "repeat">) {
     this.#cache = cache;
+    this.#process = ++cache.processes;
     this.#instance = instance;
     this.#last = this.#executed = cache.root;
     this.#saved = cache.start;
@@ -133,8 +151,10 @@ export class StepCursor {
   /** Moves past the recorded step with this input, and returns its record. Returns undefined if there is none. */
   skip(input: unknown): StepRecord | undefined {
     const step = this.#last.next.find(({ record }) => isDeepStrictEqual(record.input, input));
-    this.#last = step ?? this.#last;
-    return step?.record;
+    if (step === undefined) return undefined;
+    step.lastUse = Math.max(step.lastUse, this.#process);
+    this.#last = step;
+    return step.record;
   }
 
   /** Gives the instance the effects of the skipped steps: restores the latest checkpoint, and repeats the steps after it. */
@@ -158,7 +178,7 @@ export class StepCursor {
 
   /** Adds the step that the instance has just taken. Returns false if the cache has no room for it. */
   add(record: StepRecord): boolean {
-    const step = this.#cache.add(this.#last, record);
+    const step = this.#cache.add(this.#last, record, this.#process);
     if (step === null) return false;
     this.#last = step;
     this.#onExecuted(step);
