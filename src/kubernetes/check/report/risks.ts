@@ -93,9 +93,11 @@ function worstFirst(drafts: readonly RiskDraft[]): readonly RiskDraft[] {
   });
 }
 
-/** Moves the worst outage up to the third place, unless it is short. It passes no object that is broken already. */
+const SHORT_OUTAGE_SECONDS = 60;
+
+/** Moves the worst outage up to the third place, unless it is short. Broken objects stay ahead of it. */
 function withOutageAmongWorst(sorted: readonly RiskDraft[]): readonly RiskDraft[] {
-  const from = sorted.findIndex(({ risk, weight }) => risk.seconds !== undefined && weight > WEIGHTS.metrics);
+  const from = sorted.findIndex(({ risk, weight }) => risk.seconds !== undefined && weight > SHORT_OUTAGE_SECONDS);
   const to = Math.max(2, 1 + sorted.findLastIndex(({ weight }) => weight >= WEIGHTS.broken));
   return from > to ? sorted.toSpliced(from, 1).toSpliced(to, 0, sorted[from]!) : sorted;
 }

@@ -113,9 +113,9 @@ export function recordingSuite(
       });
       recorders.set(world, recorder);
       const sharedUs = sharedUntilUs(scenario);
-      const isShared = () =>
+      const isWorthRecording = () =>
         injected.length === 0 && world.now < Math.min(sharedUs, Math.max(healUs, recorder.activeUs) + SHARED_IDLE_US);
-      for (const { config } of world.processes) if (isProgramConfig(config)) shareSteps(config, isShared);
+      for (const { config } of world.processes) if (isProgramConfig(config)) shareSteps(config, isWorthRecording);
       const { kubelets, nodes } = topologyOf(withAddedNodes(scenario).system);
       const added = new Map(addedNodesOf(scenario).map((node) => [node, kubelets[nodes.indexOf(node)]!]));
       addedKubelets.set(world, added);
@@ -155,7 +155,7 @@ function withAddedNodes(scenario: Scenario): Scenario {
   return { ...scenario, system: { ...scenario.system, nodes: nodeNames.length, nodeNames } };
 }
 
-/** A run that has been idle for this long is shared by few others, because their next step comes sooner. */
+/** Steps are not recorded after this much idle time, because most runs perform the user's next step sooner. */
 const SHARED_IDLE_US = 8_000_000;
 
 /** Returns the time until which a run is likely to equal other runs, unless a write triggers a fault. */

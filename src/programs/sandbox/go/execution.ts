@@ -15,8 +15,8 @@ import { culpritsOf, type GoFrame } from "./output/stack.ts";
 import { gapOfExit } from "./stub-exits.ts";
 import type { Calls, Instance, Tenant } from "./wasm/instance.ts";
 import { type Caller, type Invoke, Journal } from "./wasm/journal.ts";
-import { GoModule, type Snapshot } from "./wasm/module.ts";
-import { newStepRecord, StepCache, StepCursor, type StepRecord } from "./wasm/step-cache.ts";
+import { GoModule, type Snapshot, stepCacheOf } from "./wasm/module.ts";
+import { newStepRecord, StepCursor, type StepRecord } from "./wasm/step-cache.ts";
 
 /** Declared here because Node's type definitions do not include WebAssembly. */
 declare const WebAssembly: { readonly RuntimeError: ErrorConstructor };
@@ -26,6 +26,8 @@ declare const WebAssembly: { readonly RuntimeError: ErrorConstructor };
  * whether it is stuck in an endless loop.
  */
 const POLL_FUEL = 2048;
+/** A step whose calls take more memory is not recorded, because it may never end. */
+const RECORD_BYTES_MAX = 32 << 20;
 
 const projects = new Map<string, Project>();
 const sharing = new WeakMap<ProgramConfig, () => boolean>();
@@ -67,7 +69,7 @@ export class Execution implements Tenant {
   #record: StepRecord | null = null;
   /** The program, or a journal that stands in for it during a call. */
   #caller!: Caller;
-  /** All that the first step depends on. */
+  /** The key of the first step in the cache: the clock, the disk and the config. */
   readonly #bootInput: unknown;
   #hasGap = false;
   /** Whether the program has got the error of an allowed gap, which has the same text as that of a stub. */
@@ -92,8 +94,7 @@ export class Execution implements Tenant {
     this.#watchdog = new Watchdog(program, () => this.#instance.frames(this.#pc), stepLimitMs);
     this.#bootInput = [reading, disk, { ...config }];
     this.#keepSnapshot = (journal) => {
-      const paused = this.#instance.save();
-      const kept = { paused, journal, steps: new StepCache(paused) };
+      const kept = { paused: this.#instance.save(), journal };
       module.keepSnapshot(key, kept);
       this.#shareStepsOf(kept);
     };
@@ -108,9 +109,10 @@ export class Execution implements Tenant {
     if (snapshot !== undefined) this.#shareStepsOf(snapshot);
   }
 
-  #shareStepsOf({ steps }: Snapshot): void {
+  #shareStepsOf(snapshot: Snapshot): void {
     // A skipped step would not add to the counters of coverage.
-    if (sharing.has(this.#config) && !isCounting()) this.#cursor = new StepCursor(steps, this.#instance);
+    if (sharing.has(this.#config) && !isCounting())
+      this.#cursor = new StepCursor(stepCacheOf(snapshot), this.#instance);
   }
 
   get hasInstance(): boolean {
@@ -165,13 +167,14 @@ export class Execution implements Tenant {
     const cursor = this.#cursor;
     const second = Math.floor(this.kernel.clock.now / 1_000_000);
     cursor?.catchUp();
-    // Work comes in bursts. At most one checkpoint in each virtual second keeps most checkpoints between them.
+    // Save at most once in each virtual second, so that checkpoints fall between bursts of work.
     if (second > this.#lastSecond) cursor?.saveIfWorthwhile();
     this.#lastSecond = second;
-    const record = cursor !== null && !isRepeated && sharing.get(this.#config)?.() ? newStepRecord(input) : null;
+    this.#record = cursor !== null && !isRepeated && sharing.get(this.#config)?.() ? newStepRecord(input) : null;
     // A step in which the program exits or stalls ends with an exception, and is not kept.
-    [this.#cursor, this.#record] = [null, record];
+    this.#cursor = null;
     this.#run();
+    const record = this.#record;
     if (record === null || this.#hasGap || this.kernel.files.mappings.areWritable) return;
     record.ticks = this.#ticksOfStep;
     if (cursor!.add(record)) this.#cursor = cursor;
@@ -196,6 +199,7 @@ export class Execution implements Tenant {
   }
 
   call(name: string, args: readonly unknown[]): number | bigint {
+    if (this.#record !== null && this.#record.journal.bytes > RECORD_BYTES_MAX) this.#record = null;
     const journal = this.#journal ?? this.#record?.journal;
     return journal?.record(this.#invoke, this.#instance, name, args) ?? this.#invoke(this.#instance, name, args);
   }

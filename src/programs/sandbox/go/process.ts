@@ -73,7 +73,7 @@ export class GoProcess implements RunningProgram {
   }
 
   #replayInputs(): Execution {
-    const execution = this.#start(true);
+    const execution = this.#start(!this.#execution.hasInstance);
     for (const input of this.#inputs) {
       if (execution.printedBeforeStall !== null) break;
       if (execution.step(input, true) === null) return this.#replayInputs();

@@ -11,7 +11,7 @@ import type { GoFrame } from "../output/stack.ts";
 const PRIME_BYTES = [128, 192, 256];
 const RSA_PACKAGE = "crypto/internal/fips140/rsa.";
 
-/** The primes by the numbers at which their search began. Runs with the same seed draw the same numbers. */
+/** Caches each prime under the number that began its search. Runs with the same seed draw the same numbers. */
 const found = new LruCache<bigint>(64);
 
 /**

@@ -139,9 +139,14 @@ export class Instance implements Caller {
   /** Runs the program until it pauses, with the answers that it got when it ran from the same state before. */
   repeat(journal: Journal): void {
     const { tenant } = this;
-    this.tenant = { call: journal.answersFor(this.memory), tick: () => FUEL_MAX };
-    this.run(FUEL_MAX);
-    this.tenant = tenant;
+    try {
+      journal.answer(this.memory, (call) => {
+        this.tenant = { call, tick: () => FUEL_MAX };
+        this.run(FUEL_MAX);
+      });
+    } finally {
+      this.tenant = tenant;
+    }
   }
 
   /** @param earlier a state with which the result shares memory */

@@ -34,7 +34,8 @@ const ENTRY_BYTES = 400;
 
 /**
  * Records the host calls that a program makes between two pauses. A program's state depends only on the answers to its
- * calls. So the calls can be repeated for a kernel without the program, and the answers for the program without a kernel.
+ * calls. A journal can therefore update a kernel without running the program. It can also answer the program without
+ * a kernel.
  */
 export class Journal {
   /** An estimate of the memory that the journal takes. */
@@ -84,15 +85,20 @@ export class Journal {
     }
   }
 
-  /** Returns a function that gives the recorded answers to a program that makes the recorded calls again. */
-  answersFor(memory: Memory): (name: string) => number | bigint {
+  /**
+   * Gives the recorded answers to a program that makes the recorded calls again. Throws if it makes other calls.
+   *
+   * @param run runs the program with a function that answers its calls
+   */
+  answer(memory: Memory, run: (call: (name: string) => number | bigint) => void): void {
     let next = 0;
-    return (name) => {
-      const entry = this.#entries[next++];
-      if (entry?.name !== name) throw new Error(`a repeated step calls ${name} instead of ${entry?.name ?? "nothing"}`);
+    run((name) => {
+      const entry = this.#entries[next++] ?? throwDiffers();
+      if (entry.name !== name) throwDiffers();
       for (const { method, args } of entry.accesses) Reflect.apply(memory[method], memory, args);
       return entry.result;
-    };
+    });
+    if (next !== this.#entries.length) throwDiffers();
   }
 
   readonly #copy = (value: unknown): unknown => {

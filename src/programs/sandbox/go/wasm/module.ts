@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { Instance, type Paused, type Tenant } from "./instance.ts";
 import { instrument } from "./instrument.ts";
 import type { Journal } from "./journal.ts";
-import type { StepCache } from "./step-cache.ts";
+import { StepCache } from "./step-cache.ts";
 
 /** Declared here because Node's type definitions do not include WebAssembly. */
 declare const WebAssembly: { readonly Module: new (bytes: Uint8Array) => object };
@@ -14,11 +14,11 @@ declare const WebAssembly: { readonly Module: new (bytes: Uint8Array) => object 
 export interface Snapshot {
   readonly paused: Paused;
   readonly journal: Journal;
-  readonly steps: StepCache;
 }
 
 const MODULES_MAX = 8;
 const SNAPSHOTS_MAX = 16;
+const STEP_CACHES_MAX = 3;
 /**
  * The maximum number of WebAssembly instances per host. That many worlds can be alive at once before processes have to
  * replay their inputs: see `GoProcess`.
@@ -26,6 +26,12 @@ const SNAPSHOTS_MAX = 16;
 const INSTANCES_PER_HOST_MAX = 4;
 
 const modules = new Map<string, GoModule>();
+const stepCaches = new Map<Snapshot, StepCache>();
+
+/** Returns the recorded steps that follow a snapshot. They are large, so a thread keeps them for only a few snapshots. */
+export function stepCacheOf(snapshot: Snapshot): StepCache {
+  return keepRecent(stepCaches, snapshot, stepCaches.get(snapshot) ?? new StepCache(snapshot.paused), STEP_CACHES_MAX);
+}
 
 /** A compiled Go program, with the instances and snapshots that all its processes in this thread share. */
 export class GoModule {
@@ -82,7 +88,7 @@ export class GoModule {
  * Stores `value` as the newest entry of `map`, evicts the oldest entry if there are more than `sizeMax`, and returns
  * `value`.
  */
-function keepRecent<T>(map: Map<string, T>, key: string, value: T, sizeMax: number): T {
+function keepRecent<K, T>(map: Map<K, T>, key: K, value: T, sizeMax: number): T {
   map.delete(key);
   map.set(key, value);
   if (map.size > sizeMax) map.delete(map.keys().next().value!);

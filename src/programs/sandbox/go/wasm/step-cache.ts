@@ -17,10 +17,10 @@ export interface StepRecord {
 }
 
 /** A node in the tree of all recorded steps. */
-interface Step {
+interface StepNode {
   readonly record: StepRecord;
-  readonly before: Step | null;
-  next: Step[];
+  readonly before: StepNode | null;
+  next: StepNode[];
   /** The number of the newest process that has passed the step. */
   lastUse: number;
 }
@@ -50,12 +50,12 @@ export function newStepRecord(input: unknown): StepRecord {
 
 /** The recorded steps of all processes that have started from one snapshot. */
 export class StepCache {
-  readonly root: Step = { record: newStepRecord(null), before: null, next: [], lastUse: 0 };
+  readonly root: StepNode = { record: newStepRecord(null), before: null, next: [], lastUse: 0 };
   readonly start: Paused;
   readonly limits: CacheLimits;
   /** The number of processes that have used the cache. */
   processes = 0;
-  readonly #checkpoints = new Map<Step, Checkpoint>();
+  readonly #checkpoints = new Map<StepNode, Checkpoint>();
   /** The priority of the last evicted checkpoint. It rises, so unused checkpoints age (Young's GreedyDual algorithm). */
   #evictedPriority = 0;
   /** The number of checkpoints that share each page. */
@@ -69,7 +69,7 @@ export class StepCache {
   }
 
   /** Adds a step. Returns null if there is no room for it. */
-  add(before: Step, record: StepRecord, lastUse: number): Step | null {
+  add(before: StepNode, record: StepRecord, lastUse: number): StepNode | null {
     const step = { record, before, next: [], lastUse };
     before.next.push(step);
     this.#journalBytes += record.journal.bytes;
@@ -77,7 +77,7 @@ export class StepCache {
   }
 
   /** Forgets the steps that were used longest ago, until a quarter of the room is free. Returns the other steps. */
-  #prune(): ReadonlySet<Step> {
+  #prune(): ReadonlySet<StepNode> {
     const all = [...this.root.next];
     for (const { next } of all) all.push(...next);
     const kept = new Set([this.root]);
@@ -93,13 +93,13 @@ export class StepCache {
     return kept;
   }
 
-  checkpointAfter(step: Step): Paused | undefined {
+  checkpointAfter(step: StepNode): Paused | undefined {
     const checkpoint = this.#checkpoints.get(step);
     if (checkpoint !== undefined) checkpoint.priority = this.#evictedPriority + checkpoint.ticks;
     return checkpoint?.paused;
   }
 
-  keepCheckpoint(step: Step, paused: Paused, ticks: number): void {
+  keepCheckpoint(step: StepNode, paused: Paused, ticks: number): void {
     if (this.#checkpoints.has(step)) return;
     this.#checkpoints.set(step, { paused, ticks, priority: this.#evictedPriority + ticks });
     this.#countPages(paused, 1);
@@ -110,7 +110,7 @@ export class StepCache {
     }
   }
 
-  #dropCheckpoint(step: Step): void {
+  #dropCheckpoint(step: StepNode): void {
     this.#countPages(this.#checkpoints.get(step)!.paused, -1);
     this.#checkpoints.delete(step);
   }
@@ -126,21 +126,23 @@ export class StepCache {
   }
 }
 
+type Restorable = Pick<Instance, "save" | "restore" | "repeat">;
+
 /** The position of one process in a {@link StepCache}. */
 export class StepCursor {
   readonly #cache: StepCache;
   readonly #process: number;
-  readonly #instance: Pick<Instance, "save" | "restore" | "repeat">;
+  readonly #instance: Restorable;
   /** The last step that the process has taken or skipped. */
-  #last: Step;
+  #last: StepNode;
   /** The last step whose effects the instance's memory has. */
-  #executed: Step;
+  #executed: StepNode;
   /** The state that was last saved or restored, and the work since then. */
   #saved: Paused;
   #unsavedTicks = 0;
 
   /** @param instance an instance in the state of the cache's snapshot */
-  constructor(cache: StepCache, instance: Pick<Instance, "save" | "restore" | "repeat">) {
+  constructor(cache: StepCache, instance: Restorable) {
     this.#cache = cache;
     this.#process = ++cache.processes;
     this.#instance = instance;
@@ -159,7 +161,7 @@ export class StepCursor {
 
   /** Gives the instance the effects of the skipped steps: restores the latest checkpoint, and repeats the steps after it. */
   catchUp(): void {
-    const skipped: Step[] = [];
+    const skipped: StepNode[] = [];
     for (let step = this.#last; step !== this.#executed; step = step.before!) {
       const checkpoint = this.#cache.checkpointAfter(step);
       if (checkpoint !== undefined) {
@@ -185,7 +187,7 @@ export class StepCursor {
     return true;
   }
 
-  #onExecuted(step: Step): void {
+  #onExecuted(step: StepNode): void {
     this.#executed = step;
     this.#unsavedTicks += step.record.ticks + 1;
   }
