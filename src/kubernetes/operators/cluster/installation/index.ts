@@ -3,7 +3,6 @@
  * variables and files.
  */
 
-import process from "node:process";
 import type { Definition } from "../../../../../models/apiserver/kinds/custom/schema.ts";
 import { deepEqual } from "../../../../../models/kernel/equality.ts";
 import type { ProcessId } from "../../../../../models/kernel/index.ts";
@@ -106,7 +105,7 @@ export function installOperator(
     { helm: cluster.helm ?? {}, samples: samples ?? [] },
   ] as const;
   // Rendering and parsing large definitions takes seconds, and a chart may generate other values each time.
-  const read = inheritOrCompute(`seatrial:manifests:${JSON.stringify([process.cwd(), sources])}`, () =>
+  const read = inheritOrCompute(`seatrial:manifests:${JSON.stringify(sources)}`, () =>
     readSimulationManifests(...sources),
   );
   const objects = withoutReplaced(read.objects ?? [], cluster.objects);
