@@ -407,6 +407,17 @@ describe.skipIf(!HAS_GO)("runs of Go programs", () => {
     expect(printed).toEqual(['the note is ""', 'the note is "x"', 'the note is "xx"']);
   });
 
+  test("use an instance again if no snapshot fits, with the same result as in a new one", () => {
+    // Earlier tests may have left several instances for the other hosts.
+    const trace = (mode: string, value: string) =>
+      run(mode, { config: { id: "reused", env: { VALUE: value } } }).printed;
+    const running = vi.spyOn(Instance.prototype, "run");
+    onTestFinished(() => running.mockRestore());
+    const [first, , again] = [trace("garbage,order", "a"), trace("garbage", "b"), trace("garbage,order", "c")];
+    expect(again).toEqual(first);
+    expect(new Set(running.mock.contexts).size).toBe(1);
+  });
+
   test("may have an initializer that waits", () => {
     const [cold, warm] = [0, 1].map(() => run("process", { env: { IN_INIT: "sleep" } }).printed);
     expect(cold).toEqual(['the note is ""', "slept for 1.5s", expect.stringContaining("[process]")]);

@@ -1,6 +1,6 @@
 // The binary format of WebAssembly: https://webassembly.github.io/spec/core/binary/
 
-export const SECTION = { custom: 0, import: 2, global: 6, export: 7, code: 10 } as const;
+export const SECTION = { custom: 0, import: 2, memory: 5, global: 6, export: 7, code: 10 } as const;
 export const OPCODE = {
   block: 0x02,
   loop: 0x03,
@@ -9,10 +9,12 @@ export const OPCODE = {
   br: 0x0c,
   brTable: 0x0e,
   call: 0x10,
+  drop: 0x1a,
   localGet: 0x20,
   localSet: 0x21,
   globalGet: 0x23,
   globalSet: 0x24,
+  memorySize: 0x3f,
   i32Const: 0x41,
   f32Const: 0x43,
   f64Const: 0x44,

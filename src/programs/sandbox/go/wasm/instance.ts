@@ -43,6 +43,8 @@ export interface Tenant {
    * new amount of fuel, or throws to stop the program.
    */
   tick(pc: number): number;
+  /** Called when another process takes the instance. */
+  onEviction?(): void;
 }
 
 /** The complete state of a paused Go program. */
@@ -50,7 +52,8 @@ export interface Paused {
   readonly memory: MemoryCopy;
   readonly sp: number;
   readonly g: bigint;
-  readonly layout: Layout;
+  /** Null if the program has not started. */
+  readonly layout: Layout | null;
 }
 
 /**
@@ -151,8 +154,13 @@ export class Instance implements Caller {
 
   /** @param earlier a state with which the result shares memory */
   save(earlier?: Paused): Paused {
-    const [{ sp, g }, layout] = [this.#exports, this.#layout!];
-    return { memory: this.memory.copyFrom(layout.writableStart, earlier?.memory), sp: sp.value, g: g.value, layout };
+    const [{ sp, g }, layout] = [this.#exports, this.#layout];
+    return {
+      memory: this.memory.copyFrom(layout?.writableStart ?? 0, earlier?.memory),
+      sp: sp.value,
+      g: g.value,
+      layout,
+    };
   }
 
   restore({ memory, sp, g, layout }: Paused): void {

@@ -31,8 +31,9 @@ const UNCOUNTED = /^(?!runtime\.findRunnable$)(runtime\.|internal_|[^.]*$)/;
  */
 const POLLING =
   /^(sync_atomic\.(Load|Swap|CompareAndSwap)|time\.(now|runtimeNow|runtimeNano)$|runtime\.(select(go|nb)|chan(send1|recv[12]|len)$|gosched_m$))/;
+const MEMORY_SIZE = "runtime.currentMemory";
 
-const { call, localGet, globalGet, globalSet, i32Const, i32Eqz, i32Add, i32Sub } = OPCODE;
+const { call, memorySize, localGet, globalGet, globalSet, i32Const, i32Eqz, i32Add, i32Sub } = OPCODE;
 const [I32, NO_RESULT] = [0x7f, 0x40];
 const count = (global: number, operation: number) => [globalGet, global, i32Const, 1, operation, globalSet, global];
 const COUNT_POLL = count(GLOBAL.polls, i32Add);
@@ -69,7 +70,7 @@ export function instrument(module: Buffer): Buffer {
   const changed = ({ id, content }: Section) => {
     if (id === SECTION.global) return appendItems(content, [counter, counter]);
     if (id === SECTION.export) return appendItems(content, exports);
-    return id === SECTION.code ? instrumentCode(content, names, tick) : content;
+    return id === SECTION.code ? instrumentCode(content, names, tick, initialPages(sections)) : content;
   };
   const parts = sections
     .filter(({ id }) => id !== SECTION.custom)
@@ -78,6 +79,11 @@ export function instrument(module: Buffer): Buffer {
       return [Buffer.from([section.id, ...encodeNumber(content.length)]), content];
     });
   return Buffer.concat([module.subarray(0, HEADER_BYTES), ...parts]);
+}
+
+function initialPages(sections: readonly Section[]): number {
+  // The size follows the number of memories and a byte of flags.
+  return new Reader(sections.find(({ id }) => id === SECTION.memory)!.content, 2).number();
 }
 
 /** Returns the `module.name` of each import. Assumes that all imports are functions, which is true for Go. */
@@ -111,7 +117,7 @@ function functionNames(sections: readonly Section[], imports: number): readonly 
   return names;
 }
 
-function instrumentCode(code: Buffer, names: readonly string[], tick: number): Buffer {
+function instrumentCode(code: Buffer, names: readonly string[], tick: number, pages: number): Buffer {
   const reader = new Reader(code);
   const functions = reader.number();
   const out = Buffer.allocUnsafe(code.length + GROWTH_MAX * functions);
@@ -127,7 +133,11 @@ function instrumentCode(code: Buffer, names: readonly string[], tick: number): B
     let [at, added]: [number, readonly number[]] = [reader.at, []];
     const loop = endOfLoopHeader(code, at);
     if (loop !== null) shortenForwardJumps(code, loop);
-    if (POLLING.test(names[index]!)) added = COUNT_POLL;
+    if (names[index] === MEMORY_SIZE) {
+      // An instance is used again, and its memory cannot shrink. Go reads the size only at its start.
+      at = code.indexOf(Buffer.from([memorySize, 0]), at) + 2;
+      added = [OPCODE.drop, i32Const, ...encodeNumber(pages)];
+    } else if (POLLING.test(names[index]!)) added = COUNT_POLL;
     else if (loop !== null && !UNCOUNTED.test(names[index]!)) {
       at = loop;
       added = [...IF_NO_FUEL, i32Const, ...encodeNumber(index), localGet, 0, call, ...encodeNumber(tick), OPCODE.end];

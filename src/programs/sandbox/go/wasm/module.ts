@@ -42,6 +42,8 @@ export class GoModule {
    */
   readonly #instances = new Map<string, Instance[]>();
   readonly #snapshots = new Map<string, Snapshot>();
+  /** The state of an instance that has not run yet. */
+  #unstarted: Paused | undefined;
 
   /**
    * Returns the compiled module for a file, from this thread's cache if possible.
@@ -69,15 +71,16 @@ export class GoModule {
    * Gives a process a WebAssembly instance. The simulator does not report when a process has ended, so this takes the
    * instance away from an earlier process on the same host.
    *
-   * @param paused the state to restore in the instance. If undefined, the instance is new and has not run yet
+   * @param paused the state to restore in the instance. If undefined, the program starts from its beginning
    * @param addsOne whether the process has lost its instance before, in which case the host needs one more instance
    */
   lend(host: string, tenant: Tenant, paused: Paused | undefined, addsOne: boolean): Instance {
     const all = this.#instances.get(host) ?? [];
     const oldest = addsOne && all.length < INSTANCES_PER_HOST_MAX ? undefined : all.shift();
-    if (oldest !== undefined) oldest.tenant = null;
-    const instance = (paused && oldest) ?? new Instance(this.#compiled);
-    if (paused !== undefined) instance.restore(paused);
+    oldest?.tenant?.onEviction?.();
+    const instance = oldest ?? new Instance(this.#compiled);
+    this.#unstarted ??= instance.save();
+    if (paused !== undefined || oldest !== undefined) instance.restore(paused ?? this.#unstarted);
     instance.tenant = tenant;
     this.#instances.set(host, [...all, instance]);
     return instance;
