@@ -55,11 +55,35 @@ export function downtimeRisks(
     return PARTS.filter((name) => parts.has(name)).map((name, i): RiskDraft => {
       const part = parts.get(name)!;
       return {
-        ...draftOf(part, i === 0 ? "" : name, name === "failing" ? named : part, incidents, workloads),
+        ...draftOf(
+          part,
+          i === 0 ? "" : name,
+          withLikelierFirst(name === "failing" ? named : part),
+          incidents,
+          workloads,
+        ),
         explains: (problem) => Number(part.some((loss) => loss === blamed.get(problem))),
       };
     });
   });
+}
+
+/**
+ * Puts the loss of one node before that of a zone, which is rarer, if both do about the same harm for the same reason. A
+ * risk takes its figure, its cause and the test of its advice from the first loss.
+ */
+function withLikelierFirst(losses: readonly Loss[]): readonly Loss[] {
+  const worst = losses[0]!;
+  if (worst.incident !== "zone-lost") return losses;
+  const likelier = losses.find(
+    (loss) =>
+      loss.incident === "node-lost" &&
+      entryPointName(loss.service) === entryPointName(worst.service) &&
+      loss.figures?.decidedBy === worst.figures?.decidedBy &&
+      shareOf(loss) >= shareOf(worst) &&
+      isAboutAsLong(secondsOf(loss), secondsOf(worst)),
+  );
+  return likelier === undefined ? losses : [likelier, ...losses.filter((loss) => loss !== likelier)];
 }
 
 /** Returns the largest loss of a problem's service in its incident. */

@@ -48,7 +48,7 @@ test("a fix names the dependencies that it leaves, and their outage ranks first"
   expect(linesOf("spring")).toMatch(/it may still go down with db$/);
   expect(summaryOf(result)).toMatch(/worker \(3\d\d s, needs db/);
   const guesses = result.guesses!.map((one) => ({ ...one, name: "a long name ".repeat(300) }));
-  expect(summaryOf({ ...result, guesses })).toContain("overrides it): a long name");
+  expect(summaryOf({ ...result, guesses })).toMatch(/overrides it\): \d facts about 1 object\./);
 });
 
 test("a Service that other pods keep up is not counted as down", async () => {

@@ -290,6 +290,15 @@ test("the worst cause is blamed, not the workload that was away longest", () => 
   expect(assess({ incidents }).risks).toMatchObject([{ name: "db" }]);
 });
 
+test.for([
+  [366, "for 357 s in node-lost; also in zone-lost"],
+  [500, "for 500 s in zone-lost; also in node-lost"],
+  [null, "forever in zone-lost; for 357 s in node-lost"],
+] as const)("a headline names a lost zone only if it costs clearly more than a lost node: %s", ([seconds, text]) => {
+  const incidents = [losing("node-lost", 357), losing("zone-lost", seconds)];
+  expect(assess({ incidents }).risks![0]!.text).toContain(text);
+});
+
 test("a single pod does not hide what fails in each rollout", () => {
   const rollout = losing("rollout", 1);
   const workloads = [{ ...rollout.workloads[0]!, decidedBy: "lifecycle.preStop", decidingField: "lifecycle.preStop" }];

@@ -34,11 +34,13 @@ import {
 
 /** The number of lines that the summary may take to fit on one screen, not counting the verdict. */
 const SCREEN_LINES = 37;
-/** The number of risks that get a paragraph even if the summary then exceeds the screen. */
+/** The number of failures, and also of ranked risks, that get a paragraph even if the summary then exceeds the screen. */
 const RISKS_MIN = 3;
 const RISKS_MAX = 5;
 /** The number of the summary's lines that risks may take if there is anything else to show. */
 const RISK_LINES = 29;
+/** The number of lines for the risks that get no paragraph. */
+const REST_LINES = 2;
 const TEXT_LENGTH_MAX = 4 * WIDTH;
 const GUESSED = "Guessed (seatrial.expect overrides it):";
 
@@ -177,7 +179,8 @@ function layoutsOf(risks: readonly Risk[], paint: Colors): readonly (readonly st
     ...riskLines(first!, paint, 1),
     ...(alike.length === 0 ? [] : [indented(alsoLine(first!, alike))]),
   ];
-  const worst = risks.filter((risk) => risk.severity === "failure" || isRanked(risk)).slice(0, RISKS_MIN);
+  const { failures, ranked } = sectionsOf(risks);
+  const worst = [failures, ranked].flatMap((some) => some.slice(0, RISKS_MIN));
   // Blocked operations and failures come first, but never take the room of the worst outage.
   const outage = groups.find(([first]) => first!.id === "downtime" && !first!.unconfirmed);
   return groups.slice(0, RISKS_MAX).map((_, i) => {
@@ -198,19 +201,31 @@ function figureOf({ placementSeconds, seconds = placementSeconds }: Risk): numbe
   return seconds === null ? Number.POSITIVE_INFINITY : seconds;
 }
 
-/** Counts the risks that have no paragraph, and names their rules with the worst figures. Endless harm comes first. */
+/**
+ * Counts the risks that have no paragraph, and names their rules with the worst figures. Endless harm comes first. To
+ * fit, the text names fewer objects, and then fewer rules.
+ */
 function restLines(left: readonly Risk[]): readonly string[] {
+  if (left.length === 0) return [];
   const isEndless = (risk: Risk) => figureOf(risk) === Number.POSITIVE_INFINITY;
   const sorted = left.toSorted((a, b) => Number(isEndless(b)) - Number(isEndless(a)));
-  const rules = [...groupBy(sorted, (risk) => `${labelOf(risk)} ${isEndless(risk)}`).values()].map((group) => {
-    const figures = group.flatMap((risk) => figureOf(risk) ?? []);
-    const bound = new Set(figures.map(durationInWords)).size > 1 ? "up to " : "";
-    const time = figures.length === 0 ? "" : `${bound}${durationInWords(Math.max(...figures))}: `;
-    const names = group.map(({ name }) => name);
-    return `${labelOf(group[0]!)} (${time}${joinNames(names, 3)})`;
-  });
-  const rest = truncateWords(`… and ${left.length} more: ${rules.join(", ")}`, 2 * WIDTH - 40);
-  return left.length === 0 ? [] : paragraphs([rest]);
+  const groups = [...groupBy(sorted, (risk) => `${labelOf(risk)} ${isEndless(risk)}`).values()];
+  const textOf = (rulesMax: number, namesMax: number) => {
+    const rules = groups.slice(0, rulesMax).map((group) => ruleInWords(group, namesMax));
+    const others = groups.slice(rulesMax).flat().length;
+    return `… and ${left.length} more: ${rules.join(", ")}${others === 0 ? "" : ` and ${pluralize(others, "other")}`}`;
+  };
+  const choices = paragraphs(groups.flatMap((_, i) => [3, 2, 1].map((names) => textOf(groups.length - i, names))));
+  return [choices.find((text) => heightOf([text]) <= REST_LINES) ?? choices.at(-1)!];
+}
+
+/** Describes the risks of one rule, such as `downtime from replicas (up to 357 s: web and api)`. */
+function ruleInWords(risks: readonly Risk[], namesMax: number): string {
+  const figures = risks.flatMap((risk) => figureOf(risk) ?? []);
+  const bound = new Set(figures.map(durationInWords)).size > 1 ? "up to " : "";
+  const time = figures.length === 0 ? "" : `${bound}${durationInWords(Math.max(...figures))}: `;
+  const names = risks.map(({ name }) => shorten(name));
+  return `${labelOf(risks[0]!)} (${time}${joinNames(names, namesMax)})`;
 }
 
 /**
@@ -248,11 +263,6 @@ function alsoLine(first: Risk, risks: readonly Risk[], namesMax = ALIKE_MAX): st
   return `also${hasCondition ? `, ${risks.length > 1 ? "each " : ""}on the same condition` : ""}: ${joinNames(names, namesMax)}`;
 }
 
-/** Shortens a text at the end of a word. */
-function truncateWords(text: string, length: number): string {
-  return text.length <= length ? text : `${text.slice(0, length - 1).replace(/,? \S*$/, "")} …`;
-}
-
 /** Removes the middle of a long text, and with it the words that the cut would split. */
 function shorten(text: string): string {
   if (text.length <= TEXT_LENGTH_MAX) return text;
@@ -281,12 +291,14 @@ function indented(text: string): string {
 
 /**
  * Returns alternative texts for the guesses, longest first, so that the caller can pick one that fits: the guesses with
- * their evidence if there are few, then one clause for each object, then ever fewer clauses.
+ * their evidence if there are few, then one clause for each object, then ever fewer clauses, one guess, and a count.
  */
 function guessChoices(guesses: readonly Guess[]): readonly string[] {
+  if (guesses.length === 0) return [""];
   const full = guesses.map((guess) => `${shortNameOf(guess)} ${guess.assumed} (${guess.evidence})`).join("; ");
   // The dependencies that the figures include matter most, so their objects are the last to be left out.
-  const hasNeeds = (group: readonly Guess[]) => Number(group.some(({ service, isWeak }) => service && !isWeak));
+  const isNeed = ({ service, isWeak }: Guess) => service !== undefined && !isWeak;
+  const hasNeeds = (group: readonly Guess[]) => Number(group.some(isNeed));
   const groups = [...groupBy(guesses, displayName).values()].sort((a, b) => hasNeeds(b) - hasNeeds(a));
   const clauses = groups.map((group) => {
     const [name, namespace] = [shortNameOf(group[0]!), group[0]!.namespace];
@@ -303,12 +315,14 @@ function guessChoices(guesses: readonly Guess[]): readonly string[] {
   });
   const first = (most: number) =>
     [...clauses.slice(0, most), `more about ${pluralize(clauses.length - most, "object")}`].join("; ");
+  const main = guesses.find(isNeed) ?? guesses[0]!;
   const cuts = [8, 5, 3, 2, 1].filter((most) => most < clauses.length).map(first);
   return [
     ...(guesses.length <= 3 ? [full] : []),
     clauses.join("; "),
     ...cuts,
-    truncateWords(clauses.join("; "), WIDTH - GUESSED.length - 4),
+    ...(guesses.length > 1 ? [`${shortNameOf(main)} ${main.assumed}; ${guesses.length - 1} more`] : []),
+    `${pluralize(guesses.length, "fact")} about ${pluralize(groups.length, "object")}`,
   ];
 }
 
@@ -320,7 +334,7 @@ function shortNameOf({ kind, name }: Guess): string {
 function basisLines({ findings, incidents }: CheckResult, guessed: string): readonly string[] {
   const taken = findings.filter(isTakenToExist).map(displayName);
   const lines = [
-    ...(guessed === "" ? [] : [`${GUESSED} ${guessed}${guessed.endsWith("…") ? "" : "."}`]),
+    ...(guessed === "" ? [] : [`${GUESSED} ${guessed}.`]),
     ...(taken.length === 0 ? [] : [`Not among the manifests, and taken to exist: ${joinNames(taken, 3)}.`]),
     ...(incidents.length === 0 ? [] : [ASSUMPTIONS]),
   ];
