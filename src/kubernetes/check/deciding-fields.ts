@@ -32,6 +32,8 @@ export interface Observations {
   readonly hasBudget?: boolean;
   /** Why a pod had no node at the end, in the words of the scheduler. */
   readonly unschedulable?: string | undefined;
+  /** The name of a claim for which a pod still waited at the end, because a pod on another working node used it. */
+  readonly heldClaim?: string | undefined;
   /** Whether a pod was still bound to a lost node at the end, and nobody had deleted it. */
   readonly isTolerating?: boolean;
   /** Whether no API server was left at the end. */
@@ -57,6 +59,9 @@ function cause(field: string, detail: string, remedy?: string, ...remedyChanges:
 
 /** The remedy for a pod or a disk that stays bound to a lost node. It is an action of an operator, not a patch. */
 export const RELEASE_LOST_NODES = `have lost nodes deleted, or tainted with ${OUT_OF_SERVICE_TAINT}, once they are powered off`;
+
+/** The remedy for pods on different nodes that need the same ReadWriteOnce claim. */
+export const SHARE_DISK_OR_NODE = "use a ReadWriteMany claim, or keep the pods on one node with a required podAffinity";
 
 /**
  * Returns the field of a workload that determines how an incident affected it, or an empty string if the incident had
@@ -201,6 +206,12 @@ function whyNotReplaced(object: KubeObject, figures: Figures, isSilent: boolean,
       " (a ResourceQuota refuses another pod)",
       "raise the quota by one pod",
     );
+  if (seen.heldClaim !== undefined)
+    return cause(
+      claimFieldOf(object, seen.heldClaim),
+      ` (a pod on another node keeps the ReadWriteOnce claim ${seen.heldClaim})`,
+      SHARE_DISK_OR_NODE,
+    );
   if (isSilent && object.kind === "StatefulSet")
     return cause(
       "kind",
@@ -221,7 +232,13 @@ function whyNotReplaced(object: KubeObject, figures: Figures, isSilent: boolean,
       ` (the lost node keeps the disk until its Node object is deleted, or has the taint ${OUT_OF_SERVICE_TAINT})`,
       RELEASE_LOST_NODES,
     );
-  return null;
+  return seen.unschedulable === undefined ? null : { decidedBy: "no other node accepts its new pod" };
+}
+
+function claimFieldOf(object: KubeObject, claim: string): string {
+  const { volumes = [] } = podSpecOf(object)!;
+  const at = volumes.findIndex(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === claim);
+  return at < 0 ? "spec.volumeClaimTemplates" : `${TEMPLATE}.volumes[${at}].persistentVolumeClaim`;
 }
 
 /**

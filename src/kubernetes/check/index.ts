@@ -9,6 +9,7 @@ import { type Manifests, podSpecOf } from "../cluster/manifests/index.ts";
 import { applicationOf, type DescribedManifests } from "./application/index.ts";
 import { setupOf } from "./application/simulation.ts";
 import { installManifests } from "./apply-manifests.ts";
+import { avoidingDiskNodes } from "./disk-moves.ts";
 import { type ModelledState, runExperiment, subjectsToMeasure } from "./experiment.ts";
 import { type Incident, type IncidentTarget, targetsOf } from "./incidents.ts";
 import type { CheckManifests } from "./input/types.ts";
@@ -80,24 +81,31 @@ export function planExperiments(
     targetsOf(incident, steady.trial, workloads).map((target) => ({
       incident: incident.name,
       target: target.name,
-      tryOut: () => runAtWorstPhase(steady.trial, incident, target, watched, recordsHistory),
+      tryOut: () => runWorstCase(steady.trial, incident, target, watched, { isFilmed: recordsHistory }),
     })),
   );
 }
 
-/** Runs an incident at each offset from the node heartbeat that matters for it, and returns the worst figures. */
-export function runAtWorstPhase(
+/**
+ * Runs an incident at each offset from the node heartbeat that matters for it, and returns the worst figures. If it
+ * replaces pods that have disks, the new pods get other nodes in these runs. One more run leaves the choice to the
+ * scheduler, because a rollout that waits for a disk never shows the requests that its old pod would drop.
+ *
+ * @param options.phasesMs the offsets to use instead
+ */
+export function runWorstCase(
   steady: Trial,
   incident: Incident,
   target: IncidentTarget,
   watched: MeasuredSubjects,
-  isFilmed = false,
+  { isFilmed = false, phasesMs }: { readonly isFilmed?: boolean; readonly phasesMs?: readonly number[] } = {},
 ): IncidentResult {
-  return worstOfPhases(
-    phasesFor(incident, target, steady).map((phaseMs) =>
-      runExperiment(steady, incident, target, watched, { phaseMs, isFilmed }),
-    ),
-  );
+  const runsIn = (trial: Trial, runsMax?: number) =>
+    (phasesMs ?? phasesFor(incident, target, trial))
+      .slice(0, runsMax)
+      .map((phaseMs) => runExperiment(trial, incident, target, watched, { phaseMs, isFilmed }));
+  const moving = avoidingDiskNodes(steady, incident, target);
+  return worstOfPhases(moving === null ? runsIn(steady) : [...runsIn(moving), ...runsIn(steady, 1)]);
 }
 
 function phasesFor({ name }: Incident, target: IncidentTarget, trial: Trial): readonly number[] {

@@ -1,7 +1,9 @@
+import { indexValues } from "../../../models/machinery/client/indexers.ts";
 import { findCondition } from "../../../models/machinery/conditions.ts";
-import type { KubeObject, PodDisruptionBudget } from "../../../models/machinery/kinds/index.ts";
+import type { KubeObject, Pod, PodDisruptionBudget } from "../../../models/machinery/kinds/index.ts";
 import { isDeleting } from "../../../models/machinery/meta.ts";
 import { matchesLabels, selectorOf } from "../../../models/machinery/selectors.ts";
+import { attachedDisks, diskOnOtherNode } from "../cluster/driver/disks.ts";
 import { displayName } from "../cluster/driver/names.ts";
 import type { Application } from "./application/index.ts";
 import { podLabelsOf, servingIndexOf } from "./application/selection.ts";
@@ -59,12 +61,28 @@ export class WorkloadObserver {
       serving: servingContainerOf(object, application),
       hasBudget: hasBudget(trial, object),
       unschedulable: findCondition(pending?.status?.conditions, "PodScheduled")?.message,
+      heldClaim: heldClaimOf(trial, pods),
       hasLostControlPlane: !trial.world.processes.some(
         ({ config, status }) => config.kind === "apiServer" && status === "up",
       ),
       isTolerating: pods.some((pod) => lost.has(pod.spec.nodeName ?? "") && !isDeleting(pod)),
     };
   }
+}
+
+/** Returns the name of a claim that one of `pods` needs, and that a pod on another working node goes on using. */
+function heldClaimOf(trial: Trial, pods: readonly Pod[]): string | undefined {
+  const { lost } = trial;
+  const disks = attachedDisks(trial).filter(({ node }) => !lost.has(node));
+  return pods
+    .filter((pod) => !isDeleting(pod))
+    .flatMap((pod) => diskOnOtherNode(pod, disks) ?? [])
+    .find(({ claim, node }) =>
+      trial.pods.some(
+        (pod) => pod.spec.nodeName === node && !isDeleting(pod) && indexValues("byClaim", pod).includes(claim),
+      ),
+    )
+    ?.claim.split("/")[1];
 }
 
 export function hasBudget(trial: Trial, workload: KubeObject): boolean {

@@ -65,8 +65,8 @@ export function withBestPhase(
 }
 
 /**
- * Merges the results of one incident at several heartbeat offsets. Keeps the worst and the best value of each figure,
- * and the timeline of the worst run.
+ * Merges several runs of one experiment. Keeps the worst and the best value of each figure, and the timeline of the run
+ * with the most blocked operations, or else with the most downtime.
  */
 export function worstOfPhases(results: readonly IncidentResult[]): IncidentResult {
   const [first, ...others] = results as readonly [IncidentResult, ...IncidentResult[]];
@@ -74,9 +74,8 @@ export function worstOfPhases(results: readonly IncidentResult[]): IncidentResul
   const worst = results.reduce((one, other) => (totalDowntime(other, 1) > totalDowntime(one, 1) ? other : one));
   const { cutShortBecause } = results.find((one) => one.cutShortBecause !== undefined) ?? {};
   return {
-    ...worst,
+    ...(results.find(({ blocked }) => blocked.length > worst.blocked.length) ?? worst),
     ...(cutShortBecause === undefined ? {} : { cutShortBecause }),
-    blocked: results.find(({ blocked }) => blocked.length > worst.blocked.length)?.blocked ?? worst.blocked,
     services: worst.services.map((figures, i) => {
       const all = results.map(({ services }) => services[i]!);
       const outages = all.map(({ outageSeconds }) => outageSeconds);

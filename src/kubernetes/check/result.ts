@@ -96,7 +96,7 @@ export interface Risk extends Finding {
   readonly incidents?: readonly string[];
   /** The display names of the affected services, such as `Service shop/web`. */
   readonly services?: readonly string[];
-  /** The longest time for which requests fail or the workload has no ready pod, or null if that lasts forever. */
+  /** How long requests fail or the workload has no ready pod in the first of `incidents`. Null means forever. */
   readonly seconds?: number | null;
   /** Descriptions of the ways in which this risk exceeds the limits or is worse than the baseline. */
   readonly violations?: readonly string[];
@@ -286,7 +286,7 @@ export interface ServiceFigures {
   readonly name: string;
   /** The time in which no request was answered during the run. If `failedShareAtEnd` is 1, the outage is endless. */
   readonly outageSeconds: number;
-  /** The best-case value of `outageSeconds`, if the outage depends on the timing of a node's last heartbeat. */
+  /** The best-case value of `outageSeconds`, if the outage depends on the timing of heartbeats or on a disk move. */
   readonly outageSecondsMin?: number;
   /** The share of failed requests from the first failure to the last. */
   readonly failedShare: number;

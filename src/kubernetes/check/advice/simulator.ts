@@ -10,7 +10,7 @@ import { startupAsIncident } from "../fix/needs.ts";
 import { type FixSearchInput, HELPFUL_SHARE, startChanged } from "../fix/search.ts";
 import { type ServedWorkload, servedWorkloads } from "../fix/unit.ts";
 import { type Incident, type IncidentTarget, targetsOf } from "../incidents.ts";
-import { runAtWorstPhase } from "../index.ts";
+import { runWorstCase } from "../index.ts";
 import type { MeasuredSubjects } from "../meter.ts";
 import { OF_ONE_NODE, packed } from "../placement.ts";
 import { parseDisplayName, type RemedyOutcome, type RemedyTest } from "../report/draft.ts";
@@ -172,7 +172,7 @@ export class AdviceSimulator {
 
   #run(incident: Incident, target: IncidentTarget, { trial, watched }: MeasuredCluster): IncidentResult {
     this.#checked.tell(`advice: ${incident.name}`, target.name);
-    return runAtWorstPhase(trial, incident, target, watched);
+    return runWorstCase(trial, incident, target, watched);
   }
 
   #judge(test: RemedyTest, result: IncidentResult, { workloads }: MeasuredCluster): RemedyOutcome {

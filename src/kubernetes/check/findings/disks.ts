@@ -10,6 +10,7 @@ import { knownProgramOf } from "../application/known-programs.ts";
 import { singleNodeClaimsOf } from "../application/replication.ts";
 import { containersOf } from "../application/selection.ts";
 import { localDataOf } from "../application/storage.ts";
+import { SHARE_DISK_OR_NODE } from "../deciding-fields.ts";
 import { finding, type Rule } from "./context.ts";
 
 export const SHARED_DISK = "shared-disk";
@@ -31,7 +32,7 @@ export const sharedDisks: Rule = ({ workloads, objects }) => {
         field: `${podSpecFieldOf(workload)}.volumes`,
         key,
         text: `shares the ReadWriteOnce claim ${claim} with ${joinNames(others, 3)}, and nothing keeps their pods on one node`,
-        fix: "use a ReadWriteMany claim, or keep the pods on one node with a required podAffinity",
+        fix: SHARE_DISK_OR_NODE,
       });
     });
   });

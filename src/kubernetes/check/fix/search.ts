@@ -4,9 +4,9 @@ import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
 import type { Manifests } from "../../cluster/manifests/index.ts";
 import type { DescribedManifests } from "../application/index.ts";
 import { type Expectation, includesIncident } from "../expectations.ts";
-import { runExperiment, subjectsToMeasure } from "../experiment.ts";
+import { subjectsToMeasure } from "../experiment.ts";
 import { type Incident, targetsOf } from "../incidents.ts";
-import { applyManifests } from "../index.ts";
+import { applyManifests, runWorstCase } from "../index.ts";
 import type { IncidentResult } from "../result.ts";
 import type { SteadyState } from "../steady-state.ts";
 import { subjectName } from "../worst.ts";
@@ -364,7 +364,7 @@ class FixExperiments {
     const names = watched.workloads.map(({ name }) => name);
     for (const target of targetsOf(incident, calm.trial, names)) {
       this.#tell(incident.name, target.name);
-      yield runExperiment(calm.trial, incident, target, watched, { phaseMs: 0, isFilmed: false });
+      yield runWorstCase(calm.trial, incident, target, watched, { phasesMs: [0] });
     }
   }
 }

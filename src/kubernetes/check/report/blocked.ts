@@ -21,6 +21,7 @@ export function blockedRisks(
     const { field, remedy, alternative } = isDrain(first)
       ? drainAdvice(first, workloads)
       : rolloutAdvice(first, workloads);
+    const condition = first.waitsFor === "disk" ? " if the new pod gets another node" : "";
     const risk: Risk = {
       ...parseDisplayName(first.by),
       severity: "warning",
@@ -29,7 +30,7 @@ export function blockedRisks(
       ...(field === undefined ? {} : { field }),
       ...(isDrain(first)
         ? { id: "blocked-drain", text: `blocks the ${first.what}` }
-        : { id: "blocked-rollout", text: "has a blocked rollout: it never ends" }),
+        : { id: "blocked-rollout", text: `has a blocked rollout: it never ends${condition}` }),
     };
     return {
       risk,

@@ -1,0 +1,38 @@
+/** Makes a workload's new pods start on other nodes than their disks, which the scheduler otherwise does only by chance. */
+
+import { indexValues } from "../../../models/machinery/client/indexers.ts";
+import { attachedDisks } from "../cluster/driver/disks.ts";
+import { podsOf } from "../cluster/driver/workloads.ts";
+import type { Incident, IncidentTarget } from "./incidents.ts";
+import type { Trial } from "./trial.ts";
+
+/** Unlike a cordon, this taint never leaves a pod without a node, so a pod that must stay on its node still does. */
+const AVOIDED = { key: "seatrial/has-disk", value: "true", effect: "PreferNoSchedule" } as const;
+/** The time in which the taints reach the scheduler. */
+const TAINT_MS = 2000;
+
+/**
+ * Returns a copy of the cluster in which the scheduler avoids the nodes that have the disks of the pods which the
+ * incident replaces. Returns null if there are no such disks.
+ */
+export function avoidingDiskNodes(steady: Trial, incident: Incident, target: IncidentTarget): Trial | null {
+  const claims = replacedClaims(steady, incident, target);
+  const nodes = new Set(attachedDisks(steady).flatMap(({ claim, node }) => (claims.includes(claim) ? node : [])));
+  if (nodes.size === 0) return null;
+  const trial = steady.copy();
+  for (const node of nodes) trial.kubectl({ kind: "taint", node, ...AVOIDED });
+  trial.run(TAINT_MS);
+  return trial;
+}
+
+/** Returns the claims of the pods that an incident replaces while their nodes can still take the new pods. */
+function replacedClaims(
+  trial: Trial,
+  { name, pair }: Incident,
+  { workload, parts }: IncidentTarget,
+): readonly string[] {
+  if (pair !== undefined) return pair.flatMap((one, i) => replacedClaims(trial, one, parts![i]!));
+  if (name !== "rollout" && name !== "pod-killed") return [];
+  const pods = podsOf(trial, workload!);
+  return (name === "rollout" ? pods : pods.slice(0, 1)).flatMap((pod) => indexValues("byClaim", pod));
+}
