@@ -4,12 +4,11 @@ import { indexValues } from "../../../models/machinery/client/indexers.ts";
 import { attachedDisks } from "../cluster/driver/disks.ts";
 import { podsOf } from "../cluster/driver/workloads.ts";
 import type { Incident, IncidentTarget } from "./incidents.ts";
+import { HEARTBEAT_MS } from "./phases.ts";
 import type { Trial } from "./trial.ts";
 
 /** Unlike a cordon, this taint never leaves a pod without a node, so a pod that must stay on its node still does. */
 const AVOIDED = { key: "seatrial/has-disk", value: "true", effect: "PreferNoSchedule" } as const;
-/** The time in which the taints reach the scheduler. */
-const TAINT_MS = 2000;
 
 /**
  * Returns a copy of the cluster in which the scheduler avoids the nodes that have the disks of the pods which the
@@ -21,7 +20,8 @@ export function avoidingDiskNodes(steady: Trial, incident: Incident, target: Inc
   if (nodes.size === 0) return null;
   const trial = steady.copy();
   for (const node of nodes) trial.kubectl({ kind: "taint", node, ...AVOIDED });
-  trial.run(TAINT_MS);
+  // The taints reach the scheduler much sooner, but a whole interval keeps the offset from the node heartbeat.
+  trial.run(HEARTBEAT_MS);
   return trial;
 }
 
