@@ -9,6 +9,7 @@ import { noticeEvent } from "../../../engine/simulator/trace.ts";
 import type { World } from "../../../engine/simulator/world.ts";
 import { shareSteps } from "../../../programs/sandbox/go/execution.ts";
 import { type GoFrame, shortNameOf } from "../../../programs/sandbox/go/output/stack.ts";
+import { STEP_CACHES_MAX } from "../../../programs/sandbox/go/wasm/module.ts";
 import { isProgramConfig } from "../../../programs/sandbox/node/program-config.ts";
 import { commandApiServers } from "../../cluster/api-faults/inject.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
@@ -115,7 +116,8 @@ export function recordingSuite(
       const sharedUs = sharedUntilUs(scenario);
       const isWorthRecording = () =>
         injected.length === 0 && world.now < Math.min(sharedUs, Math.max(healUs, recorder.activeUs) + SHARED_IDLE_US);
-      for (const { config } of world.processes) if (isProgramConfig(config)) shareSteps(config, isWorthRecording);
+      if (parts.ids.length <= STEP_CACHES_MAX)
+        for (const { config } of world.processes) if (isProgramConfig(config)) shareSteps(config, isWorthRecording);
       const { kubelets, nodes } = topologyOf(withAddedNodes(scenario).system);
       const added = new Map(addedNodesOf(scenario).map((node) => [node, kubelets[nodes.indexOf(node)]!]));
       addedKubelets.set(world, added);

@@ -31,7 +31,6 @@ const UNCOUNTED = /^(?!runtime\.findRunnable$)(runtime\.|internal_|[^.]*$)/;
  */
 const POLLING =
   /^(sync_atomic\.(Load|Swap|CompareAndSwap)|time\.(now|runtimeNow|runtimeNano)$|runtime\.(select(go|nb)|chan(send1|recv[12]|len)$|gosched_m$))/;
-const MEMORY_SIZE = "runtime.currentMemory";
 
 const { call, memorySize, localGet, globalGet, globalSet, i32Const, i32Eqz, i32Add, i32Sub } = OPCODE;
 const [I32, NO_RESULT] = [0x7f, 0x40];
@@ -58,6 +57,7 @@ export function instrument(module: Buffer): Buffer {
     return list.indexOf(name);
   };
   const tick = indexOf(imports, "sim.tick");
+  const memory = { sizeFunction: indexOf(names, "runtime.currentMemory"), pages: initialPages(sections) };
   const exported = (name: string, kind: number, index: number) => [
     ...[name.length, ...Buffer.from(name)],
     ...[kind, ...encodeNumber(index)],
@@ -70,7 +70,7 @@ export function instrument(module: Buffer): Buffer {
   const changed = ({ id, content }: Section) => {
     if (id === SECTION.global) return appendItems(content, [counter, counter]);
     if (id === SECTION.export) return appendItems(content, exports);
-    return id === SECTION.code ? instrumentCode(content, names, tick, initialPages(sections)) : content;
+    return id === SECTION.code ? instrumentCode(content, names, tick, memory) : content;
   };
   const parts = sections
     .filter(({ id }) => id !== SECTION.custom)
@@ -117,7 +117,12 @@ function functionNames(sections: readonly Section[], imports: number): readonly 
   return names;
 }
 
-function instrumentCode(code: Buffer, names: readonly string[], tick: number, pages: number): Buffer {
+function instrumentCode(
+  code: Buffer,
+  names: readonly string[],
+  tick: number,
+  memory: { readonly sizeFunction: number; readonly pages: number },
+): Buffer {
   const reader = new Reader(code);
   const functions = reader.number();
   const out = Buffer.allocUnsafe(code.length + GROWTH_MAX * functions);
@@ -133,10 +138,10 @@ function instrumentCode(code: Buffer, names: readonly string[], tick: number, pa
     let [at, added]: [number, readonly number[]] = [reader.at, []];
     const loop = endOfLoopHeader(code, at);
     if (loop !== null) shortenForwardJumps(code, loop);
-    if (names[index] === MEMORY_SIZE) {
+    if (index === memory.sizeFunction) {
       // An instance is used again, and its memory cannot shrink. Go reads the size only at its start.
       at = code.indexOf(Buffer.from([memorySize, 0]), at) + 2;
-      added = [OPCODE.drop, i32Const, ...encodeNumber(pages)];
+      added = [OPCODE.drop, i32Const, ...encodeNumber(memory.pages)];
     } else if (POLLING.test(names[index]!)) added = COUNT_POLL;
     else if (loop !== null && !UNCOUNTED.test(names[index]!)) {
       at = loop;

@@ -18,7 +18,7 @@ export interface Snapshot {
 
 const MODULES_MAX = 8;
 const SNAPSHOTS_MAX = 16;
-const STEP_CACHES_MAX = 3;
+export const STEP_CACHES_MAX = 3;
 /**
  * The maximum number of WebAssembly instances per host. That many worlds can be alive at once before processes have to
  * replay their inputs: see `GoProcess`.
