@@ -197,6 +197,19 @@ func (l confirmingLessor) Renew(id lease.LeaseID) (int64, error) {
   };
 };
 
+/** The fix acts only after a recent tick, so it cannot hide a bug in the check that etcd makes otherwise. */
+const confirmExpiry: Fix = (isOn) => {
+  const [file, isActive] = ["etcdserver/server.go", "func (s *EtcdServer) isActive() bool {"];
+  const isDeposed = "func (s *EtcdServer) isDeposed() bool { status := s.r.Status(); return status.Lead != status.ID }";
+  return {
+    edits: [
+      appending(file, "if !s.ensureLeadership()", ` || (s.isActive() && s.isDeposed() && ${isOn})`),
+      // This edit leaves the fix out of a release without `isActive`.
+      { file, find: isActive, replace: `${isDeposed}; ${isActive}` },
+    ],
+  };
+};
+
 /** Only the lease comes from the backend, so the fix cannot hide another bug of a read from the index. */
 const addLeaseToKey: Fix = (isOn) => {
   const find = "modifies[i].Main,";
@@ -286,6 +299,7 @@ const FIXES: Readonly<Record<string, Fix>> = {
   "etcd-18428": confirmRenewal,
   "etcd-22209": addLeaseToKey,
   "etcd-22445": refusePutInOpenRange,
+  "former-leader-revokes-a-lease": confirmExpiry,
   "idle-watch-ends-after-a-snapshot": keepIdleWatch,
   "log-after-a-failed-fsync": rewriteCachedPages,
   "new-backend-is-torn": discardTornBackend,

@@ -2,33 +2,13 @@
  * Pauses a follower that has watches after a compaction, first briefly and then until it needs a snapshot:
  * npx tsx upstream/findings/etcd-idle-watch-ends-after-a-snapshot.ts BINARIES
  */
-import { readFileSync } from "node:fs";
 import { request } from "node:http";
-import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { ControlPlane, freePort, until } from "../control-plane.ts";
+import { until } from "../control-plane.ts";
+import { call, findRoles, logOf, type Member, plane, startCluster } from "./etcd-cluster.ts";
 
 /** A leader sends up to 512 messages ahead, and trims its log every 100 entries. */
 const [FEW_PUTS, MANY_PUTS] = [10, 800];
-
-interface Member {
-  readonly name: string;
-  readonly client: string;
-  readonly peer: string;
-}
-
-interface Answer {
-  readonly header: { readonly member_id: string; readonly revision: string };
-  readonly leader?: string;
-}
-
-const plane = new ControlPlane(process.argv[2]!);
-
-async function call({ client }: Member, path: string, body: object = {}): Promise<Answer> {
-  const response = await fetch(`${client}/v3/${path}`, { method: "POST", body: JSON.stringify(body) });
-  if (!response.ok) throw new Error(`${path}: ${await response.text()}`);
-  return (await response.json()) as Answer;
-}
 
 async function put(member: Member, key: string, times = 1): Promise<number> {
   let revision = 0;
@@ -54,36 +34,9 @@ async function watch({ client }: Member, title: string, key: string, startRevisi
   return state;
 }
 
-function logOf({ name }: Member): string {
-  return readFileSync(join(plane.folder, `${name}.log`), "utf8");
-}
-
-async function startCluster(): Promise<{ leader: Member; follower: Member }> {
-  const freeUrl = async () => `http://127.0.0.1:${await freePort()}`;
-  const members: Member[] = [];
-  for (const name of ["m1", "m2", "m3"]) members.push({ name, client: await freeUrl(), peer: await freeUrl() });
-  for (const { name, client, peer } of members) {
-    const options = {
-      name,
-      "data-dir": join(plane.folder, name),
-      "listen-client-urls": client,
-      "advertise-client-urls": client,
-      "listen-peer-urls": peer,
-      "initial-advertise-peer-urls": peer,
-      "initial-cluster": members.map((one) => `${one.name}=${one.peer}`).join(),
-      "snapshot-catchup-entries": "10",
-      "watch-progress-notify-interval": "500ms",
-    };
-    plane.run("etcd", options, name);
-  }
-  await until("the members to serve", () => members.every((one) => logOf(one).includes("serving client traffic")));
-  const statuses = await Promise.all(members.map((one) => call(one, "maintenance/status")));
-  const leader = members[statuses.findIndex((status) => status.leader === status.header.member_id)]!;
-  return { leader, follower: members.find((one) => one !== leader)! };
-}
-
 try {
-  const { leader, follower } = await startCluster();
+  const members = await startCluster({ "snapshot-catchup-entries": "10", "watch-progress-notify-interval": "500ms" });
+  const { leader, follower } = await findRoles(members);
   const idle = await watch(follower, "idle key at the follower", "idle");
   const watches = [
     idle,
