@@ -55,7 +55,6 @@ export class Http2Socket extends RequestSocket {
     hpack ??= createRequire(import.meta.url)("hpack.js");
     this.#listener = listener;
     this.#decompressor = hpack!.decompressor.create(HPACK_OPTIONS);
-    this.#decompressor.on("error", ({ message }) => this.#fail(`the response has invalid headers: ${message}`));
     const pseudo = { ":method": method, ":scheme": "http", ":path": path, ":authority": headers["host"] };
     const fields = [
       ...Object.entries(pseudo),
@@ -153,7 +152,13 @@ export class Http2Socket extends RequestSocket {
     const decompressor = this.#decompressor;
     if (fragment.length > 0) decompressor.write(fragment);
     if (!(flags & FLAG.endHeaders)) return;
-    decompressor.execute();
+    // Add no listener for errors. Node keeps a stream until its next tick, which comes only after a whole batch of runs,
+    // and a listener would keep this process and its files too.
+    try {
+      decompressor.execute();
+    } catch (error) {
+      return void this.#fail(`the response has invalid headers: ${(error as Error).message}`);
+    }
     let status = 0;
     const fields: string[] = [];
     for (let field = decompressor.read(); field !== null; field = decompressor.read()) {
