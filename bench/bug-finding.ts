@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import type { BugsResult } from "../src/engine/harness/result.ts";
+import type { BugsResult } from "../src/engine/harness/results/result.ts";
 import { PROJECT_ROOT } from "../src/runner/loader/project.ts";
 import type { Figure } from "./benchmarks.ts";
 import { withRelease } from "./release.ts";

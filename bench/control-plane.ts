@@ -3,7 +3,7 @@ import type { ClusterTypes } from "../models/cluster/types.ts";
 import { mapEach } from "../models/kernel/index.ts";
 import type { Pod } from "../models/machinery/kinds/index.ts";
 import { isPodReady } from "../models/machinery/pods.ts";
-import type { Scenario } from "../src/engine/harness/scenario.ts";
+import type { Scenario } from "../src/engine/harness/suite/scenario.ts";
 import { FAULT_KINDS } from "../src/engine/simulator/faults.ts";
 import { World } from "../src/engine/simulator/world.ts";
 import { type ClusterScenario, scenarioWith } from "../src/kubernetes/cluster/scenario/scenario.ts";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import type { CampaignResult } from "../src/engine/harness/result.ts";
+import type { CampaignResult } from "../src/engine/harness/results/result.ts";
 import { HAS_REDIS, TestRedis } from "../src/runner/queue/testing.ts";
 import type { Figure } from "./benchmarks.ts";
 

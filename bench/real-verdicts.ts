@@ -1,8 +1,8 @@
 /** Runs the same generated scenarios on the models and on Kubernetes' real components, and compares the verdicts. */
-import { scenarioOf } from "../src/engine/harness/campaign.ts";
-import { runScenario } from "../src/engine/harness/run.ts";
-import type { Scenario } from "../src/engine/harness/scenario.ts";
-import type { RealComponents } from "../src/engine/harness/variant.ts";
+import { scenarioOf } from "../src/engine/harness/campaign/campaign.ts";
+import type { RealComponents } from "../src/engine/harness/edits/variant.ts";
+import { runScenario } from "../src/engine/harness/run/run.ts";
+import type { Scenario } from "../src/engine/harness/suite/scenario.ts";
 import { findingsForWorkers, loadFindings } from "../src/runner/bugs/known-findings.ts";
 import { PatchedSuites } from "../src/runner/loader/patched-suites.ts";
 import { ViolationAttributor } from "../src/runner/tasks/attribution.ts";

@@ -8,17 +8,18 @@ import { pathToFileURL } from "node:url";
 import { claimProcess } from "../src/os/own-process.mjs";
 
 const [checkout, suiteName] = process.argv.slice(2);
-/** @param {...string} files the path of a module in this checkout, and its path in release 0d0f7a5e */
+/** @param {...string} files the path of a module in this checkout, and its paths in earlier releases */
 const load = (...files) =>
   import(pathToFileURL(files.map((file) => join(checkout, "src", file)).find(existsSync) ?? files[0]).href);
-/** @param {string} file */
-const loadHarness = (file) => load(`engine/harness/${file}`, `harness/${file}`);
+/** @type {(folder: string, file: string) => ReturnType<typeof load>} */
+const loadHarness = (folder, file) =>
+  load(`engine/harness/${folder}/${file}`, `engine/harness/${file}`, `harness/${file}`);
 
 claimProcess();
 (await load("runner/loader/hooks/typescript.mjs", "loader/hooks/typescript.mjs")).acceptOwnSources();
-const { scenarioOf } = await loadHarness("campaign.ts");
-const { runScenario } = await loadHarness("run.ts");
-const { decode } = await loadHarness("schema.ts");
+const { scenarioOf } = await loadHarness("campaign", "campaign.ts");
+const { runScenario } = await loadHarness("run", "run.ts");
+const { decode } = await loadHarness("suite", "schema.ts");
 const suite = (await load("entries/built-in-suites.ts", "suites/index.ts")).findSuite(suiteName);
 (await load("runner/workers/v8-flags.ts")).tuneV8For(suite);
 

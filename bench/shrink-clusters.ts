@@ -4,9 +4,9 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, wri
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parse } from "yaml";
-import { applyEdits, type Patch } from "../src/engine/harness/bugs.ts";
-import type { Failure } from "../src/engine/harness/failure.ts";
-import type { CampaignResult } from "../src/engine/harness/result.ts";
+import { applyEdits, type Patch } from "../src/engine/harness/edits/bugs.ts";
+import type { Failure } from "../src/engine/harness/results/failure.ts";
+import type { CampaignResult } from "../src/engine/harness/results/result.ts";
 import { PROJECT_ROOT } from "../src/runner/loader/project.ts";
 import { decodeInline } from "../src/runner/replay/inline.ts";
 import type { Figure } from "./benchmarks.ts";

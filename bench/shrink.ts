@@ -1,5 +1,5 @@
-import { fc } from "../src/engine/harness/fast-check.ts";
-import { reduceList } from "../src/engine/harness/shrink.ts";
+import { reduceList } from "../src/engine/harness/shrinking/shrink.ts";
+import { fc } from "../src/engine/harness/suite/fast-check.ts";
 import { randomBits, streamKey } from "../src/engine/simulator/random.ts";
 
 const LENGTH = 200;

@@ -1,7 +1,7 @@
-import { addRun, emptyTotals, scenarioOf } from "../src/engine/harness/campaign.ts";
-import { runScenario } from "../src/engine/harness/run.ts";
-import type { Scenario } from "../src/engine/harness/scenario.ts";
-import type { AnySuite } from "../src/engine/harness/suite.ts";
+import { addRun, emptyTotals, scenarioOf } from "../src/engine/harness/campaign/campaign.ts";
+import { runScenario } from "../src/engine/harness/run/run.ts";
+import type { Scenario } from "../src/engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../src/engine/harness/suite/suite.ts";
 import type { RaftScenario } from "../src/raft/suites/raft/scenario.ts";
 import { raftSuite } from "../src/raft/suites/raft/suite.ts";
 import type { StoreScenario } from "../src/raft/suites/store/scenario.ts";

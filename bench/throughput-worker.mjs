@@ -14,9 +14,13 @@ claimProcess();
 (await load(hooks)).acceptOwnSources();
 // The release has its sources in other folders.
 const isRelease = !existsSync(join(checkout, "src/engine"));
-const harness = isRelease ? "src/harness" : "src/engine/harness";
-const { scenarioOf } = await load(`${harness}/campaign.ts`);
-const { runScenario } = await load(`${harness}/run.ts`);
+/** @param {string} name */
+const harnessFile = (name) =>
+  [`src/engine/harness/${name}/${name}.ts`, `src/engine/harness/${name}.ts`].find((file) =>
+    existsSync(join(checkout, file)),
+  ) ?? `src/harness/${name}.ts`;
+const { scenarioOf } = await load(harnessFile("campaign"));
+const { runScenario } = await load(harnessFile("run"));
 const isSimulation = suiteName.includes("/");
 if (isSimulation) await load("src/runner/loader/hooks/packages.mjs");
 const suite = isSimulation

@@ -4,9 +4,9 @@ import { fileURLToPath } from "node:url";
 import { acceptOwnSources } from "../src/runner/loader/hooks/typescript.mjs";
 
 acceptOwnSources();
-const { scenarioOf } = await import("../src/engine/harness/campaign.ts");
+const { scenarioOf } = await import("../src/engine/harness/campaign/campaign.ts");
 const { runSearch } = await import("../src/engine/searches/exhaustive-search.ts");
-const { planSearches } = await import("../src/engine/harness/search-plan.ts");
+const { planSearches } = await import("../src/engine/harness/campaign/search-plan.ts");
 const { suitesIn } = await import("../src/runner/loader/suites.ts");
 
 process.env["PARTICIPANTS"] = process.argv[2];

@@ -247,7 +247,7 @@ describe("architecture", () => {
   });
 
   test.each([
-    ["fast-check", "src/engine/harness/fast-check.ts"],
+    ["fast-check", "src/engine/harness/suite/fast-check.ts"],
     ["commander", "src/cli/"],
   ])("only one place uses %s: %s", (library, place) => {
     const users = sources.filter((file) => IMPORTS.get(file)!.some(({ target }) => target === library));

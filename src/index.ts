@@ -9,7 +9,7 @@ import {
   type ValidationError,
   validate,
   withDefault,
-} from "./engine/harness/schema.ts";
+} from "./engine/harness/suite/schema.ts";
 import type { ConditionResult, RunningProcess, Service, Services } from "./entries/api.ts";
 
 export * as Schema from "effect/Schema";
@@ -83,8 +83,6 @@ export {
 export type { Evidence, Monitor, MonitorContext, Property } from "./engine/checkers/property.ts";
 // The limits of an exhaustive search.
 export type { Bounds } from "./engine/explorer/types.ts";
-// A suite: scenarios, how they are generated, and how they are run.
-export { type Arbitrary, fc } from "./engine/harness/fast-check.ts";
 export {
   type RunOptions,
   type RunResult,
@@ -92,8 +90,10 @@ export {
   runScenario,
   type Verdict,
   type Violation,
-} from "./engine/harness/run.ts";
-export { type Operation, type Scenario, scenarioFields } from "./engine/harness/scenario.ts";
+} from "./engine/harness/run/run.ts";
+// A suite: scenarios, how they are generated, and how they are run.
+export { type Arbitrary, fc } from "./engine/harness/suite/fast-check.ts";
+export { type Operation, type Scenario, scenarioFields } from "./engine/harness/suite/scenario.ts";
 export {
   integer,
   Milliseconds,
@@ -102,8 +102,8 @@ export {
   type ValidationError,
   validate,
   withDefault,
-} from "./engine/harness/schema.ts";
-export type { AnySuite, Profile, Settle, Suite, SuiteOf } from "./engine/harness/suite.ts";
+} from "./engine/harness/suite/schema.ts";
+export type { AnySuite, Profile, Settle, Suite, SuiteOf } from "./engine/harness/suite/suite.ts";
 // The simulated world.
 export type { FailureAssumption } from "./engine/simulator/failures.ts";
 export { hashText } from "./engine/simulator/hash.ts";

@@ -8,8 +8,8 @@ import { fileURLToPath } from "node:url";
 // It keeps the directory in which it is first loaded. That must not be a temporary one, which a test removes.
 import "esbuild";
 import { main } from "../src/cli/main.ts";
-import { scenarioOf } from "../src/engine/harness/campaign.ts";
-import type { Scenario } from "../src/engine/harness/scenario.ts";
+import { scenarioOf } from "../src/engine/harness/campaign/campaign.ts";
+import type { Scenario } from "../src/engine/harness/suite/scenario.ts";
 import { SUITES } from "./fixtures/suites.ts";
 
 const PROGRAM = fileURLToPath(new URL("../src/cli/seatrial.mjs", import.meta.url));

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import type { CampaignResult } from "../src/engine/harness/result.ts";
+import type { CampaignResult } from "../src/engine/harness/results/result.ts";
 import { Reports, seatrial } from "./cli.ts";
 import { HAS_GO } from "./go.ts";
 

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { expect, test } from "vitest";
 import type { Property } from "../src/engine/checkers/property.ts";
-import type { Finding } from "../src/engine/harness/known-findings.ts";
+import type { Finding } from "../src/engine/harness/edits/known-findings.ts";
 import { SUITES } from "../src/entries/built-in-suites.ts";
 import { loadCatalogue } from "../src/runner/bugs/catalogue.ts";
 import { loadFindings } from "../src/runner/bugs/known-findings.ts";

@@ -1,5 +1,5 @@
-import type { FileCoverage } from "../src/engine/harness/code-coverage.ts";
-import type { CampaignResult, SuiteResult } from "../src/engine/harness/result.ts";
+import type { FileCoverage } from "../src/engine/harness/results/code-coverage.ts";
+import type { CampaignResult, SuiteResult } from "../src/engine/harness/results/result.ts";
 import { SAMPLE_HOLDS } from "../src/engine/reporters/sample.ts";
 
 /** For tests: a suite of 1,000 runs that holds and has covered nothing, with some changes. */

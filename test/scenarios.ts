@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { obstacleOf, runScenario } from "../src/engine/harness/run.ts";
-import type { AnySuite } from "../src/engine/harness/suite.ts";
+import { obstacleOf, runScenario } from "../src/engine/harness/run/run.ts";
+import type { AnySuite } from "../src/engine/harness/suite/suite.ts";
 import { entryName, filesIn, isSavedRegression, mismatchOf } from "../src/runner/loader/corpus.ts";
 import { type LoadedScenario, loadScenario, validateScenario } from "../src/runner/loader/scenarios.ts";
 

@@ -1,10 +1,10 @@
 /** Machines and helpers for the tests of scripts. */
 import type { Effect, Input, Machine, MachineTypes } from "../models/kernel/index.ts";
 import { machineSuite, type Simulation } from "../src/api/simulate.ts";
-import { type RunOptions, runScenario } from "../src/engine/harness/run.ts";
-import type { Scenario } from "../src/engine/harness/scenario.ts";
-import { decode } from "../src/engine/harness/schema.ts";
-import type { AnySuite } from "../src/engine/harness/suite.ts";
+import { type RunOptions, runScenario } from "../src/engine/harness/run/run.ts";
+import type { Scenario } from "../src/engine/harness/suite/scenario.ts";
+import { decode } from "../src/engine/harness/suite/schema.ts";
+import type { AnySuite } from "../src/engine/harness/suite/suite.ts";
 import { renderLine, TraceRecorder } from "../src/engine/simulator/trace.ts";
 
 export type Effects = readonly Effect<MachineTypes>[];

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { split } from "shlex";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import type { CampaignResult, SuiteResult } from "../src/engine/harness/result.ts";
+import type { CampaignResult, SuiteResult } from "../src/engine/harness/results/result.ts";
 import { STRATEGIES } from "../src/engine/searches/strategies.ts";
 import { suiteNamed, suitesIn } from "../src/runner/loader/suites.ts";
 import { HAS_REDIS, TestRedis } from "../src/runner/queue/testing.ts";

@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import type { ResourceName } from "../models/machinery/api.ts";
-import type { Scenario } from "../src/engine/harness/scenario.ts";
-import type { AnySuite } from "../src/engine/harness/suite.ts";
+import type { Scenario } from "../src/engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../src/engine/harness/suite/suite.ts";
 import { recordPart } from "./recorder.ts";
 import type { Transcript } from "./transcript.ts";
 

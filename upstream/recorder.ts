@@ -5,9 +5,9 @@ import type { ApiRequest, ResourceName } from "../models/machinery/api.ts";
 import type { ApiState, PendingCall } from "../models/machinery/client/types.ts";
 import type { KubeObject } from "../models/machinery/kinds/index.ts";
 import type { Property } from "../src/engine/checkers/property.ts";
-import { runScenario } from "../src/engine/harness/run.ts";
-import type { Scenario } from "../src/engine/harness/scenario.ts";
-import type { AnySuite } from "../src/engine/harness/suite.ts";
+import { runScenario } from "../src/engine/harness/run/run.ts";
+import type { Scenario } from "../src/engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../src/engine/harness/suite/suite.ts";
 import { nameOf, type Transcript, type TranscriptStep } from "./transcript.ts";
 
 /** `update replicasets default/web-1 status`; what a create makes has no name yet. */

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, test } from "vitest";
-import type { Verdict } from "../../src/engine/harness/run.ts";
+import type { Verdict } from "../../src/engine/harness/run/run.ts";
 import { SUITES } from "../../src/entries/built-in-suites.ts";
 import { bugNamed, loadCatalogue, patchedBug } from "../../src/runner/bugs/catalogue.ts";
 import { findingsForWorkers, loadFindings } from "../../src/runner/bugs/known-findings.ts";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { API } from "typescript/unstable/sync";
 import { afterAll, expect, test } from "vitest";
-import type { Patch } from "../../src/engine/harness/bugs.ts";
+import type { Patch } from "../../src/engine/harness/edits/bugs.ts";
 import { SUITES } from "../../src/entries/built-in-suites.ts";
 import { loadFindings } from "../../src/runner/bugs/known-findings.ts";
 import { patchedSources } from "../../src/runner/loader/patched-suites.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, test } from "vitest";
-import type { RunResult } from "../../src/engine/harness/run.ts";
+import type { RunResult } from "../../src/engine/harness/run/run.ts";
 import { raftSuite } from "../../src/raft/suites/raft/suite.ts";
 import { bugNamed, loadCatalogue, patchedBug } from "../../src/runner/bugs/catalogue.ts";
 import { mismatchOf } from "../../src/runner/loader/corpus.ts";

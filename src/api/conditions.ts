@@ -1,5 +1,5 @@
 /** Calls users' conditions, and distinguishes between a result, a failed assertion, and a bug in the condition. */
-import { ConditionError } from "../engine/harness/condition-error.ts";
+import { ConditionError } from "../engine/harness/run/condition-error.ts";
 import { truncate, withoutColors } from "../engine/narration/text.ts";
 import { callUndoingChanges } from "./contract/conditions.ts";
 

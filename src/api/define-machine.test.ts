@@ -7,8 +7,8 @@ import { sameKeyNeverTwice } from "../../test/fixtures/protocol-cases/same-key-n
 import { waitsForAll } from "../../test/fixtures/protocol-cases/waits-for-all.mjs";
 import { walFenceCollected } from "../../test/fixtures/protocol-cases/wal-fence-collected.mjs";
 import { search, suiteOf } from "../engine/explorer/testdata/search.ts";
-import { runScenario } from "../engine/harness/run.ts";
-import { decode } from "../engine/harness/schema.ts";
+import { runScenario } from "../engine/harness/run/run.ts";
+import { decode } from "../engine/harness/suite/schema.ts";
 import { choose } from "./contract/choice.ts";
 import { defineMachine, stateOf } from "./define-machine.ts";
 import { partsLeftOutOf } from "./left-out.ts";

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { type CounterTypes, counter } from "../../test/fixtures/counter.ts";
-import { scenarioOf } from "../engine/harness/campaign.ts";
-import { fc } from "../engine/harness/fast-check.ts";
-import { runScenario } from "../engine/harness/run.ts";
-import { shrink } from "../engine/harness/shrink.ts";
-import type { AnySuite } from "../engine/harness/suite.ts";
+import { scenarioOf } from "../engine/harness/campaign/campaign.ts";
+import { runScenario } from "../engine/harness/run/run.ts";
+import { shrink } from "../engine/harness/shrinking/shrink.ts";
+import { fc } from "../engine/harness/suite/fast-check.ts";
+import type { AnySuite } from "../engine/harness/suite/suite.ts";
 import { raftSuite } from "../raft/suites/raft/suite.ts";
 import { type CustomSuite, completeSuite, defineSuite } from "./define-suite.ts";
 import { always } from "./properties.ts";

@@ -1,13 +1,19 @@
 /** Completes a custom suite with defaults. */
 import * as Schema from "effect/Schema";
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
-import { ConditionError } from "../engine/harness/condition-error.ts";
-import type { Arbitrary } from "../engine/harness/fast-check.ts";
-import { requestId } from "../engine/harness/run.ts";
-import { type Operation, PointSchema, type Scenario, scenarioFields } from "../engine/harness/scenario.ts";
-import { Milliseconds, renderPath, type ValidationError, validate, withDefault } from "../engine/harness/schema.ts";
-import { findLateAction } from "../engine/harness/script-errors.ts";
-import type { AnySuite, Suite } from "../engine/harness/suite.ts";
+import { ConditionError } from "../engine/harness/run/condition-error.ts";
+import { requestId } from "../engine/harness/run/run.ts";
+import type { Arbitrary } from "../engine/harness/suite/fast-check.ts";
+import { type Operation, PointSchema, type Scenario, scenarioFields } from "../engine/harness/suite/scenario.ts";
+import {
+  Milliseconds,
+  renderPath,
+  type ValidationError,
+  validate,
+  withDefault,
+} from "../engine/harness/suite/schema.ts";
+import { findLateAction } from "../engine/harness/suite/script-errors.ts";
+import type { AnySuite, Suite } from "../engine/harness/suite/suite.ts";
 import { didYouMean } from "../engine/narration/nearest.ts";
 import { printable, quoteValue } from "../engine/narration/text.ts";
 import type { System } from "../engine/simulator/system.ts";

@@ -1,4 +1,4 @@
-import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 
 /** The kinds of fault that force a failover from the affected process to another one. */

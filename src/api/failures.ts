@@ -2,9 +2,9 @@
 import * as Schema from "effect/Schema";
 import type { ProcessId } from "../../models/kernel/index.ts";
 import { inTimeOrder } from "../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
-import type { Scenario } from "../engine/harness/scenario.ts";
-import type { ValidationError } from "../engine/harness/schema.ts";
+import { type Arbitrary, fc } from "../engine/harness/suite/fast-check.ts";
+import type { Scenario } from "../engine/harness/suite/scenario.ts";
+import type { ValidationError } from "../engine/harness/suite/schema.ts";
 import { type FailureAssumption, FailureRules, mayStayDown, NO_FAILURES } from "../engine/simulator/failures.ts";
 import { stopsTarget } from "../engine/simulator/fault-kinds.ts";
 import type { Fault } from "../engine/simulator/faults.ts";

@@ -1,8 +1,8 @@
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { EffectPoint } from "../engine/generators/fault-arbitrary.ts";
-import { runAudited } from "../engine/harness/audit.ts";
-import type { Scenario } from "../engine/harness/scenario.ts";
-import type { AnySuite } from "../engine/harness/suite.ts";
+import { runAudited } from "../engine/harness/run/audit.ts";
+import type { Scenario } from "../engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../engine/harness/suite/suite.ts";
 import type { TraceEntry, TraceSink } from "../engine/simulator/trace.ts";
 
 /**

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { sampleArbitrary } from "../engine/harness/fast-check.ts";
-import type { Scenario } from "../engine/harness/scenario.ts";
+import { sampleArbitrary } from "../engine/harness/suite/fast-check.ts";
+import type { Scenario } from "../engine/harness/suite/scenario.ts";
 import { type FaultScope, requestsAndFaults } from "./faults.ts";
 
 const profile = { name: "test", runs: 1, chaosMsMax: 5000, operationsMax: 6, faultsMax: 4, episodesMax: 0 };

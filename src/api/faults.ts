@@ -1,9 +1,9 @@
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import { clockDriftMax, environmentProfiles, inTimeOrder, schedule } from "../engine/generators/arbitrary.ts";
 import { type FaultContext, faultArbitrary } from "../engine/generators/fault-arbitrary.ts";
-import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
-import type { MissedTimer } from "../engine/harness/missed-timers.ts";
-import type { Profile } from "../engine/harness/suite.ts";
+import { type Arbitrary, fc } from "../engine/harness/suite/fast-check.ts";
+import type { MissedTimer } from "../engine/harness/suite/missed-timers.ts";
+import type { Profile } from "../engine/harness/suite/suite.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import type { TraceEntry } from "../engine/simulator/trace.ts";
 import { type ClientOperation, requestsTo } from "./clients/operations.ts";

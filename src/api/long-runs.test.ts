@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { type Handlers, MS, systemOf } from "../../test/faults/machine.ts";
-import { BatchCollector, emptyTotals, scenarioOf } from "../engine/harness/campaign.ts";
-import { runScenario } from "../engine/harness/run.ts";
-import { decode } from "../engine/harness/schema.ts";
-import type { AnySuite } from "../engine/harness/suite.ts";
-import { suiteResultOf } from "../engine/harness/suite-result.ts";
+import { BatchCollector, emptyTotals, scenarioOf } from "../engine/harness/campaign/campaign.ts";
+import { suiteResultOf } from "../engine/harness/results/suite-result.ts";
+import { runScenario } from "../engine/harness/run/run.ts";
+import { decode } from "../engine/harness/suite/schema.ts";
+import type { AnySuite } from "../engine/harness/suite/suite.ts";
 import { runBatch } from "../engine/searches/batch.ts";
 import { defineMachine } from "./define-machine.ts";
 import { always, eventually } from "./properties.ts";

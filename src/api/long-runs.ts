@@ -2,11 +2,11 @@
 
 import type { MachineTypes } from "../../models/kernel/index.ts";
 import { weighted } from "../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc, sampleArbitrary } from "../engine/harness/fast-check.ts";
-import type { MissedTimer } from "../engine/harness/missed-timers.ts";
-import { runScenario } from "../engine/harness/run.ts";
-import type { Scenario } from "../engine/harness/scenario.ts";
-import type { AnySuite } from "../engine/harness/suite.ts";
+import { runScenario } from "../engine/harness/run/run.ts";
+import { type Arbitrary, fc, sampleArbitrary } from "../engine/harness/suite/fast-check.ts";
+import type { MissedTimer } from "../engine/harness/suite/missed-timers.ts";
+import type { Scenario } from "../engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../engine/harness/suite/suite.ts";
 import { printable } from "../engine/narration/text.ts";
 import { durationMsOf, type Fault } from "../engine/simulator/faults.ts";
 import type { TraceEntry } from "../engine/simulator/trace.ts";

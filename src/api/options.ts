@@ -1,7 +1,7 @@
 import * as Schema from "effect/Schema";
 import type { MachineTypes } from "../../models/kernel/index.ts";
 import { BoundsSchema } from "../engine/explorer/types.ts";
-import { Milliseconds, renderPath, validate } from "../engine/harness/schema.ts";
+import { Milliseconds, renderPath, validate } from "../engine/harness/suite/schema.ts";
 import { printable } from "../engine/narration/text.ts";
 import { FAULT_KINDS } from "../engine/simulator/faults.ts";
 import { isArbitrary } from "./clients/generated.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../engine/harness/suite/fast-check.ts";
 import { ValueSource } from "./clients/generated.ts";
 import { requestValuesOf } from "./request-values.ts";
 

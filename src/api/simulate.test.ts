@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { machine, type TwoPhaseCommit } from "../../examples/two-phase-commit/machine.ts";
 import { suite } from "../../examples/two-phase-commit/simulation.ts";
 import { contractBreach } from "../../models/kernel/index.ts";
-import { runNumbersOf } from "../engine/harness/campaign.ts";
-import { takeSimulations } from "../engine/harness/registry.ts";
+import { runNumbersOf } from "../engine/harness/campaign/campaign.ts";
+import { takeSimulations } from "../engine/harness/suite/registry.ts";
 import { runBatch } from "../engine/searches/batch.ts";
 import { always, simulate } from "../entries/api.ts";
 

@@ -2,7 +2,7 @@
 // biome-ignore-all lint/suspicious/noAssignInExpressions: it keeps each rule on one line
 import { describe, expect, test } from "vitest";
 import { baseOf, search, suiteOf } from "../engine/explorer/testdata/search.ts";
-import { nextSearch, planSearches } from "../engine/harness/search-plan.ts";
+import { nextSearch, planSearches } from "../engine/harness/campaign/search-plan.ts";
 import { runSearch } from "../engine/searches/exhaustive-search.ts";
 import { walksOf } from "../engine/searches/walks.ts";
 import { always, choose, eventually, everyStep, inFlight, leadsTo, remembering, runScenario, Turn } from "../index.ts";

@@ -1,7 +1,7 @@
 /** Aims faults at the writes of a state machine, whatever form its records have. */
 import { inTimeOrder } from "../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
-import type { Scenario } from "../engine/harness/scenario.ts";
+import { type Arbitrary, fc } from "../engine/harness/suite/fast-check.ts";
+import type { Scenario } from "../engine/harness/suite/scenario.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import type { FaultScope } from "./faults.ts";
 

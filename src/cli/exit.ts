@@ -1,5 +1,5 @@
-import { isConditionError } from "../engine/harness/condition-error.ts";
-import type { CampaignResult } from "../engine/harness/result.ts";
+import type { CampaignResult } from "../engine/harness/results/result.ts";
+import { isConditionError } from "../engine/harness/run/condition-error.ts";
 
 /** The exit status, with the same meaning for every command. */
 export const EXIT = {

@@ -1,6 +1,6 @@
 import process from "node:process";
 import { CommanderError } from "commander";
-import { errorNameOf, isConditionError } from "../engine/harness/condition-error.ts";
+import { errorNameOf, isConditionError } from "../engine/harness/run/condition-error.ts";
 import { printableLines } from "../engine/narration/text.ts";
 import { NoCacheError } from "../os/cache-directory.ts";
 import { startHeartbeat } from "../os/heartbeat.ts";

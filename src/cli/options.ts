@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { parseSeconds } from "../../models/kernel/duration.ts";
 import type { Bounds } from "../engine/explorer/types.ts";
-import type { AttemptAddress } from "../engine/harness/search-rows.ts";
+import type { AttemptAddress } from "../engine/harness/campaign/search-rows.ts";
 import type { ReplayCheck } from "../runner/replay/command.ts";
 
 /** Parses an integer in a range. */

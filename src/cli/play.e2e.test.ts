@@ -5,7 +5,7 @@ import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CHROMIUM, QUIET } from "../../test/browser.ts";
 import { inProcess } from "../../test/cli.ts";
-import { runScenario } from "../engine/harness/run.ts";
+import { runScenario } from "../engine/harness/run/run.ts";
 import { SUITES } from "../entries/built-in-suites.ts";
 import { renderPlayPage } from "../kubernetes/play/pages/documents.ts";
 import { networkSuite } from "../kubernetes/suites/network/suite.ts";

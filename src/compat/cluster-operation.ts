@@ -1,4 +1,4 @@
-import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../kubernetes/cluster/scenario/operations.ts";
 import { session } from "../kubernetes/suites/shared/episode.ts";
 import { type OperationContext, type OperationKind, untimedOperation } from "../kubernetes/suites/shared/operations.ts";

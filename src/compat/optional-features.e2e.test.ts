@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { expect, test } from "vitest";
-import { sampleArbitrary } from "../engine/harness/fast-check.ts";
+import { sampleArbitrary } from "../engine/harness/suite/fast-check.ts";
 import { controlPlaneScenario } from "../kubernetes/suites/control-plane/arbitrary.ts";
 import { controlPlaneSuite } from "../kubernetes/suites/control-plane/suite.ts";
 import { withOptionalFeatures } from "./optional-features.ts";

@@ -1,5 +1,5 @@
 import { weighted } from "../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../engine/harness/suite/fast-check.ts";
 import type { ClusterScenario } from "../kubernetes/cluster/scenario/scenario.ts";
 import type { ManifestSpec } from "../kubernetes/cluster/scenario/schema.ts";
 

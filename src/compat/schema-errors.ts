@@ -1,4 +1,4 @@
-import { describeMismatch, type ValidationError } from "../engine/harness/schema.ts";
+import { describeMismatch, type ValidationError } from "../engine/harness/suite/schema.ts";
 import { didYouMean } from "../engine/narration/nearest.ts";
 
 /**

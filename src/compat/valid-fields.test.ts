@@ -1,6 +1,6 @@
 import * as Schema from "effect/Schema";
 import { expect, test } from "vitest";
-import { validate } from "../engine/harness/schema.ts";
+import { validate } from "../engine/harness/suite/schema.ts";
 import { withValidFields } from "./valid-fields.ts";
 
 test("an unknown field still gets the list of valid fields, once", () => {

@@ -1,5 +1,5 @@
 import type * as Schema from "effect/Schema";
-import type { ValidationError } from "../engine/harness/schema.ts";
+import type { ValidationError } from "../engine/harness/suite/schema.ts";
 
 /** @deprecated `validate` lists the valid fields itself, so the returned function has nothing to add. */
 export function withValidFields(

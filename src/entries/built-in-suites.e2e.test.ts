@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { type CampaignPlan, type FoundViolation, runNumbersOf } from "../engine/harness/campaign.ts";
-import type { AnySuite } from "../engine/harness/suite.ts";
+import { type CampaignPlan, type FoundViolation, runNumbersOf } from "../engine/harness/campaign/campaign.ts";
+import type { AnySuite } from "../engine/harness/suite/suite.ts";
 import { runBatch } from "../engine/searches/batch.ts";
 import { findingsForWorkers, loadFindings } from "../runner/bugs/known-findings.ts";
 import { WorkerPool } from "../runner/workers/pool.ts";

@@ -1,4 +1,4 @@
-import type { AnySuite } from "../engine/harness/suite.ts";
+import type { AnySuite } from "../engine/harness/suite/suite.ts";
 import { controlPlaneSuite } from "../kubernetes/suites/control-plane/suite.ts";
 import { networkSuite } from "../kubernetes/suites/network/suite.ts";
 import { schedulerSuite } from "../kubernetes/suites/scheduler/suite.ts";

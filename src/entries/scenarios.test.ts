@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { SUITES } from "../../test/fixtures/verdicts.ts";
-import { fc } from "../engine/harness/fast-check.ts";
+import { fc } from "../engine/harness/suite/fast-check.ts";
 import { suiteNamed } from "../runner/loader/suites.ts";
 import { assertScenario, scenarios } from "./scenarios.ts";
 

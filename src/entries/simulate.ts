@@ -18,8 +18,8 @@ import {
   type Simulation,
   type SimulationSuite,
 } from "../api/simulate.ts";
-import { registerSimulation } from "../engine/harness/registry.ts";
-import type { AnySuite } from "../engine/harness/suite.ts";
+import { registerSimulation } from "../engine/harness/suite/registry.ts";
+import type { AnySuite } from "../engine/harness/suite/suite.ts";
 import type { ClusterSimulation, OperatorSuite } from "../kubernetes/operators/cluster/suite.ts";
 import type { OperatorTypes } from "../kubernetes/operators/cluster/system.ts";
 import type { ProgramSimulation } from "../programs/program.ts";

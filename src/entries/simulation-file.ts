@@ -1,7 +1,7 @@
 /** Defines the simulation that a YAML file describes. It loads Kubernetes only for a file with a cluster. */
 import * as Schema from "effect/Schema";
 import { isObject } from "../../models/kernel/index.ts";
-import type { AnySuite } from "../engine/harness/suite.ts";
+import type { AnySuite } from "../engine/harness/suite/suite.ts";
 import type { SourceDocument } from "../runner/loader/document.ts";
 import type { SimulationFile } from "../runner/loader/simulation-file.ts";
 import { simulate } from "./simulate.ts";

@@ -7,10 +7,10 @@ export { type ClusterLedger, clusterLedgerOf } from "../../properties/cluster/le
 // A suite with defaults.
 export { type CustomSuite, defineSuite, type RequestOperation } from "../api/define-suite.ts";
 export { COMMON_FAULTS, type FaultContext, faultArbitrary } from "../engine/generators/fault-arbitrary.ts";
+export { type ShrinkResult, shrink } from "../engine/harness/shrinking/shrink.ts";
 // Running and shrinking without the command line.
-export { sampleArbitrary } from "../engine/harness/fast-check.ts";
-export { phasesSchema } from "../engine/harness/scenario.ts";
-export { type ShrinkResult, shrink } from "../engine/harness/shrink.ts";
+export { sampleArbitrary } from "../engine/harness/suite/fast-check.ts";
+export { phasesSchema } from "../engine/harness/suite/scenario.ts";
 // Narration of runs.
 export { type NarratedLine, type Narrator, WEIGHT } from "../engine/narration/narrator.ts";
 // Faults.

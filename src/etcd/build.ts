@@ -2,7 +2,7 @@
 import "../programs/sandbox/for-runner.ts";
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import type { RealComponents } from "../engine/harness/variant.ts";
+import type { RealComponents } from "../engine/harness/edits/variant.ts";
 import { folderFor } from "../programs/sandbox/go/build/cache.ts";
 import { BuildRefusal } from "../programs/sandbox/go/build/index.ts";
 import { buildWithFixes, type FixedProgram, type Recipe, readSource } from "../programs/sandbox/go/fixes.ts";

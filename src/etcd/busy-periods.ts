@@ -4,8 +4,8 @@
  * faults and crash points. Their weights favour the states that etcd's published bugs need.
  */
 import { inTimeOrder, mostly, weighted } from "../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
-import type { Profile } from "../engine/harness/suite.ts";
+import { type Arbitrary, fc } from "../engine/harness/suite/fast-check.ts";
+import type { Profile } from "../engine/harness/suite/suite.ts";
 import { type FaultPointSpec, PLACE_NUMBERS } from "../engine/simulator/fault-fields.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import { anySession, type StoreEpisode } from "../raft/suites/store/episodes/context.ts";

@@ -1,7 +1,7 @@
 /** The calls with which an operator changes and lists the members. The store model has no such calls. */
 import type { StoreWorldTypes } from "../../models/client/types.ts";
 import type { Micros, RequestId } from "../../models/kernel/index.ts";
-import { requestId } from "../engine/harness/run.ts";
+import { requestId } from "../engine/harness/run/run.ts";
 import type { World } from "../engine/simulator/world.ts";
 import type { HttpAnswer, HttpRequest } from "../programs/sandbox/node/http.ts";
 import { resolveMember } from "../raft/suites/store/requests.ts";

@@ -1,7 +1,7 @@
 /** Faults during the first start of a cluster, while its members create their files and elect the first leader. */
 import { isMember, type StoreProcess, type StoreProperty } from "../../properties/store/store-property.ts";
 import { weighted } from "../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import { memberIdsOf, type StoreScenario } from "../raft/suites/store/scenario.ts";
 

@@ -1,6 +1,6 @@
 import process from "node:process";
 import { beforeEach, expect, test } from "vitest";
-import { runScenario, type Verdict } from "../engine/harness/run.ts";
+import { runScenario, type Verdict } from "../engine/harness/run/run.ts";
 import { findingsForWorkers, loadFindings } from "../runner/bugs/known-findings.ts";
 import { PatchedSuites } from "../runner/loader/patched-suites.ts";
 import { loadScenario } from "../runner/loader/scenarios.ts";

@@ -1,6 +1,7 @@
 /** The entry point that the runner loads for `run store --real`. */
-import type { AnySuite } from "../engine/harness/suite.ts";
-import type { RealComponents, RealFields } from "../engine/harness/variant.ts";
+
+import type { RealComponents, RealFields } from "../engine/harness/edits/variant.ts";
+import type { AnySuite } from "../engine/harness/suite/suite.ts";
 import { BuildRefusal } from "../programs/sandbox/go/build/index.ts";
 import { fixSwitches, missingFixRemarks } from "../programs/sandbox/go/fixes.ts";
 import { openSentBinary } from "../programs/sandbox/go/modules.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { decode } from "../engine/harness/schema.ts";
+import { decode } from "../engine/harness/suite/schema.ts";
 import { StoreScenarioSchema } from "../raft/suites/store/scenario.ts";
 import { meetsPreconditions } from "./known-bugs.ts";
 

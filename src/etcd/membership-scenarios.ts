@@ -1,5 +1,5 @@
 import { inTimeOrder, weighted } from "../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import type { MembershipOperation, StoreScenario } from "../raft/suites/store/scenario.ts";
 

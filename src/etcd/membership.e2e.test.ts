@@ -1,8 +1,8 @@
 import process from "node:process";
 import { describe, expect, test } from "vitest";
-import { fc } from "../engine/harness/fast-check.ts";
-import { runScenario } from "../engine/harness/run.ts";
-import { decode } from "../engine/harness/schema.ts";
+import { runScenario } from "../engine/harness/run/run.ts";
+import { fc } from "../engine/harness/suite/fast-check.ts";
+import { decode } from "../engine/harness/suite/schema.ts";
 import { createProgramState } from "../programs/sandbox/node/machine.ts";
 import { StoreScenarioSchema } from "../raft/suites/store/scenario.ts";
 import { withSpares } from "../raft/suites/store/simplify.ts";

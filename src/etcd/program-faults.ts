@@ -1,6 +1,6 @@
 import { inTimeOrder } from "../engine/generators/arbitrary.ts";
 import { type FaultContext, faultArbitrary } from "../engine/generators/fault-arbitrary.ts";
-import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../engine/harness/suite/fast-check.ts";
 import { type StoreScenario, serverIdsOf } from "../raft/suites/store/scenario.ts";
 
 const OF_PROCESSES = ["fullDisk", "diskError", "terminate"] as const;

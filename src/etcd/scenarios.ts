@@ -1,8 +1,8 @@
 /** Fits the scenarios of the store suite to real members, and refuses those that real members cannot carry out. */
 import { weighted } from "../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
-import { decode } from "../engine/harness/schema.ts";
-import type { Profile, Suite } from "../engine/harness/suite.ts";
+import { type Arbitrary, fc } from "../engine/harness/suite/fast-check.ts";
+import { decode } from "../engine/harness/suite/schema.ts";
+import type { Profile, Suite } from "../engine/harness/suite/suite.ts";
 import type { FaultPointSpec } from "../engine/simulator/fault-fields.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import { hashData } from "../engine/simulator/hash.ts";

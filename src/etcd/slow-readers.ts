@@ -1,6 +1,6 @@
 import { inTimeOrder } from "../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../engine/harness/fast-check.ts";
-import { decode } from "../engine/harness/schema.ts";
+import { type Arbitrary, fc } from "../engine/harness/suite/fast-check.ts";
+import { decode } from "../engine/harness/suite/schema.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import { CLIENTS_MAX, OperationSchema, type StoreScenario } from "../raft/suites/store/scenario.ts";
 

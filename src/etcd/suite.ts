@@ -5,7 +5,7 @@ import type { StoreWorldTypes } from "../../models/client/types.ts";
 import { takesPart } from "../../properties/raft/quorum.ts";
 import { isClient } from "../../properties/store/store-property.ts";
 import { standardProfiles } from "../engine/generators/profiles.ts";
-import type { RealFields } from "../engine/harness/variant.ts";
+import type { RealFields } from "../engine/harness/edits/variant.ts";
 import type { World } from "../engine/simulator/world.ts";
 import { ALL_KEYS } from "../raft/suites/store/requests.ts";
 import { changesMembership } from "../raft/suites/store/scenario.ts";

@@ -1,6 +1,6 @@
 // The binary hashes, remarks and assertions that the builds of Go programs add to a suite.
 import type { Property } from "../engine/checkers/property.ts";
-import type { Suite } from "../engine/harness/suite.ts";
+import type { Suite } from "../engine/harness/suite/suite.ts";
 import { joinNames } from "../engine/narration/text.ts";
 import { assertionProperties } from "./antithesis.ts";
 import type { ProgramTypes } from "./sandbox/node/machine.ts";

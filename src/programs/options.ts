@@ -18,7 +18,7 @@ import {
   RaftReader,
   recordOf,
 } from "../api/options.ts";
-import { Milliseconds } from "../engine/harness/schema.ts";
+import { Milliseconds } from "../engine/harness/suite/schema.ts";
 import { printable } from "../engine/narration/text.ts";
 import type { SetupProgram } from "./deployment/options.ts";
 import type { ProgramSimulation } from "./program.ts";

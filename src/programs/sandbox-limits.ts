@@ -2,7 +2,7 @@ import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { ConditionContext } from "../api/properties.ts";
 import type { Monitor, MonitorContext, Property } from "../engine/checkers/property.ts";
 import { sharedByRun } from "../engine/checkers/shared-monitor.ts";
-import { checkHooks } from "../engine/harness/monitor-hooks.ts";
+import { checkHooks } from "../engine/harness/run/monitor-hooks.ts";
 import type { ProcessView } from "../engine/simulator/system.ts";
 import { hasEndedByItself } from "./deployment/ending.ts";
 import { exitMessageOf } from "./program-output.ts";

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { runNumbersOf } from "../engine/harness/campaign.ts";
+import { runNumbersOf } from "../engine/harness/campaign/campaign.ts";
 import { runBatch } from "../engine/searches/batch.ts";
 import { always, type ProgramSimulation, type Service, simulate, sometimes } from "../entries/api.ts";
 import type { ProgramTypes } from "./sandbox/node/machine.ts";

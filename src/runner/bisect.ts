@@ -1,7 +1,7 @@
 /** Decides for `git bisect run` whether the code in the working tree has the failure of a file. */
-import { type Outcome, quote } from "../engine/harness/comparison.ts";
-import type { Scenario } from "../engine/harness/scenario.ts";
-import { variationsMax, varyScenario } from "../engine/harness/variations.ts";
+import { type Outcome, quote } from "../engine/harness/campaign/comparison.ts";
+import { variationsMax, varyScenario } from "../engine/harness/shrinking/variations.ts";
+import type { Scenario } from "../engine/harness/suite/scenario.ts";
 import { pluralize } from "../engine/narration/numbers.ts";
 import { timeLimit } from "./abort.ts";
 import { outcomeOf } from "./base/probes.ts";

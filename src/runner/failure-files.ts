@@ -1,10 +1,10 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import process from "node:process";
-import type { CampaignPlan, FoundViolation, NumberedRun } from "../engine/harness/campaign.ts";
-import { FAILURE_FORMAT, type Failure } from "../engine/harness/failure.ts";
-import type { Scenario } from "../engine/harness/scenario.ts";
-import { encodeVariant, type RealComponents, realOf, sourceOptionOf } from "../engine/harness/variant.ts";
+import type { CampaignPlan, FoundViolation, NumberedRun } from "../engine/harness/campaign/campaign.ts";
+import { encodeVariant, type RealComponents, realOf, sourceOptionOf } from "../engine/harness/edits/variant.ts";
+import { FAILURE_FORMAT, type Failure } from "../engine/harness/results/failure.ts";
+import type { Scenario } from "../engine/harness/suite/scenario.ts";
 import { describeFsError, displayPath } from "../os/files.ts";
 import { commandName } from "./command-name.ts";
 import { NODE_VERSION, VERSION } from "./loader/project.ts";

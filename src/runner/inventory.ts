@@ -1,4 +1,4 @@
-import type { AnySuite } from "../engine/harness/suite.ts";
+import type { AnySuite } from "../engine/harness/suite/suite.ts";
 import { FAULT_KINDS } from "../engine/simulator/faults.ts";
 import { loadCatalogue } from "./bugs/catalogue.ts";
 import { loadFindings } from "./bugs/known-findings.ts";

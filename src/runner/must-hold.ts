@@ -1,10 +1,10 @@
 import { join } from "node:path";
-import { runAudited } from "../engine/harness/audit.ts";
-import { addRun, BatchCollector, emptyTotals, runNumbersOf } from "../engine/harness/campaign.ts";
-import { runSeedOf } from "../engine/harness/fast-check.ts";
-import type { Scenario } from "../engine/harness/scenario.ts";
-import type { AnySuite } from "../engine/harness/suite.ts";
-import { suiteResultOf } from "../engine/harness/suite-result.ts";
+import { addRun, BatchCollector, emptyTotals, runNumbersOf } from "../engine/harness/campaign/campaign.ts";
+import { suiteResultOf } from "../engine/harness/results/suite-result.ts";
+import { runAudited } from "../engine/harness/run/audit.ts";
+import { runSeedOf } from "../engine/harness/suite/fast-check.ts";
+import type { Scenario } from "../engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../engine/harness/suite/suite.ts";
 import { NO_COLORS } from "../engine/reporters/text.ts";
 import { runBatch } from "../engine/searches/batch.ts";
 import { searchesOf } from "../engine/searches/strategies.ts";

@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers";
-import type { AnySuite } from "../engine/harness/suite.ts";
+import type { AnySuite } from "../engine/harness/suite/suite.ts";
 
 /**
  * Runs `work`, which generates or runs scenarios. If a suite has async clients, it is called from `setImmediate`,

@@ -1,6 +1,6 @@
 /** The options that decide the generated scenarios of a campaign. `run` and `replay` read them in the same way. */
-import type { CampaignPlan } from "../engine/harness/campaign.ts";
-import type { AnySuite, Profile } from "../engine/harness/suite.ts";
+import type { CampaignPlan } from "../engine/harness/campaign/campaign.ts";
+import type { AnySuite, Profile } from "../engine/harness/suite/suite.ts";
 import { loadManifests } from "./loader/manifests.ts";
 import { UsageError } from "./loader/usage-error.ts";
 import { warn } from "./loader/writing.ts";

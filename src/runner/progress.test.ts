@@ -1,7 +1,7 @@
 import { performance } from "node:perf_hooks";
 import process from "node:process";
 import { afterEach, expect, test, vi } from "vitest";
-import { BatchCollector } from "../engine/harness/campaign.ts";
+import { BatchCollector } from "../engine/harness/campaign/campaign.ts";
 import { Progress, progressOf } from "./progress.ts";
 
 afterEach(() => void vi.restoreAllMocks());

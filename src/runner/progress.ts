@@ -1,6 +1,6 @@
 import { performance } from "node:perf_hooks";
 import process from "node:process";
-import { type BatchCollector, endedRunCount } from "../engine/harness/campaign.ts";
+import { type BatchCollector, endedRunCount } from "../engine/harness/campaign/campaign.ts";
 import { formatCount, pluralize } from "../engine/narration/numbers.ts";
 import { printable, truncate } from "../engine/narration/text.ts";
 import { formatSeconds, shortNumber } from "../engine/reporters/format.ts";

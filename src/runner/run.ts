@@ -3,10 +3,10 @@
 import { statSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, resolve } from "node:path";
-import type { CampaignPlan } from "../engine/harness/campaign.ts";
-import type { Scenario } from "../engine/harness/scenario.ts";
-import type { AnySuite } from "../engine/harness/suite.ts";
-import { decodeVariant, type RealComponents } from "../engine/harness/variant.ts";
+import type { CampaignPlan } from "../engine/harness/campaign/campaign.ts";
+import { decodeVariant, type RealComponents } from "../engine/harness/edits/variant.ts";
+import type { Scenario } from "../engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../engine/harness/suite/suite.ts";
 import { pluralize } from "../engine/narration/numbers.ts";
 import { findingsForWorkers, loadFindings } from "./bugs/known-findings.ts";
 import { localBackend, RUNS_UNBOUNDED } from "./campaign/batches.ts";

@@ -2,13 +2,13 @@
 
 import { workerData } from "node:worker_threads";
 import { type Doubts, joinDoubts, openDoubtsOf } from "../engine/checkers/doubts.ts";
-import { runAudited } from "../engine/harness/audit.ts";
-import { fc } from "../engine/harness/fast-check.ts";
-import { candidateFindings } from "../engine/harness/known-findings.ts";
-import { type RunResult, runScenario } from "../engine/harness/run.ts";
-import type { Scenario } from "../engine/harness/scenario.ts";
-import { shrunkFrom } from "../engine/harness/scenario-arbitrary.ts";
-import type { AnySuite } from "../engine/harness/suite.ts";
+import { shrunkFrom } from "../engine/harness/campaign/scenario-arbitrary.ts";
+import { candidateFindings } from "../engine/harness/edits/known-findings.ts";
+import { runAudited } from "../engine/harness/run/audit.ts";
+import { type RunResult, runScenario } from "../engine/harness/run/run.ts";
+import { fc } from "../engine/harness/suite/fast-check.ts";
+import type { Scenario } from "../engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../engine/harness/suite/suite.ts";
 import { printable } from "../engine/narration/text.ts";
 import { findingsForWorkers, loadFindings } from "./bugs/known-findings.ts";
 import { BUILT_IN_NAMES } from "./loader/built-in.ts";

@@ -1,5 +1,5 @@
-import type { CampaignPlan } from "../engine/harness/campaign.ts";
-import type { AnySuite } from "../engine/harness/suite.ts";
+import type { CampaignPlan } from "../engine/harness/campaign/campaign.ts";
+import type { AnySuite } from "../engine/harness/suite/suite.ts";
 import { componentRuns } from "../engine/searches/component-runs.ts";
 import { searchesOf } from "../engine/searches/strategies.ts";
 import { UsageError } from "./loader/usage-error.ts";

@@ -3,7 +3,7 @@ import process from "node:process";
 import { expect, onTestFinished, test } from "vitest";
 import { FIXTURES, inProcess, Reports } from "../../test/cli.ts";
 import { SUITES } from "../../test/fixtures/verdicts.ts";
-import type { CampaignResult } from "../engine/harness/result.ts";
+import type { CampaignResult } from "../engine/harness/results/result.ts";
 import { suiteNamed } from "./loader/suites.ts";
 import { assertHolds, runTest } from "./test-run.ts";
 

@@ -5,12 +5,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Bounds } from "../engine/explorer/types.ts";
-import { scenarioOf } from "../engine/harness/campaign.ts";
-import { caveatsOf } from "../engine/harness/caveats.ts";
-import { simulationNames } from "../engine/harness/registry.ts";
-import type { CampaignResult } from "../engine/harness/result.ts";
-import { runScenario } from "../engine/harness/run.ts";
-import type { AnySuite } from "../engine/harness/suite.ts";
+import { scenarioOf } from "../engine/harness/campaign/campaign.ts";
+import type { CampaignResult } from "../engine/harness/results/result.ts";
+import { runScenario } from "../engine/harness/run/run.ts";
+import { simulationNames } from "../engine/harness/suite/registry.ts";
+import type { AnySuite } from "../engine/harness/suite/suite.ts";
+import { caveatsOf } from "../engine/harness/verdict/caveats.ts";
 import { printable } from "../engine/narration/text.ts";
 import { NO_COLORS, renderText } from "../engine/reporters/text.ts";
 import { saturates } from "../engine/searches/saturation.ts";

@@ -1,7 +1,7 @@
 /** Turns the plan of a campaign into one of exhaustive searches. */
 import type { Bounds } from "../engine/explorer/types.ts";
-import { planSearches, searchCount } from "../engine/harness/search-plan.ts";
-import type { SmallWorlds } from "../engine/harness/small-worlds.ts";
+import { planSearches, searchCount } from "../engine/harness/campaign/search-plan.ts";
+import type { SmallWorlds } from "../engine/harness/suite/small-worlds.ts";
 import { pluralize } from "../engine/narration/numbers.ts";
 import { sideRoleOf } from "../engine/searches/side-searches.ts";
 import { walksOfSuite } from "../engine/searches/walk-budget.ts";

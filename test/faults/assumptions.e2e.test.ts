@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
 import { search } from "../../src/engine/explorer/testdata/search.ts";
-import { shortfallsOf } from "../../src/engine/harness/accounting.ts";
-import { scenarioOf } from "../../src/engine/harness/campaign.ts";
-import { runScenario, SKIPPED_EVENTS } from "../../src/engine/harness/run.ts";
-import { findScriptError } from "../../src/engine/harness/script-errors.ts";
-import { planSearches } from "../../src/engine/harness/search-plan.ts";
-import type { AnySuite } from "../../src/engine/harness/suite.ts";
+import { scenarioOf } from "../../src/engine/harness/campaign/campaign.ts";
+import { planSearches } from "../../src/engine/harness/campaign/search-plan.ts";
+import { runScenario, SKIPPED_EVENTS } from "../../src/engine/harness/run/run.ts";
+import { findScriptError } from "../../src/engine/harness/suite/script-errors.ts";
+import type { AnySuite } from "../../src/engine/harness/suite/suite.ts";
+import { shortfallsOf } from "../../src/engine/harness/verdict/accounting.ts";
 import { runSearch } from "../../src/engine/searches/exhaustive-search.ts";
 import { walksOf } from "../../src/engine/searches/walks.ts";
 import { FAULT_KINDS } from "../../src/engine/simulator/faults.ts";

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { findIneffectiveFaults } from "../../src/engine/harness/fault-trials.ts";
-import { runScenario } from "../../src/engine/harness/run.ts";
-import { decode } from "../../src/engine/harness/schema.ts";
-import { shrink } from "../../src/engine/harness/shrink.ts";
-import type { AnySuite } from "../../src/engine/harness/suite.ts";
+import { findIneffectiveFaults } from "../../src/engine/harness/campaign/fault-trials.ts";
+import { runScenario } from "../../src/engine/harness/run/run.ts";
+import { shrink } from "../../src/engine/harness/shrinking/shrink.ts";
+import { decode } from "../../src/engine/harness/suite/schema.ts";
+import type { AnySuite } from "../../src/engine/harness/suite/suite.ts";
 import { simulate } from "../../src/index.ts";
 import { HAS_GO } from "../go.ts";
 import { systemOf } from "./machine.ts";

@@ -2,10 +2,10 @@
 import { appendFileSync } from "node:fs";
 import process from "node:process";
 import { test } from "vitest";
-import { type CampaignPlan, scenarioOf } from "../../src/engine/harness/campaign.ts";
-import type { Violation } from "../../src/engine/harness/run.ts";
-import { planSearches } from "../../src/engine/harness/search-plan.ts";
-import type { AnySuite } from "../../src/engine/harness/suite.ts";
+import { type CampaignPlan, scenarioOf } from "../../src/engine/harness/campaign/campaign.ts";
+import { planSearches } from "../../src/engine/harness/campaign/search-plan.ts";
+import type { Violation } from "../../src/engine/harness/run/run.ts";
+import type { AnySuite } from "../../src/engine/harness/suite/suite.ts";
 import { runBatch } from "../../src/engine/searches/batch.ts";
 import { runSearch } from "../../src/engine/searches/exhaustive-search.ts";
 import { simulate } from "../../src/index.ts";

@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import process from "node:process";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { scenarioOf } from "../../src/engine/harness/campaign.ts";
-import { runScenario } from "../../src/engine/harness/run.ts";
+import { scenarioOf } from "../../src/engine/harness/campaign/campaign.ts";
+import { runScenario } from "../../src/engine/harness/run/run.ts";
 import { componentScenariosOf } from "../../src/engine/searches/component-runs.ts";
 import { loadProbedSuite } from "./probed-suite.ts";
 

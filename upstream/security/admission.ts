@@ -1,6 +1,6 @@
 /** Requests that admission plugins change or refuse. */
 import { readFileSync } from "node:fs";
-import { fc, sampleArbitrary } from "../../src/engine/harness/fast-check.ts";
+import { fc, sampleArbitrary } from "../../src/engine/harness/suite/fast-check.ts";
 import { as, CORE, create, grant, type Loose, namespace, rule, type Step, type Steps } from "./steps.ts";
 
 const PODS = `${CORE}/namespaces/apps/pods`;

@@ -3,8 +3,8 @@
  * progress together.
  */
 import type { ProcessId } from "../../../models/kernel/index.ts";
-import { type Arbitrary, fc } from "../../engine/harness/fast-check.ts";
-import type { Profile } from "../../engine/harness/suite.ts";
+import { type Arbitrary, fc } from "../../engine/harness/suite/fast-check.ts";
+import type { Profile } from "../../engine/harness/suite/suite.ts";
 
 /** The arrival of one request, or the start of one client function. */
 export interface Arrival<Kind> {

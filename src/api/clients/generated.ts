@@ -1,7 +1,7 @@
 /** Values of a user's arbitrary, as a scenario stores them. */
 import * as Schema from "effect/Schema";
 import { samePlainData } from "../../engine/checkers/plain-data.ts";
-import { type Arbitrary, fc } from "../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../engine/harness/suite/fast-check.ts";
 import { truncate } from "../../engine/narration/text.ts";
 import { described, optional } from "../../engine/simulator/schema.ts";
 import { conditionError, mistake } from "../conditions.ts";

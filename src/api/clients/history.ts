@@ -1,7 +1,7 @@
 /** The client history of a run: the requests, the answers, and their times. */
 import type { MachineTypes, Micros, ProcessId, RequestId } from "../../../models/kernel/index.ts";
 import type { MonitorContext } from "../../engine/checkers/property.ts";
-import { ConditionError } from "../../engine/harness/condition-error.ts";
+import { ConditionError } from "../../engine/harness/run/condition-error.ts";
 
 /**
  * The outcome of a call, which says what the client knows about its effect, as in Jepsen.

@@ -1,7 +1,7 @@
 import * as Schema from "effect/Schema";
 import type { ProcessId } from "../../../models/kernel/index.ts";
-import type { Operation } from "../../engine/harness/scenario.ts";
-import { integer, Milliseconds, withDefault } from "../../engine/harness/schema.ts";
+import type { Operation } from "../../engine/harness/suite/scenario.ts";
+import { integer, Milliseconds, withDefault } from "../../engine/harness/suite/schema.ts";
 
 /** A request of a client. */
 export interface ClientRequest extends Operation {

@@ -1,7 +1,7 @@
 /** Finds hidden state: records the calls of a run, and repeats them afterwards in another order. */
 import { difference } from "../../../models/kernel/contract.ts";
 import type { MachineTypes, ProcessId, Step } from "../../../models/kernel/index.ts";
-import { ContractError } from "../../engine/harness/condition-error.ts";
+import { ContractError } from "../../engine/harness/run/condition-error.ts";
 import type { Audit } from "../../engine/simulator/system.ts";
 import { differenceOf, GuardedMachine, Shared, type Subject, sourceError, Thrown } from "./guard.ts";
 import { deepCopy } from "./objects.ts";

@@ -2,10 +2,10 @@
 import { randomInt, randomUUID } from "node:crypto";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { type MachineTypes, Turn } from "../../../models/kernel/index.ts";
-import { runAudited } from "../../engine/harness/audit.ts";
-import { scenarioOf } from "../../engine/harness/campaign.ts";
-import { fc } from "../../engine/harness/fast-check.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import { scenarioOf } from "../../engine/harness/campaign/campaign.ts";
+import { runAudited } from "../../engine/harness/run/audit.ts";
+import { fc } from "../../engine/harness/suite/fast-check.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { runBatch } from "../../engine/searches/batch.ts";
 import { always } from "../properties.ts";
 import { createSuite, machineSuite } from "../simulate.ts";

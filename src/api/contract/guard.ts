@@ -10,7 +10,7 @@ import {
   type Receive,
   type Step,
 } from "../../../models/kernel/index.ts";
-import { ConditionError, type ContractError } from "../../engine/harness/condition-error.ts";
+import { ConditionError, type ContractError } from "../../engine/harness/run/condition-error.ts";
 import { truncate, withoutColors } from "../../engine/narration/text.ts";
 import type { Picker } from "../../engine/simulator/choices.ts";
 import { type Choosing, choosing } from "./choice.ts";

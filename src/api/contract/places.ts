@@ -1,6 +1,6 @@
 /** Finds lines of the user's code, and describes the calls of a machine for messages. */
 import { type Input, type MachineTypes, StepEffects } from "../../../models/kernel/index.ts";
-import { ContractError } from "../../engine/harness/condition-error.ts";
+import { ContractError } from "../../engine/harness/run/condition-error.ts";
 import { truncate } from "../../engine/narration/text.ts";
 
 export type FunctionName = "boot" | "step" | "disk.write" | "disk.pieces" | "disk.file";

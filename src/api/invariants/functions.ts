@@ -1,7 +1,7 @@
 /** Shared code of the ready-made properties: their options, and calls to users' functions. */
 import { canonicalJson } from "../../../models/kernel/equality.ts";
 import { isObject } from "../../../models/kernel/index.ts";
-import { ConditionError } from "../../engine/harness/condition-error.ts";
+import { ConditionError } from "../../engine/harness/run/condition-error.ts";
 import { printable, quoteValue } from "../../engine/narration/text.ts";
 import { checkCondition, evaluateCondition, FailedAssertion } from "../conditions.ts";
 

@@ -3,7 +3,7 @@ import { isObject } from "../../../models/kernel/index.ts";
 import type { Call, LinearizabilityEvidence, SequentialModel } from "../../engine/checkers/history.ts";
 import { checkLinearizability } from "../../engine/checkers/linearizability.ts";
 import type { Evidence, MonitorContext, Property } from "../../engine/checkers/property.ts";
-import { isProgramConfig } from "../../engine/harness/sandbox.ts";
+import { isProgramConfig } from "../../engine/harness/suite/sandbox.ts";
 import { quoteValue } from "../../engine/narration/text.ts";
 import { type ClientCall, type HistoryEntry, historyOf, type RecordedOperation } from "../clients/history.ts";
 import type { Deferred, NoCall } from "../conditions.ts";

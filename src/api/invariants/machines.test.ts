@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { ConditionError } from "../../engine/harness/condition-error.ts";
-import { decode } from "../../engine/harness/schema.ts";
+import { ConditionError } from "../../engine/harness/run/condition-error.ts";
+import { decode } from "../../engine/harness/suite/schema.ts";
 import { simulate } from "../../entries/simulate.ts";
 import { replayScenario } from "../../runner/tasks/replay.ts";
 import type { Simulation } from "../simulate.ts";

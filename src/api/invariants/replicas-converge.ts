@@ -1,7 +1,7 @@
 import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Property } from "../../engine/checkers/property.ts";
-import type { ProgramState } from "../../engine/harness/sandbox.ts";
-import { isProgramConfig } from "../../engine/harness/sandbox.ts";
+import type { ProgramState } from "../../engine/harness/suite/sandbox.ts";
+import { isProgramConfig } from "../../engine/harness/suite/sandbox.ts";
 import { truncate } from "../../engine/narration/text.ts";
 import type { Deferred, NoCall } from "../conditions.ts";
 import { type RunningProcess, runningProcesses } from "../properties.ts";

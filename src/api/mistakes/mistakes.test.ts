@@ -3,7 +3,7 @@
 import assert from "node:assert";
 import { describe, expect, test } from "vitest";
 import { openDoubtsOf } from "../../engine/checkers/doubts.ts";
-import { scenarioOf } from "../../engine/harness/campaign.ts";
+import { scenarioOf } from "../../engine/harness/campaign/campaign.ts";
 import { always, eventually, leadsTo, runScenario, simulate, sometimes } from "../../index.ts";
 import { lineOfDroppedProperty } from "./dropped-properties.ts";
 

@@ -1,7 +1,7 @@
 /** Fails a test or a script that defines a simulation and then does nothing with it. */
 import type * as Vitest from "vitest";
-import { loadingState, type Place } from "../../engine/harness/registry.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import { loadingState, type Place } from "../../engine/harness/suite/registry.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { printable } from "../../engine/narration/text.ts";
 
 /** The globals of Vitest's workers. The main entry point must not import Vitest, which is optional. */

@@ -1,11 +1,11 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { COUNTER, FIXTURES, type Finished, inProcess, Reports, seatrial, seedWith } from "../../../test/cli.ts";
-import type { Failure } from "../../engine/harness/failure.ts";
-import { type BugsResult, BugsResultSchema } from "../../engine/harness/result.ts";
-import { runScenario } from "../../engine/harness/run.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import { validate } from "../../engine/harness/schema.ts";
+import type { Failure } from "../../engine/harness/results/failure.ts";
+import { type BugsResult, BugsResultSchema } from "../../engine/harness/results/result.ts";
+import { runScenario } from "../../engine/harness/run/run.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import { validate } from "../../engine/harness/suite/schema.ts";
 
 /** The only bugs in the mocked catalogue; null for all. */
 const catalogue = vi.hoisted(() => ({ ids: null as readonly string[] | null }));

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
-import type { BugResult, BugsResult } from "../../engine/harness/result.ts";
-import { describeRun } from "../../engine/harness/search-rows.ts";
+import { describeRun } from "../../engine/harness/campaign/search-rows.ts";
+import type { BugResult, BugsResult } from "../../engine/harness/results/result.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { joinNames } from "../../engine/narration/text.ts";
 import { describeSideSearches, formatSeconds, formatTable } from "../../engine/reporters/format.ts";

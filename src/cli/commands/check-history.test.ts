@@ -4,8 +4,8 @@ import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
 import { inProcess, Reports } from "../../../test/cli.ts";
 import { describeWithData } from "../../../test/data.ts";
-import { type HistoriesResult, HistoriesResultSchema } from "../../engine/harness/histories.ts";
-import { validate } from "../../engine/harness/schema.ts";
+import { type HistoriesResult, HistoriesResultSchema } from "../../engine/harness/results/histories.ts";
+import { validate } from "../../engine/harness/suite/schema.ts";
 import { sizeOption } from "../options.ts";
 
 const TESTDATA = fileURLToPath(new URL("../../engine/checkers/testdata/", import.meta.url));

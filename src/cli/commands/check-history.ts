@@ -1,6 +1,6 @@
 import process from "node:process";
 import { MODEL_NAMES, type ModelName } from "../../engine/checkers/formats/models.ts";
-import type { HistoriesResult, HistoryResult } from "../../engine/harness/histories.ts";
+import type { HistoriesResult, HistoryResult } from "../../engine/harness/results/histories.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { printable } from "../../engine/narration/text.ts";
 import { printableResult, renderHistory } from "../../engine/reporters/histories.ts";

@@ -1,6 +1,6 @@
 import process from "node:process";
-import { describeAffected } from "../../engine/harness/known-findings.ts";
-import type { Profile } from "../../engine/harness/suite.ts";
+import { describeAffected } from "../../engine/harness/edits/known-findings.ts";
+import type { Profile } from "../../engine/harness/suite/suite.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { formatTable, wrapText } from "../../engine/reporters/format.ts";
 import { type Inventory, loadInventory } from "../../runner/inventory.ts";

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
-import { type MutationVerdict, mutationVerdictOf } from "../../engine/harness/mutation.ts";
+import { type MutationVerdict, mutationVerdictOf } from "../../engine/harness/results/mutation.ts";
 import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
 import { printable } from "../../engine/narration/text.ts";
 import { renderStrykerReport } from "../../engine/reporters/mutation/stryker.ts";

@@ -1,9 +1,9 @@
 import { availableParallelism } from "node:os";
 import process from "node:process";
-import { errorNameOf, isConditionError } from "../../engine/harness/condition-error.ts";
-import { holdsSecrets } from "../../engine/harness/secrets.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
-import { realOf } from "../../engine/harness/variant.ts";
+import { realOf } from "../../engine/harness/edits/variant.ts";
+import { errorNameOf, isConditionError } from "../../engine/harness/run/condition-error.ts";
+import { holdsSecrets } from "../../engine/harness/suite/secrets.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { printable, printableLines } from "../../engine/narration/text.ts";
 import { describeShrinking, SHRINKING_STOPPED, wrapText } from "../../engine/reporters/format.ts";
 import { displayPath } from "../../os/files.ts";

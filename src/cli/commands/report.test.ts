@@ -1,9 +1,9 @@
 import { writeFileSync } from "node:fs";
 import { afterAll, describe, expect, test } from "vitest";
 import { inProcess, Reports } from "../../../test/cli.ts";
-import { caveatsOf } from "../../engine/harness/caveats.ts";
-import { mergeShards } from "../../engine/harness/shards.ts";
-import { decideVerdict } from "../../engine/harness/verdict.ts";
+import { caveatsOf } from "../../engine/harness/verdict/caveats.ts";
+import { mergeShards } from "../../engine/harness/verdict/shards.ts";
+import { decideVerdict } from "../../engine/harness/verdict/verdict.ts";
 import { renderJunit } from "../../engine/reporters/junit.ts";
 import { renderMarkdown } from "../../engine/reporters/markdown.ts";
 import { SAMPLE, SAMPLE_HOLDS, SAMPLE_SUITE } from "../../engine/reporters/sample.ts";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
-import type { CampaignResult } from "../../engine/harness/result.ts";
+import type { CampaignResult } from "../../engine/harness/results/result.ts";
 import { renderCoverage } from "../../engine/reporters/coverage.ts";
 import type { FileFormat } from "../../engine/reporters/index.ts";
 import { NO_COLORS } from "../../engine/reporters/text.ts";

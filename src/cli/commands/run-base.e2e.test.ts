@@ -4,7 +4,7 @@ import process from "node:process";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { inProcess } from "../../../test/cli.ts";
 import { Repository } from "../../../test/repository.ts";
-import type { CampaignResult } from "../../engine/harness/result.ts";
+import type { CampaignResult } from "../../engine/harness/results/result.ts";
 import { suitesIn } from "../../runner/loader/suites.ts";
 import { assertHolds, runTest } from "../../runner/test-run.ts";
 

@@ -2,7 +2,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { Reports, seatrial } from "../../../test/cli.ts";
-import type { CampaignResult } from "../../engine/harness/result.ts";
+import type { CampaignResult } from "../../engine/harness/results/result.ts";
 import { PROJECT_ROOT } from "../../runner/loader/project.ts";
 
 const reports = new Reports();

@@ -2,8 +2,8 @@ import { randomBytes } from "node:crypto";
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { afterAll, beforeEach, expect, test } from "vitest";
 import { inProcess, Reports } from "../../../test/cli.ts";
-import type { Failure } from "../../engine/harness/failure.ts";
-import type { CampaignResult } from "../../engine/harness/result.ts";
+import type { Failure } from "../../engine/harness/results/failure.ts";
+import type { CampaignResult } from "../../engine/harness/results/result.ts";
 
 /** Release 0d0f7a5e wrote this file, for the suite of the fixtures. */
 const RELEASED = new URL("../../../test/package/testdata/0d0f7a5e/search/counter.json", import.meta.url);

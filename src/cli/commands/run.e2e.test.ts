@@ -2,10 +2,10 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { COUNTER, FIXTURES, has, inProcess, Reports, scenariosOf, seatrial, seedWith } from "../../../test/cli.ts";
-import type { Failure } from "../../engine/harness/failure.ts";
-import type { CampaignResult, SuiteResult } from "../../engine/harness/result.ts";
-import { runScenario } from "../../engine/harness/run.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
+import type { Failure } from "../../engine/harness/results/failure.ts";
+import type { CampaignResult, SuiteResult } from "../../engine/harness/results/result.ts";
+import { runScenario } from "../../engine/harness/run/run.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 
 let reports: Reports;
 

@@ -1,9 +1,9 @@
 import process from "node:process";
 import * as Schema from "effect/Schema";
-import { BugSchema } from "../../engine/harness/bugs.ts";
-import { FailureSchema } from "../../engine/harness/failure.ts";
-import { HistoriesResultSchema } from "../../engine/harness/histories.ts";
-import { BugsResultSchema, CampaignResultSchema } from "../../engine/harness/result.ts";
+import { BugSchema } from "../../engine/harness/edits/bugs.ts";
+import { FailureSchema } from "../../engine/harness/results/failure.ts";
+import { HistoriesResultSchema } from "../../engine/harness/results/histories.ts";
+import { BugsResultSchema, CampaignResultSchema } from "../../engine/harness/results/result.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
 import { loadSuites, suiteNamed } from "../../runner/loader/suites.ts";
 import { UsageError } from "../../runner/loader/usage-error.ts";

@@ -1,5 +1,5 @@
-import type { CampaignResult, SuiteResult } from "../../engine/harness/result.ts";
-import * as shards from "../../engine/harness/shards.ts";
+import type { CampaignResult, SuiteResult } from "../../engine/harness/results/result.ts";
+import * as shards from "../../engine/harness/verdict/shards.ts";
 import * as coverage from "../../engine/reporters/coverage.ts";
 import * as reporters from "../../engine/reporters/index.ts";
 import * as junit from "../../engine/reporters/junit.ts";

@@ -1,4 +1,4 @@
-import * as campaign from "../../engine/harness/campaign.ts";
+import * as campaign from "../../engine/harness/campaign/campaign.ts";
 import { type Released, upgradeArgument, type WithFields, withDefaults } from "./upgrade.ts";
 
 type Added = "exemptObjects" | "firstReached" | "firstRuns";

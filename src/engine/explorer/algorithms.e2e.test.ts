@@ -15,7 +15,7 @@ import { paxos } from "../../../test/fixtures/algorithms/paxos.mjs";
 import { readersWriters } from "../../../test/fixtures/algorithms/readers-writers.mjs";
 import { tokenRing } from "../../../test/fixtures/algorithms/token-ring.mjs";
 import { twoPhase } from "../../../test/fixtures/algorithms/two-phase.mjs";
-import type { AnySuite } from "../harness/suite.ts";
+import type { AnySuite } from "../harness/suite/suite.ts";
 import { search } from "./testdata/search.ts";
 import type { Bounds } from "./types.ts";
 

@@ -6,8 +6,8 @@ import { linearizable, type Model, noLostWrites } from "../../api/invariants/ind
 import { type Bug, type Store, store } from "../../api/invariants/testdata/store.ts";
 import { always, eventually, sometimes } from "../../api/properties.ts";
 import type { Simulation } from "../../api/simulate.ts";
-import type { AnySuite } from "../harness/suite.ts";
-import { verificationProblems } from "../harness/verification.ts";
+import type { AnySuite } from "../harness/suite/suite.ts";
+import { verificationProblems } from "../harness/verdict/verification.ts";
 import { explore } from "./explore.ts";
 import { agreesWithNaive, agreesWithWalks, compare, symmetricCases, timedCases } from "./testdata/comparisons.ts";
 import { baseOf, search, suiteOf } from "./testdata/search.ts";

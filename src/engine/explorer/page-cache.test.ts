@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { type Handlers, systemOf } from "../../../test/faults/machine.ts";
 import { machineSuite } from "../../api/simulate.ts";
-import { scenarioOf } from "../harness/campaign.ts";
-import { planSearches } from "../harness/search-plan.ts";
-import type { AnySuite } from "../harness/suite.ts";
+import { scenarioOf } from "../harness/campaign/campaign.ts";
+import { planSearches } from "../harness/campaign/search-plan.ts";
+import type { AnySuite } from "../harness/suite/suite.ts";
 import { runSearch } from "../searches/exhaustive-search.ts";
 
 function verify(processes: Readonly<Record<string, Handlers>>, isWrong?: Parameters<typeof systemOf>[1]) {

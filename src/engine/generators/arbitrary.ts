@@ -1,6 +1,6 @@
-import { type Arbitrary, fc } from "../harness/fast-check.ts";
-import type { Scenario } from "../harness/scenario.ts";
-import type { Profile } from "../harness/suite.ts";
+import { type Arbitrary, fc } from "../harness/suite/fast-check.ts";
+import type { Scenario } from "../harness/suite/scenario.ts";
+import type { Profile } from "../harness/suite/suite.ts";
 
 /** Generates one of several values, with probabilities proportional to their weights. */
 export function weighted<T>(...choices: readonly (readonly [weight: number, value: T])[]): Arbitrary<T> {

@@ -1,5 +1,5 @@
-import { type Arbitrary, fc } from "../harness/fast-check.ts";
-import type { Operation } from "../harness/scenario.ts";
+import { type Arbitrary, fc } from "../harness/suite/fast-check.ts";
+import type { Operation } from "../harness/suite/scenario.ts";
 import type { Fault, FaultPointSpec } from "../simulator/faults.ts";
 
 /**

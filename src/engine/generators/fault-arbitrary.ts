@@ -1,4 +1,4 @@
-import { type Arbitrary, fc } from "../harness/fast-check.ts";
+import { type Arbitrary, fc } from "../harness/suite/fast-check.ts";
 import type { Fault, FaultPointSpec } from "../simulator/faults.ts";
 import { merged, weighted } from "./arbitrary.ts";
 

@@ -1,4 +1,4 @@
-import type { Profile } from "../harness/suite.ts";
+import type { Profile } from "../harness/suite/suite.ts";
 
 type ProfileName = "start" | "smoke" | "quick" | "ci" | "long";
 type Limits = Pick<Profile, "chaosMsMax" | "operationsMax" | "faultsMax" | "episodesMax">;

@@ -1,5 +1,5 @@
 import type * as Schema from "effect/Schema";
-import { validate } from "../harness/schema.ts";
+import { validate } from "../harness/suite/schema.ts";
 
 /** The fields of faults and operations that contain names of processes. */
 const PROCESS_FIELDS = new Set(["to", "from", "target", "member", "client", "process", "side", "groups"]);

@@ -1,9 +1,10 @@
 /**
  * Describes a suite's fault points, its services, and the responses that its clients received, for all report formats.
  */
-import { describeCounts } from "../harness/client-tally.ts";
-import { describeTried } from "../harness/fault-plan.ts";
-import type { SuiteResult } from "../harness/result.ts";
+
+import { describeTried } from "../harness/campaign/fault-plan.ts";
+import type { SuiteResult } from "../harness/results/result.ts";
+import { describeCounts } from "../harness/suite/client-tally.ts";
 
 /**
  * Returns sentences about a suite's services, fault points and client responses, such as `Answers: 200 × 31, 503 × 2.`

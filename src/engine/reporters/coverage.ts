@@ -1,5 +1,5 @@
-import type { FileCoverage } from "../harness/code-coverage.ts";
-import type { CampaignResult, SuiteResult } from "../harness/result.ts";
+import type { FileCoverage } from "../harness/results/code-coverage.ts";
+import type { CampaignResult, SuiteResult } from "../harness/results/result.ts";
 import { formatCount } from "../narration/numbers.ts";
 import { printable, truncate } from "../narration/text.ts";
 import { compareText, groupBy } from "../simulator/collections.ts";

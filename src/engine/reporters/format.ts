@@ -1,7 +1,7 @@
-import type { SuiteResult, ViolationRow } from "../harness/result.ts";
-import { sideSearchesOf } from "../harness/search-results.ts";
-import { describeRun } from "../harness/search-rows.ts";
-import { describeViolatedBounds } from "../harness/verification.ts";
+import { describeRun } from "../harness/campaign/search-rows.ts";
+import type { SuiteResult, ViolationRow } from "../harness/results/result.ts";
+import { sideSearchesOf } from "../harness/results/search-results.ts";
+import { describeViolatedBounds } from "../harness/verdict/verification.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
 import { groupBy } from "../simulator/collections.ts";
 

@@ -1,4 +1,4 @@
-import type { HistoryEvidence, HistoryResult } from "../harness/histories.ts";
+import type { HistoryEvidence, HistoryResult } from "../harness/results/histories.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
 import { printable, truncateMiddle } from "../narration/text.ts";
 import { formatTable } from "./format.ts";

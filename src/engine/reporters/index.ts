@@ -1,4 +1,4 @@
-import type { CampaignResult } from "../harness/result.ts";
+import type { CampaignResult } from "../harness/results/result.ts";
 import { renderJunit } from "./junit.ts";
 import { renderMarkdown } from "./markdown.ts";
 

@@ -1,8 +1,8 @@
-import { extentOf, isLivenessUnchecked } from "../harness/accounting.ts";
-import { caveatsOf, footnotesOf } from "../harness/caveats.ts";
-import type { CampaignResult, SuiteResult } from "../harness/result.ts";
-import { type Problem, problemsOf } from "../harness/verdict.ts";
-import { describeViolatedBounds, statesOf, whyUnverified } from "../harness/verification.ts";
+import type { CampaignResult, SuiteResult } from "../harness/results/result.ts";
+import { extentOf, isLivenessUnchecked } from "../harness/verdict/accounting.ts";
+import { caveatsOf, footnotesOf } from "../harness/verdict/caveats.ts";
+import { type Problem, problemsOf } from "../harness/verdict/verdict.ts";
+import { describeViolatedBounds, statesOf, whyUnverified } from "../harness/verdict/verification.ts";
 import { describeClients, sampleOf } from "./clients.ts";
 import { describeFinding } from "./known-findings.ts";
 

@@ -1,6 +1,6 @@
-import { describeAffected } from "../harness/known-findings.ts";
-import type { KnownFindingRow } from "../harness/result.ts";
-import { findingCountsByNoun } from "../harness/search-results.ts";
+import { describeAffected } from "../harness/edits/known-findings.ts";
+import type { KnownFindingRow } from "../harness/results/result.ts";
+import { findingCountsByNoun } from "../harness/results/search-results.ts";
 import { pluralize } from "../narration/numbers.ts";
 import { joinNames } from "../narration/text.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { SUITES } from "../../entries/built-in-suites.ts";
-import { decideVerdict } from "../harness/verdict.ts";
+import { decideVerdict } from "../harness/verdict/verdict.ts";
 import { invariantsOf } from "./invariants.ts";
 import { SAMPLE_HOLDS, SAMPLE_SUITE } from "./sample.ts";
 import * as text from "./text.ts";

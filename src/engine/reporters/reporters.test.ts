@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { CampaignResultSchema } from "../harness/result.ts";
-import { validate } from "../harness/schema.ts";
+import { CampaignResultSchema } from "../harness/results/result.ts";
+import { validate } from "../harness/suite/schema.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
 import { renderCoverage } from "./coverage.ts";
 import { formatSeconds, formatTable, shortNumber, wrapText } from "./format.ts";

@@ -1,4 +1,4 @@
-import type { CampaignResult, SuiteResult } from "../harness/result.ts";
+import type { CampaignResult, SuiteResult } from "../harness/results/result.ts";
 
 /** A result that has every part that a reporter can show. */
 export const SAMPLE_SUITE: SuiteResult = {

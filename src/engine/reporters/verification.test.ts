@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import type { Search } from "../explorer/types.ts";
-import type { CampaignResult, SuiteResult } from "../harness/result.ts";
-import { mergeShards } from "../harness/shards.ts";
-import { decideVerdict } from "../harness/verdict.ts";
+import type { CampaignResult, SuiteResult } from "../harness/results/result.ts";
+import { mergeShards } from "../harness/verdict/shards.ts";
+import { decideVerdict } from "../harness/verdict/verdict.ts";
 import { renderJunit } from "./junit.ts";
 import { renderMarkdown } from "./markdown.ts";
 import { SAMPLE_HOLDS, SAMPLE_SUITE } from "./sample.ts";

@@ -1,7 +1,7 @@
 /** The questions about the origin of a violation. The runner answers them, because they need other variants of the suite. */
-import type { Violation } from "../harness/run.ts";
-import type { Scenario } from "../harness/scenario.ts";
-import type { Counterexample, SmallWorld } from "../harness/small-worlds.ts";
+import type { Violation } from "../harness/run/run.ts";
+import type { Scenario } from "../harness/suite/scenario.ts";
+import type { Counterexample, SmallWorld } from "../harness/suite/small-worlds.ts";
 
 /**
  * The origin of a violation: `new`, or explained by `known` findings. In a search for a seeded bug, `new` means that

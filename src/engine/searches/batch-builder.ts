@@ -7,8 +7,8 @@ import {
   type FoundViolation,
   joinBatches,
   type KnownRun,
-} from "../harness/campaign.ts";
-import { lacksMainSearch } from "../harness/search-rows.ts";
+} from "../harness/campaign/campaign.ts";
+import { lacksMainSearch } from "../harness/campaign/search-rows.ts";
 import { addCounts } from "../simulator/collections.ts";
 import { hashTexts } from "../simulator/hash.ts";
 import type { ChosenSearch } from "./strategies.ts";

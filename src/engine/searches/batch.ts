@@ -1,6 +1,6 @@
 /** Makes the attempts of all searches for some run numbers of a campaign. */
-import type { BatchResult, CampaignPlan } from "../harness/campaign.ts";
-import type { AnySuite } from "../harness/suite.ts";
+import type { BatchResult, CampaignPlan } from "../harness/campaign/campaign.ts";
+import type { AnySuite } from "../harness/suite/suite.ts";
 import { Pipeline, type PipelineOptions } from "./pipeline.ts";
 import { type ChosenSearch, searchesOf } from "./strategies.ts";
 

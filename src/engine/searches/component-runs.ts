@@ -1,10 +1,10 @@
 /** Runs of a single component on a small generated input. A campaign makes a group of them for each of its runs. */
 
-import { applicableProperties } from "../harness/applicable-properties.ts";
-import type { CampaignPlan } from "../harness/campaign.ts";
-import { fc, runSeedOf } from "../harness/fast-check.ts";
-import type { Scenario } from "../harness/scenario.ts";
-import type { AnySuite } from "../harness/suite.ts";
+import type { CampaignPlan } from "../harness/campaign/campaign.ts";
+import { applicableProperties } from "../harness/run/applicable-properties.ts";
+import { fc, runSeedOf } from "../harness/suite/fast-check.ts";
+import type { Scenario } from "../harness/suite/scenario.ts";
+import type { AnySuite } from "../harness/suite/suite.ts";
 import { sideRoleOf } from "./side-searches.ts";
 import { attemptOf, type Strategy } from "./strategy.ts";
 

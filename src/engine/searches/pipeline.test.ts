@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { NO_ATTEMPTS } from "../harness/search-rows.ts";
-import { neverAllOf, TOY_PROFILE, toyPuts, toyScenario, toySuite } from "../harness/testing.ts";
+import { NO_ATTEMPTS } from "../harness/campaign/search-rows.ts";
+import { neverAllOf, TOY_PROFILE, toyPuts, toyScenario, toySuite } from "../harness/run/testing.ts";
 import { LruCache } from "../simulator/lru-cache.ts";
 import { ALL_NEW, type Attributor } from "./attributor.ts";
 import { runAttributedBatch } from "./batch.ts";

@@ -1,12 +1,12 @@
 /** The steps that every attempt goes through, whichever search has made it. */
 
-import { AUDITED_RUNS, confirmViolation, runAudited } from "../harness/audit.ts";
-import { type BatchResult, type CampaignPlan, describeError, type NumberedRun } from "../harness/campaign.ts";
-import { ContractError, errorNameOf, FixError } from "../harness/condition-error.ts";
-import { type RunResult, runScenario } from "../harness/run.ts";
-import type { Scenario } from "../harness/scenario.ts";
-import { describeDifference } from "../harness/self-check.ts";
-import type { AnySuite } from "../harness/suite.ts";
+import { type BatchResult, type CampaignPlan, describeError, type NumberedRun } from "../harness/campaign/campaign.ts";
+import { AUDITED_RUNS, confirmViolation, runAudited } from "../harness/run/audit.ts";
+import { ContractError, errorNameOf, FixError } from "../harness/run/condition-error.ts";
+import { type RunResult, runScenario } from "../harness/run/run.ts";
+import { describeDifference } from "../harness/run/self-check.ts";
+import type { Scenario } from "../harness/suite/scenario.ts";
+import type { AnySuite } from "../harness/suite/suite.ts";
 import { clearAllCaches } from "../simulator/lru-cache.ts";
 import { ALL_NEW, type Attribution, originOf } from "./attributor.ts";
 import { BatchBuilder } from "./batch-builder.ts";

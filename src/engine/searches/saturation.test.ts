@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { defineMachine } from "../../api/define-machine.ts";
 import { always, sometimes } from "../../api/properties.ts";
 import { suiteOf } from "../explorer/testdata/search.ts";
-import { fc } from "../harness/fast-check.ts";
+import { fc } from "../harness/suite/fast-check.ts";
 import { saturates } from "./saturation.ts";
 
 const counter = (more: object = {}) =>

@@ -1,9 +1,9 @@
 /** Recognizes a system so small that a few runs show all that it does. */
 import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Property } from "../checkers/property.ts";
-import { scenarioOf } from "../harness/campaign.ts";
-import { type RunResult, runScenario } from "../harness/run.ts";
-import type { AnySuite } from "../harness/suite.ts";
+import { scenarioOf } from "../harness/campaign/campaign.ts";
+import { type RunResult, runScenario } from "../harness/run/run.ts";
+import type { AnySuite } from "../harness/suite/suite.ts";
 import { walksOf } from "./walks.ts";
 
 /** The size of a sample: the steps of its walks, and its timed runs. */

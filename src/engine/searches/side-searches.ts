@@ -1,5 +1,5 @@
-import type { CampaignPlan } from "../harness/campaign.ts";
-import type { AnySuite, SideSearch } from "../harness/suite.ts";
+import type { CampaignPlan } from "../harness/campaign/campaign.ts";
+import type { AnySuite, SideSearch } from "../harness/suite/suite.ts";
 import type { Strategy } from "./strategy.ts";
 
 /**

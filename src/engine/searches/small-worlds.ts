@@ -1,5 +1,5 @@
-import type { CampaignPlan } from "../harness/campaign.ts";
-import type { SmallWorld, SmallWorlds } from "../harness/small-worlds.ts";
+import type { CampaignPlan } from "../harness/campaign/campaign.ts";
+import type { SmallWorld, SmallWorlds } from "../harness/suite/small-worlds.ts";
 import { sideRoleOf } from "./side-searches.ts";
 import type { Strategy } from "./strategy.ts";
 

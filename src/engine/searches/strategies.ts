@@ -1,7 +1,7 @@
 /** The list of all searches, and the choice of those that a campaign makes. */
-import type { CampaignPlan } from "../harness/campaign.ts";
-import { NO_ATTEMPTS, type SearchRow } from "../harness/search-rows.ts";
-import type { AnySuite } from "../harness/suite.ts";
+import type { CampaignPlan } from "../harness/campaign/campaign.ts";
+import { NO_ATTEMPTS, type SearchRow } from "../harness/campaign/search-rows.ts";
+import type { AnySuite } from "../harness/suite/suite.ts";
 import { componentRuns } from "./component-runs.ts";
 import { exhaustive } from "./exhaustive.ts";
 import { smallWorlds } from "./small-worlds.ts";

@@ -1,8 +1,8 @@
 /** The interface of a search. A campaign knows its searches only through it. */
-import type { BatchResult, CampaignPlan, RunTotals } from "../harness/campaign.ts";
-import type { RunResult } from "../harness/run.ts";
-import type { Scenario } from "../harness/scenario.ts";
-import type { AnySuite } from "../harness/suite.ts";
+import type { BatchResult, CampaignPlan, RunTotals } from "../harness/campaign/campaign.ts";
+import type { RunResult } from "../harness/run/run.ts";
+import type { Scenario } from "../harness/suite/scenario.ts";
+import type { AnySuite } from "../harness/suite/suite.ts";
 import type { Attributor } from "./attributor.ts";
 
 /** One way of looking for violations, such as timed runs or walks. */

@@ -1,9 +1,9 @@
 /** The searches that run one whole scenario in virtual time for each run number. */
 
-import { scenarioOf } from "../harness/campaign.ts";
-import { notesOfPlan } from "../harness/fault-plan.ts";
-import { notesOfMissedTimers } from "../harness/missed-timers.ts";
-import type { Scenario } from "../harness/scenario.ts";
+import { scenarioOf } from "../harness/campaign/campaign.ts";
+import { notesOfPlan } from "../harness/campaign/fault-plan.ts";
+import { notesOfMissedTimers } from "../harness/suite/missed-timers.ts";
+import type { Scenario } from "../harness/suite/scenario.ts";
 import type { AttemptOutcome, Job, Strategy } from "./strategy.ts";
 
 const EXHAUSTED = "no workload works even without faults, so later runs may have been left out";

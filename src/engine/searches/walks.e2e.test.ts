@@ -2,11 +2,11 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { FIXTURES, Reports } from "../../../test/cli.ts";
 import { defaultTestRuns, runTest, verifyInTest } from "../../runner/test-run.ts";
-import type { CampaignResult } from "../harness/result.ts";
-import { runScenario } from "../harness/run.ts";
-import type { Scenario } from "../harness/scenario.ts";
-import { linesOf, type ScriptedScenario, withLines } from "../harness/shrink-script.ts";
-import type { AnySuite } from "../harness/suite.ts";
+import type { CampaignResult } from "../harness/results/result.ts";
+import { runScenario } from "../harness/run/run.ts";
+import { linesOf, type ScriptedScenario, withLines } from "../harness/shrinking/shrink-script.ts";
+import type { Scenario } from "../harness/suite/scenario.ts";
+import type { AnySuite } from "../harness/suite/suite.ts";
 
 const load = async (name: string) => (await import(join(FIXTURES, `protocols/${name}.mjs`)))[name];
 const [abd, lease, lock, paxos] = await Promise.all(["abd", "lease", "lock", "paxos"].map(load));

@@ -5,9 +5,9 @@ import { type Memory, reacting, setTimer, suiteOf } from "../../../test/scripts.
 import { defineMachine } from "../../api/define-machine.ts";
 import { always, eventually } from "../../api/properties.ts";
 import { machineSuite } from "../../api/simulate.ts";
-import { scenarioOf } from "../harness/campaign.ts";
-import { runScenario } from "../harness/run.ts";
-import type { AnySuite } from "../harness/suite.ts";
+import { scenarioOf } from "../harness/campaign/campaign.ts";
+import { runScenario } from "../harness/run/run.ts";
+import type { AnySuite } from "../harness/suite/suite.ts";
 import { runBatch } from "./batch.ts";
 import { runsOfGroupAt } from "./walk-budget.ts";
 import { walks, walksOf } from "./walks.ts";

@@ -3,9 +3,9 @@
 import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Property } from "../checkers/property.ts";
 import { withHooks } from "../checkers/shared-monitor.ts";
-import { type RunResult, runScenario } from "../harness/run.ts";
-import type { Operation, Scenario } from "../harness/scenario.ts";
-import type { AnySuite } from "../harness/suite.ts";
+import { type RunResult, runScenario } from "../harness/run/run.ts";
+import type { Operation, Scenario } from "../harness/suite/scenario.ts";
+import type { AnySuite } from "../harness/suite/suite.ts";
 import { randomBits, randomUniform } from "../simulator/random.ts";
 import type { Director } from "../simulator/script/agenda.ts";
 import { ScriptRecorder } from "../simulator/script/recorder.ts";

@@ -2,10 +2,10 @@
 
 import { type Explored, explore } from "../explorer/explore.ts";
 import type { WorldSearch } from "../explorer/types.ts";
-import type { FoundViolation, KnownRun } from "../harness/campaign.ts";
-import type { RunResult } from "../harness/run.ts";
-import type { Counterexample, SmallWorld } from "../harness/small-worlds.ts";
-import { describeWorld } from "../harness/verification.ts";
+import type { FoundViolation, KnownRun } from "../harness/campaign/campaign.ts";
+import type { RunResult } from "../harness/run/run.ts";
+import type { Counterexample, SmallWorld } from "../harness/suite/small-worlds.ts";
+import { describeWorld } from "../harness/verdict/verification.ts";
 import { groupBy } from "../simulator/collections.ts";
 import { originOf } from "./attributor.ts";
 import { coverageOf, resultOfExploration } from "./exhaustive-search.ts";

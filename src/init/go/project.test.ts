@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
 import { parse, stringify } from "yaml";
-import { validate } from "../../engine/harness/schema.ts";
+import { validate } from "../../engine/harness/suite/schema.ts";
 import { simulationFileSchema } from "../../entries/simulation-file.ts";
 import { isGoProject } from "./language.ts";
 import { type DetectedOperator, detectGoProgram } from "./project.ts";

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parseSeconds } from "../../../models/kernel/duration.ts";
 import { isObject } from "../../../models/kernel/index.ts";
-import type { ValidationError } from "../../engine/harness/schema.ts";
+import type { ValidationError } from "../../engine/harness/suite/schema.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
 import { decodeFileText, displayPath } from "../../os/files.ts";
 import { SourceDocument } from "../../runner/loader/document.ts";

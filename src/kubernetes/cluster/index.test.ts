@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import type { Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { isPodReady } from "../../../models/machinery/pods.ts";
-import { runScenario } from "../../engine/harness/run.ts";
-import { decode } from "../../engine/harness/schema.ts";
+import { runScenario } from "../../engine/harness/run/run.ts";
+import { decode } from "../../engine/harness/suite/schema.ts";
 import { controlPlaneSuite } from "../suites/control-plane/suite.ts";
 import { startCluster, UnknownTargetError } from "./index.ts";
 

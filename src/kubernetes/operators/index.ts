@@ -1,7 +1,7 @@
 /** The part of `seatrial` that simulates a cluster with an operator. A package loads it when a simulation needs it. */
 import { withInvariants } from "../../api/invariants/options.ts";
 import type { ProcessSample } from "../../engine/checkers/state-format.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { suiteWithCluster } from "./campaign/suite.ts";
 import type { ClusterSimulation } from "./cluster/suite.ts";
 import { checkClusterOptions } from "./options.ts";

@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { runScenario } from "../../engine/harness/run.ts";
+import { runScenario } from "../../engine/harness/run/run.ts";
 import type { TraceEntry } from "../../engine/simulator/trace.ts";
 import { noticeKindOf } from "../../engine/simulator/trace.ts";
 import type { NetworkScenario } from "../cluster/scenario/network.ts";

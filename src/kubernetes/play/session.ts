@@ -1,5 +1,5 @@
 import type { Micros } from "../../../models/kernel/index.ts";
-import { decode } from "../../engine/harness/schema.ts";
+import { decode } from "../../engine/harness/suite/schema.ts";
 import { describeProperties } from "../../runner/web/data.ts";
 import { LoadBalancers } from "../cluster/driver/balancers.ts";
 import { Cluster, type InjectedFault, startWorld } from "../cluster/driver/cluster.ts";

@@ -6,9 +6,9 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import type { Loose } from "../../../properties/cluster/testing.ts";
 import { leadersOf } from "../../../properties/controllers/leaders.ts";
 import { HAS_GO } from "../../../test/go.ts";
-import { differingVariants } from "../../engine/harness/differing-variants.ts";
-import { runScenario } from "../../engine/harness/run.ts";
-import type { RealBinary } from "../../engine/harness/variant.ts";
+import { differingVariants } from "../../engine/harness/edits/differing-variants.ts";
+import type { RealBinary } from "../../engine/harness/edits/variant.ts";
+import { runScenario } from "../../engine/harness/run/run.ts";
 import { prepareGoProgram } from "../../programs/sandbox/go/build/index.ts";
 import { BaseComparer } from "../../runner/campaign/base-comparer.ts";
 import { failureOf, foundRunOf } from "../../runner/failure-files.ts";

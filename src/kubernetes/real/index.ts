@@ -1,6 +1,6 @@
 /** The entry point that the runner loads for `--real`. */
 
-import type { RealComponents, RealFields } from "../../engine/harness/variant.ts";
+import type { RealComponents, RealFields } from "../../engine/harness/edits/variant.ts";
 import { BuildRefusal } from "../../programs/sandbox/go/build/index.ts";
 import type { ClusterSuite } from "../suites/shared/suite-base.ts";
 import { buildReal, openBinary, type RealBuild } from "./build/index.ts";

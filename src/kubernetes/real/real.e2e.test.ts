@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { afterAll, beforeEach, expect, test } from "vitest";
-import { runScenario } from "../../engine/harness/run.ts";
+import { runScenario } from "../../engine/harness/run/run.ts";
 import { findingsForWorkers, loadFindings } from "../../runner/bugs/known-findings.ts";
 import { PatchedSuites } from "../../runner/loader/patched-suites.ts";
 import { realComponentsFor } from "../../runner/loader/real-components.ts";

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { loadFindings } from "../../runner/bugs/known-findings.ts";
 import { schedulerSuite } from "../suites/scheduler/suite.ts";
 import type { RealBuild } from "./build/index.ts";

@@ -2,7 +2,7 @@
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { Machine } from "../../../models/kernel/index.ts";
 import type { ClusterProperty } from "../../../properties/cluster/cluster-property.ts";
-import type { RealFields } from "../../engine/harness/variant.ts";
+import type { RealFields } from "../../engine/harness/edits/variant.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { missingFixRemarks } from "../../programs/sandbox/go/fixes.ts";
 import type { ProgramConfig } from "../../programs/sandbox/node/machine.ts";

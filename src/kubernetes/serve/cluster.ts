@@ -12,7 +12,7 @@ import type {
 } from "../../../models/machinery/api.ts";
 import type { Event, Json, KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { timeOf } from "../../../models/machinery/time.ts";
-import { requestId } from "../../engine/harness/run.ts";
+import { requestId } from "../../engine/harness/run/run.ts";
 import type { Observer, ProcessView, System } from "../../engine/simulator/system.ts";
 import type { World } from "../../engine/simulator/world.ts";
 import { beginsWithState } from "../cluster/api-faults/requests.ts";

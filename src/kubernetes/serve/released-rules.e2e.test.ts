@@ -3,8 +3,8 @@
 // volume that is detached. Its last request creates a pod that is refused today.
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { runScenario } from "../../engine/harness/run.ts";
-import { decode } from "../../engine/harness/schema.ts";
+import { runScenario } from "../../engine/harness/run/run.ts";
+import { decode } from "../../engine/harness/suite/schema.ts";
 import { type ServedScenario, servedSuite } from "./suite.ts";
 
 const text = readFileSync(new URL("../../../test/package/testdata/served-lenient.json", import.meta.url), "utf8");

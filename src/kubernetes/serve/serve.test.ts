@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { expect, test } from "vitest";
 import { isConditionTrue } from "../../../models/machinery/conditions.ts";
 import type { Deployment, Event, Node, Pod } from "../../../models/machinery/kinds/index.ts";
-import { runScenario } from "../../engine/harness/run.ts";
+import { runScenario } from "../../engine/harness/run/run.ts";
 import { bareFaults } from "./control/definitions.ts";
 import { servedSuite } from "./suite.ts";
 import { configMap, controlObject, TestCluster } from "./testing.ts";

@@ -1,11 +1,11 @@
 import * as Schema from "effect/Schema";
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import { wallOf } from "../../../models/machinery/time.ts";
-import { fc } from "../../engine/harness/fast-check.ts";
-import { requestId } from "../../engine/harness/run.ts";
-import { FaultSchema, type Scenario } from "../../engine/harness/scenario.ts";
-import { decode, described, integer, numberIn, withDefault } from "../../engine/harness/schema.ts";
-import type { AnySuite, Suite } from "../../engine/harness/suite.ts";
+import { requestId } from "../../engine/harness/run/run.ts";
+import { fc } from "../../engine/harness/suite/fast-check.ts";
+import { FaultSchema, type Scenario } from "../../engine/harness/suite/scenario.ts";
+import { decode, described, integer, numberIn, withDefault } from "../../engine/harness/suite/schema.ts";
+import type { AnySuite, Suite } from "../../engine/harness/suite/suite.ts";
 import { formatSeconds } from "../../engine/reporters/format.ts";
 import type { World } from "../../engine/simulator/world.ts";
 import { commandApiServers } from "../cluster/api-faults/inject.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { sampleArbitrary } from "../../engine/harness/fast-check.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import { sampleArbitrary } from "../../engine/harness/suite/fast-check.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { raftSuite } from "../../raft/suites/raft/suite.ts";
 import { storeSuite } from "../../raft/suites/store/suite.ts";
 import { controlPlaneSuite } from "./control-plane/suite.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { parse } from "@babel/parser";
 import { expect, test } from "vitest";
 import { KNOWN_RESOURCES } from "../../../models/machinery/resources.ts";
-import { scenarioOf } from "../../engine/harness/campaign.ts";
+import { scenarioOf } from "../../engine/harness/campaign/campaign.ts";
 import { SUITES } from "../../entries/built-in-suites.ts";
 import { PROJECT_ROOT } from "../../runner/loader/project.ts";
 import { CONTROL_PLANE_FEATURES as FEATURES } from "./control-plane/controllers.ts";

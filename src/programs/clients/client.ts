@@ -1,6 +1,6 @@
 /** The API for client functions: async functions that users write to act as clients of a program. */
 import type { ProcessId } from "../../../models/kernel/index.ts";
-import type { Arbitrary } from "../../engine/harness/fast-check.ts";
+import type { Arbitrary } from "../../engine/harness/suite/fast-check.ts";
 import type { HttpRequest, HttpResponse } from "../sandbox/node/http.ts";
 
 /** Where a request goes, and how long its client waits. */

@@ -1,5 +1,5 @@
 import { isArbitrary } from "../../api/clients/generated.ts";
-import { type Arbitrary, fc } from "../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../engine/harness/suite/fast-check.ts";
 import { type Client, type GeneratedClient, withInput } from "./client.ts";
 
 /** A kind of step that a client can take, like fast-check's `AsyncCommand`. Its generated input must be plain data. */

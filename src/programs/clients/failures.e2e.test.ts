@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { afterAll, expect, test } from "vitest";
 import { Reports, seatrial } from "../../../test/cli.ts";
-import type { Failure } from "../../engine/harness/failure.ts";
+import type { Failure } from "../../engine/harness/results/failure.ts";
 
 const files = new Reports();
 afterAll(() => files.remove());

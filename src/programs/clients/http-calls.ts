@@ -1,7 +1,7 @@
 import type { ProcessId, RequestId } from "../../../models/kernel/index.ts";
 import { type CallResult, CallTracker, HOST_DOWN } from "../../api/clients/calls.ts";
 import type { ClientCall } from "../../api/clients/history.ts";
-import { type ClientTally, hasOnlyFailures, lacksSuccess } from "../../engine/harness/client-tally.ts";
+import { type ClientTally, hasOnlyFailures, lacksSuccess } from "../../engine/harness/suite/client-tally.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { printable, truncate } from "../../engine/narration/text.ts";
 import type { ProcessView } from "../../engine/simulator/system.ts";

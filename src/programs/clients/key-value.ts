@@ -9,7 +9,7 @@ import { linearizable } from "../../api/invariants/linearizable.ts";
 import { monitorCondition, type RunningProcess } from "../../api/properties.ts";
 import { registerModel } from "../../engine/checkers/models/register.ts";
 import type { MonitorContext, Property } from "../../engine/checkers/property.ts";
-import { fc } from "../../engine/harness/fast-check.ts";
+import { fc } from "../../engine/harness/suite/fast-check.ts";
 import { truncate } from "../../engine/narration/text.ts";
 import type { HttpAnswer, HttpRequest, ProgramTypes } from "../sandbox/node/machine.ts";
 import { type Client, NoAnswerError, withInput } from "./client.ts";

@@ -11,7 +11,7 @@ import {
   type Targets,
 } from "../../api/clients/workload.ts";
 import { mistake } from "../../api/conditions.ts";
-import { requestId } from "../../engine/harness/run.ts";
+import { requestId } from "../../engine/harness/run/run.ts";
 import type { HttpRequest, ProgramTypes } from "../sandbox/node/machine.ts";
 import type { ClientBehaviour } from "./client.ts";
 import { HttpCallTracker } from "./http-calls.ts";

@@ -1,6 +1,6 @@
 /** Registers the sandboxes of Node and Go programs for coverage, mutation testing and queues. */
 import { join, sep } from "node:path";
-import { registerSandbox } from "../../engine/harness/sandbox.ts";
+import { registerSandbox } from "../../engine/harness/suite/sandbox.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { preparedGoPrograms } from "./go/build/index.ts";
 import { packShipments } from "./go/build/shipped.ts";

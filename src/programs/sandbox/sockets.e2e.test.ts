@@ -18,7 +18,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { HAS_GO } from "../../../test/go.ts";
 import { createSuite } from "../../api/simulate.ts";
 import { weighted } from "../../engine/generators/arbitrary.ts";
-import { fc } from "../../engine/harness/fast-check.ts";
+import { fc } from "../../engine/harness/suite/fast-check.ts";
 import { FAULT_KINDS } from "../../engine/simulator/faults.ts";
 import { EVEN_NETWORK } from "../../engine/simulator/testing.ts";
 import { World } from "../../engine/simulator/world.ts";

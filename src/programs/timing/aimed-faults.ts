@@ -1,7 +1,7 @@
 import type { ClientOperation } from "../../api/clients/operations.ts";
 import { type FaultScope, singleFault } from "../../api/faults.ts";
 import { inTimeOrder, weighted } from "../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../engine/simulator/faults.ts";
 import type { RequestSpan } from "./observer.ts";
 

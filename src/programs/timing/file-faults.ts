@@ -2,7 +2,7 @@
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import { type FaultScope, singleFault } from "../../api/faults.ts";
 import { inTimeOrder, weighted } from "../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../engine/harness/suite/fast-check.ts";
 import type { Fault, FaultPointSpec } from "../../engine/simulator/faults.ts";
 import type { Actions } from "./aimed-faults.ts";
 

@@ -1,4 +1,4 @@
-import type { MissedTimer } from "../../engine/harness/missed-timers.ts";
+import type { MissedTimer } from "../../engine/harness/suite/missed-timers.ts";
 import type { Duration } from "../sandbox/node/realm/durations.ts";
 import type { Timing } from "./observer.ts";
 

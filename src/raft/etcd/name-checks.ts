@@ -1,4 +1,4 @@
-import { expectedOneOf, type ValidationError } from "../../engine/harness/schema.ts";
+import { expectedOneOf, type ValidationError } from "../../engine/harness/suite/schema.ts";
 import type { Fault, FaultPointSpec } from "../../engine/simulator/faults.ts";
 
 /** An error in a scenario that its schema cannot find. */

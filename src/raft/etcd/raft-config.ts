@@ -1,7 +1,7 @@
 import * as Schema from "effect/Schema";
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { Configuration, MemberId, RaftConfig } from "../../../models/raft/types.ts";
-import { integer, numberIn, withDefault } from "../../engine/harness/schema.ts";
+import { integer, numberIn, withDefault } from "../../engine/harness/suite/schema.ts";
 import type { ScenarioError } from "./name-checks.ts";
 
 /** The scenario fields that configure Raft members: the fields of RaftConfig, with durations in milliseconds. */

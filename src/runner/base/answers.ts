@@ -1,8 +1,8 @@
 /** The process of a base revision: it loads a suite from its current directory, and runs the scenarios that it is sent. */
 import process from "node:process";
 import { canonicalJson } from "../../../models/kernel/equality.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
-import { decodeVariant } from "../../engine/harness/variant.ts";
+import { decodeVariant } from "../../engine/harness/edits/variant.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { findingsForWorkers, loadFindings } from "../bugs/known-findings.ts";
 import { loadVariant } from "../loader/patched-suites.ts";
 import { loadScenario, validateScenario } from "../loader/scenarios.ts";

@@ -1,7 +1,7 @@
 /** Runs that both versions of the code make in the same way. */
-import type { CampaignPlan } from "../../engine/harness/campaign.ts";
-import type { Outcome } from "../../engine/harness/comparison.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { CampaignPlan } from "../../engine/harness/campaign/campaign.ts";
+import type { Outcome } from "../../engine/harness/campaign/comparison.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import type { TaskRunner, Tasks } from "../tasks/tasks.ts";
 
 /** Runs a scenario. An error leaves it undecided. */

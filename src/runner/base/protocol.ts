@@ -1,6 +1,6 @@
 /** The messages between a campaign and the process of its base, which may run another version of seatrial. */
-import type { Outcome } from "../../engine/harness/comparison.ts";
-import type { SuiteResult } from "../../engine/harness/result.ts";
+import type { Outcome } from "../../engine/harness/campaign/comparison.ts";
+import type { SuiteResult } from "../../engine/harness/results/result.ts";
 
 /** Raise this number when an earlier version would misunderstand a question. */
 export const PROTOCOL = 1;

@@ -1,9 +1,9 @@
 /** The file of `bugs --counterexamples`: for each seeded bug, a scenario that has shown it. */
 import * as Schema from "effect/Schema";
-import { type CampaignPlan, scenarioOf } from "../../engine/harness/campaign.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import { integer } from "../../engine/harness/schema.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import { type CampaignPlan, scenarioOf } from "../../engine/harness/campaign/campaign.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import { integer } from "../../engine/harness/suite/schema.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { RUNS_UNBOUNDED } from "../campaign/batches.ts";
 import { readDocument } from "../loader/document.ts";
 import { validateScenario } from "../loader/scenarios.ts";

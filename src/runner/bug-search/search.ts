@@ -11,11 +11,11 @@ import {
   type CampaignPlan,
   endedRunCount,
   type FoundViolation,
-} from "../../engine/harness/campaign.ts";
-import type { BugResult } from "../../engine/harness/result.ts";
-import { searchFieldsOf } from "../../engine/harness/search-results.ts";
-import type { ShrinkBudget } from "../../engine/harness/shrink.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+} from "../../engine/harness/campaign/campaign.ts";
+import type { BugResult } from "../../engine/harness/results/result.ts";
+import { searchFieldsOf } from "../../engine/harness/results/search-results.ts";
+import type { ShrinkBudget } from "../../engine/harness/shrinking/shrink.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { unlessAborted } from "../abort.ts";
 import { findingsForWorkers, loadFindings, propertiesBroken } from "../bugs/known-findings.ts";

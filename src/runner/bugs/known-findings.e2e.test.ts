@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { COUNTER, FIXTURES, inProcess, Reports, seedWith } from "../../../test/cli.ts";
-import type { Failure } from "../../engine/harness/failure.ts";
-import type { CampaignResult } from "../../engine/harness/result.ts";
-import { runScenario } from "../../engine/harness/run.ts";
+import type { Failure } from "../../engine/harness/results/failure.ts";
+import type { CampaignResult } from "../../engine/harness/results/result.ts";
+import { runScenario } from "../../engine/harness/run/run.ts";
 
 let reports: Reports;
 

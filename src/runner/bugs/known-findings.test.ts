@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { SUITES } from "../../entries/built-in-suites.ts";
 import { whyPatchIsUnfit } from "../refactoring/fit.ts";
 import { loadFindings } from "./known-findings.ts";

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { type Finding, FindingSchema, ONLY_REAL } from "../../engine/harness/known-findings.ts";
-import type { KnownFindingRow } from "../../engine/harness/result.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
-import { type RealComponents, unfitPropertiesOf } from "../../engine/harness/variant.ts";
+import { type Finding, FindingSchema, ONLY_REAL } from "../../engine/harness/edits/known-findings.ts";
+import { type RealComponents, unfitPropertiesOf } from "../../engine/harness/edits/variant.ts";
+import type { KnownFindingRow } from "../../engine/harness/results/result.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
 import { displayPath } from "../../os/files.ts";
 import { fileReplayCommand } from "../failure-files.ts";

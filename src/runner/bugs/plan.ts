@@ -1,6 +1,6 @@
 import { isObject } from "../../../models/kernel/index.ts";
-import { type CampaignPlan, RUNS_UNBOUNDED, scenarioOf } from "../../engine/harness/campaign.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import { type CampaignPlan, RUNS_UNBOUNDED, scenarioOf } from "../../engine/harness/campaign/campaign.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { validateScenario } from "../loader/scenarios.ts";
 import { loadSuites } from "../loader/suites.ts";
 import { UsageError } from "../loader/usage-error.ts";

@@ -3,7 +3,7 @@
 import { realpathSync } from "node:fs";
 import { performance } from "node:perf_hooks";
 import { canonicalJson } from "../../../models/kernel/equality.ts";
-import type { CampaignPlan } from "../../engine/harness/campaign.ts";
+import type { CampaignPlan } from "../../engine/harness/campaign/campaign.ts";
 import {
   type ComparedRun,
   type Comparison,
@@ -11,12 +11,12 @@ import {
   newBecause,
   type Outcome,
   quote,
-} from "../../engine/harness/comparison.ts";
-import type { SuiteResult } from "../../engine/harness/result.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
-import { encodeVariant, type RealComponents, realOf } from "../../engine/harness/variant.ts";
-import { varyScenario } from "../../engine/harness/variations.ts";
+} from "../../engine/harness/campaign/comparison.ts";
+import { encodeVariant, type RealComponents, realOf } from "../../engine/harness/edits/variant.ts";
+import type { SuiteResult } from "../../engine/harness/results/result.ts";
+import { varyScenario } from "../../engine/harness/shrinking/variations.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { timeLimit, unlessAborted } from "../abort.ts";
 import { type Base, type BaseFiles, requireChange } from "../base/base.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type FoundViolation, joinBatches } from "../../engine/harness/campaign.ts";
+import { type FoundViolation, joinBatches } from "../../engine/harness/campaign/campaign.ts";
 import { raftSuite } from "../../raft/suites/raft/suite.ts";
 import { runCampaign } from "./batches.ts";
 

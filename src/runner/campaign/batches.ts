@@ -8,7 +8,7 @@ import {
   RUNS_UNBOUNDED,
   runCount,
   runNumbersOf,
-} from "../../engine/harness/campaign.ts";
+} from "../../engine/harness/campaign/campaign.ts";
 import { secondsSince } from "../progress.ts";
 import { finishViolation, type ShrinkControl } from "../replay/shrinking.ts";
 import type { FinishedViolation, FinishTask, TaskRunner } from "../tasks/tasks.ts";

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { type Machine, type MachineTypes, Turn } from "../../../models/kernel/index.ts";
 import { always } from "../../api/properties.ts";
-import { runScenario } from "../../engine/harness/run.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import { runScenario } from "../../engine/harness/run/run.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { simulate } from "../../entries/simulate.ts";
 import { scenarioOfEntry } from "../loader/corpus.ts";
 import { validateScenario } from "../loader/scenarios.ts";

@@ -1,4 +1,4 @@
-import type { RunResult } from "../../engine/harness/run.ts";
+import type { RunResult } from "../../engine/harness/run/run.ts";
 import {
   type CorpusEntry,
   formerPropertyOf,

@@ -1,7 +1,7 @@
 /** Runs the corpus of a suite: the saved failures before its searches, and the named scenarios between their first runs. */
-import { addRun, emptyTotals, runCount } from "../../engine/harness/campaign.ts";
-import { errorNameOf } from "../../engine/harness/condition-error.ts";
-import type { CampaignResult, SuiteResult } from "../../engine/harness/result.ts";
+import { addRun, emptyTotals, runCount } from "../../engine/harness/campaign/campaign.ts";
+import type { CampaignResult, SuiteResult } from "../../engine/harness/results/result.ts";
+import { errorNameOf } from "../../engine/harness/run/condition-error.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { unlessAborted } from "../abort.ts";
 import {

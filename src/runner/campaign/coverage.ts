@@ -1,10 +1,10 @@
 /** Line, branch and function coverage of `run --coverage`. */
 
 import { readFileSync } from "node:fs";
-import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/code-coverage.ts";
-import type { CampaignResult } from "../../engine/harness/result.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
-import { realOf } from "../../engine/harness/variant.ts";
+import { realOf } from "../../engine/harness/edits/variant.ts";
+import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/results/code-coverage.ts";
+import type { CampaignResult } from "../../engine/harness/results/result.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { findModule, listModelsOf, listProgramFiles } from "../coverage/files.ts";
 import { fillLayout, toCoverage } from "../coverage/hits.ts";
 import { layoutOf } from "../coverage/instrument.ts";

@@ -2,8 +2,8 @@
 
 import { dirname, join, relative, sep } from "node:path";
 import process from "node:process";
-import type { CampaignResult } from "../../engine/harness/result.ts";
-import { decideVerdict } from "../../engine/harness/verdict.ts";
+import type { CampaignResult } from "../../engine/harness/results/result.ts";
+import { decideVerdict } from "../../engine/harness/verdict/verdict.ts";
 import { coverageFailures, parseThresholds, type Thresholds } from "../../engine/reporters/coverage/gate.ts";
 import { renderCoverageMarkdown } from "../../engine/reporters/coverage/markdown.ts";
 import { renderCoverageSummary } from "../../engine/reporters/coverage/summary.ts";

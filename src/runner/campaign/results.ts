@@ -1,7 +1,7 @@
 /** Reads and merges the result files that `run` has written. */
-import { SourceMismatchError } from "../../engine/harness/code-coverage.ts";
-import { type CampaignResult, CampaignResultSchema } from "../../engine/harness/result.ts";
-import { mergeShards } from "../../engine/harness/shards.ts";
+import { SourceMismatchError } from "../../engine/harness/results/code-coverage.ts";
+import { type CampaignResult, CampaignResultSchema } from "../../engine/harness/results/result.ts";
+import { mergeShards } from "../../engine/harness/verdict/shards.ts";
 import { joinNames, printable } from "../../engine/narration/text.ts";
 import { readLimitedDocument } from "../loader/scenario-size.ts";
 import { UsageError } from "../loader/usage-error.ts";

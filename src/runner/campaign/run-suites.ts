@@ -1,9 +1,9 @@
 /** The shared runner: both `seatrial run` and the tests of `seatrial/vitest` get their result and verdict here. */
-import type { CampaignPlan } from "../../engine/harness/campaign.ts";
-import type { CampaignResult } from "../../engine/harness/result.ts";
-import { totalsOf } from "../../engine/harness/shards.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
-import { decideVerdict } from "../../engine/harness/verdict.ts";
+import type { CampaignPlan } from "../../engine/harness/campaign/campaign.ts";
+import type { CampaignResult } from "../../engine/harness/results/result.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
+import { totalsOf } from "../../engine/harness/verdict/shards.ts";
+import { decideVerdict } from "../../engine/harness/verdict/verdict.ts";
 import { unlessAborted } from "../abort.ts";
 import { projectPath } from "../failure-files.ts";
 import type { CorpusEntry } from "../loader/corpus.ts";

@@ -1,11 +1,11 @@
 /** The default of `verify`: its searches, and then an ordinary campaign, which looks beyond their bounds. */
-import { type CampaignPlan, RUNS_UNBOUNDED } from "../../engine/harness/campaign.ts";
-import type { SuiteResult } from "../../engine/harness/result.ts";
-import { isFinal } from "../../engine/harness/search-plan.ts";
-import { searchFieldsOf, searchRowsOf } from "../../engine/harness/search-results.ts";
-import { mergeFindings } from "../../engine/harness/shards.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
-import { eventsPerSecond } from "../../engine/harness/suite-result.ts";
+import { type CampaignPlan, RUNS_UNBOUNDED } from "../../engine/harness/campaign/campaign.ts";
+import { isFinal } from "../../engine/harness/campaign/search-plan.ts";
+import type { SuiteResult } from "../../engine/harness/results/result.ts";
+import { searchFieldsOf, searchRowsOf } from "../../engine/harness/results/search-results.ts";
+import { eventsPerSecond } from "../../engine/harness/results/suite-result.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
+import { mergeFindings } from "../../engine/harness/verdict/shards.ts";
 import { type RunContext, runSuite, type SuiteOutcome } from "./suite-run.ts";
 
 /** The share of the time that the campaign gets. */

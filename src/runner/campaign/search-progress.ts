@@ -1,6 +1,6 @@
-import type { BatchResult } from "../../engine/harness/campaign.ts";
-import { plannedBounds, type SearchPlan } from "../../engine/harness/search-plan.ts";
-import { describeBounds } from "../../engine/harness/verification.ts";
+import type { BatchResult } from "../../engine/harness/campaign/campaign.ts";
+import { plannedBounds, type SearchPlan } from "../../engine/harness/campaign/search-plan.ts";
+import { describeBounds } from "../../engine/harness/verdict/verification.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { shortNumber } from "../../engine/reporters/format.ts";
 import type { Progress } from "../progress.ts";

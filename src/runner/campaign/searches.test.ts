@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { type Bounds, limitOf, type Search } from "../../engine/explorer/types.ts";
-import { type BatchResult, joinBatches } from "../../engine/harness/campaign.ts";
-import { plannedSearch, type SearchPlan } from "../../engine/harness/search-plan.ts";
+import { type BatchResult, joinBatches } from "../../engine/harness/campaign/campaign.ts";
+import { plannedSearch, type SearchPlan } from "../../engine/harness/campaign/search-plan.ts";
 import { internalErrorResult } from "../workers/batch-runner.ts";
 import { runSearches } from "./searches.ts";
 

@@ -1,7 +1,13 @@
 import { setMaxListeners } from "node:events";
 import { performance } from "node:perf_hooks";
-import { BatchCollector } from "../../engine/harness/campaign.ts";
-import { FAMILIES, type Family, isFinal, nextSearch, type SearchPlan } from "../../engine/harness/search-plan.ts";
+import { BatchCollector } from "../../engine/harness/campaign/campaign.ts";
+import {
+  FAMILIES,
+  type Family,
+  isFinal,
+  nextSearch,
+  type SearchPlan,
+} from "../../engine/harness/campaign/search-plan.ts";
 import { sumBy } from "../../engine/simulator/collections.ts";
 import { secondsSince } from "../progress.ts";
 import type { BatchRunner } from "../workers/batch-runner.ts";

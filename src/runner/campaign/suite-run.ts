@@ -1,16 +1,21 @@
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
-import { BatchCollector, type CampaignPlan, type NumberedRun, runCount } from "../../engine/harness/campaign.ts";
-import type { RunError } from "../../engine/harness/condition-error.ts";
-import { runSeedOf } from "../../engine/harness/fast-check.ts";
-import { TRIALS_MAX, unexploredFaults } from "../../engine/harness/fault-trials.ts";
-import type { CampaignResult, SuiteResult } from "../../engine/harness/result.ts";
-import { findingCountsOf } from "../../engine/harness/search-results.ts";
-import { describeRun } from "../../engine/harness/search-rows.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
-import { suiteResultOf } from "../../engine/harness/suite-result.ts";
-import { realOf } from "../../engine/harness/variant.ts";
-import { suiteVerdictOf } from "../../engine/harness/verdict.ts";
+import {
+  BatchCollector,
+  type CampaignPlan,
+  type NumberedRun,
+  runCount,
+} from "../../engine/harness/campaign/campaign.ts";
+import { TRIALS_MAX, unexploredFaults } from "../../engine/harness/campaign/fault-trials.ts";
+import { describeRun } from "../../engine/harness/campaign/search-rows.ts";
+import { realOf } from "../../engine/harness/edits/variant.ts";
+import type { CampaignResult, SuiteResult } from "../../engine/harness/results/result.ts";
+import { findingCountsOf } from "../../engine/harness/results/search-results.ts";
+import { suiteResultOf } from "../../engine/harness/results/suite-result.ts";
+import type { RunError } from "../../engine/harness/run/condition-error.ts";
+import { runSeedOf } from "../../engine/harness/suite/fast-check.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
+import { suiteVerdictOf } from "../../engine/harness/verdict/verdict.ts";
 import { checkedPropertiesOf, hasSideSearches } from "../../engine/searches/strategies.ts";
 import { groupBy } from "../../engine/simulator/collections.ts";
 import { displayPath } from "../../os/files.ts";

@@ -8,13 +8,13 @@ import {
   type FoundViolation,
   joinBatches,
   REPORTED_CAUSES_MAX,
-} from "../../engine/harness/campaign.ts";
-import { causeKeyOf } from "../../engine/harness/cause.ts";
-import { type ComparedRun, type Comparison, newBecause } from "../../engine/harness/comparison.ts";
-import type { SuiteResult } from "../../engine/harness/result.ts";
-import type { RunResult } from "../../engine/harness/run.ts";
-import { describeRun } from "../../engine/harness/search-rows.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+} from "../../engine/harness/campaign/campaign.ts";
+import { type ComparedRun, type Comparison, newBecause } from "../../engine/harness/campaign/comparison.ts";
+import { describeRun } from "../../engine/harness/campaign/search-rows.ts";
+import type { SuiteResult } from "../../engine/harness/results/result.ts";
+import { causeKeyOf } from "../../engine/harness/run/cause.ts";
+import type { RunResult } from "../../engine/harness/run/run.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import type { Base } from "../base/base.ts";
 import { foundRunOf } from "../failure-files.ts";
 import { type CorpusEntry, isInSearchCorpus, type Mismatch, scenarioOfEntry } from "../loader/corpus.ts";

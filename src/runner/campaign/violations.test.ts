@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { BatchCollector, type FoundViolation, joinBatches } from "../../engine/harness/campaign.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import { BatchCollector, type FoundViolation, joinBatches } from "../../engine/harness/campaign/campaign.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { TERMINATED } from "../abort.ts";
 import type { FoundRun } from "../failure-files.ts";
 import { ReplayCommands } from "../replay/command.ts";

@@ -4,15 +4,15 @@ import {
   type FoundViolation,
   REPORTED_CAUSES_MAX,
   type ViolationGroup,
-} from "../../engine/harness/campaign.ts";
-import { causeKeyOf, detailsOf } from "../../engine/harness/cause.ts";
-import type { ViolationRow } from "../../engine/harness/result.ts";
-import type { RunResult, Violation } from "../../engine/harness/run.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import { describeRun } from "../../engine/harness/search-rows.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
-import { realOf } from "../../engine/harness/variant.ts";
-import { causeKeyOfRow, joinRows, withOtherRuns } from "../../engine/harness/violation-rows.ts";
+} from "../../engine/harness/campaign/campaign.ts";
+import { describeRun } from "../../engine/harness/campaign/search-rows.ts";
+import { realOf } from "../../engine/harness/edits/variant.ts";
+import type { ViolationRow } from "../../engine/harness/results/result.ts";
+import { causeKeyOfRow, joinRows, withOtherRuns } from "../../engine/harness/results/violation-rows.ts";
+import { causeKeyOf, detailsOf } from "../../engine/harness/run/cause.ts";
+import type { RunResult, Violation } from "../../engine/harness/run/run.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { isInCi } from "../../os/ci.ts";
 import { displayPath } from "../../os/files.ts";

@@ -1,9 +1,9 @@
 import { realpathSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import type { Plugin } from "esbuild";
-import { scenarioOf } from "../../engine/harness/campaign.ts";
-import { isProgramConfig, loadedSandbox } from "../../engine/harness/sandbox.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import { scenarioOf } from "../../engine/harness/campaign/campaign.ts";
+import { isProgramConfig, loadedSandbox } from "../../engine/harness/suite/sandbox.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { locateBuiltIn } from "../loader/built-in.ts";
 import { analyzeImports, followImports, MODEL_SOURCES } from "../loader/imports.ts";
 import { bundledFileOf, PROJECT_ROOT } from "../loader/project.ts";

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import type { FileCoverage } from "../../engine/harness/code-coverage.ts";
+import type { FileCoverage } from "../../engine/harness/results/code-coverage.ts";
 import { renderCobertura, renderLcov, writeCoverageFiles } from "./formats.ts";
 import { hashSource, locateSource, readSource } from "./sources.ts";
 

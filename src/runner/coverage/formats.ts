@@ -1,6 +1,6 @@
 import { join, posix, relative, resolve, sep } from "node:path";
 import process from "node:process";
-import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/code-coverage.ts";
+import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/results/code-coverage.ts";
 import { printable } from "../../engine/narration/text.ts";
 import { escapeXml } from "../../engine/reporters/junit.ts";
 import { VERSION } from "../loader/project.ts";

@@ -1,4 +1,4 @@
-import { type FileCoverage, mergeCodeCoverage, withBlockHits } from "../../engine/harness/code-coverage.ts";
+import { type FileCoverage, mergeCodeCoverage, withBlockHits } from "../../engine/harness/results/code-coverage.ts";
 import type { FileHits } from "../../instrumentation/counters.ts";
 
 /** Accumulates coverage hits. Its size depends on the number of files, not on the number of runs. */

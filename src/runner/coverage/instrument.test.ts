@@ -2,7 +2,7 @@ import { SourceMap } from "node:module";
 import vm from "node:vm";
 import { transformSync } from "esbuild";
 import { describe, expect, test } from "vitest";
-import type { FileCoverage } from "../../engine/harness/code-coverage.ts";
+import type { FileCoverage } from "../../engine/harness/results/code-coverage.ts";
 import { COUNTERS_GLOBAL } from "../../instrumentation/counters.ts";
 import { inlineSourceMapOf } from "../../instrumentation/insertions.ts";
 import { fillLayout } from "./hits.ts";

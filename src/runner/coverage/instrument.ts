@@ -1,5 +1,5 @@
 import type { ParserPlugin } from "@babel/parser";
-import type { FileCoverage } from "../../engine/harness/code-coverage.ts";
+import type { FileCoverage } from "../../engine/harness/results/code-coverage.ts";
 import { COUNTERS_GLOBAL } from "../../instrumentation/counters.ts";
 import { applyInsertions, sourceMapComment } from "../../instrumentation/insertions.ts";
 import { sourceMapOf } from "../../instrumentation/source-map.ts";

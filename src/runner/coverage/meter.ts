@@ -1,5 +1,5 @@
-import type { FileCoverage } from "../../engine/harness/code-coverage.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { FileCoverage } from "../../engine/harness/results/code-coverage.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { clearAllCaches } from "../../engine/simulator/lru-cache.ts";
 import { type FileHits, takeHits } from "../../instrumentation/counters.ts";
 import { HitSum } from "./hits.ts";

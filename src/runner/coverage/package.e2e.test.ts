@@ -3,7 +3,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { beforeAll, expect, test } from "vitest";
 import { InstalledProject } from "../../../test/package.ts";
-import type { CampaignResult } from "../../engine/harness/result.ts";
+import type { CampaignResult } from "../../engine/harness/results/result.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
 
 const COMMON = ["--coverage", "--runs", "4", "--seed", "1", "--workers", "1", "--no-corpus"];

@@ -1,9 +1,9 @@
 import process from "node:process";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { FIXTURES, has, seedWith } from "../../../test/cli.ts";
-import type { BatchCollector, CampaignPlan } from "../../engine/harness/campaign.ts";
-import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/code-coverage.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { BatchCollector, CampaignPlan } from "../../engine/harness/campaign/campaign.ts";
+import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/results/code-coverage.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { findingsForWorkers, loadFindings } from "../bugs/known-findings.ts";
 import { localBackend } from "../campaign/batches.ts";
 import { collectCoverage, discardCoverage, listUnmeasured } from "../campaign/coverage.ts";

@@ -1,4 +1,4 @@
-import type { FileCoverage } from "../../engine/harness/code-coverage.ts";
+import type { FileCoverage } from "../../engine/harness/results/code-coverage.ts";
 import type { Insertion } from "../../instrumentation/insertions.ts";
 import { atBodyStart, childrenOf, FUNCTIONS, LOOPS, type SyntaxNode } from "../../instrumentation/syntax.ts";
 

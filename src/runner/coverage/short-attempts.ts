@@ -1,5 +1,5 @@
 /** Measures the coverage of each short attempt of a run, so that a mutant repeats only the attempts that reach it. */
-import type { RunResult } from "../../engine/harness/run.ts";
+import type { RunResult } from "../../engine/harness/run/run.ts";
 import type { AttemptOutcome, Strategy } from "../../engine/searches/strategy.ts";
 import type { ThreadCoverage } from "./meter.ts";
 

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import process from "node:process";
-import type { FileCoverage } from "../../engine/harness/code-coverage.ts";
+import type { FileCoverage } from "../../engine/harness/results/code-coverage.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
 
 /** A file whose coverage is measured. */

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { decode } from "@jridgewell/sourcemap-codec";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { scenarioOf } from "../../engine/harness/campaign.ts";
+import { scenarioOf } from "../../engine/harness/campaign/campaign.ts";
 import { childrenOf, FUNCTIONS, type SyntaxNode } from "../../instrumentation/syntax.ts";
 import { BUILT_IN_NAMES } from "../loader/built-in.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";

@@ -21,7 +21,7 @@ import { type Anomaly, checkIsolation, type IsolationVerdict } from "../../engin
 import { explainAnomaly } from "../../engine/checkers/transactions/explain.ts";
 import { ANOMALIES, type IsolationLevel, isAsStrong } from "../../engine/checkers/transactions/levels.ts";
 import type { TransactionLog } from "../../engine/checkers/transactions/log.ts";
-import type { HistoryEvidence, HistoryResult } from "../../engine/harness/histories.ts";
+import type { HistoryEvidence, HistoryResult } from "../../engine/harness/results/histories.ts";
 
 /** The verdict on a history, and what led to it. */
 export type HistoryVerdict = Omit<HistoryResult, "file" | "milliseconds" | "flaws" | "flawsFound">;

@@ -6,7 +6,7 @@ import type { HistoryError } from "../../engine/checkers/formats/events.ts";
 import { type ModelName, modelsSupporting } from "../../engine/checkers/formats/models.ts";
 import { operationNames } from "../../engine/checkers/formats/source.ts";
 import type { IsolationLevel } from "../../engine/checkers/transactions/levels.ts";
-import type { HistoryResult } from "../../engine/harness/histories.ts";
+import type { HistoryResult } from "../../engine/harness/results/histories.ts";
 import { printable } from "../../engine/narration/text.ts";
 import { describeFsError } from "../../os/files.ts";
 import { checkHistory } from "./check.ts";

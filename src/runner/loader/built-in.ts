@@ -1,7 +1,7 @@
 /** The built-in suites by name. The runner imports none of them until a command names it. */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { moduleOf, PROJECT_ROOT } from "./project.ts";
 
 /** The source file and the exported name of each built-in suite, in the order in which the suites run. */

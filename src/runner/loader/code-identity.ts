@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import process from "node:process";
-import { loadedSandbox } from "../../engine/harness/sandbox.ts";
+import { loadedSandbox } from "../../engine/harness/suite/sandbox.ts";
 import { filesBelow, isDirectory } from "../../os/files.ts";
 import { type ProjectCode, traceProject } from "./imports.ts";
 import { PROJECT_ROOT, SOURCE_ARCHIVE } from "./project.ts";

@@ -1,7 +1,7 @@
 import process from "node:process";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { registerSimulation, takeSimulations } from "../../engine/harness/registry.ts";
-import { runScenario } from "../../engine/harness/run.ts";
+import { runScenario } from "../../engine/harness/run/run.ts";
+import { registerSimulation, takeSimulations } from "../../engine/harness/suite/registry.ts";
 import { raftSuite } from "../../raft/suites/raft/suite.ts";
 import { mismatchOf, namedScenarioFiles } from "./corpus.ts";
 import { validateScenario } from "./scenarios.ts";

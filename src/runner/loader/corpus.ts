@@ -1,11 +1,11 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import process from "node:process";
-import { placeOfSimulation } from "../../engine/harness/registry.ts";
-import { obstacleOf, type RunResult, type Violation } from "../../engine/harness/run.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
-import { decodeVariant, realOf } from "../../engine/harness/variant.ts";
+import { decodeVariant, realOf } from "../../engine/harness/edits/variant.ts";
+import { obstacleOf, type RunResult, type Violation } from "../../engine/harness/run/run.ts";
+import { placeOfSimulation } from "../../engine/harness/suite/registry.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { displayPath } from "../../os/files.ts";
 import { libraryRoots } from "./project.ts";
 import { readScenarioDocument } from "./scenario-size.ts";

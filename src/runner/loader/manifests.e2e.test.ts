@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { inProcess, Reports } from "../../../test/cli.ts";
-import type { CampaignResult } from "../../engine/harness/result.ts";
+import type { CampaignResult } from "../../engine/harness/results/result.ts";
 
 let reports: Reports;
 

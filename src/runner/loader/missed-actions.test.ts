@@ -1,9 +1,9 @@
 import { writeFileSync } from "node:fs";
 import { afterAll, describe, expect, test } from "vitest";
 import { Reports } from "../../../test/cli.ts";
-import { scenarioOf } from "../../engine/harness/campaign.ts";
-import { runScenario } from "../../engine/harness/run.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import { scenarioOf } from "../../engine/harness/campaign/campaign.ts";
+import { runScenario } from "../../engine/harness/run/run.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { raftSuite } from "../../raft/suites/raft/suite.ts";
 import { withMissedActions } from "./missed-actions.ts";
 import { loadScenario, unknownRules } from "./scenarios.ts";

@@ -1,6 +1,6 @@
 /** Keeps a scenario file from passing silently if its faults or operations do not happen. */
-import type { MissedAction, RunResult } from "../../engine/harness/run.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
+import type { MissedAction, RunResult } from "../../engine/harness/run/run.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
 import { type CorpusEntry, entryName, isSavedRegression, mismatchOf } from "./corpus.ts";
 import type { LoadedScenario } from "./scenarios.ts";

@@ -1,7 +1,7 @@
 import { fileURLToPath } from "node:url";
-import { applyEdits, type Patch } from "../../engine/harness/bugs.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
-import type { Variant } from "../../engine/harness/variant.ts";
+import { applyEdits, type Patch } from "../../engine/harness/edits/bugs.ts";
+import type { Variant } from "../../engine/harness/edits/variant.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { compileForPackage } from "./compile.ts";
 import { prepareEdition, unusedEdits } from "./hooks/edits.mjs";
 import { moduleOf, readSource } from "./project.ts";

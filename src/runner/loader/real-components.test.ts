@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { decodeVariant, encodeVariant } from "../../engine/harness/variant.ts";
+import { decodeVariant, encodeVariant } from "../../engine/harness/edits/variant.ts";
 import { suitesOptions } from "../failure-files.ts";
 import { planCampaign, type RunOptions } from "../run.ts";
 import { realComponentsFor } from "./real-components.ts";

@@ -1,8 +1,8 @@
 /** Reads the options of `--real`, and puts real components into the built-in suites. */
 import { relative, sep } from "node:path";
 import process from "node:process";
-import type { AnySuite } from "../../engine/harness/suite.ts";
-import { type RealComponents, sourceOptionOf, type Variant } from "../../engine/harness/variant.ts";
+import { type RealComponents, sourceOptionOf, type Variant } from "../../engine/harness/edits/variant.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
 import { joinNames } from "../../engine/narration/text.ts";
 import { importOwn, loadBuiltIn, REAL_SUITES } from "./built-in.ts";

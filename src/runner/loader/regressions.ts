@@ -2,8 +2,8 @@
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import process from "node:process";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { joinNames } from "../../engine/narration/text.ts";
 import { displayPath, isDirectory } from "../../os/files.ts";
 import { foldersUpFrom, packageRootOf } from "../../os/packages.ts";

@@ -1,12 +1,12 @@
 import { statSync } from "node:fs";
 import { basename, dirname, isAbsolute, normalize, resolve } from "node:path";
 import { isObject } from "../../../models/kernel/index.ts";
-import { FAILURE_FORMAT, type Failure, FailureSchema } from "../../engine/harness/failure.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import { failedValidation, type Validated, type ValidationError, validate } from "../../engine/harness/schema.ts";
-import { findLateAction, findScriptError } from "../../engine/harness/script-errors.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
-import { decodeVariant, sourceOptionOf } from "../../engine/harness/variant.ts";
+import { decodeVariant, sourceOptionOf } from "../../engine/harness/edits/variant.ts";
+import { FAILURE_FORMAT, type Failure, FailureSchema } from "../../engine/harness/results/failure.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import { failedValidation, type Validated, type ValidationError, validate } from "../../engine/harness/suite/schema.ts";
+import { findLateAction, findScriptError } from "../../engine/harness/suite/script-errors.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
 import { displayPath } from "../../os/files.ts";
 import { foldersUpFrom } from "../../os/packages.ts";

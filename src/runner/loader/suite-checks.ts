@@ -1,6 +1,6 @@
 /** Refuses modules of suites in which something would be dropped without a word. */
-import { placeOfSimulation } from "../../engine/harness/registry.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import { placeOfSimulation } from "../../engine/harness/suite/registry.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { editDistance } from "../../engine/narration/nearest.ts";
 import { isSimulationFile } from "./simulation-file.ts";
 import { UsageError } from "./usage-error.ts";

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { takeSimulations, whileLoading } from "../../engine/harness/registry.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import { takeSimulations, whileLoading } from "../../engine/harness/suite/registry.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
 import { isDirectory } from "../../os/files.ts";
 import { BUILT_IN_NAMES, importOwn, loadBuiltIn, SUITE_DEFAULTS } from "./built-in.ts";

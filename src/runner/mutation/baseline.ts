@@ -3,7 +3,7 @@
  * keeps the coverage of each run.
  */
 import { join } from "node:path";
-import type { CampaignResult } from "../../engine/harness/result.ts";
+import type { CampaignResult } from "../../engine/harness/results/result.ts";
 import { findingsForWorkers } from "../bugs/known-findings.ts";
 import { type CampaignBackend, localBackend, runCampaign } from "../campaign/batches.ts";
 import { createCoverageMeter } from "../campaign/coverage.ts";

@@ -1,6 +1,6 @@
 /** The mutants of a file, with their ids and the coverage counters that tell which runs reach them. */
 import { basename } from "node:path";
-import type { Mutant, MutatedFile } from "../../engine/harness/mutation.ts";
+import type { Mutant, MutatedFile } from "../../engine/harness/results/mutation.ts";
 import { compareText } from "../../engine/simulator/collections.ts";
 import { analyzeSource } from "../coverage/instrument.ts";
 import type { Span } from "../coverage/probes.ts";

@@ -1,7 +1,7 @@
 /** Tries the mutants of a plan, several at a time. */
 import { setMaxListeners } from "node:events";
 import { availableParallelism } from "node:os";
-import type { MutationResult, TestedMutant } from "../../engine/harness/mutation.ts";
+import type { MutationResult, TestedMutant } from "../../engine/harness/results/mutation.ts";
 import { describeOutcome } from "../../engine/reporters/mutation/text.ts";
 import { findingsForWorkers } from "../bugs/known-findings.ts";
 import { projectPath, shellQuote, suitesOptions } from "../failure-files.ts";

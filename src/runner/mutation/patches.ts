@@ -1,8 +1,8 @@
 /** Converts a mutant into text edits, for a worker and for the file of a seeded bug. */
 import { pathToFileURL } from "node:url";
 import { stringify } from "yaml";
-import { applyEdits, type Bug, type Edit, EditError, type Patch } from "../../engine/harness/bugs.ts";
-import type { Mutant } from "../../engine/harness/mutation.ts";
+import { applyEdits, type Bug, type Edit, EditError, type Patch } from "../../engine/harness/edits/bugs.ts";
+import type { Mutant } from "../../engine/harness/results/mutation.ts";
 import { describeChange, placeOf } from "../../engine/reporters/mutation/text.ts";
 import { applyInsertions, type Insertion } from "../../instrumentation/insertions.ts";
 import { childrenOf, LOOPS, type SyntaxNode } from "../../instrumentation/syntax.ts";

@@ -1,6 +1,6 @@
-import type { CampaignPlan } from "../../engine/harness/campaign.ts";
-import { type FileCoverage, keyOfFile } from "../../engine/harness/code-coverage.ts";
-import type { SearchRow } from "../../engine/harness/search-rows.ts";
+import type { CampaignPlan } from "../../engine/harness/campaign/campaign.ts";
+import type { SearchRow } from "../../engine/harness/campaign/search-rows.ts";
+import { type FileCoverage, keyOfFile } from "../../engine/harness/results/code-coverage.ts";
 import { hashOfJob } from "../../engine/searches/batch-builder.ts";
 import { groupBy } from "../../engine/simulator/collections.ts";
 import type { FileHits } from "../../instrumentation/counters.ts";

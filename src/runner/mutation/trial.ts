@@ -2,15 +2,15 @@
 
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
-import type { FoundViolation } from "../../engine/harness/campaign.ts";
-import { errorNameOf } from "../../engine/harness/condition-error.ts";
+import type { FoundViolation } from "../../engine/harness/campaign/campaign.ts";
 import {
   type MutantOutcome,
   OUTPUTS,
   type OutputDifference,
   type TestedMutant,
-} from "../../engine/harness/mutation.ts";
-import type { SuiteResult } from "../../engine/harness/result.ts";
+} from "../../engine/harness/results/mutation.ts";
+import type { SuiteResult } from "../../engine/harness/results/result.ts";
+import { errorNameOf } from "../../engine/harness/run/condition-error.ts";
 import { sumBy } from "../../engine/simulator/collections.ts";
 import { SHRINK_BUDGET } from "../bug-search/search.ts";
 import type { Session } from "../campaign/suite-run.ts";

@@ -3,7 +3,7 @@ import { basename, isAbsolute, relative, resolve, sep } from "node:path";
 import process from "node:process";
 import { gzipSync } from "node:zlib";
 import type { Plugin } from "esbuild";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import type { Redactor } from "../../engine/narration/redactor.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
 import {

@@ -15,10 +15,10 @@ import {
   suiteWithSecrets,
 } from "../../../test/fixtures/secrets.ts";
 import { InstalledProject } from "../../../test/package.ts";
-import type { HistoryResult } from "../../engine/harness/histories.ts";
-import { runScenario } from "../../engine/harness/run.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import { decode, validate } from "../../engine/harness/schema.ts";
+import type { HistoryResult } from "../../engine/harness/results/histories.ts";
+import { runScenario } from "../../engine/harness/run/run.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import { decode, validate } from "../../engine/harness/suite/schema.ts";
 import type { StoryLine } from "../../engine/narration/story.ts";
 import { SUITES } from "../../entries/built-in-suites.ts";
 import { renderCheckPage } from "../../kubernetes/check/command/page.ts";

@@ -1,8 +1,8 @@
 import { resolve } from "node:path";
-import type { HistoriesResult } from "../../engine/harness/histories.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import { hasUnknownSecrets, hideSecrets, scenarioRedactor } from "../../engine/harness/secrets.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { HistoriesResult } from "../../engine/harness/results/histories.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import { hasUnknownSecrets, hideSecrets, scenarioRedactor } from "../../engine/harness/suite/secrets.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import type { StoryLine } from "../../engine/narration/story.ts";
 import { escapeXml } from "../../engine/reporters/junit.ts";
 import { DEFAULT_TABS, loadBuiltInSecrets, locateBuiltIn, SUITE_DEFAULTS } from "../loader/built-in.ts";
@@ -153,7 +153,7 @@ function simulating(suite: string, pageTabs: readonly string[], modules: readonl
   return `
     ${own.join("\n")}
     ${modules.length === 0 ? "" : `import { completeSuite } from ${specifierOf(SUITE_DEFAULTS)};`}
-    import { takeSimulations } from ${specifierOf("src/engine/harness/registry.ts")};
+    import { takeSimulations } from ${specifierOf("src/engine/harness/suite/registry.ts")};
     ${builtIn === null ? "const builtIn = [];" : `import { ${builtIn.exported} as builtIn } from ${specifierOf(builtIn.file)};`}
     ${runPageImports(pageTabs)}
     const own = [${modules.map((_, i) => `...(own${i}.SUITES ?? []).map(completeSuite), `).join("")}...takeSimulations()];

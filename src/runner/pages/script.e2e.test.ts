@@ -1,7 +1,7 @@
 import { runInThisContext } from "node:vm";
 import { expect, test } from "vitest";
-import { scenarioOf } from "../../engine/harness/campaign.ts";
-import { runScenario } from "../../engine/harness/run.ts";
+import { scenarioOf } from "../../engine/harness/campaign/campaign.ts";
+import { runScenario } from "../../engine/harness/run/run.ts";
 import { SUITES } from "../../entries/built-in-suites.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
 import { locateProperty } from "../web/code/sources.ts";
@@ -9,7 +9,7 @@ import { bundleSimulator } from "./script.ts";
 
 test("with probes, every suite has the same run, and the page finds each invariant", async () => {
   const { script, files } = await bundleSimulator(
-    `import { runScenario } from "${PROJECT_ROOT}/src/engine/harness/run.ts";
+    `import { runScenario } from "${PROJECT_ROOT}/src/engine/harness/run/run.ts";
      import { SUITES } from "${PROJECT_ROOT}/src/entries/built-in-suites.ts";
      exported.run = (one, options) => runScenario(SUITES.find(({ name }) => name === one.suite), one, options);`,
     [],

@@ -1,7 +1,7 @@
 import { relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildOptions, Plugin } from "esbuild";
-import type { Patch } from "../../engine/harness/bugs.ts";
+import type { Patch } from "../../engine/harness/edits/bugs.ts";
 import { compileForPackage } from "../loader/compile.ts";
 import { isOwnImporter, withReleasedNames } from "../loader/hooks/compat.mjs";
 import { isCheckout } from "../loader/hooks/typescript.mjs";

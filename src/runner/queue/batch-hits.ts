@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { type FileCoverage, SourceMismatchError } from "../../engine/harness/code-coverage.ts";
+import { type FileCoverage, SourceMismatchError } from "../../engine/harness/results/code-coverage.ts";
 import type { FileHits } from "../../instrumentation/counters.ts";
 import { layoutOf } from "../coverage/instrument.ts";
 import { listModels } from "../coverage/selection.ts";

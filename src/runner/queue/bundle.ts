@@ -6,7 +6,7 @@ import { dirname, join, relative, resolve, sep } from "node:path";
 import process from "node:process";
 import { deserialize, serialize } from "node:v8";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { loadedSandbox } from "../../engine/harness/sandbox.ts";
+import { loadedSandbox } from "../../engine/harness/suite/sandbox.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { cacheDirectory, cachedFolder } from "../../os/cache-directory.ts";
 import { displayPath, filesBelow } from "../../os/files.ts";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
-import type { BatchResult, CampaignPlan } from "../../engine/harness/campaign.ts";
+import type { BatchResult, CampaignPlan } from "../../engine/harness/campaign/campaign.ts";
 import type { CoverageSettings } from "../coverage/settings.ts";
 import type { BatchOptions } from "../workers/batch-runner.ts";
 import type { PackedHits } from "./batch-hits.ts";

@@ -6,10 +6,10 @@ import {
   runCount,
   runNumbersOf,
   scenarioOf,
-} from "../../engine/harness/campaign.ts";
-import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/code-coverage.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
-import { realOf } from "../../engine/harness/variant.ts";
+} from "../../engine/harness/campaign/campaign.ts";
+import { realOf } from "../../engine/harness/edits/variant.ts";
+import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/results/code-coverage.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import type { FileHits } from "../../instrumentation/counters.ts";
 import { unlessAborted } from "../abort.ts";
 import { type CampaignBackend, type CampaignOptions, type CampaignOutcome, runCampaign } from "../campaign/batches.ts";

@@ -1,8 +1,8 @@
 import { realpathSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { loadedSandbox } from "../../engine/harness/sandbox.ts";
-import type { RealBinary, RealFields } from "../../engine/harness/variant.ts";
+import type { RealBinary, RealFields } from "../../engine/harness/edits/variant.ts";
+import { loadedSandbox } from "../../engine/harness/suite/sandbox.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
 import type { PatchedFinding } from "../tasks/attribution.ts";
 import { type Bundle, isSeatrialFile, packBundle } from "./bundle.ts";

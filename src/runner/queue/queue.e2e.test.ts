@@ -6,7 +6,7 @@ import { gunzipSync } from "node:zlib";
 import { Redis } from "ioredis";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { FIXTURES, inProcess, Reports, seatrial } from "../../../test/cli.ts";
-import type { CampaignResult, SuiteResult } from "../../engine/harness/result.ts";
+import type { CampaignResult, SuiteResult } from "../../engine/harness/results/result.ts";
 import "../../programs/sandbox/for-runner.ts";
 import { runUntilIdle } from "../../programs/sandbox/node/standalone.ts";
 import { localBackend } from "../campaign/batches.ts";

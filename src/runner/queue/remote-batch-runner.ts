@@ -1,7 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { performance } from "node:perf_hooks";
 import type { Queue, QueueEvents } from "bullmq";
-import type { BatchResult } from "../../engine/harness/campaign.ts";
+import type { BatchResult } from "../../engine/harness/campaign/campaign.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import type { FileHits } from "../../instrumentation/counters.ts";
 import { unlessAborted } from "../abort.ts";

@@ -4,7 +4,7 @@ import { hostname } from "node:os";
 import { dirname } from "node:path";
 import process from "node:process";
 import type { Worker } from "bullmq";
-import { runNumbersOf } from "../../engine/harness/campaign.ts";
+import { runNumbersOf } from "../../engine/harness/campaign/campaign.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { unlessAborted } from "../abort.ts";
 import type { CoverageSettings } from "../coverage/settings.ts";

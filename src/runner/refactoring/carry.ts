@@ -1,6 +1,6 @@
 /** Carries the edits of one file across the renames in a project. */
-import { applyEdits, type Edit, locateEdit } from "../../engine/harness/bugs.ts";
-import { withoutComments } from "../../engine/harness/reformatted.ts";
+import { applyEdits, type Edit, locateEdit } from "../../engine/harness/edits/bugs.ts";
+import { withoutComments } from "../../engine/harness/edits/reformatted.ts";
 import { groupBy } from "../../engine/simulator/collections.ts";
 import { type ModuleNames, type Name, namesIn } from "./names.ts";
 import { type Renames, successorOf } from "./renames.ts";

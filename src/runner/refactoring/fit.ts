@@ -1,7 +1,7 @@
 /** Checks that edits fit a source. An edit may still apply although its replacement uses a name that is gone. */
 
 import { fileURLToPath } from "node:url";
-import { applyEdits, type Edit, EditError, type Patch } from "../../engine/harness/bugs.ts";
+import { applyEdits, type Edit, EditError, type Patch } from "../../engine/harness/edits/bugs.ts";
 import { groupBy } from "../../engine/simulator/collections.ts";
 import { displayPath } from "../../os/files.ts";
 import { readSource } from "../loader/project.ts";

@@ -5,8 +5,8 @@ import {
   type CampaignPlan,
   joinBatches,
   type NumberedRun,
-} from "../../engine/harness/campaign.ts";
-import { type AttemptAddress, formatAddress } from "../../engine/harness/search-rows.ts";
+} from "../../engine/harness/campaign/campaign.ts";
+import { type AttemptAddress, formatAddress } from "../../engine/harness/campaign/search-rows.ts";
 import { joinNames } from "../../engine/narration/text.ts";
 import { describeSideSearches } from "../../engine/reporters/format.ts";
 import { searchesOf } from "../../engine/searches/strategies.ts";

@@ -1,10 +1,10 @@
 /** The `seatrial replay` commands that reports print. Only `forFailureFile` needs a file that the campaign wrote. */
 
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import { formatAddress } from "../../engine/harness/search-rows.ts";
-import { hasUnknownSecrets, holdsSecrets, scenarioRedactor } from "../../engine/harness/secrets.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
-import { realOf } from "../../engine/harness/variant.ts";
+import { formatAddress } from "../../engine/harness/campaign/search-rows.ts";
+import { realOf } from "../../engine/harness/edits/variant.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import { hasUnknownSecrets, holdsSecrets, scenarioRedactor } from "../../engine/harness/suite/secrets.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { commandName } from "../command-name.ts";
 import { type FoundRun, projectPath, shellQuote, suitesOptions } from "../failure-files.ts";
 import { type CorpusEntry, isInSearchCorpus, isNamedScenario, scenarioOfEntry } from "../loader/corpus.ts";

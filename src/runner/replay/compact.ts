@@ -2,9 +2,9 @@
 
 import { createHash } from "node:crypto";
 import { isObject } from "../../../models/kernel/index.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import { validate } from "../../engine/harness/schema.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import { validate } from "../../engine/harness/suite/schema.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 
 type Fields = Record<string, unknown>;
 

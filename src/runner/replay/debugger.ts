@@ -1,7 +1,7 @@
 /** Makes the run of `replay` in the main thread, where a debugger can stop it. */
 import inspector from "node:inspector";
 import process from "node:process";
-import type { Variant } from "../../engine/harness/variant.ts";
+import type { Variant } from "../../engine/harness/edits/variant.ts";
 import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
 import { printable } from "../../engine/narration/text.ts";
 import type { BeforeEvent } from "../../engine/simulator/trace.ts";

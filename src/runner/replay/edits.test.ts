@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { fc } from "../../engine/harness/fast-check.ts";
+import { fc } from "../../engine/harness/suite/fast-check.ts";
 import { editBetween, withEdits } from "./edits.ts";
 import { encodeInline } from "./inline.ts";
 

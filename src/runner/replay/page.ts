@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
-import type { Failure } from "../../engine/harness/failure.ts";
-import type { ViolationRow } from "../../engine/harness/result.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { Failure } from "../../engine/harness/results/failure.ts";
+import type { ViolationRow } from "../../engine/harness/results/result.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import type { StoryLine } from "../../engine/narration/story.ts";
 import { displayPath } from "../../os/files.ts";
 import { type OutputFiles, pagePathOf } from "../failure-files.ts";

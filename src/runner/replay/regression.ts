@@ -1,9 +1,9 @@
 /** Regression scenarios, which `replay --save` writes. */
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { Document, isScalar, isSeq, visit } from "yaml";
-import type { Verdict } from "../../engine/harness/run.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { Verdict } from "../../engine/harness/run/run.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { printable, truncate } from "../../engine/narration/text.ts";
 import { wrapText } from "../../engine/reporters/format.ts";
 import { displayPath } from "../../os/files.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { scenarioOf } from "../../engine/harness/campaign.ts";
-import { runScenario } from "../../engine/harness/run.ts";
+import { scenarioOf } from "../../engine/harness/campaign/campaign.ts";
+import { runScenario } from "../../engine/harness/run/run.ts";
 import { SUITES } from "../../entries/built-in-suites.ts";
 import { BUILT_IN_NAMES } from "../loader/built-in.ts";
 import { validateScenario } from "../loader/scenarios.ts";

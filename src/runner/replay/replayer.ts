@@ -2,10 +2,10 @@
 
 import { EventEmitter, once } from "node:events";
 import { MessageChannel } from "node:worker_threads";
-import type { RunResult, Violation } from "../../engine/harness/run.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import type { AttemptAddress } from "../../engine/harness/search-rows.ts";
-import { encodeVariant, realOf, type Variant } from "../../engine/harness/variant.ts";
+import type { AttemptAddress } from "../../engine/harness/campaign/search-rows.ts";
+import { encodeVariant, realOf, type Variant } from "../../engine/harness/edits/variant.ts";
+import type { RunResult, Violation } from "../../engine/harness/run/run.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import { printable } from "../../engine/narration/text.ts";
 import type { LineFormat } from "../../engine/narration/trace-lines.ts";
 import { setStatus } from "../../os/heartbeat.ts";

@@ -1,10 +1,10 @@
 import { performance } from "node:perf_hooks";
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { runScenario } from "../../engine/harness/run.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import type { Trial } from "../../engine/harness/shrink-trial.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
-import { neverAllOf, type ToyScenario, toyPuts, toyScenario, toySuite } from "../../engine/harness/testing.ts";
+import { runScenario } from "../../engine/harness/run/run.ts";
+import { neverAllOf, type ToyScenario, toyPuts, toyScenario, toySuite } from "../../engine/harness/run/testing.ts";
+import type { Trial } from "../../engine/harness/shrinking/shrink-trial.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { ViolationAttributor } from "../tasks/attribution.ts";
 import { performTask, type TaskRunner } from "../tasks/tasks.ts";
 import { finishViolation, type ShrinkControl } from "./shrinking.ts";

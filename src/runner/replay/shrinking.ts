@@ -1,10 +1,10 @@
 /** Shrinks a counterexample on all workers, with progress and a time limit. */
 import { performance } from "node:perf_hooks";
-import type { Violation } from "../../engine/harness/run.ts";
-import { SHRINK_BUDGET } from "../../engine/harness/shrink.ts";
-import { NO_OUTCOME, type Trial, type TrialOutcome } from "../../engine/harness/shrink-trial.ts";
-import { type Counterexample, type Search, Shrinker } from "../../engine/harness/shrinker.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { Violation } from "../../engine/harness/run/run.ts";
+import { SHRINK_BUDGET } from "../../engine/harness/shrinking/shrink.ts";
+import { NO_OUTCOME, type Trial, type TrialOutcome } from "../../engine/harness/shrinking/shrink-trial.ts";
+import { type Counterexample, type Search, Shrinker } from "../../engine/harness/shrinking/shrinker.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
 import { HIDDEN } from "../../engine/narration/redactor.ts";
 import { formatSeconds } from "../../engine/reporters/format.ts";

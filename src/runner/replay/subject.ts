@@ -1,8 +1,8 @@
 /** Finds the scenario that the arguments of `replay` name, and verifies it. */
 
-import { scenarioOf } from "../../engine/harness/campaign.ts";
-import type { AttemptAddress } from "../../engine/harness/search-rows.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import { scenarioOf } from "../../engine/harness/campaign/campaign.ts";
+import type { AttemptAddress } from "../../engine/harness/campaign/search-rows.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { SourceDocument } from "../loader/document.ts";
 import { loadVariant } from "../loader/patched-suites.ts";
 import { defaultRealSuitesOf, type RealOptions, realComponentsFor } from "../loader/real-components.ts";

@@ -1,6 +1,6 @@
 /** Describes components at a violation: their last rules, and what they wait for if a liveness property is pending. */
 import { isObject, type MachineTypes, type Micros, type ProcessId } from "../../../models/kernel/index.ts";
-import { isProgramConfig, type ProgramState } from "../../engine/harness/sandbox.ts";
+import { isProgramConfig, type ProgramState } from "../../engine/harness/suite/sandbox.ts";
 import type { CausalityTracker } from "../../engine/narration/causes.ts";
 import type { Waiter } from "../../engine/narration/narrator.ts";
 import { stateJson } from "../../engine/narration/state-changes.ts";

@@ -1,6 +1,6 @@
 /** Finds the step that a violation is about, and describes its input and effects. */
 import type { Effect, Input, MachineTypes } from "../../../models/kernel/index.ts";
-import type { Violation } from "../../engine/harness/run.ts";
+import type { Violation } from "../../engine/harness/run/run.ts";
 import type { CausalityTracker } from "../../engine/narration/causes.ts";
 import type { Replacer } from "../../engine/narration/redactor.ts";
 import { mentionsName } from "../../engine/narration/relevance.ts";

@@ -1,6 +1,6 @@
 /** Repeats a step or a boot of a machine, and finds the source lines that added its effects and changed its state. */
 import { type Machine, type MachineTypes, type Step, Turn } from "../../../models/kernel/index.ts";
-import { isProgramConfig } from "../../engine/harness/sandbox.ts";
+import { isProgramConfig } from "../../engine/harness/suite/sandbox.ts";
 import type { TracedStep } from "../../engine/narration/causes.ts";
 import type { Frame } from "../../engine/narration/frames.ts";
 import { captureStack, framesOf } from "./stacks.ts";

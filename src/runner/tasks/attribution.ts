@@ -1,22 +1,22 @@
 import { deepEqual } from "../../../models/kernel/equality.ts";
-import { EditError, type Patch } from "../../engine/harness/bugs.ts";
-import { describeError } from "../../engine/harness/campaign.ts";
-import { FixError } from "../../engine/harness/condition-error.ts";
-import { differingVariants } from "../../engine/harness/differing-variants.ts";
+import { describeError } from "../../engine/harness/campaign/campaign.ts";
+import { EditError, type Patch } from "../../engine/harness/edits/bugs.ts";
+import { differingVariants } from "../../engine/harness/edits/differing-variants.ts";
 import {
   attributeToFindings,
   candidateFindings,
   type Finding,
   isFixed,
   type SelectFixes,
-} from "../../engine/harness/known-findings.ts";
-import { type RunResult, runScenario, type Violation } from "../../engine/harness/run.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import type { IsSameCause } from "../../engine/harness/shrink.ts";
-import type { OtherCause, Trial } from "../../engine/harness/shrink-trial.ts";
-import type { Counterexample, SmallWorld } from "../../engine/harness/small-worlds.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
-import { canShowFinding } from "../../engine/harness/variant.ts";
+} from "../../engine/harness/edits/known-findings.ts";
+import { canShowFinding } from "../../engine/harness/edits/variant.ts";
+import { FixError } from "../../engine/harness/run/condition-error.ts";
+import { type RunResult, runScenario, type Violation } from "../../engine/harness/run/run.ts";
+import type { IsSameCause } from "../../engine/harness/shrinking/shrink.ts";
+import type { OtherCause, Trial } from "../../engine/harness/shrinking/shrink-trial.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import type { Counterexample, SmallWorld } from "../../engine/harness/suite/small-worlds.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import type { Attribution, Attributor } from "../../engine/searches/attributor.ts";
 import type { Job } from "../../engine/searches/strategy.ts";
 import type { PatchedSuites } from "../loader/patched-suites.ts";

@@ -1,9 +1,9 @@
 /** The tasks that make the attempts of a campaign's searches. */
 import { performance } from "node:perf_hooks";
-import type { BatchResult, CampaignPlan } from "../../engine/harness/campaign.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import type { AttemptAddress } from "../../engine/harness/search-rows.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { BatchResult, CampaignPlan } from "../../engine/harness/campaign/campaign.ts";
+import type { AttemptAddress } from "../../engine/harness/campaign/search-rows.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { runAttributedBatch } from "../../engine/searches/batch.ts";
 import { jobOf } from "../../engine/searches/pipeline.ts";
 import { searchesOf } from "../../engine/searches/strategies.ts";

@@ -1,13 +1,13 @@
 /** The tasks of mutation testing. The mutant is the task's seeded bug. */
 
 import { createHash } from "node:crypto";
-import type { Patch } from "../../engine/harness/bugs.ts";
-import type { FoundViolation } from "../../engine/harness/campaign.ts";
-import { OUTPUTS, type OutputDifference } from "../../engine/harness/mutation.ts";
-import { type RunOptions, runScenario } from "../../engine/harness/run.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import type { SearchRow } from "../../engine/harness/search-rows.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { FoundViolation } from "../../engine/harness/campaign/campaign.ts";
+import type { SearchRow } from "../../engine/harness/campaign/search-rows.ts";
+import type { Patch } from "../../engine/harness/edits/bugs.ts";
+import { OUTPUTS, type OutputDifference } from "../../engine/harness/results/mutation.ts";
+import { type RunOptions, runScenario } from "../../engine/harness/run/run.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { ALL_NEW, type Attributor } from "../../engine/searches/attributor.ts";
 import { runAttributedBatch } from "../../engine/searches/batch.ts";
 import { jobOf } from "../../engine/searches/pipeline.ts";

@@ -1,10 +1,11 @@
 /** Decides whether the bug of a saved failure is gone, after the failure's own run has held. */
-import { runAudited } from "../../engine/harness/audit.ts";
-import { nearbyRunCount, runNearby } from "../../engine/harness/nearby.ts";
-import { type RunResult, SKIPPED_EVENTS } from "../../engine/harness/run.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import { StaleNameFinder } from "../../engine/harness/stale-names.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+
+import { StaleNameFinder } from "../../engine/harness/campaign/stale-names.ts";
+import { runAudited } from "../../engine/harness/run/audit.ts";
+import { type RunResult, SKIPPED_EVENTS } from "../../engine/harness/run/run.ts";
+import { nearbyRunCount, runNearby } from "../../engine/harness/shrinking/nearby.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { joinNames } from "../../engine/narration/text.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
 import type { ViolationAttributor } from "./attribution.ts";

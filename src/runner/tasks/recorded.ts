@@ -1,6 +1,6 @@
-import { isProgramConfig } from "../../engine/harness/sandbox.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import { isProgramConfig } from "../../engine/harness/suite/sandbox.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { type PackedRecording, type ProcessSnapshot, packRecording, recordRun } from "../web/recording.ts";
 import { redactorFor } from "./redaction.ts";
 

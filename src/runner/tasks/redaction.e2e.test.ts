@@ -9,11 +9,11 @@ import {
   servedWithSecrets,
   suiteWithSecrets,
 } from "../../../test/fixtures/secrets.ts";
-import { runScenario } from "../../engine/harness/run.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import { decode } from "../../engine/harness/schema.ts";
-import { holdsSecrets } from "../../engine/harness/secrets.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import { runScenario } from "../../engine/harness/run/run.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import { decode } from "../../engine/harness/suite/schema.ts";
+import { holdsSecrets } from "../../engine/harness/suite/secrets.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { withoutSecretValues } from "../../kubernetes/cluster/scenario/scenario-secrets.ts";
 import { servedSuite } from "../../kubernetes/serve/suite.ts";
 import { controlPlaneSuite } from "../../kubernetes/suites/control-plane/suite.ts";

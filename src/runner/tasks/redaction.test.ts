@@ -4,7 +4,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { COUNTER, Reports, scenariosOf } from "../../../test/cli.ts";
 import { canariesIn, secretWith } from "../../../test/fixtures/secrets.ts";
 import type { MonitorContext } from "../../engine/checkers/property.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { CLUSTER_SECRETS } from "../../kubernetes/cluster/scenario/scenario-secrets.ts";
 import { runTest } from "../test-run.ts";
 import { inThisThread } from "./tasks.ts";

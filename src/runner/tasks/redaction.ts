@@ -4,11 +4,11 @@ import {
   type FoundViolation,
   type NumberedRun,
   scenarioOf,
-} from "../../engine/harness/campaign.ts";
-import { type RunResult, runScenario, type Violation } from "../../engine/harness/run.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import { hideSecrets, scenarioRedactor, secretsOf } from "../../engine/harness/secrets.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+} from "../../engine/harness/campaign/campaign.ts";
+import { type RunResult, runScenario, type Violation } from "../../engine/harness/run/run.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import { hideSecrets, scenarioRedactor, secretsOf } from "../../engine/harness/suite/secrets.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import type { Redactor } from "../../engine/narration/redactor.ts";
 import type { PageData } from "../web/data.ts";
 

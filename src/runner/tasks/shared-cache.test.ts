@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { CampaignPlan } from "../../engine/harness/campaign.ts";
+import type { CampaignPlan } from "../../engine/harness/campaign/campaign.ts";
 import { LocalBatchRunner } from "../workers/batch-runner.ts";
 import { WorkerDeath } from "../workers/pool.ts";
 import { SharedCache } from "./shared-cache.ts";

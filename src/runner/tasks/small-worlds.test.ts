@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { exploreTransitions, type TransitionSystem } from "../../engine/explorer/transition-system.ts";
-import { BatchCollector, type CampaignPlan, emptyTotals, scenarioOf } from "../../engine/harness/campaign.ts";
-import type { SmallWorld } from "../../engine/harness/small-worlds.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
-import { suiteResultOf } from "../../engine/harness/suite-result.ts";
-import { worldProblems } from "../../engine/harness/verification.ts";
+import { BatchCollector, type CampaignPlan, emptyTotals, scenarioOf } from "../../engine/harness/campaign/campaign.ts";
+import { suiteResultOf } from "../../engine/harness/results/suite-result.ts";
+import type { SmallWorld } from "../../engine/harness/suite/small-worlds.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
+import { worldProblems } from "../../engine/harness/verdict/verification.ts";
 import { runBatch } from "../../engine/searches/batch.ts";
 import { worldsOfRun } from "../../engine/searches/small-worlds.ts";
 import { raftSuite } from "../../raft/suites/raft/suite.ts";

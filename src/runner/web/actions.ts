@@ -1,4 +1,4 @@
-import { requestId } from "../../engine/harness/run.ts";
+import { requestId } from "../../engine/harness/run/run.ts";
 import { describeFaultStart } from "../../engine/narration/faults.ts";
 import { truncate } from "../../engine/narration/text.ts";
 import { FAULT_KINDS, type Fault } from "../../engine/simulator/faults.ts";

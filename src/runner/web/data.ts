@@ -1,6 +1,6 @@
-import type { Violation } from "../../engine/harness/run.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import type { Violation } from "../../engine/harness/run/run.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import type { Subject } from "../../engine/narration/narrator.ts";
 import type { StoryLine } from "../../engine/narration/story.ts";
 import { type Location, locateProperty, type PackedSources, type SourceFile } from "./code/sources.ts";

@@ -1,8 +1,8 @@
 import type { Draft, MachineTypes, Micros, ProcessId } from "../../../models/kernel/index.ts";
-import { fieldsReadBy } from "../../engine/harness/reads.ts";
-import { type RunResult, runInSlices, runScenario } from "../../engine/harness/run.ts";
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import type { AnySuite } from "../../engine/harness/suite.ts";
+import { fieldsReadBy } from "../../engine/harness/run/reads.ts";
+import { type RunResult, runInSlices, runScenario } from "../../engine/harness/run/run.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { describeFaultStart } from "../../engine/narration/faults.ts";
 import { type NarratedLine, WEIGHT } from "../../engine/narration/narrator.ts";
 import { PlainNarrator } from "../../engine/narration/plain.ts";

@@ -1,5 +1,5 @@
-import type { Scenario } from "../../engine/harness/scenario.ts";
-import type { ValidationError } from "../../engine/harness/schema.ts";
+import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import type { ValidationError } from "../../engine/harness/suite/schema.ts";
 
 export type Path = ValidationError["path"];
 

@@ -1,5 +1,5 @@
 import { performance } from "node:perf_hooks";
-import { type BatchResult, type CampaignPlan, joinBatches } from "../../engine/harness/campaign.ts";
+import { type BatchResult, type CampaignPlan, joinBatches } from "../../engine/harness/campaign/campaign.ts";
 import { secondsSince } from "../progress.ts";
 import type { PatchedBug } from "../tasks/attribution.ts";
 import type { SharedCache } from "../tasks/shared-cache.ts";

@@ -1,5 +1,5 @@
 import process from "node:process";
-import type { Suite } from "../../engine/harness/suite.ts";
+import type { Suite } from "../../engine/harness/suite/suite.ts";
 import { setV8Flag } from "../../os/own-process.mjs";
 
 /**

@@ -54,7 +54,7 @@ if (workerData.isBlocking)
     wake();
   });
 
-// Formats an error like describeError in harness/campaign.ts. That cannot be used here, because its module may be the
+// Formats an error like describeError in harness/campaign/campaign.ts. That cannot be used here, because its module may be the
 // one that failed to load.
 /** @param {unknown} error */
 function describe(error) {

@@ -1,7 +1,7 @@
 /** The requests of a seed. They come in cases: some creates of one example, and then changes of one object. */
 
 import { isObject } from "../../../models/kernel/index.ts";
-import { fc, sampleArbitrary } from "../../../src/engine/harness/fast-check.ts";
+import { fc, sampleArbitrary } from "../../../src/engine/harness/suite/fast-check.ts";
 import { BUILT_IN_RESOURCES } from "../../../src/kubernetes/cluster/http/discovery/resources.ts";
 import { EXAMPLES, type Loose, named } from "./examples.ts";
 import { type Draw, type Edit, edited, editOf, pick } from "./mutations.ts";

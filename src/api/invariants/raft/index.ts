@@ -10,7 +10,7 @@ import { leaderDeposedWithEntriesInFlight } from "../../../../properties/raft/so
 import { twoLeadersAtOnce } from "../../../../properties/raft/sometimes/two-leaders-at-once.ts";
 import { stateMachineSafetyOfEntries } from "../../../../properties/raft/state-machine-safety.ts";
 import type { Property } from "../../../engine/checkers/property.ts";
-import { ConditionError } from "../../../engine/harness/condition-error.ts";
+import { ConditionError } from "../../../engine/harness/run/condition-error.ts";
 import type { System } from "../../../engine/simulator/system.ts";
 import { type RaftMember, resolveRole } from "../../../raft/etcd/raft-members.ts";
 import { runningProcesses } from "../../properties.ts";

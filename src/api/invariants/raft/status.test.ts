@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { fc } from "../../../engine/harness/fast-check.ts";
+import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import { simulate } from "../../../entries/simulate.ts";
 import { campaign } from "../testdata/campaign.ts";
 import { type SmallRaft, smallRaft } from "../testdata/small-raft.ts";

@@ -1,5 +1,5 @@
-import { runNumbersOf } from "../../../engine/harness/campaign.ts";
-import type { AnySuite } from "../../../engine/harness/suite.ts";
+import { runNumbersOf } from "../../../engine/harness/campaign/campaign.ts";
+import type { AnySuite } from "../../../engine/harness/suite/suite.ts";
 import { runBatch } from "../../../engine/searches/batch.ts";
 
 /** Runs a suite up to its first violation. Ids of properties come without the suite's name. */

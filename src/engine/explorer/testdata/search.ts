@@ -1,10 +1,10 @@
 /** Runs single searches for tests. */
 import type { MachineTypes } from "../../../../models/kernel/index.ts";
 import { machineSuite, type Simulation } from "../../../api/simulate.ts";
-import type { Scenario } from "../../harness/scenario.ts";
-import { decode } from "../../harness/schema.ts";
-import { planSearches } from "../../harness/search-plan.ts";
-import type { AnySuite } from "../../harness/suite.ts";
+import { planSearches } from "../../harness/campaign/search-plan.ts";
+import type { Scenario } from "../../harness/suite/scenario.ts";
+import { decode } from "../../harness/suite/schema.ts";
+import type { AnySuite } from "../../harness/suite/suite.ts";
 import { runSearch } from "../../searches/exhaustive-search.ts";
 import type { Bounds } from "../types.ts";
 

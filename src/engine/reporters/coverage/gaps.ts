@@ -1,4 +1,4 @@
-import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
+import type { CampaignResult, SuiteResult } from "../../harness/results/result.ts";
 import { isRuleHit, ruleRowsOf } from "./rules.ts";
 
 /**

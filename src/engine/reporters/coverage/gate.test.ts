@@ -1,7 +1,7 @@
 import seedrandom from "seedrandom";
 import { describe, expect, test } from "vitest";
 import { sampleCampaign, sampleFile, sampleSuite, sampleTable } from "../../../../test/sample-coverage.ts";
-import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
+import type { CampaignResult, SuiteResult } from "../../harness/results/result.ts";
 import { coverageFailures, parseThresholds } from "./gate.ts";
 
 describe("parseThresholds", () => {

@@ -1,4 +1,4 @@
-import type { CampaignResult } from "../../harness/result.ts";
+import type { CampaignResult } from "../../harness/results/result.ts";
 import { formatCount } from "../../narration/numbers.ts";
 import { joinNames, printable } from "../../narration/text.ts";
 import { regressionsOf } from "./regressions.ts";

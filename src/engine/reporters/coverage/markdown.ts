@@ -1,4 +1,4 @@
-import type { CampaignResult } from "../../harness/result.ts";
+import type { CampaignResult } from "../../harness/results/result.ts";
 import { printable, truncate } from "../../narration/text.ts";
 import { markdownCell } from "../markdown.ts";
 import { coverageOverview, describeOmitted, type NameList } from "./overview.ts";

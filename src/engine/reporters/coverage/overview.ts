@@ -1,4 +1,4 @@
-import type { CampaignResult } from "../../harness/result.ts";
+import type { CampaignResult } from "../../harness/results/result.ts";
 import { pluralize } from "../../narration/numbers.ts";
 import { joinNames, truncate } from "../../narration/text.ts";
 import { type CoverageGap, describeChanges, findSuite, gapsOf, isRequired } from "./gaps.ts";

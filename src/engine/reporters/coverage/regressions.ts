@@ -1,5 +1,5 @@
 import { samePlainData } from "../../checkers/plain-data.ts";
-import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
+import type { CampaignResult, SuiteResult } from "../../harness/results/result.ts";
 import { formatCount, pluralize } from "../../narration/numbers.ts";
 import { printable } from "../../narration/text.ts";
 import { sumBy } from "../../simulator/collections.ts";

@@ -1,4 +1,4 @@
-import type { SuiteResult } from "../../harness/result.ts";
+import type { SuiteResult } from "../../harness/results/result.ts";
 import { compareText } from "../../simulator/collections.ts";
 import { componentsOfRules } from "./components.ts";
 

@@ -1,4 +1,4 @@
-import type { FileCoverage } from "../../harness/code-coverage.ts";
+import type { FileCoverage } from "../../harness/results/code-coverage.ts";
 import { formatCount } from "../../narration/numbers.ts";
 
 /** How many of some items were covered. A total of 0 means that there is nothing to measure. */

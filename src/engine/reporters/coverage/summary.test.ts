@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { sampleCampaign, sampleFile, sampleSuite, sampleTable } from "../../../../test/sample-coverage.ts";
-import type { CampaignResult } from "../../harness/result.ts";
+import type { CampaignResult } from "../../harness/results/result.ts";
 import { renderCoverage } from "../coverage.ts";
 import { NO_COLORS } from "../text.ts";
 import { coverageGrowthOf } from "./growth.ts";

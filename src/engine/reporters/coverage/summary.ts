@@ -1,4 +1,4 @@
-import type { CampaignResult } from "../../harness/result.ts";
+import type { CampaignResult } from "../../harness/results/result.ts";
 import { printable, truncate } from "../../narration/text.ts";
 import { wrapText } from "../format.ts";
 import type { Colors } from "../text.ts";

@@ -1,5 +1,5 @@
-import { type FileCoverage, keyOfFile, mergeCodeCoverage } from "../../harness/code-coverage.ts";
-import type { CampaignResult, SuiteResult } from "../../harness/result.ts";
+import { type FileCoverage, keyOfFile, mergeCodeCoverage } from "../../harness/results/code-coverage.ts";
+import type { CampaignResult, SuiteResult } from "../../harness/results/result.ts";
 import { compareText, groupBy } from "../../simulator/collections.ts";
 import { isRuleHit, mergeRuleRows, type RuleRow, ruleRowsOf } from "./rules.ts";
 import { codeShares, type Measure, missedOf, type Share, shareOf } from "./share.ts";

@@ -1,6 +1,6 @@
 import { createRequire } from "node:module";
 import { expect, test } from "vitest";
-import { type MutantOutcome, type MutationResult, mutationVerdictOf } from "../../harness/mutation.ts";
+import { type MutantOutcome, type MutationResult, mutationVerdictOf } from "../../harness/results/mutation.ts";
 import { NO_COLORS } from "../text.ts";
 import { renderStrykerReport } from "./stryker.ts";
 import { renderMutationText } from "./text.ts";

@@ -1,5 +1,10 @@
 /** The report format of Stryker, which the package mutation-testing-report-schema defines. */
-import { type MutantOutcome, type MutationResult, type TestedMutant, withOutcome } from "../../harness/mutation.ts";
+import {
+  type MutantOutcome,
+  type MutationResult,
+  type TestedMutant,
+  withOutcome,
+} from "../../harness/results/mutation.ts";
 import { groupBy } from "../../simulator/collections.ts";
 import { describeDifference, describeOutcome, OUTCOME_LABELS } from "./text.ts";
 

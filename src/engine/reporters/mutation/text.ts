@@ -7,7 +7,7 @@ import {
   scoreOf,
   type TestedMutant,
   withOutcome,
-} from "../../harness/mutation.ts";
+} from "../../harness/results/mutation.ts";
 import { formatCount, pluralize } from "../../narration/numbers.ts";
 import { joinNames, printable, truncate, truncateMiddle } from "../../narration/text.ts";
 import { fraction, percent } from "../coverage/share.ts";

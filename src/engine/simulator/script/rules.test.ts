@@ -12,11 +12,11 @@ import {
   suiteOf,
   traced,
 } from "../../../../test/scripts.ts";
-import { runScenario } from "../../harness/run.ts";
-import type { Scenario } from "../../harness/scenario.ts";
-import { decode } from "../../harness/schema.ts";
-import { findScriptError } from "../../harness/script-errors.ts";
-import type { AnySuite } from "../../harness/suite.ts";
+import { runScenario } from "../../harness/run/run.ts";
+import type { Scenario } from "../../harness/suite/scenario.ts";
+import { decode } from "../../harness/suite/schema.ts";
+import { findScriptError } from "../../harness/suite/script-errors.ts";
+import type { AnySuite } from "../../harness/suite/suite.ts";
 import { walksOf } from "../../searches/walks.ts";
 import type { Process } from "../process.ts";
 import { randomBits } from "../random.ts";

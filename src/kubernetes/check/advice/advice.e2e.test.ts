@@ -1,7 +1,7 @@
 import process from "node:process";
 import { expect, test } from "vitest";
 import { app, check, DISK, nodesIn, PAUSED } from "../../../../test/check.ts";
-import { fc } from "../../../engine/harness/fast-check.ts";
+import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import { entryPointName } from "../../cluster/driver/ingress.ts";
 import type { CheckCommandOptions } from "../command/check.ts";
 import { renderFix } from "../fix/report.ts";

@@ -3,7 +3,7 @@ import process from "node:process";
 import { expect, test } from "vitest";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { type FieldType, structOfKind } from "../../../../models/machinery/types/index.ts";
-import { fc } from "../../../engine/harness/fast-check.ts";
+import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import { type FieldPath, parseDocuments } from "../../cluster/manifests/documents.ts";
 import { immutableFieldsOf, refusedChanges } from "../findings/changes.ts";
 import { applyManifests } from "../index.ts";

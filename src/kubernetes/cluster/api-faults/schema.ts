@@ -1,5 +1,5 @@
 import * as Schema from "effect/Schema";
-import { described } from "../../../engine/harness/schema.ts";
+import { described } from "../../../engine/harness/suite/schema.ts";
 
 const optional = Schema.optionalKey;
 

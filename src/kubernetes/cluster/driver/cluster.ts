@@ -2,7 +2,7 @@ import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { Micros, RequestId } from "../../../../models/kernel/index.ts";
 import type { KubectlResponse } from "../../../../models/kubectl/index.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { decode, renderPath } from "../../../engine/harness/schema.ts";
+import { decode, renderPath } from "../../../engine/harness/suite/schema.ts";
 import { FAULT_KINDS, type Fault } from "../../../engine/simulator/faults.ts";
 import type { Observer, System } from "../../../engine/simulator/system.ts";
 import { World } from "../../../engine/simulator/world.ts";

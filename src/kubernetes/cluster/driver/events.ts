@@ -1,6 +1,6 @@
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { MachineTypes, ProcessId, RequestId } from "../../../../models/kernel/index.ts";
-import { requestId } from "../../../engine/harness/run.ts";
+import { requestId } from "../../../engine/harness/run/run.ts";
 import { type ActiveFault, armFaultPoint, type Fault, FaultInjector } from "../../../engine/simulator/faults.ts";
 import type { World } from "../../../engine/simulator/world.ts";
 import type { ClusterOperation } from "../scenario/operations.ts";

@@ -1,6 +1,6 @@
 import * as Schema from "effect/Schema";
 import type { Node } from "../../../../models/machinery/kinds/index.ts";
-import { decode, described, numberIn } from "../../../engine/harness/schema.ts";
+import { decode, described, numberIn } from "../../../engine/harness/suite/schema.ts";
 import { TargetNames } from "../../../engine/simulator/fault-fields.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import type { Cluster } from "./cluster.ts";

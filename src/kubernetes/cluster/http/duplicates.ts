@@ -1,4 +1,4 @@
-import { renderPath } from "../../../engine/harness/schema.ts";
+import { renderPath } from "../../../engine/harness/suite/schema.ts";
 
 /** A field in a JSON text. */
 interface WrittenField {

@@ -6,7 +6,7 @@ import type { PatchRequest } from "../../../../models/machinery/api.ts";
 import type { Json, KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { badRequest, failure, invalid } from "../../../../models/machinery/status.ts";
 import { structNamed, structOfKind } from "../../../../models/machinery/types/index.ts";
-import { renderPath } from "../../../engine/harness/schema.ts";
+import { renderPath } from "../../../engine/harness/suite/schema.ts";
 import { parseYaml } from "../manifests/yaml.ts";
 import { BODY_BYTES_MAX, BODY_TYPES, parseBody } from "./bodies.ts";
 import { storedVersion, toStoredVersion } from "./conversions.ts";

@@ -1,4 +1,4 @@
-import type { SourcePosition } from "../../../engine/harness/source-positions.ts";
+import type { SourcePosition } from "../../../engine/harness/suite/source-positions.ts";
 import { DEPTH_MAX, parseYaml, parseYamlNodes, TOO_DEEP_MESSAGE, type YamlNode } from "./yaml.ts";
 
 /** The path of a field: names, and indexes of lists. */

@@ -1,6 +1,6 @@
 import * as Schema from "effect/Schema";
-import { scenarioFields } from "../../../engine/harness/scenario.ts";
-import { described, integer, Milliseconds, numberIn, withDefault } from "../../../engine/harness/schema.ts";
+import { scenarioFields } from "../../../engine/harness/suite/scenario.ts";
+import { described, integer, Milliseconds, numberIn, withDefault } from "../../../engine/harness/suite/schema.ts";
 import { OperationSchema } from "./operations.ts";
 import type { ClusterScenario } from "./scenario.ts";
 import { SystemSchema } from "./schema.ts";

@@ -1,6 +1,6 @@
 import * as Schema from "effect/Schema";
-import { PointSchema } from "../../../engine/harness/scenario.ts";
-import { described, integer, Milliseconds, withDefault } from "../../../engine/harness/schema.ts";
+import { PointSchema } from "../../../engine/harness/suite/scenario.ts";
+import { described, integer, Milliseconds, withDefault } from "../../../engine/harness/suite/schema.ts";
 import { ManifestSchema, type ManifestSpec, manifestFields } from "./schema.ts";
 
 const common = {

@@ -1,6 +1,6 @@
 import { invalidBase64Offset } from "../../../../models/machinery/base64.ts";
-import { requestId } from "../../../engine/harness/run.ts";
-import { registerFallbackSecrets } from "../../../engine/harness/secrets.ts";
+import { requestId } from "../../../engine/harness/run/run.ts";
+import { registerFallbackSecrets } from "../../../engine/harness/suite/secrets.ts";
 import { bytesOf, HIDDEN, Redactor, textOf } from "../../../engine/narration/redactor.ts";
 import type { Secrets } from "../../../engine/simulator/secrets.ts";
 import { bytesOfValue, isPlaceholder, replaceInPatch, replaceSecretValues, type SecretReplacer } from "./secrets.ts";

@@ -1,6 +1,6 @@
 import * as Schema from "effect/Schema";
-import { phasesSchema, type Scenario, scenarioFields } from "../../../engine/harness/scenario.ts";
-import { decode, withDefault } from "../../../engine/harness/schema.ts";
+import { phasesSchema, type Scenario, scenarioFields } from "../../../engine/harness/suite/scenario.ts";
+import { decode, withDefault } from "../../../engine/harness/suite/schema.ts";
 import { type ClusterOperation, OperationSchema } from "./operations.ts";
 import { type ClusterSpec, SystemSchema } from "./schema.ts";
 

@@ -1,5 +1,5 @@
 import * as Schema from "effect/Schema";
-import { decode, described, integer, Milliseconds, withDefault } from "../../../engine/harness/schema.ts";
+import { decode, described, integer, Milliseconds, withDefault } from "../../../engine/harness/suite/schema.ts";
 import { SettingsSchema } from "./settings.ts";
 
 /** An object as in a manifest. The simulated API server checks its content. */

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { MachineTypes } from "../../../../models/kernel/index.ts";
 import { LAST_APPLIED } from "../../../../models/kubectl/index.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { runScenario } from "../../../engine/harness/run.ts";
+import { runScenario } from "../../../engine/harness/run/run.ts";
 import type { Narrator } from "../../../engine/narration/narrator.ts";
 import { narrationOf } from "../../../engine/narration/trace-lines.ts";
 import { type TraceEntry, TraceRecorder } from "../../../engine/simulator/trace.ts";

@@ -9,7 +9,7 @@ import { ELECTION_DEFAULTS } from "../../../../models/machinery/client/election.
 import { cidrErrors } from "../../../../models/machinery/net/index.ts";
 import { RUNTIME_DEFAULTS } from "../../../../models/runtime/index.ts";
 import { SCHEDULER_DEFAULTS } from "../../../../models/scheduler/index.ts";
-import { decode, integer, numberIn, withDefault } from "../../../engine/harness/schema.ts";
+import { decode, integer, numberIn, withDefault } from "../../../engine/harness/suite/schema.ts";
 import { optional } from "../../../engine/simulator/schema.ts";
 import { msToUs, raftConfigFields } from "../../../raft/etcd/raft-config.ts";
 

@@ -3,7 +3,7 @@ import { unreachable } from "../../../../models/kernel/index.ts";
 import type { Command } from "../../../../models/kubectl/index.ts";
 import type { ApiRequest, ApiWatchRequest } from "../../../../models/machinery/api.ts";
 import type { DeleteOptions, Json, KubeObject, Taint } from "../../../../models/machinery/kinds/index.ts";
-import { requestId } from "../../../engine/harness/run.ts";
+import { requestId } from "../../../engine/harness/run/run.ts";
 import type { World } from "../../../engine/simulator/world.ts";
 import { msToUs } from "../../../raft/etcd/raft-config.ts";
 import type { ClusterOperation, OperationSchema } from "../scenario/operations.ts";

@@ -1,5 +1,5 @@
 import { STORED_RESOURCES } from "../../../../models/machinery/resources.ts";
-import { expectedAt } from "../../../engine/harness/schema.ts";
+import { expectedAt } from "../../../engine/harness/suite/schema.ts";
 import { NameValidator, type ScenarioError } from "../../../raft/etcd/name-checks.ts";
 import { raftConfigError } from "../../../raft/etcd/raft-config.ts";
 import type { ClusterOperation } from "../scenario/operations.ts";

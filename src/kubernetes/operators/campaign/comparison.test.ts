@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { apiServerConfig } from "../../../../models/apiserver/config.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { normalizeMessage } from "../../../engine/harness/cause.ts";
+import { normalizeMessage } from "../../../engine/harness/run/cause.ts";
 import { assignAddresses } from "../../../programs/sandbox/node/realm/sockets.ts";
 import { CLUSTER_CIDR } from "../../cluster/scenario/network.ts";
 import { differenceInObjects, type Outcome, surplusIn, unreplacedIn, unsteadyObjects } from "./comparison.ts";

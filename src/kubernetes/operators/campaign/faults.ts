@@ -3,7 +3,7 @@
  */
 
 import * as Schema from "effect/Schema";
-import { described, integer, withDefault } from "../../../engine/harness/schema.ts";
+import { described, integer, withDefault } from "../../../engine/harness/suite/schema.ts";
 import { durationFields, startFields } from "../../../engine/simulator/fault-fields.ts";
 import { optional } from "../../../engine/simulator/schema.ts";
 import { faultNameIn } from "../../cluster/api-faults/names.ts";

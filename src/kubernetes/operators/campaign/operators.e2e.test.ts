@@ -1,11 +1,16 @@
 import { afterAll, expect, test } from "vitest";
-import { scenarioOf } from "../../../engine/harness/campaign.ts";
-import { detailsOf } from "../../../engine/harness/cause.ts";
-import { boundOf, describeTried, describeUnreached, describeUntried } from "../../../engine/harness/fault-plan.ts";
-import { takeSimulations } from "../../../engine/harness/registry.ts";
-import { runScenario } from "../../../engine/harness/run.ts";
-import { decode } from "../../../engine/harness/schema.ts";
-import type { AnySuite } from "../../../engine/harness/suite.ts";
+import { scenarioOf } from "../../../engine/harness/campaign/campaign.ts";
+import {
+  boundOf,
+  describeTried,
+  describeUnreached,
+  describeUntried,
+} from "../../../engine/harness/campaign/fault-plan.ts";
+import { detailsOf } from "../../../engine/harness/run/cause.ts";
+import { runScenario } from "../../../engine/harness/run/run.ts";
+import { takeSimulations } from "../../../engine/harness/suite/registry.ts";
+import { decode } from "../../../engine/harness/suite/schema.ts";
+import type { AnySuite } from "../../../engine/harness/suite/suite.ts";
 import { runBatch } from "../../../engine/searches/batch.ts";
 import { type Cluster, eventually, simulate } from "../../../entries/api.ts";
 import type { ClusterSimulation } from "../cluster/suite.ts";

@@ -3,8 +3,8 @@
  * points with other timings, and runs with random faults.
  */
 
-import { fc, sampleArbitrary } from "../../../engine/harness/fast-check.ts";
-import type { FaultPlan, Profile } from "../../../engine/harness/suite.ts";
+import { fc, sampleArbitrary } from "../../../engine/harness/suite/fast-check.ts";
+import type { FaultPlan, Profile } from "../../../engine/harness/suite/suite.ts";
 import { sumBy } from "../../../engine/simulator/collections.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";

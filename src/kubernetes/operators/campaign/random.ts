@@ -2,8 +2,8 @@
 import type { ProcessId } from "../../../../models/kernel/index.ts";
 import { requestsAndFaults } from "../../../api/faults.ts";
 import { inTimeOrder } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
-import type { Profile } from "../../../engine/harness/suite.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
+import type { Profile } from "../../../engine/harness/suite/suite.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";
 import { FAULT_POINTS } from "../cluster/generate.ts";

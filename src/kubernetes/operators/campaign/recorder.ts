@@ -13,7 +13,7 @@ import { isPodTerminal } from "../../../../models/machinery/pods.ts";
 import { failureOf, objectOf } from "../../../../models/machinery/status.ts";
 import { type Change, type ClusterLedger, clusterLedgerOf } from "../../../../properties/cluster/ledger.ts";
 import type { Evidence, MonitorContext } from "../../../engine/checkers/property.ts";
-import { normalizeMessage } from "../../../engine/harness/cause.ts";
+import { normalizeMessage } from "../../../engine/harness/run/cause.ts";
 import type { Observer, ProcessView } from "../../../engine/simulator/system.ts";
 import type { World } from "../../../engine/simulator/world.ts";
 import { evidenceOfPanic, exitMessageOf } from "../../../programs/program-output.ts";

@@ -2,7 +2,7 @@
 
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { Micros, ProcessId } from "../../../../models/kernel/index.ts";
-import type { Suite } from "../../../engine/harness/suite.ts";
+import type { Suite } from "../../../engine/harness/suite/suite.ts";
 import { FAULT_LABEL } from "../../../engine/narration/faults.ts";
 import { formatMicros, joinNames } from "../../../engine/narration/text.ts";
 import { noticeEvent } from "../../../engine/simulator/trace.ts";

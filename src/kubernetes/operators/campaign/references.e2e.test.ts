@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Reports, seatrial } from "../../../../test/cli.ts";
-import type { CampaignResult } from "../../../engine/harness/result.ts";
+import type { CampaignResult } from "../../../engine/harness/results/result.ts";
 
 const SIMULATION = fileURLToPath(new URL("./testdata/logged-cache.ts", import.meta.url));
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { InstalledProject } from "../../../../test/package.ts";
-import { takeSimulations } from "../../../engine/harness/registry.ts";
+import { takeSimulations } from "../../../engine/harness/suite/registry.ts";
 import { runBatch } from "../../../engine/searches/batch.ts";
 import { simulate } from "../../../entries/api.ts";
 

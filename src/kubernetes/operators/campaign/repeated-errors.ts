@@ -1,6 +1,6 @@
 /** Finds the reconcile errors that an operator keeps logging after the faults have ended. */
 import type { Micros } from "../../../../models/kernel/index.ts";
-import { normalizeMessage } from "../../../engine/harness/cause.ts";
+import { normalizeMessage } from "../../../engine/harness/run/cause.ts";
 
 export interface RepeatedError {
   /** The error without its names and numbers. */

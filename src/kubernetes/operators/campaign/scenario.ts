@@ -1,5 +1,5 @@
 import * as Schema from "effect/Schema";
-import { described } from "../../../engine/harness/schema.ts";
+import { described } from "../../../engine/harness/suite/schema.ts";
 import { durationFields, startFields } from "../../../engine/simulator/fault-fields.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import { isApiFault } from "../cluster/api-faults.ts";

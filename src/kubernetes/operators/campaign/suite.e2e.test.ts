@@ -1,6 +1,6 @@
 import { afterAll, expect, test } from "vitest";
-import { takeSimulations } from "../../../engine/harness/registry.ts";
-import type { AnySuite } from "../../../engine/harness/suite.ts";
+import { takeSimulations } from "../../../engine/harness/suite/registry.ts";
+import type { AnySuite } from "../../../engine/harness/suite/suite.ts";
 import { always, simulate } from "../../../entries/api.ts";
 import type { ClusterSimulation } from "../cluster/suite.ts";
 

@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { sampleArbitrary } from "../../../engine/harness/fast-check.ts";
-import { takeSimulations } from "../../../engine/harness/registry.ts";
-import { runScenario } from "../../../engine/harness/run.ts";
-import { decode } from "../../../engine/harness/schema.ts";
+import { runScenario } from "../../../engine/harness/run/run.ts";
+import { sampleArbitrary } from "../../../engine/harness/suite/fast-check.ts";
+import { takeSimulations } from "../../../engine/harness/suite/registry.ts";
+import { decode } from "../../../engine/harness/suite/schema.ts";
 import { always, type Cluster, eventually, simulate } from "../../../entries/api.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "seatrial-api-faults-"));

@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
-import { sampleArbitrary } from "../../../engine/harness/fast-check.ts";
-import { takeSimulations } from "../../../engine/harness/registry.ts";
-import { runScenario } from "../../../engine/harness/run.ts";
-import { decode, validate } from "../../../engine/harness/schema.ts";
+import { runScenario } from "../../../engine/harness/run/run.ts";
+import { sampleArbitrary } from "../../../engine/harness/suite/fast-check.ts";
+import { takeSimulations } from "../../../engine/harness/suite/registry.ts";
+import { decode, validate } from "../../../engine/harness/suite/schema.ts";
 import { always, type Cluster, type ClusterSetup, eventually, simulate } from "../../../entries/api.ts";
 import type { OperatorSuite } from "./suite.ts";
 

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { takeSimulations } from "../../../engine/harness/registry.ts";
-import { runScenario } from "../../../engine/harness/run.ts";
-import { decode } from "../../../engine/harness/schema.ts";
+import { runScenario } from "../../../engine/harness/run/run.ts";
+import { takeSimulations } from "../../../engine/harness/suite/registry.ts";
+import { decode } from "../../../engine/harness/suite/schema.ts";
 import { type Cluster, eventually, simulate } from "../../../entries/api.ts";
 import type { OperatorSuite } from "./suite.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { fc } from "../../../engine/harness/fast-check.ts";
+import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import { clusterWith } from "../../cluster/scenario/schema.ts";
 import { operatorScenario } from "./generate.ts";

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { runScenario } from "../../../engine/harness/run.ts";
-import { decode } from "../../../engine/harness/schema.ts";
+import { runScenario } from "../../../engine/harness/run/run.ts";
+import { decode } from "../../../engine/harness/suite/schema.ts";
 import { always, type Cluster, type ClusterSimulation, eventually } from "../../../entries/api.ts";
 import { clusterParts } from "./suite.ts";
 

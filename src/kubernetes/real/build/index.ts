@@ -1,7 +1,7 @@
 /** Builds the real components for the Go sandbox. */
 import "../../../programs/sandbox/for-runner.ts";
 import { basename } from "node:path";
-import type { RealBinary } from "../../../engine/harness/variant.ts";
+import type { RealBinary } from "../../../engine/harness/edits/variant.ts";
 import type { GoProgram } from "../../../programs/sandbox/go/build/index.ts";
 import { packageClauseIn } from "../../../programs/sandbox/go/build/source.ts";
 import { buildWithFixes, type Recipe } from "../../../programs/sandbox/go/fixes.ts";

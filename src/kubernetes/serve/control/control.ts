@@ -1,7 +1,7 @@
 import type { Micros } from "../../../../models/kernel/index.ts";
 import { isConditionTrue } from "../../../../models/machinery/conditions.ts";
 import type { Condition, KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { renderPath, type Validated, validate } from "../../../engine/harness/schema.ts";
+import { renderPath, type Validated, validate } from "../../../engine/harness/suite/schema.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import { faultNameIn } from "../../cluster/api-faults/names.ts";
 import type { InjectedFault } from "../../cluster/driver/cluster.ts";

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, expect, test, vi } from "vitest";
 import type { WatchEvent } from "../../../../models/machinery/api.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { runScenario } from "../../../engine/harness/run.ts";
+import { runScenario } from "../../../engine/harness/run/run.ts";
 import { readRecording } from "../server/recording.ts";
 import { startServing } from "../server/serving.ts";
 import { servedSuite } from "../suite.ts";

@@ -1,5 +1,5 @@
 import * as Schema from "effect/Schema";
-import { described, integer, numberIn, withDefault } from "../../../engine/harness/schema.ts";
+import { described, integer, numberIn, withDefault } from "../../../engine/harness/suite/schema.ts";
 import { FaultSchema } from "../../../engine/simulator/fault-kinds.ts";
 import { API_FAULTS } from "../../cluster/api-faults/schema.ts";
 import { CLUSTER_FAULTS } from "../../cluster/driver/faults.ts";

@@ -1,6 +1,6 @@
 /** The objects of the API server's component runs, and the changes that requests ask for. */
 import { weighted } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { SUBJECTS } from "../shared/features/admission/writers.ts";
 import { labels } from "../shared/features/api/patches.ts";

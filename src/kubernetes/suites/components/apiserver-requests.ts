@@ -3,7 +3,7 @@ import { isObject } from "../../../../models/kernel/index.ts";
 import type { Json } from "../../../../models/machinery/kinds/index.ts";
 import { mergePatch } from "../../../../models/machinery/patch.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { PATCHES } from "../shared/features/admission/writers.ts";
 import { type Command, manifest } from "../shared/features/api/rounds.ts";

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { Machine } from "../../../../models/kernel/index.ts";
 import type { ApiRequest } from "../../../../models/machinery/api.ts";
-import { runScenario } from "../../../engine/harness/run.ts";
+import { runScenario } from "../../../engine/harness/run/run.ts";
 import { type ClusterScenario, scenarioWith } from "../../cluster/scenario/scenario.ts";
 import { controlPlaneSuite } from "../control-plane/suite.ts";
 import { manifest } from "../shared/features/api/rounds.ts";

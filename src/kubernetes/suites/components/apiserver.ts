@@ -15,7 +15,7 @@ import { apiServerProperties } from "../../../../properties/apiserver/index.ts";
 import { STORED_OBJECTS } from "../../../../properties/cluster/stored-objects.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { onSend, outage } from "../../../engine/generators/episode.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";

@@ -2,7 +2,7 @@ import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { ControllerSettings } from "../../../../models/controllers/types.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { timeOf } from "../../../../models/machinery/time.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import type { System } from "../../../engine/simulator/system.ts";
 import type { ScenarioError } from "../../../raft/etcd/name-checks.ts";

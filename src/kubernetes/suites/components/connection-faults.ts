@@ -1,5 +1,5 @@
 /** The faults of the connection between a workload controller and the API server in a component run. */
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import type { ScenarioError } from "../../../raft/etcd/name-checks.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";

@@ -2,7 +2,7 @@
 import type { Pod } from "../../../../models/machinery/kinds/index.ts";
 import { isPodActive, isPodReady } from "../../../../models/machinery/pods.ts";
 import { merged, weighted } from "../../../engine/generators/arbitrary.ts";
-import { fc } from "../../../engine/harness/fast-check.ts";
+import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { objectRef } from "../shared/episode.ts";
 import { namespaced, quotaScope, someAmounts } from "../shared/features/admission/policies.ts";

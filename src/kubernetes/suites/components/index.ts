@@ -1,9 +1,9 @@
 /** Adds runs of single components to a suite with a cluster. */
 
 import * as Schema from "effect/Schema";
-import { fc } from "../../../engine/harness/fast-check.ts";
-import { described, expectedAt } from "../../../engine/harness/schema.ts";
-import type { ComponentRuns, Profile } from "../../../engine/harness/suite.ts";
+import { fc } from "../../../engine/harness/suite/fast-check.ts";
+import { described, expectedAt } from "../../../engine/harness/suite/schema.ts";
+import type { ComponentRuns, Profile } from "../../../engine/harness/suite/suite.ts";
 import type { ScenarioError } from "../../../raft/etcd/name-checks.ts";
 import { refusalOf } from "../../cluster/manifests/index.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";

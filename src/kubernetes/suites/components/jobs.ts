@@ -2,7 +2,7 @@
 import type { Job } from "../../../../models/machinery/kinds/index.ts";
 import * as keys from "../../../../models/machinery/well-known.ts";
 import { merged, weighted } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
 import { objectRef } from "../shared/episode.ts";

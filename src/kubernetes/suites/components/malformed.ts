@@ -1,7 +1,7 @@
 /** Values that the API accepts although no controller or kubelet writes them. */
 import type { Pod } from "../../../../models/machinery/kinds/index.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { overlay } from "../shared/overlay.ts";

@@ -1,7 +1,7 @@
 /** Inputs for the controllers that react to the state of nodes: node lifecycle, taint eviction and pod GC. */
 import * as keys from "../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { objectRef } from "../shared/episode.ts";
 import { type Action, barePod, HOLD } from "../shared/features/lifecycle/actions.ts";

@@ -1,6 +1,6 @@
 /** Inputs for the garbage collector: graphs of owners and dependents. */
 import { weighted } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";

@@ -3,7 +3,7 @@ import type { Pod } from "../../../../models/machinery/kinds/index.ts";
 import { isPodReady, isPodTerminal } from "../../../../models/machinery/pods.ts";
 import { DELETION_COST_ANNOTATION } from "../../../../models/machinery/well-known.ts";
 import { mostly, weighted } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { objectRef } from "../shared/episode.ts";
 import { type Action, HOLD, type ObjectRef } from "../shared/features/lifecycle/actions.ts";

@@ -1,6 +1,6 @@
 /** Objects that make the API refuse a controller's creations, so that its syncs keep failing. */
 import { weighted } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { objectRef } from "../shared/episode.ts";
 import { namespaced } from "../shared/features/admission/policies.ts";

@@ -1,7 +1,7 @@
 /** Changes objects while the requests of their controller are delayed, so that a sync works with outdated ones. */
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { objectRef } from "../shared/episode.ts";

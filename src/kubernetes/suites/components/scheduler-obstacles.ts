@@ -2,7 +2,7 @@
  * Aspects that keep most waiting pods off every node, each by one filter. The usual aspects vary more, but seldom leave
  * a pod waiting for exactly one change.
  */
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import { csiNode } from "../shared/features/scheduling/volumes.ts";
 import { few, listOf, oneOf, withProbability } from "./component.ts";
 import { type Aspect, inContainer, inSpec, topologyKey } from "./scheduler.ts";

@@ -1,7 +1,7 @@
 /** The claims, volumes and disks in the scheduler's small clusters. */
 import * as keys from "../../../../models/machinery/well-known.ts";
 import { merged } from "../../../engine/generators/arbitrary.ts";
-import { fc } from "../../../engine/harness/fast-check.ts";
+import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import { few, fewParts, listOf, oneOf, withProbability } from "./component.ts";
 import type { Aspect } from "./scheduler.ts";
 

@@ -6,7 +6,7 @@ import type { KubeObject, Node, PersistentVolumeClaim, Pod } from "../../../../m
 import { resourceOfKind } from "../../../../models/machinery/resources.ts";
 import * as keys from "../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import { scenarioWith } from "../../cluster/scenario/scenario.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";

@@ -1,7 +1,7 @@
 /** The inputs that the five workload controllers share: optional fields that they must keep, and changes of ownership. */
 import { isDeleting } from "../../../../models/machinery/meta.ts";
 import { merged } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { objectRef } from "../shared/episode.ts";
 import { HOLD } from "../shared/features/lifecycle/actions.ts";

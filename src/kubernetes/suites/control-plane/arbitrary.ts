@@ -1,5 +1,5 @@
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
-import type { Profile, RunOrigin } from "../../../engine/harness/suite.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
+import type { Profile, RunOrigin } from "../../../engine/harness/suite/suite.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import { apiRun, withApiRuns } from "../shared/api-runs.ts";
 import { type Area, emphasisedAreas, firstAreas } from "../shared/areas.ts";

@@ -1,5 +1,5 @@
 import { weighted } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 
 /** The settings of the controller that gives blocks of pod addresses to nodes. */
 export interface AddressRanges {

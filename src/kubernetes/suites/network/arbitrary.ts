@@ -1,7 +1,7 @@
 import { inTimeOrder, weighted } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
-import { decode } from "../../../engine/harness/schema.ts";
-import type { Profile } from "../../../engine/harness/suite.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
+import { decode } from "../../../engine/harness/suite/schema.ts";
+import type { Profile } from "../../../engine/harness/suite/suite.ts";
 import {
   CLUSTER_CIDR,
   type NetworkScenario,

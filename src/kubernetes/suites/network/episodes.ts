@@ -1,6 +1,6 @@
 import { ZONE_LABEL } from "../../../../models/machinery/well-known.ts";
 import { episodeGenerator, outage } from "../../../engine/generators/episode.ts";
-import { fc } from "../../../engine/harness/fast-check.ts";
+import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import {

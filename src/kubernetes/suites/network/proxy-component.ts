@@ -1,7 +1,7 @@
 /** Inputs for kube-proxy: a Service with slices, a few changes of them, and a client on the node and one outside. */
 import * as keys from "../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { TrafficPlanSpec } from "../../cluster/scenario/network.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { changes, deleting, patching, reporting } from "../components/changes.ts";

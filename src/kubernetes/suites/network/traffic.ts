@@ -3,7 +3,7 @@
  * last until its end.
  */
 
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { NetworkSystem, TrafficPlanSpec } from "../../cluster/scenario/network.ts";
 import { MANUAL_ADDRESSES, MANUAL_SERVICE } from "./manual-slices.ts";
 import {

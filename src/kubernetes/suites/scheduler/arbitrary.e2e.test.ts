@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { sampleArbitrary } from "../../../engine/harness/fast-check.ts";
-import { validate } from "../../../engine/harness/schema.ts";
+import { sampleArbitrary } from "../../../engine/harness/suite/fast-check.ts";
+import { validate } from "../../../engine/harness/suite/schema.ts";
 import { formatDiagnostics, readManifests } from "../../cluster/manifests/index.ts";
 import { objectsStoredBy } from "../../cluster/scenario/operations.ts";
 import { SchedulerScenarioSchema, schedulerScenario } from "./arbitrary.ts";

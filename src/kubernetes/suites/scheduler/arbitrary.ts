@@ -1,8 +1,8 @@
 import * as Schema from "effect/Schema";
 import { chaosDuration, clockDriftMax, weighted } from "../../../engine/generators/arbitrary.ts";
 import { COMMON_FAULTS } from "../../../engine/generators/fault-arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
-import type { Profile } from "../../../engine/harness/suite.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
+import type { Profile } from "../../../engine/harness/suite/suite.ts";
 import { clusterFields } from "../../cluster/scenario/scenario.ts";
 import { type ClusterSpec, clusterWith, type ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { settingsWith } from "../../cluster/scenario/settings.ts";

@@ -1,7 +1,7 @@
 /** The workloads of the scheduler suite, and the pods without an owner that its episodes create. */
 import { HOSTNAME_LABEL, ZONE_LABEL } from "../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import type { WorkloadKind, WorkloadPatch, WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
 import { planOfManifest } from "../../cluster/scenario/workload-plan.ts";

@@ -5,8 +5,8 @@
  */
 
 import { weighted } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
-import type { Profile } from "../../../engine/harness/suite.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
+import type { Profile } from "../../../engine/harness/suite/suite.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import { API_FEATURES } from "./features/api/index.ts";
 import { clusterScenario, type GeneratorConfig } from "./scenario.ts";

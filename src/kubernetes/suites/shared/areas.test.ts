@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { sampleArbitrary } from "../../../engine/harness/fast-check.ts";
+import { sampleArbitrary } from "../../../engine/harness/suite/fast-check.ts";
 import { COMMON_AREAS, emphasisedAreas, firstAreas } from "./areas.ts";
 
 test("the first runs have every area once, in an order that depends on the seed", () => {

@@ -5,7 +5,7 @@
  */
 
 import { weighted } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc, sampleArbitrary } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc, sampleArbitrary } from "../../../engine/harness/suite/fast-check.ts";
 import { WORKLOAD_KINDS, type WorkloadKind } from "../../cluster/scenario/workload-plan.ts";
 import type { EpisodeKind } from "./episodes.ts";
 import { WATCH_FEATURES } from "./features/admission/watches.ts";

@@ -7,9 +7,9 @@ import {
   type FaultContext,
   faultListArbitrary,
 } from "../../../engine/generators/fault-arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
-import type { Scenario } from "../../../engine/harness/scenario.ts";
-import type { Profile } from "../../../engine/harness/suite.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
+import type { Scenario } from "../../../engine/harness/suite/scenario.ts";
+import type { Profile } from "../../../engine/harness/suite/suite.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";

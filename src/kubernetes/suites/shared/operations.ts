@@ -1,5 +1,5 @@
 import { mostly, weighted } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
 import type { Topology } from "../../cluster/system/process-ids.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { COMMON_FAULTS } from "../../../engine/generators/fault-arbitrary.ts";
-import { fc, sampleArbitrary } from "../../../engine/harness/fast-check.ts";
-import { validate } from "../../../engine/harness/schema.ts";
+import { fc, sampleArbitrary } from "../../../engine/harness/suite/fast-check.ts";
+import { validate } from "../../../engine/harness/suite/schema.ts";
 import { formatDiagnostics, readManifests } from "../../cluster/manifests/index.ts";
 import { objectsStoredBy } from "../../cluster/scenario/operations.ts";
 import { WORKLOAD_KINDS } from "../../cluster/scenario/workload-plan.ts";

@@ -1,7 +1,7 @@
 import { chaosDuration, clockDriftMax, weighted } from "../../../engine/generators/arbitrary.ts";
 import { COMMON_FAULTS } from "../../../engine/generators/fault-arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
-import type { Profile } from "../../../engine/harness/suite.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
+import type { Profile } from "../../../engine/harness/suite/suite.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import { type ClusterSpec, clusterWith } from "../../cluster/scenario/schema.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { sampleArbitrary } from "../../../engine/harness/fast-check.ts";
+import { sampleArbitrary } from "../../../engine/harness/suite/fast-check.ts";
 import { type ClusterScenario, scenarioWith } from "../../cluster/scenario/scenario.ts";
 import { findScenarioError } from "../../cluster/system/validation.ts";
 import { controlPlaneScenario } from "../control-plane/arbitrary.ts";

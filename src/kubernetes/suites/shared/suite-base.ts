@@ -10,7 +10,7 @@ import { RAFT_NOTES } from "../../../../models/raft/notes.ts";
 import { RUNTIME_NOTES } from "../../../../models/runtime/index.ts";
 import { SCHEDULER_NOTES } from "../../../../models/scheduler/index.ts";
 import { STORE_NOTES } from "../../../../models/store/notes.ts";
-import type { Suite } from "../../../engine/harness/suite.ts";
+import type { Suite } from "../../../engine/harness/suite/suite.ts";
 import type { World } from "../../../engine/simulator/world.ts";
 import { ClusterNarrator } from "../../cluster/narration/narrator.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";

@@ -1,6 +1,6 @@
 /** The small worlds of the control plane: each controller with lagging caches, a few objects, a user and faults. */
 import { exploreTransitions, repeatSteps } from "../../../engine/explorer/transition-system.ts";
-import type { SmallWorld } from "../../../engine/harness/small-worlds.ts";
+import type { SmallWorld } from "../../../engine/harness/suite/small-worlds.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import type { ClusterSuite } from "../shared/suite-base.ts";
 import { imitations } from "./imitation.ts";

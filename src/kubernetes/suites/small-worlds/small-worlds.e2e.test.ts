@@ -4,7 +4,7 @@ import { CONTROLLERS } from "../../../../models/controllers/controllers.ts";
 import { patchRequest } from "../../../../models/machinery/client/requests.ts";
 import { explore } from "../../../engine/explorer/explore.ts";
 import { type Explorer, exploreTransitions, statesAfter } from "../../../engine/explorer/transition-system.ts";
-import { runScenario } from "../../../engine/harness/run.ts";
+import { runScenario } from "../../../engine/harness/run/run.ts";
 import { WORLDS } from "../control-plane/controllers.ts";
 import { controlPlaneSuite } from "../control-plane/suite.ts";
 import { imitations } from "./imitation.ts";

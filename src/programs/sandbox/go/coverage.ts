@@ -1,6 +1,6 @@
 // Converts the coverage of Go programs to the format used for all other files.
 import { join } from "node:path";
-import type { FileCoverage } from "../../../engine/harness/code-coverage.ts";
+import type { FileCoverage } from "../../../engine/harness/results/code-coverage.ts";
 import { addHitSource, type FileHits } from "../../../instrumentation/counters.ts";
 import { preparedGoPrograms } from "../../sandbox/go/build/index.ts";
 import type { CountedFile } from "../../sandbox/go/build/instrument.ts";

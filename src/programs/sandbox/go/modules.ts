@@ -1,7 +1,7 @@
 /** Provides the sources and binaries of the real components that `--real` runs. */
 import { existsSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import type { RealBinary } from "../../../engine/harness/variant.ts";
+import type { RealBinary } from "../../../engine/harness/edits/variant.ts";
 import { folderFor } from "./build/cache.ts";
 import { BuildRefusal, type GoProgram, prepareGoProgram, tell } from "./build/index.ts";
 import { LINUX, readOwnSettings, Toolchain, WASI } from "./build/toolchain.ts";

@@ -1,4 +1,4 @@
-import { isProgramConfig as isProgramLocation } from "../../../engine/harness/sandbox.ts";
+import { isProgramConfig as isProgramLocation } from "../../../engine/harness/suite/sandbox.ts";
 import type { ProgramConfig } from "./machine.ts";
 
 /** Whether a process runs a program, and so needs Node. */

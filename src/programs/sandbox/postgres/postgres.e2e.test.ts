@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { suite } from "../../../../examples/stock/simulation.ts";
 import { hasPostgres, runClient, STOCK, startClient } from "../../../../test/postgres.ts";
-import { runNumbersOf, scenarioOf } from "../../../engine/harness/campaign.ts";
-import { runScenario } from "../../../engine/harness/run.ts";
+import { runNumbersOf, scenarioOf } from "../../../engine/harness/campaign/campaign.ts";
+import { runScenario } from "../../../engine/harness/run/run.ts";
 import { runBatch } from "../../../engine/searches/batch.ts";
 import { postgres } from "./index.ts";
 

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { suite } from "../../../../examples/invoice-numbers/simulation.ts";
 import { startBeside, writeProgram } from "../../../../test/services.ts";
-import { runNumbersOf } from "../../../engine/harness/campaign.ts";
-import { runScenario } from "../../../engine/harness/run.ts";
-import type { Scenario } from "../../../engine/harness/scenario.ts";
-import { decode } from "../../../engine/harness/schema.ts";
-import type { AnySuite } from "../../../engine/harness/suite.ts";
+import { runNumbersOf } from "../../../engine/harness/campaign/campaign.ts";
+import { runScenario } from "../../../engine/harness/run/run.ts";
+import type { Scenario } from "../../../engine/harness/suite/scenario.ts";
+import { decode } from "../../../engine/harness/suite/schema.ts";
+import type { AnySuite } from "../../../engine/harness/suite/suite.ts";
 import { runBatch } from "../../../engine/searches/batch.ts";
 import { simulate } from "../../../entries/simulate.ts";
 import { redis } from "./index.ts";

@@ -1,5 +1,5 @@
 import { type Episode, outage } from "../../../engine/generators/episode.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import {
   type EpisodeContext,

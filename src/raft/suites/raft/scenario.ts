@@ -1,7 +1,7 @@
 import * as Schema from "effect/Schema";
 import { numberedIds } from "../../../../models/kernel/index.ts";
-import { PointSchema, phasesWithPartition, scenarioFields } from "../../../engine/harness/scenario.ts";
-import { integer, Milliseconds, withDefault } from "../../../engine/harness/schema.ts";
+import { PointSchema, phasesWithPartition, scenarioFields } from "../../../engine/harness/suite/scenario.ts";
+import { integer, Milliseconds, withDefault } from "../../../engine/harness/suite/schema.ts";
 import { raftConfigFields } from "../../etcd/raft-config.ts";
 
 /** The cluster. Its members are called m1, m2, …: voters first, then learners, then spares. */

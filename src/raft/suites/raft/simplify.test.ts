@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { sampleArbitrary } from "../../../engine/harness/fast-check.ts";
-import { validate } from "../../../engine/harness/schema.ts";
+import { sampleArbitrary } from "../../../engine/harness/suite/fast-check.ts";
+import { validate } from "../../../engine/harness/suite/schema.ts";
 import { raftScenario } from "./arbitrary.ts";
 import { type RaftScenario, RaftScenarioSchema } from "./scenario.ts";
 import { simplerSystems } from "./simplify.ts";

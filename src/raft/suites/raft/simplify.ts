@@ -5,7 +5,7 @@ import {
   simplerConfigs,
   withRenamed,
 } from "../../../engine/generators/simplify.ts";
-import { decode } from "../../../engine/harness/schema.ts";
+import { decode } from "../../../engine/harness/suite/schema.ts";
 import { memberIdsOf, type RaftScenario, type RaftSystemSpec, SystemSchema } from "./scenario.ts";
 
 /**

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { type CampaignPlan, runNumbersOf, scenarioOf } from "../../../engine/harness/campaign.ts";
-import { runScenario } from "../../../engine/harness/run.ts";
-import { renderPath, validate } from "../../../engine/harness/schema.ts";
+import { type CampaignPlan, runNumbersOf, scenarioOf } from "../../../engine/harness/campaign/campaign.ts";
+import { runScenario } from "../../../engine/harness/run/run.ts";
+import { renderPath, validate } from "../../../engine/harness/suite/schema.ts";
 import { runBatch } from "../../../engine/searches/batch.ts";
 import { TraceRecorder } from "../../../engine/simulator/trace.ts";
 import { findSuite, SUITES } from "../../../entries/built-in-suites.ts";

@@ -1,6 +1,6 @@
 import { type Episode, onSend, outage } from "../../../engine/generators/episode.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
-import type { Operation } from "../../../engine/harness/scenario.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
+import type { Operation } from "../../../engine/harness/suite/scenario.ts";
 import type { Fault, FaultPointSpec } from "../../../engine/simulator/faults.ts";
 
 /**

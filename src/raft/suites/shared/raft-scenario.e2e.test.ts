@@ -1,7 +1,7 @@
 import type * as Schema from "effect/Schema";
 import { describe, expect, test } from "vitest";
-import { sampleArbitrary } from "../../../engine/harness/fast-check.ts";
-import { decode } from "../../../engine/harness/schema.ts";
+import { sampleArbitrary } from "../../../engine/harness/suite/fast-check.ts";
+import { decode } from "../../../engine/harness/suite/schema.ts";
 import * as raft from "../raft/scenario.ts";
 import { raftSuite } from "../raft/suite.ts";
 import * as store from "../store/scenario.ts";

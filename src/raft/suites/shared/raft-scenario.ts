@@ -1,9 +1,9 @@
 import { environmentProfiles, inTimeOrder, schedule, weighted } from "../../../engine/generators/arbitrary.ts";
 import type { Episode } from "../../../engine/generators/episode.ts";
 import { type FaultContext, faultListArbitrary } from "../../../engine/generators/fault-arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
-import type { Operation } from "../../../engine/harness/scenario.ts";
-import type { Profile } from "../../../engine/harness/suite.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
+import type { Operation } from "../../../engine/harness/suite/scenario.ts";
+import type { Profile } from "../../../engine/harness/suite/suite.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import { lateHeartbeatReplies, leadershipTransfer, raftEpisodes } from "../shared/episodes.ts";
 import { crashAtCommit, defragmentedAndCrashed } from "./episodes/backend.ts";
 import { contention, delayedReadIndex, lostClient, newLeaderReads, unnoticedElection } from "./episodes/clients.ts";

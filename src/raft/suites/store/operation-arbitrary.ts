@@ -1,5 +1,5 @@
 import { merged, weighted } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import { operationTime } from "../shared/raft-scenario.ts";
 import { ACCOUNTS, PLACEHOLDER_VALUE, type WorkloadScope } from "./operation-maker.ts";
 import type { RevisionSpec, StoreOperation, TxnOpSpec } from "./scenario.ts";

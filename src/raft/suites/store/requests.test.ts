@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { validate } from "../../../engine/harness/schema.ts";
+import { validate } from "../../../engine/harness/suite/schema.ts";
 import { type ClientOperation, clientRequest, rangeOf, revisionOf } from "./requests.ts";
 import { StoreScenarioSchema } from "./scenario.ts";
 

@@ -1,7 +1,7 @@
 import type { ClientRequest, StoreWorldTypes } from "../../../../models/client/types.ts";
 import { assert, unreachable } from "../../../../models/kernel/index.ts";
 import type { KeyRange, Revision, StoreRequest, TxnOp } from "../../../../models/store/types.ts";
-import { requestId } from "../../../engine/harness/run.ts";
+import { requestId } from "../../../engine/harness/run/run.ts";
 import type { World } from "../../../engine/simulator/world.ts";
 import { msToUs } from "../../etcd/raft-config.ts";
 import {

@@ -1,7 +1,7 @@
 import * as Schema from "effect/Schema";
 import { numberedIds } from "../../../../models/kernel/index.ts";
-import { PointSchema, phasesWithPartition, scenarioFields } from "../../../engine/harness/scenario.ts";
-import { integer, Milliseconds, numberIn, withDefault } from "../../../engine/harness/schema.ts";
+import { PointSchema, phasesWithPartition, scenarioFields } from "../../../engine/harness/suite/scenario.ts";
+import { integer, Milliseconds, numberIn, withDefault } from "../../../engine/harness/suite/schema.ts";
 import { raftConfigFields } from "../../etcd/raft-config.ts";
 
 /** The members' settings apart from Raft's. The fields are those of MemberConfig, with durations in milliseconds. */

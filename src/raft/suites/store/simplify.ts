@@ -7,7 +7,7 @@ import {
   withOneDefault,
   withRenamed,
 } from "../../../engine/generators/simplify.ts";
-import { decode } from "../../../engine/harness/schema.ts";
+import { decode } from "../../../engine/harness/suite/schema.ts";
 import {
   clientIdsOf,
   isClientId,

@@ -5,7 +5,7 @@ import { STORE_NOTES } from "../../../../models/store/index.ts";
 import type { StoreRequest } from "../../../../models/store/types.ts";
 import { storeProperties } from "../../../../properties/store/index.ts";
 import { standardProfiles } from "../../../engine/generators/profiles.ts";
-import type { SuiteOf } from "../../../engine/harness/suite.ts";
+import type { SuiteOf } from "../../../engine/harness/suite/suite.ts";
 import type { World } from "../../../engine/simulator/world.ts";
 import { quorumExemption } from "../../etcd/raft-members.ts";
 import { storeScenario } from "./arbitrary.ts";

@@ -1,4 +1,4 @@
-import { expectedAt } from "../../../engine/harness/schema.ts";
+import { expectedAt } from "../../../engine/harness/suite/schema.ts";
 import { NameValidator, type ScenarioError } from "../../etcd/name-checks.ts";
 import { raftConfigError } from "../../etcd/raft-config.ts";
 import { ROLE_NAMES } from "../../etcd/raft-members.ts";

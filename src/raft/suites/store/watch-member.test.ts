@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { runScenario } from "../../../engine/harness/run.ts";
-import { decode } from "../../../engine/harness/schema.ts";
+import { runScenario } from "../../../engine/harness/run/run.ts";
+import { decode } from "../../../engine/harness/suite/schema.ts";
 import { StoreScenarioSchema } from "./scenario.ts";
 import { storeSuite } from "./suite.ts";
 

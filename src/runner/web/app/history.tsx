@@ -1,5 +1,5 @@
 import { render } from "preact";
-import type { HistoriesResult, HistoryEvidence, HistoryResult } from "../../../engine/harness/histories.ts";
+import type { HistoriesResult, HistoryEvidence, HistoryResult } from "../../../engine/harness/results/histories.ts";
 import { formatCount } from "../../../engine/narration/numbers.ts";
 import { truncate } from "../../../engine/narration/text.ts";
 

@@ -1,10 +1,10 @@
 import { render } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import type { Micros } from "../../../../models/kernel/index.ts";
-import type { Scenario } from "../../../engine/harness/scenario.ts";
-import { renderPath, validate } from "../../../engine/harness/schema.ts";
-import { findScriptError } from "../../../engine/harness/script-errors.ts";
-import type { AnySuite } from "../../../engine/harness/suite.ts";
+import type { Scenario } from "../../../engine/harness/suite/scenario.ts";
+import { renderPath, validate } from "../../../engine/harness/suite/schema.ts";
+import { findScriptError } from "../../../engine/harness/suite/script-errors.ts";
+import type { AnySuite } from "../../../engine/harness/suite/suite.ts";
 import type { Probes } from "../code/calls.ts";
 import { CodeFinder } from "../code/rules.ts";
 import { type Sources, unpackSources } from "../code/sources.ts";

@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import { parse, stringify } from "yaml";
-import type { Scenario } from "../../../engine/harness/scenario.ts";
+import type { Scenario } from "../../../engine/harness/suite/scenario.ts";
 import { editablePartsOf, type Path } from "../scenario-parts.ts";
 import type { YamlDialect } from "./extension.ts";
 

@@ -1,7 +1,7 @@
 import { useMemo, useState } from "preact/hooks";
 import type { Micros, ProcessId } from "../../../../models/kernel/index.ts";
-import type { Scenario } from "../../../engine/harness/scenario.ts";
-import type { AnySuite } from "../../../engine/harness/suite.ts";
+import type { Scenario } from "../../../engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../../../engine/harness/suite/suite.ts";
 import { formatCount } from "../../../engine/narration/numbers.ts";
 import type { Site } from "../code/calls.ts";
 import type { CodeFinder } from "../code/rules.ts";

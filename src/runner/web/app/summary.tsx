@@ -1,5 +1,5 @@
 import type { Micros } from "../../../../models/kernel/index.ts";
-import type { Scenario } from "../../../engine/harness/scenario.ts";
+import type { Scenario } from "../../../engine/harness/suite/scenario.ts";
 import { formatCount } from "../../../engine/narration/numbers.ts";
 import { truncate } from "../../../engine/narration/text.ts";
 import type { PageData } from "../data.ts";

@@ -1,6 +1,6 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { runScenario } from "../../../engine/harness/run.ts";
-import type { AnySuite } from "../../../engine/harness/suite.ts";
+import { runScenario } from "../../../engine/harness/run/run.ts";
+import type { AnySuite } from "../../../engine/harness/suite/suite.ts";
 import { formatCount } from "../../../engine/narration/numbers.ts";
 import {
   type BranchTally,

@@ -1,8 +1,8 @@
 import { useMemo, useState } from "preact/hooks";
-import type { Scenario } from "../../../engine/harness/scenario.ts";
-import { renderPath } from "../../../engine/harness/schema.ts";
-import { isScripted, withEditedOperations } from "../../../engine/harness/shrink-script.ts";
-import type { AnySuite } from "../../../engine/harness/suite.ts";
+import { isScripted, withEditedOperations } from "../../../engine/harness/shrinking/shrink-script.ts";
+import type { Scenario } from "../../../engine/harness/suite/scenario.ts";
+import { renderPath } from "../../../engine/harness/suite/schema.ts";
+import type { AnySuite } from "../../../engine/harness/suite/suite.ts";
 import { type DescribedAction, describeFaults, describeOperations } from "../actions.ts";
 import type { RedactingReplacer } from "../changes.ts";
 import type { PageData } from "../data.ts";

@@ -1,7 +1,7 @@
-import type { FileCoverage } from "../../../engine/harness/code-coverage.ts";
-import { keyOfFile } from "../../../engine/harness/code-coverage.ts";
-import { isSurvivor, type TestedMutant } from "../../../engine/harness/mutation.ts";
-import type { CampaignResult } from "../../../engine/harness/result.ts";
+import type { FileCoverage } from "../../../engine/harness/results/code-coverage.ts";
+import { keyOfFile } from "../../../engine/harness/results/code-coverage.ts";
+import { isSurvivor, type TestedMutant } from "../../../engine/harness/results/mutation.ts";
+import type { CampaignResult } from "../../../engine/harness/results/result.ts";
 import { pluralize } from "../../../engine/narration/numbers.ts";
 import { type BaselineChange, changeOf } from "../../../engine/reporters/coverage/gaps.ts";
 import { listOmissions } from "../../../engine/reporters/coverage/overview.ts";

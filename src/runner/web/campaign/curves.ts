@@ -1,4 +1,4 @@
-import type { CampaignResult } from "../../../engine/harness/result.ts";
+import type { CampaignResult } from "../../../engine/harness/results/result.ts";
 import { formatCount } from "../../../engine/narration/numbers.ts";
 import type { CoverageGrowth } from "../../../engine/reporters/coverage/growth.ts";
 import { html, type Markup } from "./html.ts";

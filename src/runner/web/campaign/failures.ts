@@ -1,7 +1,7 @@
-import { isSameViolation } from "../../../engine/harness/cause.ts";
-import type { CampaignResult } from "../../../engine/harness/result.ts";
-import { describeViolatedBounds, isVerification } from "../../../engine/harness/verification.ts";
-import { sentencesOf } from "../../../engine/harness/violation-rows.ts";
+import type { CampaignResult } from "../../../engine/harness/results/result.ts";
+import { sentencesOf } from "../../../engine/harness/results/violation-rows.ts";
+import { isSameViolation } from "../../../engine/harness/run/cause.ts";
+import { describeViolatedBounds, isVerification } from "../../../engine/harness/verdict/verification.ts";
 import { formatCount, pluralize } from "../../../engine/narration/numbers.ts";
 import { findSuite } from "../../../engine/reporters/coverage/gaps.ts";
 import { describeShrinking, describeViolated, groupUndecided } from "../../../engine/reporters/format.ts";

@@ -1,4 +1,4 @@
-import type { CampaignResult } from "../../../engine/harness/result.ts";
+import type { CampaignResult } from "../../../engine/harness/results/result.ts";
 import { formatCount, pluralize } from "../../../engine/narration/numbers.ts";
 import { describeClients, sampleOf } from "../../../engine/reporters/clients.ts";
 import { FaultSchema } from "../../../engine/simulator/fault-kinds.ts";

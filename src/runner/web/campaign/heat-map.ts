@@ -1,4 +1,4 @@
-import type { CampaignResult, SuiteResult } from "../../../engine/harness/result.ts";
+import type { CampaignResult, SuiteResult } from "../../../engine/harness/results/result.ts";
 import { formatCount } from "../../../engine/narration/numbers.ts";
 import { type BaselineChange, changeOf } from "../../../engine/reporters/coverage/gaps.ts";
 import {

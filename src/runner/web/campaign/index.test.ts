@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { sampleCampaign, sampleFile, sampleSuite, sampleTable } from "../../../../test/sample-coverage.ts";
-import type { CampaignResult, SuiteResult } from "../../../engine/harness/result.ts";
+import type { CampaignResult, SuiteResult } from "../../../engine/harness/results/result.ts";
 import { SAMPLE, SAMPLE_SUITE } from "../../../engine/reporters/sample.ts";
 import { type CampaignPageOptions, renderCampaignPage } from "./index.ts";
 

@@ -1,7 +1,7 @@
-import type { FileCoverage } from "../../../engine/harness/code-coverage.ts";
-import type { MutationResult } from "../../../engine/harness/mutation.ts";
-import type { CampaignResult } from "../../../engine/harness/result.ts";
-import { isVerification } from "../../../engine/harness/verification.ts";
+import type { FileCoverage } from "../../../engine/harness/results/code-coverage.ts";
+import type { MutationResult } from "../../../engine/harness/results/mutation.ts";
+import type { CampaignResult } from "../../../engine/harness/results/result.ts";
+import { isVerification } from "../../../engine/harness/verdict/verification.ts";
 import { pluralize } from "../../../engine/narration/numbers.ts";
 import { coverageGrowthOf } from "../../../engine/reporters/coverage/growth.ts";
 import { campaignTotals } from "../../../engine/reporters/coverage/totals.ts";

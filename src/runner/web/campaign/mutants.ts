@@ -1,4 +1,9 @@
-import { isSurvivor, type MutationResult, type TestedMutant, withOutcome } from "../../../engine/harness/mutation.ts";
+import {
+  isSurvivor,
+  type MutationResult,
+  type TestedMutant,
+  withOutcome,
+} from "../../../engine/harness/results/mutation.ts";
 import { formatCount } from "../../../engine/narration/numbers.ts";
 import {
   describeDifference,

@@ -1,7 +1,7 @@
-import { caveatsOf, footnotesOf } from "../../../engine/harness/caveats.ts";
-import type { CampaignResult, SuiteResult } from "../../../engine/harness/result.ts";
-import { sideSearchesOf } from "../../../engine/harness/search-results.ts";
-import { isVerification, statesOf, whyUnverified } from "../../../engine/harness/verification.ts";
+import type { CampaignResult, SuiteResult } from "../../../engine/harness/results/result.ts";
+import { sideSearchesOf } from "../../../engine/harness/results/search-results.ts";
+import { caveatsOf, footnotesOf } from "../../../engine/harness/verdict/caveats.ts";
+import { isVerification, statesOf, whyUnverified } from "../../../engine/harness/verdict/verification.ts";
 import { formatCount, pluralize } from "../../../engine/narration/numbers.ts";
 import { describeChanges, gapsOf } from "../../../engine/reporters/coverage/gaps.ts";
 import type { CoverageGrowth } from "../../../engine/reporters/coverage/growth.ts";

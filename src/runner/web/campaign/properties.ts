@@ -1,7 +1,7 @@
-import { isLivenessUnchecked } from "../../../engine/harness/accounting.ts";
-import { describeAffected } from "../../../engine/harness/known-findings.ts";
-import type { CampaignResult, SuiteResult } from "../../../engine/harness/result.ts";
-import { isVerification, whyUnverified } from "../../../engine/harness/verification.ts";
+import { describeAffected } from "../../../engine/harness/edits/known-findings.ts";
+import type { CampaignResult, SuiteResult } from "../../../engine/harness/results/result.ts";
+import { isLivenessUnchecked } from "../../../engine/harness/verdict/accounting.ts";
+import { isVerification, whyUnverified } from "../../../engine/harness/verdict/verification.ts";
 import { describeOccurrences, nameOfFinding } from "../../../engine/reporters/known-findings.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
 import { html, type Markup } from "./html.ts";

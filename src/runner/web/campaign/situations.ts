@@ -1,6 +1,6 @@
-import type { CampaignResult } from "../../../engine/harness/result.ts";
-import { countRuns } from "../../../engine/harness/verdict.ts";
-import { isVerification } from "../../../engine/harness/verification.ts";
+import type { CampaignResult } from "../../../engine/harness/results/result.ts";
+import { countRuns } from "../../../engine/harness/verdict/verdict.ts";
+import { isVerification } from "../../../engine/harness/verdict/verification.ts";
 import { formatCount } from "../../../engine/narration/numbers.ts";
 import { changeOf, findSuite, isRequired } from "../../../engine/reporters/coverage/gaps.ts";
 import { html } from "./html.ts";

@@ -1,4 +1,4 @@
-import type { CampaignResult } from "../../../engine/harness/result.ts";
+import type { CampaignResult } from "../../../engine/harness/results/result.ts";
 import type { BaselineChange } from "../../../engine/reporters/coverage/gaps.ts";
 import { fraction, missedOf, percent, type Share } from "../../../engine/reporters/coverage/share.ts";
 import { type Content, html, type Markup } from "./html.ts";

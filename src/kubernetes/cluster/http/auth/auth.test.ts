@@ -5,7 +5,7 @@ import { base64 } from "../../../../../models/machinery/base64.ts";
 import type { KubeObject } from "../../../../../models/machinery/kinds/index.ts";
 import type { PolicyRule } from "../../../../../models/machinery/rbac.ts";
 import { claimsOfSecretToken, hashKey, signedToken } from "../../../../../models/machinery/tokens.ts";
-import { fc } from "../../../../engine/harness/fast-check.ts";
+import { fc } from "../../../../engine/harness/suite/fast-check.ts";
 import { SecuredApi } from "../testing.ts";
 import { lastingToken } from "./tokens.ts";
 

@@ -2,7 +2,7 @@
 import { type Schema, schemaOfField } from "../../../../../models/apiserver/kinds/custom/schema.ts";
 import { isObject } from "../../../../../models/kernel/index.ts";
 import type { Json, KubeObject } from "../../../../../models/machinery/kinds/index.ts";
-import { renderPath } from "../../../../engine/harness/schema.ts";
+import { renderPath } from "../../../../engine/harness/suite/schema.ts";
 import { HIDDEN } from "../../../../engine/narration/redactor.ts";
 
 type Path = readonly (string | number)[];

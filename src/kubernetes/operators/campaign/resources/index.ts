@@ -1,6 +1,6 @@
 /** Workloads, in which a user creates, edits, deletes and re-creates custom resources or other objects. */
 import type { KubeObject } from "../../../../../models/machinery/kinds/index.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import { joinNames } from "../../../../engine/narration/text.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ResourceStep } from "../../cluster/resource-steps.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { sampleArbitrary } from "../../../../engine/harness/fast-check.ts";
+import { sampleArbitrary } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ResourceStep } from "../../cluster/resource-steps.ts";
 import { editsOf } from "./edits.ts";
 import { resourceWorkloads } from "./index.ts";

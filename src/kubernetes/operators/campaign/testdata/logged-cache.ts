@@ -1,7 +1,7 @@
 /** An operator with a bug, whose workers log their use of the shared cache to the file `CACHE_LOG`. */
 import { appendFileSync } from "node:fs";
 import process from "node:process";
-import type { AnySuite } from "../../../../engine/harness/suite.ts";
+import type { AnySuite } from "../../../../engine/harness/suite/suite.ts";
 import { simulate } from "../../../../entries/api.ts";
 
 const widget = { apiVersion: "example.com/v1", kind: "Widget", metadata: { name: "a" }, spec: { replicas: 1 } };

@@ -1,7 +1,7 @@
 /** Generates the Secrets, ConfigMaps and volumes for which a pod of a kubelet's component run waits. */
 import { ATTACHMENTS, attachmentOf, NO_ATTACHER } from "../../../../../models/machinery/attachments.ts";
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import type { WorkloadPatch } from "../../../cluster/scenario/workload-plan.ts";
 import { objectRef } from "../../shared/episode.ts";

@@ -1,7 +1,7 @@
 /** Combines pods, operations, faults and settings into the scenarios of a kubelet's component runs. */
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import type { Trigger } from "../../../../engine/generators/episode.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../engine/simulator/faults.ts";
 import { clusterWith } from "../../../cluster/scenario/schema.ts";
 import { topologyOf } from "../../../cluster/system/process-ids.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import type { ClusterTypes } from "../../../../../models/cluster/types.ts";
 import { type Input, NO_EFFECTS } from "../../../../../models/kernel/index.ts";
-import { fc } from "../../../../engine/harness/fast-check.ts";
-import { runScenario } from "../../../../engine/harness/run.ts";
+import { runScenario } from "../../../../engine/harness/run/run.ts";
+import { fc } from "../../../../engine/harness/suite/fast-check.ts";
 import { type ClusterScenario, scenarioWith } from "../../../cluster/scenario/scenario.ts";
 import { controlPlaneSuite as suite } from "../../control-plane/suite.ts";
 import { objectRef } from "../../shared/episode.ts";

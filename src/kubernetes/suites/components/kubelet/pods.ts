@@ -1,7 +1,7 @@
 /** Generates the pods of a kubelet's component run, and the programs in their images. */
 import { MEMORY_PRESSURE_TAINT } from "../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { PRIORITY } from "../../shared/episodes/pods.ts";
 import { hooks, killingProbe, probeFailures, readinessProbe } from "../../shared/pods/parts.ts";

@@ -1,4 +1,4 @@
-import { fc } from "../../../../engine/harness/fast-check.ts";
+import { fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import {

@@ -5,7 +5,7 @@
  */
 
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { kubectl, objectRef } from "../../shared/episode.ts";
 import { IMAGES } from "../../shared/workloads.ts";

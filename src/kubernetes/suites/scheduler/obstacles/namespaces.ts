@@ -1,7 +1,7 @@
 /** A second namespace, for pods and budgets that differ from those of `default` in nothing else. */
 import { NAMESPACE_NAME_LABEL } from "../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
-import { fc } from "../../../../engine/harness/fast-check.ts";
+import { fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { TEAM } from "../../shared/features/scheduling/topology.ts";
 import { overlay } from "../../shared/overlay.ts";

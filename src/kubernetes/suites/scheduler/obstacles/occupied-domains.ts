@@ -5,7 +5,7 @@
  */
 import { HOSTNAME_LABEL, ZONE_LABEL } from "../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { WorkloadPatch } from "../../../cluster/scenario/workload-plan.ts";
 import { DISK, oneOrTwo, RACK, termWeight } from "../../shared/features/scheduling/nodes.ts";

@@ -3,7 +3,7 @@
  * operations that unblock the pod.
  */
 import { UNSCHEDULABLE_TAINT } from "../../../../../models/machinery/well-known.ts";
-import { fc } from "../../../../engine/harness/fast-check.ts";
+import { fc } from "../../../../engine/harness/suite/fast-check.ts";
 import { kubectl, objectRef } from "../../shared/episode.ts";
 import { DEDICATED } from "../../shared/features/scheduling/nodes.ts";
 import { hostPorts, requestingGpus } from "../../shared/features/scheduling/resources.ts";

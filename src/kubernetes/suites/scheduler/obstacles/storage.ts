@@ -5,7 +5,7 @@
 import { ATTACHMENTS } from "../../../../../models/machinery/attachments.ts";
 import { REGION_LABEL } from "../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
-import { fc } from "../../../../engine/harness/fast-check.ts";
+import { fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { kubectl, objectRef } from "../../shared/episode.ts";
 import {

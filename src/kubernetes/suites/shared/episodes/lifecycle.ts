@@ -1,5 +1,5 @@
 import { onSend } from "../../../../engine/generators/episode.ts";
-import { fc } from "../../../../engine/harness/fast-check.ts";
+import { fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { anyNode, anyOf, drawEpisode, type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../episode.ts";

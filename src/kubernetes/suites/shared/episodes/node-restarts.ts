@@ -5,7 +5,7 @@
 
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { onSend, outage } from "../../../../engine/generators/episode.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { Fault, FaultPointSpec } from "../../../../engine/simulator/faults.ts";
 import type { ClusterEpisodeContext } from "../episode.ts";
 import { laggingServer } from "./watch-delays.ts";

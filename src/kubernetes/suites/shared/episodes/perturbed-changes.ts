@@ -6,7 +6,7 @@
 
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { onSend, outage, type Trigger } from "../../../../engine/generators/episode.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { Fault, FaultPointSpec } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";

@@ -1,5 +1,5 @@
 import type { Trigger } from "../../../../engine/generators/episode.ts";
-import { fc } from "../../../../engine/harness/fast-check.ts";
+import { fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";

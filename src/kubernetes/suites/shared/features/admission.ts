@@ -1,6 +1,6 @@
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { onSend } from "../../../../engine/generators/episode.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { WorkloadKind } from "../../../cluster/scenario/workload-plan.ts";

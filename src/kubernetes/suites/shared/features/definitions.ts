@@ -1,6 +1,6 @@
 /** Features of CustomResourceDefinitions, whose controllers run in the API servers. */
 
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { episodeStart, kubectl, objectRef } from "../episode.ts";
 import type { ClusterPart, FeatureContext } from "./feature.ts";

@@ -1,4 +1,4 @@
-import type { Arbitrary } from "../../../../engine/harness/fast-check.ts";
+import type { Arbitrary } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterSpec, ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import type { WorkloadKind, WorkloadPatch, WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
 import type { ClusterEpisode, ClusterEpisodeContext } from "../episode.ts";

@@ -1,5 +1,5 @@
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
-import { fc } from "../../../../engine/harness/fast-check.ts";
+import { fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS } from "../../../cluster/scenario/workload-plan.ts";
 import { episodeStart, kubectl, objectRef, session, workloadRef } from "../episode.ts";

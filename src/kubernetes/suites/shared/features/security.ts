@@ -5,7 +5,7 @@ import {
   POD_SECURITY_ENFORCE_LABEL,
   TOKEN_SECRET_TYPE,
 } from "../../../../../models/machinery/well-known.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { kubectl, objectRef } from "../episode.ts";
 import { overlay } from "../overlay.ts";

@@ -1,7 +1,7 @@
 /** Endpoints that a person writes for a service without a selector, and the slices that mirror them. */
 import { LEADER_ANNOTATION, SKIP_MIRROR_LABEL } from "../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { kubectl, objectRef } from "../episode.ts";
 import { type ClusterPart, controllerSettings, type FeatureContext } from "./feature.ts";

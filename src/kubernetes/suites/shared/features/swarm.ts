@@ -1,7 +1,7 @@
 /** Swarm testing (Groce et al., ISSTA 2012): each run turns on a random subset of the features. */
 import { samePlainData } from "../../../../engine/checkers/plain-data.ts";
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import { type ClusterSpec, clusterWith, type ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import type { WorkloadPatch, WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
 import type { ClusterEpisode } from "../episode.ts";

@@ -1,7 +1,7 @@
 /** Probes, hooks and images from which pods are generated, with or without a workload. */
 
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 
 /** A record that has each of these fields in half of the cases. */

@@ -5,7 +5,7 @@
 import type { PodSpec } from "../../../../../models/machinery/kinds/index.ts";
 import { HOSTNAME_LABEL } from "../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { IMAGES } from "../workloads.ts";
 import { commandHook, HTTP_GET, hooks, killingProbe, probeFailures, probes, readinessProbe, someOf } from "./parts.ts";

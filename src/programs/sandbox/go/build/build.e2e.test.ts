@@ -16,7 +16,7 @@ import process from "node:process";
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { inProcess, seatrial } from "../../../../../test/cli.ts";
 import { HAS_GO } from "../../../../../test/go.ts";
-import type { Failure } from "../../../../engine/harness/failure.ts";
+import type { Failure } from "../../../../engine/harness/results/failure.ts";
 import { prepareGoProgram } from "./index.ts";
 
 type Files = Readonly<Record<string, string>>;

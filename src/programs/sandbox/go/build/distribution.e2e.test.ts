@@ -3,7 +3,7 @@ import process from "node:process";
 import { expect, onTestFinished, test } from "vitest";
 import { HAS_GO } from "../../../../../test/go.ts";
 import { InstalledProject } from "../../../../../test/package.ts";
-import type { CampaignResult } from "../../../../engine/harness/result.ts";
+import type { CampaignResult } from "../../../../engine/harness/results/result.ts";
 import { HAS_REDIS, TestRedis } from "../../../../runner/queue/testing.ts";
 
 test.skipIf(!HAS_GO || !HAS_REDIS)(

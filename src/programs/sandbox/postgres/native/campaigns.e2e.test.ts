@@ -6,8 +6,8 @@ import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { hasPostgres } from "../../../../../test/postgres.ts";
-import { runNumbersOf, scenarioOf } from "../../../../engine/harness/campaign.ts";
-import type { AnySuite } from "../../../../engine/harness/suite.ts";
+import { runNumbersOf, scenarioOf } from "../../../../engine/harness/campaign/campaign.ts";
+import type { AnySuite } from "../../../../engine/harness/suite/suite.ts";
 import { runBatch } from "../../../../engine/searches/batch.ts";
 
 const SIMULATION = new URL("../../../../../test/fixtures/postgres/simulation.ts", import.meta.url);

@@ -1,8 +1,8 @@
 /** Turns a path of a small world into a scenario of the suite. */
 import { deepEqual } from "../../../../../models/kernel/equality.ts";
 import type { Scripted } from "../../../../engine/explorer/explore.ts";
-import { runScenario } from "../../../../engine/harness/run.ts";
-import type { AnySuite } from "../../../../engine/harness/suite.ts";
+import { runScenario } from "../../../../engine/harness/run/run.ts";
+import type { AnySuite } from "../../../../engine/harness/suite/suite.ts";
 import type { Director, ScriptedAgenda } from "../../../../engine/simulator/script/agenda.ts";
 import { dataOf, ScriptPlayer } from "../../../../engine/simulator/script/player.ts";
 import type { ScriptEvent } from "../../../../engine/simulator/script/schema.ts";

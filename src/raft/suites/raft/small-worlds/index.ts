@@ -1,7 +1,7 @@
 /** The small worlds of Raft. The README beside this file has their assumptions. */
 import type { MembershipChange } from "../../../../../models/raft/types.ts";
-import type { SmallWorlds } from "../../../../engine/harness/small-worlds.ts";
-import type { AnySuite } from "../../../../engine/harness/suite.ts";
+import type { SmallWorlds } from "../../../../engine/harness/suite/small-worlds.ts";
+import type { AnySuite } from "../../../../engine/harness/suite/suite.ts";
 import type { RaftScenario } from "../scenario.ts";
 import { raftWorld, type WorldSpec } from "./world.ts";
 

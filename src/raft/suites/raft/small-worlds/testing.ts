@@ -2,7 +2,7 @@
 import type { Input, Step } from "../../../../../models/kernel/index.ts";
 import { explore } from "../../../../engine/explorer/explore.ts";
 import type { Exploration } from "../../../../engine/explorer/types.ts";
-import type { SmallWorld } from "../../../../engine/harness/small-worlds.ts";
+import type { SmallWorld } from "../../../../engine/harness/suite/small-worlds.ts";
 import type { RaftSuiteTypes } from "../system.ts";
 
 interface Probe {

@@ -1,6 +1,6 @@
 import { unreachable } from "../../../../../models/kernel/index.ts";
 import { onSend, outage } from "../../../../engine/generators/episode.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../engine/simulator/faults.ts";
 import { ON_ELECTED } from "../../shared/episodes.ts";
 import { ACCOUNTS, type ClientSession, PLACEHOLDER_VALUE } from "../operation-maker.ts";

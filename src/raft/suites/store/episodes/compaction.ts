@@ -1,5 +1,5 @@
 import { outage } from "../../../../engine/generators/episode.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { Fault, FaultPointSpec } from "../../../../engine/simulator/faults.ts";
 import type { RevisionSpec, StoreOperation } from "../scenario.ts";
 import { anySession, episodeStart, type StoreEpisode, type StoreEpisodeContext, writeCount } from "./context.ts";

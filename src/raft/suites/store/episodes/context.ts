@@ -1,5 +1,5 @@
 import type { Episode } from "../../../../engine/generators/episode.ts";
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import { type EpisodeContext, episodeStartMs } from "../../shared/episodes.ts";
 import type { ClientSession, OperationMaker, WorkloadScope } from "../operation-maker.ts";
 import type { StoreOperation } from "../scenario.ts";

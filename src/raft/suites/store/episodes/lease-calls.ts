@@ -1,4 +1,4 @@
-import { type Arbitrary, fc } from "../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { StoreOperation } from "../scenario.ts";
 import { episodeStart, type StoreEpisode, type StoreEpisodeContext } from "./context.ts";
 

@@ -4,7 +4,7 @@
  */
 
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import { type ClusterEpisodeContext, episodeStart, session } from "../../episode.ts";
 import { IMAGES, namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart } from "../feature.ts";

@@ -12,7 +12,7 @@ import {
   recordedKinds,
   subjectOf,
 } from "../../../../../../properties/apiserver/recorded/table.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { episodeStart, objectRef, session } from "../../episode.ts";

@@ -1,7 +1,7 @@
 /** A namespace with tight policies, in which a user creates and deletes single objects. It blocks no workload. */
 
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
 import { someOf } from "../../pods/parts.ts";

@@ -4,7 +4,7 @@
  */
 
 import { onSend, outage } from "../../../../../engine/generators/episode.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import { anyNode, episodeStart, objectRef, session } from "../../episode.ts";

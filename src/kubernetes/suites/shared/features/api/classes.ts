@@ -6,7 +6,7 @@ import {
   NO_PROVISIONER,
 } from "../../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
 import { type Action, timeline } from "../lifecycle/actions.ts";
 import { type Command, changeOf, command, inRounds, manifest } from "./rounds.ts";

@@ -1,7 +1,7 @@
 /** Features of custom resources: names that are taken, schemas that get tighter, and server-side apply. */
 import { listOf, objectWith } from "../../../../../../properties/apiserver/kinds/schemas.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
 import { someOf } from "./patches.ts";

@@ -7,7 +7,7 @@ import { merged } from "../../../../../../properties/apiserver/kinds/evaluate.ts
 import { patchesOf } from "../../../../../../properties/apiserver/kinds/index.ts";
 import { JOB_STATES } from "../../../../../../properties/apiserver/kinds/job-status.ts";
 import { recordedKindOf } from "../../../../../../properties/apiserver/recorded/table.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import { episodeStart, session } from "../../episode.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
 import { command, manifest } from "./rounds.ts";

@@ -3,7 +3,7 @@
  * likely to touch the same ones.
  */
 
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { some } from "./rounds.ts";
 

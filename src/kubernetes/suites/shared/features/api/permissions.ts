@@ -4,7 +4,7 @@ import { base64 } from "../../../../../../models/machinery/base64.ts";
 import { type PolicyRule, RBAC_GROUP } from "../../../../../../models/machinery/rbac.ts";
 import { API_CLIENT_SIGNER } from "../../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";

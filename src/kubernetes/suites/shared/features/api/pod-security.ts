@@ -7,7 +7,7 @@ import {
 } from "../../../../../../models/machinery/well-known.ts";
 import { DEFAULT_CAPABILITIES, SAFE_SYSCTLS } from "../../../../../../properties/apiserver/pod-security-standards.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { overlay } from "../../overlay.ts";
 import { IMAGES, namespaceManifest } from "../../workloads.ts";

@@ -1,6 +1,6 @@
 import { HOSTNAME_LABEL, NOT_READY_TAINT } from "../../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
-import { fc } from "../../../../../engine/harness/fast-check.ts";
+import { fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import { anyNode, episodeStart, kubectl, objectRef, session, workloadRef } from "../../episode.ts";
 import { IMAGES, manifestsOf } from "../../workloads.ts";
 import { controllerSettings, type FeatureTable } from "../feature.ts";

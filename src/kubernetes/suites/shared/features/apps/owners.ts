@@ -1,6 +1,6 @@
 import { DELETION_COST_ANNOTATION } from "../../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
-import { fc } from "../../../../../engine/harness/fast-check.ts";
+import { fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { anyNode, type ClusterEpisodeContext, kubectl, objectRef, workloadRef } from "../../episode.ts";
 import { FIRST_POD_HELD_BACK, IMAGES, manifestsOf } from "../../workloads.ts";

@@ -1,5 +1,5 @@
 import { POD_INDEX_LABEL, POD_NAME_LABEL } from "../../../../../../models/machinery/well-known.ts";
-import { fc } from "../../../../../engine/harness/fast-check.ts";
+import { fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import { FIRST_POD_HELD_BACK } from "../../workloads.ts";
 import type { FeatureTable } from "../feature.ts";
 import { deletePod, inTurn, patchPod, patchSpec, rollout, SETTLE, scale, slowRollout, undo } from "./steps.ts";

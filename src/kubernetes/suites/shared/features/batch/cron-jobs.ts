@@ -1,7 +1,7 @@
 import { note } from "../../../../../../models/controllers/cronjob/notes.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import type { Trigger } from "../../../../../engine/generators/episode.ts";
-import { fc } from "../../../../../engine/harness/fast-check.ts";
+import { fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../../engine/simulator/faults.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";

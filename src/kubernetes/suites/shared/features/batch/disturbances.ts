@@ -5,7 +5,7 @@
 import type { Note } from "../../../../../../models/kernel/index.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { outage, type Trigger } from "../../../../../engine/generators/episode.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import { delayedWatchEvents, laggingServer } from "../../episodes/watch-delays.ts";

@@ -1,5 +1,5 @@
 import { note } from "../../../../../../models/controllers/job/notes.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../../engine/simulator/faults.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { kubectl, session } from "../../episode.ts";

@@ -1,7 +1,7 @@
 import { note } from "../../../../../../models/controllers/job/notes.ts";
 import { JOB_CONTROLLER_NAME } from "../../../../../../models/machinery/well-known.ts";
 import { mostly, weighted } from "../../../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { episodeStart, kubectl, objectRef, session, workloadRef } from "../../episode.ts";

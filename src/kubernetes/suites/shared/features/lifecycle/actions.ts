@@ -1,6 +1,6 @@
 /** Builds the random sequences of operations that features add to a run. */
 
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef } from "../../episode.ts";

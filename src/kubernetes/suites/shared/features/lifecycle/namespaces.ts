@@ -1,5 +1,5 @@
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
-import { fc } from "../../../../../engine/harness/fast-check.ts";
+import { fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { episodeStart, kubectl, objectRef } from "../../episode.ts";
 import { IMAGES } from "../../workloads.ts";

@@ -1,5 +1,5 @@
 import { NOT_READY_TAINT, UNREACHABLE_TAINT } from "../../../../../../models/machinery/well-known.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import { WORKLOAD_KINDS } from "../../../../cluster/scenario/workload-plan.ts";
 import { anyNode, episodeStart, kubectl, objectRef } from "../../episode.ts";

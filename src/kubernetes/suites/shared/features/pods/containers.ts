@@ -1,5 +1,5 @@
 import { milliValue } from "../../../../../../models/machinery/quantity.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS, type WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { commandHook, hooks, probeFailures, probes, RARE_IMAGES, readinessProbe, someOf } from "../../pods/parts.ts";

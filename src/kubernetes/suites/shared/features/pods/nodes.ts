@@ -1,7 +1,7 @@
 import { value } from "../../../../../../models/machinery/quantity.ts";
 import { MEMORY_PRESSURE_TAINT } from "../../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { anyNode, anyWorkload, episodeStart, kubectl, session, workloadRef } from "../../episode.ts";

@@ -1,4 +1,4 @@
-import { fc } from "../../../../../engine/harness/fast-check.ts";
+import { fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import { WORKLOAD_KINDS } from "../../../../cluster/scenario/workload-plan.ts";
 import { episodeStart, kubectl, objectRef, session } from "../../episode.ts";
 import { type FeatureTable, SERVING_KINDS } from "../feature.ts";

@@ -1,7 +1,7 @@
 /** Nodes that differ from each other, and the fields with which pods choose among them. */
 import { UNSCHEDULABLE_TAINT, ZONE_LABEL } from "../../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { WorkloadPatch } from "../../../../cluster/scenario/workload-plan.ts";
 import { anyNode, type ClusterEpisodeContext, episodeStart, objectRef, session } from "../../episode.ts";

@@ -1,4 +1,4 @@
-import type { Arbitrary } from "../../../../../engine/harness/fast-check.ts";
+import type { Arbitrary } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { WorkloadPatch } from "../../../../cluster/scenario/workload-plan.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
 

@@ -1,7 +1,7 @@
 /** Affinity to other pods, and topology spread constraints. */
 import { HOSTNAME_LABEL, POD_TEMPLATE_HASH_LABEL, ZONE_LABEL } from "../../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { WorkloadPatch } from "../../../../cluster/scenario/workload-plan.ts";
 import { equippedNodes, oneOrTwo, RACK, termWeight } from "./nodes.ts";
 import { type PlacementSubject, type PlacementTable, PREFERRED, REQUIRED } from "./placement.ts";

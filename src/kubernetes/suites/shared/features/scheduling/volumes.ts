@@ -1,7 +1,7 @@
 /** Volumes that limit where a pod can run. */
 import { NO_PROVISIONER, ZONE_LABEL } from "../../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS, type WorkloadPatch } from "../../../../cluster/scenario/workload-plan.ts";
 import { anyNode, episodeStart, kubectl } from "../../episode.ts";

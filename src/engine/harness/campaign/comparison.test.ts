@@ -1,0 +1,154 @@
+import { describe, expect, test } from "vitest";
+import { COUNTER } from "../../../../test/cli.ts";
+import { randomUniform } from "../../simulator/random.ts";
+import { varyScenario } from "../shrinking/variations.ts";
+import type { Scenario } from "../suite/scenario.ts";
+import { scenarioOf } from "./campaign.ts";
+import { compareWithBase, type Outcome } from "./comparison.ts";
+
+const TIMED = scenarioOf(COUNTER, { seed: 1, profile: COUNTER.profiles["quick"]! }, 3);
+const SCRIPT: Scenario = { ...TIMED, schedule: { kind: "script", allows: [], events: [{ kind: "wait", ms: 100 }] } };
+const VIOLATION = { property: "p", explanation: "m1 has 2 leaders", evidence: {}, event: 1, atUs: 1 };
+const FAILS: Outcome = { kind: "violated", hash: "other", property: "p", explanation: "m3 has 4 leaders" };
+const HOLDS: Outcome = { kind: "holds" };
+
+type Code = (scenario: Scenario) => Outcome;
+
+/** Code with a bug that a share of all seeds shows. Bugs with different salts show at unrelated seeds. */
+const withBug =
+  (share: number, salt: number, otherwise: Code = () => HOLDS): Code =>
+  (scenario) =>
+    randomUniform(scenario.seed, salt, 0) < share ? FAILS : otherwise(scenario);
+
+function compare(base: Code, change: Code, scenario = TIMED, goesOn = () => true) {
+  const versions = {
+    runAtBase: async (one: Scenario) => base(one),
+    runWithChange: async (one: Scenario) => change(one),
+  };
+  return compareWithBase({ scenario, violation: VIOLATION, hash: "found", events: 100 }, { ...versions, goesOn });
+}
+
+/** Returns how many of 50 violations of the change are pre-existing. */
+async function countPreexisting(base: Code, change: Code, isFound: (one: Scenario) => boolean = () => true) {
+  let [found, preexisting] = [0, 0];
+  for (let seed = 1; found < 50; seed++) {
+    const scenario = { ...TIMED, seed };
+    if (change(scenario).kind === "holds" || !isFound(scenario)) continue;
+    found++;
+    if ((await compare(base, change, scenario)).isPreexisting) preexisting++;
+  }
+  return preexisting;
+}
+
+describe("a violation", () => {
+  test("is pre-existing after one run if the base has the identical run", async () => {
+    const comparison = await compare(
+      () => ({ ...FAILS, hash: "found" }),
+      () => expect.unreachable(),
+    );
+    expect(comparison).toEqual({ isPreexisting: true, reason: "The base has the identical run." });
+  });
+
+  test.each([0.03, 0.3, 1])(
+    "of an old bug in %f of the runs is pre-existing after a change of timing",
+    async (share) => {
+      expect(await countPreexisting(withBug(share, 1), withBug(share, 2))).toBeGreaterThanOrEqual(49);
+    },
+  );
+
+  test("of a rare new bug is new, although a frequent old bug fails in the same way", async () => {
+    const base = withBug(0.4, 1);
+    expect(await countPreexisting(base, withBug(0.01, 2, base), (one) => base(one).kind === "holds")).toBe(0);
+  });
+
+  test("is new if the change has replaced a frequent bug by a rare one", async () => {
+    const { isPreexisting, reason } = await compare(() => FAILS, withBug(0.01, 2));
+    expect(isPreexisting).toBe(false);
+    expect(reason).toContain("The base fails far more often");
+  });
+
+  test.each<[Outcome, string]>([
+    [HOLDS, "holds at the base. In 9 variations of its timing, this failure occurs 0 times at the base and 9 times"],
+    [{ ...FAILS, property: "q" }, "violates another property, q"],
+    [{ ...FAILS, hash: "base", explanation: "nobody leads" }, "in another way: nobody leads"],
+    [{ ...FAILS, kind: "known", hash: "found" }, "a known finding explains"],
+    [{ kind: "undecided", reason: "too long" }, "is undecided: too long"],
+    [{ kind: "unfit", reason: "faults.0: unknown" }, "does not fit the base: faults.0: unknown"],
+  ])("is new if the base answers %j", async (outcome, reason) => {
+    expect(
+      await compare(
+        () => outcome,
+        () => FAILS,
+      ),
+    ).toEqual({ isPreexisting: false, reason: expect.stringContaining(reason) });
+  });
+
+  test("is new if the time is up", async () => {
+    expect(
+      await compare(
+        () => FAILS,
+        () => FAILS,
+        TIMED,
+        () => false,
+      ),
+    ).toMatchObject({ isPreexisting: false });
+  });
+
+  test("of a script is pre-existing if the base needs a longer wait, but not if it only fails by chance", async () => {
+    const needsWait =
+      (ms: number): Code =>
+      ({ schedule }) =>
+        schedule.kind === "script" && schedule.events.some((event) => event.kind === "wait" && event.ms >= ms)
+          ? FAILS
+          : HOLDS;
+    expect(await compare(needsWait(120), needsWait(100), SCRIPT)).toMatchObject({ isPreexisting: true });
+    expect(await compare(withBug(0.02, 1), needsWait(100), SCRIPT)).toMatchObject({ isPreexisting: false });
+  });
+});
+
+describe("a violation that the base explains in other words", () => {
+  const OLD = { ...FAILS, explanation: "the leadership is split" };
+
+  test.each<[string, Partial<Outcome>, boolean]>([
+    ["the run is identical, and the base has no codes", { hash: "found" }, true],
+    ["the code is the same in another run", { code: "two" }, true],
+    ["neither the run nor a code is the same", {}, false],
+    ["the identical run has another code", { hash: "found", code: "none" }, false],
+    ["the identical run violates another property", { hash: "found", property: "q" }, false],
+    ["only the words are the same", { code: "none", explanation: VIOLATION.explanation }, false],
+  ])("if %s", async (_, atBase, isPreexisting) => {
+    const found = { scenario: TIMED, violation: { ...VIOLATION, code: "two" }, hash: "found", events: 100 };
+    const versions = {
+      runAtBase: async () => ({ ...OLD, ...atBase }) as Outcome,
+      runWithChange: async () => ({ ...FAILS, code: "two", hash: "changed" }),
+      goesOn: () => true,
+    };
+    expect(await compareWithBase(found, versions)).toMatchObject({ isPreexisting });
+  });
+
+  const inTurn = (...outcomes: readonly Outcome[]): Code => {
+    let calls = 0;
+    return () => outcomes[calls++ % outcomes.length]!;
+  };
+  const CHANGED = { ...FAILS, hash: "changed" };
+
+  test("is pre-existing if the change leaves one of its variations identical", async () => {
+    expect(await compare(() => OLD, inTurn(CHANGED, CHANGED, FAILS))).toMatchObject({ isPreexisting: true });
+  });
+
+  test("is new if the change still has the old words for another violation", async () => {
+    expect(await compare(() => OLD, inTurn(FAILS, OLD, CHANGED, CHANGED))).toMatchObject({ isPreexisting: false });
+  });
+
+  test("is new if the change also adds failures", async () => {
+    expect(await compare(inTurn(HOLDS, OLD), () => FAILS)).toMatchObject({ isPreexisting: false });
+  });
+});
+
+test("variations have other seeds and times, and keep all actions within the fault phase", () => {
+  const varied = Array.from({ length: 20 }, (_, number) => varyScenario(TIMED, number));
+  expect(new Set(varied.map(({ seed }) => seed)).size).toBe(20);
+  expect(new Set(varied.map(({ workload }) => workload.at(-1)!.atMs)).size).toBe(11);
+  for (const { faults, workload, phases } of varied)
+    for (const { atMs } of [...faults, ...workload]) expect(atMs).toBeLessThanOrEqual(phases.chaosMs);
+});

@@ -1,0 +1,70 @@
+/** The totals of each search of a campaign, and the addresses of its attempts. */
+import * as Schema from "effect/Schema";
+import { described, optional } from "../../simulator/schema.ts";
+
+export const SearchRowSchema = Schema.Struct({
+  name: Schema.String,
+  noun: described(Schema.String, "The word for one attempt of the search, such as `walk`."),
+  isMain: optional(Schema.Boolean, "Whether its attempts are the numbered runs of the campaign."),
+  attempts: Schema.Int,
+  events: Schema.Int,
+  wallSeconds: described(Schema.Number, "The time that all workers together have spent on it."),
+  hash: described(
+    Schema.String.check(Schema.isPattern(/^[0-9a-f]{16}$/)),
+    "A hash of the trace hashes of all its attempts.",
+  ),
+  omitted: optional(Schema.String, "The reason why the campaign has left the search out."),
+});
+
+export type SearchRow = typeof SearchRowSchema.Type;
+
+export const AttemptAddressSchema = Schema.Struct({
+  search: Schema.String,
+  index: described(Schema.Int, "The position among the attempts of that search for one run, from 0."),
+});
+
+/** Identifies an attempt, such as a walk, among those that belong to one run. The run itself has no address. */
+export type AttemptAddress = typeof AttemptAddressSchema.Type;
+
+/** The totals of a search that has made no attempt. */
+export const NO_ATTEMPTS = { attempts: 0, events: 0, wallSeconds: 0, hash: "0".repeat(16) };
+
+/** Formats an address as `replay --attempt` takes it. */
+export function formatAddress({ search, index }: AttemptAddress): string {
+  return `${search}/${index}`;
+}
+
+/** Names a run or one of its attempts: `run 9`, or `run 9 (walks/94)`. */
+export function describeRun({
+  run,
+  attempt,
+}: {
+  readonly run: number | null;
+  readonly attempt?: AttemptAddress | undefined;
+}): string {
+  if (run === null) return "a corpus file";
+  return attempt === undefined ? `run ${run}` : `run ${run} (${formatAddress(attempt)})`;
+}
+
+/** Adds up the rows with the same name. Their hashes are added too, so the order of batches and shards does not matter. */
+export function addSearchRows(rows: readonly SearchRow[], added: readonly SearchRow[]): readonly SearchRow[] {
+  const byName = new Map(rows.map((row) => [row.name, row]));
+  for (const row of added) {
+    const { attempts, events, wallSeconds, hash } = byName.get(row.name) ?? NO_ATTEMPTS;
+    byName.set(row.name, {
+      ...row,
+      attempts: attempts + row.attempts,
+      events: events + row.events,
+      wallSeconds: wallSeconds + row.wallSeconds,
+      hash: BigInt.asUintN(64, BigInt(`0x${hash}`) + BigInt(`0x${row.hash}`))
+        .toString(16)
+        .padStart(16, "0"),
+    });
+  }
+  return [...byName.values()];
+}
+
+/** Whether a campaign makes only side searches. Its `runs` then count run numbers, and not generated runs. */
+export function lacksMainSearch(rows: readonly SearchRow[] = []): boolean {
+  return rows.some(({ isMain, omitted }) => isMain && omitted !== undefined);
+}

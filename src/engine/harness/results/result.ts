@@ -1,0 +1,349 @@
+import * as Schema from "effect/Schema";
+import { BoundsSchema, SearchSchema, WorldSearchSchema } from "../../explorer/types.ts";
+import { described, optional, withDefault } from "../../simulator/schema.ts";
+import { AttemptAddressSchema, SearchRowSchema } from "../campaign/search-rows.ts";
+import { FindingEvidence } from "../edits/known-findings.ts";
+import { ClientTallySchema } from "../suite/client-tally.ts";
+import { FileCoverageSchema } from "./code-coverage.ts";
+
+const Count = Schema.Int;
+const CountsByName = Schema.Record(Schema.String, Count);
+const Texts = Schema.Array(Schema.String);
+const TextOrNull = Schema.NullOr(Schema.String);
+const VerdictSchema = Schema.Literals(["holds", "violated", "unknown"]);
+const ShardSchema = Schema.Struct({ index: Count, of: Count });
+const Attempt = optional(AttemptAddressSchema, "The attempt of a side search, unless the run itself is meant.");
+const Searches = optional(Schema.Array(SearchRowSchema), "One row for each search, including those that were omitted.");
+
+const OtherRunSchema = Schema.Struct({
+  run: Schema.NullOr(Count),
+  explanation: Schema.String,
+  scenarioFile: optional(Schema.String, "The failure file of the run, if it has one of its own."),
+  place: optional(Schema.String, "The place of the run, if it differs."),
+  injectedFaults: optional(Schema.String, "The faults that were injected in the run."),
+});
+
+/** Violations of a property that seem to have the same cause. */
+export const ViolationSchema = Schema.Struct({
+  property: Schema.String,
+  explanation: Schema.String,
+  scenarioFile: described(
+    TextOrNull,
+    "The failure file with the counterexample; null if it could not be written, or is the user's own file.",
+  ),
+  run: described(Schema.NullOr(Count), "The number of the run in the campaign; null for a corpus file."),
+  attempt: Attempt,
+  occurrences: described(Count, "How many runs and other attempts violated the property for this cause."),
+  traceHash: Schema.String,
+  eventsBefore: Count,
+  eventsAfter: Count,
+  actionsBefore: described(Count, "How many faults and operations the scenario had before shrinking."),
+  actionsAfter: Count,
+  shrinkExecutions: described(Count, "How often shrinking executed a scenario; 0 if it was not shrunk."),
+  shrinkSeconds: Schema.Number,
+  shrinkStoppedBy: optional(
+    Schema.Literals(["time", "interrupt", "budget"]),
+    "The reason why shrinking ended while there may have been something left to remove.",
+  ),
+  isAbridged: optional(
+    Schema.Boolean,
+    "Whether shrinking, the story and the page were skipped, because the property has five earlier counterexamples.",
+  ),
+  replay: described(TextOrNull, "The command that replays the counterexample. It needs no file of the campaign."),
+  page: optional(Schema.String, "The page about the failure, if `--html` asked for one."),
+  story: optional(Texts, "The events that led to the violation, as `replay` prints them."),
+  code: optional(Schema.String, "The stable name of this way of violating the property, if it has one."),
+  place: optional(Schema.String, "The line of the tested program that has panicked, or that made the faulted write."),
+  ofOtherCauses: optional(Count, "How many of these runs have other explanations, for which there was no further row."),
+  injectedFaults: optional(Schema.String, "The faults that were injected in the run."),
+  notes: optional(Texts, "Further sentences, such as the other properties that the run violates."),
+  otherRuns: optional(
+    Schema.Array(OtherRunSchema),
+    "The runs that are counted here, but have another explanation or place. The run itself may be listed as it was before shrinking.",
+  ),
+  comparison: optional(Schema.String, "With `--base`: why the violation counts as new or as pre-existing."),
+});
+
+/** A known finding that runs have shown. Such runs do not count as violations. */
+export const KnownFindingSchema = Schema.Struct({
+  id: Schema.String,
+  title: Schema.String,
+  reference: Schema.String,
+  affects: Schema.String,
+  evidence: FindingEvidence,
+  properties: described(Texts, "The properties that the runs violated."),
+  runs: described(Count, "How many generated runs show it."),
+  componentRuns: optional(Count, "How many component runs show it."),
+  counterexamples: optional(Count, "How many counterexamples of small worlds it explains."),
+  files: described(Count, "How many files of earlier failures and named scenarios show it."),
+  scenario: described(TextOrNull, "The scenario that the finding names; null if it names none."),
+  example: described(TextOrNull, "The failure file of one of the generated runs or component runs."),
+  replay: described(TextOrNull, "The command that replays the scenario, or else the example."),
+});
+
+/** The schema of one suite's results within a campaign. */
+export const SuiteResultSchema = Schema.Struct({
+  suite: Schema.String,
+  properties: described(
+    Schema.Array(
+      Schema.Struct({
+        id: Schema.String,
+        kind: Schema.Literals(["always", "eventually", "sometimes"]),
+        source: Schema.String,
+        required: optional(
+          Schema.Boolean,
+          "A `sometimes` property that a campaign of default size must reach in order to pass.",
+        ),
+        blindSpot: optional(Schema.String, "The remark with which the property says what it cannot check."),
+      }),
+    ),
+    "The properties that were checked in each run.",
+  ),
+  verdict: VerdictSchema,
+  runs: Count,
+  searches: Searches,
+  walks: optional(Count, "How many walks were made beside the runs. Events, faults and coverage include them."),
+  componentRuns: optional(Count, "How many runs of single components were made. Events and coverage include them."),
+  smallWorlds: optional(Schema.Array(WorldSearchSchema), "The exhaustive searches of the suite's small worlds."),
+  verification: optional(
+    Schema.Struct({
+      isWidening: described(Schema.Boolean, "Whether seatrial chose the bounds, and widened them."),
+      searches: Schema.Array(SearchSchema),
+      worlds: optional(Count, "For a suite with small worlds: how many of them were to be explored."),
+      scope: optional(Schema.String, "For such a suite: which of its properties they check."),
+      sampled: optional(
+        Schema.Struct({ reached: described(Texts, "The properties that they reached.") }),
+        "Set if generated runs and walks followed the searches. Any violation or error is then theirs.",
+      ),
+      hasErrors: optional(Schema.Boolean, "Whether a search ended with an error. No property counts as verified then."),
+      unfinished: optional(
+        Schema.Array(BoundsSchema),
+        "The requested searches that a violation, an error or an interrupt cut off.",
+      ),
+    }),
+    "For `verify`: the exhaustive searches. Each counts as a run, and its transitions as events.",
+  ),
+  plannedRuns: optional(Schema.NullOr(Count), "The planned runs of all parts; null if only time limits them."),
+  plannedFiles: optional(Count, "How many corpus files were to run."),
+  defaultRuns: optional(Count, "How many runs the suite gets by default. A pass with fewer says so."),
+  leftOut: optional(Texts, "The parts that the options have left out, such as `the corpus`."),
+  mayStayDown: optional(Schema.Boolean, "Whether the simulation says that processes may stay down for ever."),
+  listedFaults: optional(Texts, "The kinds of fault that the simulation names."),
+  ineffectiveFaults: optional(Texts, "Those of them that cannot be injected."),
+  runsToReach: optional(Count, "From this many generated runs on, every `required` property must have been reached."),
+  interrupted: optional(Schema.Boolean, "Whether an interrupt stopped this suite."),
+  corpus: described(
+    Count,
+    "How many scenarios ran beside the generated runs: earlier failures, named scenarios and those of a search corpus.",
+  ),
+  mended: described(Texts, "Files of earlier failures whose scenarios hold now."),
+  events: Count,
+  virtualSeconds: Schema.Number,
+  wallSeconds: Schema.Number,
+  eventsPerSecond: Schema.Number,
+  violations: Schema.Array(ViolationSchema),
+  preexisting: optional(
+    Schema.Array(ViolationSchema),
+    "With `--base`: the violations that the base has too. They are not in `violations`, and do not fail the campaign.",
+  ),
+  preexistingRuns: optional(Count, "With `--base`: how many generated runs ended at a pre-existing violation."),
+  knownFindings: withDefault(Schema.Array(KnownFindingSchema), []),
+  unknown: Schema.Array(
+    Schema.Struct({
+      run: Schema.NullOr(Count),
+      attempt: Attempt,
+      reason: Schema.String,
+      replay: optional(Schema.String, "The command that replays the run. The first few have it."),
+      isDropped: optional(Schema.Boolean, "Whether this is a saved failure or scenario that could not run at all."),
+    }),
+  ),
+  reached: described(CountsByName, "How many runs reached each `sometimes` property. 0 is a gap in the campaign."),
+  firstReached: optional(CountsByName, "The first generated run that reached each `sometimes` property."),
+  excused: described(
+    Count,
+    "How many runs were exempt from liveness properties, because their faults prevent convergence.",
+  ),
+  excuses: withDefault(CountsByName, {}, "The same runs by explanation, with … in place of names and numbers."),
+  excusedFiles: optional(Count, "How many of these runs were those of corpus files."),
+  exemptObjects: withDefault(
+    CountsByName,
+    {},
+    "How many single objects were exempt from some liveness properties in the other runs, by reason.",
+  ),
+  engines: optional(
+    Schema.Record(Schema.String, Schema.String),
+    "The implementation of each service that has several, by host.",
+  ),
+  binaries: optional(
+    Schema.Record(Schema.String, Schema.String),
+    "The SHA-256 of each Go program's module, by its main package.",
+  ),
+  campaign: optional(Schema.String, "For an operator: a sentence that says which kind of campaign ran."),
+  faultPoints: optional(
+    CountsByName,
+    "For an operator: how many runs tried each fault point. 0 is a gap in the campaign.",
+  ),
+  workloads: optional(
+    CountsByName,
+    "For an operator: how many runs were made once each workload had begun. With 0, its fault points are not known.",
+  ),
+  clients: optional(ClientTallySchema, "For a program: what its clients and probes were told."),
+  doubts: optional(CountsByName, "Signs that a property may check nothing, and how many runs have refuted each."),
+  remarks: optional(CountsByName, "Limits of the verdict, and how many runs each concerns."),
+  faults: described(CountsByName, "How many faults were injected, by kind."),
+  coverage: described(
+    Schema.Struct({
+      columns: Texts,
+      rows: Schema.Record(Schema.String, Schema.Array(Count)),
+      rules: optional(Texts, "The rules that the suite lists. Only they count as rule coverage."),
+      neverTaken: described(Texts, "Rules that no run took."),
+      firstRuns: optional(
+        Schema.Record(Schema.String, Schema.Array(Count)),
+        "For each cell of `rows`, the first generated run that counted there; -1 if none did.",
+      ),
+    }),
+    "How often each kind of message arrived and each rule was taken, by the kinds of fault that were active; `none` comes first.",
+  ),
+  code: optional(
+    Schema.Array(FileCoverageSchema),
+    "With `--coverage`: the files that the suite tests, and which parts of them its runs executed.",
+  ),
+  hash: described(Schema.String, "A hash of the trace hashes of all generated runs, in order."),
+  runHashes: optional(
+    Schema.String,
+    "The trace hash of each run, as `run:hash` with spaces between. Only a part of a campaign has it (`--shard`): `seatrial report` adds up such parts.",
+  ),
+});
+
+/** The file that `seatrial run --json FILE` writes. The totals are over all suites. */
+export const CampaignResultSchema = Schema.Struct({
+  format: Schema.Literal(1),
+  seatrial: Schema.String,
+  node: Schema.String,
+  verdict: VerdictSchema,
+  profile: Schema.String,
+  seed: Count,
+  shard: ShardSchema,
+  schedule: optional(Schema.String, "The value of `--schedule`."),
+  search: optional(
+    Schema.String,
+    "The only search that the campaign has made, because of `--search` or `--component`.",
+  ),
+  component: optional(Schema.String, "The value of `--component`."),
+  guided: optional(Schema.Boolean, "Whether guided search made some of the scenarios. Only earlier releases set it."),
+  manifests: optional(Schema.String, "The value of `--manifests`."),
+  base: optional(
+    Schema.Struct({ name: Schema.String, commit: described(TextOrNull, "Null for a folder.") }),
+    "The value of `--base`, and its commit.",
+  ),
+  sources: optional(
+    Schema.Record(Schema.String, Schema.String),
+    "With `--json` or `--shard`, the code that ran: hashes of seatrial's sources, of the user's imported files and of `--manifests`, and the versions of imported packages.",
+  ),
+  plannedSuites: optional(Texts, "The suites that the campaign was to run, including those that it did not."),
+  missingParts: optional(
+    Schema.Array(ShardSchema),
+    "The parts that `seatrial report` lacked when it added up the campaign.",
+  ),
+  coverageFailures: optional(Texts, "Unmet thresholds of `--min-coverage`, and regressions against `--baseline`."),
+  workers: Count,
+  interrupted: described(Schema.Boolean, "Whether an interrupt stopped the campaign. The results are then partial."),
+  stoppedBy: described(
+    Schema.NullOr(Schema.Literals(["interrupt", "time", "bail"])),
+    "Why the campaign ended early; null if it finished all planned runs.",
+  ),
+  runs: Count,
+  events: Count,
+  virtualSeconds: Schema.Number,
+  wallSeconds: Schema.Number,
+  eventsPerSecond: Schema.Number,
+  violations: Schema.Array(Schema.Struct({ ...ViolationSchema.fields, suite: Schema.String })),
+  preexisting: optional(
+    Schema.Array(Schema.Struct({ ...ViolationSchema.fields, suite: Schema.String })),
+    "With `--base`: the pre-existing violations of all suites.",
+  ),
+  knownFindings: withDefault(Schema.Array(Schema.Struct({ ...KnownFindingSchema.fields, suite: Schema.String })), []),
+  reached: CountsByName,
+  hash: described(Schema.String, "A hash of the suites' hashes, in order; with one suite, its own hash."),
+  hashOfAllSearches: optional(
+    Schema.String,
+    "A hash that also covers the attempts of side searches. Reports print it.",
+  ),
+  suites: Schema.Array(SuiteResultSchema),
+  unusedCode: optional(
+    Schema.Array(FileCoverageSchema),
+    "With `--coverage`: the project's files that no suite of the campaign loads. They count as not covered.",
+  ),
+  excludedCode: optional(Texts, "With `--coverage`: imported files of the project that the settings exclude."),
+  ignoredThresholds: optional(Texts, "With `--coverage`: the thresholds in c8's settings, which do not apply."),
+  extent: optional(
+    Schema.String,
+    "If a pass is limited: the words that follow the verdict, such as `for part 1 of 2`.",
+  ),
+  reasons: optional(Texts, "Why the campaign does not pass, beside its violations: one sentence for each reason."),
+  faults: described(
+    Schema.Array(
+      Schema.Struct({
+        suite: Schema.String,
+        run: Schema.NullOr(Count),
+        attempt: Attempt,
+        seed: Count,
+        message: described(Schema.String, "What happened, followed by the stack."),
+        errorName: optional(
+          Schema.String,
+          "The name of the error. `ConditionError` and `ContractError` are mistakes in the user's code.",
+        ),
+        replay: withDefault(TextOrNull, null, "The command that shows where it happens."),
+      }),
+    ),
+    "Errors of seatrial itself or of a model, such as a worker that died, with the run in which they occurred.",
+  ),
+});
+
+/** A row of `seatrial bugs --json FILE`. */
+export const BugResultSchema = Schema.Struct({
+  id: Schema.String,
+  title: Schema.String,
+  suite: Schema.String,
+  found: Schema.Boolean,
+  property: described(TextOrNull, "The property that found the bug; null if none did."),
+  runs: Count,
+  searches: Searches,
+  walks: optional(Count, "How many walks were made in addition."),
+  componentRuns: optional(Count, "How many component runs were made in addition."),
+  errors: optional(Count, "The runs that ended with an error. They do not count as finding the bug."),
+  seconds: Schema.Number,
+  recorded: optional(
+    Schema.Boolean,
+    "Whether a stored counterexample found it. `runs` and `seconds` then measure no search.",
+  ),
+  hiddenBy: optional(
+    Schema.Array(Schema.String),
+    "The known findings as which a campaign would report its stored counterexample.",
+  ),
+  faults: described(Schema.NullOr(Count), "How many faults the shrunk scenario has."),
+  operations: Schema.NullOr(Count),
+  shrinkExecutions: Schema.NullOr(Count),
+  failureFile: TextOrNull,
+  replays: described(
+    Schema.NullOr(Schema.Boolean),
+    "Whether the failure file gave the same hash when it was run again; null if the bug was not found.",
+  ),
+});
+
+export const BugsResultSchema = Schema.Struct({
+  format: Schema.Literal(1),
+  seatrial: Schema.String,
+  node: Schema.String,
+  seed: Count,
+  secondsMax: described(Schema.Number, "The time limit for each bug, in seconds."),
+  bugs: Schema.Array(BugResultSchema),
+  unbroken: described(Texts, "The safety and liveness properties that found no bug. Empty unless all bugs were run."),
+});
+
+export type KnownFindingRow = typeof KnownFindingSchema.Type;
+export type ViolationRow = typeof ViolationSchema.Type;
+export type SuiteResult = typeof SuiteResultSchema.Type;
+export type CampaignResult = typeof CampaignResultSchema.Type;
+export type BugResult = typeof BugResultSchema.Type;
+export type BugsResult = typeof BugsResultSchema.Type;

@@ -1,0 +1,150 @@
+import { openDoubtsOf } from "../../checkers/doubts.ts";
+import { sortedByKey } from "../../simulator/collections.ts";
+import { FAULT_KINDS } from "../../simulator/faults.ts";
+import {
+  addTotals,
+  type BatchCollector,
+  type CampaignPlan,
+  emptyTotals,
+  type RunTotals,
+} from "../campaign/campaign.ts";
+import { plannedBounds, type SearchPlan } from "../campaign/search-plan.ts";
+import { withoutIdleSample } from "../suite/client-tally.ts";
+import type { AnySuite } from "../suite/suite.ts";
+import type { SuiteResult } from "./result.ts";
+import { searchFieldsOf } from "./search-results.ts";
+
+/** The raw results of one suite's runs, from which its `SuiteResult` is built. */
+export interface SuiteFacts
+  extends Pick<SuiteResult, "violations" | "wallSeconds" | "plannedRuns">,
+    Partial<
+      Pick<
+        SuiteResult,
+        | "knownFindings"
+        | "mended"
+        | "unknown"
+        | "interrupted"
+        | "code"
+        | "preexisting"
+        | "preexistingRuns"
+        | "plannedFiles"
+        | "defaultRuns"
+        | "leftOut"
+        | "ineffectiveFaults"
+      >
+    > {
+  /** The collected results of the generated runs. */
+  readonly tally: BatchCollector;
+  /** The totals of the runs of corpus files. Those that are undecided are listed in `unknown`. */
+  readonly corpus: RunTotals;
+}
+
+/**
+ * Builds a suite's result from the totals of its generated runs and of its scenario files. Its verdict is `unknown`
+ * until it is decided; see verdict.ts.
+ */
+export function suiteResultOf(
+  suite: AnySuite,
+  plan: Pick<CampaignPlan, "profile" | "shard" | "verification" | "searches">,
+  { tally, corpus, unknown = [], ...facts }: SuiteFacts,
+): SuiteResult {
+  const sums = emptyTotals();
+  addTotals(sums, corpus);
+  addTotals(sums, tally.sums);
+  const { events, virtualUs, reached, struck: faultCounts, coverage, excused, excuses, firstReached, firstRuns } = sums;
+  // A suite may inject its own kinds of fault, in addition to those of the simulator.
+  const kinds = [...new Set([...FAULT_KINDS, ...Object.keys(faultCounts).toSorted()])];
+  const reachable = suite.properties.filter(({ kind, required }) => kind === "sometimes" || required === true);
+  const leftOut = [...(suite.leftOut ?? []), ...Object.keys(sums.missedParts ?? {})];
+  return {
+    suite: suite.name,
+    properties: suite.properties.map(({ id, kind, source, required, blindSpot }) => ({
+      id,
+      kind,
+      source,
+      ...(required === true && { required }),
+      ...(blindSpot !== undefined && { blindSpot }),
+    })),
+    verdict: "unknown",
+    runs: tally.sums.runs,
+    // A search that the campaign leaves out may be the only one that reaches a property.
+    ...((plan.searches === undefined || sums.bySearch?.length === 1) && {
+      runsToReach: Math.min(plan.profile.runs, suite.profiles["quick"]?.runs ?? plan.profile.runs),
+    }),
+    defaultRuns: suite.profiles["quick"]?.runs ?? plan.profile.runs,
+    ...(suite.mayStayDown === true && { mayStayDown: true }),
+    ...(suite.listedFaults !== undefined && { listedFaults: suite.listedFaults }),
+    corpus: corpus.runs,
+    mended: [],
+    knownFindings: [],
+    ...facts,
+    ...(leftOut.length > 0 && { leftOut: [...leftOut, ...(facts.leftOut ?? [])] }),
+    events,
+    virtualSeconds: virtualUs / 1e6,
+    eventsPerSecond: eventsPerSecond(events, facts.wallSeconds),
+    unknown: [...unknown, ...tally.unknown.map(({ scenario: _scenario, ...row }) => row)],
+    reached: Object.fromEntries(reachable.map(({ id }) => [id, reached[id] ?? 0])),
+    firstReached: sortedByKey(firstReached),
+    excused,
+    excuses,
+    ...(corpus.excused > 0 && { excusedFiles: corpus.excused }),
+    exemptObjects: sortedByKey(sums.exemptObjects),
+    ...(suite.engines !== undefined && { engines: suite.engines }),
+    ...(suite.binaries !== undefined && { binaries: suite.binaries }),
+    ...(suite.campaign !== undefined && { campaign: suite.campaign }),
+    ...notesOf(sums, plan.shard.of > 1),
+    ...(tally.worlds.length > 0 && { smallWorlds: tally.worlds }),
+    ...(plan.verification && { verification: verificationOf(plan.verification, tally) }),
+    faults: Object.fromEntries(kinds.flatMap((kind) => (faultCounts[kind] ? [[kind, faultCounts[kind]]] : []))),
+    coverage: {
+      columns: ["none", ...FAULT_KINDS],
+      rows: sortedByKey(coverage),
+      rules: suite.rules,
+      neverTaken: suite.rules.filter((rule) => coverage[rule] === undefined),
+      firstRuns: sortedByKey(firstRuns),
+    },
+    hash: tally.hash(),
+    // A shard includes the hash of each run, because `report` needs them to compute the hash of the whole campaign.
+    ...(plan.shard.of > 1 && { runHashes: tally.runHashes() }),
+  };
+}
+
+function verificationOf(
+  plan: SearchPlan,
+  { searches, faults }: BatchCollector,
+): NonNullable<SuiteResult["verification"]> {
+  const unfinished = plan.given.flatMap((_, run) =>
+    plan.worlds !== undefined || searches.some((made) => made.run === run) ? [] : [plannedBounds(plan, run)],
+  );
+  return {
+    isWidening: plan.given.length === 0,
+    searches: searches.map(({ search }) => search),
+    ...(plan.worlds !== undefined && { worlds: plan.worlds.length }),
+    ...(plan.scope !== undefined && { scope: plan.scope }),
+    ...(faults.length > 0 && { hasErrors: true }),
+    ...(unfinished.length > 0 && { unfinished }),
+  };
+}
+
+/**
+ * Returns the fields of a suite's result that only some suites have: the counts of client responses, remarks, doubts,
+ * fault points, workloads and searches. Absent fields are omitted.
+ */
+export function notesOf(
+  { clients, remarks, doubts, faultPoints, workloads, bySearch }: RunTotals,
+  isShard = false,
+): Pick<SuiteResult, "clients" | "remarks" | "doubts" | "faultPoints" | "workloads" | "searches"> {
+  return {
+    ...searchFieldsOf(bySearch),
+    ...(clients !== undefined && { clients: withoutIdleSample(clients) }),
+    ...(remarks !== undefined && { remarks: sortedByKey(remarks) }),
+    // A shard also needs its refuted doubts, because they may be open in another shard.
+    ...(doubts !== undefined && (isShard || openDoubtsOf({ doubts }).length > 0) && { doubts: sortedByKey(doubts) }),
+    ...(faultPoints !== undefined && { faultPoints }),
+    ...(workloads !== undefined && { workloads }),
+  };
+}
+
+export function eventsPerSecond(events: number, seconds: number): number {
+  return Math.round(events / Math.max(seconds, 0.001));
+}

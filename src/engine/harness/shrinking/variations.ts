@@ -1,0 +1,61 @@
+/** Variations of a scenario: the same faults and operations in the same order, with other timing. */
+import { randomBits, randomUniform, streamKey } from "../../simulator/random.ts";
+import type { ScriptEvent } from "../../simulator/script/schema.ts";
+import type { Scenario } from "../suite/scenario.ts";
+
+/** The budget of all variations of a scenario in events, and the limits of their number. */
+const VARIATIONS = { events: 2_000_000, min: 16, max: 512 };
+
+/** The largest factor by which a variation stretches or compresses times: those of a timed scenario, and a script's waits. */
+const STRETCH_MAX = { timed: 1.25, script: 2 };
+
+/** Returns the number of variations that are worth running for a scenario whose run has this many events. */
+export function variationsMax(events: number): number {
+  return Math.max(VARIATIONS.min, Math.min(VARIATIONS.max, Math.floor(VARIATIONS.events / Math.max(events, 1))));
+}
+
+/**
+ * Returns a variation of a scenario. That of a timed scenario has another seed, and so other latencies and timeouts.
+ * Every second one also stretches the times of the faults and operations. A script fixes the order of events whatever
+ * the seed is, so all its variations stretch its waits, and every third one keeps the seed.
+ *
+ * @param number the number of the variation, from 0
+ */
+export function varyScenario(scenario: Scenario, number: number): Scenario {
+  const key = streamKey(scenario.seed, "variations");
+  const { schedule, faults, workload, phases } = scenario;
+  const seed = randomBits(key, number, 0) >>> 0;
+  const drawFactor = (max: number, salt: number) => {
+    const factor = 1 + (max - 1) * randomUniform(key, number, salt);
+    return randomBits(key, number, salt + 1) < 0 ? 1 / factor : factor;
+  };
+  if (schedule.kind === "script") {
+    // A script may need a wait to end within a narrow window, so small changes must be as common as large ones.
+    const max = 1 + (STRETCH_MAX.script - 1) / 4 ** (Math.floor(number / 2) % 4);
+    // Stretch all waits alike in every second variation, as a change of one timeout needs, and otherwise each by itself.
+    const stretch = (event: ScriptEvent, i: number): ScriptEvent =>
+      event.kind === "wait"
+        ? { ...event, ms: scaleMs(event.ms, drawFactor(max, number % 2 === 0 ? 1 : 2 * i + 3)) }
+        : event;
+    const events = schedule.events.map(stretch);
+    return { ...scenario, seed: number % 3 === 0 ? scenario.seed : seed, schedule: { ...schedule, events } };
+  }
+  const factor = number % 2 === 0 ? 1 : drawFactor(STRETCH_MAX.timed, 1);
+  const stretch = <T extends { readonly atMs: number }>(action: T) => ({
+    ...action,
+    atMs: scaleMs(action.atMs, factor),
+  });
+  return {
+    ...scenario,
+    seed,
+    // Recorded choices fit only the run that they were recorded in.
+    schedule: schedule.kind === "replay" ? { kind: "random", windowMs: schedule.windowMs } : schedule,
+    faults: faults.map(stretch),
+    workload: workload.map(stretch),
+    phases: { ...phases, chaosMs: scaleMs(phases.chaosMs, factor) },
+  };
+}
+
+function scaleMs(ms: number, factor: number): number {
+  return Math.round(ms * factor * 1000) / 1000;
+}

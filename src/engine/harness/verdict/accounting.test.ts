@@ -1,0 +1,92 @@
+import { expect, test } from "vitest";
+import { renderJunit } from "../../reporters/junit.ts";
+import { renderMarkdown } from "../../reporters/markdown.ts";
+import { SAMPLE_HOLDS, SAMPLE_SUITE } from "../../reporters/sample.ts";
+import { NO_COLORS, renderText } from "../../reporters/text.ts";
+import { findIneffectiveFaults } from "../campaign/fault-trials.ts";
+import { NO_ATTEMPTS } from "../campaign/search-rows.ts";
+import type { CampaignResult, SuiteResult } from "../results/result.ts";
+import { TOY_PROFILE, toySuite } from "../run/testing.ts";
+import { decideVerdict } from "./verdict.ts";
+
+const MAIN = { ...NO_ATTEMPTS, name: "timed-runs", noun: "generated run", isMain: true, attempts: 20 };
+const WALKS = { ...NO_ATTEMPTS, name: "walks", noun: "walk" };
+const WORLD = { subject: "Raft", world: "a", of: 2, bounds: {}, run: 0, states: 1, transitions: 1, known: {} };
+
+function resultWith(changes: Partial<SuiteResult>, campaign: Partial<CampaignResult> = {}): CampaignResult {
+  const planned = { runs: 20, plannedRuns: 20, defaultRuns: 20, corpus: 2, plannedFiles: 2, excused: 0 };
+  const suite = { ...SAMPLE_HOLDS.suites[0]!, ...planned, searches: [MAIN], faults: { kill: 3 }, ...changes };
+  return decideVerdict({ ...SAMPLE_HOLDS, suites: [suite], ...campaign });
+}
+
+test("a whole campaign of the default size has a plain verdict", () => {
+  const result = resultWith({ listedFaults: ["kill"] });
+  expect([result.verdict, result.extent]).toEqual(["holds", undefined]);
+});
+
+test.each<[string, Partial<SuiteResult>, Partial<CampaignResult>?]>([
+  ["for 20 of 1,000 default runs", { defaultRuns: 1000 }],
+  ["for 20 of 50 planned runs", { plannedRuns: 50 }, { stoppedBy: "time" }],
+  ["for 1 of 2 fault points, without the points of watchGap", { faultPoints: { "kill a": 1, "watchGap b": 0 } }],
+  [
+    "for 1 of at least 2 fault points and 1 of 2 workloads",
+    { faultPoints: { "kill a": 1, "kill b": 0 }, workloads: { a: 1, b: 0 } },
+  ],
+  ["for 1 of 2 fault points", { faultPoints: { "kill a": 1, "kill b": 0 } }],
+  ["for part 1 of 2", { plannedRuns: 40 }, { shard: { index: 0, of: 2 } }],
+  ["for 2 corpus files", { runs: 0, plannedRuns: 0, searches: [] }],
+  ["without walks or the corpus", { searches: [MAIN, WALKS], leftOut: ["the corpus"] }],
+  ["with 1 small world unfinished", { smallWorlds: (["complete", "time"] as const).map((end) => ({ ...WORLD, end })) }],
+  ["without the fault crash", { listedFaults: ["kill", "crash"] }],
+  ["without liveness", { excused: 22, runsToReach: 100 }],
+  ["without liveness", { excused: 20, runsToReach: 100 }],
+  ["with a condition that may check nothing", { doubts: { "?": 0, "!": 1 } }],
+  ["with 1 property untested", { properties: [{ id: "rare", kind: "sometimes", source: "", required: true }] }],
+])("every format says that a campaign holds %s", (extent, changes, campaign = {}) => {
+  const result = resultWith(changes, campaign);
+  expect(result).toMatchObject({ verdict: "holds", extent });
+  expect(renderText(result).trimEnd().split("\n").at(-1)).toContain(`Verdict: HOLDS ${extent}`);
+  expect(renderMarkdown(result).split("\n")[0]).toContain(`holds ${extent}`);
+  expect(renderJunit(result)).toContain(`name="holds ${extent}"`);
+});
+
+test.each<[string, Partial<SuiteResult>]>([
+  ["lists corrupt, which could not be injected", { ineffectiveFaults: ["corrupt"] }],
+  ["20 of 21 runs have a result", { plannedRuns: 21 }],
+  ["19 of 20 runs have a result", { searches: [{ ...MAIN, attempts: 19 }] }],
+  ["2 of 3 corpus files have a result", { plannedFiles: 3 }],
+  ["every run was exempt", { excused: 22, runsToReach: 20 }],
+])("a campaign is undecided: %s", (reason, changes) => {
+  expect(resultWith(changes)).toMatchObject({ verdict: "unknown", reasons: [expect.stringContaining(reason)] });
+});
+
+test("the liveness exemptions of corpus files do not count as those of generated runs", () => {
+  const verdictOf = (changes: Partial<SuiteResult>) => resultWith({ runsToReach: 20, ...changes }).verdict;
+  expect(verdictOf({ excused: 21, excusedFiles: 2 })).toBe("holds");
+  expect(verdictOf({ excused: 21, excusedFiles: 1 })).toBe("unknown");
+  expect(verdictOf({ runs: 0, plannedRuns: 0, runsToReach: 0, searches: [] })).toBe("holds");
+});
+
+test("a fault is ineffective if no scenario has it, or if it finds no target", () => {
+  const suite = toySuite([]);
+  const plan = { suite: "toy", profile: TOY_PROFILE, seed: 1, runs: 1, shard: { index: 0, of: 1 } };
+  const slow = { kind: "slow", atMs: 1, target: "leader", durationMs: 1, stepUs: 1 };
+  const arbitrary = () => suite.arbitrary(TOY_PROFILE).map((one) => ({ ...one, faults: [...one.faults, slow] }));
+  expect(findIneffectiveFaults({ ...suite, arbitrary }, plan, ["crash", "kill", "slow"])).toEqual(["kill", "slow"]);
+});
+
+test("a pass and the heading of its command take at most twelve lines, however many remarks it has", () => {
+  const remarks = Object.fromEntries([1, 2, 3, 4, 5, 6].map((n) => ["a long remark ".repeat(4 * n), n]));
+  const { knownFindings, faults } = SAMPLE_SUITE;
+  const result = resultWith({
+    remarks,
+    knownFindings,
+    faults,
+    mended: ["a.json"],
+    exemptObjects: { "no node fits": 1 },
+  });
+  const text = renderText(result, NO_COLORS, { page: "reports/campaign.html" });
+  expect(text.trimEnd().split("\n").length).toBeLessThanOrEqual(11);
+  expect(text).not.toContain("no node fits");
+  expect(renderText(result, NO_COLORS, { verbose: true })).toContain("no node fits");
+});

@@ -1,0 +1,39 @@
+/** The sentences about violations that a campaign with `--base` has also found at its base. */
+import { pluralize } from "../../narration/numbers.ts";
+import { joinNames } from "../../narration/text.ts";
+import type { CampaignResult, SuiteResult } from "../results/result.ts";
+
+/** The fewest runs of which a share that ends at pre-existing violations is meaningful. */
+const RUNS_MIN = 10;
+
+/** Names a base, such as `origin/main (0d0f7a5e)`. */
+export function describeBase({ name, commit }: NonNullable<CampaignResult["base"]>): string {
+  return commit === null ? name : commit.startsWith(name) ? commit.slice(0, 8) : `${name} (${commit.slice(0, 8)})`;
+}
+
+/** Returns the words that follow the verdict of suites with pre-existing violations, or else an empty text. */
+export function preexistingSuffix(suites: readonly SuiteResult[], verdict: CampaignResult["verdict"]): string {
+  const count = suites.flatMap(({ preexisting = [] }) => preexisting).length;
+  if (count === 0) return "";
+  return `, ${verdict === "holds" ? "except for" : "and has"} ${pluralize(count, "pre-existing violation")}`;
+}
+
+/** Returns the caveat about a suite's pre-existing violations, or null if it has none. */
+export function preexistingCaveat(
+  { suite, preexisting = [] }: SuiteResult,
+  { base }: Pick<CampaignResult, "base">,
+): string | null {
+  if (preexisting.length === 0 || base === undefined) return null;
+  const properties = joinNames([...new Set(preexisting.map(({ property }) => property))]);
+  const times = pluralize(
+    preexisting.reduce((sum, { occurrences }) => sum + occurrences, 0),
+    "time",
+  );
+  return `${suite}: the base ${describeBase(base)} also violates ${properties}. Such a violation ends its run, which happened ${times}.`;
+}
+
+/** Returns why pre-existing violations leave a suite undecided, or null. A run ends at its first violation. */
+export function preexistingProblem({ runs, preexistingRuns = 0 }: SuiteResult): string | null {
+  if (runs < RUNS_MIN || 4 * preexistingRuns <= runs) return null;
+  return `${preexistingRuns} of ${pluralize(runs, "run")} ended at a pre-existing violation, which may hide a new one`;
+}
