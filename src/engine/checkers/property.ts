@@ -1,5 +1,6 @@
 import type { MachineTypes, Micros } from "../../../models/kernel/index.ts";
 import type { Observer, ProcessView } from "../simulator/system.ts";
+import { countsOf, joinCounts, type ObligationCounts } from "./obligations.ts";
 
 /**
  * A property that is checked in every run.
@@ -128,11 +129,17 @@ export interface Monitor<T extends MachineTypes> extends Observer<T> {
    * the end of the run.
    */
   remarks?(): readonly string[];
-  /**
-   * Maps each sign that the property may check nothing to 0 if this run shows it, or to 1 if this run refutes it. The
-   * verdict line mentions the signs that no run refutes. Called once, at the end of the run.
-   */
+  /** Returns the obligations of the property, and how often this run has met each. Called once, at the end of the run. */
+  obligations?(): ObligationCounts | undefined;
+  /** Maps each sign that the property may check nothing to 0 if this run shows it, or to 1 if this run refutes it. */
   doubts?(): Readonly<Record<string, number>> | undefined;
   /** Called once at the end of a run, after the system has converged. */
   atEnd?(): void;
+}
+
+/** Returns the counts of a monitor at the end of its run. Each doubt is an obligation to refute it. */
+export function obligationsOf<T extends MachineTypes>(monitor: Monitor<T>): ObligationCounts | undefined {
+  const doubts = monitor.doubts?.();
+  const own = monitor.obligations?.();
+  return doubts === undefined ? own : joinCounts([own, countsOf("property/undoubted", doubts)]);
 }

@@ -21,7 +21,7 @@ const HOOKS = Object.keys({
 } satisfies Record<
   Exclude<
     keyof Monitor<ToyTypes>,
-    "concerns" | "memory" | "exemptions" | "mustRecover" | "isWaiting" | "remarks" | "doubts"
+    "concerns" | "memory" | "exemptions" | "mustRecover" | "isWaiting" | "remarks" | "doubts" | "obligations"
   >,
   true
 >) as (keyof Observer<ToyTypes>)[];

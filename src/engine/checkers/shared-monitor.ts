@@ -1,7 +1,8 @@
 import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Concerns } from "../simulator/system.ts";
-import { joinDoubts } from "./doubts.ts";
+import { joinCounts } from "./obligations.ts";
 import type { Monitor, MonitorContext } from "./property.ts";
+import { obligationsOf } from "./property.ts";
 
 /** Returns a getter for a value that all monitors of a run share. The value is created on first use in each run. */
 export function sharedByRun<T extends MachineTypes, S>(
@@ -59,7 +60,15 @@ type Hook = (a?: unknown, b?: unknown, c?: unknown, d?: unknown) => void;
 const HOOKS: Record<
   Exclude<
     keyof Monitor<MachineTypes>,
-    "concerns" | "memory" | "pending" | "exemptions" | "mustRecover" | "isWaiting" | "remarks" | "doubts"
+    | "concerns"
+    | "memory"
+    | "pending"
+    | "exemptions"
+    | "mustRecover"
+    | "isWaiting"
+    | "remarks"
+    | "doubts"
+    | "obligations"
   >,
   true
 > = {
@@ -92,7 +101,7 @@ export function combineMonitors<T extends MachineTypes>(first: Monitor<T>, secon
     exemptions: () => [...(first.exemptions?.() ?? []), ...(second.exemptions?.() ?? [])],
     mustRecover: () => [...(first.mustRecover?.() ?? []), ...(second.mustRecover?.() ?? [])],
     isWaiting: () => first.isWaiting?.() === true || second.isWaiting?.() === true,
-    doubts: () => joinDoubts([first.doubts?.(), second.doubts?.()]),
+    obligations: () => joinCounts([obligationsOf(first), obligationsOf(second)]),
     remarks: () => [...(first.remarks?.() ?? []), ...(second.remarks?.() ?? [])],
   };
   // Define `pending` only if one of the monitors has it, because a run waits for every monitor with this hook.

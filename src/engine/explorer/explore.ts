@@ -1,7 +1,7 @@
 /** Explores all states of a system within bounds. */
 
 import type { MachineTypes } from "../../../models/kernel/index.ts";
-import type { Doubts } from "../checkers/doubts.ts";
+import type { ObligationCounts } from "../checkers/obligations.ts";
 import type { Property } from "../checkers/property.ts";
 import { joinNames } from "../narration/text.ts";
 import { STAY_DOWN } from "../simulator/failures.ts";
@@ -78,7 +78,7 @@ export interface Explored {
   readonly reached: readonly string[];
   /** Whether some process has reacted to a message, a timer or a request within the bounds. */
   readonly hasReaction: boolean;
-  readonly doubts?: Doubts | undefined;
+  readonly obligations?: ObligationCounts | undefined;
   /** The faults that only some searches have, and whose effects this one has covered. */
   readonly faults: readonly string[];
   /** How many distinct steps have received each kind of message, or have emitted each note. */
@@ -236,7 +236,7 @@ class Attempt<Op> {
       hasReaction: this.#safety?.hasReaction === true,
       reached: [...this.#judge.reached],
       faults,
-      doubts: this.#judge.doubts(),
+      obligations: this.#judge.obligations(),
       rules: rules.processes.rules,
     };
   }

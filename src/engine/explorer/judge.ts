@@ -1,6 +1,7 @@
 import type { Effect, MachineTypes } from "../../../models/kernel/index.ts";
-import { type Doubts, joinDoubts } from "../checkers/doubts.ts";
+import { joinCounts, type ObligationCounts } from "../checkers/obligations.ts";
 import type { Monitor, Property } from "../checkers/property.ts";
+import { obligationsOf } from "../checkers/property.ts";
 import type { ProcessSpec, ProcessView } from "../simulator/system.ts";
 import { UnknownNumber } from "./encoding.ts";
 import type { History } from "./histories.ts";
@@ -314,11 +315,11 @@ export class Judge {
     return found;
   }
 
-  /** Returns the doubts of the properties after all the states so far. */
-  doubts(): Doubts | undefined {
-    return joinDoubts(
+  /** Returns the obligations of the properties after all the states so far. */
+  obligations(): ObligationCounts | undefined {
+    return joinCounts(
       [...new Set([...this.#ofStates, ...this.#liveness, ...this.#withMemory])].map(({ monitor }) =>
-        monitor.doubts?.(),
+        obligationsOf(monitor),
       ),
     );
   }
@@ -353,7 +354,7 @@ function hasSupportedHooks(
   const { onStep, onBoot } = monitor;
   const hasOnly = (...hooks: readonly string[]) =>
     Object.getPrototypeOf(monitor) === Object.prototype &&
-    Object.keys(monitor).every((hook) => ["remarks", "doubts", ...hooks].includes(hook));
+    Object.keys(monitor).every((hook) => ["remarks", "doubts", "obligations", ...hooks].includes(hook));
   if (dependsOn === "memory")
     return hasOnly(
       "memory",

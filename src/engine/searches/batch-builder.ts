@@ -64,7 +64,7 @@ export class BatchBuilder {
     if (!row.isMain && !strategy.isPartial) {
       sums.virtualUs += result.virtualUs;
       addCounts(sums.struck, result.faultCounts);
-      addNotes(sums, { doubts: result.doubts });
+      addNotes(sums, { obligations: result.obligations });
     }
     if (!strategy.isPartial) for (const remark of remarks) this.addRemark(remark);
     if (notes !== undefined) addNotes(sums, notes);

@@ -1,7 +1,7 @@
 /** The exhaustive searches of `verify`. In a campaign, each takes the place of one generated run. */
 
 import type { MachineTypes } from "../../../models/kernel/index.ts";
-import { type Doubts, joinDoubts } from "../checkers/doubts.ts";
+import { joinCounts, type ObligationCounts } from "../checkers/obligations.ts";
 import type { Property } from "../checkers/property.ts";
 import { type Explored, explore } from "../explorer/explore.ts";
 import type { Bounds, Search } from "../explorer/types.ts";
@@ -38,7 +38,7 @@ export function runSearch(
   const exact = { ...base, phases: { ...base.phases, stayDown: [] }, clock: { driftMax: 0, skewMaxUs: 0 } };
   const reachedInRuns = new Set<string>();
   const ofStates = suite.properties.filter(({ dependsOn }) => dependsOn === "state").map(({ id }) => id);
-  const doubtsOfRuns: (Doubts | undefined)[] = [];
+  const countsOfRuns: (ObligationCounts | undefined)[] = [];
   let found = null as Pick<SearchOutcome, "result" | "scenario"> | null;
   let last: RunResult | undefined;
   const explored = explore({
@@ -49,7 +49,7 @@ export function runSearch(
     bytesMax: plan.bytesMax,
     goesOn,
     isReached: (id) => reachedInRuns.has(id),
-    audit: (script, workload) => doubtsOfRuns.push(runAudited(suite, withScript(exact, script, workload)).doubts),
+    audit: (script, workload) => countsOfRuns.push(runAudited(suite, withScript(exact, script, workload)).obligations),
     lastRun: () => ({
       undecided: last?.verdict.kind === "unknown" ? last.verdict.reason : null,
       hasSkipped: last?.remarks?.includes(SKIPPED_EVENTS) === true,
@@ -74,7 +74,7 @@ export function runSearch(
   const totals = {
     reached: isCounted ? suite.properties.filter(isReached).map(({ id }) => id) : [],
     coverage: coverageOf(explored),
-    doubts: joinDoubts([explored.doubts, ...doubtsOfRuns]),
+    obligations: joinCounts([explored.obligations, ...countsOfRuns]),
   };
   return { search, scenario: found?.scenario ?? base, result: { ...(found?.result ?? resultOf(explored)), ...totals } };
 }

@@ -97,8 +97,8 @@ export interface RunTotals {
   remarks?: Record<string, number> | undefined;
   /** The usual parts of a test that runs have left out, each with the number of those runs. */
   missedParts?: Record<string, number> | undefined;
-  /** Signs that a property may check nothing, each with the number of runs that refute it. */
-  doubts?: Record<string, number> | undefined;
+  /** The obligations that attempts have declared, and how often they have met each. */
+  obligations?: Record<string, number> | undefined;
   /**
    * For each planned fault point (a specific fault at a specific point of an execution), the number of runs that tried
    * it. The keys are in the order of the plan.
@@ -378,7 +378,7 @@ export function addRun(sums: RunTotals, result: RunResult, run?: number): void {
   addCoverage(sums, result, run);
   for (const { reason } of distinctExemptions(result)) addCounts(sums.exemptObjects, { [reason]: 1 });
   const remarks = result.remarks && Object.fromEntries(result.remarks.map((remark) => [remark, 1]));
-  addNotes(sums, { clients: result.clients, remarks, doubts: result.doubts });
+  addNotes(sums, { clients: result.clients, remarks, obligations: result.obligations });
   if (result.excuse === null) return;
   sums.excused++;
   const exemption = normalizeMessage(result.excuse);
@@ -417,11 +417,14 @@ export function addTotals(
  */
 export function addNotes(
   to: RunTotals,
-  from: Pick<RunTotals, "clients" | "remarks" | "missedParts" | "doubts" | "faultPoints" | "workloads" | "bySearch">,
+  from: Pick<
+    RunTotals,
+    "clients" | "remarks" | "missedParts" | "obligations" | "faultPoints" | "workloads" | "bySearch"
+  >,
 ): void {
   if (from.bySearch !== undefined) to.bySearch = addSearchRows(to.bySearch ?? [], from.bySearch);
   if (from.clients !== undefined) to.clients = addTallies(to.clients, from.clients);
-  for (const table of ["remarks", "missedParts", "doubts", "faultPoints", "workloads"] as const) {
+  for (const table of ["remarks", "missedParts", "obligations", "faultPoints", "workloads"] as const) {
     const counts = from[table];
     if (counts === undefined) continue;
     to[table] ??= {};

@@ -188,6 +188,7 @@ export const SuiteResultSchema = Schema.Struct({
     "For an operator: how many runs were made once each workload had begun. With 0, its fault points are not known.",
   ),
   clients: optional(ClientTallySchema, "For a program: what its clients and probes were told."),
+  obligations: optional(CountsByName, "The declared obligations as `ID SUBJECT`, and how often each was met."),
   doubts: optional(CountsByName, "Signs that a property may check nothing, and how many runs have refuted each."),
   remarks: optional(CountsByName, "Limits of the verdict, and how many runs each concerns."),
   faults: described(CountsByName, "How many faults were injected, by kind."),

@@ -1,4 +1,5 @@
 import { openDoubtsOf } from "../../checkers/doubts.ts";
+import { countsBySubject } from "../../checkers/obligations.ts";
 import { sortedByKey } from "../../simulator/collections.ts";
 import { FAULT_KINDS } from "../../simulator/faults.ts";
 import {
@@ -131,13 +132,15 @@ function verificationOf(
  * fault points, workloads and searches. Absent fields are omitted.
  */
 export function notesOf(
-  { clients, remarks, doubts, faultPoints, workloads, bySearch }: RunTotals,
+  { clients, remarks, obligations, faultPoints, workloads, bySearch }: RunTotals,
   isShard = false,
-): Pick<SuiteResult, "clients" | "remarks" | "doubts" | "faultPoints" | "workloads" | "searches"> {
+): Pick<SuiteResult, "clients" | "remarks" | "doubts" | "faultPoints" | "workloads" | "searches" | "obligations"> {
+  const doubts = obligations && countsBySubject(obligations, "property/undoubted");
   return {
     ...searchFieldsOf(bySearch),
     ...(clients !== undefined && { clients: withoutIdleSample(clients) }),
     ...(remarks !== undefined && { remarks: sortedByKey(remarks) }),
+    ...(obligations !== undefined && { obligations: sortedByKey(obligations) }),
     // A shard also needs its refuted doubts, because they may be open in another shard.
     ...(doubts !== undefined && (isShard || openDoubtsOf({ doubts }).length > 0) && { doubts: sortedByKey(doubts) }),
     ...(faultPoints !== undefined && { faultPoints }),

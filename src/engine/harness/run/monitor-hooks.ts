@@ -6,8 +6,24 @@ import { printable } from "../../narration/text.ts";
 import { ConditionError } from "./condition-error.ts";
 
 const HOOKS = Object.keys({
-  ...{ onBoot: 0, onStep: 0, onCrash: 0, onRequest: 0, onRequestLost: 0, onReply: 0, onNote: 0, onSend: 0, onFault: 0 },
-  ...{ onSync: 0, pending: 0, exemptions: 0, mustRecover: 0, isWaiting: 0, remarks: 0, doubts: 0, atEnd: 0 },
+  onBoot: 0,
+  onStep: 0,
+  onCrash: 0,
+  onRequest: 0,
+  onRequestLost: 0,
+  onReply: 0,
+  onNote: 0,
+  onSend: 0,
+  onFault: 0,
+  onSync: 0,
+  pending: 0,
+  exemptions: 0,
+  mustRecover: 0,
+  isWaiting: 0,
+  remarks: 0,
+  doubts: 0,
+  atEnd: 0,
+  obligations: 0,
 } satisfies Record<Exclude<keyof Monitor<MachineTypes>, "concerns" | "memory">, 0>);
 
 const checked = new WeakSet<object>();

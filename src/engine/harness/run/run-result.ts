@@ -1,4 +1,5 @@
 import type { Micros } from "../../../../models/kernel/index.ts";
+import type { ObligationCounts } from "../../checkers/obligations.ts";
 import type { Evidence, Exemption } from "../../checkers/property.ts";
 import type { ClientTally } from "../suite/client-tally.ts";
 
@@ -64,6 +65,8 @@ export interface RunResult {
   readonly clients?: ClientTally;
   /** Sentences to show beside the verdict, without duplicates. Absent if there are none. */
   readonly remarks?: readonly string[];
+  /** The obligations of the properties, and how often this run has met each. */
+  readonly obligations?: ObligationCounts | undefined;
   /** Signs that a property may check nothing, each with 1 if this run refutes it. */
   readonly doubts?: Readonly<Record<string, number>> | undefined;
   /**

@@ -1,6 +1,7 @@
 import type { Draft, MachineTypes, Micros, ProcessId, RequestId } from "../../../../models/kernel/index.ts";
-import { joinDoubts } from "../../checkers/doubts.ts";
+import { countsBySubject, joinCounts } from "../../checkers/obligations.ts";
 import type { Evidence, Exemption, Monitor, Property } from "../../checkers/property.ts";
+import { obligationsOf } from "../../checkers/property.ts";
 import { unreadableReason } from "../../checkers/state-format.ts";
 import type { Agenda } from "../../simulator/agenda.ts";
 import { ChosenAgenda } from "../../simulator/chooser.ts";
@@ -476,7 +477,7 @@ class Run<T extends MachineTypes> {
     const faultCounts: Record<string, number> = {};
     for (const [kind, count] of world.faultCounts) faultCounts[kind] = count;
     const missed = this.#missed();
-    const doubts = joinDoubts(this.#monitors.map(({ monitor }) => monitor.doubts?.()));
+    const obligations = joinCounts(this.#monitors.map(({ monitor }) => obligationsOf(monitor)));
     // A walk has few steps, and spreading the optional fields would take as long as several of them.
     const result: Draft<RunResult> = {
       verdict: this.#verdict(),
@@ -494,7 +495,11 @@ class Run<T extends MachineTypes> {
     if (missed.length > 0) result.missed = missed;
     if (clients !== undefined) result.clients = clients;
     if (remarks.length > 0) result.remarks = remarks;
-    if (doubts !== undefined) result.doubts = doubts;
+    if (obligations !== undefined) {
+      result.obligations = obligations;
+      const doubts = countsBySubject(obligations, "property/undoubted");
+      if (Object.keys(doubts).length > 0) result.doubts = doubts;
+    }
     return result;
   }
 
