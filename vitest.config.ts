@@ -1,7 +1,7 @@
 import process from "node:process";
-import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
 import { LongestFirst } from "./test/longest-first.ts";
+import { QuietReporter } from "./test/quiet-reporter.ts";
 import { SkipReporter } from "./test/skip-reporter.ts";
 import { TimeReporter } from "./test/time-reporter.ts";
 
@@ -17,7 +17,7 @@ const timesFile = process.env["SEATRIAL_TEST_TIMES"];
 /** Node.js imports the sources itself: through Vite, simulations take half as long again. */
 const NATIVE_IMPORTS = !isCounting && {
   experimental: { viteModuleRunner: false, nodeLoader: false },
-  execArgv: ["--import", fileURLToPath(new URL("test/native-imports.mjs", import.meta.url))],
+  execArgv: ["--import", new URL("test/native-imports.mjs", import.meta.url).href],
 };
 /** The end-to-end tests that call `vi.mock`, which needs Vite. */
 const WITH_MOCKS = ["src/cli/commands/bugs.e2e.test.ts"];
@@ -28,7 +28,7 @@ export default defineConfig({
   resolve: { tsconfigPaths: true },
   test: {
     reporters: [
-      "default",
+      new QuietReporter(),
       new SkipReporter(process.env["SEATRIAL_TEST_STRICT"] === "1"),
       ...(timesFile ? [new TimeReporter(timesFile)] : []),
     ],
