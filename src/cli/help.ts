@@ -151,6 +151,7 @@ Exit status:
   mutate: `
 Examples:
   seatrial mutate my-protocol.ts --min-score 80
+  seatrial mutate my-protocol.ts --baseline baseline/mutants.json
   seatrial mutate raft --sample 50
   seatrial mutate control-plane --files models/controllers/job --sample 20 --runs 200
   seatrial mutate raft --mutant vote-0a1b2c3d           one mutant again, by the id in a report
@@ -159,7 +160,8 @@ Exit status:
   0  mutants were tested, and the score is at least --min-score
   1  the score is lower, or a property is violated without a mutant
   2  wrong usage or input, or code that cannot be mutated
-  3  the campaign without mutants is undecided, or no mutant was killed and none survived
+  3  the campaign without mutants is undecided, no mutant was killed and none survived,
+     or the test is weaker than in --baseline
   4  internal error      130  interrupted`,
 
   checkHistory: `

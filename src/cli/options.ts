@@ -179,7 +179,7 @@ export function addReportingOptions(command: Command): Command {
     )
     .option(
       "--baseline <file>",
-      "an earlier result of --json: mark what is new, and do not pass if coverage has dropped",
+      "an earlier result of --json: mark what is new, and do not pass if a suite, property, kind of fault or coverage is lost",
     )
     .option("--verbose", "print every suite in detail, with all known findings and gaps");
 }

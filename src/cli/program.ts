@@ -394,7 +394,7 @@ function addMutate(root: Command): Command {
     .addOption(new Option("--mutant <id...>", "try only the mutants with these ids").conflicts("sample"))
     .option(
       "--runs <n>",
-      "runs of the campaign, and so the most for a mutant (default: set by the profile)",
+      "runs of the campaign, and so the most for a mutant (default: set by the profile, or 200 with --baseline)",
       integerOption(1, 1e6),
     )
     .addOption(
@@ -406,6 +406,12 @@ function addMutate(root: Command): Command {
     .option("--seed <n>", "seed of all runs, and of the sample", seedOption, 1)
     .option("--profile <name>", "the number and size of the runs", "quick")
     .option("--min-score <percent>", "do not pass if the properties kill a smaller part of the mutants", percentOption)
+    .addOption(
+      new Option(
+        "--baseline <file>",
+        "an earlier report of --json: try a few mutants that each property killed, and do not pass if one survives",
+      ).conflicts(["sample", "mutant", "minScore", "list", "save", "json"]),
+    )
     .option("--list", "only print the mutants")
     .option("--save", "with --mutant: only write the mutants to scenarios/bugs, as seeded bugs")
     .option("--no-shrink", "save counterexamples without shrinking them")

@@ -31,7 +31,10 @@ const OUTPUTS: Readonly<Record<string, Outputs>> = {
   report: { options: ["out"], inReports: ({ positionals }) => (positionals.length > 1 ? [PAGE, ...COVERAGE] : []) },
   mutate: {
     options: ["json"],
-    inReports: ({ values }) => (values["list"] || values["save"] ? [] : ["mutation/mutation.json", `mutation/${PAGE}`]),
+    inReports: ({ values }) => {
+      if (values["list"] || values["save"]) return [];
+      return [...(values["baseline"] ? [] : ["mutation/mutation.json"]), `mutation/${PAGE}`];
+    },
   },
   replay: { options: ["html", "trace-file"], readsData: true },
   bugs: { options: ["json"] },

@@ -5,6 +5,7 @@ import { pathToFileURL } from "node:url";
 import { type MutationVerdict, mutationVerdictOf } from "../../engine/harness/results/mutation.ts";
 import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
 import { printable } from "../../engine/narration/text.ts";
+import { renderComparisonText } from "../../engine/reporters/mutation/comparison.ts";
 import { renderStrykerReport } from "../../engine/reporters/mutation/stryker.ts";
 import { describeMutant, renderMutationText } from "../../engine/reporters/mutation/text.ts";
 import { sumBy } from "../../engine/simulator/collections.ts";
@@ -19,6 +20,7 @@ import { runBaseline } from "../../runner/mutation/baseline.ts";
 import { testMutants } from "../../runner/mutation/mutate.ts";
 import { renderBugFile } from "../../runner/mutation/patches.ts";
 import { type MutateOptions, type MutationPlan, planMutation } from "../../runner/mutation/plan.ts";
+import { RETRIAL_RUNS } from "../../runner/mutation/retrial.ts";
 import { renderCampaignPage } from "../../runner/web/campaign/index.ts";
 import { EXIT, type ExitStatus, exitStatusOf } from "../exit.ts";
 import { withSession } from "../interrupt.ts";
@@ -27,6 +29,7 @@ import { colorsFor } from "../paint.ts";
 const STATUS: Readonly<Record<MutationVerdict, ExitStatus>> = {
   passed: EXIT.holds,
   belowThreshold: EXIT.violated,
+  weaker: EXIT.undecided,
   nothingTested: EXIT.undecided,
   interrupted: EXIT.interrupted,
 };
@@ -37,7 +40,8 @@ const print = (...lines: readonly string[]) => void process.stdout.write(lines.m
  * Runs mutation testing: makes small changes to the code of the given suites' state machines, and prints the changes
  * (mutants) that no property noticed.
  */
-export async function mutateCommand(given: readonly string[], options: MutateOptions): Promise<ExitStatus> {
+export async function mutateCommand(given: readonly string[], flags: MutateOptions): Promise<ExitStatus> {
+  const options = flags.baseline !== undefined && flags.bounds === undefined ? { runs: RETRIAL_RUNS, ...flags } : flags;
   if (options.save === true && options.mutant === undefined)
     throw new UsageError("--save: name the mutants to save with --mutant");
   if ((options.list ?? options.save) === true && (options.minScore ?? options.json) !== undefined)
@@ -61,8 +65,9 @@ function testAndReport(given: readonly string[], plan: MutationPlan, options: Mu
     const { output, progress } = session;
     output.prepare(directory);
     const campaigns = plan.plans.map(({ plan: { suite, runs } }) => `${pluralize(runs, "run")} of ${suite}`).join(", ");
+    const mutants = plan.retrials?.flatMap((retrial) => retrial.mutants) ?? plan.mutants;
     progress.say(
-      `seatrial ${VERSION}: ${pluralize(plan.mutants.length, "mutant")} against ${campaigns}, seed ${options.seed}`,
+      `seatrial ${VERSION}: ${pluralize(mutants.length, "mutant")} against ${campaigns}, seed ${options.seed}`,
     );
     const baseline = await runBaseline(plan, options, session);
     const isViolated = exitStatusOf(baseline.result) === EXIT.violated && !baseline.result.interrupted;
@@ -82,13 +87,17 @@ function testAndReport(given: readonly string[], plan: MutationPlan, options: Mu
     const result = await testMutants(given, plan, baseline, { ...session, options, directory });
     progress.clear();
     print("", ...plan.skipped.map(printable), ...(plan.skipped.length > 0 ? [""] : []));
-    process.stdout.write(renderMutationText(result, paint));
+    const { comparison } = result;
+    process.stdout.write(
+      comparison ? renderComparisonText(result, comparison, paint) : renderMutationText(result, paint),
+    );
     const verdict = mutationVerdictOf(result);
     // Stryker's format cannot say that mutants are missing.
+    const isWhole = verdict !== "interrupted" && comparison === undefined;
     const written = [
       output.write(page, renderCampaignPage(baseline.result, { mutation: result, sourceOf: readSource, linkTo })) &&
         page,
-      verdict !== "interrupted" && output.write(json, renderStrykerReport(result, VERSION)) && json,
+      isWhole && output.write(json, renderStrykerReport(result, VERSION)) && json,
     ].flatMap((file) => (file === false ? [] : printable(displayPath(file))));
     if (written.length > 0) print(`Reports: ${written.join(", ")}`);
     if (isViolated && verdict !== "interrupted") {

@@ -5,9 +5,9 @@ import { compareText } from "../../engine/simulator/collections.ts";
 import { analyzeSource } from "../coverage/instrument.ts";
 import type { Span } from "../coverage/probes.ts";
 import { hashSource, type SourceFile } from "../coverage/sources.ts";
-import { mutationsOf } from "./mutators.ts";
+import { type Mutation, mutationsOf } from "./mutators.ts";
 
-export interface PlannedMutant extends Mutant {
+export interface PlannedMutant extends Mutant, Pick<Mutation, "within"> {
   readonly file: MutatedFile & SourceFile;
   /** The coverage counter that a run increments before it executes the mutated code; null if there is none. */
   readonly counter: number | null;
@@ -27,7 +27,7 @@ export function mutantsOf(sourceFile: SourceFile, source: string): readonly Plan
   const { program, probes, ignoredLines } = analyzeSource(sourceFile, source);
   const file = { ...sourceFile, source };
   const seen = new Map<string, number>();
-  return mutationsOf(program, source).flatMap(({ mutator, node, replacement, scope }) => {
+  return mutationsOf(program, source).flatMap(({ mutator, node, replacement, scope, within }) => {
     const { start, end } = node;
     const texts = [source.slice(start, end), replacement].map((text) => text.replace(/\s+/g, ""));
     const key = JSON.stringify([file.path, scope, ...texts]);
@@ -39,7 +39,7 @@ export function mutantsOf(sourceFile: SourceFile, source: string): readonly Plan
     const id = `${idPrefixOf(file.path)}-${hashSource(key + occurrence).slice(0, 8)}`;
     const counter = smallestAround(node, probes.regions)?.counter ?? null;
     const branches = smallestAround(node, probes.conditions)?.counters ?? [];
-    return { id, file, mutator, start, end, from: from!, to: to!, replacement, counter, branches };
+    return { id, file, mutator, start, end, from: from!, to: to!, replacement, counter, branches, within };
   });
 }
 

@@ -2,6 +2,7 @@
 import { setMaxListeners } from "node:events";
 import { availableParallelism } from "node:os";
 import type { MutationResult, TestedMutant } from "../../engine/harness/results/mutation.ts";
+import type { SuiteResult } from "../../engine/harness/results/result.ts";
 import { describeOutcome } from "../../engine/reporters/mutation/text.ts";
 import { findingsForWorkers } from "../bugs/known-findings.ts";
 import { projectPath, shellQuote, suitesOptions } from "../failure-files.ts";
@@ -9,35 +10,78 @@ import type { Baseline } from "./baseline.ts";
 import type { PlannedMutant } from "./mutants.ts";
 import type { MutateOptions, MutationPlan } from "./plan.ts";
 import type { BaselineRun } from "./reach.ts";
+import { type MutantTester, retryProperty } from "./retrial.ts";
 import { Trial, type TrialContext } from "./trial.ts";
 import { WorkerSlot } from "./worker-slot.ts";
 
-/**
- * Tests all mutants of a plan. Each mutant runs on a single worker, so that its outcome does not depend on the number
- * of workers.
- */
+type Context = Omit<TrialContext, "worker" | "modules" | "suites">;
+
+/** Tests all mutants of a plan, or with `--baseline`, a few for each property. */
 export async function testMutants(
   given: readonly string[],
   plan: MutationPlan,
-  { reach, result: { suites } }: Baseline,
-  context: Omit<TrialContext, "worker" | "modules" | "suites">,
+  baseline: Baseline,
+  context: Context,
 ): Promise<MutationResult> {
-  const { mutants, modules, findings, population } = plan;
   const { options, progress } = context;
+  const checked = baseline.result.suites.flatMap(({ properties }) => properties).filter(canKill);
+  const common = {
+    properties: [...new Set(checked.map(({ id }) => id))],
+    population: plan.population,
+    command: retryCommandOf(given, options),
+    scoreMin: options.minScore ?? null,
+  };
+  progress.begin("testing mutants");
+  if (plan.retrials !== undefined) {
+    const retrials = await inLanes(plan.retrials, retryProperty, plan, baseline, context);
+    const mutants = retrials.flatMap(({ tried }) => tried);
+    const comparison = { retrials, planned: plan.retrials.length, untestedFiles: plan.untestedFiles };
+    return { ...common, mutants, planned: mutants.length, comparison };
+  }
+  const planned = plan.mutants.length;
+  let done = 0;
+  const testOne = async (mutant: PlannedMutant, test: MutantTester): Promise<TestedMutant | null> => {
+    const result = await test(mutant);
+    done++;
+    if (result !== null && result.runsReaching > 0)
+      progress.say(`${done}/${planned} ${mutant.id}: ${describeOutcome(result)}`);
+    return result;
+  };
+  return { ...common, mutants: await inLanes(plan.mutants, testOne, plan, baseline, context), planned };
+}
+
+/** A mutant that throws counts as crashed, so the property that reports exceptions kills none. */
+function canKill({ id, kind }: SuiteResult["properties"][number]): boolean {
+  return kind !== "sometimes" && !id.endsWith("/no-process-throws");
+}
+
+/**
+ * Performs jobs that test mutants, and returns the results of those that no interrupt has stopped. Each job runs on a
+ * single worker, so that its result does not depend on the number of workers.
+ */
+async function inLanes<Job, Result>(
+  jobs: readonly Job[],
+  perform: (job: Job, test: MutantTester) => Promise<Result | null>,
+  { modules, findings, suitesOf }: MutationPlan,
+  { reach, result: { suites } }: Baseline,
+  context: Context,
+): Promise<readonly Result[]> {
   const failure = new AbortController();
   const signal = AbortSignal.any([context.signal, failure.signal]);
-  const tested = new Map<PlannedMutant, TestedMutant>();
-  const waiting = mutants.values();
+  const results = new Map<Job, Result>();
+  const waiting = jobs.values();
   const runLane = async () => {
     const worker = new WorkerSlot({ suites: modules, findings: findingsForWorkers(findings) }, signal);
+    const test: MutantTester = (mutant, { runsMax, ...limits } = {}) => {
+      const runs = interleave(suitesOf(mutant).map((suite) => reach.get(suite)!.runsOf(mutant).slice(0, runsMax)));
+      return new Trial(mutant, runs, { ...context, ...limits, signal, modules, worker, suites }).test();
+    };
     try {
-      for (const mutant of waiting) {
-        const runs = interleave(plan.suitesOf(mutant).map((suite) => reach.get(suite)!.runsOf(mutant)));
-        const result = await new Trial(mutant, runs, { ...context, signal, modules, worker, suites }).test();
+      for (const job of waiting) {
+        const result = await perform(job, test);
         if (result === null) return;
-        tested.set(mutant, result);
-        progress.update(`${tested.size} of ${mutants.length} tested`);
-        if (runs.length > 0) progress.say(`${tested.size}/${mutants.length} ${mutant.id}: ${describeOutcome(result)}`);
+        results.set(job, result);
+        context.progress.update(`${results.size} of ${jobs.length} tested`);
       }
     } catch (error) {
       failure.abort(error);
@@ -45,19 +89,12 @@ export async function testMutants(
       await worker.close();
     }
   };
-  progress.begin("testing mutants");
-  const lanes = Math.min(options.workers ?? availableParallelism(), mutants.length);
+  const lanes = Math.min(context.options.workers ?? availableParallelism(), jobs.length);
   // Lift the listener limit: each lane adds a listener, and Node.js warns above ten.
   setMaxListeners(0, signal);
   await Promise.all(Array.from({ length: lanes }, runLane));
   failure.signal.throwIfAborted();
-  return {
-    mutants: mutants.flatMap((mutant) => tested.get(mutant) ?? []),
-    planned: mutants.length,
-    population,
-    command: retryCommandOf(given, options),
-    scoreMin: options.minScore ?? null,
-  };
+  return jobs.filter((job) => results.has(job)).map((job) => results.get(job)!);
 }
 
 /**

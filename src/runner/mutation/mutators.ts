@@ -21,6 +21,8 @@ export interface Mutation {
   readonly replacement: string;
   /** The name of the top-level declaration that contains the mutation. */
   readonly scope: string;
+  /** The innermost function around the mutation, and the statement, condition or initial value that contains it. */
+  readonly within: { readonly function: SyntaxNode; readonly clause: SyntaxNode };
 }
 
 type Change = readonly [mutator: string, replacement: string];
@@ -87,24 +89,28 @@ function importedMakersIn(source: string): readonly string[] {
   });
 }
 
+const CLAUSE_PARENT = /Statement$|^SwitchCase$|^VariableDeclarator$/;
+
 /** All mutations of the code in the functions of a program, in the order of the source. */
 export function mutationsOf(program: SyntaxNode, source: string): readonly Mutation[] {
   const mutations: Mutation[] = [];
   const makers = importedMakersIn(source);
   const isProperty = ({ type, callee }: Node) =>
     type === "CallExpression" && makers.includes(source.slice(callee.start, callee.end));
-  const visit = (node: Node, parent: Node, scope: string, inFunction: boolean, inCondition: boolean): void => {
+  const visit = (node: Node, parent: Node, scope: string, outer: Mutation["within"], inCondition: boolean): void => {
     if (isType(node) || isObserver(node) || isProperty(node)) return;
     const isCondition = parent.test === node ? parent.type !== "SwitchCase" : inCondition && isBooleanOperator(parent);
-    if (inFunction) {
+    const within = FUNCTIONS.has(parent.type)
+      ? { function: parent, clause: node }
+      : { ...outer, ...(CLAUSE_PARENT.test(parent.type) && { clause: node }) };
+    if (within.function !== program) {
       const changes = [...constantsFor(node, parent, isCondition), ...changesOf(node, parent, source)];
-      for (const [mutator, replacement] of changes) mutations.push({ mutator, node, replacement, scope });
+      for (const [mutator, replacement] of changes) mutations.push({ mutator, node, replacement, scope, within });
     }
     const inner = scope === "" ? (node.id?.name ?? "") : scope;
-    for (const child of childrenOf(node))
-      visit(child as Node, node, inner, inFunction || FUNCTIONS.has(node.type), isCondition);
+    for (const child of childrenOf(node)) visit(child as Node, node, inner, within, isCondition);
   };
-  visit(program as Node, program as Node, "", false, false);
+  visit(program as Node, program as Node, "", { function: program, clause: program }, false);
   return mutations;
 }
 
@@ -176,7 +182,7 @@ function methodChanges({ start, end, callee }: Node, source: string): readonly C
   return [["MethodExpression", /\/\/.*$/.test(receiver) ? `${receiver}\n` : receiver]];
 }
 
-function isType({ type, declare }: Node): boolean {
+export function isType({ type, declare }: SyntaxNode): boolean {
   const hasCode = /^TS(As|Satisfies|NonNull|Instantiation)Expression$|^TS(TypeAssertion|Module|ParameterProperty)/;
   return declare === true || (type.startsWith("TS") && !hasCode.test(type));
 }

@@ -1,8 +1,9 @@
 /** Decides which files are mutated, and which of their mutants are tried. */
 
-import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { isAbsolute, join, sep } from "node:path";
 import type { Bounds } from "../../engine/explorer/types.ts";
+import type { MutatedFile } from "../../engine/harness/results/mutation.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { joinNames } from "../../engine/narration/text.ts";
 import { compareText } from "../../engine/simulator/collections.ts";
@@ -16,8 +17,10 @@ import { UsageError } from "../loader/usage-error.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
 import { planCampaign, type RunOptions } from "../run.ts";
 import { planVerification, SEARCH_BYTES_MAX } from "../verify.ts";
+import { type EarlierReport, readEarlierReport } from "./earlier-report.ts";
 import { idPrefixOf, mutantsOf, type PlannedMutant, sampleOf } from "./mutants.ts";
 import { definesProperties } from "./mutators.ts";
+import { planRetrials } from "./retrial.ts";
 
 /** The options of `mutate`. Durations are in seconds. */
 export interface MutateOptions
@@ -33,6 +36,8 @@ export interface MutateOptions
   readonly seconds: number;
   readonly seed: number;
   readonly minScore?: number;
+  /** An earlier report, whose killed mutants are tried again. */
+  readonly baseline?: string;
   readonly list?: boolean;
   readonly save?: boolean;
   readonly json?: string;
@@ -56,10 +61,11 @@ interface Candidate extends SourceFile {
  * @throws UsageError if an option is invalid, or there is nothing to mutate
  */
 export async function planMutation(given: readonly string[], options: MutateOptions) {
+  const earlier = options.baseline === undefined ? undefined : readEarlierReport(options.baseline);
   const campaign = await planCampaign(given, options.seed, { ...options, corpus: false });
   const suites = campaign.plans.map(({ suite }) => suite);
   const candidates = await candidatesOf(suites, campaign.modules);
-  const { files, skipped } = chooseFiles(candidates, options);
+  const { files, skipped } = chooseFiles(candidates, options, earlier);
   const ids = options.mutant;
   const all = files
     .filter(({ path }) => ids?.some((id) => id.startsWith(`${idPrefixOf(path)}-`)) ?? true)
@@ -77,7 +83,39 @@ export async function planMutation(given: readonly string[], options: MutateOpti
   const plans = campaign.plans
     .filter(({ suite }) => mutants.some((mutant) => suitesOf(mutant).includes(suite.name)))
     .map((plan) => (options.bounds === undefined ? plan : planVerification(plan, options.bounds, SEARCH_BYTES_MAX)));
-  return { ...campaign, plans, mutants, suitesOf, skipped, population: isSample ? all.length : null };
+  return {
+    ...campaign,
+    plans,
+    mutants,
+    suitesOf,
+    skipped,
+    population: isSample ? all.length : null,
+    retrials: earlier && planRetrials(earlier, mutants, options.runs ?? Number.POSITIVE_INFINITY),
+    untestedFiles: earlier === undefined ? [] : untestedFilesOf(earlier, candidates),
+  };
+}
+
+/**
+ * Returns the files that still have a killed mutant of an earlier report, but that no suite imports. The suites may test
+ * a copy of them, such as an outdated build.
+ */
+function untestedFilesOf({ kills }: EarlierReport, candidates: ReadonlyMap<string, Candidate>): readonly string[] {
+  const killed = new Set(kills.map(({ mutant }) => mutant.id));
+  return [...new Set(kills.map(({ mutant }) => mutant.file))]
+    .filter(({ file }) => statSync(file, { throwIfNoEntry: false })?.isFile() && !candidates.has(realpathSync(file)))
+    .filter((file) => readMutants(file).some(({ id }) => killed.has(id)))
+    .map(({ path }) => path);
+}
+
+/** Returns the files that an earlier report has mutated, which `--files` need not name again. */
+function mutatedBefore({ mutants }: EarlierReport, all: readonly Candidate[]): readonly Candidate[] {
+  const files = [...new Set(mutants.map(({ file }) => file))];
+  const isRenamed = (file: MutatedFile) => !all.some(({ path }) => path === file.path);
+  // A file with both a machine and its properties may now be any file that defines properties.
+  const isAnywhere = files.some((file) => isRenamed(file) && definesProperties(file.source));
+  return all.filter(
+    ({ origin, path }) => files.some((file) => file.path === path) || (isAnywhere && origin === "project"),
+  );
 }
 
 function readMutants({ origin, path, file }: SourceFile): readonly PlannedMutant[] {
@@ -135,9 +173,13 @@ function obstacleOf({ path }: SourceFile, source: string): string | null {
 }
 
 /** Returns the files to mutate, and a message for each of the user's files that is skipped. */
-function chooseFiles(candidates: ReadonlyMap<string, Candidate>, { files: paths, mutant }: MutateOptions) {
+function chooseFiles(
+  candidates: ReadonlyMap<string, Candidate>,
+  { files: paths, mutant }: MutateOptions,
+  earlier: EarlierReport | undefined,
+) {
   const all = [...candidates.values()].sort((a, b) => compareText(a.path, b.path));
-  const named = new Set<Candidate>();
+  const named = new Set(earlier === undefined ? [] : mutatedBefore(earlier, all));
   const wanted = new Set(paths === undefined ? all : []);
   for (const path of paths ?? []) {
     // In a project that has installed seatrial, `models/raft` is in the package.

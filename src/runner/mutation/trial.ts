@@ -19,16 +19,18 @@ import { fileReplayCommand, foundRunOf } from "../failure-files.ts";
 import { UsageError } from "../loader/usage-error.ts";
 import { secondsSince } from "../progress.ts";
 import type { PatchedBug } from "../tasks/attribution.ts";
+import type { MutantRun } from "../tasks/mutant.ts";
 import { WorkerDeath } from "../workers/pool.ts";
 import type { PlannedMutant } from "./mutants.ts";
 import { emptyPatchOf, guardedPatchOf, plainPatchOf, renderBugFile } from "./patches.ts";
 import type { MutateOptions } from "./plan.ts";
 import type { BaselineRun } from "./reach.ts";
+import type { TrialLimits } from "./retrial.ts";
 import { schedule } from "./schedule.ts";
 import type { WorkerSlot } from "./worker-slot.ts";
 import { WorkerTimeout } from "./worker-slot.ts";
 
-export interface TrialContext extends Session {
+export interface TrialContext extends Session, Pick<TrialLimits, "mayKill"> {
   readonly options: MutateOptions;
   readonly modules: readonly string[];
   /** The directory for counterexamples. */
@@ -140,15 +142,8 @@ export class Trial {
       const reason = await this.#load(suite);
       if (reason !== null) return { kind: "crashed", suite, run: null, reason };
       const started = performance.now();
-      // A mutant that floods the network would take millions of events to reach the usual limit.
-      const task = { ...this.#taskFor(baseline), eventsMax: Math.min(20 * baseline.events + 50_000, 2_000_000) };
       this.#tried.push(baseline);
-      const usualSeconds = sumBy(baseline.searches, ({ wallSeconds }) => wallSeconds);
-      const result = await worker.run(
-        "runMutant",
-        task,
-        Math.max(options.runTimeout, Math.ceil(SLOWDOWN_MAX * usualSeconds)),
-      );
+      const result = await this.#repeat(baseline);
       this.#seconds += secondsSince(started);
       if (result.kind === "holds") this.#reached.set(baseline, result.reached);
       if (result.kind === "violated") {
@@ -159,6 +154,25 @@ export class Trial {
       else if (result.searches.some(({ hash }, i) => hash !== baseline.searches[i]!.hash)) changed.push(baseline);
     }
     return [...failures.values()][0] ?? this.#compare(changed);
+  }
+
+  /**
+   * Repeats a run with the mutant. A property that may not kill it is left out once it has ended a run. Until then it
+   * stays, because a run may last longer for its sake.
+   */
+  async #repeat(baseline: BaselineRun): Promise<MutantRun> {
+    const { worker, options, suites, mayKill = () => true } = this.#context;
+    // A mutant that floods the network would take millions of events to reach the usual limit.
+    const task = { ...this.#taskFor(baseline), eventsMax: Math.min(20 * baseline.events + 50_000, 2_000_000) };
+    const usualSeconds = sumBy(baseline.searches, ({ wallSeconds }) => wallSeconds);
+    const secondsMax = Math.max(options.runTimeout, Math.ceil(SLOWDOWN_MAX * usualSeconds));
+    const result = await worker.run("runMutant", task, secondsMax);
+    if (result.kind !== "violated" || mayKill(result.found.violation.property)) return result;
+    const { property } = result.found.violation;
+    const checked = task.bug.properties ?? suites.flatMap(({ properties }) => properties.map(({ id }) => id));
+    if (!checked.includes(property)) return { kind: "timedOut", reason: `${property} ends the run` };
+    this.#bug = { ...task.bug, properties: checked.filter((id) => id !== property) };
+    return this.#repeat(baseline);
   }
 
   /** Loads a suite with the mutant. Returns the error if the mutant prevents that. */
@@ -251,7 +265,8 @@ export class Trial {
     const { id } = this.#mutant;
     const { suite } = plan;
     const { property } = first.violation;
-    const task = { suite, bug: this.#bug, scenario: first.scenario, shrink: options.shrink, budget: SHRINK_BUDGET };
+    const shrink = options.shrink && options.baseline === undefined;
+    const task = { suite, bug: this.#bug, scenario: first.scenario, shrink, budget: SHRINK_BUDGET };
     const found = { ...foundRunOf({ plan, modules }, first), bug: id };
     const hasBug = output.write(join(directory, `${id}.yaml`), renderBugFile(this.#mutant, suite, [property]));
     const shrinking = worker.run("finish", task, this.#longSeconds);

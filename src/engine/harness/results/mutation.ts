@@ -88,7 +88,30 @@ export interface TestedMutant extends Mutant {
   readonly seconds: number;
 }
 
+/** Says whether a property still kills the mutants that it killed in the report of `--baseline`. */
+export interface PropertyRetrial {
+  readonly property: string;
+  /**
+   * `weaker` means that the last tried mutant is no longer killed. If none of the earlier mutants can be tested any
+   * more, the property has either killed a mutant of the changed code (`substituted`), or is `unconfirmed`.
+   */
+  readonly kind: "confirmed" | "weaker" | "substituted" | "unconfirmed";
+  readonly tried: readonly TestedMutant[];
+}
+
+export interface BaselineComparison {
+  readonly retrials: readonly PropertyRetrial[];
+  /** How many properties were to be tried. After an interrupt, `retrials` has fewer. */
+  readonly planned: number;
+  /** The files that still have killed mutants of the baseline, but that the suites no longer import. */
+  readonly untestedFiles: readonly string[];
+}
+
 export interface MutationResult {
+  /** The ids of the safety and liveness properties that can kill a mutant. */
+  readonly properties: readonly string[];
+  /** Set with `--baseline`. The mutants are then no sample, and have no score. */
+  readonly comparison?: BaselineComparison;
   readonly mutants: readonly TestedMutant[];
   /** How many mutants were to be tested. After an interrupt, `mutants` has fewer. */
   readonly planned: number;
@@ -117,9 +140,17 @@ export function scoreOf(mutants: readonly TestedMutant[]): { readonly covered: n
   return { covered: withOutcome(mutants, "killed").length, total };
 }
 
-export type MutationVerdict = "passed" | "belowThreshold" | "nothingTested" | "interrupted";
+export type MutationVerdict = "passed" | "belowThreshold" | "weaker" | "nothingTested" | "interrupted";
 
-export function mutationVerdictOf({ mutants, planned, scoreMin }: MutationResult): MutationVerdict {
+export function isConfirmed({ kind }: PropertyRetrial): boolean {
+  return kind === "confirmed" || kind === "substituted";
+}
+
+export function mutationVerdictOf({ mutants, planned, scoreMin, comparison }: MutationResult): MutationVerdict {
+  if (comparison !== undefined) {
+    if (comparison.retrials.length < comparison.planned) return "interrupted";
+    return comparison.retrials.every(isConfirmed) && comparison.untestedFiles.length === 0 ? "passed" : "weaker";
+  }
   if (mutants.length < planned) return "interrupted";
   const { covered, total } = scoreOf(mutants);
   if (covered * 100 < (scoreMin ?? 0) * total) return "belowThreshold";

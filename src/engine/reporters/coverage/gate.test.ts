@@ -88,6 +88,25 @@ describe("a baseline", () => {
     expect(compare({ reached: { a: 40 } }, { reached: { a: 1 } })).toEqual([]);
   });
 
+  test("fails a campaign that loses a property or changes its kind, whatever its seed and size", () => {
+    const having = (kind: "eventually" | "sometimes") => ({ properties: [{ id: "a", kind, source: "" }] });
+    expect(compare({ ...having("eventually"), reached: { a: 900 } }, { properties: [], runs: 5 })).toEqual([
+      expect.stringContaining("raft no longer has the property a."),
+    ]);
+    expect(compare(having("eventually"), having("sometimes"))).toEqual([
+      expect.stringContaining("a is now of the kind sometimes, but of the kind eventually in the baseline."),
+    ]);
+    expect(compare({ properties: [] }, having("eventually"))).toEqual([]);
+  });
+
+  test("fails a campaign that loses a kind of fault, unless chance explains that", () => {
+    const before = { faults: { crash: 500, kill: 500, clog: 2 } };
+    const now = { faults: { kill: 1, pause: 9 } };
+    expect(compare(before, now)).toEqual([expect.stringContaining("no longer injects crash;")]);
+    expect(compare(before, now, 1)).toEqual([expect.stringContaining("no longer injects crash and clog;")]);
+    expect(compare(before, { ...now, runs: 5 })).toEqual([]);
+  });
+
   test("tolerates the loss of a rare situation on another seed, or in far fewer runs", () => {
     expect(compare({ runs: 3000, reached: { a: 1 } }, { runs: 3000, reached: { a: 0 } })).toEqual([]);
     expect(compare({ reached: { a: 40 } }, { runs: 20, reached: { a: 0 } }, 1)).toEqual([]);

@@ -1,7 +1,7 @@
 import { samePlainData } from "../../checkers/plain-data.ts";
 import type { CampaignResult, SuiteResult } from "../../harness/results/result.ts";
 import { formatCount, pluralize } from "../../narration/numbers.ts";
-import { printable } from "../../narration/text.ts";
+import { joinNames, printable } from "../../narration/text.ts";
 import { sumBy } from "../../simulator/collections.ts";
 import { type CoverageGap, findSuite } from "./gaps.ts";
 import { isRuleHit, ruleRowsOf } from "./rules.ts";
@@ -10,7 +10,7 @@ import { hitsOf, percent, shareOf } from "./share.ts";
 /** The maximum probability that a comparison of unchanged code falsely reports any situation or rule as lost. */
 const FALSE_ALARM_RATE = 0.001;
 /**
- * The number of hits that a line or branch needs in the baseline for it to be expected again in a campaign with a
+ * The number of hits that a line, branch or kind of fault needs in the baseline for it to be expected again in a campaign with a
  * different seed.
  */
 const RELIABLE_HITS = 20;
@@ -19,6 +19,8 @@ const RELIABLE_HITS = 20;
  * expected.
  */
 const SHARE_MARGIN = 0.01;
+
+const REMEDY = "If that is intended, record a new baseline.";
 
 /** The results of one suite in this campaign and in the baseline. */
 interface Comparison {
@@ -33,7 +35,7 @@ interface Comparison {
   readonly chanceMax: number;
 }
 
-/** Returns one sentence for each loss of coverage against the baseline that chance does not explain. */
+/** Returns one sentence for each loss against the baseline that chance does not explain. */
 export function regressionsOf(result: CampaignResult, baseline: CampaignResult): readonly string[] {
   // Bonferroni's correction: each situation and rule is one more opportunity for a false alarm.
   const compared = sumBy(
@@ -63,7 +65,13 @@ export function regressionsOf(result: CampaignResult, baseline: CampaignResult):
       // An exhaustive search misses nothing by chance.
       const isExact = isVerified || (isSamePlan && now.runs >= before.runs && now.corpus >= before.corpus);
       const comparison: Comparison = { now, before, isExact, chanceMax };
-      return [...lostSituations(comparison), ...lostRules(comparison), ...lostCode(comparison)];
+      return [
+        ...lostProperties(comparison),
+        ...lostFaults(comparison),
+        ...lostSituations(comparison),
+        ...lostRules(comparison),
+        ...lostCode(comparison),
+      ];
     })
     .map(printable);
 }
@@ -95,11 +103,40 @@ function chanceOfLoss(hits: number, runsBefore: number, runsNow: number): number
   return chance;
 }
 
+function kindOf({ properties }: SuiteResult, id: string): string | undefined {
+  return properties.find((property) => property.id === id)?.kind;
+}
+
+function lostProperties({ now, before }: Comparison): readonly string[] {
+  return before.properties.flatMap(({ id, kind }) => {
+    const kindNow = kindOf(now, id);
+    if (kindNow === kind) return [];
+    return kindNow === undefined
+      ? `${now.suite} no longer has the property ${id}. ${REMEDY}`
+      : `${id} is now of the kind ${kindNow}, but of the kind ${kind} in the baseline. ${REMEDY}`;
+  });
+}
+
+function lostFaults(comparison: Comparison): readonly string[] {
+  const { now, before } = comparison;
+  const kinds = Object.keys(before.faults).filter(
+    (kind) => !now.faults[kind] && before.faults[kind]! >= reliableHits(comparison),
+  );
+  if (kinds.length === 0) return [];
+  return [`${now.suite} no longer injects ${joinNames(kinds, kinds.length)}; the baseline did. ${REMEDY}`];
+}
+
+/** Returns the number of hits in the baseline from which this campaign is expected to have one too. */
+function reliableHits({ now, before, isExact }: Comparison): number {
+  return isExact ? 1 : RELIABLE_HITS * Math.max(1, sizeOf(before) / sizeOf(now));
+}
+
 function lostSituations(comparison: Comparison): readonly string[] {
   const { now, before, isExact, chanceMax } = comparison;
   // Use only generated runs as this campaign's sample size. Corpus files count in `reached`, but they are not a random
   // sample.
   return lost(comparison, "situation")
+    .filter((id) => kindOf(before, id) === undefined || kindOf(now, id) === kindOf(before, id))
     .filter((id) => isExact || chanceOfLoss(before.reached[id]!, sizeOf(before), now.runs) <= chanceMax)
     .map(
       (id) =>
@@ -135,7 +172,8 @@ function chanceOfRuleLoss(firstRuns: readonly number[], runsNow: number): number
   return Math.min(1, ...distinct.map((run, i) => chanceOfLoss(i + 1, run + 1, runsNow) * firstRuns.length));
 }
 
-function lostCode({ now, before, isExact }: Comparison): readonly string[] {
+function lostCode(comparison: Comparison): readonly string[] {
+  const { now, before, isExact } = comparison;
   const [code, codeBefore] = [now.code, before.code];
   if (codeBefore === undefined) return [];
   if (code === undefined)
@@ -144,7 +182,7 @@ function lostCode({ now, before, isExact }: Comparison): readonly string[] {
     const hitsBefore = hitsOf(codeBefore, measure);
     const [share, shareBefore] = [shareOf(hitsOf(code, measure)), shareOf(hitsBefore)];
     if (shareBefore.total === 0) return [];
-    const hitsMin = isExact ? 1 : RELIABLE_HITS * Math.max(1, sizeOf(before) / sizeOf(now));
+    const hitsMin = reliableHits(comparison);
     const expected = hitsBefore.filter((hits) => hits >= hitsMin).length / shareBefore.total;
     if (share.covered / Math.max(share.total, 1) >= expected - (isExact ? 0 : SHARE_MARGIN)) return [];
     const covered = share.total === 0 ? "none" : percent(share, 2);

@@ -31,6 +31,7 @@ function resultOf(outcomes: readonly MutantOutcome[], more: Partial<MutationResu
     seconds: 1,
   }));
   return {
+    properties: ["raft/election-safety", "raft/log-matching"],
     mutants,
     planned: mutants.length,
     population: null,
@@ -56,6 +57,7 @@ test("the text counts crashes apart, says that time was up, and escapes what it 
   const text = renderMutationText(resultOf(Object.values(OUTCOMES)), NO_COLORS);
   expect(text).toContain("Mutation score: 25 % (1/4). Of the mutants that change a run: 50 % (1/2).");
   expect(text).toContain("messages differ in run 7 of raft (time was up after 2 of 9 runs that reach it)");
+  expect(text).toContain("Killed no mutant: raft/log-matching.");
   expect(text).not.toContain("\u001b");
 });
 

@@ -1,10 +1,5 @@
 /** The report format of Stryker, which the package mutation-testing-report-schema defines. */
-import {
-  type MutantOutcome,
-  type MutationResult,
-  type TestedMutant,
-  withOutcome,
-} from "../../harness/results/mutation.ts";
+import type { MutantOutcome, MutationResult, TestedMutant } from "../../harness/results/mutation.ts";
 import { groupBy } from "../../simulator/collections.ts";
 import { describeDifference, describeOutcome, OUTCOME_LABELS } from "./text.ts";
 
@@ -21,22 +16,22 @@ const STATUS: Readonly<Record<MutantOutcome["kind"], string>> = {
 const THRESHOLDS = { high: 80, low: 60 };
 
 /**
- * Renders the result of mutation testing as JSON in Stryker's report format. The properties that killed mutants appear
+ * Renders the result of mutation testing as JSON in Stryker's report format. The properties appear
  * as the report's tests.
  */
-export function renderStrykerReport({ mutants, scoreMin }: MutationResult, version: string): string {
+export function renderStrykerReport({ mutants, scoreMin, properties }: MutationResult, version: string): string {
   const files = [...groupBy(mutants, ({ file }) => file.path)].map(([path, inFile]) => {
     const language = /\.[cm]?tsx?$/.test(path) ? "typescript" : "javascript";
     return [path, { language, source: inFile[0]!.file.source, mutants: inFile.map(entryOf) }];
   });
-  const killers = [...new Set(withOutcome(mutants, "killed").flatMap(killersOf))].sort();
+  const tests = [...new Set([...properties, ...mutants.flatMap(killersOf)])].sort();
   const low = scoreMin === null ? THRESHOLDS.low : Math.floor(scoreMin);
   const report = {
     schemaVersion: "2",
     thresholds: { high: Math.max(THRESHOLDS.high, low), low },
     framework: { name: "seatrial", version },
     files: Object.fromEntries(files),
-    testFiles: { "": { tests: killers.map((id) => ({ id, name: id })) } },
+    testFiles: { "": { tests: tests.map((id) => ({ id, name: id })) } },
   };
   return `${JSON.stringify(report, null, 2)}\n`;
 }
@@ -56,7 +51,7 @@ function entryOf(mutant: TestedMutant) {
     status: STATUS[outcome.kind],
     description: OUTCOME_LABELS.find(([kind]) => kind === outcome.kind)![1],
     statusReason: [describeOutcome(mutant), ...describeDifference(mutant), ...replay].join("\n"),
-    ...(outcome.kind === "killed" && { killedBy: killersOf(mutant) }),
+    ...(outcome.kind === "killed" && { killedBy: killersOf(mutant), killedInRun: outcome.run }),
     testsCompleted: runsTried,
     duration: Math.round(seconds * 1000),
   };

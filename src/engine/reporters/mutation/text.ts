@@ -81,6 +81,7 @@ export function describeScore(result: MutationResult): string {
   const changing = scoreOf(withOutcome(mutants, "killed", "changed"));
   const verdicts = {
     passed: "",
+    weaker: "",
     belowThreshold: `The score is below ${scoreMin} % (--min-score).`,
     nothingTested: "Undecided: no mutant was killed and none survived, so nothing was tested.",
     interrupted: `Interrupted: ${mutants.length} of ${planned} mutants were tried.`,
@@ -124,6 +125,9 @@ export function renderMutationText(result: MutationResult, paint: Colors): strin
   const counts = OUTCOME_LABELS.map(([kind, label]) => [label, String(withOutcome(mutants, kind).length)]);
   const tone = mutationVerdictOf(result) === "passed" ? paint.good : paint.bad;
   lines.push(formatTable([["Outcome", "mutants"], ...counts]), "", tone(describeScore(result)));
+  const killers = mutants.flatMap(({ outcome }) => (outcome.kind === "killed" ? outcome.property : []));
+  const idle = result.properties.filter((id) => !killers.includes(id));
+  if (idle.length > 0 && mutants.length > 1) lines.push(printable(`Killed no mutant: ${joinNames(idle)}.`));
   const [replay] = mutants.flatMap(({ outcome }) => (outcome.kind === "killed" ? (outcome.replay ?? []) : []));
   if (replay !== undefined) lines.push(`See a counterexample: ${printable(replay)}`);
   const [survivor] = [...withOutcome(mutants, "changed"), ...withOutcome(mutants, "unchanged")];

@@ -1,0 +1,83 @@
+/**
+ * Finds the mutants of an earlier version of the code in today's version. This only chooses the mutants to try: a
+ * property still has to kill each of them in a run.
+ */
+import { groupBy } from "../../engine/simulator/collections.ts";
+import { childrenOf, type SyntaxNode } from "../../instrumentation/syntax.ts";
+import { hashSource } from "../coverage/sources.ts";
+import type { PlannedMutant } from "./mutants.ts";
+import { isType } from "./mutators.ts";
+
+interface Likeness {
+  /** The code around two mutants that must be alike. */
+  readonly unit: keyof PlannedMutant["within"];
+  /** Whether names and literals must be equal too. */
+  readonly isExact: boolean;
+  readonly isSameFile: boolean;
+}
+
+/**
+ * The ways in which two mutants can be alike, the most certain one first. They find an unchanged function, a moved one,
+ * an unchanged statement of an edited function, and a function with other names.
+ */
+const LIKENESSES: readonly Likeness[] = [
+  { unit: "function", isExact: true, isSameFile: true },
+  { unit: "function", isExact: true, isSameFile: false },
+  { unit: "clause", isExact: true, isSameFile: true },
+  { unit: "clause", isExact: true, isSameFile: false },
+  { unit: "function", isExact: false, isSameFile: true },
+  { unit: "function", isExact: false, isSameFile: false },
+];
+
+/** Maps each earlier mutant to the present one that makes the same change. Leaves out those with none, or several. */
+export function findCounterparts(
+  earlier: readonly PlannedMutant[],
+  present: readonly PlannedMutant[],
+): ReadonlyMap<PlannedMutant, PlannedMutant> {
+  const counterparts = new Map<PlannedMutant, PlannedMutant>();
+  const byId = new Map(present.map((mutant) => [mutant.id, mutant]));
+  for (const mutant of earlier) {
+    const same = byId.get(mutant.id);
+    if (same?.file.source === mutant.file.source) counterparts.set(mutant, same);
+  }
+  for (const likeness of LIKENESSES) {
+    const matched = new Set([...counterparts].flat());
+    const candidates = groupUnmatched(present, matched, likeness);
+    for (const [key, alike] of groupUnmatched(earlier, matched, likeness)) {
+      const others = candidates.get(key);
+      if (alike.length === 1 && others?.length === 1) counterparts.set(alike[0]!, others[0]!);
+    }
+  }
+  return counterparts;
+}
+
+function groupUnmatched(
+  mutants: readonly PlannedMutant[],
+  matched: ReadonlySet<PlannedMutant>,
+  { unit, isExact, isSameFile }: Likeness,
+): ReadonlyMap<string, readonly PlannedMutant[]> {
+  const keys = new Map<PlannedMutant, string>();
+  for (const [node, inUnit] of groupBy(mutants, ({ within }) => within[unit])) {
+    if (inUnit.every((mutant) => matched.has(mutant))) continue;
+    const outline = hashSource(outlineOf(node, isExact) + inUnit.map(({ mutator }) => mutator).join());
+    for (const [position, mutant] of inUnit.entries())
+      if (!matched.has(mutant)) keys.set(mutant, `${outline} ${position} ${isSameFile ? mutant.file.path : ""}`);
+  }
+  return groupBy([...keys.keys()], (mutant) => keys.get(mutant)!);
+}
+
+/** Describes a syntax tree without its layout, comments, types, and braces around single statements. */
+function outlineOf(node: SyntaxNode, isExact: boolean): string {
+  const children = childrenOf(node)
+    .filter((child) => !isType(child))
+    .map((child) => outlineOf(child, isExact));
+  const isWrapper = node.type === "BlockStatement" || node.type.startsWith("TS");
+  if (isWrapper && children.length === 1) return children[0]!;
+  const { operator = "" } = node as { readonly operator?: string };
+  const text = isExact && children.length === 0 ? String(node.name ?? literalOf(node)) : "";
+  return `${node.type}${operator}${JSON.stringify(text)}(${children.join()})`;
+}
+
+function literalOf({ type, value }: SyntaxNode): unknown {
+  return type === "TemplateElement" ? (value as { readonly raw: string }).raw : value;
+}

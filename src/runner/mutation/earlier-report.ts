@@ -1,0 +1,70 @@
+/** Reads the report that `mutate --baseline` names. */
+import { resolve } from "node:path";
+import * as Schema from "effect/Schema";
+import { readLimitedDocument } from "../loader/scenario-size.ts";
+import { UsageError } from "../loader/usage-error.ts";
+import { mutantsOf, type PlannedMutant } from "./mutants.ts";
+
+/** A mutant of the earlier code that a property has killed. */
+export interface EarlierKill {
+  readonly mutant: PlannedMutant;
+  readonly property: string;
+  /** How many runs of the campaign that took. */
+  readonly runs: number;
+}
+
+export interface EarlierReport {
+  /** All mutants of the earlier code, including those that a sample has left out. */
+  readonly mutants: readonly PlannedMutant[];
+  readonly kills: readonly EarlierKill[];
+  /** The ids of the properties that were checked. Reports of earlier releases have only those that killed a mutant. */
+  readonly properties: readonly string[];
+}
+
+/** The schema of an object of which only these fields are read. */
+function having<const Fields extends Schema.Struct.Fields>(fields: Fields) {
+  return Schema.StructWithRest(Schema.Struct(fields), [Schema.Record(Schema.String, Schema.Unknown)]);
+}
+
+const EntrySchema = having({
+  id: Schema.String,
+  killedBy: Schema.optionalKey(Schema.Array(Schema.String)),
+  killedInRun: Schema.optionalKey(Schema.Int),
+  testsCompleted: Schema.Int,
+});
+
+const ReportSchema = having({
+  files: Schema.Record(Schema.String, having({ source: Schema.String, mutants: Schema.Array(EntrySchema) })),
+  testFiles: Schema.Record(Schema.String, having({ tests: Schema.Array(having({ id: Schema.String })) })),
+});
+
+/** @throws UsageError if the file is no report of `mutate`, or has no killed mutant */
+export function readEarlierReport(file: string): EarlierReport {
+  const refuse = (why: string): never => {
+    throw new UsageError(`--baseline ${file}: ${why}`);
+  };
+  const document = readLimitedDocument(file, "a report");
+  if (Object(document.value).framework?.name !== "seatrial") refuse("expected a report that mutate --json has written");
+  const { files, testFiles } = document.decode(ReportSchema);
+  const mutants = Object.entries(files).flatMap(([path, { source }]) => {
+    try {
+      return mutantsOf({ origin: "project", path, file: resolve(path) }, source);
+    } catch (error) {
+      if (!(error instanceof SyntaxError)) throw error;
+      return refuse(`its copy of ${path} cannot be parsed. Record a new baseline`);
+    }
+  });
+  const byId = new Map(mutants.map((mutant) => [mutant.id, mutant]));
+  const kills = Object.values(files)
+    .flatMap((one) => one.mutants)
+    .flatMap(({ id, killedBy = [], testsCompleted, killedInRun = testsCompleted - 1 }) =>
+      killedBy.map((property) => ({
+        mutant: byId.get(id) ?? refuse(`its copy of the code has no mutant ${id}. Record a new baseline`),
+        property,
+        runs: killedInRun + 1,
+      })),
+    );
+  if (kills.length === 0) refuse("no property has killed a mutant in it, so there is nothing to compare");
+  const listed = Object.values(testFiles).flatMap(({ tests }) => tests.map(({ id }) => id));
+  return { mutants, kills, properties: listed };
+}
