@@ -1,6 +1,10 @@
 # Copy this to .github/workflows/seatrial.yaml. Eight machines share a campaign. A pull request fails only for new
 # violations. Each night, a longer campaign on a new seed fails for all violations.
+# Put your files into SIMULATIONS, and commit the folder baseline, as docs/guides/ci.md describes.
 name: seatrial
+env:
+  SIMULATIONS: my.simulation.mts
+  GATES: --baseline baseline/run.json --min-coverage properties=100
 on:
   pull_request:
   schedule:
@@ -25,7 +29,7 @@ jobs:
           node-version: 24
       - run: npm ci
       - run: >-
-          npx seatrial run $CAMPAIGN --shard ${{ matrix.part }}/8
+          npx seatrial run $SIMULATIONS $CAMPAIGN --shard ${{ matrix.part }}/8
           --coverage --json part-${{ matrix.part }}.json
         env:
           CAMPAIGN: >-
@@ -56,8 +60,10 @@ jobs:
         with:
           pattern: part-*
           merge-multiple: true
-      - run: npx seatrial report part-*.json --format markdown --out "$GITHUB_STEP_SUMMARY"
-      - run: npx seatrial report part-*.json --exit-code
+      - run: npx seatrial report part-*.json $GATES --format markdown --out "$GITHUB_STEP_SUMMARY"
+      - run: npx seatrial report part-*.json $GATES --exit-code
+      # Leave this step out for a Node or Go program.
+      - run: npx seatrial mutate $SIMULATIONS --baseline baseline/mutants.json
       # A part may also fail after it has written its result.
       - name: Fail if a part has failed
         if: needs.part.result != 'success'

@@ -8,6 +8,7 @@ import { decodeVariant, type RealComponents } from "../engine/harness/edits/vari
 import type { Scenario } from "../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../engine/harness/suite/suite.ts";
 import { pluralize } from "../engine/narration/numbers.ts";
+import { printable } from "../engine/narration/text.ts";
 import { findingsForWorkers, loadFindings } from "./bugs/known-findings.ts";
 import { localBackend, RUNS_UNBOUNDED } from "./campaign/batches.ts";
 import type { CampaignReports, ReportingOptions } from "./campaign/reports.ts";
@@ -111,6 +112,20 @@ export async function planCampaign(given: readonly string[], seed: number, optio
     base,
     workers: Math.min(options.workers ?? availableParallelism(), workers),
   };
+}
+
+/** Makes the verdict name each of these modules if none of its suites is planned. */
+async function withIdleModules(plans: readonly SuitePlan[], modules: readonly string[]): Promise<readonly SuitePlan[]> {
+  const idle: string[] = [];
+  for (const module of modules) {
+    const names = (await suitesIn(module)).map(({ name }) => name);
+    if (!plans.some(({ suite }) => names.includes(suite.name))) idle.push(`the simulations of ${printable(module)}`);
+  }
+  if (idle.length === 0) return plans;
+  return plans.map((plan) => ({
+    ...plan,
+    scope: { ...plan.scope, leftOut: [...idle, ...(plan.scope?.leftOut ?? [])] },
+  }));
 }
 
 /** Returns the suites with real components that these files name, or the default ones if there is no file. */
@@ -272,7 +287,7 @@ export async function runOnWorkers(
     reports.writeUnfinished({ ...unfinished, ...code }, output);
     // Import the coverage module only when needed, because its parser takes a while to load.
     const coverage = options.coverage === true ? await import("./campaign/coverage.ts") : undefined;
-    const ungated = await runSuites(plans, {
+    const ungated = await runSuites(await withIdleModules(plans, options.suites ?? []), {
       ...session,
       pool,
       work: coordinator ?? localBackend(pool),

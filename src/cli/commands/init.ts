@@ -39,8 +39,18 @@ async function initGo(detected: DetectedGoProgram): Promise<readonly string[]> {
     ...section("What next:", [
       ...steps,
       `Run it: ${command} run ${file} --time 2m. The first build may take several minutes.`,
+      ...stepsForCi(command, file),
       `All options: ${displayPath(join(PROJECT_ROOT, "docs/reference/simulation-file.md"))}`,
     ]),
+  ];
+}
+
+/** The commands of the workflow in docs/guides/ci.md. They lack `mutate`, because programs cannot be mutated. */
+function stepsForCi(command: string, file: string): readonly string[] {
+  const run = `${command} run ${file} --seed 1 --runs 200 --min-coverage properties=100`;
+  return [
+    `Once it holds, record a baseline and commit it: ${run} --json baseline/run.json`,
+    `In CI, also fail if the test becomes weaker: ${run} --baseline baseline/run.json`,
   ];
 }
 
@@ -110,6 +120,7 @@ async function initService(given: string | undefined): Promise<readonly string[]
     ...[...service.missingSteps, ...warningsOnWorkload(service.routes, service.login)].map((step) => `  ${step}`),
     `  Run it: npx seatrial run ${file} --runs 100${isTest ? ", or npx vitest" : ""}`,
     "  Then change the clients' requests in it, and add the invariants of your service.",
+    ...stepsForCi("npx seatrial", file).map((step) => `  ${step}`),
     "  All options: node_modules/seatrial/docs/guides/programs.md",
   ];
 }

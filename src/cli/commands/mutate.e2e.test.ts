@@ -75,6 +75,17 @@ test("the counterexample of a killed mutant replays", async () => {
   expect(status).toBe(1);
 });
 
+test.each([
+  ["reordered", 0, "Passed: 1 of 1 property confirmed"],
+  ["broken", 3, "tickets/unique no longer kills a mutant"],
+])("against a baseline, %s properties give the status %i", async (properties, expected, text) => {
+  vi.stubEnv("PROPERTIES", properties);
+  const { status, stdout } = await mutate("again", "--baseline", reports.at("all", "mutation", "mutation.json"));
+  expect(stdout).toContain(text);
+  expect(status).toBe(expected);
+  expect(existsSync(reports.at("again", "mutation", "mutation.json"))).toBe(false);
+});
+
 test("a mutant that no run reaches tests nothing", async () => {
   const { status, stdout } = await mutate("one", "--mutant", entryOf("* 2", "state.last / 2").id);
   expect(stdout).toContain("nothing was tested");

@@ -36,6 +36,12 @@ const LIMITED_SEED = seedWith("limited", 5, [1, 3], violates);
 const TWICE_VIOLATED = [...LIMITED, "--runs", "5", "--seed", String(LIMITED_SEED)];
 
 describe("a campaign", () => {
+  test("names a module of --suites whose simulations did not run", async () => {
+    const { stdout } = await run("--runs", "1", "--suites", "mutation/simulation.ts");
+    expect(stdout.replace(/\s+/g, " ")).toMatch(/Verdict: HOLDS.* the simulations of mutation\/simulation.ts/);
+    expect(stdout).not.toContain("of suites.ts");
+  });
+
   test("without violations says what it has covered, and ends with status 0", async () => {
     const { status, stdout, stderr } = await run(
       "--verbose",
