@@ -93,6 +93,7 @@ export {
 } from "./engine/harness/run/run.ts";
 // A suite: scenarios, how they are generated, and how they are run.
 export { type Arbitrary, fc } from "./engine/harness/suite/fast-check.ts";
+export type { Settle } from "./engine/harness/suite/run-hooks.ts";
 export { type Operation, type Scenario, scenarioFields } from "./engine/harness/suite/scenario.ts";
 export {
   integer,
@@ -103,7 +104,7 @@ export {
   validate,
   withDefault,
 } from "./engine/harness/suite/schema.ts";
-export type { AnySuite, Profile, Settle, Suite, SuiteOf } from "./engine/harness/suite/suite.ts";
+export type { AnySuite, Profile, Suite, SuiteOf } from "./engine/harness/suite/suite.ts";
 // The simulated world.
 export type { FailureAssumption } from "./engine/simulator/failures.ts";
 export { hashText } from "./engine/simulator/hash.ts";

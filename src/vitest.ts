@@ -4,7 +4,7 @@ import process from "node:process";
 import * as Schema from "effect/Schema";
 import type { MachineTypes } from "../models/kernel/index.ts";
 import type { Machines } from "./api/machines/types.ts";
-import { currentTestFile } from "./api/mistakes/unused-simulations.ts";
+import { currentTestFile } from "./api/mistakes/current-test.ts";
 import { BOUNDS_FORM, check, checkArgument, Flag, isBounds, listOf, matching } from "./api/options.ts";
 import type { MachineOptions, SimulatedTypes, Simulation, SimulationSuite } from "./api/simulate.ts";
 import type { Bounds } from "./engine/explorer/types.ts";

@@ -1,6 +1,6 @@
 /** The functions that state a suite's properties as ordinary fast-check tests. */
 import * as Schema from "effect/Schema";
-import { currentTestFile } from "../api/mistakes/unused-simulations.ts";
+import { afterCurrentTest, currentTest, currentTestFile } from "../api/mistakes/current-test.ts";
 import { toKebabCase } from "../api/names.ts";
 import { checkArgument, listOf } from "../api/options.ts";
 import { ScenarioArbitrary } from "../engine/harness/campaign/scenario-arbitrary.ts";
@@ -10,6 +10,8 @@ import type { Scenario } from "../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../engine/harness/suite/suite.ts";
 import { didYouMean } from "../engine/narration/nearest.ts";
 import { printable } from "../engine/narration/text.ts";
+import { AssertedRuns } from "../runner/asserted-runs.ts";
+import { outsidePromiseJobs } from "../runner/outside-promises.ts";
 import { ScenarioAsserter } from "../runner/scenario-assertion.ts";
 
 /** The options of {@link scenarios}. */
@@ -49,7 +51,8 @@ const asserters = new WeakMap<AnySuite, ScenarioAsserter>();
 
 /**
  * Runs a scenario, and throws if it violates a property or is undecided. A violation that a known finding explains is
- * only printed. WARNING: a single run need not reach a `sometimes` property; only a campaign checks those.
+ * only printed. When the test ends, its runs are judged together, like those of a campaign. It then fails if they
+ * have not tested something that they had to.
  */
 export function assertScenario(suite: AnySuite, scenario: Scenario, options: AssertScenarioOptions = {}): void {
   checkSuite("assertScenario", suite);
@@ -58,7 +61,28 @@ export function assertScenario(suite: AnySuite, scenario: Scenario, options: Ass
   checkArgument("assertScenario", ASSERT_FIELDS, options);
   if (!asserters.has(suite))
     asserters.set(suite, new ScenarioAsserter(suite, currentTestFile() ?? placeOfSimulation(suite)?.file));
-  asserters.get(suite)!.assert(scenario, options.properties === undefined ? null : idsOf(suite, options.properties));
+  const properties = options.properties === undefined ? null : idsOf(suite, options.properties);
+  assertedRunsOf(suite).add(scenario, properties, () => asserters.get(suite)!.assert(scenario, properties));
+}
+
+/** The runs of each suite in each test. Outside Vitest, the whole process is one test. */
+const assertedRuns = new WeakMap<object, Map<AnySuite, AssertedRuns>>();
+
+function assertedRunsOf(suite: AnySuite): AssertedRuns {
+  const test = currentTest() ?? globalThis;
+  const bySuite = assertedRuns.get(test) ?? new Map<AnySuite, AssertedRuns>();
+  assertedRuns.set(test, bySuite);
+  if (!bySuite.has(suite)) {
+    const runs = new AssertedRuns(suite);
+    bySuite.set(suite, runs);
+    const finish = (hasPassed: boolean) => {
+      // Vitest may retry the test.
+      bySuite.delete(suite);
+      if (hasPassed) runs.assertDecided();
+    };
+    afterCurrentTest(finish, (call) => outsidePromiseJobs(suite, call));
+  }
+  return bySuite.get(suite)!;
 }
 
 function idsOf({ name, properties }: AnySuite, wanted: readonly string[]): readonly string[] {

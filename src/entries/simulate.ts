@@ -18,6 +18,7 @@ import {
   type Simulation,
   type SimulationSuite,
 } from "../api/simulate.ts";
+import { countOf } from "../engine/checkers/obligations.ts";
 import { registerSimulation } from "../engine/harness/suite/registry.ts";
 import type { AnySuite } from "../engine/harness/suite/suite.ts";
 import type { ClusterSimulation, OperatorSuite } from "../kubernetes/operators/cluster/suite.ts";
@@ -101,6 +102,8 @@ export function defineSimulation(
   if (place !== undefined) refuseDroppedProperties(place.file);
   const suite = suiteFor(name, simulation);
   if (simulation.faults?.length) Object.assign(suite, { listedFaults: simulation.faults });
+  else if (simulation.faults !== undefined)
+    Object.assign(suite, { obligations: { ...suite.obligations, ...countOf("fault/any") } });
   const leftOut = partsLeftOutOf(simulation);
   if (leftOut.length > 0) Object.assign(suite, { leftOut });
   registerSimulation(suite, place);

@@ -2,7 +2,7 @@
  * Adapts shrinking to runs that take seconds. Most halves and quarters of a scenario have an action that its violation
  * needs, so removing those rarely succeeds. A violation usually needs only a few of etcd's features, however.
  */
-import type { SlowShrinking } from "../engine/harness/suite/suite.ts";
+import type { SlowShrinking } from "../engine/harness/suite/shrink-hooks.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import type { StoreOperation, StoreScenario } from "../raft/suites/store/scenario.ts";
 import { withMembers, withSpares } from "../raft/suites/store/simplify.ts";

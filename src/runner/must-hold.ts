@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { addRun, BatchCollector, emptyTotals, runNumbersOf } from "../engine/harness/campaign/campaign.ts";
+import { tryMissedFaults } from "../engine/harness/campaign/fault-trials.ts";
 import { suiteResultOf } from "../engine/harness/results/suite-result.ts";
 import { runAudited } from "../engine/harness/run/audit.ts";
 import { runSeedOf } from "../engine/harness/suite/fast-check.ts";
@@ -65,7 +66,17 @@ export function mustHold(suite: AnySuite, test: TestRun): void {
     fail(shrunk.scenario, file);
   }
   const unknown = planned.unreadable.map((reason) => ({ run: null, reason, isDropped: true }));
-  const facts = { tally, corpus, unknown, plannedRuns: plan.runs, violations: [], wallSeconds: 0 };
+  const obligations = tally.faults.length + tally.unknown.length > 0 ? {} : tryMissedFaults(suite, plan, tally.sums);
+  const facts = {
+    ...planned.scope,
+    obligations,
+    tally,
+    corpus,
+    unknown,
+    plannedRuns: plan.runs,
+    violations: [],
+    wallSeconds: 0,
+  };
   const faults = tally.faults.map((fault) => ({
     ...fault,
     suite: suite.name,

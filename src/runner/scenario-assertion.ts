@@ -1,7 +1,6 @@
 /** Runs a single scenario as an assertion, for tests in which fast-check generates and shrinks the scenarios. */
 
 import { workerData } from "node:worker_threads";
-import { type Doubts, joinDoubts, openDoubtsOf } from "../engine/checkers/doubts.ts";
 import { shrunkFrom } from "../engine/harness/campaign/scenario-arbitrary.ts";
 import { candidateFindings } from "../engine/harness/edits/known-findings.ts";
 import { runAudited } from "../engine/harness/run/audit.ts";
@@ -23,8 +22,6 @@ import { redactError, redactorFor, redactResult } from "./tasks/redaction.ts";
 import { reportError } from "./test-run.ts";
 import { BlockingWorker } from "./workers/blocking.ts";
 
-const RUNS_BEFORE_DOUBTS = 10;
-
 /** A failed run that a worker repeats with the fixes of known findings. */
 interface FailedRun {
   readonly modules: readonly string[];
@@ -37,8 +34,6 @@ interface FailedRun {
 }
 
 export class ScenarioAsserter {
-  #doubts: Doubts | undefined;
-  #heldRuns = 0;
   readonly #suite: AnySuite;
   readonly #modules: readonly string[];
   /** The property that each failed scenario has violated. */
@@ -55,7 +50,7 @@ export class ScenarioAsserter {
   }
 
   /** Throws unless the properties with these ids hold, or known findings explain their violation. */
-  assert(given: Scenario, properties: readonly string[] | null): void {
+  assert(given: Scenario, properties: readonly string[] | null): RunResult {
     const parent = shrunkFrom(given);
     const wanted = parent && this.#violated.get(parent);
     // The copy lacks the method with which fast-check prints a scenario.
@@ -69,8 +64,10 @@ export class ScenarioAsserter {
     }
     if (result.verdict.kind !== "holds") result = redactResult(result, redactorFor(this.#suite, scenario));
     const { verdict, hash, remarks = [] } = result;
-    if (verdict.kind === "holds")
-      return void (parent ?? this.#printOnce([...remarks, ...this.#doubtsAfter(result.doubts)]));
+    if (verdict.kind === "holds") {
+      if (parent === undefined) this.#printOnce(remarks);
+      return result;
+    }
     // Shrinking must not turn a violation into that of another property, or into an undecided run.
     fc.pre(wanted === undefined || (verdict.kind === "violated" && verdict.violation.property === wanted));
     // A replay checks all properties, and so may end earlier, with another hash.
@@ -80,7 +77,10 @@ export class ScenarioAsserter {
     const lines = [`VIOLATED ${property}: ${explanation}`];
     try {
       const known = this.#explain({ scenario, properties, hash, property });
-      if (known !== null) return void this.#printOnce(known.map((id) => `known finding ${id} violates ${property}`));
+      if (known !== null) {
+        this.#printOnce(known.map((id) => `known finding ${id} violates ${property}`));
+        return result;
+      }
     } catch (error) {
       lines.push(`Known findings were not applied: ${(error as Error).message.split("\n")[0]}`);
     }
@@ -100,12 +100,6 @@ export class ScenarioAsserter {
   #failure(lines: readonly string[], run: Parameters<ReplayCommands["forScenario"]>[0]): Error {
     const replay = new ReplayCommands(this.#suite, { modules: this.#modules }).forScenario(run, false);
     return reportError([...lines, ...(replay === null ? [] : [`Replay: ${replay}`])].map(printable).join("\n"));
-  }
-
-  /** Adds the doubts of a run, and returns the open ones once there have been enough runs to refute them. */
-  #doubtsAfter(doubts: Doubts | undefined): readonly string[] {
-    this.#doubts = joinDoubts([this.#doubts, doubts]);
-    return ++this.#heldRuns < RUNS_BEFORE_DOUBTS ? [] : openDoubtsOf({ doubts: this.#doubts });
   }
 
   #printOnce(remarks: readonly string[]): void {

@@ -33,7 +33,7 @@ import { planVerification, SEARCH_BYTES_MAX } from "./verify.ts";
 import type { WorkerPool } from "./workers/pool.ts";
 
 const RUN_SECONDS_MAX = 600;
-const TEST_RUNS = 100;
+export const TEST_RUNS = 100;
 /** The budget of a test of a machine, in the steps of its runs and walks, and the most runs that this may give. */
 const [TEST_STEPS, TEST_RUNS_MAX] = [2_500_000, 1000];
 

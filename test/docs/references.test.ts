@@ -7,9 +7,11 @@ import { PROJECT_ROOT } from "../../src/runner/loader/project.ts";
 import { entryPoints, renderApiReference } from "./api-reference.ts";
 import { renderCliReference } from "./cli-reference.ts";
 import { listExports, loadModule } from "./declarations.ts";
+import { renderObligationReference } from "./obligation-reference.ts";
 
 test.each([
   ["docs/reference/cli.md", () => renderCliReference(createProgram())],
+  ["docs/reference/obligations.md", renderObligationReference],
   ["docs/reference/api.md", () => renderApiReference(PROJECT_ROOT)],
 ])("%s is up to date (UPDATE=1 rewrites it)", (file, render) => {
   const path = join(PROJECT_ROOT, file);

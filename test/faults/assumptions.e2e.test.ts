@@ -5,18 +5,16 @@ import { planSearches } from "../../src/engine/harness/campaign/search-plan.ts";
 import { runScenario, SKIPPED_EVENTS } from "../../src/engine/harness/run/run.ts";
 import { findScriptError } from "../../src/engine/harness/suite/script-errors.ts";
 import type { AnySuite } from "../../src/engine/harness/suite/suite.ts";
-import { shortfallsOf } from "../../src/engine/harness/verdict/accounting.ts";
+import { reasonsWith } from "../../src/engine/reporters/sample.ts";
 import { runSearch } from "../../src/engine/searches/exhaustive-search.ts";
 import { walksOf } from "../../src/engine/searches/walks.ts";
 import { FAULT_KINDS } from "../../src/engine/simulator/faults.ts";
 import { always, simulate } from "../../src/index.ts";
 import { waitsForAll } from "../fixtures/protocol-cases/waits-for-all.mjs";
-import { sampleSuite } from "../sample-coverage.ts";
 import { scripted } from "../scripts.ts";
 import { every, type Handlers, MS, systemOf } from "./machine.ts";
 import { changeStream, quorumWrite, slowJob } from "./machine-assumptions.ts";
 
-const shard = { index: 0, of: 1 };
 const suiteOf = (options: object): AnySuite => simulate("test", options as never);
 const generated = (suite: AnySuite, run: number) =>
   scenarioOf(suite, { profile: suite.profiles["long"]!, seed: 1 }, run);
@@ -157,7 +155,7 @@ test.each([
   const suite = suiteOf(quorumWrite(false));
   const plan = planSearches(suite.exploration!, [{ crashes }], 2 ** 28);
   const { faultCounts: faults } = runSearch(suite, plan, 0, generated(suite, 0), () => true).result;
-  expect(shortfallsOf(sampleSuite({ runs: 1, mayStayDown: suite.mayStayDown!, faults }), { shard })).toEqual(expected);
+  expect(reasonsWith({ mayStayDown: suite.mayStayDown!, faults })).toEqual(expected);
 });
 
 test.each([

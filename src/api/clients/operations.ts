@@ -2,8 +2,9 @@ import type * as Schema from "effect/Schema";
 import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
 import { inTimeOrder } from "../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../engine/harness/suite/fast-check.ts";
+import type { RunClients } from "../../engine/harness/suite/run-hooks.ts";
 import type { Operation, Scenario } from "../../engine/harness/suite/scenario.ts";
-import type { Profile, RunClients } from "../../engine/harness/suite/suite.ts";
+import type { Profile } from "../../engine/harness/suite/suite.ts";
 import type { World } from "../../engine/simulator/world.ts";
 import type { ClientRequest } from "./requests.ts";
 

@@ -8,7 +8,7 @@ import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
 import { requestId } from "../../engine/harness/run/run.ts";
 import { type Arbitrary, fc } from "../../engine/harness/suite/fast-check.ts";
 import type { Operation } from "../../engine/harness/suite/scenario.ts";
-import type { Walks } from "../../engine/harness/suite/suite.ts";
+import type { Walks } from "../../engine/harness/suite/search-hooks.ts";
 import { optional } from "../../engine/simulator/schema.ts";
 import type { World } from "../../engine/simulator/world.ts";
 import { type Arrival, arrivals } from "./arrivals.ts";

@@ -3,12 +3,7 @@ import type * as Vitest from "vitest";
 import { loadingState, type Place } from "../../engine/harness/suite/registry.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { printable } from "../../engine/narration/text.ts";
-
-/** The globals of Vitest's workers. The main entry point must not import Vitest, which is optional. */
-const worker = globalThis as {
-  readonly __vitest_index__?: typeof Vitest;
-  readonly __vitest_worker__?: { readonly current?: Vitest.RunnerTask; readonly filepath?: string };
-};
+import { currentTestFile, worker } from "./current-test.ts";
 
 const TEST_FILE = /\.(?:test|spec)\.\w+$/;
 
@@ -18,11 +13,6 @@ interface Watched {
 }
 
 const untilExit: Watched[] = [];
-
-/** Returns the absolute path of the file that Vitest is running in this thread, if there is one. */
-export function currentTestFile(): string | undefined {
-  return worker.__vitest_worker__?.filepath;
-}
 
 /**
  * Reports a simulation of which nobody has read any field by the end of its test, its test file or the process. A

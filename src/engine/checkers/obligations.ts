@@ -1,3 +1,4 @@
+import { pluralize } from "../narration/numbers.ts";
 import { joinNames } from "../narration/text.ts";
 import { addCounts } from "../simulator/collections.ts";
 
@@ -26,9 +27,208 @@ export interface Obligation {
   with?(subjects: readonly string[]): string;
   /** Set if a pass also prints the reason, as a remark. */
   readonly isRemarked?: true;
+  /** Set if nearly every run meets the obligation, so that even the pass of a single scenario mentions it. */
+  readonly isOfEveryRun?: true;
+  /** The type of the error in a JUnit report. Defaults to `untested`. */
+  readonly type?: "no-runs" | "unreached" | "unverified";
+}
+
+function untestedProperties(ids: readonly string[]): string {
+  return `${pluralize(ids.length, "property", "properties")} untested`;
 }
 
 export const OBLIGATIONS = {
+  "runs/made": {
+    text: "At least one run or search has a result.",
+    remedy: "Give more runs or more time.",
+    unmet: "undecided",
+    sizeMin: "part",
+    type: "no-runs",
+    reason: () => "no run was made",
+  },
+  "runs/generated": {
+    text: "A campaign that plans generated runs makes at least one.",
+    remedy: "Give more time.",
+    unmet: "undecided",
+    sizeMin: "part",
+    type: "no-runs",
+    reason: () => "none of the generated runs was made",
+  },
+  "runs/planned": {
+    text: "Every planned run and corpus file has a result, unless the campaign was stopped.",
+    remedy: "Run the campaign again, and report a bug of seatrial if that does not help.",
+    unmet: "undecided",
+    sizeMin: "part",
+    reason: (share) => `the totals do not add up: ${share} have a result`,
+  },
+  "runs/past-preexisting": {
+    text: "With --base and at least ten runs, three quarters of them meet no pre-existing violation.",
+    remedy: "Fix the pre-existing violation, or record it as a known finding.",
+    unmet: "undecided",
+    reason: (ended, runs) =>
+      `${ended} of ${pluralize(runs, "run")} ended at a pre-existing violation, which may hide a new one`,
+  },
+  "search/attempted": {
+    text: "Each search of the suite makes an attempt.",
+    remedy: "Make more runs, and do not limit the campaign to one search.",
+    unmet: "extent",
+    without: (nouns) => nouns.map((noun) => `${noun}s`),
+  },
+  "search/chosen": {
+    text: "The search that --search or --component names makes an attempt.",
+    remedy: "Give more --runs.",
+    unmet: "undecided",
+    reason: (noun, runs) => `no ${noun} belongs to the first ${pluralize(runs, "run number")}`,
+  },
+  "fault/any": {
+    text: "Some fault is injected.",
+    remedy: "Remove the option faults, or make more runs.",
+    unmet: "extent",
+    without: () => ["faults"],
+  },
+  "fault/possible": {
+    text: "Each kind in the option faults can be injected. If no run had it, further scenarios try it.",
+    remedy: "Remove that kind, or add the hosts, connections or disk calls that it needs.",
+    unmet: "undecided",
+    sizeMin: "part",
+    reason: (kind) => `the option faults lists ${kind}, which could not be injected into this system`,
+  },
+  "fault/explorable": {
+    text: "The searches of verify cover each kind in the option faults.",
+    remedy: "Verify a simulation without that kind of fault.",
+    unmet: "undecided",
+    sizeMin: "part",
+    reason: (kind) => `the option faults lists ${kind}, which only run can inject`,
+  },
+  "fault/injected": {
+    text: "Some run injects each kind in the option faults.",
+    remedy: "Make more runs.",
+    unmet: "extent",
+    without: (kinds) => kinds.map((kind) => `the fault ${kind}`),
+  },
+  "fault/stay-down": {
+    text: "If the option failures lets processes stay down, some process does.",
+    remedy:
+      "Allow the fault crash or kill, and make more runs. Give verify more time, or a bound on crashes of at least 1.",
+    unmet: "undecided",
+    reason: () => "the option failures lets processes stay down, but none did in any run or complete search",
+  },
+  "fault-points/any": {
+    text: "At least one of an operator's fault points is tried.",
+    remedy: "Make the operator work without faults, and give more runs or more time.",
+    unmet: "undecided",
+    type: "no-runs",
+  },
+  "fault-points/kind": {
+    text: "A fault point of each kind is tried.",
+    remedy: "Make more runs.",
+    unmet: "extent",
+    without: (kinds) => [`the points of ${joinNames(kinds, kinds.length)}`],
+  },
+  "part/included": {
+    text: "The test has its usual parts, such as the corpus, requests, and faults that outlast the longest timers.",
+    remedy: "Change the option that leaves the part out.",
+    unmet: "extent",
+    without: (parts) => parts,
+  },
+  "liveness/checked": {
+    text: "Some run is not exempt from the liveness properties.",
+    remedy: "Use faults from which the system can recover.",
+    unmet: "undecided",
+    sizeMin: "large",
+    isOfEveryRun: true,
+    reason: () => "every run was exempt from the liveness properties",
+    without: () => ["liveness"],
+  },
+  "situation/reached": {
+    text: "Some run reaches each sometimes property of your simulation.",
+    remedy: "Correct the condition, or add the requests and faults that lead to the situation.",
+    unmet: "undecided",
+    sizeMin: "large",
+    type: "unreached",
+    reason: (id, runs) => `none of ${pluralize(runs, "run")} reached ${id}`,
+    with: untestedProperties,
+  },
+  "property/exercised": {
+    text: "Each ready-made invariant has something to check, such as an acknowledged write.",
+    remedy: "Compare the invariant's options with the requests and answers of the system.",
+    unmet: "undecided",
+    sizeMin: "large",
+    type: "unreached",
+    reason: (id, runs) => `${id} had nothing to check in any of ${pluralize(runs, "run")}`,
+    with: untestedProperties,
+  },
+  "requests/succeeded": {
+    text: "Some request to a program gets a status below 400.",
+    remedy: "Check the requests, and the program's port and output.",
+    unmet: "undecided",
+    isOfEveryRun: true,
+    without: () => ["a successful request"],
+  },
+  "clients/finished": {
+    text: "Some client function runs to its end.",
+    remedy: "Let the client retry, or check the answers that it expects.",
+    unmet: "undecided",
+    isOfEveryRun: true,
+    reason: (counts) => `no client ran to its end (${counts})`,
+    without: () => ["a finished client"],
+  },
+  "writes/succeeded": {
+    text: "If at least three writes to a program are answered, one succeeds.",
+    remedy: "Check the paths, bodies and credentials of the writes.",
+    unmet: "undecided",
+    isOfEveryRun: true,
+    reason: (counts) => `no write succeeded (${counts})`,
+    without: () => ["a successful write"],
+  },
+  "probes/succeeded": {
+    text: "Some probe of a program gets a status below 500.",
+    remedy: "Check the probe, and the program's output.",
+    unmet: "undecided",
+    isOfEveryRun: true,
+    reason: (counts) => `no probe succeeded (${counts})`,
+    without: () => ["a successful probe"],
+  },
+  "search/complete": {
+    text: "Each exhaustive search that was asked for finishes, including its check of liveness.",
+    remedy: "Give smaller bounds, or more time or memory.",
+    unmet: "undecided",
+    sizeMin: "part",
+    type: "unverified",
+  },
+  "search/active": {
+    text: "The bounds of verify let the protocol work.",
+    remedy: "Raise the bound that the report names.",
+    unmet: "undecided",
+    sizeMin: "part",
+    type: "unverified",
+  },
+  "search/judged": {
+    text: "The searches of verify can judge each property.",
+    remedy: "Change the property as the report says, or test it with run.",
+    unmet: "undecided",
+    sizeMin: "part",
+    type: "unverified",
+  },
+  "search/reached": {
+    text: "In verify, each invariant has something to check, and each situation is reached or may lie beyond the bounds.",
+    remedy: "Give wider bounds, or correct the property.",
+    unmet: "undecided",
+    sizeMin: "part",
+    type: "unreached",
+  },
+  "search/situation": {
+    text: "A complete search of verify reaches each situation.",
+    remedy: "Give wider bounds, or more time.",
+    unmet: "extent",
+    with: untestedProperties,
+  },
+  "search/in-time": {
+    text: "The search of each small world ends before the time is up.",
+    remedy: "Give more time.",
+    unmet: "extent",
+    with: (worlds) => `${pluralize(worlds.length, "small world")} unfinished`,
+  },
   "property/can-fail": {
     text: "Each of your conditions fails for some damaged copy of the states that it has seen.",
     remedy: "Correct the condition, so that it rejects a wrong state.",
@@ -58,6 +258,11 @@ export type ObligationCounts = Readonly<Record<string, number>>;
  */
 export function countOf(id: ObligationId, subject = "", count = 0): ObligationCounts {
   return { [subject === "" ? id : `${id} ${subject}`]: count };
+}
+
+/** Declares an obligation for each of the subjects. */
+export function unmetCounts(id: ObligationId, subjects: readonly string[] = []): ObligationCounts {
+  return Object.assign({}, ...subjects.map((subject) => countOf(id, subject)));
 }
 
 /** Adds up the counts of several monitors, attempts or shards. Returns undefined if they have none. */

@@ -7,7 +7,7 @@ import { type Bug, type Store, store } from "../../api/invariants/testdata/store
 import { always, eventually, sometimes } from "../../api/properties.ts";
 import type { Simulation } from "../../api/simulate.ts";
 import type { AnySuite } from "../harness/suite/suite.ts";
-import { verificationProblems } from "../harness/verdict/verification.ts";
+import { reasonsWith } from "../reporters/sample.ts";
 import { explore } from "./explore.ts";
 import { agreesWithNaive, agreesWithWalks, compare, symmetricCases, timedCases } from "./testdata/comparisons.ts";
 import { baseOf, search, suiteOf } from "./testdata/search.ts";
@@ -479,6 +479,8 @@ describe("no false pass", () => {
   test("a search that a known finding has ended verifies nothing", () => {
     const searches = [search(example(counting, [below(1)], { request }), { requests: 1 })];
     for (const isWidening of [false, true])
-      expect(verificationProblems({ searches, isWidening })).toEqual([expect.stringContaining("a known finding")]);
+      expect(reasonsWith({ verification: { searches, isWidening } })).toEqual([
+        expect.stringContaining("a known finding"),
+      ]);
   });
 });

@@ -1,6 +1,6 @@
+import { verdictOf } from "../checkers/decide.ts";
 import type { CampaignResult } from "../harness/results/result.ts";
-import { isLivenessUnchecked } from "../harness/verdict/accounting.ts";
-import { verdictOf } from "../harness/verdict/verdict.ts";
+import { isLivenessUnchecked } from "../harness/verdict/counters.ts";
 import { sumBy } from "../simulator/collections.ts";
 
 /** Maps the common name of each well-known guarantee to the ids of the properties that check it. */

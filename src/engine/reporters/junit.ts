@@ -1,6 +1,7 @@
 import type { CampaignResult, SuiteResult } from "../harness/results/result.ts";
-import { extentOf, isLivenessUnchecked } from "../harness/verdict/accounting.ts";
 import { caveatsOf, footnotesOf } from "../harness/verdict/caveats.ts";
+import { isLivenessUnchecked } from "../harness/verdict/counters.ts";
+import { extentOf } from "../harness/verdict/extent.ts";
 import { type Problem, problemsOf } from "../harness/verdict/verdict.ts";
 import { describeViolatedBounds, statesOf, whyUnverified } from "../harness/verdict/verification.ts";
 import { describeClients, sampleOf } from "./clients.ts";
@@ -72,7 +73,7 @@ function suiteElement(suite: SuiteResult, result: CampaignResult, problems: read
   const properties = suite.verification
     ? { searches: suite.runs, states: statesOf([suite]), limits }
     : { seed, profile, schedule, manifests, runs: suite.runs, hash, clients, limits, notes };
-  return element(suite.suite, cases, suite.wallSeconds, properties);
+  return element(suite.suite, cases, suite.wallSeconds, { ...properties, tested: suite.tested });
 }
 
 function element(
@@ -129,7 +130,8 @@ function skippedCase(name: string, why: string): Case {
   return { name, outcome: "skipped", element: `      <skipped message="${escapeXml(why)}"/>` };
 }
 
-function problemCase({ kind, suite, message }: Problem, details: readonly string[] = []): Case {
+function problemCase({ kind, suite, message, remedy }: Problem, sample: readonly string[] = []): Case {
+  const details = remedy === undefined ? sample : [...sample, remedy];
   const name = suite === null ? message : `${suite}: ${message}`;
   const end = details.length === 0 ? "/>" : `>${escapeXml(details.join("\n"))}</error>`;
   return { name, outcome: "error", element: `      <error message="${escapeXml(name)}" type="${kind}"${end}` };

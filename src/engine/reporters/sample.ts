@@ -1,4 +1,5 @@
 import type { CampaignResult, SuiteResult } from "../harness/results/result.ts";
+import { problemsOf } from "../harness/verdict/verdict.ts";
 
 /** A result that has every part that a reporter can show. */
 export const SAMPLE_SUITE: SuiteResult = {
@@ -138,3 +139,9 @@ export const SAMPLE_HOLDS: CampaignResult = {
     },
   ],
 };
+
+/** Returns the reasons why the sample's passing suite is undecided after some changes. */
+export function reasonsWith(changes: Partial<SuiteResult>): readonly string[] {
+  const suite = { ...SAMPLE_HOLDS.suites[0]!, ...changes };
+  return problemsOf({ ...SAMPLE_HOLDS, suites: [suite] }).map(({ message }) => message);
+}

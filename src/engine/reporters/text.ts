@@ -3,10 +3,10 @@ import type { CampaignResult, SuiteResult } from "../harness/results/result.ts";
 import { sideSearchesOf } from "../harness/results/search-results.ts";
 import { sentencesOf } from "../harness/results/violation-rows.ts";
 import { isConditionError, isContractError } from "../harness/run/condition-error.ts";
-import { verdictSuffix } from "../harness/verdict/accounting.ts";
 import { caveatsOf, footnotesOf } from "../harness/verdict/caveats.ts";
+import { verdictSuffix } from "../harness/verdict/extent.ts";
 import { preexistingSuffix } from "../harness/verdict/preexisting.ts";
-import { countErrors, countRuns, decideVerdict } from "../harness/verdict/verdict.ts";
+import { countErrors, countRuns, decideVerdict, remediesOf } from "../harness/verdict/verdict.ts";
 import { isVerification, statesOf } from "../harness/verdict/verification.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
 import { joinNames, printable, truncate } from "../narration/text.ts";
@@ -422,6 +422,7 @@ function verdictLines(result: CampaignResult, { paint, paragraph }: Layout): str
   return [
     ...(stoppedBy === "interrupt" ? [`Interrupted: this result covers the ${made} made until then.`] : []),
     ...reasons.map((reason) => paint.doubtful(paragraph(`? ${reason}`))),
+    ...remediesOf(result).map((remedy) => paragraph(remedy, "    ")),
     `Verdict: ${paintVerdict(verdict, paint)}${printable(verdictSuffix(result))}${hashed}`,
   ];
 }

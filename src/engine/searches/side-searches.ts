@@ -1,5 +1,6 @@
 import type { CampaignPlan } from "../harness/campaign/campaign.ts";
-import type { AnySuite, SideSearch } from "../harness/suite/suite.ts";
+import type { SideSearch } from "../harness/suite/search-hooks.ts";
+import type { AnySuite } from "../harness/suite/suite.ts";
 import type { Strategy } from "./strategy.ts";
 
 /**

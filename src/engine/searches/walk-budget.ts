@@ -1,4 +1,5 @@
-import type { AnySuite, Walks } from "../harness/suite/suite.ts";
+import type { Walks } from "../harness/suite/search-hooks.ts";
+import type { AnySuite } from "../harness/suite/suite.ts";
 
 /** The steps of walks for each generated run: a multiple of that run's events, within two limits. */
 const STEPS_PER_RUN = { factor: 4, min: 2000, max: 10_000 };

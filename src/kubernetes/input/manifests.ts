@@ -1,5 +1,5 @@
 /** Reads the manifests that a command names. A file that cannot be read is a usage error. */
-import type { InputFile } from "../../engine/harness/suite/suite.ts";
+import type { InputFile } from "../../engine/harness/suite/input-hooks.ts";
 import { asUsage } from "../../runner/loader/usage-error.ts";
 import {
   type RenderOptions,

@@ -6,10 +6,10 @@ import { HAS_GO } from "../../../test/go.ts";
 import type { ClientHistory } from "../../api/clients/history.ts";
 import { always } from "../../api/properties.ts";
 import { runScenario } from "../../engine/harness/run/run.ts";
-import { untestedReasons } from "../../engine/harness/suite/client-tally.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import { decode } from "../../engine/harness/suite/schema.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
+import { reasonsWith } from "../../engine/reporters/sample.ts";
 import { simulate } from "../../entries/simulate.ts";
 import { outsidePromiseJobs } from "../../runner/outside-promises.ts";
 import type { ProgramSimulation } from "../program.ts";
@@ -139,7 +139,7 @@ describe.skipIf(!HAS_GO)("HTTP/2 and gRPC", { timeout: 300_000 }, () => {
       "no answer in 100 ms: unknown",
     ]);
     expect(calls[0]!.answer!.body).toBe("100% wrong");
-    expect(untestedReasons(clients!)).toEqual([expect.stringContaining("no write succeeded")]);
+    expect(reasonsWith({ clients: clients! })).toEqual([expect.stringContaining("no write succeeded")]);
   });
 
   test("a call that is refused after a part of its response may have taken effect", async () => {

@@ -138,7 +138,7 @@ test("explicit phases are kept, and a timer that they leave out is named", () =>
   );
   const { sums } = runBatch(suite, planOf(suite), [0]);
   const remarks = Object.keys(sums.remarks!);
-  expect(sums.missedParts).toEqual({ "the longest timers": 1 });
+  expect(sums.obligations).toMatchObject({ "part/included the longest timers": 0 });
   expect(remarks).toContain("no fault outlasts a timer (60 s), because chaosMs is too short");
   expect(remarks).toContainEqual(expect.stringMatching(/deadlines in memory.*; chaosMs \(4 s\) must be several times/));
 });

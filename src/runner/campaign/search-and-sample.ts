@@ -1,4 +1,6 @@
 /** The default of `verify`: its searches, and then an ordinary campaign, which looks beyond their bounds. */
+
+import { joinCounts } from "../../engine/checkers/obligations.ts";
 import { type CampaignPlan, RUNS_UNBOUNDED } from "../../engine/harness/campaign/campaign.ts";
 import { isFinal } from "../../engine/harness/campaign/search-plan.ts";
 import type { SuiteResult } from "../../engine/harness/results/result.ts";
@@ -42,8 +44,12 @@ function withSamples(searched: SuiteResult, { result: sampled, faults }: SuiteOu
   const events = searched.events + sampled.events;
   const wallSeconds = searched.wallSeconds + sampled.wallSeconds;
   const reached = Object.keys(sampled.reached).filter((id) => sampled.reached[id]! > 0);
+  // Runs can show that a condition works, but they do not meet the obligations of the searches.
+  const ofConditions = Object.entries(sampled.obligations ?? {}).filter(([key]) => /^(property|condition)\//.test(key));
+  const obligations = joinCounts([searched.obligations, Object.fromEntries(ofConditions)]);
   return {
     ...searched,
+    ...(obligations !== undefined && { obligations }),
     ...searchFieldsOf([...searchRowsOf(searched), ...rows]),
     ...(sampled.interrupted && { interrupted: true }),
     events,

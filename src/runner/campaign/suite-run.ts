@@ -1,12 +1,13 @@
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
+import { unmetCounts } from "../../engine/checkers/obligations.ts";
 import {
   BatchCollector,
   type CampaignPlan,
   type NumberedRun,
   runCount,
 } from "../../engine/harness/campaign/campaign.ts";
-import { TRIALS_MAX, unexploredFaults } from "../../engine/harness/campaign/fault-trials.ts";
+import { missedFaultsOf, TRIALS_MAX, unexploredFaults } from "../../engine/harness/campaign/fault-trials.ts";
 import { describeRun } from "../../engine/harness/campaign/search-rows.ts";
 import { realOf } from "../../engine/harness/edits/variant.ts";
 import type { CampaignResult, SuiteResult } from "../../engine/harness/results/result.ts";
@@ -15,7 +16,7 @@ import { suiteResultOf } from "../../engine/harness/results/suite-result.ts";
 import type { RunError } from "../../engine/harness/run/condition-error.ts";
 import { runSeedOf } from "../../engine/harness/suite/fast-check.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
-import { suiteVerdictOf } from "../../engine/harness/verdict/verdict.ts";
+import { decideSuite } from "../../engine/harness/verdict/decisions.ts";
 import { checkedPropertiesOf, hasSideSearches } from "../../engine/searches/strategies.ts";
 import { groupBy } from "../../engine/simulator/collections.ts";
 import { displayPath } from "../../os/files.ts";
@@ -163,7 +164,10 @@ async function runPhases(
   const properties = suite.properties.filter(({ id }) => checked?.includes(id) ?? true);
   const result = suiteResultOf({ ...suite, properties }, plan, {
     ...run.scope,
-    ...(ineffectiveFaults.length > 0 && { ineffectiveFaults }),
+    obligations: unmetCounts(
+      plan.verification === undefined ? "fault/possible" : "fault/explorable",
+      ineffectiveFaults,
+    ),
     plannedFiles: entries.length,
     tally,
     corpus: corpus.totals,
@@ -187,7 +191,7 @@ async function runPhases(
       return replay === null ? row : { ...row, replay };
     }),
   );
-  const verdict = suiteVerdictOf(result, { faults, shard: plan.shard, stoppedBy });
+  const { verdict } = decideSuite(result, { faults, shard: plan.shard, stoppedBy });
   return { result: { ...result, unknown, verdict }, faults, stoppedBy };
 }
 
@@ -205,7 +209,7 @@ async function ineffectiveFaultsOf(
   { pool, suite, plan, signal, progress, runSecondsMax }: SuiteRun,
   { sums, searches }: BatchCollector,
 ): Promise<readonly string[]> {
-  const kinds = (suite.listedFaults ?? []).filter((kind) => !sums.struck[kind]);
+  const kinds = missedFaultsOf(suite, sums);
   if (plan.verification !== undefined) return unexploredFaults(kinds, searches);
   if (kinds.length === 0 || signal.aborted) return [];
   progress.begin(`${suite.name}: trying the listed faults that no run had`);

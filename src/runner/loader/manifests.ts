@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { AnySuite, InputFile, ManifestReader, ParsedInput } from "../../engine/harness/suite/suite.ts";
+import type { InputFile, ManifestReader, ParsedInput } from "../../engine/harness/suite/input-hooks.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { decodeFileText, displayPath, filesIn, isDirectory } from "../../os/files.ts";
 import { asUsage, UsageError } from "./usage-error.ts";
 

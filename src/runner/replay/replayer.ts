@@ -6,6 +6,7 @@ import type { AttemptAddress } from "../../engine/harness/campaign/search-rows.t
 import { encodeVariant, realOf, type Variant } from "../../engine/harness/edits/variant.ts";
 import type { RunResult, Violation } from "../../engine/harness/run/run.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import { withDecision } from "../../engine/harness/verdict/decisions.ts";
 import { printable } from "../../engine/narration/text.ts";
 import type { LineFormat } from "../../engine/narration/trace-lines.ts";
 import { setStatus } from "../../os/heartbeat.ts";
@@ -114,7 +115,7 @@ export class Replayer {
     const checked = own === null || retellHere !== undefined ? null : await this.#recheck(source, own);
     if (checked?.failing) return this.run(this.#variationOf(source, checked.failing, checked), kept, undefined, onRun);
     const retold: ReplayResult =
-      own === null ? replay : { ...replay, outcome: { kind: "ended", result: checked?.result ?? own } };
+      own === null ? replay : { ...replay, outcome: { kind: "ended", result: withDecision(checked?.result ?? own) } };
     onRun?.(retold);
     const violation = violationOf(replay.outcome);
     if (violation !== null)

@@ -1,3 +1,4 @@
+import { limitsOf } from "../../engine/checkers/decide.ts";
 import type { Finding } from "../../engine/harness/edits/known-findings.ts";
 import { describeAffected } from "../../engine/harness/edits/known-findings.ts";
 import type { Failure } from "../../engine/harness/results/failure.ts";
@@ -6,6 +7,7 @@ import { isConditionError, isContractError, type RunError } from "../../engine/h
 import { distinctExemptions, type RunResult, type Violation } from "../../engine/harness/run/run.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
+import { decideRun } from "../../engine/harness/verdict/decisions.ts";
 import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
 import { actorsOf, ColumnFormatter, preciseTimeText, relativeTimeText } from "../../engine/narration/render.ts";
 import { storyEndOf } from "../../engine/narration/story.ts";
@@ -254,7 +256,7 @@ export function finalVerdictLine(replayed: ReplayedRun): string {
   const exempt = distinctExemptions(result).length;
   const extent = [
     suite.propertiesOf?.(scenario) !== undefined && " for one component alone",
-    result.excuse !== null && ", without a check of liveness",
+    ...limitsOf(decideRun(result).unmet).map((limit) => `, ${printable(limit)}`),
     exempt > 0 && `, with liveness exemptions for ${pluralize(exempt, "object")}`,
   ];
   return `Verdict: ${paint.good("HOLDS")}${extent.filter(Boolean).join("")}`;

@@ -4,7 +4,7 @@ import { BatchCollector, type CampaignPlan, emptyTotals, scenarioOf } from "../.
 import { suiteResultOf } from "../../engine/harness/results/suite-result.ts";
 import type { SmallWorld } from "../../engine/harness/suite/small-worlds.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
-import { worldProblems } from "../../engine/harness/verdict/verification.ts";
+import { reasonsWith } from "../../engine/reporters/sample.ts";
 import { runBatch } from "../../engine/searches/batch.ts";
 import { worldsOfRun } from "../../engine/searches/small-worlds.ts";
 import { raftSuite } from "../../raft/suites/raft/suite.ts";
@@ -150,7 +150,7 @@ describe("a campaign", () => {
       tally.add(runBatch(raftSuite, plan, [0]));
       tally.add(await explored(counter(1e9, null), {}, () => goesOn));
       const result = suiteResultOf(raftSuite, plan, { tally, corpus: emptyTotals(), violations: [], wallSeconds: 1 });
-      return worldProblems(result);
+      return reasonsWith({ smallWorlds: result.smallWorlds! });
     }
     expect(await problemsAfter(true)).toEqual([expect.stringContaining("stopped as too large")]);
     expect(await problemsAfter(false)).toEqual([]);

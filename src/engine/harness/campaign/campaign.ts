@@ -95,8 +95,6 @@ export interface RunTotals {
   clients?: ClientTally | undefined;
   /** For each remark (a sentence shown beside the verdict), the number of runs that produced it. */
   remarks?: Record<string, number> | undefined;
-  /** The usual parts of a test that runs have left out, each with the number of those runs. */
-  missedParts?: Record<string, number> | undefined;
   /** The obligations that attempts have declared, and how often they have met each. */
   obligations?: Record<string, number> | undefined;
   /**
@@ -417,14 +415,11 @@ export function addTotals(
  */
 export function addNotes(
   to: RunTotals,
-  from: Pick<
-    RunTotals,
-    "clients" | "remarks" | "missedParts" | "obligations" | "faultPoints" | "workloads" | "bySearch"
-  >,
+  from: Pick<RunTotals, "clients" | "remarks" | "obligations" | "faultPoints" | "workloads" | "bySearch">,
 ): void {
   if (from.bySearch !== undefined) to.bySearch = addSearchRows(to.bySearch ?? [], from.bySearch);
   if (from.clients !== undefined) to.clients = addTallies(to.clients, from.clients);
-  for (const table of ["remarks", "missedParts", "obligations", "faultPoints", "workloads"] as const) {
+  for (const table of ["remarks", "obligations", "faultPoints", "workloads"] as const) {
     const counts = from[table];
     if (counts === undefined) continue;
     to[table] ??= {};

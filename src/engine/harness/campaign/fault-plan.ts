@@ -3,7 +3,7 @@ import { formatCount, pluralize } from "../../narration/numbers.ts";
 import { joinNames } from "../../narration/text.ts";
 import { groupBy } from "../../simulator/collections.ts";
 import { obstacleOf, type RunResult } from "../run/run.ts";
-import type { FaultPlan } from "../suite/suite.ts";
+import type { FaultPlan } from "../suite/search-hooks.ts";
 
 type Counts = Readonly<Record<string, number>>;
 

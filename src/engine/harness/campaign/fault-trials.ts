@@ -1,12 +1,13 @@
 /** Tells a kind of fault that a campaign has missed by chance from one that cannot be injected into its system. */
 
+import { type ObligationCounts, unmetCounts } from "../../checkers/obligations.ts";
 import type { Fault } from "../../simulator/faults.ts";
 import { beyondScripts } from "../../simulator/script/schema.ts";
 import { runScenario } from "../run/run.ts";
 import { sampleArbitrary } from "../suite/fast-check.ts";
 import type { Scenario } from "../suite/scenario.ts";
 import type { AnySuite } from "../suite/suite.ts";
-import type { CampaignPlan, NumberedSearch } from "./campaign.ts";
+import type { CampaignPlan, NumberedSearch, RunTotals } from "./campaign.ts";
 
 /** The number of scenarios that are drawn. */
 const DRAWS = 400;
@@ -17,6 +18,17 @@ export const TRIALS_MAX = 25;
 const TIMING_FAULTS: readonly Fault["kind"][] = ["slow", "slowDisk", "hungDisk"];
 /** The same is true of these, unless a machine reads its clock. */
 const CLOCK_FAULTS: readonly Fault["kind"][] = ["clockRate", "clockJump"];
+
+/** Returns the kinds of fault that a suite lists, and that none of these runs has injected. */
+export function missedFaultsOf({ listedFaults = [] }: AnySuite, { struck }: RunTotals): readonly Fault["kind"][] {
+  return listedFaults.filter((kind) => !struck[kind]);
+}
+
+/** Declares the listed kinds that these runs lack, and that no larger campaign would inject either. */
+export function tryMissedFaults(suite: AnySuite, plan: CampaignPlan, totals: RunTotals): ObligationCounts {
+  const kinds = totals.runs === 0 ? [] : missedFaultsOf(suite, totals);
+  return kinds.length === 0 ? {} : unmetCounts("fault/possible", findIneffectiveFaults(suite, plan, kinds));
+}
 
 /** Returns those of the kinds whose effects the exhaustive searches lack. */
 export function unexploredFaults(

@@ -4,7 +4,8 @@ import * as steps from "../shrinking/shrink-steps.ts";
 import { fc } from "../suite/fast-check.ts";
 import type { Scenario } from "../suite/scenario.ts";
 import { scenarioRedactor } from "../suite/secrets.ts";
-import type { AnySuite, Profile, RemovableParts } from "../suite/suite.ts";
+import type { RemovableParts } from "../suite/shrink-hooks.ts";
+import type { AnySuite, Profile } from "../suite/suite.ts";
 import { scenarioOf } from "./campaign.ts";
 
 /** The position of shrinking. It depends on no run, because fast-check follows a `path` without making any. */
@@ -24,6 +25,13 @@ export function shrunkFrom(scenario: Scenario): Scenario | undefined {
   return parents.get(scenario);
 }
 
+const generated = new WeakSet<Scenario>();
+
+/** Whether a {@link ScenarioArbitrary} has generated this scenario. */
+export function isGenerated(scenario: Scenario): boolean {
+  return generated.has(scenario);
+}
+
 export class ScenarioArbitrary extends fc.Arbitrary<Scenario> {
   readonly #suite: AnySuite;
   readonly #profile: Profile;
@@ -39,7 +47,9 @@ export class ScenarioArbitrary extends fc.Arbitrary<Scenario> {
     // Each seed would need its own plan of fault points, and a plan takes many runs.
     const seed = this.#suite.planFaults === undefined ? random.nextInt(0, 0x7fff_ffff) : 1;
     const run = random.nextInt(0, Math.max(0, profile.runs - 1));
-    return new fc.Value(this.#printable(scenarioOf(this.#suite, { seed, profile }, run)), undefined);
+    const scenario = this.#printable(scenarioOf(this.#suite, { seed, profile }, run));
+    generated.add(scenario);
+    return new fc.Value(scenario, undefined);
   }
 
   canShrinkWithoutContext(value: unknown): value is Scenario {

@@ -5,6 +5,7 @@ import { AttemptAddressSchema, SearchRowSchema } from "../campaign/search-rows.t
 import { FindingEvidence } from "../edits/known-findings.ts";
 import { ClientTallySchema } from "../suite/client-tally.ts";
 import { FileCoverageSchema } from "./code-coverage.ts";
+import { RELEASED_FIELDS } from "./released-fields.ts";
 
 const Count = Schema.Int;
 const CountsByName = Schema.Record(Schema.String, Count);
@@ -81,9 +82,12 @@ export const KnownFindingSchema = Schema.Struct({
   replay: described(TextOrNull, "The command that replays the scenario, or else the example."),
 });
 
-/** The schema of one suite's results within a campaign. */
-export const SuiteResultSchema = Schema.Struct({
-  suite: Schema.String,
+/** The code and the properties that were tested. */
+const SUBJECT_FIELDS = {
+  tested: optional(
+    Schema.Literals(["models", "real", "user"]),
+    "Whose code ran: the built-in models, real components in their place, or the user's.",
+  ),
   properties: described(
     Schema.Array(
       Schema.Struct({
@@ -99,11 +103,74 @@ export const SuiteResultSchema = Schema.Struct({
     ),
     "The properties that were checked in each run.",
   ),
-  verdict: VerdictSchema,
+};
+
+/** The work that was planned. */
+const PLAN_FIELDS = {
+  plannedRuns: optional(Schema.NullOr(Count), "The planned runs of all parts; null if only time limits them."),
+  plannedFiles: optional(Count, "How many corpus files were to run."),
+  defaultRuns: optional(Count, "How many runs the suite gets by default. A pass with fewer says so."),
+  runsToReach: optional(Count, "From this many generated runs on, every `required` property must have been reached."),
+};
+
+/** The work that was done. */
+const EFFORT_FIELDS = {
   runs: Count,
+  corpus: described(
+    Count,
+    "How many scenarios ran beside the generated runs: earlier failures, named scenarios and those of a search corpus.",
+  ),
   searches: Searches,
   walks: optional(Count, "How many walks were made beside the runs. Events, faults and coverage include them."),
   componentRuns: optional(Count, "How many runs of single components were made. Events and coverage include them."),
+  events: Count,
+  virtualSeconds: Schema.Number,
+  wallSeconds: Schema.Number,
+  eventsPerSecond: Schema.Number,
+  interrupted: optional(Schema.Boolean, "Whether an interrupt stopped this suite."),
+};
+
+/** The situations, faults, rules and lines that the runs have covered. */
+const COVERAGE_FIELDS = {
+  reached: described(CountsByName, "How many runs reached each `sometimes` property. 0 is a gap in the campaign."),
+  firstReached: optional(CountsByName, "The first generated run that reached each `sometimes` property."),
+  faults: described(CountsByName, "How many faults were injected, by kind."),
+  coverage: described(
+    Schema.Struct({
+      columns: Texts,
+      rows: Schema.Record(Schema.String, Schema.Array(Count)),
+      rules: optional(Texts, "The rules that the suite lists. Only they count as rule coverage."),
+      neverTaken: described(Texts, "Rules that no run took."),
+      firstRuns: optional(
+        Schema.Record(Schema.String, Schema.Array(Count)),
+        "For each cell of `rows`, the first generated run that counted there; -1 if none did.",
+      ),
+    }),
+    "How often each kind of message arrived and each rule was taken, by the kinds of fault that were active; `none` comes first.",
+  ),
+  code: optional(
+    Schema.Array(FileCoverageSchema),
+    "With `--coverage`: the files that the suite tests, and which parts of them its runs executed.",
+  ),
+};
+
+/** The runs and objects that were exempt from liveness. */
+const EXEMPTION_FIELDS = {
+  excused: described(
+    Count,
+    "How many runs were exempt from liveness properties, because their faults prevent convergence.",
+  ),
+  excuses: withDefault(CountsByName, {}, "The same runs by explanation, with … in place of names and numbers."),
+  excusedFiles: optional(Count, "How many of these runs were those of corpus files."),
+  exemptObjects: withDefault(
+    CountsByName,
+    {},
+    "How many single objects were exempt from some liveness properties in the other runs, by reason.",
+  ),
+};
+
+/** Only suites with exhaustive searches have these fields. */
+const EXHAUSTIVE_FIELDS = {
   smallWorlds: optional(Schema.Array(WorldSearchSchema), "The exhaustive searches of the suite's small worlds."),
   verification: optional(
     Schema.Struct({
@@ -123,53 +190,10 @@ export const SuiteResultSchema = Schema.Struct({
     }),
     "For `verify`: the exhaustive searches. Each counts as a run, and its transitions as events.",
   ),
-  plannedRuns: optional(Schema.NullOr(Count), "The planned runs of all parts; null if only time limits them."),
-  plannedFiles: optional(Count, "How many corpus files were to run."),
-  defaultRuns: optional(Count, "How many runs the suite gets by default. A pass with fewer says so."),
-  leftOut: optional(Texts, "The parts that the options have left out, such as `the corpus`."),
-  mayStayDown: optional(Schema.Boolean, "Whether the simulation says that processes may stay down for ever."),
-  listedFaults: optional(Texts, "The kinds of fault that the simulation names."),
-  ineffectiveFaults: optional(Texts, "Those of them that cannot be injected."),
-  runsToReach: optional(Count, "From this many generated runs on, every `required` property must have been reached."),
-  interrupted: optional(Schema.Boolean, "Whether an interrupt stopped this suite."),
-  corpus: described(
-    Count,
-    "How many scenarios ran beside the generated runs: earlier failures, named scenarios and those of a search corpus.",
-  ),
-  mended: described(Texts, "Files of earlier failures whose scenarios hold now."),
-  events: Count,
-  virtualSeconds: Schema.Number,
-  wallSeconds: Schema.Number,
-  eventsPerSecond: Schema.Number,
-  violations: Schema.Array(ViolationSchema),
-  preexisting: optional(
-    Schema.Array(ViolationSchema),
-    "With `--base`: the violations that the base has too. They are not in `violations`, and do not fail the campaign.",
-  ),
-  preexistingRuns: optional(Count, "With `--base`: how many generated runs ended at a pre-existing violation."),
-  knownFindings: withDefault(Schema.Array(KnownFindingSchema), []),
-  unknown: Schema.Array(
-    Schema.Struct({
-      run: Schema.NullOr(Count),
-      attempt: Attempt,
-      reason: Schema.String,
-      replay: optional(Schema.String, "The command that replays the run. The first few have it."),
-      isDropped: optional(Schema.Boolean, "Whether this is a saved failure or scenario that could not run at all."),
-    }),
-  ),
-  reached: described(CountsByName, "How many runs reached each `sometimes` property. 0 is a gap in the campaign."),
-  firstReached: optional(CountsByName, "The first generated run that reached each `sometimes` property."),
-  excused: described(
-    Count,
-    "How many runs were exempt from liveness properties, because their faults prevent convergence.",
-  ),
-  excuses: withDefault(CountsByName, {}, "The same runs by explanation, with … in place of names and numbers."),
-  excusedFiles: optional(Count, "How many of these runs were those of corpus files."),
-  exemptObjects: withDefault(
-    CountsByName,
-    {},
-    "How many single objects were exempt from some liveness properties in the other runs, by reason.",
-  ),
+};
+
+/** Only programs and operators have these fields. */
+const PROGRAM_FIELDS = {
   engines: optional(
     Schema.Record(Schema.String, Schema.String),
     "The implementation of each service that has several, by host.",
@@ -178,6 +202,7 @@ export const SuiteResultSchema = Schema.Struct({
     Schema.Record(Schema.String, Schema.String),
     "The SHA-256 of each Go program's module, by its main package.",
   ),
+  clients: optional(ClientTallySchema, "For a program: what its clients and probes were told."),
   campaign: optional(Schema.String, "For an operator: a sentence that says which kind of campaign ran."),
   faultPoints: optional(
     CountsByName,
@@ -187,33 +212,57 @@ export const SuiteResultSchema = Schema.Struct({
     CountsByName,
     "For an operator: how many runs were made once each workload had begun. With 0, its fault points are not known.",
   ),
-  clients: optional(ClientTallySchema, "For a program: what its clients and probes were told."),
-  obligations: optional(CountsByName, "The declared obligations as `ID SUBJECT`, and how often each was met."),
-  doubts: optional(CountsByName, "Signs that a property may check nothing, and how many runs have refuted each."),
-  remarks: optional(CountsByName, "Limits of the verdict, and how many runs each concerns."),
-  faults: described(CountsByName, "How many faults were injected, by kind."),
-  coverage: described(
-    Schema.Struct({
-      columns: Texts,
-      rows: Schema.Record(Schema.String, Schema.Array(Count)),
-      rules: optional(Texts, "The rules that the suite lists. Only they count as rule coverage."),
-      neverTaken: described(Texts, "Rules that no run took."),
-      firstRuns: optional(
-        Schema.Record(Schema.String, Schema.Array(Count)),
-        "For each cell of `rows`, the first generated run that counted there; -1 if none did.",
-      ),
-    }),
-    "How often each kind of message arrived and each rule was taken, by the kinds of fault that were active; `none` comes first.",
+};
+
+/** Only campaigns with `--base` have these fields. */
+const BASE_FIELDS = {
+  preexisting: optional(
+    Schema.Array(ViolationSchema),
+    "With `--base`: the violations that the base has too. They are not in `violations`, and do not fail the campaign.",
   ),
-  code: optional(
-    Schema.Array(FileCoverageSchema),
-    "With `--coverage`: the files that the suite tests, and which parts of them its runs executed.",
-  ),
+  preexistingRuns: optional(Count, "With `--base`: how many generated runs ended at a pre-existing violation."),
+};
+
+/** The hashes that identify the runs. */
+const HASH_FIELDS = {
   hash: described(Schema.String, "A hash of the trace hashes of all generated runs, in order."),
   runHashes: optional(
     Schema.String,
     "The trace hash of each run, as `run:hash` with spaces between. Only a part of a campaign has it (`--shard`): `seatrial report` adds up such parts.",
   ),
+};
+
+const UndecidedRunSchema = Schema.Struct({
+  run: Schema.NullOr(Count),
+  attempt: Attempt,
+  reason: Schema.String,
+  replay: optional(Schema.String, "The command that replays the run. The first few have it."),
+  isDropped: optional(Schema.Boolean, "Whether this is a saved failure or scenario that could not run at all."),
+});
+
+/** The schema of one suite's results within a campaign. The groups are flat in the file, as they were released. */
+export const SuiteResultSchema = Schema.Struct({
+  suite: Schema.String,
+  verdict: VerdictSchema,
+  violations: Schema.Array(ViolationSchema),
+  knownFindings: withDefault(Schema.Array(KnownFindingSchema), []),
+  unknown: Schema.Array(UndecidedRunSchema),
+  mended: described(Texts, "Files of earlier failures whose scenarios hold now."),
+  obligations: optional(
+    CountsByName,
+    "The obligations that the suite, its searches and its properties declare, as `ID SUBJECT`, with the counts of their attempts. The verdict adds the counts in the other fields, such as `faults`.",
+  ),
+  remarks: optional(CountsByName, "Limits of the verdict, and how many runs each concerns."),
+  ...SUBJECT_FIELDS,
+  ...PLAN_FIELDS,
+  ...EFFORT_FIELDS,
+  ...COVERAGE_FIELDS,
+  ...EXEMPTION_FIELDS,
+  ...EXHAUSTIVE_FIELDS,
+  ...PROGRAM_FIELDS,
+  ...BASE_FIELDS,
+  ...HASH_FIELDS,
+  ...RELEASED_FIELDS,
 });
 
 /** The file that `seatrial run --json FILE` writes. The totals are over all suites. */

@@ -1,5 +1,4 @@
-import { openDoubtsOf } from "../../checkers/doubts.ts";
-import { countsBySubject } from "../../checkers/obligations.ts";
+import { joinCounts, unmetCounts } from "../../checkers/obligations.ts";
 import { sortedByKey } from "../../simulator/collections.ts";
 import { FAULT_KINDS } from "../../simulator/faults.ts";
 import {
@@ -10,8 +9,10 @@ import {
   type RunTotals,
 } from "../campaign/campaign.ts";
 import { plannedBounds, type SearchPlan } from "../campaign/search-plan.ts";
+import { realOf } from "../edits/variant.ts";
 import { withoutIdleSample } from "../suite/client-tally.ts";
 import type { AnySuite } from "../suite/suite.ts";
+import { declaredIn, releasedFieldsOf } from "./released-fields.ts";
 import type { SuiteResult } from "./result.ts";
 import { searchFieldsOf } from "./search-results.ts";
 
@@ -31,7 +32,7 @@ export interface SuiteFacts
         | "plannedFiles"
         | "defaultRuns"
         | "leftOut"
-        | "ineffectiveFaults"
+        | "obligations"
       >
     > {
   /** The collected results of the generated runs. */
@@ -47,16 +48,16 @@ export interface SuiteFacts
 export function suiteResultOf(
   suite: AnySuite,
   plan: Pick<CampaignPlan, "profile" | "shard" | "verification" | "searches">,
-  { tally, corpus, unknown = [], ...facts }: SuiteFacts,
+  { tally, corpus, unknown = [], leftOut, obligations, ...facts }: SuiteFacts,
 ): SuiteResult {
   const sums = emptyTotals();
+  sums.obligations = joinCounts([declaredIn(suite), unmetCounts("part/included", leftOut), obligations]);
   addTotals(sums, corpus);
   addTotals(sums, tally.sums);
   const { events, virtualUs, reached, struck: faultCounts, coverage, excused, excuses, firstReached, firstRuns } = sums;
   // A suite may inject its own kinds of fault, in addition to those of the simulator.
   const kinds = [...new Set([...FAULT_KINDS, ...Object.keys(faultCounts).toSorted()])];
   const reachable = suite.properties.filter(({ kind, required }) => kind === "sometimes" || required === true);
-  const leftOut = [...(suite.leftOut ?? []), ...Object.keys(sums.missedParts ?? {})];
   return {
     suite: suite.name,
     properties: suite.properties.map(({ id, kind, source, required, blindSpot }) => ({
@@ -66,6 +67,7 @@ export function suiteResultOf(
       ...(required === true && { required }),
       ...(blindSpot !== undefined && { blindSpot }),
     })),
+    tested: testedBy(suite),
     verdict: "unknown",
     runs: tally.sums.runs,
     // A search that the campaign leaves out may be the only one that reaches a property.
@@ -73,13 +75,10 @@ export function suiteResultOf(
       runsToReach: Math.min(plan.profile.runs, suite.profiles["quick"]?.runs ?? plan.profile.runs),
     }),
     defaultRuns: suite.profiles["quick"]?.runs ?? plan.profile.runs,
-    ...(suite.mayStayDown === true && { mayStayDown: true }),
-    ...(suite.listedFaults !== undefined && { listedFaults: suite.listedFaults }),
     corpus: corpus.runs,
     mended: [],
     knownFindings: [],
     ...facts,
-    ...(leftOut.length > 0 && { leftOut: [...leftOut, ...(facts.leftOut ?? [])] }),
     events,
     virtualSeconds: virtualUs / 1e6,
     eventsPerSecond: eventsPerSecond(events, facts.wallSeconds),
@@ -93,7 +92,7 @@ export function suiteResultOf(
     ...(suite.engines !== undefined && { engines: suite.engines }),
     ...(suite.binaries !== undefined && { binaries: suite.binaries }),
     ...(suite.campaign !== undefined && { campaign: suite.campaign }),
-    ...notesOf(sums, plan.shard.of > 1),
+    ...notesOf(sums),
     ...(tally.worlds.length > 0 && { smallWorlds: tally.worlds }),
     ...(plan.verification && { verification: verificationOf(plan.verification, tally) }),
     faults: Object.fromEntries(kinds.flatMap((kind) => (faultCounts[kind] ? [[kind, faultCounts[kind]]] : []))),
@@ -108,6 +107,12 @@ export function suiteResultOf(
     // A shard includes the hash of each run, because `report` needs them to compute the hash of the whole campaign.
     ...(plan.shard.of > 1 && { runHashes: tally.runHashes() }),
   };
+}
+
+/** A copy of a built-in suite has the user's code if it replaces the processes. */
+function testedBy(suite: AnySuite): NonNullable<SuiteResult["tested"]> {
+  if (realOf(suite) !== undefined) return "real";
+  return suite.basedOn !== undefined && suite.notes?.system === suite.system ? "models" : "user";
 }
 
 function verificationOf(
@@ -128,21 +133,23 @@ function verificationOf(
 }
 
 /**
- * Returns the fields of a suite's result that only some suites have: the counts of client responses, remarks, doubts,
+ * Returns the fields of a suite's result that only some suites have: the counts of client responses, remarks, obligations,
  * fault points, workloads and searches. Absent fields are omitted.
  */
-export function notesOf(
-  { clients, remarks, obligations, faultPoints, workloads, bySearch }: RunTotals,
-  isShard = false,
-): Pick<SuiteResult, "clients" | "remarks" | "doubts" | "faultPoints" | "workloads" | "searches" | "obligations"> {
-  const doubts = obligations && countsBySubject(obligations, "property/undoubted");
+export function notesOf({
+  clients,
+  remarks,
+  obligations = {},
+  faultPoints,
+  workloads,
+  bySearch,
+}: RunTotals): Pick<SuiteResult, "clients" | "remarks" | "faultPoints" | "workloads" | "searches" | "obligations"> {
   return {
     ...searchFieldsOf(bySearch),
     ...(clients !== undefined && { clients: withoutIdleSample(clients) }),
     ...(remarks !== undefined && { remarks: sortedByKey(remarks) }),
-    ...(obligations !== undefined && { obligations: sortedByKey(obligations) }),
-    // A shard also needs its refuted doubts, because they may be open in another shard.
-    ...(doubts !== undefined && (isShard || openDoubtsOf({ doubts }).length > 0) && { doubts: sortedByKey(doubts) }),
+    ...(Object.keys(obligations).length > 0 && { obligations }),
+    ...releasedFieldsOf(obligations),
     ...(faultPoints !== undefined && { faultPoints }),
     ...(workloads !== undefined && { workloads }),
   };

@@ -4,7 +4,8 @@ import type { PausedPlaces } from "../../simulator/fault-fields.ts";
 import { durationMsOf, type Fault } from "../../simulator/faults.ts";
 import type { Violation } from "../run/run-result.ts";
 import type { Operation, Scenario } from "../suite/scenario.ts";
-import type { AnySuite, RemovableParts } from "../suite/suite.ts";
+import type { RemovableParts } from "../suite/shrink-hooks.ts";
+import type { AnySuite } from "../suite/suite.ts";
 import { isScripted, linesOf, timedOperationsOf, withLines } from "./shrink-script.ts";
 
 /** A position in the reduction of a list: the next chunk to remove from `kept` ends at `end`. */

@@ -1,7 +1,9 @@
 import { type Symptom, symptomOf } from "../run/cause.ts";
 import type { RunResult, Violation } from "../run/run.ts";
+import { DEFAULT_SETTLE } from "../suite/run-hooks.ts";
 import type { Scenario } from "../suite/scenario.ts";
-import { type AnySuite, DEFAULT_SETTLE, type RemovableParts } from "../suite/suite.ts";
+import type { RemovableParts } from "../suite/shrink-hooks.ts";
+import type { AnySuite } from "../suite/suite.ts";
 import type { ShrinkBudget } from "./shrink.ts";
 import {
   isScripted,

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { SAMPLE_HOLDS } from "../../reporters/sample.ts";
+import { reasonsWith, SAMPLE_HOLDS } from "../../reporters/sample.ts";
 import type { CampaignResult } from "../results/result.ts";
 import { caveatsOf } from "../verdict/caveats.ts";
 import { mergeShards } from "../verdict/shards.ts";
 import { decideVerdict } from "../verdict/verdict.ts";
-import { addTallies, type ClientTally, untestedReasons } from "./client-tally.ts";
+import { addTallies, type ClientTally } from "./client-tally.ts";
 
 const part = (index: number, clients: ClientTally): CampaignResult => ({
   ...SAMPLE_HOLDS,
@@ -66,14 +66,14 @@ test("a campaign in which only reads have succeeded is undecided", () => {
 
 test.each(["GET", "PUT"])("writes count although other %s routes fill the table", (method) => {
   const routes = Object.fromEntries(Array.from({ length: 250 }, (_, i) => [`${method} /a${i}`, { 422: 1 }]));
-  const reasonsWith = (status: number) => {
+  const reasonsAfter = (status: number) => {
     const tallies: ClientTally[] = [{ routes }, { routes: { "PUT /z": { [status]: 5 } } }, { answers: { 200: 9 } }];
     const [sum, reversed] = [tallies, tallies.toReversed()].map((all) => all.reduce((a, b) => addTallies(a, b)!));
     expect(sum).toEqual(reversed);
-    return untestedReasons(sum!);
+    return reasonsWith({ clients: sum! });
   };
-  expect(reasonsWith(422)).toEqual([`no write succeeded (422 × ${method === "PUT" ? 255 : 5})`]);
-  expect(reasonsWith(201)).toEqual([]);
+  expect(reasonsAfter(422)).toEqual([`no write succeeded (422 × ${method === "PUT" ? 255 : 5})`]);
+  expect(reasonsAfter(201)).toEqual([]);
 });
 
 test.each([
@@ -108,7 +108,7 @@ test("a campaign that has tried no fault point is undecided", () => {
 
 test("a program that mostly leaves requests unanswered is not said to listen on no port", () => {
   const reasonFor = (unanswered: number) =>
-    untestedReasons({ answers: { "not listening": 5, "no answer": unanswered } });
+    reasonsWith({ clients: { answers: { "not listening": 5, "no answer": unanswered } } });
   expect(reasonFor(1)).toEqual([expect.stringMatching(/^the program never listened on a port/)]);
   expect(reasonFor(90)).toEqual([expect.stringMatching(/^no request succeeded/)]);
 });

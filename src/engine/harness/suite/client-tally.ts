@@ -1,6 +1,7 @@
 /** Counts the responses that the clients of a program received, in one run or in many. */
 
 import * as Schema from "effect/Schema";
+import { countOf, type ObligationCounts } from "../../checkers/obligations.ts";
 import { formatCount } from "../../narration/numbers.ts";
 import { addCounts, compareText, sortedByKey } from "../../simulator/collections.ts";
 import { described, optional } from "../../simulator/schema.ts";
@@ -122,7 +123,6 @@ export function describeCounts(counts: Readonly<Record<string, number>>): string
  * Returns null if there are none.
  */
 export function failedRoutesCaveat({ routes = {} }: ClientTally): string | null {
-  const totalOf = (counts: CountsOf) => Object.values(counts).reduce((sum, count) => sum + count, 0);
   const failed = Object.entries(routes)
     .filter(([, counts]) => hasOnlyFailures(counts) && totalOf(counts) >= RESPONSES_MIN)
     .sort((a, b) => totalOf(b[1]) - totalOf(a[1]) || compareText(a[0], b[0]));
@@ -145,25 +145,28 @@ export function serverErrorCaveat({ answers = {}, beforeFaults }: ClientTally): 
   return `most responses had a status of 500 or above${when} (${describeCounts(counts)})`;
 }
 
-/**
- * Returns the reasons why the runs with this tally have tested nothing, such as that no request succeeded. Empty if
- * there are none.
- */
-export function untestedReasons({ answers, probes, clients, routes, otherWrites }: ClientTally): readonly string[] {
-  const reasons: string[] = [];
-  // If most requests get no answer, the program probably listens on a port that does not speak HTTP.
-  const isSilent = (counts: Readonly<Record<string, number>>) =>
-    (counts["not listening"] ?? 0) > (counts["no answer"] ?? 0) &&
-    Object.keys(counts).every((label) => /^\D/.test(label));
-  if (answers !== undefined && !Object.keys(answers).some(isSuccess)) {
-    const what = isSilent({ ...answers, ...probes }) ? "the program never listened on a port" : "no request succeeded";
-    reasons.push(Object.keys(answers).length === 0 ? "no request was made" : `${what} (${describeCounts(answers)})`);
-  } else if (hasOnlyFailures(clients)) reasons.push(`no client ran to its end (${describeCounts(clients!)})`);
-  else reasons.push(...failedWritesIn(routes, otherWrites));
+/** Counts the obligations of a program's clients. The subjects describe the responses. */
+export function* countSuccesses(tally: ClientTally): Iterable<ObligationCounts> {
+  const { answers, probes, clients, routes = {}, otherWrites = {} } = tally;
+  const writes = addWrites(otherWrites, Object.entries(routes));
+  // Each of these failures explains the later ones.
+  if (answers !== undefined && !Object.keys(answers).some(isSuccess))
+    yield countOf("requests/succeeded", describeFailedRequests(answers, probes));
+  else if (hasOnlyFailures(clients)) yield countOf("clients/finished", describeCounts(clients!));
+  else if (totalOf(writes) >= RESPONSES_MIN && hasOnlyFailures(writes))
+    yield countOf("writes/succeeded", describeCounts(writes));
   // Count any status below 500 as a success, because a probe for data that no run has written may legitimately get 404.
   if (probes !== undefined && !Object.keys(probes).some((label) => Number(label) < 500))
-    reasons.push(`no probe succeeded (${describeCounts(probes)})`);
-  return reasons;
+    yield countOf("probes/succeeded", describeCounts(probes));
+}
+
+function describeFailedRequests(answers: CountsOf, probes: CountsOf | undefined): string {
+  if (Object.keys(answers).length === 0) return "no request was made";
+  const all = { ...answers, ...probes };
+  // If most requests get no answer, the program probably listens on a port that does not speak HTTP.
+  const isSilent =
+    (all["not listening"] ?? 0) > (all["no answer"] ?? 0) && Object.keys(all).every((label) => /^\D/.test(label));
+  return `${isSilent ? "the program never listened on a port" : "no request succeeded"} (${describeCounts(answers)})`;
 }
 
 /** Matches the routes that change data. Logging in does not count. */
@@ -180,9 +183,6 @@ function isWrite(route: string): boolean {
   return !GRPC_READ.test(words) || / (and|or|modify) |^check (in|out)\b/i.test(words);
 }
 
-/** Returns a reason if only reads have succeeded, because the properties have then seen no data that could be lost. */
-function failedWritesIn(routes: ClientTally["routes"] = {}, otherWrites: CountsOf = {}): readonly string[] {
-  const counts = addWrites(otherWrites, Object.entries(routes));
-  const total = Object.values(counts).reduce((sum, count) => sum + count, 0);
-  return total >= RESPONSES_MIN && hasOnlyFailures(counts) ? [`no write succeeded (${describeCounts(counts)})`] : [];
+function totalOf(counts: CountsOf): number {
+  return Object.values(counts).reduce((sum, count) => sum + count, 0);
 }

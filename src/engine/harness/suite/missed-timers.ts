@@ -1,3 +1,4 @@
+import { countOf } from "../../checkers/obligations.ts";
 import { formatMicros, joinNames, printable } from "../../narration/text.ts";
 import { groupBy } from "../../simulator/collections.ts";
 
@@ -22,7 +23,10 @@ export function notesOfMissedTimers(timers: readonly MissedTimer[]) {
   const remarks = [...groupBy(timers, ({ limit }) => limit).values()].map((group) =>
     SENTENCES[group[0]!.limit](joinNames(group.map(describe), 4)),
   );
-  return { missedParts: { "the longest timers": 1 }, remarks: Object.fromEntries(remarks.map((text) => [text, 1])) };
+  return {
+    obligations: countOf("part/included", "the longest timers"),
+    remarks: Object.fromEntries(remarks.map((text) => [text, 1])),
+  };
 }
 
 function describe({ what, ms }: MissedTimer): string {

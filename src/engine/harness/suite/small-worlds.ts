@@ -3,7 +3,7 @@ import type { Explored } from "../../explorer/explore.ts";
 import type { Explorer } from "../../explorer/transition-system.ts";
 import type { WorldSearch } from "../../explorer/types.ts";
 import type { Scenario } from "./scenario.ts";
-import type { SideSearch } from "./suite.ts";
+import type { SideSearch } from "./search-hooks.ts";
 
 export type { Explorer };
 

@@ -1,21 +1,15 @@
 /** The remarks that reports print beside a verdict. They explain it, and never change it. */
 
-import { openDoubtsOf } from "../../checkers/doubts.ts";
+import { reasonOf, type UnmetObligation } from "../../checkers/decide.ts";
 import { pluralize } from "../../narration/numbers.ts";
 import { joinNames } from "../../narration/text.ts";
 import { describeUnreached, describeUntried } from "../campaign/fault-plan.ts";
 import type { CampaignResult, SuiteResult } from "../results/result.ts";
 import { sideSearchesOf } from "../results/search-results.ts";
-import {
-  describeCounts,
-  failedRoutesCaveat,
-  hasOnlyFailures,
-  serverErrorCaveat,
-  untestedReasons,
-} from "../suite/client-tally.ts";
-import { isLivenessUnchecked } from "./accounting.ts";
+import { describeCounts, failedRoutesCaveat, hasOnlyFailures, serverErrorCaveat } from "../suite/client-tally.ts";
+import { isLivenessUnchecked } from "./counters.ts";
+import { decideSuite } from "./decisions.ts";
 import { preexistingCaveat } from "./preexisting.ts";
-import { problemsOf, unreachedOf } from "./verdict.ts";
 import { describeUnfinished, isVerification, verificationCaveats, worldCaveats } from "./verification.ts";
 
 /** The maximum number of remarks that reports show per suite, most frequent first. The result file has all of them. */
@@ -28,7 +22,6 @@ const REMARKS_MAX = 5;
  */
 export function caveatsOf(result: CampaignResult, isBrief = false): readonly string[] {
   const { shard, stoppedBy, suites } = result;
-  const failing = problemsOf(result).filter(({ kind }) => kind === "unreached");
   const caveats: string[] = [];
   const details = isBrief ? [] : caveats;
   if (shard.of > 1)
@@ -39,7 +32,10 @@ export function caveatsOf(result: CampaignResult, isBrief = false): readonly str
   for (const suite of suites) {
     const preexisting = preexistingCaveat(suite, result);
     if (preexisting !== null) caveats.push(preexisting);
-    if (suite.runs > 0) caveats.push(...openDoubtsOf(suite).map((doubt) => `${suite.suite}: ${doubt}.`));
+    const { unmet } = decideSuite(suite, result);
+    const limits = unmet.filter(({ preventsPass }) => !preventsPass);
+    for (const limit of limits)
+      if (limit.row.isRemarked) caveats.push(`${suite.suite}: ${reasonOf(limit, suite.runs)}.`);
     if (suite.campaign !== undefined) caveats.push(`${suite.suite}: ${suite.campaign}.`);
     for (const { noun, omitted } of suite.searches ?? [])
       if (omitted !== undefined) details.push(`${suite.suite}: ${noun}s were left out, because ${omitted}.`);
@@ -54,12 +50,11 @@ export function caveatsOf(result: CampaignResult, isBrief = false): readonly str
       caveats.push(...sentences.map((sentence) => `${suite.suite}: ${sentence}.`));
       continue;
     }
-    if (suite.runs > 0 && !failing.some((problem) => problem.suite === suite.suite))
-      details.push(...unreachedCaveats(suite));
+    details.push(...unreachedCaveats(suite, limits));
     for (const untried of [describeUntried(suite.faultPoints ?? {}), describeUnreached(suite.workloads ?? {})])
       if (untried !== null && shard.of === 1) details.push(`${suite.suite}: ${untried}.`);
     const { probes = {} } = suite.clients ?? {};
-    if (hasOnlyFailures(probes) && untestedReasons({ probes }).length === 0)
+    if (hasOnlyFailures(probes) && !unmet.some(({ id }) => id === "probes/succeeded"))
       caveats.push(`${suite.suite}: no probe got a status below 400 (${describeCounts(probes)}).`);
     // Skip these caveats if no request succeeded, because the verdict already reports that.
     if (suite.clients !== undefined && !hasOnlyFailures(suite.clients.answers))
@@ -111,9 +106,11 @@ function unreachedInSearches({ runs, properties, reached, verification }: SuiteR
   ];
 }
 
-function unreachedCaveats(suite: SuiteResult): readonly string[] {
+function unreachedCaveats(suite: SuiteResult, limits: readonly UnmetObligation[]): readonly string[] {
   const runs = pluralize(suite.runs, "run");
-  const [unreached, idle] = [unreachedOf(suite, true), unreachedOf(suite, false)];
+  const subjectsOf = (id: UnmetObligation["id"]) => limits.flatMap((limit) => (limit.id === id ? limit.subject : []));
+  const unreached = subjectsOf("situation/reached");
+  const idle = subjectsOf("property/exercised");
   return [
     ...(unreached.length > 0 ? [`Not tested, because none of ${runs} reached it: ${joinNames(unreached)}.`] : []),
     ...(idle.length > 0 ? [`Not tested, because it had nothing to check in any of ${runs}: ${joinNames(idle)}.`] : []),

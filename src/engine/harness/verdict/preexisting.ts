@@ -1,4 +1,6 @@
 /** The sentences about violations that a campaign with `--base` has also found at its base. */
+
+import { countOf, type ObligationCounts } from "../../checkers/obligations.ts";
 import { pluralize } from "../../narration/numbers.ts";
 import { joinNames } from "../../narration/text.ts";
 import type { CampaignResult, SuiteResult } from "../results/result.ts";
@@ -32,8 +34,8 @@ export function preexistingCaveat(
   return `${suite}: the base ${describeBase(base)} also violates ${properties}. Such a violation ends its run, which happened ${times}.`;
 }
 
-/** Returns why pre-existing violations leave a suite undecided, or null. A run ends at its first violation. */
-export function preexistingProblem({ runs, preexistingRuns = 0 }: SuiteResult): string | null {
-  if (runs < RUNS_MIN || 4 * preexistingRuns <= runs) return null;
-  return `${preexistingRuns} of ${pluralize(runs, "run")} ended at a pre-existing violation, which may hide a new one`;
+/** A run ends at its first violation, so frequent pre-existing violations may hide a new one. */
+export function* countPreexisting({ runs, preexistingRuns = 0 }: SuiteResult): Iterable<ObligationCounts> {
+  if (runs >= RUNS_MIN)
+    yield countOf("runs/past-preexisting", String(preexistingRuns), Number(4 * preexistingRuns <= runs));
 }

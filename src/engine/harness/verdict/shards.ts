@@ -1,12 +1,14 @@
+import { verdictOf } from "../../checkers/decide.ts";
 import { groupBy, sortedByKey, sumBy } from "../../simulator/collections.ts";
 import { hashTexts } from "../../simulator/hash.ts";
 import { addTotals, byRun, emptyTotals } from "../campaign/campaign.ts";
 import { type FileCoverage, keyOfFile, mergeCodeCoverage } from "../results/code-coverage.ts";
+import { declaredIn } from "../results/released-fields.ts";
 import type { CampaignResult, KnownFindingRow, SuiteResult, ViolationRow } from "../results/result.ts";
 import { hashOfAllSearches, searchRowsOf } from "../results/search-results.ts";
 import { eventsPerSecond, notesOf } from "../results/suite-result.ts";
 import { causeKeyOfRow, joinRows } from "../results/violation-rows.ts";
-import { decideVerdict, verdictOf } from "./verdict.ts";
+import { decideVerdict } from "./verdict.ts";
 
 /**
  * Computes the fields of a campaign result that are aggregated from its suites, such as the verdict and the number of
@@ -77,12 +79,13 @@ export function mergeShards(parts: readonly CampaignResult[]): CampaignResult {
  * @param isLacking whether some shard ended before it got to this suite
  */
 function mergeSuite(parts: readonly SuiteResult[], isLacking: boolean): SuiteResult {
-  const { runHashes: _, clients: _clients, ...first } = parts[0]!;
+  const { runHashes: _, clients: _clients, doubts: _doubts, ...first } = parts[0]!;
   const totals = emptyTotals();
   for (const { faults, coverage, firstReached = {}, ...part } of parts) {
     const { rows, firstRuns = {} } = coverage;
     addTotals(totals, {
       ...part,
+      obligations: declaredIn(part),
       bySearch: searchRowsOf(part),
       virtualUs: 0,
       struck: faults,

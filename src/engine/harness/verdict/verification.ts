@@ -1,9 +1,14 @@
-/** The verdict of `verify`, and the sentences that say how far it goes. */
+/** The obligations of exhaustive searches, and the sentences that say how far they go. */
+
+import { countOf, type ObligationCounts, unmetCounts, unmetSubjects } from "../../checkers/obligations.ts";
 import { BOUND_NAMES, type Bounds, limitOf, type Search, type WorldSearch } from "../../explorer/types.ts";
 import { pluralize } from "../../narration/numbers.ts";
 import { joinNames } from "../../narration/text.ts";
 import { groupBy, sumBy } from "../../simulator/collections.ts";
+import type { Fault } from "../../simulator/faults.ts";
+import { beyondScripts } from "../../simulator/script/schema.ts";
 import { covers } from "../campaign/search-plan.ts";
+import { declaredIn } from "../results/released-fields.ts";
 import type { CampaignResult, SuiteResult } from "../results/result.ts";
 
 type Verification = NonNullable<SuiteResult["verification"]>;
@@ -52,18 +57,20 @@ export function describeViolatedBounds(
   return [...new Set(places)].join(" or ");
 }
 
-/** Returns the reasons why a verification without a violation does not pass. */
-export function verificationProblems(
-  verification: Verification,
-  worlds: readonly WorldSearch[] = [],
-): readonly string[] {
-  const byReason = groupBy([...unjudgedOf(verification)], ([, reason]) => reason);
-  return [
-    ...stopProblems(verification, worlds),
-    ...idleProblems(verification),
-    ...livenessProblems(verification),
-    ...[...byReason].map(([reason, all]) => `not verified: ${joinNames(all.map(([id]) => id))}, because ${reason}`),
-  ];
+/** Counts the obligations of `verify`. */
+export function* countVerified(suite: SuiteResult): Iterable<ObligationCounts> {
+  const verification = suite.verification!;
+  yield unmetCounts("search/complete", stopProblems(verification, suite.smallWorlds ?? []));
+  yield unmetCounts("search/complete", livenessProblems(verification));
+  yield unmetCounts("search/active", idleProblems(verification));
+  for (const [reason, all] of groupBy([...unjudgedOf(verification)], ([, why]) => why))
+    yield countOf("search/judged", `not verified: ${joinNames(all.map(([id]) => id))}, because ${reason}`);
+  yield unmetCounts("search/reached", unreachedProblems(suite));
+  for (const { id, required } of suite.properties)
+    if (required === true) yield countOf("search/situation", id, suite.reached[id]);
+  // A search tries every effect that a script can have, without counting its faults.
+  for (const kind of unmetSubjects(declaredIn(suite), "fault/injected"))
+    yield countOf("fault/injected", kind, Number(beyondScripts([kind as Fault["kind"]]).length === 0));
 }
 
 /** Returns why `verify` has not verified a property that is not violated. Returns null if it has, and for `run`. */
@@ -119,7 +126,7 @@ function idleProblems({ searches, isWidening }: Verification): readonly string[]
  * Names the required properties that leave a verification undecided, because no search has reached them. A situation
  * only limits the extent of a pass if a run has reached it, or if the user's bounds cut it off but let another happen.
  */
-export function unreachedProblems({ verification, properties, reached }: SuiteResult): readonly string[] {
+function unreachedProblems({ verification, properties, reached }: SuiteResult): readonly string[] {
   const { searches, isWidening, sampled } = verification!;
   if (!searches.some(({ end }) => end === "complete")) return [];
   const isReached = (id: string) => (reached[id] ?? 0) > 0;
@@ -194,9 +201,10 @@ export function worldCaveats({ smallWorlds = [], verification }: SuiteResult): r
   return [`${subject} holds${apart} in all ${scope}; ${describeWidestBounds(complete)}`, ...late];
 }
 
-/** Names the small worlds that a campaign could not finish, other than for lack of time. A bug may be the cause. */
-export function worldProblems({ smallWorlds = [] }: SuiteResult): readonly string[] {
-  return describeStoppedWorlds(smallWorlds.filter(({ end }) => end !== "time"));
+/** If a campaign cannot finish a small world for another reason than its time limit, a bug may be the cause. */
+export function* countWorlds({ smallWorlds = [] }: SuiteResult): Iterable<ObligationCounts> {
+  for (const world of smallWorlds)
+    yield unmetCounts(world.end === "time" ? "search/in-time" : "search/complete", describeStoppedWorlds([world]));
 }
 
 /** Names the highest value of each bound that all searches have, and counts the searches with a further one. */

@@ -2,7 +2,7 @@ import type { ApiRules } from "../../../../models/apiserver/index.ts";
 import { isObject } from "../../../../models/kernel/index.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { KNOWN_RESOURCES } from "../../../../models/machinery/resources.ts";
-import type { InputFile, ManifestReader, ParsedInput } from "../../../engine/harness/suite/suite.ts";
+import type { InputFile, ManifestReader, ParsedInput } from "../../../engine/harness/suite/input-hooks.ts";
 import { readManifestPath } from "../manifests/files.ts";
 import {
   asDecoded,

@@ -4,7 +4,8 @@
  */
 
 import { fc, sampleArbitrary } from "../../../engine/harness/suite/fast-check.ts";
-import type { FaultPlan, Profile } from "../../../engine/harness/suite/suite.ts";
+import type { FaultPlan } from "../../../engine/harness/suite/search-hooks.ts";
+import type { Profile } from "../../../engine/harness/suite/suite.ts";
 import { sumBy } from "../../../engine/simulator/collections.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";

@@ -2,7 +2,7 @@
  * Derives fault points, the individual faults that a campaign tries, from the operator's writes in the fault-free runs.
  */
 import type { ProcessId } from "../../../../models/kernel/index.ts";
-import type { FaultPoint } from "../../../engine/harness/suite/suite.ts";
+import type { FaultPoint } from "../../../engine/harness/suite/search-hooks.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import { describeWrite, type WriteFault } from "./faults.ts";

@@ -1,7 +1,7 @@
 /** Repeats fault points with other timings. A bug may need one order of caches, answers or goroutines after its fault. */
 import { environmentProfiles, schedule } from "../../../engine/generators/arbitrary.ts";
 import { fc, sampleArbitrary } from "../../../engine/harness/suite/fast-check.ts";
-import type { FaultPoint } from "../../../engine/harness/suite/suite.ts";
+import type { FaultPoint } from "../../../engine/harness/suite/search-hooks.ts";
 import type { RankedPoint } from "./points.ts";
 import type { Operation, Scenario } from "./scenario.ts";
 

@@ -8,7 +8,8 @@ import { DNS_NOTES, TRAFFIC_CLIENT_NOTES } from "../../../../models/network/inde
 import { PROXY_NOTES } from "../../../../models/proxy/index.ts";
 import { networkProperties } from "../../../../properties/network/index.ts";
 import { standardProfiles } from "../../../engine/generators/profiles.ts";
-import type { ShrinkHints, SuiteOf } from "../../../engine/harness/suite/suite.ts";
+import type { ShrinkHints } from "../../../engine/harness/suite/shrink-hooks.ts";
+import type { SuiteOf } from "../../../engine/harness/suite/suite.ts";
 import { type NetworkScenario, NetworkScenarioSchema, withoutNodeNetwork } from "../../cluster/scenario/network.ts";
 import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
 import { networkSystem } from "../../cluster/system/network.ts";

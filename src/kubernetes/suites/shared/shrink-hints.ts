@@ -1,7 +1,7 @@
 /** The parts of a cluster's scenario that shrinking removes: objects, containers, fields and idle traffic. */
 import { isObject } from "../../../../models/kernel/index.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import type { RemovableParts, ShrinkHints } from "../../../engine/harness/suite/suite.ts";
+import type { RemovableParts, ShrinkHints } from "../../../engine/harness/suite/shrink-hooks.ts";
 import { refusalOf } from "../../cluster/manifests/index.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";

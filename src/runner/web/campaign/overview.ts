@@ -1,6 +1,8 @@
 import type { CampaignResult, SuiteResult } from "../../../engine/harness/results/result.ts";
 import { sideSearchesOf } from "../../../engine/harness/results/search-results.ts";
 import { caveatsOf, footnotesOf } from "../../../engine/harness/verdict/caveats.ts";
+import { describeTested } from "../../../engine/harness/verdict/extent.ts";
+import { remediesOf } from "../../../engine/harness/verdict/verdict.ts";
 import { isVerification, statesOf, whyUnverified } from "../../../engine/harness/verdict/verification.ts";
 import { formatCount, pluralize } from "../../../engine/narration/numbers.ts";
 import { describeChanges, gapsOf } from "../../../engine/reporters/coverage/gaps.ts";
@@ -15,7 +17,7 @@ import { renderBadge, renderFolded, renderShare, type Section, VERDICTS } from "
 /** The verdict with its reasons, and the main figures. */
 export function renderHeader(result: CampaignResult, totals: Totals, baseline: CampaignResult | undefined): Markup {
   const { word, mark, tone } = VERDICTS[result.verdict];
-  const reasons = (result.reasons ?? []).map((reason) => html`<p>${reason}</p>`);
+  const reasons = [...(result.reasons ?? []), ...remediesOf(result)].map((reason) => html`<p>${reason}</p>`);
   return html`<header>
 <div class="verdict"><span class="mark ${tone}" aria-hidden="true">${mark}</span><div>
 <h1 class="${tone}">${word}${result.extent !== undefined && html` <small>${result.extent}</small>`}</h1><p>${describeOutcome(result)}</p></div></div>
@@ -41,6 +43,7 @@ function describeOutcome({ suites, violations, preexisting = [], knownFindings, 
   const excused = suites.reduce((sum, suite) => sum + suite.excused, 0);
   const exempt = suites.flatMap(({ exemptObjects }) => Object.values(exemptObjects)).reduce((sum, n) => sum + n, 0);
   const findings = new Set(knownFindings.map(({ id }) => id)).size;
+  const tested = describeTested({ suites });
   const link = (number: number, noun: string, id: string): Content =>
     number > 0 && html`, <a href="#${id}">${pluralize(number, noun)}</a>`;
   return [
@@ -53,6 +56,7 @@ function describeOutcome({ suites, violations, preexisting = [], knownFindings, 
     link(excused, "liveness exemption", "exemptions"),
     link(exempt, "exempt object", "exemptions"),
     link(footnotesOf({ suites }).length, "note", "notes"),
+    tested && `; ${tested}`,
   ];
 }
 

@@ -1,6 +1,6 @@
 import { describeAffected } from "../../../engine/harness/edits/known-findings.ts";
 import type { CampaignResult, SuiteResult } from "../../../engine/harness/results/result.ts";
-import { isLivenessUnchecked } from "../../../engine/harness/verdict/accounting.ts";
+import { isLivenessUnchecked } from "../../../engine/harness/verdict/counters.ts";
 import { isVerification, whyUnverified } from "../../../engine/harness/verdict/verification.ts";
 import { describeOccurrences, nameOfFinding } from "../../../engine/reporters/known-findings.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";

@@ -1,12 +1,17 @@
 import { expect, test } from "vitest";
+import { SUITES } from "../../../entries/built-in-suites.ts";
+import { decide } from "../../checkers/decide.ts";
 import { renderJunit } from "../../reporters/junit.ts";
 import { renderMarkdown } from "../../reporters/markdown.ts";
 import { SAMPLE_HOLDS, SAMPLE_SUITE } from "../../reporters/sample.ts";
 import { NO_COLORS, renderText } from "../../reporters/text.ts";
+import { BatchCollector, emptyTotals } from "../campaign/campaign.ts";
 import { findIneffectiveFaults } from "../campaign/fault-trials.ts";
 import { NO_ATTEMPTS } from "../campaign/search-rows.ts";
 import type { CampaignResult, SuiteResult } from "../results/result.ts";
+import { suiteResultOf } from "../results/suite-result.ts";
 import { TOY_PROFILE, toySuite } from "../run/testing.ts";
+import type { AnySuite } from "../suite/suite.ts";
 import { decideVerdict } from "./verdict.ts";
 
 const MAIN = { ...NO_ATTEMPTS, name: "timed-runs", noun: "generated run", isMain: true, attempts: 20 };
@@ -37,6 +42,7 @@ test.each<[string, Partial<SuiteResult>, Partial<CampaignResult>?]>([
   ["for 2 corpus files", { runs: 0, plannedRuns: 0, searches: [] }],
   ["without walks or the corpus", { searches: [MAIN, WALKS], leftOut: ["the corpus"] }],
   ["with 1 small world unfinished", { smallWorlds: (["complete", "time"] as const).map((end) => ({ ...WORLD, end })) }],
+  ["without faults", { faults: {} }],
   ["without the fault crash", { listedFaults: ["kill", "crash"] }],
   ["without liveness", { excused: 22, runsToReach: 100 }],
   ["without liveness", { excused: 20, runsToReach: 100 }],
@@ -65,6 +71,22 @@ test("the liveness exemptions of corpus files do not count as those of generated
   expect(verdictOf({ excused: 21, excusedFiles: 2 })).toBe("holds");
   expect(verdictOf({ excused: 21, excusedFiles: 1 })).toBe("unknown");
   expect(verdictOf({ runs: 0, plannedRuns: 0, runsToReach: 0, searches: [] })).toBe("holds");
+});
+
+test("a test that has counted nothing does not pass", () => {
+  const outcomes = { isViolated: false, isIncomplete: false, size: "part" } as const;
+  expect(decide(outcomes, {}).verdict).toBe("unknown");
+  expect(decide(outcomes, { "runs/made": 1 }).verdict).toBe("holds");
+});
+
+test("a pass says whether it concerns the built-in models", () => {
+  const plan = { profile: TOY_PROFILE, shard: { index: 0, of: 1 } };
+  const facts = { tally: new BatchCollector(), corpus: emptyTotals(), violations: [], wallSeconds: 0 };
+  const reportOn = (suite: AnySuite) => renderText(resultWith({ tested: suiteResultOf(suite, plan, facts).tested! }));
+  for (const suite of SUITES) {
+    expect(reportOn(suite)).toContain("Verdict: HOLDS; tested only built-in models");
+    expect(reportOn({ ...suite, system: toySuite([]).system })).toContain("Verdict: HOLDS; tested your code");
+  }
 });
 
 test("a fault is ineffective if no scenario has it, or if it finds no target", () => {

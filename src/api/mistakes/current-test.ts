@@ -1,0 +1,51 @@
+/** Finds the test that is running, and checks something when it ends. */
+import type * as Vitest from "vitest";
+
+/** The globals of Vitest's workers. The main entry point must not import Vitest, which is optional. */
+export const worker = globalThis as {
+  readonly __vitest_index__?: typeof Vitest;
+  readonly __vitest_worker__?: { readonly current?: Vitest.RunnerTask; readonly filepath?: string };
+};
+
+/** Returns the absolute path of the file that Vitest is running in this thread, if there is one. */
+export function currentTestFile(): string | undefined {
+  return worker.__vitest_worker__?.filepath;
+}
+
+/** Returns the test or the group of tests that Vitest is running, or else its worker's state. Undefined without Vitest. */
+export function currentTest(): object | undefined {
+  return worker.__vitest_worker__?.current ?? worker.__vitest_worker__;
+}
+
+const UNDECIDED_STATUS = 3;
+const NO_TIMEOUT = 0;
+
+const atExit: ((hasPassed: boolean) => void)[] = [];
+
+/**
+ * Calls a function when the current test ends, or without Vitest when the process does. If it throws, the test fails.
+ *
+ * @param schedule makes the call for Vitest, whose hooks run in promise jobs
+ */
+export function afterCurrentTest(
+  check: (hasPassed: boolean) => void,
+  schedule: (call: () => void) => Promise<void>,
+): void {
+  const task = worker.__vitest_worker__?.current;
+  const vitest = worker.__vitest_index__;
+  const hook = () => schedule(() => check(task?.result?.state !== "fail" && task?.result?.state !== "skip"));
+  if (task?.type === "test") task.context.onTestFinished(hook, NO_TIMEOUT);
+  else if (vitest !== undefined) vitest.afterAll(hook, NO_TIMEOUT);
+  else if (atExit.push(check) === 1) process.once("exit", checkAtExit);
+}
+
+function checkAtExit(status: number): void {
+  for (const check of atExit) {
+    try {
+      check(status === 0);
+    } catch (error) {
+      process.stderr.write(`seatrial: ${(error as Error).message}\n`);
+      process.exitCode = UNDECIDED_STATUS;
+    }
+  }
+}

@@ -1,0 +1,69 @@
+/** The one function that gives a verdict. It knows only outcomes, and the counts of obligations. */
+import { groupBy } from "../simulator/collections.ts";
+import {
+  OBLIGATIONS,
+  type Obligation,
+  type ObligationCounts,
+  type ObligationId,
+  TEST_SIZES,
+  type TestSize,
+  unmetSubjects,
+} from "./obligations.ts";
+
+/** The outcomes of a test's attempts. */
+export interface Outcomes {
+  readonly isViolated: boolean;
+  /** Whether an attempt was undecided, had an error, or was interrupted. */
+  readonly isIncomplete: boolean;
+  readonly size: TestSize;
+}
+
+export interface UnmetObligation {
+  readonly id: ObligationId;
+  readonly row: Obligation;
+  readonly subject: string;
+  /** Whether it leaves the test undecided. Otherwise, it limits the extent of a pass. */
+  readonly preventsPass: boolean;
+}
+
+export interface Decision {
+  readonly verdict: "holds" | "violated" | "unknown";
+  /** In the order of the table. */
+  readonly unmet: readonly UnmetObligation[];
+}
+
+/** Decides a test. Every test owes `runs/made`, so one that has counted nothing does not pass. */
+export function decide({ isViolated, isIncomplete, size }: Outcomes, counts: ObligationCounts): Decision {
+  const owed = { "runs/made": 0, ...counts };
+  const unmet = (Object.keys(OBLIGATIONS) as ObligationId[]).flatMap((id) => {
+    const row: Obligation = OBLIGATIONS[id];
+    const isLargeEnough = TEST_SIZES.indexOf(size) >= TEST_SIZES.indexOf(row.sizeMin ?? "whole");
+    const preventsPass = row.unmet === "undecided" && isLargeEnough;
+    return unmetSubjects(owed, id).map((subject) => ({ id, row, subject, preventsPass }));
+  });
+  return { verdict: verdictOf(isViolated, isIncomplete || unmet.some(({ preventsPass }) => preventsPass)), unmet };
+}
+
+export function verdictOf(isViolated: boolean, isUndecided: boolean): Decision["verdict"] {
+  if (isViolated) return "violated";
+  return isUndecided ? "unknown" : "holds";
+}
+
+/** Says what did not happen in a test with this number of runs. */
+export function reasonOf({ row, subject }: UnmetObligation, runs: number): string {
+  return row.reason?.(subject, runs) ?? subject;
+}
+
+/** Returns the phrases that limit a pass, such as `without walks or the corpus` and `with 1 property untested`. */
+export function limitsOf(unmet: readonly UnmetObligation[]): readonly string[] {
+  const subjectsOf = (group: readonly UnmetObligation[]) => group.map(({ subject }) => subject);
+  const byRow = [...groupBy(unmet, ({ id }) => id).values()];
+  const missing = new Set(byRow.flatMap((group) => group[0]!.row.without?.([...new Set(subjectsOf(group))]) ?? []));
+  // Rows that share their wording are counted together.
+  const wordings = new Set(unmet.flatMap(({ row }) => row.with ?? []));
+  const others = [...wordings].map((words) => words(subjectsOf(unmet.filter(({ row }) => row.with === words))));
+  return [
+    ...(missing.size > 0 ? [`without ${[...missing].join(" or ")}`] : []),
+    ...new Set(others.map((words) => `with ${words}`)),
+  ];
+}

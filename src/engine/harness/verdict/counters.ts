@@ -1,0 +1,132 @@
+/**
+ * Counts the obligations that follow from a suite's totals, such as its faults by kind. Attempts and shards already add
+ * those totals, and the results of earlier releases have them too.
+ */
+import {
+  countOf,
+  countsBySubject,
+  joinCounts,
+  type ObligationCounts,
+  unmetCounts,
+} from "../../checkers/obligations.ts";
+import { formatCount, pluralize } from "../../narration/numbers.ts";
+import { sumBy } from "../../simulator/collections.ts";
+import { STAY_DOWN } from "../../simulator/failures.ts";
+import { runCount } from "../campaign/campaign.ts";
+import { untriedKindsOf } from "../campaign/fault-plan.ts";
+import { lacksMainSearch } from "../campaign/search-rows.ts";
+import { declaredIn } from "../results/released-fields.ts";
+import type { CampaignResult, SuiteResult } from "../results/result.ts";
+import { countSuccesses } from "../suite/client-tally.ts";
+import { countPreexisting } from "./preexisting.ts";
+import { countVerified, countWorlds } from "./verification.ts";
+
+/** The facts of a campaign on which the verdict of one suite depends. */
+export type CampaignFacts = Pick<CampaignResult, "shard"> &
+  Partial<Pick<CampaignResult, "stoppedBy" | "missingParts" | "faults">>;
+
+type Counter = (suite: SuiteResult, campaign: CampaignFacts) => Iterable<ObligationCounts>;
+
+const OF_RUN: readonly Counter[] = [
+  countRuns,
+  countPlanned,
+  countPreexisting,
+  countSearches,
+  countWorlds,
+  countFaults,
+  countFaultPoints,
+  countProperties,
+  ({ clients = {} }) => countSuccesses(clients),
+];
+const OF_VERIFY: readonly Counter[] = [countRuns, countSearches, countFaults, countVerified];
+
+/** A campaign should last this many times as long as its first fault-free runs. */
+const TIME_FACTOR = 4;
+
+/** Returns the counts of all obligations of a suite. */
+export function countObligations(suite: SuiteResult, campaign: CampaignFacts): ObligationCounts {
+  const counters = suite.verification === undefined ? OF_RUN : OF_VERIFY;
+  return joinCounts([declaredIn(suite), ...counters.flatMap((counter) => [...counter(suite, campaign)])])!;
+}
+
+function* countRuns({ runs, corpus, plannedRuns = 0 }: SuiteResult): Iterable<ObligationCounts> {
+  yield countOf("runs/made", "", runs + corpus);
+  if (corpus > 0 && plannedRuns !== 0) yield countOf("runs/generated", "", runs);
+}
+
+/** A suite that nothing has stopped must have run all that was planned. Results of earlier releases lack the plan. */
+function* countPlanned(
+  suite: SuiteResult,
+  { shard, stoppedBy, missingParts = [] }: CampaignFacts,
+): Iterable<ObligationCounts> {
+  const { runs, corpus, plannedRuns, plannedFiles, searches = [] } = suite;
+  const isCutOff = suite.interrupted === true || suite.unknown.length + missingParts.length > 0 || stoppedBy === "bail";
+  if (plannedFiles === undefined || isCutOff) return;
+  const expected = [
+    ["corpus file", corpus, plannedFiles],
+    ["run", runs, stoppedBy || !plannedRuns ? runs : runCount({ runs: plannedRuns, shard })],
+    ["run", sumBy(searches, ({ isMain, attempts }) => (isMain ? attempts : 0)), lacksMainSearch(searches) ? 0 : runs],
+  ] as const;
+  for (const [noun, made, planned] of expected)
+    yield countOf("runs/planned", `${formatCount(made)} of ${pluralize(planned, noun)}`, Number(made === planned));
+}
+
+function* countSearches({ searches = [] }: SuiteResult): Iterable<ObligationCounts> {
+  for (const { noun, attempts, omitted } of searches) {
+    const isChosen = omitted === undefined && lacksMainSearch(searches);
+    yield countOf(isChosen ? "search/chosen" : "search/attempted", noun, attempts);
+  }
+}
+
+function* countFaults(suite: SuiteResult): Iterable<ObligationCounts> {
+  const { faults, verification, searches } = suite;
+  const declared = declaredIn(suite);
+  for (const id of ["fault/possible", "fault/explorable", "fault/injected"] as const)
+    for (const kind of Object.keys(countsBySubject(declared, id))) yield countOf(id, kind, faults[kind]);
+  if ("fault/stay-down" in declared) yield countOf("fault/stay-down", "", faults[STAY_DOWN]);
+  // Exhaustive searches and component runs do not count their faults.
+  if (verification === undefined && !lacksMainSearch(searches))
+    yield countOf(
+      "fault/any",
+      "",
+      sumBy(Object.values(faults), (count) => count),
+    );
+}
+
+function* countFaultPoints(suite: SuiteResult, { stoppedBy }: CampaignFacts): Iterable<ObligationCounts> {
+  const { faultPoints = {}, faults } = suite;
+  const tries = Object.values(faultPoints);
+  if (tries.length === 0) return;
+  // More time does not help an operator that fails even without faults.
+  const why = stoppedBy === "time" && suite.unknown.length === 0 ? `, ${adviceOnTime(suite)}` : "";
+  const reason = `none of ${pluralize(tries.length, "fault point")} was tried${why}`;
+  yield countOf(
+    "fault-points/any",
+    reason,
+    sumBy(tries, (count) => count),
+  );
+  // A listed kind that no run has injected is already named.
+  const listed = countsBySubject(declaredIn(suite), "fault/injected");
+  yield unmetCounts(
+    "fault-points/kind",
+    untriedKindsOf(faultPoints).filter((kind) => !(kind in listed) || faults[kind]),
+  );
+}
+
+function adviceOnTime({ wallSeconds }: SuiteResult): string {
+  const minutes = Math.ceil((TIME_FACTOR * wallSeconds) / 60);
+  const advice = `Later runs reuse them: give --time ${minutes}m or more, or --runs without --time`;
+  return `because the fault-free runs took ${Math.ceil(wallSeconds)} s and used up the time. ${advice}`;
+}
+
+function* countProperties(suite: SuiteResult): Iterable<ObligationCounts> {
+  for (const { id, kind, required } of suite.properties)
+    if (required === true)
+      yield countOf(kind === "sometimes" ? "situation/reached" : "property/exercised", id, suite.reached[id]);
+  yield countOf("liveness/checked", "", Number(!isLivenessUnchecked(suite)));
+}
+
+/** Whether every generated run was exempt from the `eventually` properties, or every file if there was no such run. */
+export function isLivenessUnchecked({ excused, excusedFiles = 0, runs, corpus }: SuiteResult): boolean {
+  return runs > 0 ? excused - excusedFiles >= runs : excused > 0 && excused >= corpus;
+}

@@ -1,0 +1,48 @@
+/** Applies `decide` to a suite of a campaign, and to a single run. */
+import { type Decision, decide, reasonOf } from "../../checkers/decide.ts";
+import { countOf, joinCounts, type TestSize } from "../../checkers/obligations.ts";
+import type { SuiteResult } from "../results/result.ts";
+import type { RunResult } from "../run/run.ts";
+import { countSuccesses } from "../suite/client-tally.ts";
+import { type CampaignFacts, countObligations } from "./counters.ts";
+
+export function decideSuite(suite: SuiteResult, campaign: CampaignFacts): Decision {
+  const { faults: errors = [], missingParts = [] } = campaign;
+  const hasErrors = errors.some((error) => error.suite === suite.suite);
+  const outcomes = {
+    isViolated: suite.violations.length > 0,
+    isIncomplete: hasErrors || suite.interrupted === true || suite.unknown.length + missingParts.length > 0,
+    size: sizeOf(suite, campaign),
+  };
+  const decision = decide(outcomes, countObligations(suite, campaign));
+  return suite.runs === 0 ? forGivenScenarios(decision) : decision;
+}
+
+/** Decides a run as a campaign would that has only its scenario. */
+export function decideRun({ verdict, obligations, clients = {}, excuse }: RunResult): Decision {
+  const counts = joinCounts([
+    obligations,
+    countOf("runs/made", "", 1),
+    countOf("liveness/checked", "", Number(excuse === null)),
+    ...countSuccesses(clients),
+  ]);
+  const outcomes = { isViolated: verdict.kind === "violated", isIncomplete: verdict.kind === "unknown" };
+  return forGivenScenarios(decide({ ...outcomes, size: "part" }, counts!));
+}
+
+function sizeOf({ runs, runsToReach, verification }: SuiteResult, { shard }: CampaignFacts): TestSize {
+  if (shard.of > 1 || runs === 0) return "part";
+  return verification !== undefined || runs >= (runsToReach ?? Number.POSITIVE_INFINITY) ? "large" : "whole";
+}
+
+/** Nobody expects a given scenario to have every fault and situation, so its pass does not list those that it lacks. */
+function forGivenScenarios({ verdict, unmet }: Decision): Decision {
+  return { verdict, unmet: unmet.filter(({ row, preventsPass }) => preventsPass || row.isOfEveryRun) };
+}
+
+/** Returns a run that held as undecided if it lacks something that even a single scenario must have. */
+export function withDecision(result: RunResult): RunResult {
+  const reasons = decideRun(result).unmet.flatMap((unmet) => (unmet.preventsPass ? reasonOf(unmet, 1) : []));
+  if (result.verdict.kind !== "holds" || reasons.length === 0) return result;
+  return { ...result, verdict: { kind: "unknown", reason: reasons.join("; ") } };
+}

@@ -1,0 +1,79 @@
+/** Collects the runs that one test makes with `assertScenario`, and judges them as a campaign's. */
+import { limitsOf, reasonOf } from "../engine/checkers/decide.ts";
+import { addRun, BatchCollector, emptyTotals } from "../engine/harness/campaign/campaign.ts";
+import { tryMissedFaults } from "../engine/harness/campaign/fault-trials.ts";
+import { isGenerated } from "../engine/harness/campaign/scenario-arbitrary.ts";
+import type { SuiteResult } from "../engine/harness/results/result.ts";
+import { suiteResultOf } from "../engine/harness/results/suite-result.ts";
+import type { RunResult } from "../engine/harness/run/run.ts";
+import type { Scenario } from "../engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../engine/harness/suite/suite.ts";
+import { decideSuite } from "../engine/harness/verdict/decisions.ts";
+import { pluralize } from "../engine/narration/numbers.ts";
+import { printable } from "../engine/narration/text.ts";
+import { withOnlyProperties } from "./loader/suites.ts";
+import { warn } from "./loader/writing.ts";
+import { reportError, TEST_RUNS } from "./test-run.ts";
+
+/** From this number on, scenarios are a sample even if the test has built or changed them itself. */
+const SAMPLE_MIN = 10;
+
+const WHOLE = { index: 0, of: 1 };
+
+export class AssertedRuns {
+  readonly #suite: AnySuite;
+  readonly #tally = new BatchCollector();
+  readonly #checked = new Set<string>();
+  #generated = 0;
+  #hasThrown = false;
+
+  constructor(suite: AnySuite) {
+    this.#suite = suite;
+  }
+
+  /**
+   * Makes an assertion, and counts its run.
+   *
+   * @param properties the ids of the properties that it checks, or null for all
+   */
+  add(scenario: Scenario, properties: readonly string[] | null, assert: () => RunResult): void {
+    try {
+      addRun(this.#tally.sums, assert());
+    } catch (error) {
+      this.#hasThrown = true;
+      throw error;
+    }
+    if (isGenerated(scenario)) this.#generated++;
+    for (const id of properties ?? this.#suite.properties.map((property) => property.id)) this.#checked.add(id);
+  }
+
+  /** Throws if the runs leave the test undecided, and otherwise prints the limits of its pass. */
+  assertDecided(): void {
+    // A test that passes although an assertion has thrown has expected that failure.
+    if (this.#hasThrown) return;
+    const { runs } = this.#tally.sums;
+    const { verdict, unmet } = decideSuite(this.#result(), { shard: WHOLE });
+    const { name } = this.#suite;
+    if (verdict !== "holds") {
+      const lines = unmet.flatMap((one) => (one.preventsPass ? `${reasonOf(one, runs)}. ${one.row.remedy}` : []));
+      throw reportError(lines.map((line) => printable(`UNDECIDED: ${name}: ${line}`)).join("\n"));
+    }
+    for (const one of unmet) if (one.row.isRemarked) warn(printable(`${name}: ${reasonOf(one, runs)}`));
+    const limits = limitsOf(unmet);
+    if (limits.length > 0) warn(printable(`${name}: HOLDS for ${pluralize(runs, "scenario")}, ${limits.join(", ")}`));
+  }
+
+  /** A single scenario, or a few that the test has written, are judged like corpus files. */
+  #result(): SuiteResult {
+    const suite = this.#suite;
+    const { sums } = this.#tally;
+    const profile = { ...(suite.profiles["quick"] ?? Object.values(suite.profiles)[0]!), runs: TEST_RUNS };
+    const plan = { suite: suite.name, profile, seed: 1, runs: sums.runs, shard: WHOLE };
+    const isSample = this.#generated > 1 || sums.runs >= SAMPLE_MIN;
+    const facts = isSample
+      ? { tally: this.#tally, corpus: emptyTotals(), obligations: tryMissedFaults(suite, plan, sums) }
+      : { tally: new BatchCollector(), corpus: sums };
+    const checked = withOnlyProperties(suite, [...this.#checked]);
+    return suiteResultOf(checked, plan, { ...facts, violations: [], wallSeconds: 0 });
+  }
+}
