@@ -5,6 +5,7 @@ import { type Document, isAlias, isCollection, isScalar, LineCounter, parseDocum
 import { describeMismatch, renderPath, type ValidationError, validate } from "../../engine/harness/suite/schema.ts";
 import { positionOfPath, type SourcePosition } from "../../engine/harness/suite/source-positions.ts";
 import { decodeFileText, describeFsError } from "../../os/files.ts";
+import { isInLibrary, parseLibraryYaml } from "./library-yaml.ts";
 import { readOctalsInObjects } from "./octals.ts";
 import { foreignLineIn, tabIndentIn, withoutPasteMarks } from "./pasted-text.ts";
 import { UsageError } from "./usage-error.ts";
@@ -37,7 +38,7 @@ export class SourceDocument {
   constructor(file: string, text: string, json = file.toLowerCase().endsWith(".json") ? jsonIn(text) : undefined) {
     this.file = file;
     this.#text = json === undefined ? withoutPasteMarks(text) : text;
-    this.value = json ?? this.#yaml();
+    this.value = json ?? (isInLibrary(file) ? parseLibraryYaml(this.#text) : undefined) ?? this.#yaml();
   }
 
   /** Formats each error as `file:line:column: field: what was expected`, sorted by line. */

@@ -1,0 +1,42 @@
+/** Reads seatrial's own thousand scenarios, bugs and findings with js-yaml, which is several times as fast as yaml. */
+import { createRequire } from "node:module";
+import { join, resolve, sep } from "node:path";
+import type * as JsYaml from "js-yaml";
+import { PROJECT_ROOT } from "./project.ts";
+
+const LIBRARY = join(PROJECT_ROOT, "scenarios") + sep;
+
+/** The numbers that both parsers read alike. */
+const DECIMAL = /^-?(?:0|[1-9]\d*)(?:\.\d+)?$/;
+/** Everything that either parser may take for a number. */
+const NUMERIC = /^[-+]?(?:0[box][\da-f_]+|[\d_]*\.?[\d_]*(?:e[-+]?\d+)?)$/i;
+
+let parse: ((text: string) => unknown) | undefined;
+
+/** Whether a file is in seatrial's own folder `scenarios`. */
+export function isInLibrary(file: string): boolean {
+  return resolve(file).startsWith(LIBRARY);
+}
+
+/** Returns undefined if the text needs the other parser, because it has an error, or a number such as `0644`. */
+export function parseLibraryYaml(text: string): unknown {
+  parse ??= createParser();
+  try {
+    return parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+function createParser(): (text: string) => unknown {
+  const { CORE_SCHEMA, load, Type } = createRequire(import.meta.url)("js-yaml") as typeof JsYaml;
+  const decimal = new Type("tag:yaml.org,2002:int", { kind: "scalar", resolve: isDecimal, construct: Number });
+  const schema = CORE_SCHEMA.extend({ implicit: [decimal] });
+  return (text) => load(text, { schema });
+}
+
+function isDecimal(text: string): boolean {
+  if (DECIMAL.test(text)) return true;
+  if (NUMERIC.test(text)) throw new SyntaxError(`${text} is not a decimal number`);
+  return false;
+}
