@@ -8,10 +8,7 @@ if (major < 20 || (major === 20 && minor < 19)) {
   process.exit(2);
 }
 (await import("../runner/loader/hooks/cache.mjs")).useCompileCache();
-const { acceptOwnSources, isCheckout, needsSourceHooks } = await import("../runner/loader/hooks/typescript.mjs");
-if (needsSourceHooks) {
-  await Promise.all([import("../runner/loader/hooks/packages.mjs"), import("commander"), import("yaml")]);
-  acceptOwnSources();
-}
+const { isCheckout, prepareImport } = await import("../runner/loader/hooks/typescript.mjs");
+await prepareImport("./main.ts", import.meta.url);
 const { main } = await import(isCheckout ? "./main.ts" : "../../dist/src/cli/main.js");
 process.exitCode = await main(process.argv.slice(2), true);

@@ -1,12 +1,9 @@
 // The entry point of the process that runs scenarios at a base revision. Campaigns of later revisions start it by this path.
 import { claimProcess } from "../../os/own-process.mjs";
 import { useCompileCache } from "../loader/hooks/cache.mjs";
-import { acceptOwnSources, isCheckout, needsSourceHooks } from "../loader/hooks/typescript.mjs";
+import { isCheckout, prepareImport } from "../loader/hooks/typescript.mjs";
 
 claimProcess();
 useCompileCache();
-if (needsSourceHooks) {
-  await import("../loader/hooks/packages.mjs");
-  acceptOwnSources();
-}
+await prepareImport("./answers.ts", import.meta.url);
 (await import(isCheckout ? "./answers.ts" : "./answers.js")).answerQuestions();

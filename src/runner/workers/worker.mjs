@@ -3,7 +3,7 @@ import process from "node:process";
 import { parentPort, workerData } from "node:worker_threads";
 import { useCompileCache } from "../loader/hooks/cache.mjs";
 import { acceptEdits } from "../loader/hooks/edits.mjs";
-import { isCheckout, needsSourceHooks, preloadEntry } from "../loader/hooks/typescript.mjs";
+import { isCheckout, preloadEntry, prepareImport } from "../loader/hooks/typescript.mjs";
 
 /**
  * The URL of the module that loads seatrial's support for simulating programs and operators (its products). The runner
@@ -15,10 +15,17 @@ const measures = workerData.coverage !== undefined;
 if (!measures) useCompileCache();
 // Every module that is loaded after the first hooks passes through their thread. So a worker loads as much as it can
 // before that, and a built-in suite needs no hooks at all until one of its models is edited.
-if (needsSourceHooks || measures) {
+if (measures) {
   await import("../loader/hooks/packages.mjs");
   acceptEdits();
-} else if (workerData.suites.length > 0) {
+} else {
+  // The first task reports an error in a source. Here, it would end the thread.
+  await loadWithoutHooks().catch(acceptEdits);
+}
+
+async function loadWithoutHooks() {
+  await prepareImport("./worker.ts", import.meta.url, acceptEdits);
+  if (workerData.suites.length === 0) return;
   await import("./worker.ts");
   await preloadEntry();
   acceptEdits();

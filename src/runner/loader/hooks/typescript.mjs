@@ -25,7 +25,7 @@ const stripsTypes =
   Boolean(/** @type {{ typescript?: unknown }} */ (process.features).typescript) &&
   (major > 24 || (major === 24 && minor >= 3) || (major === 22 && minor >= 18));
 
-/** Whether seatrial's own modules can be loaded only through hooks, which take a round trip to their thread per import. */
+/** Whether Node.js cannot import seatrial's own modules without hooks, or without {@link prepareImport}. */
 export const needsSourceHooks = isCheckout && !stripsTypes;
 
 /** @type {(() => Promise<void>) | undefined} Ends the registration that is in force. */
@@ -33,7 +33,10 @@ let unregister;
 /** @type {string | false | undefined} */
 let registered;
 let hasHooks = false;
+let hasSourceHooks = false;
 let isPreloaded = false;
+/** @type {Promise<((url: string) => boolean) | null> | undefined} */
+let ownLoader;
 
 /**
  * Calls `module.register`, and suppresses the warning that Node 26 prints for it in each thread. Its successor,
@@ -60,6 +63,31 @@ export function acceptOwnSources() {
   if (!isCheckout) return;
   process.setSourceMapsEnabled(true);
   registerHooks("./source-hooks.mjs", { data: sourceCache() });
+  hasSourceHooks = true;
+}
+
+/**
+ * Makes a module ready for `import()` on a Node.js that cannot run TypeScript. The entry point of each thread calls
+ * this, and so does each `import()` in the sources that it loads.
+ *
+ * @param {string} specifier
+ * @param {string} importer a URL
+ * @param {() => unknown} acceptSources registers the hooks, if the module cannot be loaded without them
+ */
+export async function prepareImport(specifier, importer, acceptSources = acceptOwnSources) {
+  if (!needsSourceHooks || !/^(?:[./]|file:)/.test(specifier)) return;
+  ownLoader ??= startOwnLoader();
+  const load = await ownLoader;
+  // Once there are hooks, they may be changing a module, or be in the middle of loading it.
+  if (hasSourceHooks || load?.(new URL(specifier, importer).href)) return;
+  await import("./packages.mjs");
+  acceptSources();
+}
+
+/** The loader relies on details of Node 20, which no longer changes. Early versions of Node 22 and 24 use hooks. */
+async function startOwnLoader() {
+  const cache = major === 20 && process.features.require_module ? sourceCache() : null;
+  return cache === null ? null : (await import("./own-sources.mjs")).createOwnLoader(cache);
 }
 
 /**
@@ -79,9 +107,11 @@ function sourceCache() {
  * registered. Programs and operators are left to be loaded on demand.
  */
 export async function preloadEntry() {
-  if (needsSourceHooks || isPreloaded) return;
+  if (isPreloaded) return;
   isPreloaded = true;
   const entry = new URL(isCheckout ? "../../../index.ts" : "../../../index.js", import.meta.url);
+  // Without a loader, this thread has got its sources through hooks.
+  if (needsSourceHooks) return ownLoader && prepareImport(entry.href, import.meta.url);
   // In a package, `imports` in package.json makes this choice.
   const choice = isCheckout
     ? /** @type {InThreadHooks} */ (/** @type {unknown} */ (module)).registerHooks({ resolve: chooseOnDemand })

@@ -1,0 +1,67 @@
+// Compiles the sources of a checkout, and caches the results.
+//
+// tsx compiles users' TypeScript, but not seatrial's: its output sets the name of a closure each time one is created,
+// which takes about 5 % of the time of a run.
+import { Buffer } from "node:buffer";
+import { hash, randomUUID } from "node:crypto";
+import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { sep } from "node:path";
+
+const TOP = new URL("../../../../", import.meta.url).href;
+const require = createRequire(import.meta.url);
+const OPTIONS = { sourceType: "module", sourcemap: true, typescript: { onlyRemoveTypeImports: true } };
+const COMPILER = JSON.stringify([require("oxc-transform/package.json").version, OPTIONS]);
+
+/** The benchmarks find their data as the tests do, and start a real API server as the comparisons do. */
+const OWN = /^(?:(?:bench|models|properties|src)\/[^?#]*|test\/data-folder|upstream\/control-plane)\.ts(?:[?#]|$)/;
+
+/** @param {string} url */
+export function isOwnSource(url) {
+  return url.startsWith(TOP) && OWN.test(url.slice(TOP.length));
+}
+
+/**
+ * Returns the JavaScript of a TypeScript module, with an inline source map.
+ *
+ * @param {string} source
+ * @param {string} file
+ * @param {string | null} cache a private directory for compiled sources
+ * @throws SyntaxError
+ */
+export function compileSource(source, file, cache) {
+  if (cache === null) return compile(source, file);
+  const entry = cache + sep + hash("sha1", `${COMPILER}${file}\n${source}`);
+  if (existsSync(entry)) return readFileSync(entry, "utf8");
+  const code = compile(source, file);
+  try {
+    writeCacheEntry(entry, code);
+  } catch {
+    // The disk is full or the cache was removed, so the next start compiles the source again.
+  }
+  return code;
+}
+
+/** @type {(source: string, file: string) => string} */
+function compile(source, file) {
+  /** @type {import("oxc-transform").TransformResult} */
+  const { code, map, errors } = require("oxc-transform").transformSync(file, source, OPTIONS);
+  const error = errors.find(({ severity }) => severity === "Error");
+  if (error !== undefined) {
+    const before = Buffer.from(source).toString("utf8", 0, error.labels[0]?.start ?? 0);
+    throw new SyntaxError(`${file}:${before.split("\n").length}: ${error.message}`);
+  }
+  const json = JSON.stringify({ version: 3, sources: [file], names: map?.names, mappings: map?.mappings });
+  return `${code}\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(json).toString("base64")}\n`;
+}
+
+/**
+ * Writes a temporary file and renames it, so that other threads never read half a file.
+ *
+ * @type {(file: string, code: string) => void}
+ */
+export function writeCacheEntry(file, code) {
+  const draft = `${file}-${randomUUID()}`;
+  writeFileSync(draft, code);
+  renameSync(draft, file);
+}
