@@ -40,7 +40,8 @@ async function resultFile(...args: string[]) {
   const key = args.join(" ");
   if (!files.has(key)) {
     files.set(key, reports.at(`${files.size}.json`));
-    const { status, stdout, stderr } = await inProcess([...args, "--json", files.get(key)!], reports.path);
+    const output = args[0] === "report" ? ["--format", "json", "--out"] : ["--json"];
+    const { status, stdout, stderr } = await inProcess([...args, ...output, files.get(key)!], reports.path);
     expect(status, stdout + stderr).toBe(3);
   }
   return files.get(key)!;
@@ -77,7 +78,10 @@ const ENTRY_POINTS: Record<string, (suite: AnySuite, context: TestContext) => Pr
   },
   verify: async (suite) => outcomeIn(await resultFile(...VERIFY), suite),
   async replay(suite) {
-    const scenario = scenarioOf(suite, { seed: 1, profile: suite.profiles["quick"]! }, 1);
+    const all = Array.from({ length: RUNS }, (_, run) =>
+      scenarioOf(suite, { seed: 1, profile: suite.profiles["quick"]! }, run),
+    );
+    const scenario = all.sort((a, b) => b.workload.length - a.workload.length)[0]!;
     const made = await replayer.run({ name: "a run", suite, scenario, failure: null, loaded: null }, {});
     const replayed = { ...made, width: 200, paint: NO_COLORS };
     const text = [...verdictLines(replayed), finalVerdictLine(replayed)].join("\n");
@@ -130,7 +134,13 @@ describe.each(Object.entries(ENTRY_POINTS))("%s", (entry, enter) => {
   );
 
   if (!isReplay)
-    test("says that there were no faults", (context) => expectOutcome("no-faults", context, true, "without faults"));
+    test("says that there were no faults", (context) =>
+      expectOutcome(
+        "no-faults",
+        context,
+        true,
+        entry === "verify" || entry === "assertScenario" ? "without faults" : "without walks or faults",
+      ));
 });
 
 test.fails("Vitest fails a test whose scenarios have tested nothing", () => {

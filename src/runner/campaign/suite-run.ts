@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
-import { unmetCounts } from "../../engine/checkers/obligations.ts";
+import { type ObligationCounts, unmetCounts } from "../../engine/checkers/obligations.ts";
 import {
   BatchCollector,
   type CampaignPlan,
@@ -156,18 +156,15 @@ async function runPhases(
           run: null,
           reason: `a trial of the listed faults has failed: ${message.split("\n")[0]}`,
         });
-        return [];
+        return {};
       })
-    : [];
+    : {};
   // A report must not list a property as passed if no search has checked it.
   const checked = checkedPropertiesOf(suite, plan)?.concat(violations.map(({ property }) => property));
   const properties = suite.properties.filter(({ id }) => checked?.includes(id) ?? true);
   const result = suiteResultOf({ ...suite, properties }, plan, {
     ...run.scope,
-    obligations: unmetCounts(
-      plan.verification === undefined ? "fault/possible" : "fault/explorable",
-      ineffectiveFaults,
-    ),
+    obligations: ineffectiveFaults,
     plannedFiles: entries.length,
     tally,
     corpus: corpus.totals,
@@ -204,21 +201,22 @@ export interface SuiteRun extends RunContext {
   readonly scope: Scope;
 }
 
-/** Returns the kinds of fault that the user has listed, and that no larger campaign would inject either. */
+/** Declares the kinds of fault that the user has listed, and that no larger campaign would inject either. */
 async function ineffectiveFaultsOf(
   { pool, suite, plan, signal, progress, runSecondsMax }: SuiteRun,
   { sums, searches }: BatchCollector,
-): Promise<readonly string[]> {
+): Promise<ObligationCounts> {
   const kinds = missedFaultsOf(suite, sums);
-  if (plan.verification !== undefined) return unexploredFaults(kinds, searches);
-  if (kinds.length === 0 || signal.aborted) return [];
+  const unexplored = plan.verification === undefined ? [] : unexploredFaults(kinds, searches);
+  if (unexplored.length > 0) return unmetCounts("fault/explorable", unexplored);
+  if (kinds.length === 0 || signal.aborted) return {};
   progress.begin(`${suite.name}: trying the listed faults that no run had`);
   const trials = pool.run(
     "ineffectiveFaults",
     { suite: suite.name, plan, kinds },
     timeLimit(TRIALS_MAX * runSecondsMax),
   );
-  return (await unlessAborted(trials, signal)) ?? [];
+  return unmetCounts("fault/possible", (await unlessAborted(trials, signal)) ?? []);
 }
 
 /**

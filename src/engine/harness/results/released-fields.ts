@@ -38,7 +38,8 @@ export function declaredIn(declarer: Declarer): ObligationCounts {
     ...unmetCounts("part/included", leftOut),
     ...(mayStayDown === true && countOf("fault/stay-down")),
     ...unmetCounts("fault/injected", listedFaults),
-    ...unmetCounts(verification === undefined ? "fault/possible" : "fault/explorable", ineffectiveFaults),
+    ...(obligations === undefined &&
+      unmetCounts(verification === undefined ? "fault/possible" : "fault/explorable", ineffectiveFaults)),
     ...countsOf("property/undoubted", doubts),
     ...obligations,
   };
