@@ -33,6 +33,14 @@ describe("the edits of a seeded bug", () => {
     expect(edited({ find: "term < 1", replace: "term < 2" })).toBe(SOURCE.replace("term < 1", "term < 2"));
   });
 
+  test.each([
+    { find: "return false;\n", replace: "term++;\nreturn true;\n" },
+    { find: "1) {\n    return fa", replace: "2) {\n    return !fa" },
+  ])("apply alike to a source with CRLF: %j", (edit) => {
+    const patch = { name: "bug T1", edits: [{ file: "vote.ts", ...edit }] };
+    expect(applyEdits(patch, "vote.ts", SOURCE.replaceAll("\n", "\r\n"))).toBe(edited(edit).replaceAll("\n", "\r\n"));
+  });
+
   test("remove lines if the replacement is empty", () => {
     expect(edited({ find: "return true;\n", replace: "" })).toBe(SOURCE.replace("  return true;\n", ""));
   });

@@ -88,7 +88,8 @@ export function locateEdit(
     );
   // In another layout, a comment of the replacement could swallow the rest of its line.
   const replacement = exact.length > 0 ? replace : withoutComments(replace).replace(/^\s*\n/, "");
-  return { ...occurrence, replacement: indent(replacement, occurrence.indentation) };
+  const indented = indent(replacement, occurrence.indentation);
+  return { ...occurrence, replacement: source.includes("\r\n") ? indented.replace(/\r?\n/g, "\r\n") : indented };
 }
 
 /** An occurrence of an edit's text in a source file, from offset `start` up to but not including `end`. */
@@ -101,7 +102,10 @@ interface Occurrence {
 
 function occurrencesOf(source: string, find: string): readonly Occurrence[] {
   const whole = wholeLines(source, find);
-  return whole.length > 0 ? whole : partsOfLines(source, find.replace(/\n$/, ""));
+  if (whole.length > 0) return whole;
+  const part = find.replace(/\n$/, "");
+  const parts = partsOfLines(source, part);
+  return parts.length > 0 ? parts : partsOfLines(source, part.replaceAll("\n", "\r\n"));
 }
 
 /**
@@ -109,10 +113,10 @@ function occurrencesOf(source: string, find: string): readonly Occurrence[] {
  * indentation.
  */
 function wholeLines(source: string, find: string): readonly Occurrence[] {
-  const wanted = find.replace(/\n$/, "").split("\n");
-  const lines = source.split("\n");
+  const wanted = find.replace(/\r?\n$/, "").split(/\r?\n/);
+  const lines = source.split(/\r?\n/);
   const starts: number[] = [0];
-  for (const line of lines) starts.push(starts.at(-1)! + line.length + 1);
+  for (const line of source.split("\n")) starts.push(starts.at(-1)! + line.length + 1);
   const occurrences: Occurrence[] = [];
   for (let at = 0; at + wanted.length <= lines.length; at++) {
     const first = wanted[0]!;

@@ -20,7 +20,7 @@ let hash: string | undefined;
 
 /**
  * Returns a hash that identifies seatrial's changes to Go's standard library. The hash is the same in a checkout and in
- * the published package.
+ * the published package, with either kind of line ending.
  */
 export function libraryHash(): string {
   const folder = new URL("../overlay/", import.meta.url);
@@ -30,7 +30,7 @@ export function libraryHash(): string {
       readdirSync(folder)
         .filter((name) => name.endsWith(".txt"))
         .sort()
-        .map((name) => readFileSync(new URL(name, folder), "utf8")),
+        .map((name) => readFileSync(new URL(name, folder), "utf8").replaceAll("\r\n", "\n")),
     ]),
   ).slice(0, 16);
   return hash;
