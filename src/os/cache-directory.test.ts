@@ -1,6 +1,6 @@
 import fs from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { cachedFolder, createAtomically, useEntry } from "./cache-directory.ts";
 
@@ -15,7 +15,7 @@ afterEach(() => fs.rmSync(cache, { recursive: true, force: true }));
 function fill(draft: string): void {
   fs.mkdirSync(join(draft, "src"));
   fs.writeFileSync(join(draft, "src/list.go"), "package list");
-  fs.symlinkSync("..", join(draft, "src/up"));
+  fs.symlinkSync("..", join(draft, "src/up"), "junction");
 }
 
 test.each(["content/src/list.go", "content/src/up", "content", "files.json", "."])(
@@ -32,6 +32,19 @@ test.each(["content/src/list.go", "content/src/up", "content", "files.json", "."
     expect(fs.readdirSync(cache).sort()).toEqual(["go", "pruned"]);
   },
 );
+
+test("a link leads to the same place before and after the draft is renamed, as a junction must", () => {
+  let targetInDraft = "";
+  const folder = cachedFolder(at("go"), (draft, link) => {
+    fill(draft);
+    link("node_modules/inner", "src");
+    link("node_modules/outer", cache);
+    targetInDraft = resolve(draft, "node_modules", fs.readlinkSync(join(draft, "node_modules/inner")));
+  });
+  expect(targetInDraft).toBe(join(folder, "src"));
+  expect(fs.readFileSync(join(folder, "node_modules/inner/list.go"), "utf8")).toBe("package list");
+  expect(fs.realpathSync(join(folder, "node_modules/outer"))).toBe(fs.realpathSync(cache));
+});
 
 test("the folder of a faster worker stays", () => {
   const folder = cachedFolder(at("go"), (draft) => {

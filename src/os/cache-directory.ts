@@ -7,10 +7,11 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  symlinkSync,
   utimesSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, isAbsolute, join, relative } from "node:path";
 
 export { cacheDirectory, lastingCacheDirectory, NoCacheError } from "./private-directory.mjs";
 
@@ -49,20 +50,29 @@ export function createAtomically(path: string, write: (draft: string) => void): 
   removeUnused(dirname(path));
 }
 
+/** Creates a link to a folder. The path, and a relative target, start at the cached folder that is being filled. */
+type LinkFolder = (path: string, target: string) => void;
+
 /**
  * Returns a folder of cached files. It is filled again if any of its files is missing.
  *
  * @param entry a path in a {@link cacheDirectory}. It gets the folder and the list of its files
- * @param fill writes the files into an empty folder
+ * @param fill writes the files into an empty folder, which is renamed afterwards
  */
-export function cachedFolder(entry: string, fill: (draft: string) => void): string {
+export function cachedFolder(entry: string, fill: (draft: string, link: LinkFolder) => void): string {
   const folder = join(entry, "content");
   if (useEntry(entry) && isComplete(entry)) return folder;
   try {
     createAtomically(entry, (draft) => {
       const content = join(draft, "content");
       mkdirSync(content, { recursive: true, mode: 0o700 });
-      fill(content);
+      fill(content, (path, target) => {
+        const link = join(content, path);
+        mkdirSync(dirname(link), { recursive: true, mode: 0o700 });
+        // On Windows, only a junction needs no privilege. It stores an absolute path, so it must not lead into the draft.
+        // Other systems store the relative path, which stays valid because the draft and the entry are in one folder.
+        symlinkSync(isAbsolute(target) ? target : relative(dirname(link), join(folder, target)), link, "junction");
+      });
       writeFileSync(join(draft, "files.json"), JSON.stringify([...pathsBelow(draft, "content")]));
       if (!isComplete(entry)) discard(entry);
     });

@@ -20,7 +20,7 @@ import {
   type Revision,
   resolveRevision,
 } from "./git.ts";
-import { changedDependency, createLinks, installedFolders, ownPath, planLinks } from "./packages.ts";
+import { changedDependency, installedFolders, ownPath, planLinks } from "./packages.ts";
 
 export interface Base {
   /** The base as results record it. */
@@ -110,10 +110,13 @@ function filesOfRevision(revision: Revision, current: string): BaseFiles {
   const folders = installedFolders(top, files, current);
   const links = planLinks(top, folders);
   const key = createHash("sha256").update(JSON.stringify([top, commit, ...links]));
-  const content = cachedFolder(join(cacheDirectory("bases"), key.digest("hex").slice(0, 16)), (draft) => {
+  const content = cachedFolder(join(cacheDirectory("bases"), key.digest("hex").slice(0, 16)), (draft, link) => {
     mkdirSync(join(draft, "tree"));
     exportRevision(revision, join(draft, "tree"));
-    createLinks(join(draft, "tree"), links);
+    // Packages that are checked in stay as they are.
+    for (const [path, target] of links)
+      if (!existsSync(join(draft, "tree", path)))
+        link(join("tree", path), isAbsolute(target) ? target : join("tree", target));
   });
   const tree = join(content, "tree");
   const changed = changedDependency(top, tree, files, folders);

@@ -1,5 +1,5 @@
 /** Gives the files of a base revision the packages that are installed in the working tree. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, symlinkSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, sep } from "node:path";
 import { isDirectory } from "../../os/files.ts";
 import { foldersUpFrom } from "../../os/packages.ts";
@@ -56,16 +56,6 @@ function packagesIn(folder: string): readonly string[] {
   return namesIn(folder).flatMap((name) =>
     name.startsWith("@") ? namesIn(join(folder, name)).map((inner) => join(name, inner)) : name,
   );
-}
-
-/** Creates the links in the exported files of a base. Packages that are checked in stay as they are. */
-export function createLinks(tree: string, links: Links): void {
-  for (const [path, target] of links) {
-    const link = join(tree, path);
-    if (existsSync(link)) continue;
-    mkdirSync(dirname(link), { recursive: true });
-    symlinkSync(isAbsolute(target) ? target : relative(dirname(link), join(tree, target)), link, "dir");
-  }
 }
 
 /**

@@ -11,7 +11,7 @@ import { type CoverageSettings, readCoverageSettings } from "./settings.ts";
 function settingsOf(files: Readonly<Record<string, string>>, hasC8 = true): CoverageSettings {
   const root = realpathSync(mkdtempSync(join(tmpdir(), "seatrial-test-")));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(root, name), text);
-  if (hasC8) symlinkSync(join(PROJECT_ROOT, "node_modules"), join(root, "node_modules"));
+  if (hasC8) symlinkSync(join(PROJECT_ROOT, "node_modules"), join(root, "node_modules"), "junction");
   onTestFinished(() => rmSync(root, { recursive: true }));
   const before = process.cwd();
   process.chdir(root);

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, realpathSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import process from "node:process";
@@ -110,16 +110,15 @@ export async function packBundle(
 export function unpackBundle(hash: string, bytes: Buffer): string {
   // The folder links to this installation of seatrial.
   const name = createHash("sha256").update(`${hash} ${PROJECT_ROOT}`).digest("hex").slice(0, 24);
-  return cachedFolder(join(cacheDirectory("bundles"), name), (draft) => {
+  return cachedFolder(join(cacheDirectory("bundles"), name), (draft, link) => {
     const { files, links } = deserialize(gunzipSync(bytes)) as Content;
-    const place = (path: string) => {
+    for (const [path, content] of files) {
       const file = join(draft, path);
       mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-      return file;
-    };
-    for (const [path, content] of files) writeFileSync(place(path), content);
-    for (const [path, target] of links) symlinkSync(relative(dirname(path), target), place(path), "dir");
-    symlinkSync(PROJECT_ROOT, place("node_modules/seatrial"), "dir");
+      writeFileSync(file, content);
+    }
+    for (const [path, target] of links) link(path, target);
+    link("node_modules/seatrial", PROJECT_ROOT);
   });
 }
 
