@@ -115,8 +115,13 @@ export function projectPath(path: string): string {
   return relative(process.cwd(), path).replaceAll(sep, "/") || ".";
 }
 
-export function shellQuote(path: string): string {
-  return /^[\w./@+-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
+/** Quotes a word of a printed command for a POSIX shell or, on Windows, for cmd.exe, which has only double quotes. */
+export function shellQuote(word: string): string {
+  if (/^[\w./@+-]+$/.test(word)) return word;
+  if (process.platform !== "win32") return `'${word.replaceAll("'", "'\\''")}'`;
+  // Backslashes are special only before a quote.
+  const escaped = word.replace(/\\+(?="|$)/g, "$&$&").replaceAll('"', '""');
+  return `"${escaped}"`;
 }
 
 /** Writes files. An error is printed and remembered but not thrown, so that a full disk does not end a campaign. */

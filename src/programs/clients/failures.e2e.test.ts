@@ -1,4 +1,5 @@
 import { readdirSync } from "node:fs";
+import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
 import { Reports, seatrial } from "../../../test/cli.ts";
 import type { Failure } from "../../engine/harness/results/failure.ts";
@@ -8,7 +9,7 @@ afterAll(() => files.remove());
 
 test("workers find, shrink, store, replay and show the failure of a client", async () => {
   const reports = files.at("cli");
-  const module = new URL("../../../examples/seat-booking/simulation.ts", import.meta.url).pathname;
+  const module = fileURLToPath(new URL("../../../examples/seat-booking/simulation.ts", import.meta.url));
   const options = ["--seed", "1", "--runs", "20", "--workers", "1", "--bail", "--self-check", "--html"];
   const found = await seatrial(["run", module, ...options, "--reports", reports]);
   expect(found.stdout).toMatch(/✗ seat-booking\/client-assertions[\s\S]*Open in a browser/);

@@ -1,6 +1,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CHROMIUM, QUIET } from "../../../test/browser.ts";
@@ -43,7 +44,7 @@ const HOLD = `if (location.pathname.endsWith("/run.html")) {
   };
 }`;
 
-const RESTARTS = new URL("../../../test/fixtures/restarts.ts", import.meta.url).pathname;
+const RESTARTS = fileURLToPath(new URL("../../../test/fixtures/restarts.ts", import.meta.url));
 
 describe.skipIf(CHROMIUM === "")("the page of a run", () => {
   const directory = mkdtempSync(join(tmpdir(), "seatrial-page-"));

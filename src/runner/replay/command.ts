@@ -1,5 +1,6 @@
 /** The `seatrial replay` commands that reports print. Only `forFailureFile` needs a file that the campaign wrote. */
 
+import process from "node:process";
 import { formatAddress } from "../../engine/harness/campaign/search-rows.ts";
 import { realOf } from "../../engine/harness/edits/variant.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
@@ -38,8 +39,6 @@ interface KnownRun {
  * change the scenario of that seed.
  */
 const INLINE_LENGTH_PREFERRED = 2000;
-/** The maximum length of an inline scenario. Linux accepts 131,072 bytes in one argument. */
-const INLINE_LENGTH_MAX = 120_000;
 /**
  * The number of leading digits of a run's trace hash that a printed replay command passes to `--check`, to verify that
  * the replay matches the reported run.
@@ -121,7 +120,7 @@ export class ReplayCommands {
     const text = JSON.stringify(edit);
     if (hasUnknownSecrets(suite, scenario) || scenarioRedactor(suite, scenario).text(text) !== text) return null;
     const word = encodeInline(edit);
-    return word.length > INLINE_LENGTH_MAX ? null : this.#command(`${subject} --edits ${word}`, shrunk, false);
+    return isTooLong(word) ? null : this.#command(`${subject} --edits ${word}`, shrunk, false);
   }
 
   /**
@@ -132,7 +131,7 @@ export class ReplayCommands {
     if (holdsSecrets(this.#suite, run.scenario)) return null;
     const { title: _title, module: _module, ...scenario } = run.scenario;
     const word = encodeInline(withoutDefaults(this.#suite, scenario));
-    if (word.length > INLINE_LENGTH_MAX) return null;
+    if (isTooLong(word)) return null;
     return this.#command(`--inline ${word}`, run, shrink);
   }
 
@@ -159,6 +158,14 @@ export class ReplayCommands {
     const check = run === null ? "" : ` --check ${scenarioDigest(this.#suite, run.scenario)}${trace}`;
     return `${commandName()} replay ${subject}${suitesOptions(modules, realOf(this.#suite))}${findingsOption}${check}${shrink ? " --shrink" : ""}`;
   }
+}
+
+/**
+ * Whether an inline scenario or its edits are too long for a command. Linux accepts 131,072 bytes in one argument.
+ * cmd.exe accepts 8,191 characters in a whole line, which also has the other options and the paths that npx adds.
+ */
+function isTooLong(word: string): boolean {
+  return word.length > (process.platform === "win32" ? 6000 : 120_000);
 }
 
 function shorter(one: string | null, other: string | null): string | null {
