@@ -1,6 +1,7 @@
 import process from "node:process";
 import { defineConfig } from "vitest/config";
 import { LongestFirst } from "./test/longest-first.ts";
+import { filesWithLongCases, QUICK_EXEC_ARGV } from "./test/quick-projects.ts";
 import { QuietReporter } from "./test/quiet-reporter.ts";
 import { SkipReporter } from "./test/skip-reporter.ts";
 import { TimeReporter } from "./test/time-reporter.ts";
@@ -47,6 +48,16 @@ export default defineConfig({
           name: "quick",
           include: [`${FOLDERS}/**/*.test.ts`],
           exclude: [END_TO_END],
+          isolate: false,
+          ...(NATIVE_IMPORTS && { ...NATIVE_IMPORTS, execArgv: QUICK_EXEC_ARGV }),
+        },
+      },
+      {
+        extends: true,
+        test: {
+          name: "e2e-long-cases",
+          include: filesWithLongCases(FOLDERS.slice(1, -1).split(",")),
+          provide: { hasLongCases: true },
           isolate: false,
           ...NATIVE_IMPORTS,
         },

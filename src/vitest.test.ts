@@ -3,6 +3,8 @@ import { existsSync, readdirSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { machine, type TwoPhaseCommit } from "../examples/two-phase-commit/machine.ts";
 import { Reports } from "../test/cli.ts";
+import { longTest, sampleSize } from "../test/long-cases.ts";
+import { captureOutput } from "../test/output.ts";
 import type { MonitorContext } from "./engine/checkers/property.ts";
 import { scenarioOf } from "./engine/harness/campaign/campaign.ts";
 import type { Failure } from "./engine/harness/results/failure.ts";
@@ -11,6 +13,8 @@ import { simulate as define, type Simulation } from "./entries/api.ts";
 import { assertHolds, runTest, type TestRun } from "./runner/test-run.ts";
 import * as entry from "./vitest.ts";
 import { always, eventually, mustHold, type RunningProcess, simulate, sometimes } from "./vitest.ts";
+
+captureOutput();
 
 const processes = {
   coordinator: { peers: ["a"], isCoordinator: true },
@@ -30,7 +34,7 @@ simulate<TwoPhaseCommit>(
     requestTo: ["coordinator"],
     properties: [always("logs have transactions", (nodes) => nodes.every(({ state }) => state.log !== undefined))],
   },
-  { runs: 10 },
+  { runs: sampleSize({ quick: 3, full: 10 }) },
 );
 
 test.each([
@@ -78,7 +82,7 @@ describe("a test", () => {
     );
   });
 
-  test("runs the scenarios that the command line runs by default", async () => {
+  longTest("runs the scenarios that the command line runs by default", async () => {
     const reports = new Reports();
     const none = always<TwoPhaseCommit>("none", (nodes) => committed(nodes) === 0);
     const suite = define<TwoPhaseCommit>("same", { ...definition, requestTo: ["coordinator"], properties: [none] });
@@ -92,7 +96,7 @@ describe("a test", () => {
     await expect(trial([always("true", () => true)], 0)).rejects.toThrow("no run was made");
   });
 
-  test("fails if no run reaches a situation", async () => {
+  longTest("fails if no run reaches a situation", async () => {
     await expect(trial([sometimes("three commit", (nodes) => committed(nodes) > 2)])).rejects.toThrow(
       "none of 12 runs reached trial/three-commit",
     );
@@ -100,7 +104,7 @@ describe("a test", () => {
     await trial([sometimes("two commit", (nodes) => committed(nodes) === 2)]);
   });
 
-  test.each([
+  longTest.each([
     [
       "expect",
       (nodes: readonly RunningProcess<TwoPhaseCommit>[]) => expect(committed(nodes)).toBe(0),
@@ -116,13 +120,16 @@ describe("a test", () => {
     }
   });
 
-  test.each([always, eventually, sometimes])("refuses a condition that is async or returns a promise", async (kind) => {
-    expect(() => kind("late", (async () => false) as never)).toThrow('the condition "late" is async');
-    const late = kind<TwoPhaseCommit>("late", (() => Promise.reject(new Error("never seen"))) as never);
-    await expect(trial([late])).rejects.toThrow(
-      /A mistake in a condition[\s\S]*the condition "late" returns a promise/,
-    );
-  });
+  longTest.each([always, eventually, sometimes])(
+    "refuses a condition that is async or returns a promise",
+    async (kind) => {
+      expect(() => kind("late", (async () => false) as never)).toThrow('the condition "late" is async');
+      const late = kind<TwoPhaseCommit>("late", (() => Promise.reject(new Error("never seen"))) as never);
+      await expect(trial([late])).rejects.toThrow(
+        /A mistake in a condition[\s\S]*the condition "late" returns a promise/,
+      );
+    },
+  );
 
   test("names the line of a condition that throws", async () => {
     const broken = always<TwoPhaseCommit>("broken", (nodes) => nodes[7]!.id === "a");

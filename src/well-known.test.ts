@@ -6,7 +6,7 @@ const ROOT = new URL("../", import.meta.url);
 
 /** A key of Kubernetes' own domains, or one of the few keys without a domain. */
 const KEY =
-  /[\w.-]*kubernetes\.io\/[\w.-]*|"k8s\.io\/[\w.-]+"|pod-template-hash|controller-revision-hash|"(controller-uid|job-name)"/g;
+  /kubernetes\.io\/|"k8s\.io\/[\w.-]+"|pod-template-hash|controller-revision-hash|"(controller-uid|job-name)"/;
 
 /** Texts that look like a key, and why they may stay. */
 const EXCEPTIONS: readonly { readonly reason: string; readonly file?: RegExp; readonly line?: RegExp }[] = [
@@ -41,10 +41,9 @@ test("well-known labels, annotations and taints are named only in models/machine
     readFileSync(new URL(path, ROOT), "utf8")
       .split("\n")
       .flatMap((text, i) => {
-        const keys = text.match(KEY) ?? [];
-        if (keys.length === 0) return [];
+        if (!KEY.test(text)) return [];
         const isAllowed = EXCEPTIONS.some(({ file, line }) => (file?.test(path) ?? true) && (line?.test(text) ?? true));
-        return isAllowed ? [] : [`${path}:${i + 1}: ${keys.join(", ")}`];
+        return isAllowed ? [] : [`${path}:${i + 1}: ${text.trim()}`];
       }),
   );
   expect(found).toEqual([]);

@@ -1,4 +1,4 @@
-import { fc, test as property } from "@fast-check/vitest";
+import fc from "fast-check";
 import { expect } from "vitest";
 import type { Call, LinearizabilityVerdict, SequentialModel } from "../src/engine/checkers/history.ts";
 import { INLINE_BITS } from "../src/engine/checkers/linearizability/bit-sets.ts";
@@ -19,6 +19,7 @@ import {
   type RegisterOp,
   registerModel,
 } from "../src/engine/checkers/models/register.ts";
+import { testProperty } from "./property.ts";
 
 /** The definition, tried out: every order that respects time, but for configurations that were tried already. */
 function linearizable<State, Op>(model: SequentialModel<State, Op>, calls: readonly Call<Op>[]): boolean {
@@ -229,26 +230,26 @@ export function testAgreement(numRuns: number): void {
   const few = 9;
   const more = 16;
   const runs = { numRuns, seed: 1 };
-  property.prop([histories(registerOp, unansweredRegister, few)], runs)("register", (calls) =>
+  testProperty([histories(registerOp, unansweredRegister, few)], runs)("register", (calls) =>
     expectAgreement(registerModel, calls),
   );
-  property.prop([histories(casRegisterOp, unansweredRegister, few)], runs)("register with cas", (calls) =>
+  testProperty([histories(casRegisterOp, unansweredRegister, few)], runs)("register with cas", (calls) =>
     expectAgreement(casRegisterModel, calls),
   );
-  property.prop([histories(kvOp, unansweredKv, few)], runs)("key-value store", (calls) =>
+  testProperty([histories(kvOp, unansweredKv, few)], runs)("key-value store", (calls) =>
     expectAgreement(kvModel, calls),
   );
-  property.prop([nearlyLinearizable(registerModel, registerOp, answerRegister, unansweredRegister, more)], runs)(
+  testProperty([nearlyLinearizable(registerModel, registerOp, answerRegister, unansweredRegister, more)], runs)(
     "register, nearly right",
     (calls) => expectAgreement(registerModel, calls),
   );
-  property.prop([nearlyLinearizable(casRegisterModel, casRegisterOp, answerRegister, unansweredRegister, more)], runs)(
+  testProperty([nearlyLinearizable(casRegisterModel, casRegisterOp, answerRegister, unansweredRegister, more)], runs)(
     "register with cas, nearly right",
     (calls) => expectAgreement(casRegisterModel, calls),
   );
   const kvHistories = nearlyLinearizable(kvModel, kvOp, answerKv, unansweredKv, more);
-  property.prop([kvHistories], runs)("key-value store, nearly right", (calls) => expectAgreement(kvModel, calls));
-  property.prop([kvHistories], runs)("key-value store as one object, nearly right", (calls) =>
+  testProperty([kvHistories], runs)("key-value store, nearly right", (calls) => expectAgreement(kvModel, calls));
+  testProperty([kvHistories], runs)("key-value store as one object, nearly right", (calls) =>
     expectAgreement({ ...bare(kvModel), identityParts: partsOfKv }, calls),
   );
 }

@@ -12,9 +12,14 @@ import { type LoadedScenario, loadScenario, validateScenario } from "../src/runn
  * Tests the named scenarios of a suite, and its example in scenarios/README.md.
  *
  * @param folder the folder of the suite's scenarios
+ * @param testRun defines the test that runs a named scenario
  * @returns a function that finds a scenario by its name
  */
-export function describeScenarios(suite: AnySuite, folder: string): (name: string) => LoadedScenario {
+export function describeScenarios(
+  suite: AnySuite,
+  folder: string,
+  testRun: (name: string, body: () => void) => void = test,
+): (name: string) => LoadedScenario {
   const readme = readFileSync(join(folder, "../README.md"), "utf8");
   const list = readFileSync(join(folder, "README.md"), "utf8");
   const all = filesIn(folder, /\.yaml$/).map((file) => loadScenario([suite], file));
@@ -37,7 +42,7 @@ export function describeScenarios(suite: AnySuite, folder: string): (name: strin
       expect(list).toContain(`[${name}](${name}.yaml)`);
     });
 
-    test("does what it expects, the same when run twice, and all its faults are injected", () => {
+    testRun("does what it expects, the same when run twice, and all its faults are injected", () => {
       const result = runScenario(suite, scenario);
       expect(mismatchOf(entry, result)).toBeNull();
       // mismatchOf accepts undecided runs, and runs that are unexpectedly excused from liveness. Here both are errors.

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../test/long-cases.ts";
 import { mapEntries, type OrderedMap } from "../kernel/index.ts";
 import type { ApiRequest, WatchEvent } from "../machinery/api.ts";
 import {
@@ -222,7 +223,7 @@ function stored(world: ServerWorld): readonly (readonly [string, unknown])[] {
 }
 
 describe("a walk", () => {
-  test.each([1, 2, 3, 4, 5, 6])(
+  test.each(Array.from({ length: sampleSize({ quick: 1, full: 6 }) }, (_, i) => i + 1))(
     "%i: caches and watches end with the objects of the store, whatever is lost",
     (seed) => {
       const world = begin();

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { longTest } from "../../test/long-cases.ts";
 import { contractBreach } from "../kernel/contract.ts";
 import { API_DEFAULTS } from "../machinery/client/api.ts";
 import type { Deployment, Lease } from "../machinery/kinds/index.ts";
@@ -109,7 +110,7 @@ describe("a manager", () => {
     expect(contractBreach(machine, { durable: null, config: configOf("cm-1"), clock, inputs })).toBeNull();
   });
 
-  test("keeps the contract of machines with all its controllers", () => {
+  longTest("keeps the contract of machines with all its controllers", () => {
     const all = controllerManager(CONTROLLERS);
     const bench = new NetworkBench();
     bench.start("cm-1", all, configOf("cm-1"));

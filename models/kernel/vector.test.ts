@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { sampleSize } from "../../test/long-cases.ts";
 import {
   append,
   appendAll,
@@ -56,9 +57,10 @@ describe("Vector", () => {
           expect(slice(vector, 0, vector.length)).toEqual(array);
         }
         expect(vector.length).toBe(array.length);
-        for (let index = -2; index < array.length + 2; index++) expect(at(vector, index)).toBe(array[index]);
+        const indexes = Array.from({ length: array.length + 4 }, (_, i) => i - 2);
+        expect(indexes.filter((index) => at(vector, index) !== array[index])).toEqual([]);
       }),
-      { seed: 1, numRuns: 60 },
+      { seed: 1, numRuns: sampleSize({ quick: 15, full: 60 }) },
     );
   });
 

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { longTest } from "../../test/long-cases.ts";
 import { contractBreach, mapGet } from "../kernel/index.ts";
 import type { Container, Node, Pod } from "../machinery/kinds/index.ts";
 import { wallOf } from "../machinery/time.ts";
@@ -1116,7 +1117,7 @@ describe("eviction", () => {
   });
 });
 
-test("kubelet and runtime keep the contract of a machine", () => {
+longTest("kubelet and runtime keep the contract of a machine", () => {
   const node = new TestNode({ behaviours: [CRASHES, DONE, STUBBORN, MISSING] });
   const probe = { httpGet: { port: 80 } };
   node.addPod("a", {

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { sampleSize } from "../../test/long-cases.ts";
 import { contractBreach } from "../kernel/index.ts";
 import type { Life } from "../kernel/testing/test-world.ts";
 import type { WalkSetup } from "../kernel/testing/walk.ts";
@@ -26,7 +27,7 @@ describe("the contract of a machine", () => {
         expect(lives).not.toEqual([]);
         for (const life of lives!) expect(contractBreach(raft(chain), life)).toBe(null);
       }),
-      { seed: 5, numRuns: 40 },
+      { seed: 5, numRuns: sampleSize({ quick: 3, full: 40 }) },
     );
   });
 });

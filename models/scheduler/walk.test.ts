@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { longTest, sampleSize } from "../../test/long-cases.ts";
 import { contractBreach, mapEntries, mapGet, mapHas } from "../kernel/index.ts";
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from "../machinery/kinds/index.ts";
 import { isDeleting, keyOf } from "../machinery/meta.ts";
@@ -198,26 +199,37 @@ function walked(seed: number, steps: number): SchedulerHarness {
   return harness;
 }
 
-test("random histories lose no pod, and keep the snapshot right", () => {
-  const notes = new Set<string>();
-  for (const seed of [1, 2, 3]) {
-    const harness = walked(seed, 400);
-    for (const name of harness.notes) notes.add(name);
-    const { cache, waiting } = harness.state;
-    // No controller binds volumes in this test, so pods that wait for them count as well.
-    const coming = mapEntries(waiting).map(([, { node }]) => node);
-    const taken = [...Object.values(harness.placement()), ...coming];
-    for (const [name, info] of mapEntries(cache.nodes))
-      expect(info.pods.length, name).toBe(taken.filter((node) => node === name).length);
-  }
-  // Other tests reach these notes, which are rare here.
-  const elsewhere =
-    /exited|restarted|elsewhere|assume-failed|attempt-failed|volumes-bound|nomination-(cleared|of|held)|pod-skipped/;
-  expect(SCHEDULER_NOTES.filter((name) => !notes.has(name) && !elsewhere.test(name))).toEqual([]);
-}, 30_000);
+longTest(
+  "random histories lose no pod, and keep the snapshot right",
+  () => {
+    const notes = new Set<string>();
+    for (const seed of [1, 2, 3]) {
+      const harness = walked(seed, 400);
+      for (const name of harness.notes) notes.add(name);
+      const { cache, waiting } = harness.state;
+      // No controller binds volumes in this test, so pods that wait for them count as well.
+      const coming = mapEntries(waiting).map(([, { node }]) => node);
+      const taken = [...Object.values(harness.placement()), ...coming];
+      for (const [name, info] of mapEntries(cache.nodes))
+        expect(info.pods.length, name).toBe(taken.filter((node) => node === name).length);
+    }
+    // Other tests reach these notes, which are rare here.
+    const elsewhere =
+      /exited|restarted|elsewhere|assume-failed|attempt-failed|volumes-bound|nomination-(cleared|of|held)|pod-skipped/;
+    expect(SCHEDULER_NOTES.filter((name) => !notes.has(name) && !elsewhere.test(name))).toEqual([]);
+  },
+  30_000,
+);
 
 test("random histories keep the contract of machines", () => {
   const { config, inputs } = walked(5, 60);
   const clock = { now: S, wall: S };
-  expect(contractBreach(scheduler, { durable: null, config, clock, inputs: inputs.slice(0, 250) })).toBeNull();
+  expect(
+    contractBreach(scheduler, {
+      durable: null,
+      config,
+      clock,
+      inputs: inputs.slice(0, sampleSize({ quick: 50, full: 250 })),
+    }),
+  ).toBeNull();
 }, 20_000);

@@ -27,11 +27,13 @@ test("items are found where they were set, and nowhere else", () => {
 
 test("the window follows the logs, and forgets indexes that no log has", () => {
   const { window, processes } = windowOver([0, 0]);
+  let longest = 0;
   for (let index = 0; index < 100_000; index++) {
     for (const { durable, state } of processes) durable.log.prevIndex = state.log.prevIndex = Math.max(0, index - 100);
     window.set(index, index);
-    expect(window.length).toBeLessThan(5_000);
+    longest = Math.max(longest, window.length);
   }
+  expect(longest).toBeLessThan(5_000);
   expect(window.get(99_950)).toBe(99_950);
   expect(window.get(10)).toBeUndefined();
 });

@@ -4,10 +4,11 @@ import { describe, expect, test } from "vitest";
 import { runScenario } from "../../src/engine/harness/run/run.ts";
 import { storeSuite } from "../../src/raft/suites/store/suite.ts";
 import { filesIn } from "../../src/runner/loader/corpus.ts";
+import { longTest } from "../../test/long-cases.ts";
 import { describeScenarios } from "../../test/scenarios.ts";
 
 const here = fileURLToPath(new URL(".", import.meta.url));
-const named = describeScenarios(storeSuite, here);
+const named = describeScenarios(storeSuite, here, longTest);
 
 test.each(filesIn(here, /\.yaml$/).map((file) => basename(file, ".yaml")))("%s is shown to reach something", (name) => {
   const { verdict, reached } = named(name).scenario.expect!;

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { type Handlers, MS, systemOf } from "../../test/faults/machine.ts";
+import { longTest } from "../../test/long-cases.ts";
 import { BatchCollector, emptyTotals, scenarioOf } from "../engine/harness/campaign/campaign.ts";
 import { suiteResultOf } from "../engine/harness/results/suite-result.ts";
 import { runScenario } from "../engine/harness/run/run.ts";
@@ -95,7 +96,7 @@ function violationsWith(options: object) {
 const countsOf = (nodes: readonly { readonly state: unknown }[]) =>
   nodes[0]!.state as Record<"timeouts" | "askedAfter", number>;
 
-test("liveness may wait for long timers, unless the user has set its time limit", () => {
+longTest("liveness may wait for long timers, unless the user has set its time limit", () => {
   const properties = [eventually("recovers", (nodes) => countsOf(nodes).timeouts >= 3)];
   expect(violationsWith({ properties })).toBe(0);
   expect(violationsWith({ properties, settleMs: 10_000 })).toBeGreaterThan(0);
@@ -107,7 +108,7 @@ test("a request can follow several long timeouts", () => {
   );
 });
 
-test.each([
+longTest.each([
   ["waits for it", 60_000, true, {}, "holds"],
   ["is violated if it does not help", 60_000, false, {}, "violated"],
   ["is violated after the user's own limit", 60_000, true, { settleMs: 10_000 }, "violated"],

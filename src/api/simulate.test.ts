@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { machine, type TwoPhaseCommit } from "../../examples/two-phase-commit/machine.ts";
 import { suite } from "../../examples/two-phase-commit/simulation.ts";
 import { contractBreach } from "../../models/kernel/index.ts";
+import { longTest } from "../../test/long-cases.ts";
 import { runNumbersOf } from "../engine/harness/campaign/campaign.ts";
 import { takeSimulations } from "../engine/harness/suite/registry.ts";
 import { runBatch } from "../engine/searches/batch.ts";
@@ -38,14 +39,14 @@ test("the example keeps the contract of a machine", () => {
   expect(contractBreach(machine, { durable: {}, config, clock, inputs })).toBeNull();
 });
 
-test("two-phase commit holds under default faults, and every situation is reached", () => {
+longTest("two-phase commit holds under default faults, and every situation is reached", () => {
   const { sums, violations, faults, unknown } = runBatch(suite, planOf(30), runNumbersOf(planOf(30)));
   expect({ violations, faults, unknown }).toEqual({ violations: [], faults: [], unknown: [] });
   expect(Object.values(sums.reached).every((runs) => runs > 0)).toBe(true);
   expect(Object.keys(sums.struck).length).toBeGreaterThan(4);
 });
 
-test("a coordinator that tells the outcome before it is on disk is found out", () => {
+longTest("a coordinator that tells the outcome before it is on disk is found out", () => {
   const hasty: typeof machine = {
     ...machine,
     step(state, input) {

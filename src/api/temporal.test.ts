@@ -1,6 +1,7 @@
 // @ts-nocheck: these simulations are written as in plain JavaScript.
 // biome-ignore-all lint/suspicious/noAssignInExpressions: it keeps each rule on one line
 import { describe, expect, test } from "vitest";
+import { longTest } from "../../test/long-cases.ts";
 import { baseOf, search, suiteOf } from "../engine/explorer/testdata/search.ts";
 import { nextSearch, planSearches } from "../engine/harness/campaign/search-plan.ts";
 import { runSearch } from "../engine/searches/exhaustive-search.ts";
@@ -398,7 +399,7 @@ test("a trigger that returns a string is refused", () => {
   );
 });
 
-test.each([false, true])(
+longTest.each([false, true])(
   "liveness is checked from a state whose shortest path the timers rule out (constraint: %s)",
   (isCut) => {
     // Without time, `long` can fire at once. In a run, a request must first postpone `short`, which cancels it.
@@ -428,7 +429,7 @@ test.each([false, true])(
   },
 );
 
-test("widening checks liveness by runs if too many states follow the faults", () => {
+longTest("widening checks liveness by runs if too many states follow the faults", () => {
   const step = (turn, s) => tick(turn, (s.x = ((s.x ?? 0) * 5 + choose([0, 1, 2, 3, 4])) % 25));
   const suite = suiteWith(["a", "b", "c"], tick, step, { properties: [eventually("p", ([a]) => a.state.x >= 0)] });
   const plan = planSearches(suite.exploration, [], 2 ** 30);

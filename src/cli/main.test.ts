@@ -2,6 +2,7 @@ import { tmpdir } from "node:os";
 import process from "node:process";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { FIXTURES, inProcess } from "../../test/cli.ts";
+import { longTest } from "../../test/long-cases.ts";
 import { nearestName } from "../engine/narration/nearest.ts";
 import { REPORTERS } from "../engine/reporters/index.ts";
 import { loadCatalogue, patchedBug } from "../runner/bugs/catalogue.ts";
@@ -60,12 +61,15 @@ describe("wrong usage ends with status 2 and says what was expected", () => {
     [["replay"], "expected a failure file, a scenario file, or --suite, --seed and --run"],
     [["replay", "7"], "expected the campaign's seed and the number of a run"],
     [["replay", "nowhere.json"], "nowhere.json: cannot be read: there is no such file"],
-    [["bugs", "R999"], 'no seeded bug "R999"'],
     [["report", "nowhere.json"], "nowhere.json: cannot be read"],
     [["report", "--reports", "/nowhere"], "there is no last run yet; start one with seatrial run"],
     [["schema", "scenari"], 'no schema "scenari" (did you mean scenario?)'],
   ])("%j", async (args, message) => {
     expect(await outputOf(args, 2)).toContain(message);
+  });
+
+  longTest("an unknown seeded bug", async () => {
+    expect(await outputOf(["bugs", "R999"], 2)).toContain('no seeded bug "R999"');
   });
 });
 
@@ -76,7 +80,7 @@ test("--help prints examples, and ends with status 0", async () => {
   for (const { name } of REPORTERS) expect(output).toContain(`--${name} <file>`);
 });
 
-test("list prints suites and kinds of fault, as text and as JSON", async () => {
+longTest("list prints suites and kinds of fault, as text and as JSON", async () => {
   const output = await outputOf(["list", "counter", ...SUITES]);
   expect(output).toContain("counter: Counters that are copied to each other");
   expect(output).toContain("always: safety invariants, checked at every step\n    counter/acknowledged-is-durable");

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { createProgram } from "../../src/cli/program.ts";
 import { PROJECT_ROOT } from "../../src/runner/loader/project.ts";
+import { longTest } from "../long-cases.ts";
 import { entryPoints } from "./api-reference.ts";
 import { listExports, loadModule } from "./declarations.ts";
 import { deadLinks, deadPackageLinks, packedPaths } from "./links.ts";
@@ -90,7 +91,7 @@ describe("the Markdown files", () => {
     expect(inAllCode(unknown)).toEqual([]);
   });
 
-  test("import only exports of the named entry points", () => {
+  longTest("import only exports of the named entry points", () => {
     const entries = entryPoints(PROJECT_ROOT);
     const unknown = (code: string) =>
       [...code.matchAll(/import (?:type )?\{(.*)\} from "(seatrial.*)"/g)].flatMap(([, names, from]) => {

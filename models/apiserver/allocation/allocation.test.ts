@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { longTest } from "../../../test/long-cases.ts";
 import { emptyOrderedMap, mapGet } from "../../kernel/index.ts";
 import type { Service, ServiceSpec } from "../../machinery/kinds/index.ts";
 import {
@@ -366,7 +367,7 @@ function* chance(seed: number): Generator<number, never> {
   }
 }
 
-test("whatever the order of requests, crashes and repairs, no two services share an item, and none is lost", () => {
+longTest("whatever the order of requests, crashes and repairs, no two services share an item, and none is lost", () => {
   const ranges: Ranges = { serviceips: ipRange("10.96.0.0/27"), servicenodeports: portRange("30000-30039")! };
   for (let seed = 1; seed <= 20; seed++) {
     const random = chance(seed);

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { longTest } from "../../../test/long-cases.ts";
 import type { Job, KubeObject, Pod } from "../../machinery/kinds/index.ts";
 import { complaints, created, JOB, OBJECTS, POD, spoiled, updateComplaints } from "./testing/objects.ts";
 
@@ -73,7 +74,7 @@ describe("sizes", () => {
   const secret = (bytes: number) => spoiled(named("Secret"), "stringData", { a: "x".repeat(bytes) });
   const map = (text: string) => spoiled(named("ConfigMap"), "data", { a: text });
 
-  test("a Secret can hold a mebibyte, not counting the overhead of base64", () => {
+  longTest("a Secret can hold a mebibyte, not counting the overhead of base64", () => {
     expect(complaints(secret(MEBIBYTE))).toEqual([]);
     expect(complaints(secret(MEBIBYTE + 1))).toEqual(["data: Too long: may not be more than 1048576 bytes"]);
   });

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { longTest } from "../../../test/long-cases.ts";
 import type { Node, Pod } from "../../machinery/kinds/index.ts";
 import { EVERYTHING } from "../../machinery/selectors.ts";
 import { multipliedAndDivided, naturalLogarithm, quotient, rounded } from "./arithmetic.ts";
@@ -89,7 +90,7 @@ test("only nodes with the highest score are picked", () => {
   expect(picks).toEqual(["a", "c", "a", "c"]);
 });
 
-test("an updated tally equals one that is counted from scratch, with many domains, too", () => {
+longTest("an updated tally equals one that is counted from scratch, with many domains, too", () => {
   const nodes = Array.from({ length: 50 }, (_, i) => node(`n${i}`));
   const request: TallyRequest = {
     namespaces: ["default"],

@@ -2,6 +2,7 @@
 import { randomInt, randomUUID } from "node:crypto";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { type MachineTypes, Turn } from "../../../models/kernel/index.ts";
+import { sampleSize } from "../../../test/long-cases.ts";
 import { scenarioOf } from "../../engine/harness/campaign/campaign.ts";
 import { runAudited } from "../../engine/harness/run/audit.ts";
 import { fc } from "../../engine/harness/suite/fast-check.ts";
@@ -52,7 +53,7 @@ function breachOf(parts: Parts, first = 0): string {
   return faults[0]!.message;
 }
 
-function expectSameRuns(parts: Parts, pure: Parts, runs = 10, seed = 1): void {
+function expectSameRuns(parts: Parts, pure: Parts, runs = sampleSize({ quick: 2, full: 10 }), seed = 1): void {
   const { hashes, faults, violations } = campaign(suiteOf(parts), runs, seed);
   expect({ faults, violations }).toEqual({ faults: [], violations: [] });
   expect(hashes).toEqual(campaign(unguarded(pure), runs, seed).hashes);
@@ -121,7 +122,7 @@ describe("changes in place", () => {
       const disk = { write: byValue((parts.disk as any).write) };
       expectSameRuns(parts, { boot: byValue(parts.boot), step: byValue(parts.step), disk }, 7, seed);
     });
-    fc.assert(property, { seed: 1, numRuns: 15 });
+    fc.assert(property, { seed: 1, numRuns: sampleSize({ quick: 1, full: 15 }) });
   });
 
   test("a state can be stepped many times, and its unchanged parts keep their identity", () => {
@@ -169,7 +170,7 @@ describe("changes in place", () => {
       };
     const message = {};
     const pure: Step = (state, input) => structuredClone(stepWith(() => ({}))(state, input));
-    expectSameRuns({ step: stepWith(() => message) }, { step: pure }, 30);
+    expectSameRuns({ step: stepWith(() => message) }, { step: pure }, sampleSize({ quick: 3, full: 30 }));
   });
 
   test("a condition that sorts a state does not change the run, or what other conditions see", () => {
@@ -230,7 +231,7 @@ describe("states that cannot be copied", () => {
     [(items: number[]) => new Log(items), "state.log of a is a Log with private contents, which cannot be copied"],
     [closure, "state.log.add of a is a function, which cannot be copied"],
   ])("stay live, and do not share the disk: %#", (create, reason) => {
-    expectSameRuns(live(create), pure, 20);
+    expectSameRuns(live(create), pure, sampleSize({ quick: 2, full: 20 }));
     const guard = guardOf(live(create));
     guard.boot([], {}, CLOCK);
     expect(guard.opaqueReason).toBe(reason);

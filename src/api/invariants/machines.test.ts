@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { longTest } from "../../../test/long-cases.ts";
 import { ConditionError } from "../../engine/harness/run/condition-error.ts";
 import { decode } from "../../engine/harness/suite/schema.ts";
 import { simulate } from "../../entries/simulate.ts";
@@ -42,7 +43,7 @@ function run(properties: Simulation<Store>["properties"], runs: number, bug?: Bu
   return campaign(suite, runs).problems;
 }
 
-test("a correct store holds, and each property has had something to check", () => {
+longTest("a correct store holds, and each property has had something to check", () => {
   expect(run(PROPERTIES, 40)).toEqual([]);
 });
 

@@ -4,6 +4,7 @@ import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
 import { inProcess, Reports } from "../../../test/cli.ts";
 import { describeWithData } from "../../../test/data.ts";
+import { longTest } from "../../../test/long-cases.ts";
 import { type HistoriesResult, HistoriesResultSchema } from "../../engine/harness/results/histories.ts";
 import { validate } from "../../engine/harness/suite/schema.ts";
 import { sizeOption } from "../options.ts";
@@ -159,7 +160,7 @@ describe("verdicts", () => {
     expect((await checkHistory(file(2), "--model", "txn", "--isolation", "serializable")).status).toBe(3);
   });
 
-  test("undecided if a file needs more memory than it may, and the other files are checked", async () => {
+  longTest("undecided if a file needs more memory than it may, and the other files are checked", async () => {
     const lines = Array.from({ length: 30_000 }, (_, i) => [`0 :invoke :write ${i}`, `0 :ok :write ${i}`]).flat();
     const large = written("large.log", ...lines, ...WRITTEN_THEN_READ, "1 :ok :read 1");
     const { status, stdout } = await checkHistory(large, GOOD, "--model", "register", "--memory-limit", "1MiB");

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, describe, expect, test } from "vitest";
 import { inProcess, Reports, seatrial } from "../../../test/cli.ts";
 import { describeWithData } from "../../../test/data.ts";
+import { longTest } from "../../../test/long-cases.ts";
 import type { PodResult, ScheduleResult } from "../../kubernetes/schedule/result.ts";
 
 const reports = new Reports();
@@ -340,7 +341,7 @@ describe("bad input", () => {
     expect(stderr).toMatch(/out\.json: cannot be written: /);
   });
 
-  test("a missing file, in a child process", async () => {
+  longTest("a missing file, in a child process", async () => {
     const { status, stderr } = await seatrial(["schedule", "--nodes", "nowhere.yaml", "--pods", one]);
     expect([status, stderr]).toEqual([2, "nowhere.yaml: cannot be read: there is no such file\n"]);
   });

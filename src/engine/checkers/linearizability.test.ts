@@ -2,13 +2,14 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { describeWithData } from "../../../test/data.ts";
 import { expectAgreement, expectEvidence, testAgreement } from "../../../test/linearizability.ts";
+import { longTest, sampleSize } from "../../../test/long-cases.ts";
 import { readHistory, type SearchModelName } from "./formats/read.ts";
 import type { Call, SequentialModel } from "./history.ts";
 import { checkLinearizability, DEFAULT_BOUNDS } from "./linearizability.ts";
 import { type KvOp, kvModel } from "./models/kv.ts";
 import { type CasRegisterOp, casRegisterModel, type RegisterOp, registerModel } from "./models/register.ts";
 
-describe("linearizability agrees with its definition", () => testAgreement(400));
+describe("linearizability agrees with its definition", () => testAgreement(40));
 
 describeWithData("linearizability of recorded histories", "histories", ({ folder, json }) => {
   const verdicts = json<Record<string, Record<string, boolean>>>("verdicts.json");
@@ -22,10 +23,13 @@ describeWithData("linearizability of recorded histories", "histories", ({ folder
     expectEvidence(model, calls, verdict);
   }
 
-  test.each(Object.entries(verdicts["jepsen-etcd"]!))("jepsen-etcd/%s", (file, expected) =>
-    expectVerdict("cas-register", `jepsen-etcd/${file}`, expected),
+  test.each(Object.entries(verdicts["jepsen-etcd"]!).slice(0, sampleSize({ quick: 10, full: Infinity })))(
+    "jepsen-etcd/%s",
+    (file, expected) => expectVerdict("cas-register", `jepsen-etcd/${file}`, expected),
   );
-  test.each(Object.entries(verdicts["kv"]!))("kv/%s", (file, expected) => expectVerdict("kv", `kv/${file}`, expected));
+  longTest.each(Object.entries(verdicts["kv"]!))("kv/%s", (file, expected) =>
+    expectVerdict("kv", `kv/${file}`, expected),
+  );
 });
 
 function write(
@@ -82,7 +86,7 @@ describe("linearizability", () => {
     expect(checkLinearizability(registerModel, calls).kind).toBe("notLinearizable");
   });
 
-  test("forty appends without an answer, of which some are read", () => {
+  longTest("forty appends without an answer, of which some are read", () => {
     const call = (kind: KvOp["kind"], value: string, invokedAt: number, returnedAt = invokedAt + 1) => ({
       ...{ process: `p${invokedAt}`, invokedAt, returnedAt },
       op: { kind, key: "x", value },

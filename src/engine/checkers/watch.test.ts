@@ -1,6 +1,8 @@
-import { fc, test } from "@fast-check/vitest";
-import { describe, expect } from "vitest";
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
 import type { KeyValue, StoreEvent, WatchCreate, WatchResponse } from "../../../models/store/types.ts";
+import { sampleSize } from "../../../test/long-cases.ts";
+import { testProperty } from "../../../test/property.ts";
 import { CommittedEvents, isTombstone } from "./committed-events.ts";
 import { isKeyInRange, WatchChecker, type WatchGuarantee } from "./watch.ts";
 
@@ -94,14 +96,14 @@ function audit(history: readonly (readonly KeyValue[])[], create: WatchCreate, r
 describe("WatchAudit", () => {
   const sizes = fc.integer({ min: 1, max: 5 });
 
-  test.prop([histories, creates, sizes], { seed: 1, numRuns: 500 })(
+  testProperty([histories, creates, sizes], { seed: 1, numRuns: sampleSize({ quick: 50, full: 500 }) })(
     "finds nothing wrong with a careful server, whatever was asked for",
     (history, create, batch) => {
       expect(audit(history, create, served(history, create, batch))).toEqual({ broken: [], untold: 0 });
     },
   );
 
-  test.prop([histories, creates, sizes, fc.nat()], { seed: 2, numRuns: 500 })(
+  testProperty([histories, creates, sizes, fc.nat()], { seed: 2, numRuns: sampleSize({ quick: 50, full: 500 }) })(
     "notices each event that is left out, told twice or told to the wrong watcher",
     (history, create, batch, chosen) => {
       const responses = served(history, create, batch);
@@ -120,10 +122,13 @@ describe("WatchAudit", () => {
     },
   );
 
-  test.prop([histories, creates], { seed: 3, numRuns: 300 })("knows what is still to be told", (history, create) => {
-    const first = history.findIndex((changes, at) => at + 2 >= create.startRevision && changes.some(wanted(create)));
-    expect(audit(history, create, []).untold).toBe(first < 0 ? 0 : first + 2);
-  });
+  testProperty([histories, creates], { seed: 3, numRuns: sampleSize({ quick: 50, full: 300 }) })(
+    "knows what is still to be told",
+    (history, create) => {
+      const first = history.findIndex((changes, at) => at + 2 >= create.startRevision && changes.some(wanted(create)));
+      expect(audit(history, create, []).untold).toBe(first < 0 ? 0 : first + 2);
+    },
+  );
 });
 
 function wanted(create: WatchCreate) {

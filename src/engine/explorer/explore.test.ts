@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Input, MachineTypes } from "../../../models/kernel/index.ts";
 import { Turn } from "../../../models/kernel/index.ts";
 import { twoPhaseCommit } from "../../../test/fixtures/protocols/two-phase-commit.mjs";
+import { longTest, sampleSize } from "../../../test/long-cases.ts";
 import { linearizable, type Model, noLostWrites } from "../../api/invariants/index.ts";
 import { type Bug, type Store, store } from "../../api/invariants/testdata/store.ts";
 import { always, eventually, sometimes } from "../../api/properties.ts";
@@ -54,9 +55,9 @@ const done = eventually<Loose>("done", (nodes) => nodes.some(({ state }) => stat
 
 describe("generated machines", () => {
   test.each([
-    ["the naive explorer", agreesWithNaive, cases, 16],
-    ["the naive explorer, with symmetry", agreesWithNaive, symmetricCases, 12],
-    ["walks", agreesWithWalks, timedCases, 5],
+    ["the naive explorer", agreesWithNaive, cases, sampleSize({ quick: 3, full: 16 })],
+    ["the naive explorer, with symmetry", agreesWithNaive, symmetricCases, sampleSize({ quick: 3, full: 12 })],
+    ["walks", agreesWithWalks, timedCases, sampleSize({ quick: 1, full: 5 })],
   ])("the explorer agrees with %s", (_, comparison, arbitrary, numRuns) => {
     const tally = compare(comparison, arbitrary, { numRuns, seed: 1 });
     expect(tally["too large"] ?? 0).toBeLessThan(numRuns / 2);
@@ -211,13 +212,13 @@ describe("liveness", () => {
       { faults, request: () => 0, requestTo: ["a"] },
     );
 
-  test("a timer fires although a token ring never goes quiet", () => {
+  longTest("a timer fires although a token ring never goes quiet", () => {
     const { verdict, remarks } = search(ring(false, []), { requests: 1 });
     expect(verdict).toBe("verified");
     expect(remarks).toEqual(["liveness assumes that after the faults no message or timer waits for ever"]);
   });
 
-  test.each([[[]], [["partition"]], [["storm"]]] as const)(
+  longTest.each([[[]], [["partition"]], [["storm"]]] as const)(
     "a token that postpones a timer for ever is found with %j",
     (faults) => {
       expect(search(ring(true, faults), { requests: 1 }).verdict).toBe("done");
@@ -252,7 +253,7 @@ describe("liveness", () => {
     expect(remarks.join()).not.toContain("durations");
   });
 
-  test("interchangeable processes may have timers of different durations", () => {
+  longTest("interchangeable processes may have timers of different durations", () => {
     const all = eventually<Loose>("done", (nodes) => nodes.every(({ state }) => state["isDone"]));
     const run = (slow: string | null) => {
       // Each tick restarts the timer `finish`, which in the slow process takes longer than a tick.
@@ -322,7 +323,7 @@ describe("states", () => {
     expect([1, 2].map((duplicates) => search(limited, { duplicates }).verdict)).toEqual(["verified", "small"]);
   });
 
-  test("a counter that grows for ever is named", () => {
+  longTest("a counter that grows for ever is named", () => {
     const rules: Rules = (turn, name) => {
       if (name.startsWith("b")) turn.setTimer("tick", 100 * MS);
       if (name === "b tick") turn.state["n"]++;

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { longTest } from "../../../test/long-cases.ts";
 import type { ProcessView } from "../simulator/system.ts";
 import type { TraceEntry, TraceEvent } from "../simulator/trace.ts";
 import { EVENT_WORDS } from "../simulator/trace.ts";
@@ -61,7 +62,7 @@ describe("a story", () => {
     expect(run.of("it is wrong", 3)).toEqual(["hears of it"]);
   });
 
-  test("begins with the fault, even if it was injected long ago and many events followed", () => {
+  longTest("begins with the fault, even if it was injected long ago and many events followed", () => {
     const run = new Run().happens(0, "m1", EVENT_WORDS, {
       who: SCENARIO_ACTOR,
       what: "FAULT m1 is killed",
@@ -145,7 +146,7 @@ describe("a story has what the explanation cites", () => {
     expect(told.slice(0, 2)).toEqual(["put pear", "stored"]);
   });
 
-  test("the first line that makes a fact true, however long ago", () => {
+  longTest("the first line that makes a fact true, however long ago", () => {
     const run = new Run().happens(1, "m2", EVENT_WORDS, {
       what: "renews",
       weight: WEIGHT.plumbing,

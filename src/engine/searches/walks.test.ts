@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { FIXTURES } from "../../../test/cli.ts";
+import { longTest } from "../../../test/long-cases.ts";
 import { type Memory, reacting, setTimer, suiteOf } from "../../../test/scripts.ts";
 import { defineMachine } from "../../api/define-machine.ts";
 import { always, eventually } from "../../api/properties.ts";
@@ -16,13 +17,13 @@ const suite: AnySuite = (await import(join(FIXTURES, "protocols/lock.mjs"))).loc
 const walksWith = (seed: number) =>
   walksOf(suite, scenarioOf(suite, { seed, profile: suite.profiles["quick"]! }, 0), 2000, 8);
 
-test("the seed determines the walks", () => {
+longTest("the seed determines the walks", () => {
   const hashes = (seed: number) => Array.from(walksWith(seed), ({ result }) => result.hash);
   expect(hashes(1)).toEqual(hashes(1));
   expect(hashes(2)).not.toEqual(hashes(1));
 });
 
-test("the scenario of a walk has the same events, faults and duration", () => {
+longTest("the scenario of a walk has the same events, faults and duration", () => {
   let count = 0;
   for (const { result, scenario } of walksWith(3)) {
     const { verdict, events, virtualUs, faultCounts } = result;

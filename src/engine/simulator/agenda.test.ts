@@ -1,5 +1,8 @@
-import { fc, test } from "@fast-check/vitest";
-import { describe, expect } from "vitest";
+import assert from "node:assert/strict";
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../test/long-cases.ts";
+import { testProperty } from "../../../test/property.ts";
 import { TimedAgenda } from "./agenda.ts";
 
 interface Item {
@@ -28,22 +31,22 @@ describe("TimedAgenda", () => {
     fc.record({ kind: fc.constant("take" as const), horizon: fc.nat({ max: 40 }) }),
   );
 
-  test.prop([fc.array(action, { maxLength: 600, size: "max" })], { seed: 1, numRuns: 200 })(
-    "takes what is due first, then what was pushed first, as a sorted list does",
-    (actions) => {
-      const agenda = new TimedAgenda<Item>();
-      const naive = new NaiveAgenda();
-      let number = 0;
-      for (const action of actions) {
-        if (action.kind === "push") {
-          const item = { lane: 0, number: number++ };
-          naive.push(agenda.now + action.after, item);
-          agenda.push(agenda.now + action.after, item);
-        } else expect(agenda.take(action.horizon)).toBe(naive.take(action.horizon));
-      }
-      for (let left = agenda.size; left > 0; left--) expect(agenda.take(Infinity)).toBe(naive.take(Infinity));
-    },
-  );
+  testProperty([fc.array(action, { maxLength: 600, size: "max" })], {
+    seed: 1,
+    numRuns: sampleSize({ quick: 30, full: 200 }),
+  })("takes what is due first, then what was pushed first, as a sorted list does", (actions) => {
+    const agenda = new TimedAgenda<Item>();
+    const naive = new NaiveAgenda();
+    let number = 0;
+    for (const action of actions) {
+      if (action.kind === "push") {
+        const item = { lane: 0, number: number++ };
+        naive.push(agenda.now + action.after, item);
+        agenda.push(agenda.now + action.after, item);
+      } else assert.equal(agenda.take(action.horizon), naive.take(action.horizon));
+    }
+    for (let left = agenda.size; left > 0; left--) assert.equal(agenda.take(Infinity), naive.take(Infinity));
+  });
 
   test("moves time to each item that it takes, and never back", () => {
     const agenda = new TimedAgenda<Item>();

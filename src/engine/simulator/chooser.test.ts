@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ChoiceError, ChosenAgenda, pctChooser, randomChooser, replayChooser } from "./chooser.ts";
@@ -47,13 +48,13 @@ describe("ChosenAgenda", () => {
             ...new Set(list.filter(({ due }) => due <= list[0]!.due + windowUs).map((item) => item.lane)),
           ].sort();
           const at = list.findIndex((item) => item.lane === open[open.length >> 1]);
-          expect(agenda.take(Infinity)).toBe(list.splice(at, 1)[0]);
-          expect(offered).toEqual(open);
+          assert.equal(agenda.take(Infinity), list.splice(at, 1)[0]);
+          assert.deepEqual(offered, open);
         }
       }
       expect(agenda.size).toBe(list.length);
       agenda.chooseByTime();
-      for (const item of list) expect(agenda.take(Infinity)).toBe(item);
+      for (const item of list) assert.equal(agenda.take(Infinity), item);
     });
     fc.assert(agrees, { seed: 1 });
   });

@@ -1,5 +1,6 @@
-import { fc, test } from "@fast-check/vitest";
-import { describe, expect } from "vitest";
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { testProperty } from "../../../test/property.ts";
 import { drawClock, HostClock } from "./clock.ts";
 import { streamKey } from "./random.ts";
 
@@ -7,7 +8,7 @@ const rate = fc.double({ min: 0.5, max: 2, noNaN: true });
 const us = fc.integer({ min: 0, max: 3_600_000_000 });
 
 describe("HostClock", () => {
-  test.prop([rate, fc.array(fc.record({ after: fc.integer({ min: 0, max: 10_000_000 }), rate: fc.option(rate) }))], {
+  testProperty([rate, fc.array(fc.record({ after: fc.integer({ min: 0, max: 10_000_000 }), rate: fc.option(rate) }))], {
     seed: 1,
     numRuns: 300,
   })("never goes back, whatever happens to its rate, and shows whole microseconds", (first, changes) => {
@@ -23,12 +24,12 @@ describe("HostClock", () => {
     }
   });
 
-  test.prop([rate, us], { seed: 1, numRuns: 300 })("runs at its rate", (at, duration) => {
+  testProperty([rate, us], { seed: 1, numRuns: 300 })("runs at its rate", (at, duration) => {
     const clock = new HostClock(at, 0);
     expect(Math.abs(clock.monotonic(duration) - duration * at)).toBeLessThanOrEqual(1);
   });
 
-  test.prop([rate, us, fc.integer({ min: 1, max: 60_000_000 })], { seed: 1, numRuns: 1000 })(
+  testProperty([rate, us, fc.integer({ min: 1, max: 60_000_000 })], { seed: 1, numRuns: 1000 })(
     "a duration on it is over when the clock shows so, to the microsecond",
     (at, start, duration) => {
       const clock = new HostClock(at, 0);

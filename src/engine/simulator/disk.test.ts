@@ -1,5 +1,6 @@
-import { fc, test } from "@fast-check/vitest";
-import { describe, expect } from "vitest";
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { testProperty } from "../../../test/property.ts";
 import { Disk } from "./disk.ts";
 import { streamKey } from "./random.ts";
 import { type ToyRecord, type ToyTypes, toyMachine } from "./testing.ts";
@@ -87,7 +88,7 @@ describe("Disk", () => {
     expect(new Set(kept).size).toBeGreaterThan(2);
   });
 
-  test.prop([fc.nat({ max: 1000 }), fc.nat({ max: 1000 }), fc.nat({ max: 6 })], { seed: 1, numRuns: 100 })(
+  testProperty([fc.nat({ max: 1000 }), fc.nat({ max: 1000 }), fc.nat({ max: 6 })], { seed: 1, numRuns: 100 })(
     "an fsync takes as long as the profile says, and a fault adds to that",
     (syncMinUs, syncJitterUs, tailDoublingsMax) => {
       const profile = { syncMinUs, syncJitterUs, tailDoublingsMax };

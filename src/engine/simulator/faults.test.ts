@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { longTest } from "../../../test/long-cases.ts";
 import type { Fault } from "./faults.ts";
 import {
   note,
@@ -751,7 +752,7 @@ describe("heal", () => {
     peers.map((id) => [id, eachMs(put(1), ...peers.filter((peer) => peer !== id).map((peer) => send(peer, "m")))]),
   );
 
-  test("ends every fault: all processes run and hear each other in time, and no later fault is injected", () => {
+  longTest("ends every fault: all processes run and hear each other in time, and no later fault is injected", () => {
     const { world, journal, faults } = runToys(
       CONFIGS,
       [...EVERYTHING, { kind: "kill", target: "a", atMs: 60, downMs: 1000 }],
@@ -774,7 +775,7 @@ describe("heal", () => {
     expect(world.process("e").clock.rate).toBe(1);
   });
 
-  test("ends each fault once: its own end later changes nothing", () => {
+  longTest("ends each fault once: its own end later changes nothing", () => {
     const shorter = EVERYTHING.map((fault) => ("durationMs" in fault ? { ...fault, durationMs: 500 } : fault));
     const { world, faults } = runToys(CONFIGS, shorter, 50);
     expect(world.points.any).toBe(true);

@@ -1,5 +1,6 @@
-import { fc, test } from "@fast-check/vitest";
-import { describe, expect } from "vitest";
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { testProperty } from "../../../test/property.ts";
 import { hashText, hashTexts, RollingHash } from "./hash.ts";
 
 function digestOf(numbers: readonly number[]): string {
@@ -36,7 +37,7 @@ describe("RollingHash", () => {
     expect(digests.size).toBe(sequences);
   });
 
-  test.prop([fc.array(fc.integer(), { minLength: 1 }), fc.nat(), fc.integer({ min: 0, max: 31 })], {
+  testProperty([fc.array(fc.integer(), { minLength: 1 }), fc.nat(), fc.integer({ min: 0, max: 31 })], {
     seed: 1,
     numRuns: 300,
   })("changes with a single bit of a single number", (numbers, at, bit) => {

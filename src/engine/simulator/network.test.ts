@@ -1,5 +1,6 @@
-import { fc, test } from "@fast-check/vitest";
-import { describe, expect } from "vitest";
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { testProperty } from "../../../test/property.ts";
 import { arrivalTime, copyArrival, Link } from "./network.ts";
 import type { NetworkProfile } from "./system.ts";
 import { EVEN_NETWORK } from "./testing.ts";
@@ -16,7 +17,7 @@ function arrivals(link: Link, profile: NetworkProfile, count: number, gapUs = 0)
 }
 
 describe("a link", () => {
-  test.prop([fc.nat({ max: 1000 }), fc.nat({ max: 1000 }), fc.nat({ max: 6 }), fc.nat({ max: 500 })], { seed: 1 })(
+  testProperty([fc.nat({ max: 1000 }), fc.nat({ max: 1000 }), fc.nat({ max: 6 }), fc.nat({ max: 500 })], { seed: 1 })(
     "without reordering delivers in order, no sooner than its latency",
     (latencyMinUs, latencyJitterUs, tailDoublingsMax, gapUs) => {
       const profile = { ...EVEN_NETWORK, latencyMinUs, latencyJitterUs, tailDoublingsMax };

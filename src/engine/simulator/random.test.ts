@@ -1,5 +1,6 @@
-import { fc, test } from "@fast-check/vitest";
-import { describe, expect } from "vitest";
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { testProperty } from "../../../test/property.ts";
 import { randomBits, randomHeavyTail, randomInt, randomUniform, streamKey } from "./random.ts";
 
 describe("draws", () => {
@@ -45,7 +46,7 @@ describe("draws", () => {
     expect(Math.abs(both - 2500)).toBeLessThan(200);
   });
 
-  test.prop([fc.integer(), fc.nat(), fc.nat({ max: 1000 }), fc.nat({ max: 1000 })], { seed: 1 })(
+  testProperty([fc.integer(), fc.nat(), fc.nat({ max: 1000 }), fc.nat({ max: 1000 })], { seed: 1 })(
     "between is within its bounds",
     (stream, address, min, span) => {
       const drawn = randomInt(stream, address, 0, min, min + span);

@@ -1,7 +1,9 @@
-import { fc, test } from "@fast-check/vitest";
-import { describe, expect } from "vitest";
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
 import type { Micros } from "../../../models/kernel/index.ts";
 import { contractBreach } from "../../../models/kernel/index.ts";
+import { sampleSize } from "../../../test/long-cases.ts";
+import { testProperty } from "../../../test/property.ts";
 import { ChosenAgenda, pctChooser, randomChooser, replayChooser } from "./chooser.ts";
 import type { Fault } from "./faults.ts";
 import type { WorldEvent } from "./process.ts";
@@ -254,7 +256,10 @@ describe("timers", () => {
     return fired.sort();
   }
 
-  test.prop([fc.array(step, { maxLength: 40 }), fc.boolean()], { seed: 1, numRuns: 500 })(
+  testProperty([fc.array(step, { maxLength: 40 }), fc.boolean()], {
+    seed: 1,
+    numRuns: sampleSize({ quick: 100, full: 500 }),
+  })(
     "fire once when they are due, unless set again, cancelled or lost in a crash, as in a naive list",
     (steps, chosen) => {
       const agenda = new ChosenAgenda<WorldEvent<ToyTypes>>(randomChooser(1), 0);
@@ -560,7 +565,7 @@ describe("runs of one event after the other agree with a naive count", () => {
     .tuple(fc.nat({ max: 2 }), fc.nat({ max: 2 }), fc.nat({ max: 20 }))
     .filter(([from, to]) => from !== to);
 
-  test.prop([fc.array(message, { maxLength: 30 })], {
+  testProperty([fc.array(message, { maxLength: 30 })], {
     seed: 1,
     numRuns: 100,
   })("every message that is sent arrives once, in order on its link, a millisecond later", (messages) => {

@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { afterAll, describe, expect, test } from "vitest";
 import { inProcess, Reports } from "../../../test/cli.ts";
+import { longTest } from "../../../test/long-cases.ts";
 import { loadStatements } from "./expectations-file.ts";
 import type { CheckResult } from "./index.ts";
 
@@ -68,7 +69,7 @@ describe("statements beside the manifests", () => {
 });
 
 describe("expectations beside the manifests", () => {
-  test("decide the verdict: the nearest one counts, and what was not measured fails", async () => {
+  longTest("decide the verdict: the nearest one counts, and what was not measured fails", async () => {
     const text = `
 shop/web:
   pod-killed: { outage: any, recovered: 0.1s }

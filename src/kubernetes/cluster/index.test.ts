@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { isPodReady } from "../../../models/machinery/pods.ts";
+import { longTest } from "../../../test/long-cases.ts";
 import { runScenario } from "../../engine/harness/run/run.ts";
 import { decode } from "../../engine/harness/suite/schema.ts";
 import { controlPlaneSuite } from "../suites/control-plane/suite.ts";
@@ -50,7 +51,7 @@ test("programs of init containers and jobs end, even if their image also runs el
   expect(cluster.runUntil(() => phases().toSorted().join() === "Running,Running,Succeeded", 60_000)).toBe(true);
 });
 
-test("the same calls give the same run", () => {
+longTest("the same calls give the same run", () => {
   const hash = () => {
     const cluster = startCluster({ nodes: 1, objects: [WEB] });
     cluster.run(20_000);
@@ -81,7 +82,7 @@ test("an object that says too little is refused", () => {
   expect(() => startCluster({ objects: [WEB, unversioned] })).toThrow("system.objects[1].apiVersion: expected text");
 });
 
-test("a copy goes on as the cluster would, and what happens to one does not touch the other", () => {
+longTest("a copy goes on as the cluster would, and what happens to one does not touch the other", () => {
   const cluster = startCluster({ nodes: 2, objects: [WEB] });
   cluster.run(20_000);
   const [same, broken] = [cluster.copy(), cluster.copy()];
@@ -141,7 +142,7 @@ test("without an API server, kubectl is refused and objects come from the store"
   expect(cluster.exec("get nodes -o name")).toEqual({ output: "node/node-1\nnode/node-2", isError: false });
 });
 
-test("a command line runs until it ends, fails or reaches its limit", () => {
+longTest("a command line runs until it ends, fails or reaches its limit", () => {
   const cluster = startWeb();
   const files = { "a.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}" };
   expect(cluster.exec("kubectl apply -f a.yaml", { files })).toEqual({ output: "configmap/a created", isError: false });
@@ -176,7 +177,7 @@ test("a copy keeps active faults, and says that it cannot heal them", () => {
   expect(() => copy.heal()).toThrow("a copy cannot heal");
 });
 
-test("a recording is a scenario that goes through the same events", () => {
+longTest("a recording is a scenario that goes through the same events", () => {
   expect(() => startCluster().recording()).toThrow("record: true");
   const cluster = startWeb(true);
   const zone = cluster.inject("zoneLost", { zone: "zone-1" });

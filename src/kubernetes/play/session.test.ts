@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { longTest } from "../../../test/long-cases.ts";
 import { EXPERIMENTS } from "./experiments.ts";
 import type { Incident } from "./incidents.ts";
 import type { ClusterSummary, FeedEvent, PageRequest, PageUpdate } from "./protocol.ts";
@@ -41,7 +42,7 @@ class Page {
   }
 }
 
-test("what people do to a living cluster becomes a scenario that runs to the same hash", () => {
+longTest("what people do to a living cluster becomes a scenario that runs to the same hash", () => {
   const page = new Page();
   page.run(6);
   expect(page.type("create deployment web --image=web:1 --replicas=2 --port=80")).toBe("deployment.apps/web created\n");

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { longTest } from "../../../test/long-cases.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { loadFindings } from "../../runner/bugs/known-findings.ts";
 import { schedulerSuite } from "../suites/scheduler/suite.ts";
@@ -15,7 +16,7 @@ const folder = mkdtempSync(join(tmpdir(), "seatrial-findings-"));
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test("a user's finding may name a property that only the model has, but no misspelt one", () => {
+longTest("a user's finding may name a property that only the model has, but no misspelt one", () => {
   const loadWith = (property: string) => () => {
     const file = join(folder, "mine.json");
     const edits = [{ file: "models/scheduler/preempting.ts", find: "if (failed) activatePod", replace: "activatePod" }];
@@ -30,7 +31,7 @@ test("a user's finding may name a property that only the model has, but no missp
   );
 });
 
-test("only suites with real components have the findings that no model has", () => {
+longTest("only suites with real components have the findings that no model has", () => {
   const has = (suite: AnySuite, finding: string) =>
     loadFindings([suite]).some(({ id, suites }) => id === finding && suites.includes(suite.name));
   expect(has(scheduler, "host-port-of-two-pods")).toBe(true);

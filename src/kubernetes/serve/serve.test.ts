@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { expect, test } from "vitest";
 import { isConditionTrue } from "../../../models/machinery/conditions.ts";
 import type { Deployment, Event, Node, Pod } from "../../../models/machinery/kinds/index.ts";
+import { longTest } from "../../../test/long-cases.ts";
 import { runScenario } from "../../engine/harness/run/run.ts";
 import { bareFaults } from "./control/definitions.ts";
 import { servedSuite } from "./suite.ts";
@@ -40,7 +41,7 @@ test("a deployment is there at once, the calendar is that of the clients, and a 
 
 const fault = (name: string, spec: object) => controlObject("Fault", name, spec);
 
-test("a Fault takes a node from the cluster until it is deleted, and its pods are replaced", () => {
+longTest("a Fault takes a node from the cluster until it is deleted, and its pods are replaced", () => {
   // After 5 s without a lease, a node is not ready, and 5 s later, its pods are evicted.
   const controllers = { "node-lifecycle": { nodeMonitorGraceUs: 5_000_000 } };
   const served = new TestCluster({ nodes: 2, config: { controllers, kubelet: { leaseRenewMs: 1000 } } });

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { expect, onTestFinished, test } from "vitest";
+import { longTest } from "../../../test/long-cases.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
 import { FileSelection } from "./selection.ts";
 import { type CoverageSettings, readCoverageSettings } from "./settings.ts";
@@ -40,12 +41,12 @@ test("c8's settings choose the files", () => {
   expect(selectedBy(settingsOf({ "package.json": '{ "c8": { "include": ["a.*"] } }' }))).toEqual(["a.ts"]);
 });
 
-test("files outside the directory count unless the settings say otherwise", () => {
+longTest("files outside the directory count unless the settings say otherwise", () => {
   expect(selectedBy(settingsOf({ ".c8rc": '{ "reporter": ["lcov"] }' }))).toContain("../e.js");
   expect(selectedBy(settingsOf({ ".c8rc": '{ "allowExternal": false }' }))).not.toContain("../e.js");
 });
 
-test("the setting all finds files that nothing imports", () => {
+longTest("the setting all finds files that nothing imports", () => {
   const settings = settingsOf({ ".c8rc": '{ "all": true }', "unused.js": "", "unused.test.js": "" });
   expect(new FileSelection(settings).listAll()).toEqual([join(settings.root, "unused.js")]);
 });

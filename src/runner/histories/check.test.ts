@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../test/long-cases.ts";
 import type { ModelName } from "../../engine/checkers/formats/models.ts";
 import { READING_OPTIONS } from "../../engine/checkers/formats/source.ts";
 import { DEFAULT_BOUNDS } from "../../engine/checkers/linearizability.ts";
@@ -63,7 +64,7 @@ describe.each([
         const { verdict } = check(model, sorted);
         for (const other of [shuffled, sorted.toReversed()]) expect(check(model, other).verdict).toBe(verdict);
       }),
-      { seed: 1, numRuns: 200 },
+      { seed: 1, numRuns: sampleSize({ quick: 10, full: 200 }) },
     );
   });
 });

@@ -3,11 +3,14 @@ import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { COUNTER, Reports, scenariosOf } from "../../../test/cli.ts";
 import { canariesIn, secretWith } from "../../../test/fixtures/secrets.ts";
+import { captureOutput } from "../../../test/output.ts";
 import type { MonitorContext } from "../../engine/checkers/property.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { CLUSTER_SECRETS } from "../../kubernetes/cluster/scenario/scenario-secrets.ts";
 import { runTest } from "../test-run.ts";
 import { inThisThread } from "./tasks.ts";
+
+captureOutput();
 
 const VALUE = "CANARY-value";
 const [base] = scenariosOf("quick", 1, 1);

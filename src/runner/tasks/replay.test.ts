@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { longTest } from "../../../test/long-cases.ts";
 import type { Property } from "../../engine/checkers/property.ts";
 import { takeSimulations } from "../../engine/harness/suite/registry.ts";
 import { decode } from "../../engine/harness/suite/schema.ts";
@@ -96,7 +97,7 @@ describe("a program of the user", () => {
     workload: Array.from({ length: 31 }, (_, n) => ({ kind: "request", atMs: 100 + 10 * n, to: "n1", n })),
   };
 
-  test("has all its output in the trace, at each start, escaped and uncut", () => {
+  longTest("has all its output in the trace, at each start, escaped and uncut", () => {
     const text = replayWith(suite, parts).tail.join("\n");
     expect(text.split("prints printed at the start \\u009b")).toHaveLength(3);
     expect(text.replace(/\n +(?=[a-z])/g, " ")).toContain(long);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { longTest } from "../../../test/long-cases.ts";
 import { exploreTransitions, type TransitionSystem } from "../../engine/explorer/transition-system.ts";
 import { BatchCollector, type CampaignPlan, emptyTotals, scenarioOf } from "../../engine/harness/campaign/campaign.ts";
 import { suiteResultOf } from "../../engine/harness/results/suite-result.ts";
@@ -103,7 +104,7 @@ describe("the search of a small world", () => {
     ]);
   });
 
-  it("is not complete if it is far larger than usual, or if the time is up", async () => {
+  longTest("is not complete if it is far larger than usual, or if the time is up", async () => {
     expect((await explored(counter(1e9, null))).worlds![0]!.end).toBe("size");
     expect((await explored(counter(3, null), {}, () => false)).worlds![0]!.end).toBe("time");
   });
@@ -144,7 +145,7 @@ describe("verify", () => {
 });
 
 describe("a campaign", () => {
-  it("is undecided if a world has far more states than usual, but not if the time was up", async () => {
+  longTest("is undecided if a world has far more states than usual, but not if the time was up", async () => {
     async function problemsAfter(goesOn: boolean) {
       const tally = new BatchCollector();
       tally.add(runBatch(raftSuite, plan, [0]));

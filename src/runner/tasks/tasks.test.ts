@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { longTest } from "../../../test/long-cases.ts";
 import { scenarioOf } from "../../engine/harness/campaign/campaign.ts";
 import { runScenario } from "../../engine/harness/run/run.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
@@ -88,24 +89,27 @@ test.each(["test", "third"])("a violation of %s is named behind two known findin
   expect(await attributor.violationAfterFixes(scenario, first)).toMatchObject({ property: last, explanation: "bug 2" });
 });
 
-test("a campaign that stops at a violation makes component runs first, and goes on after a known finding", async () => {
-  const plan = { suite: "raft", profile: raftSuite.profiles.smoke!, seed: 1, runs: 1, shard: { index: 0, of: 1 } };
-  const componentRuns = { arbitrary: fc.constant(scenarioOf(raftSuite, plan, 1)), count: () => 3, of: raftSuite };
-  const load: typeof suite = async (name, patches) => ({ ...(await suite(name, patches)), componentRuns });
-  const batchWith = (stopAtViolation: boolean, ...findings: readonly PatchedFinding[]) => {
-    const task = { suite: "raft", bug: BUG, plan, runs: [0], selfCheck: false, progress: new SharedArrayBuffer(4) };
-    const attributor = new ViolationAttributor({ suite: load }, "raft", findings, BUG);
-    return performTask("batch", attributor, {
-      ...task,
-      stopAtViolation,
+longTest(
+  "a campaign that stops at a violation makes component runs first, and goes on after a known finding",
+  async () => {
+    const plan = { suite: "raft", profile: raftSuite.profiles.smoke!, seed: 1, runs: 1, shard: { index: 0, of: 1 } };
+    const componentRuns = { arbitrary: fc.constant(scenarioOf(raftSuite, plan, 1)), count: () => 3, of: raftSuite };
+    const load: typeof suite = async (name, patches) => ({ ...(await suite(name, patches)), componentRuns });
+    const batchWith = (stopAtViolation: boolean, ...findings: readonly PatchedFinding[]) => {
+      const task = { suite: "raft", bug: BUG, plan, runs: [0], selfCheck: false, progress: new SharedArrayBuffer(4) };
+      const attributor = new ViolationAttributor({ suite: load }, "raft", findings, BUG);
+      return performTask("batch", attributor, {
+        ...task,
+        stopAtViolation,
+      });
+    };
+    const totals = (runs: number, attempts: number) => ({
+      runs,
+      bySearch: expect.arrayContaining([expect.objectContaining({ name: "component-runs", attempts })]),
     });
-  };
-  const totals = (runs: number, attempts: number) => ({
-    runs,
-    bySearch: expect.arrayContaining([expect.objectContaining({ name: "component-runs", attempts })]),
-  });
-  const violations = [{ run: 0, attempt: { search: "component-runs", index: 0 } }];
-  expect(await batchWith(true)).toMatchObject({ sums: totals(0, 1), violations });
-  expect(await batchWith(true, finding("fix"))).toMatchObject({ sums: totals(1, 3), violations: [] });
-  expect((await batchWith(false)).sums).toMatchObject(totals(1, 3));
-});
+    const violations = [{ run: 0, attempt: { search: "component-runs", index: 0 } }];
+    expect(await batchWith(true)).toMatchObject({ sums: totals(0, 1), violations });
+    expect(await batchWith(true, finding("fix"))).toMatchObject({ sums: totals(1, 3), violations: [] });
+    expect((await batchWith(false)).sums).toMatchObject(totals(1, 3));
+  },
+);

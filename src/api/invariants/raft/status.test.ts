@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { longTest } from "../../../../test/long-cases.ts";
 import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import { simulate } from "../../../entries/simulate.ts";
 import { campaign } from "../testdata/campaign.ts";
@@ -62,7 +63,7 @@ test("without a log, elections are checked, and nothing about logs is claimed", 
   expect(properties.map(({ id }) => id).join()).not.toMatch(/log|commit|append|completeness/);
 });
 
-test("a process that is no member is left out, and one without a status is waited for", () => {
+longTest("a process that is no member is left out, and one without a status is waited for", () => {
   const withB = (status: unknown) => ({
     withoutLog: ({ id }: { readonly id: string }) => (id === "a" ? { term: 1, role: "leader" } : status),
   });
@@ -77,7 +78,7 @@ describe("with several groups", () => {
   });
   const raft = { groups: { meta: ledBy("a"), data: ledBy("b") } };
 
-  test.each([
+  longTest.each([
     [ledBy("b"), []],
     [ledBy("b", "c"), ["raft-data-election-safety in run 0: b and c both lead term 1"]],
     [ledBy(), [expect.stringContaining("raft-data-leader-is-elected")]],

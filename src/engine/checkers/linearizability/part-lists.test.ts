@@ -1,10 +1,11 @@
-import { fc, test as property } from "@fast-check/vitest";
+import fc from "fast-check";
 import { expect, test } from "vitest";
+import { testProperty } from "../../../../test/property.ts";
 import { PartLists } from "./part-lists.ts";
 
 const parts = fc.array(fc.constantFrom<string | number>("", "a", "b", "ab", "0", 0, 1), { maxLength: 4 });
 
-property.prop([fc.array(parts, { maxLength: 200, size: "max" })], { seed: 1 })(
+testProperty([fc.array(parts, { maxLength: 200, size: "max" })], { seed: 1 })(
   "lists have the same number exactly if they are equal",
   (all) => {
     const lists = new PartLists();

@@ -1,5 +1,7 @@
-import { fc, test as property } from "@fast-check/vitest";
+import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../../test/long-cases.ts";
+import { testProperty } from "../../../../test/property.ts";
 import { type ParsedHistory, readHistory } from "../formats/read.ts";
 import { checkLinearizability } from "../linearizability.ts";
 import type { EtcdOp } from "./etcd-report.ts";
@@ -100,38 +102,38 @@ describe("calls without an answer", () => {
     late: fc.nat(3),
   });
 
-  property.prop([fc.array(call, { minLength: 3, maxLength: 9 })], { seed: 1, numRuns: 500 })(
-    "get the same verdict as without narrowing",
-    (acts) => {
-      const states: [key: string, value: string, revision: number][][] = [[]];
-      const report = acts.map(({ kind, key, value, fate, early, late }, i) => {
-        const record = (type: string, request: object, answer: object) =>
-          operation(i, 1000 + 100 * (i - early) + i, 1050 + 100 * (i + late) + i, type, request, answer);
-        if (kind === "read" || kind === "stale") {
-          const revision = Math.max(1, states.length - (kind === "stale" ? 2 : 0));
-          return record("range", all, found(revision, ...states[revision - 1]!));
-        }
-        const others = states.at(-1)!.filter(([other]) => other !== key);
-        const Deleted = states.at(-1)!.length - others.length;
-        if (kind === "put") others.push([key, value, states.length + 1]);
-        if (fate !== "lost before" && (kind === "put" || Deleted > 0)) states.push(others.sort());
-        const request =
-          kind === "put"
-            ? put(key, value)
-            : { OperationsOnSuccess: [{ Type: "delete-operation", Delete: { Key: key } }] };
-        return record(
-          "txn",
-          request,
-          fate === "answered" ? done(states.length, [kind === "put" ? {} : { Deleted }]) : TIMEOUT,
-        );
-      });
-      const history = readHistory(Buffer.from(report.join("\n")), "etcd") as ParsedHistory<unknown, EtcdOp>;
-      const plain = history.calls.map(({ op: { request, answer }, ...call }) => ({
-        ...call,
-        op: { request, answer },
-        returnedAt: answer === null ? Number.POSITIVE_INFINITY : call.returnedAt,
-      }));
-      expect(verdictOf(...report)).toBe(checkLinearizability(history.model, plain).kind);
-    },
-  );
+  testProperty([fc.array(call, { minLength: 3, maxLength: 9 })], {
+    seed: 1,
+    numRuns: sampleSize({ quick: 30, full: 500 }),
+  })("get the same verdict as without narrowing", (acts) => {
+    const states: [key: string, value: string, revision: number][][] = [[]];
+    const report = acts.map(({ kind, key, value, fate, early, late }, i) => {
+      const record = (type: string, request: object, answer: object) =>
+        operation(i, 1000 + 100 * (i - early) + i, 1050 + 100 * (i + late) + i, type, request, answer);
+      if (kind === "read" || kind === "stale") {
+        const revision = Math.max(1, states.length - (kind === "stale" ? 2 : 0));
+        return record("range", all, found(revision, ...states[revision - 1]!));
+      }
+      const others = states.at(-1)!.filter(([other]) => other !== key);
+      const Deleted = states.at(-1)!.length - others.length;
+      if (kind === "put") others.push([key, value, states.length + 1]);
+      if (fate !== "lost before" && (kind === "put" || Deleted > 0)) states.push(others.sort());
+      const request =
+        kind === "put"
+          ? put(key, value)
+          : { OperationsOnSuccess: [{ Type: "delete-operation", Delete: { Key: key } }] };
+      return record(
+        "txn",
+        request,
+        fate === "answered" ? done(states.length, [kind === "put" ? {} : { Deleted }]) : TIMEOUT,
+      );
+    });
+    const history = readHistory(Buffer.from(report.join("\n")), "etcd") as ParsedHistory<unknown, EtcdOp>;
+    const plain = history.calls.map(({ op: { request, answer }, ...call }) => ({
+      ...call,
+      op: { request, answer },
+      returnedAt: answer === null ? Number.POSITIVE_INFINITY : call.returnedAt,
+    }));
+    expect(verdictOf(...report)).toBe(checkLinearizability(history.model, plain).kind);
+  });
 });

@@ -1,5 +1,7 @@
-import { fc, test as property } from "@fast-check/vitest";
+import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../../test/long-cases.ts";
+import { testProperty } from "../../../../test/property.ts";
 import type { SequentialModel } from "../history.ts";
 import { type KvOp, kvModel } from "./kv.ts";
 import { type CasRegisterOp, casRegisterModel, type RegisterOp, registerModel } from "./register.ts";
@@ -30,20 +32,20 @@ function stateAfter<State, Op>(model: SequentialModel<State, Op>, ops: readonly 
 /** A model's claims of its operations and states is so. */
 function contract<State, Op>(name: string, model: SequentialModel<State, Op>, op: fc.Arbitrary<Op>): void {
   const states = fc.array(op, { maxLength: 4 }).map((ops) => stateAfter(model, ops));
-  const runs = { numRuns: 3_000, seed: 1 };
+  const runs = { numRuns: sampleSize({ quick: 100, full: 3_000 }), seed: 1 };
 
   describe(`${name} says of itself what is so`, () => {
-    property.prop([states, states], runs)("states have one identity", (a, b) => {
+    testProperty([states, states], runs)("states have one identity", (a, b) => {
       expect(model.identity(a) === model.identity(b)).toBe(JSON.stringify(a) === JSON.stringify(b));
     });
 
-    property.prop([op, op, states], runs)("operations of one identity do the same", (a, b, state) => {
+    testProperty([op, op, states], runs)("operations of one identity do the same", (a, b, state) => {
       if (model.opIdentity!(a) !== model.opIdentity!(b)) return;
       expect(model.step(state, a)).toEqual(model.step(state, b));
       expect(model.describe(a)).toBe(model.describe(b));
     });
 
-    property.prop([op, states, states], runs)("effects", (made, a, b) => {
+    testProperty([op, states, states], runs)("effects", (made, a, b) => {
       const effect = model.effect!(made);
       const [fromA, fromB] = [model.step(a, made), model.step(b, made)];
       if (effect === "reads" && fromA !== undefined) expect(fromA).toEqual(a);
@@ -51,7 +53,7 @@ function contract<State, Op>(name: string, model: SequentialModel<State, Op>, op
       if (effect === "overwrites") expect(fromA).toEqual(fromB);
     });
 
-    property.prop([op, states], runs)("what an operation needs and makes", (made, state) => {
+    testProperty([op, states], runs)("what an operation needs and makes", (made, state) => {
       const next = model.step(state, made);
       const needed = model.needs!(made);
       if (needed !== undefined) expect(next !== undefined).toBe(model.identity(state) === model.identity(needed));
@@ -66,7 +68,7 @@ contract("register with cas", casRegisterModel, casRegisterOp);
 contract("a key", kvModel, kvOp(fc.constant("x")));
 
 describe("kv", () => {
-  property.prop([fc.array(kvOp(fc.constantFrom("x", "y", "10", "")), { maxLength: 12 })], { seed: 1 })(
+  testProperty([fc.array(kvOp(fc.constantFrom("x", "y", "10", "")), { maxLength: 12 })], { seed: 1 })(
     "is a map of strings",
     (ops) => {
       const naive = new Map<string, string>();

@@ -1,5 +1,7 @@
-import { fc, test as property } from "@fast-check/vitest";
+import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../../test/long-cases.ts";
+import { testProperty } from "../../../../test/property.ts";
 import { readHistory } from "../formats/read.ts";
 import { READING_OPTIONS, readCalls } from "../formats/source.ts";
 import { TransactionCalls } from "../formats/transactions.ts";
@@ -197,7 +199,7 @@ const nearlySerial = (isList: boolean) =>
 
 describe("no false alarms", () => {
   for (const isList of [true, false])
-    property.prop([nearlySerial(isList)], { numRuns: 1_500, seed: 1 })(
+    testProperty([nearlySerial(isList)], { numRuns: sampleSize({ quick: 60, full: 1_500 }), seed: 1 })(
       `what a search finds strictly serializable has no anomalies: ${isList ? "lists" : "registers"}`,
       (lines) => {
         const history = readHistory(historyOf(lines), "txn");

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { longTest, sampleSize } from "../../../../test/long-cases.ts";
 import {
   generateHistory,
   printHistory,
@@ -11,7 +12,7 @@ import { checkIsolation } from "./check.ts";
 import { explainAnomaly } from "./explain.ts";
 import { ISOLATION_LEVELS, isAsStrong } from "./levels.ts";
 
-test.each([
+longTest.each([
   ["registers", false, ["no-snapshot-order", "no-serial-order"]],
   ["lists", true, []],
 ])("each level holds exactly where brute force finds an order: %s", (_what, isList, searched) => {
@@ -29,29 +30,34 @@ test.each([
   expect([...seen]).toEqual(expect.arrayContaining([null, ...ISOLATION_LEVELS, ...searched]));
 });
 
-test("strict serializability holds exactly where brute force finds an order: slow writers and quick readers", () => {
-  let refuted = 0;
-  for (let seed = 0; seed < 500; seed++) {
-    const { transactions } = generateHistory(seed, {
-      ...smallWorkload(seed, false, 3),
-      transactions: 8,
-      keys: 1,
-      operationsMax: 1,
-      overlap: 0,
-      wild: 0,
-    });
-    const history = {
-      isList: false,
-      transactions: transactions.map((one) =>
-        one.operations[0]!.kind === "read" ? one : { ...one, start: one.start - 2.5, end: one.end + 5.5 },
-      ),
-    };
-    const { level, anomalies } = checkIsolation(readLog(printHistory(history)));
-    expect(level === "strict-serializable", `seed ${seed}`).toBe(satisfiesByBruteForce(history, "strict-serializable"));
-    if (anomalies.some(({ kind }) => kind === "no-realtime-order")) refuted++;
-  }
-  expect(refuted).toBeGreaterThan(10);
-});
+longTest(
+  "strict serializability holds exactly where brute force finds an order: slow writers and quick readers",
+  () => {
+    let refuted = 0;
+    for (let seed = 0; seed < 500; seed++) {
+      const { transactions } = generateHistory(seed, {
+        ...smallWorkload(seed, false, 3),
+        transactions: 8,
+        keys: 1,
+        operationsMax: 1,
+        overlap: 0,
+        wild: 0,
+      });
+      const history = {
+        isList: false,
+        transactions: transactions.map((one) =>
+          one.operations[0]!.kind === "read" ? one : { ...one, start: one.start - 2.5, end: one.end + 5.5 },
+        ),
+      };
+      const { level, anomalies } = checkIsolation(readLog(printHistory(history)));
+      expect(level === "strict-serializable", `seed ${seed}`).toBe(
+        satisfiesByBruteForce(history, "strict-serializable"),
+      );
+      if (anomalies.some(({ kind }) => kind === "no-realtime-order")) refuted++;
+    }
+    expect(refuted).toBeGreaterThan(10);
+  },
+);
 
 describe("long histories over few registers", () => {
   const busy: Workload = {
@@ -99,7 +105,7 @@ describe("long histories over few registers", () => {
   });
 
   test("are serializable when their times say nothing about the order", () => {
-    for (let seed = 0; seed < 20; seed++) {
+    for (let seed = 0; seed < sampleSize({ quick: 3, full: 20 }); seed++) {
       const history = generateHistory(seed, { ...busy, transactions: 80, overlap: 1_000 });
       expect(checkIsolation(readLog(printHistory(history))).level, `seed ${seed}`).toBe("strict-serializable");
     }

@@ -1,5 +1,7 @@
-import { fc, test } from "@fast-check/vitest";
-import { describe, expect } from "vitest";
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../../test/long-cases.ts";
+import { testProperty } from "../../../../test/property.ts";
 import { runBatch } from "../../searches/batch.ts";
 import { hashText } from "../../simulator/hash.ts";
 import { runScenario } from "../run/run.ts";
@@ -37,7 +39,7 @@ function told(tally: BatchCollector) {
 }
 
 describe("the runs of a campaign", () => {
-  test.prop([fc.nat({ max: 200 }), fc.integer({ min: 1, max: 9 })], { seed: 1 })(
+  testProperty([fc.nat({ max: 200 }), fc.integer({ min: 1, max: 9 })], { seed: 1 })(
     "are spread over the shards, each made by one of them",
     (runs, of) => {
       const shards = Array.from({ length: of }, (_, index) => runNumbersOf({ ...PLAN, runs, shard: { index, of } }));
@@ -92,11 +94,11 @@ describe("a campaign", () => {
     expect(Object.keys(whole.sums.struck).sort()).toEqual(["crash", "pause", "storm"]);
   });
 
-  test.prop(
+  testProperty(
     [fc.shuffledSubarray(runNumbersOf(PLAN), { minLength: 40 }), fc.array(fc.nat({ max: 40 }), { maxLength: 5 })],
     {
       seed: 1,
-      numRuns: 8,
+      numRuns: sampleSize({ quick: 1, full: 8 }),
     },
   )("gives the same result in any order and in any batches", (order, cuts) => {
     const bounds = [0, ...cuts.sort((a, b) => a - b), 40];

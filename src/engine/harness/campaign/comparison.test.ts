@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { COUNTER } from "../../../../test/cli.ts";
+import { longTest } from "../../../../test/long-cases.ts";
 import { randomUniform } from "../../simulator/random.ts";
 import { varyScenario } from "../shrinking/variations.ts";
 import type { Scenario } from "../suite/scenario.ts";
@@ -56,7 +57,7 @@ describe("a violation", () => {
     },
   );
 
-  test("of a rare new bug is new, although a frequent old bug fails in the same way", async () => {
+  longTest("of a rare new bug is new, although a frequent old bug fails in the same way", async () => {
     const base = withBug(0.4, 1);
     expect(await countPreexisting(base, withBug(0.01, 2, base), (one) => base(one).kind === "holds")).toBe(0);
   });

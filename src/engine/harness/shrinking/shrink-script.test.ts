@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { longTest } from "../../../../test/long-cases.ts";
 import { IDS, type Memory, persist, reacting, scripted, send, setTimer, suiteOf } from "../../../../test/scripts.ts";
 import { always, eventually } from "../../../api/properties.ts";
 import { walksOf } from "../../searches/walks.ts";
@@ -41,7 +42,7 @@ const ask = (index: number) => ({ kind: "operation", index });
 const wait = (ms: number) => ({ kind: "wait", ms });
 
 describe("shrinking a script", () => {
-  test.each([safety, liveness])("no single event can be removed afterwards: $id", (property) => {
+  longTest.each([safety, liveness])("no single event can be removed afterwards: $id", (property) => {
     const suite = suiteOf(machine, { properties: [property] });
     for (const seed of [1, 2]) {
       const scenario = shrunk(suite, violatingWalk(suite, seed));

@@ -1,5 +1,7 @@
-import { fc, test } from "@fast-check/vitest";
-import { describe, expect } from "vitest";
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { longTest } from "../../../../test/long-cases.ts";
+import { testProperty } from "../../../../test/property.ts";
 import { randomBits, streamKey } from "../../simulator/random.ts";
 import { runScenario } from "../run/run.ts";
 import {
@@ -52,19 +54,19 @@ describe("reduceList", () => {
     }
   });
 
-  test.prop([fc.uniqueArray(fc.nat({ max: 50 }), { maxLength: 40 }), fc.func(fc.boolean())], { seed: 1, numRuns: 200 })(
-    "keeps the order, and only what was found interesting, whatever that is",
-    (all, interesting) => {
-      let last: readonly number[] = all;
-      const left = reduceList(all, (kept) => {
-        const answer = interesting(kept.join());
-        if (answer) last = kept;
-        return answer;
-      });
-      expect(left).toEqual(last);
-      expect(left).toEqual(all.filter((n) => left.includes(n)));
-    },
-  );
+  testProperty([fc.uniqueArray(fc.nat({ max: 50 }), { maxLength: 40 }), fc.func(fc.boolean())], {
+    seed: 1,
+    numRuns: 200,
+  })("keeps the order, and only what was found interesting, whatever that is", (all, interesting) => {
+    let last: readonly number[] = all;
+    const left = reduceList(all, (kept) => {
+      const answer = interesting(kept.join());
+      if (answer) last = kept;
+      return answer;
+    });
+    expect(left).toEqual(last);
+    expect(left).toEqual(all.filter((n) => left.includes(n)));
+  });
 
   test("removes everything if nothing matters, and has no question about an empty list", () => {
     expect(reduceList(list, () => true)).toEqual([]);
@@ -77,7 +79,7 @@ describe("reduceList", () => {
 });
 
 describe("shrink", () => {
-  test.each([3, 10, 20])("of 200 operations leaves the %i that matter", (count) => {
+  longTest.each([3, 10, 20])("of 200 operations leaves the %i that matter", (count) => {
     const matter = [...drawn(count, 7)].sort((a, b) => a - b);
     const suite = toySuite([neverAllOf("toy/all", matter)]);
     const scenario = toyScenario({
@@ -272,7 +274,7 @@ describe("shrink", () => {
     expect(() => shrink(toySuite([]), toyScenario())).toThrow("a scenario that violates nothing cannot be shrunk");
   });
 
-  test("of generated scenarios: the result fails again, is never larger, and needs each of its actions", () => {
+  longTest("of generated scenarios: the result fails again, is never larger, and needs each of its actions", () => {
     const crashed = toyProperty("toy/crashed", "always", ({ violate }) => {
       const crashed = new Set<string>();
       return {

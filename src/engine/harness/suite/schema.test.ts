@@ -1,6 +1,7 @@
-import { fc, test } from "@fast-check/vitest";
 import * as Schema from "effect/Schema";
-import { describe, expect } from "vitest";
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { testProperty } from "../../../../test/property.ts";
 import { integer, Milliseconds, numberIn, Probability, renderPath, validate, withDefault } from "./schema.ts";
 
 const Shape = Schema.Struct({
@@ -90,7 +91,7 @@ describe("renderPath", () => {
 });
 
 describe("numbers", () => {
-  test.prop([fc.double()], { seed: 1, numRuns: 500 })("integer accepts only integers of its range", (value) => {
+  testProperty([fc.double()], { seed: 1, numRuns: 500 })("integer accepts only integers of its range", (value) => {
     expect(validate(integer(-3, 3), value).kind).toBe(
       Number.isInteger(value) && Math.abs(value) <= 3 ? "fits" : "flawed",
     );

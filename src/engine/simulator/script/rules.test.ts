@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { MachineTypes } from "../../../../models/kernel/index.ts";
+import { longTest, sampleSize } from "../../../../test/long-cases.ts";
 import {
   type Effects,
   IDS,
@@ -201,7 +202,7 @@ describe("the rules of time and of faults", () => {
       const script = { allows: faults, events: [...numbered, { kind: "wait", ms: 0.001 }], ...(loop && { loop }) };
       expect(brokenRules(suite, scripted(suite, script, { seed, clock: { driftMax }, disk }), connected)).toEqual([]);
     });
-    fc.assert(property, { seed: 1, numRuns: 100 });
+    fc.assert(property, { seed: 1, numRuns: sampleSize({ quick: 10, full: 100 }) });
   });
 
   test("a walk keeps them, and its scenario repeats it after a round trip through JSON", () => {
@@ -220,7 +221,7 @@ describe("the rules of time and of faults", () => {
         expect(remarks).toEqual([]);
       }
     });
-    fc.assert(property, { seed: 1, numRuns: 10 });
+    fc.assert(property, { seed: 1, numRuns: sampleSize({ quick: 1, full: 10 }) });
   });
 });
 
@@ -241,11 +242,11 @@ describe("a script always ends", () => {
     expect(run(reacting(() => [setTimer("t", 0)]))).toEqual(undecided);
   });
 
-  test("with messages that circle", () => {
+  longTest("with messages that circle", () => {
     expect(run(reacting((_, { id }) => [send(id === "a" ? "b" : "a", { kind: "m" })]))).toEqual(undecided);
   });
 
-  test("with broadcasts that multiply, and it is undecided if it was cut short", () => {
+  longTest("with broadcasts that multiply, and it is undecided if it was cut short", () => {
     const machine = reacting((_, { steps }) => (steps < 500 ? IDS.map((to) => send(to, { kind: "m" })) : []));
     expect(run(machine)).toEqual({ kind: "unknown", reason: expect.stringContaining("more than 2000 messages") });
   });

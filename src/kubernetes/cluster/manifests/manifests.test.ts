@@ -4,6 +4,7 @@ import { describe, expect, test } from "vitest";
 import { strategyFor } from "../../../../models/apiserver/kinds/index.ts";
 import type { Deployment } from "../../../../models/machinery/kinds/index.ts";
 import { resourceOfKind } from "../../../../models/machinery/resources.ts";
+import { sampleSize } from "../../../../test/long-cases.ts";
 import { formatDiagnostics, ignoredInClientManifests, readManifests } from "./index.ts";
 
 const folder = fileURLToPath(new URL("examples/", import.meta.url));
@@ -310,7 +311,7 @@ describe("any file gives objects or errors, and no exception", () => {
 
   test("with lines removed, duplicated, moved and cut", () => {
     const next = numbers(7);
-    for (let round = 0; round < 80; round++) {
+    for (let round = 0; round < sampleSize({ quick: 15, full: 80 }); round++) {
       const lines = examples[next(examples.length)]!.text.split("\n");
       for (let change = 0; change <= next(3); change++) {
         const at = next(lines.length);

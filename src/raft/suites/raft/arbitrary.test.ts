@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../../test/long-cases.ts";
 import { sampleArbitrary } from "../../../engine/harness/suite/fast-check.ts";
 import { validate } from "../../../engine/harness/suite/schema.ts";
 import { RAFT_FAULTS, raftScenario } from "./arbitrary.ts";
@@ -14,7 +15,7 @@ function share(predicate: (scenario: (typeof scenarios)[number]) => boolean): nu
 
 describe("a generated scenario", () => {
   test("fits its schema, has no errors, and survives a JSON round trip", () => {
-    for (const scenario of scenarios) {
+    for (const scenario of scenarios.slice(0, sampleSize({ quick: 20, full: scenarios.length }))) {
       expect(validate(RaftScenarioSchema, JSON.parse(JSON.stringify(scenario)))).toEqual({
         kind: "fits",
         value: scenario,

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { sampleSize } from "../../../../test/long-cases.ts";
 import { sampleArbitrary } from "../../../engine/harness/suite/fast-check.ts";
 import { validate } from "../../../engine/harness/suite/schema.ts";
 import { raftScenario } from "./arbitrary.ts";
@@ -120,7 +121,7 @@ describe("switches at their defaults", () => {
 
 test("a simpler scenario fits the schema, names no missing member, and is no larger", () => {
   const arbitrary = raftScenario(raftSuite.profiles.quick!);
-  for (let index = 0; index < 60; index++) {
+  for (let index = 0; index < sampleSize({ quick: 4, full: 60 }); index++) {
     const before = sampleArbitrary(arbitrary, 2, index);
     for (const after of simplerSystems(before)) {
       expect(validate(RaftScenarioSchema, after)).toEqual({ kind: "fits", value: after });

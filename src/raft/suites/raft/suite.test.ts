@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { longTest, sampleSize } from "../../../../test/long-cases.ts";
 import { type CampaignPlan, runNumbersOf, scenarioOf } from "../../../engine/harness/campaign/campaign.ts";
 import { runScenario } from "../../../engine/harness/run/run.ts";
 import { renderPath, validate } from "../../../engine/harness/suite/schema.ts";
@@ -70,7 +71,7 @@ describe("the Raft suite", () => {
     if (voters > 1) expect(coverage.appendEntriesReply![0]).toBeGreaterThan(10);
   });
 
-  test("a generated run is the same each time, and holds", () => {
+  longTest("a generated run is the same each time, and holds", () => {
     const profile = { ...raftSuite.profiles.quick!, chaosMsMax: 5000 };
     const plan: CampaignPlan = { suite: "raft", profile, seed: 1, runs: 12, shard: { index: 0, of: 1 } };
     const [one, two] = [runBatch(raftSuite, plan, runNumbersOf(plan)), runBatch(raftSuite, plan, runNumbersOf(plan))];
@@ -220,7 +221,7 @@ describe("the concerns of monitors", () => {
         monitor: (context) => ({ ...property.monitor(context), concerns: {} }),
       })),
     };
-    for (let run = 0; run < 40; run++) {
+    for (let run = 0; run < sampleSize({ quick: 2, full: 40 }); run++) {
       const generated = scenarioOf(raftSuite, plan, run);
       const [some, all] = [runScenario(raftSuite, generated), runScenario(telling, generated)];
       expect([all.hash, all.verdict, all.reached]).toEqual([some.hash, some.verdict, some.reached]);

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { longTest } from "../../../../test/long-cases.ts";
 import { sampleArbitrary } from "../../../engine/harness/suite/fast-check.ts";
 import { validate } from "../../../engine/harness/suite/schema.ts";
 import { storeScenario } from "./arbitrary.ts";
@@ -140,7 +141,7 @@ describe("simpler operations", () => {
   });
 });
 
-test("a simpler scenario fits the schema, names no missing process, and is no larger", () => {
+longTest("a simpler scenario fits the schema, names no missing process, and is no larger", () => {
   const arbitrary = storeScenario(storeSuite.profiles.quick!);
   for (let index = 0; index < 8; index++) {
     const before = sampleArbitrary(arbitrary, 2, index);

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { longTest } from "../../../../../test/long-cases.ts";
 import { worldsOfRun } from "../../../../engine/searches/small-worlds.ts";
 import { raftSuite } from "../suite.ts";
 import { identityOf } from "./members.ts";
@@ -15,7 +16,7 @@ test("a single run explores nothing, and a long campaign explores every world", 
   expect(worldsOf("long")).toHaveLength(raftSuite.smallWorlds!.worlds.length);
 });
 
-test("the profile start verifies three worlds, which have their stated sizes", () => {
+longTest("the profile start verifies three worlds, which have their stated sizes", () => {
   const worlds = worldsOf("start");
   expect(worlds.map(({ name }) => name)).toEqual(["elections", "failover", "writes"]);
   for (const world of worlds)
