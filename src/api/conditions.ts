@@ -6,6 +6,8 @@ import { callUndoingChanges } from "./contract/conditions.ts";
 const SYNCHRONOUS = "a condition must answer at once, because the simulation stands still while it runs";
 const MESSAGE_LENGTH_MAX = 500;
 
+export type AnyCondition = (...seen: readonly unknown[]) => unknown;
+
 /** The answer of a condition in which `expect` or `assert` failed. */
 export class FailedAssertion {
   readonly message: string;

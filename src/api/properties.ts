@@ -1,13 +1,15 @@
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
+import type { ConditionSampler } from "../engine/checkers/condition-samples.ts";
+import { countOf } from "../engine/checkers/obligations.ts";
 import type { Monitor, MonitorContext, Property } from "../engine/checkers/property.ts";
 import type { ProcessView } from "../engine/simulator/system.ts";
 import { type ClientHistory, type HistoryContext, historyOf, watchHistory } from "./clients/history.ts";
 import { ResultReader } from "./condition-results.ts";
+import { type SampledCondition, sampleOf } from "./condition-samples.ts";
 import type { Deferred, NoCall } from "./conditions.ts";
 import { checkCondition, evaluateCondition, FailedAssertion } from "./conditions.ts";
 import { placeOfCall } from "./contract/places.ts";
 import { mistakeInSource } from "./mistakes/condition-source.ts";
-import { IdleWatch } from "./mistakes/idle-conditions.ts";
 
 /**
  * A running process, as conditions see it. Crashed processes are not included, because they have no observable state.
@@ -55,6 +57,7 @@ export function always<T extends MachineTypes>(
     kind: "always",
     source: `${name} (always)`,
     dependsOn: "state",
+    hasCondition: true,
     monitor: (context) => monitorCondition(context, "always", name, holds, reader),
   };
 }
@@ -77,6 +80,7 @@ export function eventually<T extends MachineTypes>(
     kind: "eventually",
     source: `${name} (eventually)`,
     dependsOn: "state",
+    hasCondition: true,
     monitor: (context) => monitorCondition(context, "eventually", name, holds, reader),
   };
 }
@@ -89,47 +93,66 @@ export function monitorCondition<T extends MachineTypes>(
   holds: ConditionOrAssertion<T>,
   reader = new ResultReader(name, holds, null),
 ): Monitor<T> {
-  const { pending, check, doubts } = watchCondition(context, kind, name, holds, reader, argumentsIn(context));
-  if (kind === "eventually") return { pending, doubts };
-  watchHistory(context, check);
-  return { onStep: check, onBoot: check, doubts, ...concernsOf(context) };
+  const { view, sampler, processes } = context as ConditionContext<T>;
+  const parameters = view === undefined ? USUAL_PARAMETERS : (["view"] as const);
+  const condition = { kind, holds, parameters, reader };
+  const seen = argumentsIn(context);
+  const { pending, check, obligations } = watchCondition(context, condition, seen);
+  if (kind === "always") {
+    watchHistory(context, check);
+    return { onStep: check, onBoot: check, obligations, ...concernsOf(context) };
+  }
+  if (sampler === undefined) return { pending, obligations };
+  // A run polls only after the faults, but the states that a liveness condition rejects mostly occur before.
+  const onStep = () => processes.every(isRunning) && offerSample(context, condition, seen());
+  return { pending, onStep, ...concernsOf(context) };
+}
+
+export const USUAL_PARAMETERS = ["processes", "services", "history"] as const;
+
+/** Shows the present arguments of a condition to the probe, if the run belongs to one. */
+export function offerSample<T extends MachineTypes>(
+  { sampler, processes }: ConditionContext<T>,
+  condition: SampledCondition,
+  seen: readonly unknown[],
+): void {
+  sampler?.offer(() => sampleOf(condition, seen, processes));
 }
 
 /**
- * Returns the functions that evaluate a condition in one run, and that collect the signs of a mistake in it.
+ * Returns the functions that evaluate a condition in one run.
  *
- * @param seen returns the present arguments of the condition
+ * @param argumentsNow returns the present arguments of the condition
  */
 export function watchCondition<T extends MachineTypes>(
-  context: MonitorContext<T>,
-  kind: "always" | "eventually",
-  name: string,
-  holds: object,
-  reader: ResultReader,
-  seen: () => readonly unknown[],
+  context: ConditionContext<T>,
+  condition: SampledCondition,
+  argumentsNow: () => readonly unknown[],
 ) {
-  let isSilent: boolean | undefined;
-  let missing = reader.missingFields;
-  const idle = new IdleWatch(holds as never);
+  const { reader } = condition;
+  const { sampler, propertyId, isExhaustive } = context;
+  // In a run, only the last result of a liveness condition counts.
+  const countsAll = condition.kind === "always" || isExhaustive === true;
+  let restsOnEmpty = false;
+  let [isSkipping, emptyResults] = [false, 0];
+  // The answer may need a look at all states, so the intervals between the questions double.
+  const skipsTest = () =>
+    (isSkipping ||= Number.isInteger(Math.log2(++emptyResults)) && reader.skipsTest(argumentsNow()));
   const pending = () => {
-    const watched = idle.next();
-    const result = missing === null ? reader.probe(seen(), watched) : evaluateCondition(name, watched, seen());
-    missing ??= reader.missingFields!;
-    if (missing.length > 0)
-      missing = missing.filter((field) => !context.processes.some(({ state }) => field.name in Object(state)));
-    const why = reader.reasonOf(result, kind);
-    isSilent = isSilent !== false && why === null && reader.isSilent(result);
+    const seen = argumentsNow();
+    if (sampler !== undefined) offerSample(context, condition, seen);
+    const result = reader.evaluate(seen);
+    const why = reader.reasonOf(result, condition.kind, skipsTest);
+    if (why !== null) sampler?.onFailure();
+    restsOnEmpty = (why === null && result !== true) || (countsAll && restsOnEmpty);
     return why;
   };
-  const doubts = () =>
-    isSilent === undefined
-      ? undefined
-      : reader.doubtsAfter({ isSilent, isIdle: idle.isIdle, missing: missing! }, seen());
   const check = () => {
     const why = pending();
     if (why !== null) context.violate(why);
   };
-  return { pending, check, doubts };
+  const obligations = () => (restsOnEmpty ? countOf("property/empty-result", propertyId) : undefined);
+  return { pending, check, obligations };
 }
 
 export function sometimes<T>(...none: NoCall): Deferred<T>;
@@ -162,9 +185,10 @@ export function sometimes<T extends MachineTypes>(
       let isDone = false;
       const check = () => {
         if (isDone) return;
-        const answer = evaluateCondition(name, isReached, seen());
+        const present = seen();
+        const answer = evaluateCondition(name, isReached, present);
         if (answer instanceof FailedAssertion) context.violate(answer.message);
-        else if (reader.isReached(answer)) {
+        else if (reader.isReached(answer, present)) {
           isDone = true;
           context.reach();
         }
@@ -177,6 +201,7 @@ export function sometimes<T extends MachineTypes>(
 
 /** The context of a monitor, extended with the data for the other arguments of conditions. */
 export interface ConditionContext<T extends MachineTypes> extends MonitorContext<T>, HistoryContext<T> {
+  readonly sampler?: ConditionSampler;
   readonly neighbours?: readonly ProcessView<T>[];
   /**
    * The argument that conditions get instead of the processes (`content`), and the state fields that it depends on

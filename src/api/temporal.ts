@@ -6,6 +6,7 @@ import type { Monitor, MonitorContext, Property } from "../engine/checkers/prope
 import { printable } from "../engine/narration/text.ts";
 import type { ProcessView } from "../engine/simulator/system.ts";
 import { historyOf, watchHistory } from "./clients/history.ts";
+import { ResultReader } from "./condition-results.ts";
 import { type Deferred, evaluateCondition, FailedAssertion, mistake, type NoCall } from "./conditions.ts";
 import { GuardedMachine } from "./contract/index.ts";
 import { GoalWait } from "./goal-wait.ts";
@@ -13,9 +14,11 @@ import { equalsCopy } from "./machines/turn.ts";
 import {
   type ConditionArguments,
   type ConditionOrAssertion,
+  offerSample,
   type RunningProcess,
   readerOf,
   runningProcesses,
+  USUAL_PARAMETERS,
   watchCondition,
 } from "./properties.ts";
 import { SyncedStates } from "./synced-states.ts";
@@ -47,11 +50,12 @@ export function everyStep<T extends MachineTypes>(
   ...more: never[]
 ): Property<T> {
   const reader = readerOf(everyStep, name, holds, more);
+  const condition = { kind: "always", holds, reader, parameters: ["processes", "processes"] } as const;
   return temporalProperty(name, "every step", (context) => {
     let seen: readonly unknown[] = [];
-    const { check, doubts } = watchCondition(context, "always", name, holds, reader, () => seen);
+    const { check, obligations } = watchCondition(context, condition, () => seen);
     return {
-      doubts,
+      obligations,
       onStep(process, before, after) {
         if (!hasChanged(context, process, before, after)) return;
         const now = runningProcesses(context.processes);
@@ -89,10 +93,11 @@ export function remembering<T extends MachineTypes, Memory extends object>(
       printable(`${JSON.stringify(name)}: expected plain data such as {} as the memory, and then a function`),
     );
   const reader = readerOf(remembering, name, holds, more);
+  const condition = { kind: "always", holds, reader, parameters: ["processes", "memory"] } as const;
   const monitorOf = (context: MonitorContext<T>) => {
     const states = new SyncedStates(context);
     let running: Processes<T> = [];
-    const watched = watchCondition(context, "always", name, holds, reader, () => [running, monitor.memory.value]);
+    const watched = watchCondition(context, condition, () => [running, monitor.memory.value]);
     const check = () => {
       running = states.running;
       if (!monitor.memory.hasStarted || running.length === 0) return;
@@ -101,7 +106,7 @@ export function remembering<T extends MachineTypes, Memory extends object>(
     };
     const monitor: Remembering<T, { value: Memory }> = {
       memory: { hasStarted: false, value: structuredClone(initial) },
-      doubts: watched.doubts,
+      obligations: watched.obligations,
       onBoot(process) {
         recordStart(context, monitor, process);
         if (!states.hold(process, null)) check();
@@ -136,12 +141,13 @@ export function inFlight<T extends MachineTypes>(
   ...more: never[]
 ): Property<T> {
   const reader = readerOf(inFlight, name, holds, more);
+  const condition = { kind: "always", holds, reader, parameters: ["processes", "messages"] } as const;
   return temporalProperty(name, "always", (context) => {
     const ids = context.processes.map(({ id }) => id);
     const linkOf = (from: ProcessId, to: ProcessId) =>
       monitor.memory.links[ids.indexOf(from) * ids.length + ids.indexOf(to)]!;
     const seen = () => [runningProcesses(context.processes), monitor.memory.links.flat()];
-    const { check, doubts } = watchCondition(context, "always", name, holds, reader, seen);
+    const { check, obligations } = watchCondition(context, condition, seen);
     // A condition sees the new state at once, so the messages must count at once too, even if they wait for a sync.
     const addSent = ({ id: from, index, effects = [] }: ProcessView<T>) => {
       for (const effect of effects) {
@@ -153,7 +159,7 @@ export function inFlight<T extends MachineTypes>(
     };
     const monitor: Remembering<T, { links: MessageInFlight<T>[][]; unsent: ProcessId[][] }> = {
       memory: { hasStarted: false, links: ids.flatMap(() => ids.map(() => [])), unsent: ids.map(() => []) },
-      doubts,
+      obligations,
       onBoot(process) {
         addSent(process);
         if (recordStart(context, monitor, process)) check();
@@ -203,9 +209,13 @@ export function leadsTo<T extends MachineTypes>(
       if (position === 0 && typeof answer === "string" && answer !== "")
         throw reader.refusal("has a trigger that returns a string: expected true or false");
       // As in `eventually`, a sentence or a failed assertion says why the condition is false.
-      return !(answer instanceof FailedAssertion) && typeof answer !== "string" && reader.isReached(answer);
+      return !(answer instanceof FailedAssertion) && typeof answer !== "string" && reader.isReached(answer, seen);
     };
   });
+  // The property can fail only if some state has its trigger, but not its goal.
+  const holds = (...seen: ConditionArguments<T>) => !isTriggered!(seen) || isReached!(seen);
+  const reader = new ResultReader(name, holds, null);
+  const condition = { kind: "always", holds, reader, parameters: USUAL_PARAMETERS } as const;
   const monitorOf = (context: MonitorContext<T>) => {
     const states = new SyncedStates(context);
     const wait = context.isExhaustive ? null : new GoalWait(context);
@@ -214,6 +224,7 @@ export function leadsTo<T extends MachineTypes>(
       const { running } = states;
       if (!memory.hasStarted || running.length === 0) return;
       const seen = [running, {}, historyOf(context)] as unknown as ConditionArguments<T>;
+      offerSample(context, condition, seen);
       if (!memory.isOpen && isTriggered!(seen)) {
         memory.isOpen = true;
         wait?.open();
@@ -264,6 +275,7 @@ function temporalProperty<T extends MachineTypes>(
     source: `${name} (${form})`,
     dependsOn: "memory",
     required: true,
+    hasCondition: true,
     monitor(context) {
       if (guardOf(context.processes[0]) === null)
         throw mistake(

@@ -175,7 +175,7 @@ export function addReportingOptions(command: Command): Command {
   return command
     .option(
       "--min-coverage <percents>",
-      "do not pass below these percentages: 80 for lines, or lines=80,branches=70,functions=90,rules=95,situations=100",
+      "do not pass below these percentages: 80 for lines, or lines=80,branches=70,functions=90,rules=95,situations=100,properties=100",
     )
     .option(
       "--baseline <file>",

@@ -13,6 +13,7 @@ import { pluralize } from "../engine/narration/numbers.ts";
 import { printable } from "../engine/narration/text.ts";
 import { withOnlyProperties } from "./loader/suites.ts";
 import { warn } from "./loader/writing.ts";
+import { withProbe } from "./probes/probe.ts";
 import { reportError, TEST_RUNS } from "./test-run.ts";
 
 /** From this number on, scenarios are a sample even if the test has built or changed them itself. */
@@ -74,6 +75,6 @@ export class AssertedRuns {
       ? { tally: this.#tally, corpus: emptyTotals(), obligations: tryMissedFaults(suite, plan, sums) }
       : { tally: new BatchCollector(), corpus: sums };
     const checked = withOnlyProperties(suite, [...this.#checked]);
-    return suiteResultOf(checked, plan, { ...facts, violations: [], wallSeconds: 0 });
+    return withProbe(checked, suiteResultOf(checked, plan, { ...facts, violations: [], wallSeconds: 0 }));
   }
 }

@@ -14,6 +14,7 @@ import { failureFileName, failureOf, fileReplayCommand, foundRunOf, OutputFiles 
 import { formerPropertyOf, mismatchOf, scenarioOfEntry } from "./loader/corpus.ts";
 import { refuseIgnoredEdits } from "./loader/edited-sources.ts";
 import { withMissedActions } from "./loader/missed-actions.ts";
+import { withProbe } from "./probes/probe.ts";
 import { verdictLines } from "./replay/report.ts";
 import { recheckSteps } from "./tasks/recheck.ts";
 import { redactBatch } from "./tasks/redaction.ts";
@@ -83,6 +84,6 @@ export function mustHold(suite: AnySuite, test: TestRun): void {
     seed: runSeedOf(plan.seed, fault.run) >>> 0,
     replay: null,
   }));
-  const outcome = { result: suiteResultOf(suite, plan, facts), faults, stoppedBy: null };
+  const outcome = { result: withProbe(suite, suiteResultOf(suite, plan, facts)), faults, stoppedBy: null };
   assertHolds(suite, campaignResultOf([planned], [outcome], { workers: 1, interrupted: false }));
 }

@@ -45,8 +45,10 @@ export function placeOfCall(called: (...given: never[]) => unknown): string | nu
 }
 
 /** Whether the running trap was called by the user's own code, and not by a library or by Node. */
-export function isCalledByUser(): boolean {
-  const [caller] = framesOf(new Error().stack);
+export function isCalledByUser(trap?: (...given: never[]) => unknown): boolean {
+  const trace = new Error();
+  if (trap !== undefined) Error.captureStackTrace?.(trace, trap);
+  const [caller] = framesOf(trace.stack);
   return caller !== undefined && !LIBRARY_FRAME.test(caller);
 }
 

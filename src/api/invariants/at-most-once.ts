@@ -32,6 +32,7 @@ export function atMostOnce<T extends MachineTypes>(
     kind: "always",
     source: "at most once: retries and restarts do not repeat an effect",
     required: true,
+    hasCondition: true,
     dependsOn: "state",
     monitor: (context) =>
       monitorCondition<T>(context, "always", name, (...seen) => {

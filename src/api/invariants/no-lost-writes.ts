@@ -1,7 +1,7 @@
 import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Property } from "../../engine/checkers/property.ts";
 import { truncate } from "../../engine/narration/text.ts";
-import { type AnswerOf, type ClientCall, historyOf } from "../clients/history.ts";
+import { type AnswerOf, type ClientCall, type ClientHistory, historyOf } from "../clients/history.ts";
 import type { Deferred, NoCall } from "../conditions.ts";
 import { type ConditionArguments, monitorCondition } from "../properties.ts";
 import { guardFunction, type InvariantOptions, identityOf, itemsOf, nameIn } from "./functions.ts";
@@ -35,10 +35,12 @@ export function noLostWrites<T extends MachineTypes>(
     kind: "eventually",
     source: "durability: a write that was acknowledged survives every fault",
     required: true,
+    hasCondition: true,
     dependsOn: "state",
     monitor: (context) =>
       monitorCondition<T>(context, "eventually", name, (...seen) => {
-        const acknowledged = historyOf(context).calls.flatMap((call) => {
+        const [, , history = historyOf(context)] = seen as readonly [unknown, unknown?, ClientHistory<T>?];
+        const acknowledged = history.calls.flatMap((call) => {
           const write = call.outcome === "ok" ? readWrite(call as Parameters<typeof writeOf>[0]) : undefined;
           return write === undefined || write === null || write === false ? [] : [{ call, write: identityOf(write) }];
         });

@@ -1,22 +1,24 @@
 /**
- * Reads the source of a condition where its results do not reveal a mistake. A condition that lacks its `return` gives
- * the same results as one whose assertions pass.
+ * Reads the source of a condition, to report a mistake early and precisely. Nothing here can make a test pass: if a
+ * wrapper or a helper hides the source, the probe of `src/runner/probes` finds the mistake in the condition's behaviour.
  */
 import type { ArrowFunctionExpression, FunctionDeclaration, FunctionExpression, Node } from "@babel/types";
 import { alternativesOf, isCall, isFunctionNode, isMember, nameOf, nodesIn, parseCode, rootOf } from "./syntax.ts";
 
 type FunctionNode = ArrowFunctionExpression | FunctionDeclaration | FunctionExpression;
 
-/**
- * The meaning of an empty result.
- *
- * - `holds`: the condition fails by an assertion, a sentence or `false`.
- * - `cannotFail`: it has no way to fail.
- * - `notFound`: it looked for a process or an object, or wanted to test one, and there was none.
- * - `guarded`: it may be the value before an `&&`, which has then skipped a test.
- * - `unclear`: the meaning depends on other functions or on data.
- */
-export type EmptyResult = "holds" | "cannotFail" | "notFound" | "guarded" | "unclear";
+/** The causes of an empty result that the source shows. */
+export interface EmptyResult {
+  readonly cannotFail: boolean;
+  /**
+   * Whether the condition wanted to test a process or an object, and there was none. A run then goes on waiting for
+   * it, and can report a counterexample.
+   */
+  hasSkippedTest(isFlag: IsFlag): boolean;
+}
+
+/** Whether the field of this name holds booleans. */
+type IsFlag = (field: string) => boolean;
 
 const TESTS = ["every", "some", "includes", "has", "startsWith", "endsWith", "test"];
 const WITH_PREDICATE = ["every", "some", "filter", "find", "findLast", "findIndex"];
@@ -57,50 +59,37 @@ export function mistakeInSource(condition: object): string | null {
   return null;
 }
 
-export function meaningOfEmptyResult(condition: object, kind: "always" | "eventually"): EmptyResult {
+export function explainEmptyResult(condition: object): EmptyResult {
   const tree = treeOf(condition);
-  if (tree === null) return "unclear";
-  const results = resultsOf(tree);
+  if (tree === null) return { cannotFail: false, hasSkippedTest: () => false };
   const { body, params } = tree;
+  const [returned, results] = [returnedBy(tree), resultsOf(tree)];
   const alwaysReturns =
     body.type !== "BlockStatement" ||
     (body.body.at(-1)?.type === "ReturnStatement" && returnsIn(body).every(({ argument }) => argument));
-  const meanings = kind === "eventually" ? returnedBy(tree).flatMap(meaningsIfEmpty) : [];
-  if (alwaysReturns && meanings.length > 0 && meanings.every((one) => one === "notFound")) return "notFound";
-  if (asserts(tree)) return "holds";
-  const unclear = meanings.includes("guarded") || meanings.includes("notFound") ? "guarded" : "unclear";
-  if (results.some(isFailure)) return unclear === "guarded" ? unclear : "holds";
-  if (hasEffects(tree)) return unclear;
-  if (results.every(isSuccess)) return "cannotFail";
+  const isPure = !asserts(tree) && !hasEffects(tree);
   const isSearch = (node: Node): boolean =>
     isCall(node)
       ? SEARCHES.includes(nameOf(node)) && isMember(node.callee) && isSearch(node.callee.object)
       : node.type === "Identifier" && params[0] !== undefined && node.name === nameOf(params[0]);
-  return alwaysReturns && results.every((one) => isTest(one) || isSearch(one)) ? "notFound" : unclear;
+  return {
+    cannotFail: isPure && results.every(isSuccess),
+    hasSkippedTest: (isFlag) =>
+      alwaysReturns &&
+      (returned.every((one) => isEmptyOnlyIfSkipped(one, isFlag)) ||
+        (isPure && results.every((one) => isSearch(one) || isTest(one, isFlag)))),
+  };
 }
 
-/** Returns a meaning for each way in which an expression can be `undefined`, `null` or an empty string. */
-function meaningsIfEmpty(node: Node): readonly EmptyResult[] {
-  if (node.type === "ConditionalExpression") return [node.consequent, node.alternate].flatMap(meaningsIfEmpty);
-  if (node.type === "SequenceExpression") return meaningsIfEmpty(node.expressions.at(-1)!);
-  if (node.type !== "LogicalExpression") {
-    if (isTest(node)) return isMember(node) || node.type === "OptionalCallExpression" ? ["notFound"] : [];
-    return booleanOf(node) !== null || hasText(node) ? [] : ["unclear"];
-  }
-  const [left, right] = [meaningsIfEmpty(node.left), meaningsIfEmpty(node.right)];
-  if (node.operator === "||" || left.length === 0) return right;
-  // A test may be undefined, but is never an empty string.
-  if (node.operator === "??") return isTest(node.left) ? right : [...left, ...right];
-  const skipped = alternativesOf(node.right);
-  if (skipped.some((one) => isTest(one) || booleanOf(one) === true)) return ["notFound", ...right];
-  return [skipped.every(isFailure) ? "holds" : "guarded", ...right];
-}
-
-/** Whether a text that a condition has returned says what is wrong. It may also be data, such as the id of a leader. */
-export function isComplaint(condition: object, text: string): boolean {
-  const tree = treeOf(condition);
-  const results = tree === null ? null : resultsOf(tree);
-  return results?.some(isSentence) === true || (/\s/.test(text) && results?.every(isMember) !== true);
+/** Whether an expression can be `undefined`, `null` or an empty string only because `?.` or `&&` has skipped a test. */
+function isEmptyOnlyIfSkipped(node: Node, isFlag: IsFlag): boolean {
+  const isSo = (part: Node) => isEmptyOnlyIfSkipped(part, isFlag);
+  if (node.type === "ConditionalExpression") return isSo(node.consequent) && isSo(node.alternate);
+  if (node.type === "SequenceExpression") return isSo(node.expressions.at(-1)!);
+  if (node.type !== "LogicalExpression") return booleanOf(node) !== null || hasText(node) || isTest(node, isFlag);
+  if (!isSo(node.right)) return false;
+  if (node.operator !== "&&") return node.operator === "||" || isSo(node.left);
+  return alternativesOf(node.right).some((one) => booleanOf(one) === true || isTest(one, isFlag));
 }
 
 function returnsIn(body: Node) {
@@ -176,17 +165,13 @@ function hasText(node: Node): boolean {
   return node.type === "TemplateLiteral" ? node.quasis.some(({ value }) => value.raw !== "") : isSentence(node);
 }
 
-function isFailure(node: Node): boolean {
-  return isSentence(node) || booleanOf(node) === false;
-}
-
 function isSuccess(node: Node): boolean {
   if (node.type === "UnaryExpression") return node.operator === "void";
   return node.type === "NullLiteral" || booleanOf(node) === true || ["undefined", "forEach"].includes(nameOf(node));
 }
 
-function isTest(node: Node): boolean {
+function isTest(node: Node, isFlag: IsFlag): boolean {
   if (node.type === "BinaryExpression") return /^(?:[=!]==?|[<>]=?|in)$/.test(node.operator);
-  if (isMember(node)) return /^(?:is|has)[A-Z]/.test(nameOf(node));
+  if (isMember(node)) return isFlag(nameOf(node));
   return node.type === "UnaryExpression" ? node.operator === "!" : isCall(node) && TESTS.includes(nameOf(node));
 }

@@ -2,9 +2,11 @@
 
 import assert from "node:assert";
 import { describe, expect, test } from "vitest";
-import { openDoubtsOf } from "../../engine/checkers/doubts.ts";
+import { joinCounts } from "../../engine/checkers/obligations.ts";
 import { scenarioOf } from "../../engine/harness/campaign/campaign.ts";
 import { always, eventually, leadsTo, runScenario, simulate, sometimes } from "../../index.ts";
+import { planProbe } from "../../runner/probes/plan.ts";
+import { probeConditions } from "../../runner/probes/probe.ts";
 import { lineOfDroppedProperty } from "./dropped-properties.ts";
 
 type Condition = (nodes: any[]) => any;
@@ -17,13 +19,24 @@ const machine = {
 const options = { machine, processes: { a: {} }, request: () => ({}), faults: [], settleMs: 100, properties: [] };
 const define = (more: object, name = "s") => simulate<any>(name, { ...options, ...more });
 
-/** The verdict of one run with its doubts and situations, or the message of the error. */
+/** The obligations that remain unmet after a run and a short probe. */
+function unmetAfter(suite: any, { obligations }: any): string[] {
+  const plan = planProbe(suite, obligations, 1, true);
+  const counts = joinCounts([obligations, probeConditions(suite, plan && { ...plan, runsMax: 1, work: 3000 })]) ?? {};
+  return Object.keys(counts).filter((key) => key.startsWith("property/") && counts[key] === 0);
+}
+
+/** The verdict of one run with its unmet obligations and situations, or the message of the error. */
 function outcomeOf(property: () => unknown): string {
   try {
     const suite = define({ properties: [property()] });
     const scenario = scenarioOf(suite, { seed: 1, profile: suite.profiles["smoke"]! }, 0);
     const result = runScenario(suite, scenario);
-    return [result.verdict.kind, ...result.reached, ...openDoubtsOf(result)].join(" ");
+    return [
+      result.verdict.kind,
+      ...result.reached,
+      ...(result.verdict.kind === "holds" ? unmetAfter(suite, result) : []),
+    ].join(" ");
   } catch (error) {
     return String(error);
   }
@@ -52,8 +65,8 @@ describe("the result of a condition", () => {
     [always, (nodes) => { expect(nodes.every(isZero)).toBeTruthy; }, "calls no matcher"],
     [always, (nodes) => console.assert(nodes.every(isZero)), "console.assert"],
     [always, (nodes) => !nodes.some((node) => node.count > 0), "read state.count"],
-    [always, (nodes) => !nodes.some(({ state }) => state.cuont > 0), /^holds .*state.cuont.*did you mean count/],
-    [always, (nodes) => { isZero(nodes[0]); }, /^holds .* never returned true/],
+    [always, (nodes) => !nodes.some(({ state }) => state.cuont > 0), /^holds .*field cuont.*did you mean count/],
+    [always, (nodes) => { isZero(nodes[0]); }, /^holds .*empty-result/],
     [eventually, (nodes) => nodes.filter(isNegative).length, "returns a number"],
     [eventually, (nodes) => nodes.find(isNegative), "violated"],
     [eventually, (nodes) => nodes.filter(isNegative), "violated"],
@@ -65,12 +78,15 @@ describe("the result of a condition", () => {
     [sometimes, (nodes) => nodes.map(isNegative), /^holds$/],
   ])("does not hide mistake %#", (kind, condition, outcome) => {
     expect(outcomeOf(() => kind("p", condition))).toMatch(outcome);
+    // A wrapper hides the source.
+    if (!String(outcome).includes("holds"))
+      expect(outcomeOf(() => kind("p", (...seen: [any]) => condition(...seen)))).toMatch(/^(?!holds)|empty-result|uses-results/);
   });
 
   // biome-ignore format: one row for each form
-  test.each<[Condition, RegExp?]>([
+  test.each<[Condition]>([
     [(nodes) => expect(nodes.some(isNegative)).toBe(false)],
-    [(nodes) => expect(nodes).to.have.length(1)],
+    [(nodes) => expect(nodes.filter(isNegative)).to.have.length(0)],
     [(nodes) => nodes.map((node) => assert.ok(!isNegative(node)))],
     [(nodes) => { for (const node of nodes) if (isNegative(node)) return `${node.id} is negative`; return; }],
     [(nodes) => nodes.find(isNegative) && "one is negative"],
@@ -81,11 +97,12 @@ describe("the result of a condition", () => {
     [(nodes) => nodes.filter(isNegative).join() && "one is negative"],
     [(nodes) => nodes.length > 0 && nodes.filter(isNegative).join()],
     [(nodes) => nodes.length > 1 ? nodes.every(isZero) : `${nodes.filter(isNegative)}`],
-    [(nodes) => nodes.forEach(checkOne), /^holds /],
-    [(nodes) => { for (const node of nodes) checkOne(node); }, /^holds /],
-    [(nodes) => nodes.map((node) => isNegative(node) && "negative").find(Boolean), /^holds /],
-  ])("keeps correct form %# passing", (condition, outcome = /^holds$/) => {
-    for (const kind of [always, eventually]) expect(outcomeOf(() => kind<any>("p", condition as never))).toMatch(outcome);
+    [(nodes) => { if (nodes[0].state.status === "") return true; checkOne(nodes[0]); return; }],
+    [(nodes) => nodes.forEach(checkOne)],
+    [(nodes) => { for (const node of nodes) checkOne(node); }],
+    [(nodes) => nodes.map((node) => isNegative(node) && "negative").find(Boolean)],
+  ])("keeps correct form %# passing", (condition) => {
+    for (const kind of [always, eventually]) expect(outcomeOf(() => kind<any>("p", condition as never))).toBe("holds");
   });
 
   describe.each<any>(["", null, undefined])("with %j before &&", (leader) => {
@@ -95,9 +112,10 @@ describe("the result of a condition", () => {
       [([a]) => leader && (leader === a.id || `${a.id} does not lead`), /^violated/],
       [([a]) => { if (!a) return false; return leader && leader === a.id; }, /^violated/],
       [([a]) => { assert.ok(a); return leader && leader === a.id; }, /^violated/],
-      [([a]) => leader && isZero(a), /^holds .* never returned true/],
+      [([a]) => leader && isZero(a), /^holds .*empty-result/],
     ])("is not taken for a goal that is reached: %#", (condition, outcome) => {
       expect(outcomeOf(() => eventually<any>("p", condition as never))).toMatch(outcome);
+      expect(outcomeOf(() => eventually<any>("p", (nodes: any) => condition(nodes)))).toContain("empty-result");
       expect(outcomeOf(() => leadsTo<any>("p", () => true, condition as never))).toMatch(/^violated/);
       expect(outcomeOf(() => always<any>("p", condition as never))).toMatch(/^holds/);
     });
@@ -174,12 +192,13 @@ describe("a simulation that may check nothing", () => {
       effects: [],
     });
     const suite = define({
-      machine: { ...machine, boot },
+      // The machine has two optional fields.
+      machine: { ...machine, boot, step: (state: any) => machine.step(state.error ?? state.locks.x ?? state) },
       processes: { a: { role: "Broker" } },
       properties: [factory("p", condition)],
     });
     const scenario = scenarioOf(suite, { seed: 1, profile: suite.profiles["smoke"]! }, 0);
-    return openDoubtsOf(runScenario(suite, scenario)).length > 0;
+    return unmetAfter(suite, runScenario(suite, scenario)).length > 0;
   };
 
   test.each<[any, Condition, boolean]>([

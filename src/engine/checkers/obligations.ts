@@ -244,6 +244,19 @@ export const OBLIGATIONS = {
     with: () => "a condition that may check nothing",
     isRemarked: true,
   },
+  "property/empty-result": {
+    text: "A condition that holds by returning nothing has made its test by then, as its calls on damaged states show.",
+    remedy: "Make the condition return true if it holds, and false if it does not.",
+    unmet: "undecided",
+    sizeMin: "part",
+    reason: (id) => `${id} returned neither true nor false, and may have skipped its test`,
+  },
+  "property/uses-results": {
+    text: "A condition that never fails does not lose the answers of its callbacks.",
+    remedy: "Make the callback return true or false at once, or use a for loop.",
+    unmet: "undecided",
+    sizeMin: "part",
+  },
 } as const satisfies Readonly<Record<string, Obligation>>;
 
 export type ObligationId = keyof typeof OBLIGATIONS;

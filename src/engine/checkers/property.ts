@@ -53,6 +53,8 @@ export interface Property<T extends MachineTypes> {
    * below the results.
    */
   readonly blindSpot?: string;
+  /** Set by `always` and the other functions that take a condition. Coverage measures whether that condition can fail. */
+  readonly hasCondition?: boolean;
   /** Creates a monitor for one run. The monitor's cost per event must not grow with the length of the run. */
   monitor(context: MonitorContext<T>): Monitor<T>;
 }
@@ -60,6 +62,8 @@ export interface Property<T extends MachineTypes> {
 /** A monitor's view of the run, and the methods through which it reports results. */
 export interface MonitorContext<T extends MachineTypes> {
   readonly processes: readonly ProcessView<T>[];
+  /** The id of the property in its suite. */
+  readonly propertyId?: string;
   /** Whether the monitor judges the states of a search of `verify`, and not a run. */
   readonly isExhaustive?: boolean;
   /** Returns the current virtual time. */

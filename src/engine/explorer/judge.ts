@@ -245,6 +245,7 @@ export class Judge {
 
   #monitorOf({ id, kind, monitor }: Property<MachineTypes>, giveUp: (reason: string) => void): Monitor<MachineTypes> {
     return monitor({
+      propertyId: id,
       processes: this.#views,
       isExhaustive: true,
       now: () => {

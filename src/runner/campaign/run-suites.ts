@@ -9,6 +9,7 @@ import { projectPath } from "../failure-files.ts";
 import type { CorpusEntry } from "../loader/corpus.ts";
 import { refuseIgnoredEdits } from "../loader/edited-sources.ts";
 import { RESULT_HEADER } from "../loader/project.ts";
+import { withProbedConditions } from "./probing.ts";
 import { type RunContext, runSuite, type Scope, type SuiteOutcome } from "./suite-run.ts";
 
 /** The plan for one suite: its corpus and its generated runs. */
@@ -44,6 +45,8 @@ export async function runSuites(plans: readonly SuitePlan[], context: RunContext
         : await runSuite(timed, suite, plan, corpus, unreadable, scope),
     );
   }
+  // Suites may share a condition, so no probe begins before the last suite has ended.
+  for (const [i, outcome] of outcomes.entries()) outcomes[i] = await withProbedConditions(context, plans[i]!, outcome);
   context.progress.clear();
   const how = {
     ...replay,

@@ -15,6 +15,7 @@ import { findingsForWorkers, type KnownFinding } from "../bugs/known-findings.ts
 import { formerPropertyOf } from "../loader/corpus.ts";
 import { withMissedActions } from "../loader/missed-actions.ts";
 import { suitesIn } from "../loader/suites.ts";
+import { planProbe, withCounts } from "../probes/plan.ts";
 import type { Progress } from "../progress.ts";
 import type { Recheck } from "../tasks/recheck.ts";
 import { type ReplayResult, type ReplayTask, violationOf } from "../tasks/replay.ts";
@@ -115,7 +116,9 @@ export class Replayer {
     const checked = own === null || retellHere !== undefined ? null : await this.#recheck(source, own);
     if (checked?.failing) return this.run(this.#variationOf(source, checked.failing, checked), kept, undefined, onRun);
     const retold: ReplayResult =
-      own === null ? replay : { ...replay, outcome: { kind: "ended", result: withDecision(checked?.result ?? own) } };
+      own === null
+        ? replay
+        : { ...replay, outcome: { kind: "ended", result: await this.#decide(source, checked?.result ?? own) } };
     onRun?.(retold);
     const violation = violationOf(replay.outcome);
     if (violation !== null)
@@ -124,6 +127,15 @@ export class Replayer {
     const isUnexplained = violation !== null && task.bug === undefined && known.length === 0;
     const afterFixes = isUnexplained ? await this.#pool.run("afterFixes", { ...task, violation }) : null;
     return { ...source, retold, known, afterFixes, ...(checked && { variations: checked.variations }) };
+  }
+
+  /** Judges the obligations of a run. If it holds by an empty result of a condition, that needs a probe. */
+  async #decide(source: ReplaySource, result: RunResult): Promise<RunResult> {
+    const probe = result.verdict.kind === "holds" ? planProbe(source.suite, result.obligations, 0, false) : null;
+    if (probe === null) return withDecision(result);
+    // Without the probe's counts, the run is undecided.
+    const counts = await this.#pool.run("probe", { ...taskOf(source), probe }, this.#timeout()).catch(() => undefined);
+    return withDecision(withCounts(result, counts));
   }
 
   /** Runs the variations of a saved failure that holds. Returns null for any other scenario. */

@@ -15,6 +15,8 @@ import { clearAllCaches } from "../../engine/simulator/lru-cache.ts";
 import type { FileHits } from "../../instrumentation/counters.ts";
 import type { ShortAttempts } from "../coverage/short-attempts.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
+import type { ProbePlan } from "../probes/plan.ts";
+import { probeConditions } from "../probes/probe.ts";
 import { type PatchedBug, ViolationAttributor } from "./attribution.ts";
 import { type BatchTask, type PlanTask, performBatch, scenarioOfAttempt } from "./batch.ts";
 import { compareOutputs, isKill, runMutant, runOriginal } from "./mutant.ts";
@@ -115,6 +117,7 @@ const PERFORMERS = {
     (await import("./recheck.ts")).recheck(suite, task, attributor),
   ineffectiveFaults: (suite: AnySuite, { plan, kinds }: PlanTask & { readonly kinds: readonly string[] }) =>
     findIneffectiveFaults(suite, plan, kinds),
+  probe: (suite: AnySuite, { probe }: SuiteTask & { readonly probe: ProbePlan }) => probeConditions(suite, probe),
   retell: replayScenario,
   stream: streamTrace,
   record: (suite: AnySuite, { scenario }: ScenarioTask) => recordForPage(suite, scenario),

@@ -434,6 +434,7 @@ class Run<T extends MachineTypes> {
 
   #watch(property: Property<T>): Monitor<T> {
     return property.monitor({
+      propertyId: property.id,
       processes: this.#world.processes,
       now: () => this.#world.now,
       violate: (explanation, evidence, code) => this.#violate(property.id, explanation, evidence ?? {}, code),

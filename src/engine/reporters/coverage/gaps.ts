@@ -1,3 +1,4 @@
+import { countsBySubject } from "../../checkers/obligations.ts";
 import type { CampaignResult, SuiteResult } from "../../harness/results/result.ts";
 import { isRuleHit, ruleRowsOf } from "./rules.ts";
 
@@ -7,10 +8,10 @@ import { isRuleHit, ruleRowsOf } from "./rules.ts";
  */
 export type BaselineChange = "new" | "ongoing" | "resolved";
 
-/** A situation (`sometimes` property) or rule that a suite did not reach, in this campaign or in the baseline. */
+/** A situation or rule that a suite did not reach, or a property that never failed, in this campaign or in the baseline. */
 export interface CoverageGap {
   readonly suite: string;
-  readonly kind: "situation" | "rule";
+  readonly kind: "situation" | "property" | "rule";
   readonly name: string;
   /** How the gap compares with the baseline, or null if there is no baseline. */
   readonly change: BaselineChange | null;
@@ -22,9 +23,16 @@ export interface CoverageGap {
  */
 function reachedIn(suite: SuiteResult, kind: CoverageGap["kind"]): ReadonlyMap<string, boolean> {
   if (kind === "situation") return new Map(Object.entries(suite.reached).map(([id, runs]) => [id, runs > 0]));
+  if (kind === "property")
+    return new Map(Object.entries(failuresByProperty(suite)).map(([id, count]) => [id, count > 0]));
   return new Map(
     ruleRowsOf(suite).flatMap((row) => (row.kind === "rule" ? [[row.name, isRuleHit(row)] as const] : [])),
   );
+}
+
+/** Maps the id of each property whose condition was tried on damaged states to 1 if it has failed, and otherwise to 0. */
+export function failuresByProperty({ obligations }: SuiteResult): Readonly<Record<string, number>> {
+  return countsBySubject(obligations, "property/can-fail");
 }
 
 export function findSuite(result: CampaignResult | undefined, name: string): SuiteResult | undefined {
@@ -42,7 +50,7 @@ export function changeOf(isReached: boolean, before: boolean | undefined): Basel
 
 /** The gaps of all suites, and the gaps of the baseline that they have closed. */
 export function gapsOf(result: CampaignResult, baseline?: CampaignResult): readonly CoverageGap[] {
-  return (["situation", "rule"] as const).flatMap((kind) =>
+  return (["situation", "property", "rule"] as const).flatMap((kind) =>
     result.suites.flatMap((suite) => {
       const earlier = findSuite(baseline, suite.suite);
       const before = earlier === undefined ? undefined : reachedIn(earlier, kind);

@@ -59,6 +59,8 @@ function unmetThresholds(result: CampaignResult, thresholds: Thresholds): readon
 
 function whyUnmeasured({ suites }: CampaignResult, totals: Totals, measure: Measure): string | null {
   if (measure === "situations") return totals.situations.total > 0 ? null : "no suite has a `sometimes` property";
+  // A suite without conditions of the user's has none to miss.
+  if (measure === "properties") return suites.some(({ runs }) => runs > 0) ? null : "there was no generated run";
   if (measure === "rules") return totals.rules.total > 0 ? null : "no suite lists its rules";
   const without = suites.filter(({ code }) => code === undefined).map(({ suite }) => printable(suite));
   if (without.length > 0) return `${joinNames(without)} ran without --coverage`;

@@ -28,7 +28,7 @@ export function renderCoverageMarkdown(
   if (comparison !== null) blocks.push(comparison);
   blocks.push(...lists.map(renderList));
   if (components.length > 0) {
-    const columns = measures.filter((measure) => measure !== "situations");
+    const columns = measures.filter((measure) => measure !== "situations" && measure !== "properties");
     const rows = firstWithin(TABLE_BYTES_MAX, renderRows(components.slice(0, COMPONENTS_MAX), columns));
     const rest = describeOmitted(overview, rows.length);
     blocks.push([renderHead("largest gaps", columns), ...rows, ...(rest === null ? [] : [`| ${rest} |`])].join("\n"));

@@ -33,7 +33,9 @@ export interface CoverageOverview {
 export function coverageOverview(result: CampaignResult, baseline: CampaignResult | undefined): CoverageOverview {
   const unusedLines = hitsOf(unusedFiles(result), "lines").length;
   const total = campaignTotals(result);
-  const measures = (["situations", "rules", "lines", "branches"] as const).filter((each) => total[each].total > 0);
+  const measures = (["situations", "properties", "rules", "lines", "branches"] as const).filter(
+    (each) => total[each].total > 0,
+  );
   const components = componentTotals(result);
   const incomplete = components.filter((component) => measures.some((each) => missedOf(component[each]) > 0));
   const gaps = gapsOf(result, baseline);
@@ -61,9 +63,11 @@ function describeUnmeasured({ suites }: CampaignResult): string | null {
 
 function listsOf(result: CampaignResult, gaps: readonly CoverageGap[]): readonly NameList[] {
   const missed = gaps.filter(({ kind, change }) => kind === "situation" && change !== "resolved");
+  const unfailing = gaps.filter(({ kind, change }) => kind === "property" && change !== "resolved");
   const required = missed.filter(({ suite, name }) => isRequired(findSuite(result, suite)!, name));
   const namesOf = (some: readonly CoverageGap[]): readonly string[] => [...new Set(some.map(({ name }) => name))];
   return [
+    { label: "Properties that never failed", names: namesOf(unfailing) },
     { label: "Required situations never reached", names: namesOf(required) },
     { label: "Situations never reached", names: namesOf(missed.filter((gap) => !required.includes(gap))) },
     { label: "New gaps", names: namesOf(gaps.filter(({ change }) => change === "new")) },

@@ -3,7 +3,7 @@ import type { CampaignResult, SuiteResult } from "../../harness/results/result.t
 import { formatCount, pluralize } from "../../narration/numbers.ts";
 import { joinNames, printable } from "../../narration/text.ts";
 import { sumBy } from "../../simulator/collections.ts";
-import { type CoverageGap, findSuite } from "./gaps.ts";
+import { type CoverageGap, failuresByProperty, findSuite } from "./gaps.ts";
 import { isRuleHit, ruleRowsOf } from "./rules.ts";
 import { hitsOf, percent, shareOf } from "./share.ts";
 
@@ -69,6 +69,7 @@ export function regressionsOf(result: CampaignResult, baseline: CampaignResult):
         ...lostProperties(comparison),
         ...lostFaults(comparison),
         ...lostSituations(comparison),
+        ...unfailingProperties(comparison),
         ...lostRules(comparison),
         ...lostCode(comparison),
       ];
@@ -143,6 +144,14 @@ function lostSituations(comparison: Comparison): readonly string[] {
         `${now.suite} no longer reaches ${id}: 0 of ${pluralize(sizeOf(now), "run")}, ` +
         `against ${formatCount(before.reached[id]!)} of ${formatCount(sizeOf(before))} in the baseline.`,
     );
+}
+
+/** This measure does not depend on the campaign's seed, so chance explains no loss. */
+function unfailingProperties({ now, before }: Comparison): readonly string[] {
+  const earlier = failuresByProperty(before);
+  return Object.entries(failuresByProperty(now))
+    .filter(([id, count]) => count === 0 && earlier[id]! > 0)
+    .map(([id]) => `${id} no longer fails on any damaged state; it did in the baseline.`);
 }
 
 function lostRules(comparison: Comparison): readonly string[] {

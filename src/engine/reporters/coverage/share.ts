@@ -8,7 +8,7 @@ export interface Share {
 }
 
 const CODE_MEASURES = ["lines", "branches", "functions"] as const;
-export const MEASURES = ["situations", "rules", ...CODE_MEASURES] as const;
+export const MEASURES = ["situations", "properties", "rules", ...CODE_MEASURES] as const;
 
 export type CodeMeasure = (typeof CODE_MEASURES)[number];
 export type Measure = (typeof MEASURES)[number];

@@ -27,7 +27,7 @@ export function renderCoverageSummary(result: CampaignResult, { paint, width, ba
   const listLines = lists.flatMap((list) => renderList(list, width, LIST_LINES_MAX));
   const shown = Math.min(COMPONENTS_MAX, GAP_LINES_MAX - listLines.length);
   const rest = describeOmitted(overview, shown);
-  const ofComponents = measures.filter((measure) => measure !== "situations");
+  const ofComponents = measures.filter((measure) => measure !== "situations" && measure !== "properties");
   const notes = [
     ...(measures.length === 0 ? ["Coverage: no suite has situations or rules."] : []),
     ...(comparison === null ? [] : [comparison]),

@@ -1,6 +1,7 @@
 import { type FileCoverage, keyOfFile, mergeCodeCoverage } from "../../harness/results/code-coverage.ts";
 import type { CampaignResult, SuiteResult } from "../../harness/results/result.ts";
 import { compareText, groupBy } from "../../simulator/collections.ts";
+import { failuresByProperty } from "./gaps.ts";
 import { isRuleHit, mergeRuleRows, type RuleRow, ruleRowsOf } from "./rules.ts";
 import { codeShares, type Measure, missedOf, type Share, shareOf } from "./share.ts";
 
@@ -21,6 +22,7 @@ export function suiteTotals(suite: SuiteResult): Totals {
   return {
     name: suite.suite,
     situations: shareOf(Object.values(suite.reached)),
+    properties: shareOf(Object.values(failuresByProperty(suite))),
     rules: ruleShare(ruleRowsOf(suite)),
     ...codeShares(suite.code ?? []),
   };
@@ -42,6 +44,7 @@ export function campaignTotals(result: CampaignResult): Totals {
   return {
     name: "total",
     situations: shareOf(suites.flatMap(({ reached }) => Object.values(reached))),
+    properties: shareOf(suites.flatMap((suite) => Object.values(failuresByProperty(suite)))),
     rules: ruleShare(mergeRuleRows(suites).rows),
     ...codeShares(allFiles(result)),
   };
@@ -69,6 +72,7 @@ export function componentTotals(result: CampaignResult): readonly Totals[] {
     .map((name) => ({
       name,
       situations: shareOf([]),
+      properties: shareOf([]),
       rules: ruleShare(rules.get(name) ?? []),
       ...codeShares(files.get(name) ?? []),
     }))

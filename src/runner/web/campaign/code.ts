@@ -58,7 +58,7 @@ export function codeSection(
 }
 
 function totalsOf(name: string, files: readonly FileCoverage[]): Totals {
-  return { name, situations: shareOf([]), rules: shareOf([]), ...codeShares(files) };
+  return { name, situations: shareOf([]), properties: shareOf([]), rules: shareOf([]), ...codeShares(files) };
 }
 
 function areUnused(files: readonly FileCoverage[], { unused }: CodeContext): boolean {

@@ -78,6 +78,7 @@ function renderFigures({ virtualSeconds, suites }: CampaignResult, totals: Total
   return html`<dl class="figures">${[
     ...effort,
     share(totals.situations, "of situations"),
+    share(totals.properties, "of properties can fail"),
     share(totals.rules, "of rules"),
     share(totals.lines, "of lines"),
   ]}</dl>`;
@@ -106,7 +107,9 @@ export function suitesSection(
   totals: Totals,
   growths: readonly (CoverageGrowth | null)[],
 ): Section {
-  const measures = (["situations", "rules", "lines"] as const).filter((measure) => totals[measure].total > 0);
+  const measures = (["situations", "properties", "rules", "lines"] as const).filter(
+    (measure) => totals[measure].total > 0,
+  );
   const hasCurves = growths.some((growth) => growth !== null);
   const row = (suite: SuiteResult, i: number): Markup => {
     const { word, tone } = VERDICTS[suite.verdict];

@@ -1,0 +1,142 @@
+/** Divides the arguments of a condition into the data that a probe may damage, and the rest, such as ids and configs. */
+import { isObject, type MachineTypes } from "../../models/kernel/index.ts";
+import type { ConditionOutcome, ConditionSample } from "../engine/checkers/condition-samples.ts";
+import { isProgramConfig } from "../engine/harness/suite/sandbox.ts";
+import type { ProcessView } from "../engine/simulator/system.ts";
+import { outcomeOf, type ResultReader } from "./condition-results.ts";
+import type { AnyCondition } from "./conditions.ts";
+import { GuardedMachine } from "./contract/guard.ts";
+import { definitionOf } from "./contract/processes.ts";
+import { copyMemory } from "./copy-memory.ts";
+import { readCode } from "./mistakes/syntax.ts";
+
+type Process = ProcessView<MachineTypes> & { readonly machine?: unknown };
+type Data = Record<string, unknown>;
+/** Builds an argument from the data. It reads a field of the data only when the condition does. */
+type Builder = (data: Data, runningMax?: number) => unknown;
+
+/** The meaning of an argument of a condition. */
+export type ArgumentKind = "processes" | "services" | "history" | "messages" | "memory" | "view";
+
+export interface SampledCondition {
+  readonly kind: "always" | "eventually";
+  readonly holds: object;
+  readonly reader: ResultReader;
+  readonly parameters: readonly ArgumentKind[];
+}
+
+const CHANGING_FIELDS = ["state", "durable", "recovered", "incarnation"] as const;
+
+/** @param processes all processes of the run, including those that are down */
+export function sampleOf(
+  { kind, holds, reader, parameters }: SampledCondition,
+  seen: readonly unknown[],
+  processes: readonly Process[],
+): ConditionSample {
+  const parts = new Parts();
+  const builders = parameters.map((parameter, i) => parts.add(parameter, seen[i]));
+  const evaluate = (data: object, runningMax?: number): ConditionOutcome => {
+    const given = builders.map((build) => build(data as Data, runningMax));
+    const outcome = outcomeOf(() => (holds as AnyCondition)(...given), kind);
+    return outcome === "empty" && kind === "eventually" && reader.skipsTest(given) ? "fails" : outcome;
+  };
+  if (parameters[0] === "view") parts.recordQueries(evaluate);
+  return {
+    data: parts.data,
+    names: processes.map(({ id }) => id),
+    evaluate,
+    sources: () => ({ ofSystem: [...new Set(processes.map(codeOf))].join("\n"), ofCondition: String(holds) }),
+  };
+}
+
+class Parts {
+  /** A key is a name, followed by `#` and a suffix that tells apart the parts of that name. */
+  readonly data: Data = {};
+  #count = 0;
+  #isRecording = false;
+
+  add(kind: ArgumentKind, value: unknown): Builder {
+    switch (kind) {
+      case "processes": {
+        const builders = (value as Process[]).map((process) => this.#addProcess(process));
+        return (data, runningMax) => builders.slice(0, runningMax).map((build) => build(data));
+      }
+      case "services": {
+        const builders = Object.values(value as Process[]).map((one) => [one.id, this.#addProcess(one)] as const);
+        return (data) => Object.fromEntries(builders.map(([id, build]) => [id, build(data)]));
+      }
+      case "history":
+        // The history of a run that keeps none has only getters that throw.
+        return Object.getOwnPropertyDescriptor(value, "calls")?.get
+          ? () => value
+          : this.#addFields({}, value as Data, ["calls", "operations"]);
+      case "messages":
+        return this.#addValue(kind, value);
+      case "memory": {
+        // Only the condition writes its memory, so no bug of the system can damage it.
+        const memory = copyMemory(value);
+        return () => copyMemory(memory);
+      }
+      case "view":
+        return this.#addView(value as Data);
+    }
+  }
+
+  /** Calls the condition once, and adds the answers to its queries of the view to the data. */
+  recordQueries(evaluate: (data: Data) => unknown): void {
+    this.#isRecording = true;
+    evaluate(this.data);
+    this.#isRecording = false;
+  }
+
+  #addValue(name: string, value: unknown): Builder {
+    const key = `${name}#${this.#count++}`;
+    this.data[key] = value;
+    return (data) => data[key];
+  }
+
+  #addProcess(process: Process): Builder {
+    const { id, index, host, status, apart, config } = process;
+    return this.#addFields({ id, index, host, status, apart, config }, process, CHANGING_FIELDS);
+  }
+
+  #addFields(fixed: object, source: object, names: readonly string[]): Builder {
+    const fields = names.map((name) => [name, this.#addValue(name, Reflect.get(source, name))] as const);
+    return (data) => {
+      const built = { ...fixed };
+      for (const [name, build] of fields)
+        Object.defineProperty(built, name, { get: () => build(data), enumerable: true });
+      return built;
+    };
+  }
+
+  /** A view has queries, and lists of processes. A query that was not recorded sees the end of the run. */
+  #addView(view: Data): Builder {
+    const members = Object.entries(view).map(([name, member]): readonly [string, Builder] => {
+      if (typeof member !== "function") return [name, this.add("processes", member)];
+      const query = (data: Data, given: readonly unknown[]) => {
+        const key = `${name} ${given[0]}#${JSON.stringify(given)}`;
+        if (this.#isRecording) data[key] = member(...given);
+        return Object.hasOwn(data, key) ? data[key] : member(...given);
+      };
+      return [
+        name,
+        (data) =>
+          (...given: unknown[]) =>
+            query(data, given),
+      ];
+    });
+    return (data, runningMax) => Object.fromEntries(members.map(([name, build]) => [name, build(data, runningMax)]));
+  }
+}
+
+/** Returns the text of a machine's handlers, or of a Node program's main file. */
+function codeOf({ id, machine, config }: Process): string {
+  if (isProgramConfig(config)) return /\.[cm]?[jt]s$/.test(config.program) ? readCode(config.program) : "";
+  if (!(machine instanceof GuardedMachine)) return "";
+  const own = machine.subject.members.get(id)!.machine;
+  return Object.values<unknown>(definitionOf(own) ?? own)
+    .flatMap((member) => (isObject(member) ? Object.values(member) : [member]))
+    .filter((member) => typeof member === "function")
+    .join("\n");
+}

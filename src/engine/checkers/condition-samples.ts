@@ -1,0 +1,34 @@
+/** The interface through which a probe gets the states that a user's condition sees, and calls it on other states. */
+
+/**
+ * The outcome of one call. `empty` is a result such as `undefined`, which a run takes for holding. `invalid` means that
+ * the condition could not handle its arguments, which says nothing about its ability to fail.
+ */
+export type ConditionOutcome = "holds" | "empty" | "fails" | "invalid";
+
+/** The arguments of one call of a condition. */
+export interface ConditionSample {
+  /**
+   * The data that a bug could make wrong. Keys that differ only after a `#` hold the same kind of value. The run may go on
+   * to change the data in place.
+   */
+  readonly data: object;
+  /** The ids of the processes. */
+  readonly names: readonly string[];
+  /**
+   * Calls the condition on a copy of `data`, which may be damaged.
+   *
+   * @param runningMax the most processes that the condition sees
+   */
+  evaluate(data: object, runningMax?: number): ConditionOutcome;
+  /** Returns source text, whose words and literals suggest further values for damaged copies. */
+  sources(): { readonly ofSystem: string; readonly ofCondition: string };
+}
+
+/** A monitor finds this in the field `sampler` of its context, but only in the runs of a probe. */
+export interface ConditionSampler {
+  /** Offers the present arguments. `take` is called at once, or never. */
+  offer(take: () => ConditionSample): void;
+  /** Reports that the condition has failed in the run itself. */
+  onFailure(): void;
+}

@@ -1,0 +1,176 @@
+import { createContext, Script } from "node:vm";
+import type { ConditionOutcome, ConditionSample, ConditionSampler } from "../../engine/checkers/condition-samples.ts";
+import { Damage } from "./damage.ts";
+import { copyAt, type Place, plainCopy, rootOf, watchedCopy } from "./places.ts";
+
+/** After its first calls, a run is sampled at intervals that grow by this factor. */
+const SAMPLING_GROWTH = 1.15;
+/** Walks pass through rare states. Every n-th call is searched for new values, up to a number of places in all. */
+const SCAN = { every: 7, placesMax: 100_000 };
+/** The most damages that one copy gets. The condition is called after each. */
+const DAMAGES_MAX = 8;
+/** The work of a call apart from its reads, in the unit of one read. */
+const CALL_WORK = 30;
+/** Damage can make a loop endless that reads nothing. Only real time ends it, so this limit is far above any call. */
+const TIMEOUT_MS = 1000;
+const TIMEOUTS_MAX = 3;
+/** Each timeout needs a thread, so one covers this much work. */
+const SLICE_WORK = 3000;
+
+/** One call of the condition. */
+interface Trial {
+  readonly sample: ConditionSample;
+  readonly data: object;
+  readonly places: readonly Place[];
+}
+
+/** Collects the states that one condition sees, and calls it on damaged copies of them. */
+export class ConditionProbe implements ConditionSampler {
+  hasFailed = false;
+  /** The fields that the condition has looked for in real states, but that the system does not seem to have. */
+  readonly #missing = new Map<string, Place>();
+  readonly #damage = new Damage();
+  /** The labels of the places that the calls with each outcome have read. */
+  readonly #labels = new Map<ConditionOutcome, Set<string>>();
+  #samples: ConditionSample[] = [];
+  /** The calls of this run that were the first to read some place, and so have got further into the condition. */
+  #furthest: Trial[] = [];
+  readonly #labelsOfRun = new Set<string>();
+  #tried = 0;
+  #offers = 0;
+  #nextSampled = 0;
+  #placesToScan = 0;
+  #work = 0;
+  #timeouts = 0;
+  /** Whether the condition needs plain copies, as it does if it calls `structuredClone`. */
+  #refusesProxies = false;
+
+  /**
+   * Whether an empty result comes after the test, and not instead of it. It does if the condition can fail and never
+   * returns true. It also does if `true` is only an early exit, before a field that decides between nothing and failure.
+   */
+  get isEmptyAfterTest(): boolean {
+    const [holds, empty, fails] = (["holds", "empty", "fails"] as const).map((outcome) => this.#labels.get(outcome));
+    if (holds === undefined) return fails !== undefined;
+    return [...(empty ?? [])].some((label) => fails?.has(label) && !holds.has(label));
+  }
+
+  get missingFields(): readonly Place[] {
+    return [...this.#missing.values()].filter((place) => !this.#damage.isPlausible(place));
+  }
+
+  /** Begins a run or a group of walks. Its first sample replaces the earlier ones, whose values remain as material for damage. */
+  beginRun(isOfWalks: boolean): void {
+    this.#placesToScan = isOfWalks ? SCAN.placesMax : 0;
+    this.#offers = 0;
+    this.#nextSampled = 0;
+  }
+
+  offer(take: () => ConditionSample): void {
+    const isDue = this.#offers++ >= this.#nextSampled;
+    if (!isDue && (this.#placesToScan <= 0 || this.#offers % SCAN.every !== 0)) return;
+    if (isDue) this.#nextSampled = Math.floor(this.#offers * SAMPLING_GROWTH);
+    const sample = take();
+    if (this.#samples.length === 0) this.#damage.learnCode(sample.sources().ofSystem);
+    if (this.#offers === 1) {
+      this.#samples = [];
+      this.#furthest = [];
+      this.#labelsOfRun.clear();
+      this.#tried = 0;
+    }
+    this.#damage.learnNames(sample.names);
+    let hasNewValue = false;
+    const data = copyAt(rootOf(sample.data), (place) => {
+      this.#placesToScan--;
+      if (this.#damage.learn(place)) hasNewValue = true;
+    }) as object;
+    if (isDue || hasNewValue) this.#samples.push({ ...sample, data });
+  }
+
+  onFailure(): void {
+    this.hasFailed = true;
+  }
+
+  /** From now on, damage also uses the literals and field names of the condition itself. */
+  useOwnWords(): void {
+    this.#damage.learnCode(this.#samples[0]?.sources().ofCondition ?? "");
+  }
+
+  /** Calls the condition until it has done so much work, counted in reads, or `isDone` says so. */
+  search(work: number, isDone: () => boolean): void {
+    const end = this.#work + work;
+    const goesOn = (until: number) => this.#work < until && !isDone() && !this.#readsNothing;
+    while (this.#samples.length > 0 && this.#timeouts < TIMEOUTS_MAX && goesOn(end)) {
+      const until = Math.min(end, this.#work + SLICE_WORK);
+      const hasEnded = runWithTimeout(() => {
+        while (goesOn(until)) this.#damageOneCopy(isDone);
+        if (this.#readsNothing) this.#stopProcesses();
+      });
+      if (!hasEnded) this.#timeouts++;
+    }
+  }
+
+  get #readsNothing(): boolean {
+    return this.#labelsOfRun.size === 0 && this.#tried >= this.#samples.length;
+  }
+
+  /** A condition that reads no data may count the running processes. For any other, this would only trip a guard. */
+  #stopProcesses(): void {
+    const { data, names, evaluate } = this.#samples.at(-1)!;
+    const running = names.findLastIndex((_, count) => evaluate(data, count) === "fails");
+    this.hasFailed ||= running >= 0;
+    if (running > 0 && !this.#labels.has("fails")) this.#labels.set("fails", new Set());
+  }
+
+  #damageOneCopy(isDone: () => boolean): void {
+    const damage = this.#damage;
+    const isFresh = this.#furthest.length === 0 || damage.below(3) > 0;
+    // A prime step visits all samples, and mixes early and late ones.
+    const sample = this.#samples.at(-1 - ((this.#tried * 7919) % this.#samples.length))!;
+    if (isFresh) this.#tried++;
+    let trial = isFresh ? this.#call(sample, sample.data) : damage.pick(this.#furthest);
+    for (let left = 1 + damage.below(DAMAGES_MAX); left > 0 && trial?.places.length && !isDone(); left--)
+      trial = this.#call(trial.sample, damage.apply(trial.data, trial.places) as object) ?? trial;
+  }
+
+  /** Returns null if the condition cannot handle the data. */
+  #call(sample: ConditionSample, data: object): Trial | null {
+    let read: Place[] = [];
+    let outcome = sample.evaluate(watchedCopy(data, (place) => read.push(place)));
+    if (outcome === "invalid" && (data === sample.data || this.#refusesProxies)) {
+      read = [];
+      outcome = sample.evaluate(plainCopy(data, (place) => read.push(place)));
+      this.#refusesProxies ||= outcome !== "invalid";
+    }
+    this.#work += CALL_WORK + read.length;
+    if (outcome === "invalid") return null;
+    this.hasFailed ||= outcome === "fails";
+    const places = read.filter((place) => this.#damage.isPlausible(place));
+    const labels = this.#labels.get(outcome) ?? new Set();
+    this.#labels.set(outcome, labels);
+    const known = this.#labelsOfRun.size;
+    for (const place of read) {
+      labels.add(place.label);
+      this.#labelsOfRun.add(place.label);
+      if (place.isMissing && data === sample.data) this.#missing.set(place.label, place);
+    }
+    const trial = { sample, data, places };
+    if (this.#labelsOfRun.size > known && places.length > 0) this.#furthest.push(trial);
+    return trial;
+  }
+}
+
+const CALL = new Script("work()");
+let realm: object | undefined;
+
+/** Returns whether the work has ended in time. */
+function runWithTimeout(work: () => void): boolean {
+  realm ??= createContext();
+  try {
+    CALL.runInContext(Object.assign(realm, { work }), { timeout: TIMEOUT_MS });
+    return true;
+  } catch (error) {
+    if ((error as { code?: string }).code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
+    return false;
+  }
+}

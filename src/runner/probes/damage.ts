@@ -1,0 +1,154 @@
+/**
+ * Chooses wrong values that a bug could plausibly put into a state. They come from the system, and not from the
+ * condition: one that looks for a misspelt role must not be given that role.
+ */
+import { randomInt, streamKey } from "../../engine/simulator/random.ts";
+import { containerOf, copyAt, entriesOf, isContainer, type Place, replaceAt, rootOf } from "./places.ts";
+
+/** The most values that are kept for one label. */
+const VALUES_MAX = 40;
+const LITERAL = /"([^"\\\n]*)"|'([^'\\\n]*)'|`([^`\\\n]*)`/g;
+
+export class Damage {
+  readonly #key = streamKey(1, "damage");
+  #draws = 0;
+  readonly #byLabel = new Map<string, unknown[]>();
+  /** The strings of all states, the ids of the processes, and the literals of the system's code. */
+  readonly #texts = new Set<string>();
+  #names: readonly string[] = [];
+  /** The keys of all objects in the states: see {@link fieldAt}. */
+  readonly #fields = new Set<string>();
+  readonly #wordsOfCode = new Set<string>();
+
+  /** Returns a random integer from 0 up to, but not including, `count`. */
+  below(count: number): number {
+    return randomInt(this.#key, this.#draws++, 0, 0, count - 1);
+  }
+
+  pick<T>(values: readonly T[]): T {
+    return values[this.below(values.length)]!;
+  }
+
+  /** Remembers a value of a real state. Returns whether it is a new string, number or boolean of a label with few values. */
+  learn(place: Place): boolean {
+    const { label, value } = place;
+    const values = this.#byLabel.get(label) ?? [];
+    this.#byLabel.set(label, values);
+    const isNew = !values.includes(value);
+    if (isNew) values[values.length < VALUES_MAX ? values.length : this.below(VALUES_MAX)] = value;
+    if (typeof value === "string") this.#texts.add(value);
+    if (typeof place.key === "string") this.#fields.add(fieldAt(place));
+    return isNew && values.length < VALUES_MAX && Object(value) !== value;
+  }
+
+  learnNames(names: readonly string[]): void {
+    this.#names = names;
+    for (const name of names) this.#texts.add(name);
+  }
+
+  /** Code can produce values that no correct run has, such as the status "corrupt" or a field `error`. */
+  learnCode(source: string): void {
+    for (const match of source.matchAll(LITERAL)) this.#texts.add(match[1] ?? match[2] ?? match[3]!);
+    for (const [word] of source.matchAll(/\w+/g)) this.#wordsOfCode.add(word);
+  }
+
+  /** Whether a place exists, or could exist: an optional field or the key of a table, but not a misspelt field. */
+  isPlausible(place: Place): boolean {
+    const { isMissing, parent, key, label } = place;
+    if (!isMissing || typeof key !== "string") return true;
+    if (Array.isArray(parent!.value)) return false;
+    const isOnlyInCode = this.#wordsOfCode.has(key) && !this.#fields.has(fieldAt(place));
+    return isOnlyInCode || this.#byLabel.has(label) || this.#texts.has(key) || /^\d+$/.test(key);
+  }
+
+  /** Returns a copy of `data` in which one of the places is damaged, or all those with one label. */
+  apply(data: unknown, places: readonly Place[]): unknown {
+    const leaves = places.filter(({ value }) => !isContainer(value));
+    const candidates = leaves.length > 0 && this.below(3) === 0 ? leaves : places;
+    // Choosing the label first keeps a long list from getting all the damage.
+    const label = this.pick([...new Set(candidates.map((place) => place.label))]);
+    const alike = places.filter((place) => place.label === label);
+    // A condition that returns early has stopped at the last place that it has read.
+    const place = this.below(5) === 0 ? places.at(-1)! : this.pick(alike);
+    const value = this.#valueFor(place, places);
+    const targets = place.label === label && this.below(4) === 0 ? alike.slice(0, VALUES_MAX) : [place];
+    return targets.reduce((damaged, target) => replaceAt(damaged, target, value), data);
+  }
+
+  #valueFor({ value, label }: Place, places: readonly Place[]): unknown {
+    if (typeof value === "boolean") return !value;
+    const seen = this.#byLabel.get(label)?.filter((other) => other !== value) ?? [];
+    if (seen.length > 0 && this.below(2) === 0) return this.pick(seen);
+    if (isContainer(value)) return this.#damageContainer(value, label);
+    if (value === null || value === undefined) return this.#anyValue();
+    const read = places.filter((other) => typeof other.value === typeof value && other.value !== value);
+    if (read.length > 0 && this.below(4) === 0) return this.pick(read).value;
+    if (typeof value === "number")
+      return this.pick([value + 1, value - 1, value + 2, 0, -value - 1, 100 * value + 100, this.#extremeNumber()]);
+    if (typeof value === "string") return this.#damageText(value);
+    if (value instanceof Date) return new Date(this.pick([0, 2 * value.getTime() + 1]));
+    return value instanceof Uint8Array ? value.map((byte) => byte ^ this.below(2)) : null;
+  }
+
+  /** Each of these is either harmless as the length of a list, or invalid. NaN would fail even `x === x`. */
+  #extremeNumber(): number {
+    return this.pick([0.5, 1e5, -1e5, 2 ** 53]);
+  }
+
+  #anyText(): string {
+    return this.pick(this.below(3) === 0 ? this.#names : [...this.#texts]) ?? "?";
+  }
+
+  #anyValue(): unknown {
+    if (this.below(2) === 0) return this.#anyText();
+    return this.below(2) === 0 ? this.pick([-1, 0, 1, 2, 1000]) : {};
+  }
+
+  #damageText(text: string): string {
+    // The body of an answer is often JSON, which must stay valid.
+    const parsed = [parseJson(text)];
+    if (parsed[0] === undefined || this.below(4) === 0)
+      return this.pick([`${text}?`, "", this.#anyText(), this.#anyText()]);
+    const places: Place[] = [];
+    copyAt(rootOf(parsed), (place) => places.push(place));
+    return JSON.stringify((this.apply(parsed, places) as unknown[])[0]) ?? "";
+  }
+
+  #damageContainer(container: object, label: string): object {
+    const entries = entriesOf(container);
+    const operation = entries.length === 0 ? "add" : this.pick(["add", "repeat", "grow", "drop", "clear", "reverse"]);
+    if (operation === "clear") return containerOf(container, []);
+    if (operation === "reverse") return containerOf(container, entries.toReversed());
+    if (operation === "drop") return containerOf(container, entries.toSpliced(this.below(entries.length), 1));
+    if (operation === "add") {
+      const elsewhere = this.pick(this.#byLabel.get(label) ?? []);
+      const known = isContainer(elsewhere) ? this.pick(entriesOf(elsewhere)) : undefined;
+      return containerOf(container, [...entries, known ?? [this.#anyText(), this.#anyValue()]]);
+    }
+    const [key, item] = this.pick(entries);
+    const count = operation === "repeat" ? 1 : this.pick([3, 3, 12, this.below(8) === 0 ? 1100 : 110]);
+    for (let i = 1; i <= count; i++)
+      entries.push([variantOf(key, i), container instanceof Set ? variantOf(item, i) : item]);
+    return containerOf(container, entries);
+  }
+}
+
+/** Returns the key of a place, after the part of the data that it belongs to, such as the states or the calls. */
+function fieldAt(place: Place): string {
+  let part = place;
+  while (part.parent?.parent) part = part.parent;
+  return `${part.label} ${place.key}`;
+}
+
+function variantOf(value: unknown, n: number): unknown {
+  if (isContainer(value)) return containerOf(value, entriesOf(value));
+  return typeof value === "number" ? value + n : `${String(value)}${n}`;
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return /^(?:[[{"\d-]|true$|false$)/.test(text) ? JSON.parse(text) : undefined;
+  } catch {
+    return undefined;
+  }
+}

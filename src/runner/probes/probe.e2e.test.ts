@@ -1,0 +1,79 @@
+import { readFileSync } from "node:fs";
+import { afterAll, expect, test } from "vitest";
+import { inProcess } from "../../../test/cli.ts";
+import { Repository } from "../../../test/repository.ts";
+import { countsBySubject } from "../../engine/checkers/obligations.ts";
+import type { SuiteResult } from "../../engine/harness/results/result.ts";
+import { always, defineMachine, simulate, type TypesOf } from "../../index.ts";
+import { planProbe } from "./plan.ts";
+import { probeConditions } from "./probe.ts";
+
+const project = new Repository();
+afterAll(() => project.remove());
+project.write({
+  "package.json": "{}",
+  "s.mjs": `
+    import { always, simulate } from "seatrial";
+    const machine = {
+      disk: { empty: 0, write: (disk) => disk, pieces: (record) => [record] },
+      boot: () => ({ state: { log: [] }, effects: [] }),
+      step: (state, { id }) => ({ state: { log: [{ term: 1 }] }, effects: [{ kind: "reply", id, response: {} }] }),
+    };
+    const define = (name, holds) =>
+      simulate(name, { machine, processes: { a: {} }, faults: [], request: () => ({}), properties: [always("p", holds)] });
+    const isValid = ({ state }) => !state.log.some((entry) => entry.term < 1);
+    define("right", ([a]) => isValid(a));
+    define("misspelt", ([a]) => !a.state.log.some((entry) => entry.trem < 1));
+    define("asserts", ([a]) => { if (!isValid(a)) throw new Error("invalid"); });
+    // Any damaged call before a real one would make that one fail.
+    const terms = new Set();
+    const remembers = ([a]) => a.state.log.every(({ term }) => terms.add(term).size === 1);
+    define("closure", remembers);
+    define("same closure", remembers);`,
+});
+
+const run = (command: string) => inProcess(command.split(" "), project.top);
+const RUN = "run s.mjs --workers 1 --seed 1 --runs 4";
+const countsIn = (file: string) =>
+  JSON.parse(readFileSync(`${project.top}/${file}`, "utf8")).suites.flatMap(({ obligations }: SuiteResult) =>
+    Object.entries(countsBySubject(obligations, "property/can-fail")),
+  );
+
+test("run, verify and merged shards name the property that never fails, and only that", async () => {
+  for (const part of [1, 2]) await run(`${RUN} --shard ${part}/2 --json ${part}.json`);
+  const verify = "verify s.mjs --workers 1 --bounds requests=2 --no-coverage";
+  for (const command of [`${RUN} --json whole.json`, verify, "report 1.json 2.json"]) {
+    const text = (await run(command)).stdout.replace(/\s+/g, " ");
+    expect(text).toMatch(/Verdict: HOLDS .*with misspelt\/p never failing/);
+    expect(text).toContain("reads the field trem");
+  }
+  expect([...countsIn("1.json"), ...countsIn("2.json")]).toEqual(countsIn("whole.json"));
+  const gated = await run("report whole.json --min-coverage properties=100 --exit-code");
+  expect(gated).toMatchObject({ status: 3, stdout: expect.stringContaining("(4 of 5)") });
+  expect((await run("report whole.json --min-coverage properties=80 --exit-code")).status).toBe(0);
+  const whole = readFileSync(`${project.top}/whole.json`, "utf8");
+  project.write({ "main.json": whole.replace(/(can-fail misspelt\/p": ?)0/, (_, key) => `${key}1`) });
+  const compared = await run("report whole.json --baseline main.json --exit-code");
+  expect(compared).toMatchObject({ status: 3, stdout: expect.stringContaining("misspelt/p no longer fails") });
+});
+
+test("a condition that only asserts passes a replay", async () => {
+  expect((await run("replay --suites s.mjs --suite asserts --seed 1 --run 0")).status).toBe(0);
+});
+
+test("a loop that damage makes endless ends, whether or not it reads the state", () => {
+  const machine = defineMachine({ state: { count: 2 } });
+  const properties = [
+    always<TypesOf<typeof machine>>("reads", ([a]) => {
+      while (a!.state.count !== 2);
+      return true;
+    }),
+    always<TypesOf<typeof machine>>("counts", ([a]) => {
+      for (let left = a!.state.count; left !== 0; ) left--;
+      return true;
+    }),
+  ];
+  const suite = simulate("loops", { machine, processes: ["a"], properties });
+  const counts = probeConditions(suite, { ...planProbe(suite, {}, 1, true)!, runsMax: 1 });
+  expect(countsBySubject(counts, "property/can-fail")).toEqual({ "loops/reads": 0, "loops/counts": 0 });
+});

@@ -1,0 +1,96 @@
+/**
+ * Finds out whether users' conditions can fail. A probe makes runs of its own, always with the same seed, so its result
+ * depends neither on the campaign's seed nor on its workers.
+ *
+ * WARNING: a condition may keep damaged data in a closure, so probe only after the last run whose verdict counts.
+ */
+import { countOf, joinCounts, type ObligationCounts } from "../../engine/checkers/obligations.ts";
+import { scenarioOf } from "../../engine/harness/campaign/campaign.ts";
+import type { SuiteResult } from "../../engine/harness/results/result.ts";
+import { runScenario } from "../../engine/harness/run/run.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
+import { didYouMean } from "../../engine/narration/nearest.ts";
+import { walksOfSuite } from "../../engine/searches/walk-budget.ts";
+import { walksOf } from "../../engine/searches/walks.ts";
+import { ConditionProbe } from "./condition-probe.ts";
+import { findDiscardedResult } from "./discarded-results.ts";
+import { type ProbePlan, planProbe, withCounts } from "./plan.ts";
+
+/** The rest of a long run of a machine would give few samples. */
+const MACHINE_EVENTS_MAX = 20_000;
+/** A group of walks takes the place of some runs, because it reaches values that timed runs rarely do. */
+const WALKS = { first: 5, every: 20, steps: 20_000 };
+/** The runs in which a liveness condition with empty results must show whether it can also return true. */
+const RUNS_FOR_MEANING = 4;
+
+/** Probes the conditions of a test that has run in this thread. */
+export function withProbe(suite: AnySuite, result: SuiteResult): SuiteResult {
+  const { obligations, runs } = result;
+  return withCounts(result, probeConditions(suite, planProbe(suite, obligations, runs, runs > 0)));
+}
+
+/** Returns the counts to add to those of the test. */
+export function probeConditions(suite: AnySuite, plan: ProbePlan | null): ObligationCounts | undefined {
+  if (plan === null) return undefined;
+  const { measured, empty, runsMax, work } = plan;
+  const probes = new Map([...measured, ...empty].map((id) => [id, new ConditionProbe()]));
+  const isAmbiguous = (id: string) =>
+    empty.includes(id) && suite.properties.some((one) => one.id === id && one.kind === "eventually");
+  const open = new Map(probes);
+  for (let run = 0; run < runsMax && open.size > 0; run++) {
+    sampleRun(suite, run, open);
+    for (const [id, probe] of open) {
+      const needsMeaning = isAmbiguous(id);
+      probe.search(work, () => probe.hasFailed && !needsMeaning);
+      if (needsMeaning ? run + 1 >= RUNS_FOR_MEANING && probe.isEmptyAfterTest : probe.hasFailed) open.delete(id);
+    }
+  }
+  return joinCounts(
+    [...probes].flatMap(([id, probe]) => [
+      ...(measured.includes(id) ? coverageOf(id, probe, work) : []),
+      ...(empty.includes(id)
+        ? [countOf("property/empty-result", id, Number(isChecking(probe, isAmbiguous(id), work)))]
+        : []),
+    ]),
+  );
+}
+
+function sampleRun(suite: AnySuite, run: number, probes: ReadonlyMap<string, ConditionProbe>): void {
+  const isOfWalks = run % WALKS.every === WALKS.first && walksOfSuite(suite) !== undefined;
+  const properties = suite.properties.map((property): typeof property => {
+    const sampler = probes.get(property.id);
+    sampler?.beginRun(isOfWalks);
+    return { ...property, monitor: (context) => property.monitor({ ...context, ...(sampler && { sampler }) }) };
+  });
+  const profile = suite.profiles["quick"] ?? Object.values(suite.profiles)[0]!;
+  const limits = suite.exploration === undefined ? {} : { eventsMax: MACHINE_EVENTS_MAX };
+  try {
+    const [sampled, scenario] = [{ ...suite, properties }, scenarioOf(suite, { seed: 1, profile }, run)];
+    if (isOfWalks) Array.from(walksOf(sampled, scenario, WALKS.steps, profile.operationsMax));
+    else runScenario(sampled, scenario, limits);
+  } catch {
+    // The cause may be damaged data in a closure. The samples so far are valid, and fewer samples never make a pass.
+  }
+}
+
+/** Says whether a condition has failed. If it has not, adds the causes that its calls have shown. */
+function coverageOf(id: string, probe: ConditionProbe, work: number): readonly ObligationCounts[] {
+  const search = () => probe.search(work, () => probe.hasFailed);
+  const discarded = probe.hasFailed ? null : findDiscardedResult(search);
+  if (probe.hasFailed) return [countOf("property/can-fail", id, 1)];
+  const hints = probe.missingFields.slice(0, 1).map(({ key, parent }) => {
+    const hint = didYouMean(String(key), Object.getOwnPropertyNames(parent!.value));
+    return countOf("property/undoubted", `${id} reads the field ${key} of an object that never has it${hint}`);
+  });
+  const mistakes = discarded === null ? [] : [countOf("property/uses-results", `${id} ${discarded}`)];
+  return [countOf("property/can-fail", id), ...hints, ...mistakes];
+}
+
+/** Whether an empty result means that the condition has made its test. For this, a failure on any state is enough. */
+function isChecking(probe: ConditionProbe, isLiveness: boolean, work: number): boolean {
+  if (!probe.hasFailed) {
+    probe.useOwnWords();
+    probe.search(RUNS_FOR_MEANING * work, () => probe.hasFailed && !isLiveness);
+  }
+  return isLiveness ? probe.isEmptyAfterTest : probe.hasFailed;
+}
