@@ -3,6 +3,9 @@ import type { Verdict } from "../../src/engine/harness/run/run.ts";
 import { SUITES } from "../../src/entries/built-in-suites.ts";
 import { bugNamed, loadCatalogue, patchedBug } from "../../src/runner/bugs/catalogue.ts";
 import { findingsForWorkers, loadFindings } from "../../src/runner/bugs/known-findings.ts";
+import { runCorpusEntry } from "../../src/runner/campaign/corpus-run.ts";
+import { mismatchOf } from "../../src/runner/loader/corpus.ts";
+import { findScenarios } from "../../src/runner/loader/regressions.ts";
 import { loadScenario } from "../../src/runner/loader/scenarios.ts";
 import { WorkerPool } from "../../src/runner/workers/pool.ts";
 
@@ -36,6 +39,29 @@ describe.each(findings.map((entry) => [entry.id, entry] as const))("%s", (id, { 
     await expect(pool.run("load", { suite, bug })).resolves.toBeNull();
   });
 });
+
+// CI runs the campaigns of these suites without their corpus. Beyond the tests of each folder, a campaign would check the
+// finding that a scenario names, and try variations of a saved regression.
+describe.each(SUITES.filter(({ name }) => ["control-plane", "scheduler"].includes(name)))(
+  "the corpus of $name",
+  (suite) => {
+    const { entries, dropped } = findScenarios(SUITES, suite, undefined);
+    const remaining = entries.filter(({ file, scenario: { expect: expected } }) => {
+      const isTestedAbove = findings.some(({ id, finding }) => id === expected?.finding && finding.scenario === file);
+      return expected?.regressionOf !== undefined || (expected?.finding !== undefined && !isTestedAbove);
+    });
+
+    test("has no file that a campaign would drop", () => {
+      expect(dropped).toEqual([]);
+    });
+
+    test.for(remaining)("$file does in a campaign what it expects", async (given) => {
+      const { entry, result, findings: explaining } = await runCorpusEntry(pool, given, false);
+      expect(result.verdict.kind).not.toBe("unknown");
+      expect(mismatchOf(entry, result, explaining)).toBeNull();
+    });
+  },
+);
 
 test("victim-takes-back-its-claim does not hide K24, with which the replacement also takes the preemptor's room", async () => {
   const bug = patchedBug(bugNamed(loadCatalogue(), "K24"));
