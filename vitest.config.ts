@@ -1,12 +1,12 @@
 import process from "node:process";
 import { defineConfig } from "vitest/config";
 import { LongestFirst } from "./test/longest-first.ts";
+import { END_TO_END_PROJECTS, FOLDERS } from "./test/projects.ts";
 import { filesWithLongCases, QUICK_EXEC_ARGV } from "./test/quick-projects.ts";
 import { QuietReporter } from "./test/quiet-reporter.ts";
 import { SkipReporter } from "./test/skip-reporter.ts";
 import { TimeReporter } from "./test/time-reporter.ts";
 
-const FOLDERS = "{src,models,properties,scenarios,test,upstream,bench}";
 /** Slow tests, and those that start processes, browsers or servers. */
 const END_TO_END = `${FOLDERS}/**/*.e2e.test.ts`;
 
@@ -20,9 +20,7 @@ const NATIVE_IMPORTS = !isCounting && {
   experimental: { viteModuleRunner: false, nodeLoader: false },
   execArgv: ["--import", new URL("test/native-imports.mjs", import.meta.url).href],
 };
-/** The end-to-end tests that call `vi.mock`, which needs Vite. */
-const WITH_MOCKS = ["src/cli/commands/bugs.e2e.test.ts"];
-const E2E = { globalSetup: "test/e2e-setup.mjs", testTimeout: 180_000, hookTimeout: 600_000 };
+const E2E = { globalSetup: "test/e2e-setup.mjs", testTimeout: 180_000, hookTimeout: 600_000, maxConcurrency: 2 };
 
 export default defineConfig({
   // Examples import seatrial by its name.
@@ -62,8 +60,10 @@ export default defineConfig({
           ...NATIVE_IMPORTS,
         },
       },
-      { extends: true, test: { name: "e2e", include: [END_TO_END], exclude: WITH_MOCKS, ...E2E, ...NATIVE_IMPORTS } },
-      { extends: true, test: { name: "e2e-with-mocks", include: WITH_MOCKS, ...E2E } },
+      ...END_TO_END_PROJECTS.map(({ needsVite, ...project }) => ({
+        extends: true as const,
+        test: { ...project, ...E2E, ...(!needsVite && NATIVE_IMPORTS) },
+      })),
     ],
     coverage: {
       enabled: isCounting,

@@ -7,8 +7,11 @@ import { join } from "node:path";
 
 /** @param {import("vitest/node").TestProject} project */
 export default function setup(project) {
+  // Each project runs this setup, and inherits the values of the root project.
+  const root = project.vitest.getRootProject();
+  if (root.getProvidedContext().packageFolder !== undefined) return undefined;
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "seatrial-package-")));
-  project.provide("packageFolder", folder);
+  root.provide("packageFolder", folder);
   // This takes many seconds, in which vitest has to go on and stop its last worker.
   return () => rm(folder, { recursive: true, force: true });
 }
