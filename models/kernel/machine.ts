@@ -171,8 +171,8 @@ export interface DiskFormat<T extends MachineTypes> {
    */
   pieces(record: T["record"]): readonly T["record"][];
   /**
-   * Returns the name of the file that a record is written to. In a crash, each file loses unsynced records
-   * independently of the others, and keeps a prefix of its own records. By default, all records go to one file.
+   * Returns the name of the file that a record is written to. In the fault `crashByFile`, which this function adds to
+   * the default faults, each file independently keeps a prefix of its unsynced records. By default, there is one file.
    */
   file?(this: void, record: T["record"]): string;
   /**

@@ -14,7 +14,7 @@ import type { Workload } from "./clients/operations.ts";
 import type { ClientRequest } from "./clients/requests.ts";
 import { machineWorkload, type Requests } from "./clients/workload.ts";
 import { createGuard, withNoProcessThrows } from "./contract/index.ts";
-import { mayTakeRequests, processesOf } from "./contract/processes.ts";
+import { declaresFiles, mayTakeRequests, processesOf } from "./contract/processes.ts";
 import { machineExploration, scopeOf } from "./exploration.ts";
 import { failureRulesOf, findForbiddenLoss, withFailures } from "./failures.ts";
 import { type FaultFreeRun, faultPointsIn, observeFaultFreeRun } from "./fault-points.ts";
@@ -157,7 +157,9 @@ export function machineSuite<T extends MachineTypes>(name: string, simulation: S
   const ids = members.map(({ id }) => id);
   const serving = members.filter(mayTakeRequests).map(({ id }) => id);
   const properties = withNoProcessThrows(rest.properties);
-  const { request, requestTo = serving, faults = DEFAULT_FAULTS, symmetric = [], bounds, clockStepsMs } = rest;
+  const faults =
+    rest.faults ?? (members.some(declaresFiles) ? [...DEFAULT_FAULTS, "crashByFile" as const] : DEFAULT_FAULTS);
+  const { request, requestTo = serving, symmetric = [], bounds, clockStepsMs } = rest;
   const asked = request === undefined ? [] : requestTo;
   const workload = machineWorkload<T>({ ids, asked }, request);
   const more = {
@@ -181,7 +183,7 @@ export function machineSuite<T extends MachineTypes>(name: string, simulation: S
   // The guard gives each process its own machine.
   const machine = members[0]?.machine as Machine<T>;
   const own = { machine, requestTo: request === undefined ? (rest.requestTo ?? ids) : asked, configOf };
-  const suite = createSuite(name, { ...rest, ...own, properties, ids, workload, walks, more });
+  const suite = createSuite(name, { ...rest, ...own, faults, properties, ids, workload, walks, more });
   if (ids.length === 0) throw new Error("processes: expected one or more processes, such as { a: {} }");
   const { system } = suite;
   const guard = createGuard(members);

@@ -1,4 +1,4 @@
-import { ALL_SEARCHES, every, type Handlers, MS, systemOf, TIMED_RUNS } from "./machine.ts";
+import { ALL_SEARCHES, every, type Handlers, MS, systemOf, TIMED_RUNS, withFiles } from "./machine.ts";
 import type { Pair } from "./pair.ts";
 
 /** A leader repeats an entry until the replica acknowledges it. From then on, the replica must have it. */
@@ -31,7 +31,7 @@ const lateSync: Handlers = {
 
 /** A process writes data and an index. At a start, the index must not point beyond the data. */
 const indexed = (write: Handlers[string]) =>
-  systemOf({ a: every(200, write, (_, state) => (state.isWrong = state.index > (state.data ?? 0))) });
+  withFiles(systemOf({ a: every(200, write, (_, state) => (state.isWrong = state.index > (state.data ?? 0))) }));
 const nextOf = (state: { data?: number }) => (state.data = (state.data ?? 0) + 1);
 
 /** A process acts on a lease after some syncs. The bug does not look at the clock again. */
@@ -85,7 +85,7 @@ export const MACHINE_DISK_PAIRS: readonly Pair[] = [
       }),
   },
   {
-    ...TIMED_RUNS,
+    ...ALL_SEARCHES,
     fault: "crashByFile",
     effect: "A later write to one file survives, and an earlier write to another is lost.",
     alongside: ["crash"],

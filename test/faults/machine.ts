@@ -45,12 +45,11 @@ export function every(ms: number, act: Handlers[string], boot?: Handlers[string]
   };
 }
 
-/** Each field of a record is a piece, and the name of its first field is its file. */
+/** Each field of a record is a piece. */
 const disk: DiskFormat<Types> = {
   empty: {},
   write: (durable, record) => ({ ...durable, ...record }),
   pieces: (record) => Object.entries(record).map(([key, value]) => ({ [key]: value })),
-  file: (record) => Object.keys(record)[0] ?? "",
 };
 
 /**
@@ -83,4 +82,10 @@ export function systemOf(
       always<Types>("invariant", (nodes) => !isWrong(Object.fromEntries(nodes.map(({ id, state }) => [id, state])))),
     ],
   };
+}
+
+/** Writes each record to the file with the name of its first field. */
+export function withFiles(system: ReturnType<typeof systemOf>): ReturnType<typeof systemOf> {
+  const file = (record: Fields) => Object.keys(record)[0] ?? "";
+  return { ...system, machine: { ...system.machine, disk: { ...disk, file } } };
 }

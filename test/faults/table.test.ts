@@ -22,7 +22,9 @@ test("each kind of fault of state machines has a pair for timed runs", () => {
 });
 
 test.each(["walks", "verify"] as const)("each kind of fault that scripts have has a pair for %s", (subject) => {
-  expect(kindsWithoutPair(subject)).toEqual(beyondScripts(FAULT_KINDS).filter((kind) => kind !== "reset"));
+  expect(kindsWithoutPair(subject)).toEqual(
+    beyondScripts(FAULT_KINDS).filter((kind) => kind !== "reset" && kind !== "crashByFile"),
+  );
 });
 
 function renderTable(): string {

@@ -59,3 +59,8 @@ export function mayTakeRequests({ machine }: UserProcess<MachineTypes>): boolean
   const definition = definitionOf(machine);
   return definition === undefined || definition.request !== undefined;
 }
+
+/** Whether a process says to which file each of its records belongs. */
+export function declaresFiles<T extends MachineTypes>({ machine }: UserProcess<T>): boolean {
+  return machine.disk?.file !== undefined;
+}

@@ -243,11 +243,12 @@ class Attempt<Op> {
 
   /** For a state machine, `corrupt` is a crash after which the process stays down. */
   #coveredFaults(): readonly string[] {
-    const { failures, connections } = this.#space.rules;
+    const { failures, connections, allowed } = this.#space.rules;
     const listed = (kind: string) => this.#options.exploration.faults.filter((one) => one === kind);
     return [
       ...(failures?.hasLosses ? [STAY_DOWN, ...listed("corrupt")] : []),
       ...(connections?.hasResets ? listed("reset") : []),
+      ...(allowed.crash === undefined ? [] : listed("crashByFile")),
     ];
   }
 

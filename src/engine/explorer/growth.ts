@@ -1,5 +1,6 @@
 /** Finds the part of the state that keeps a search from ending. */
-import { type Local, type Message, recoveredOf } from "./processes.ts";
+import { recoveredOf } from "./disks.ts";
+import type { Local, Message } from "./processes.ts";
 
 /** A process at one point of a path, with the messages in flight to it. */
 export interface Stage {

@@ -2,12 +2,13 @@
 
 import type { ClockReading, Effect, Input, MachineTypes, SetTimer, Step } from "../../../models/kernel/index.ts";
 import { fieldOf } from "../simulator/collections.ts";
-import { beginsWithSync, withPieces } from "../simulator/disk.ts";
+import { beginsWithSync } from "../simulator/disk.ts";
 import { firstEffects } from "../simulator/script/agenda.ts";
 import type { Allowed, Interruption } from "../simulator/script/schema.ts";
 import { messageDetail, type System } from "../simulator/system.ts";
 import { resetMessage } from "../simulator/tcp.ts";
 import { Combinations } from "./combinations.ts";
+import { DiskRules, type DiskState, recoveredOf } from "./disks.ts";
 import { Encoder, UnknownNumber } from "./encoding.ts";
 import type { Change, Folds } from "./folds.ts";
 import { type MemoryMeter, Pool, type Pooled } from "./pool.ts";
@@ -41,7 +42,7 @@ export interface Origin {
 }
 
 /** The state of one process, with its timers and its disk. */
-export interface Local {
+export interface Local extends DiskState {
   readonly id: number;
   readonly process: number;
   /** The machine's state, or null while the process is down. */
@@ -49,14 +50,6 @@ export interface Local {
   /** The timers that are set, sorted by name, and the stimulus for each. */
   readonly timers: readonly SetTimer[];
   readonly firings: readonly Stimulus[];
-  readonly durable: Pooled;
-  /**
-   * The distinct contents that a power failure can make of the records which killed incarnations have left unsynced.
-   * The last one has all those records. The records themselves would grow with each kill, so that no search would end.
-   */
-  readonly inherited: readonly Pooled[];
-  /** The unsynced records of this incarnation. */
-  readonly unsynced: readonly Pooled[];
   readonly powerLosses: number;
   readonly origin: Origin | null;
   /** The outcomes that are known so far, by the id of the stimulus: of whole steps, and of steps with a crash. */
@@ -67,8 +60,6 @@ export interface Local {
   /** The outcome of all steps that do nothing. */
   idle: Outcome | null;
 }
-
-type DiskState = Pick<Local, "durable" | "inherited" | "unsynced">;
 
 /** The messages that one step sends to one process, in order. */
 export interface Batch {
@@ -129,6 +120,7 @@ export class Processes {
   readonly #folds: Folds | null;
   readonly #values: Pool<Pooled>;
   readonly #batches: readonly Pool<Batch>[];
+  readonly #disks: readonly DiskRules[];
   readonly #indexes: ReadonlyMap<string, number>;
   readonly #clock: ClockReading;
   /** Whether the present step has used the unknown time in {@link #clock}. */
@@ -157,6 +149,9 @@ export class Processes {
     this.locals = system.processes.map(() => new Pool(meter));
     this.stimuli = system.processes.map(() => new Pool(meter));
     this.#batches = system.processes.map(() => new Pool(meter));
+    this.#disks = system.processes.map(
+      ({ machine }) => new DiskRules(machine.disk, allowed, (value) => this.pooled(value)),
+    );
     this.#indexes = new Map(system.processes.map(({ id }, index) => [id, index]));
     system.pickWith?.(this.#combinations.picker);
     const time = new UnknownNumber(() => (this.#isClockUsed = true));
@@ -235,10 +230,13 @@ export class Processes {
       const { local, stimulus, outcome } = move;
       const { process } = local;
       const { crash, next } = outcome;
-      if (this.#system.processes[process]!.machine.disk.syncsAtBoot === true) return move;
+      if (!this.#disks[process]!.forgetsPieces) return move;
       const effects = isStep(move) ? this.#step(local, stimulus, outcome).effects : NONE;
-      const disk = this.#write(process, disks[process]!, crash ? firstEffects(effects, crash.afterEffects) : effects);
-      const keep = crash?.kind === "crash" ? [...this.#stages(process, disk)].indexOf(next.durable) : -1;
+      const disk = this.#disks[process]!.write(
+        disks[process]!,
+        crash ? firstEffects(effects, crash.afterEffects) : effects,
+      );
+      const keep = crash?.kind === "crash" ? [...this.#disks[process]!.stages(disk)].indexOf(next.durable) : -1;
       this.#takeFailure(local);
       disks[process] = crash?.kind === "crash" ? next : disk;
       return keep > 0 ? { ...move, outcome: { ...outcome, crash: { ...crash, keep } } } : move;
@@ -349,12 +347,12 @@ export class Processes {
     for (const afterEffects of [...(isFirstPoint ? [0] : []), ...this.#crashPoints(local, effects)]) {
       const { disk, batches, replies } = this.#carryOut(origin, firstEffects(effects, afterEffects));
       const sent = batches.filter(({ to }) => to !== local.process);
-      for (const { kind, keep, left } of this.#disksAfterCrash(local, disk)) {
-        const powerLosses = local.powerLosses + (kind === "crash" && this.#precision.hasBoots ? 1 : 0);
+      for (const { crash: stop, left } of this.#disks[local.process]!.afterCrash(disk)) {
+        const powerLosses = local.powerLosses + (stop.kind === "crash" && this.#precision.hasBoots ? 1 : 0);
         const failure = this.#takeFailure(local);
-        const next = this.#local({ ...local, state: null, timers: NONE, ...left, unsynced: NONE, powerLosses }, origin);
+        const next = this.#local({ ...local, state: null, timers: NONE, ...left, powerLosses }, origin);
         const key = `${next.id} ${sent.map(({ to, id }) => `${to}:${id}`)} ${replies.length} ${failure}`;
-        const crash = { kind, ...(keep > 0 && { keep }), afterEffects };
+        const crash = { ...stop, afterEffects };
         const isUndone = afterEffects <= 1 && beginsWithSync(effects);
         const outcome = {
           ...whole,
@@ -388,52 +386,6 @@ export class Processes {
       const isLikeLoss = this.#allowed.loss !== undefined && !this.#precision.hasSends;
       return effect.kind === "send" && next?.kind === "send" && isLikeLoss ? [] : [i + 1];
     });
-  }
-
-  *#disksAfterCrash({ process }: Local, disk: DiskState) {
-    if (this.#allowed.kill !== undefined)
-      yield { kind: "kill", keep: 0, left: this.#diskAfterKill(process, disk) } as const;
-    if (this.#allowed.crash === undefined) return;
-    let keep = 0;
-    for (const durable of this.#stages(process, disk))
-      yield { kind: "crash", keep: keep++, left: { durable, inherited: NONE } } as const;
-  }
-
-  #diskAfterKill(process: number, disk: DiskState): Omit<DiskState, "unsynced"> {
-    const { durable } = disk;
-    const whole = this.#withAllRecords(process, disk);
-    if (this.#system.processes[process]!.machine.disk.syncsAtBoot === true) return { durable: whole, inherited: NONE };
-    const stages = new Set(this.#allowed.crash === undefined ? NONE : this.#stages(process, disk));
-    const partial = [...stages].filter((stage) => stage !== durable && stage !== whole);
-    return { durable, inherited: partial.length === 0 && whole === durable ? NONE : [...partial, whole] };
-  }
-
-  /** Yields the contents that a power failure can leave. Without inherited records, the n-th has n pieces. */
-  *#stages(process: number, disk: DiskState): Generator<Pooled> {
-    const format = this.#system.processes[process]!.machine.disk;
-    const records = disk.unsynced.map(({ value }) => value);
-    const pieces = records.reduce((sum: number, record) => sum + format.pieces(record).length, 0);
-    yield* [disk.durable, ...disk.inherited];
-    for (let keep = 1; keep <= pieces; keep++)
-      yield this.pooled(withPieces(format, recoveredOf(disk).value, records, keep));
-  }
-
-  #withAllRecords(process: number, disk: DiskState): Pooled {
-    const format = this.#system.processes[process]!.machine.disk;
-    const recovered = recoveredOf(disk);
-    if (disk.unsynced.length === 0) return recovered;
-    return this.pooled(disk.unsynced.reduce((content, { value }) => format.write(content, value), recovered.value));
-  }
-
-  /** Returns a disk after the writes among some effects. */
-  #write(process: number, before: DiskState, effects: readonly Effect<MachineTypes>[]): DiskState {
-    let disk = { durable: before.durable, inherited: before.inherited, unsynced: before.unsynced };
-    for (const effect of effects) {
-      if (effect.kind !== "persist") continue;
-      disk.unsynced = [...disk.unsynced, this.pooled(effect.record)];
-      if (effect.sync) disk = { durable: this.#withAllRecords(process, disk), inherited: NONE, unsynced: NONE };
-    }
-    return disk;
   }
 
   #step(local: Local, stimulus: Stimulus, { atUs, picks }: Pick<Outcome, "atUs" | "picks">): Step<MachineTypes> {
@@ -483,7 +435,7 @@ export class Processes {
       }
     }
     const batches = this.batchesOf(sent);
-    const disk = this.#write(local.process, local, effects);
+    const disk = this.#disks[local.process]!.write(local, effects);
     return { disk, timers, batches, replies: replies.length === 0 ? NONE : replies, started };
   }
 
@@ -551,11 +503,6 @@ export function alternativesOf(first: Outcome): readonly Outcome[] {
   const all = [first];
   for (let next = first.alternative; next !== null; next = next.alternative) all.push(next);
   return all;
-}
-
-/** Returns the durable content, with the records that killed incarnations have left in the page cache. */
-export function recoveredOf({ durable, inherited }: DiskState): Pooled {
-  return inherited.at(-1) ?? durable;
 }
 
 /** Returns the outcome of a step that does nothing, or of an input that finds a process down. */

@@ -1,4 +1,5 @@
 import type { DiskFormat, Effect, MachineTypes, Micros } from "../../../models/kernel/index.ts";
+import { groupBy } from "./collections.ts";
 import { randomHeavyTail, randomInt, randomUniform, type StreamKey } from "./random.ts";
 import type { DiskRewrite } from "./storage.ts";
 import type { DiskProfile } from "./system.ts";
@@ -143,6 +144,16 @@ export class Disk<T extends MachineTypes> {
     this.#inherited = null;
   }
 
+  get unsyncedFiles(): ReadonlyMap<string, readonly T["record"][]> {
+    return recordsByFile(this.#format, this.#unsynced);
+  }
+
+  /** Like {@link keepPieces}, but with a number of whole records for each of the {@link unsyncedFiles}. */
+  keepByFile(counts: readonly number[]): void {
+    this.durable = withFilePrefixes(this.#format, this.durable, this.#unsynced, counts);
+    this.keepPieces(0);
+  }
+
   /** Copies the state of another disk. */
   takeOver(other: Disk<T>): void {
     const { durable, full, stoppedProcess, slowUs, hung, hangsIn } = other;
@@ -169,20 +180,38 @@ export class Disk<T extends MachineTypes> {
    * nothing and returns false if fewer than two files have unsynced records.
    */
   #losePowerByFile(): boolean {
-    const { file } = this.#format;
-    const unsynced = this.#unsynced;
-    const files = [...new Set(unsynced.map((record) => file?.(record) ?? ""))];
+    const files = [...this.unsyncedFiles.values()];
     if (files.length < 2) return false;
     const crash = this.#crashes++;
-    const left = files.map((name, i) => {
-      const count = unsynced.filter((record) => file!(record) === name).length;
-      return randomInt(this.#key, crash, SALT.files + i, 0, count);
-    });
-    for (const record of unsynced)
-      if (left[files.indexOf(file!(record))]!-- > 0) this.durable = this.#format.write(this.durable, record);
-    unsynced.length = 0;
+    this.keepByFile(files.map(({ length }, i) => randomInt(this.#key, crash, SALT.files + i, 0, length)));
     return true;
   }
+}
+
+/** Groups records by their file, in the order in which the files were first written. */
+export function recordsByFile<T extends MachineTypes>(
+  { file }: DiskFormat<T>,
+  records: readonly T["record"][],
+): ReadonlyMap<string, readonly T["record"][]> {
+  return groupBy(records, (record) => file?.(record) ?? "");
+}
+
+/** Returns the content of a disk that the first `counts[n]` records of the n-th file have reached. */
+export function withFilePrefixes<T extends MachineTypes>(
+  format: DiskFormat<T>,
+  durable: T["durable"],
+  records: readonly T["record"][],
+  counts: readonly number[],
+): T["durable"] {
+  const leftByFile = new Map<string, number>();
+  let content = durable;
+  for (const record of records) {
+    const file = format.file?.(record) ?? "";
+    const left = leftByFile.get(file) ?? counts[leftByFile.size] ?? 0;
+    leftByFile.set(file, left - 1);
+    if (left > 0) content = format.write(content, record);
+  }
+  return content;
 }
 
 /** Returns the content of a disk that the first `count` pieces of some records have reached. */

@@ -46,6 +46,9 @@ const EVENTS_PER_CHOICE = 8;
 /** The maximum number of times in a row that a timer without visible effect, such as a tick, fires for free. */
 const TICKS_MAX = 64;
 
+/** A power failure draws the losses of this many files. Any further files lose all their unsynced records. */
+const FILES_MAX = 4;
+
 /**
  * Chooses the events of a short run at random: the next delivery, loss, duplicate, timer, operation or crash.
  *
@@ -76,6 +79,8 @@ export class Walker<T extends MachineTypes> implements Director<T> {
   readonly #weights = new Float64Array(KINDS.length);
   /** The number of processes, or 0 if this walk isolates none. */
   #isolableProcesses = 0;
+  /** Whether a power failure may treat the files of a disk independently. */
+  #hasFiles = false;
   #draws = 0;
   /** The probability that the next choice is not the delivery of a ready message. */
   #impatience = 0;
@@ -183,6 +188,9 @@ export class Walker<T extends MachineTypes> implements Director<T> {
     this.#operationsLeft = this.#settings.operationsMax;
     this.#eventsMax = world.events + EVENTS_PER_CHOICE * this.#left;
     const { isolates, keepsCutOff } = this.#settings;
+    this.#hasFiles =
+      allowed.crashByFile !== undefined &&
+      world.system.processes.some(({ machine }) => machine.disk.file !== undefined);
     this.#isolableProcesses = isolates && (allowed.loss ?? allowed.delay) !== undefined ? world.processes.length : 0;
     if (this.#isolableProcesses === 0) this.#isolated = -1;
     else if (this.#isolated < 0 || this.#random() >= SAME_ISOLATION)
@@ -397,6 +405,7 @@ export class Walker<T extends MachineTypes> implements Director<T> {
     return {
       kind: crash.kind,
       keep: crash.keep,
+      keepByFile: crash.keepByFile,
       effectsDone: (count) => (done ??= count === 0 || draw & 1 ? count : 1 + ((draw >>> 1) % count)),
     };
   }
@@ -405,6 +414,12 @@ export class Walker<T extends MachineTypes> implements Director<T> {
     if (this.#crashesLeft === 0 || (allowed.crash ?? allowed.kill) === undefined) return null;
     this.#crashesLeft--;
     const isKill = allowed.crash === undefined || (allowed.kill !== undefined && this.#random() < 0.2);
+    if (!isKill && this.#hasFiles && this.#random() < 0.5)
+      return {
+        kind: "crash",
+        keep: 0,
+        keepByFile: Array.from({ length: FILES_MAX }, () => this.#pick([0, 0, 1, 1000])!),
+      };
     return { kind: isKill ? "kill" : "crash", keep: this.#pick([0, 0, 0, 1, 2, 3, 1000])! };
   }
 

@@ -96,13 +96,12 @@ export function* simplerEvents(event: ScriptEvent, allows: Script["allows"]): It
 }
 
 /** A crash that needs no lost write becomes a kill. */
-function* simplerCrashes<Crash extends { readonly kind: string; readonly keep?: number }>(
-  crash: Crash,
-  allows: Script["allows"],
-): Iterable<Crash> {
+function* simplerCrashes<
+  Crash extends { readonly kind: string; readonly keep?: number; readonly keepByFile?: unknown },
+>(crash: Crash, allows: Script["allows"]): Iterable<Crash> {
   if (crash.kind !== "crash") return;
-  const { keep = 0, ...rest } = crash;
+  const { keep = 0, keepByFile, ...rest } = crash;
   if (allows.includes("kill")) yield { ...rest, kind: "kill" } as Crash;
-  if (keep > 0) yield rest as Crash;
+  if (keep > 0 || keepByFile !== undefined) yield rest as Crash;
   for (const less of [1, 2, 3]) if (less < keep) yield { ...crash, keep: less };
 }

@@ -55,6 +55,8 @@ function* disturbancesOf(event: ScriptEvent): Iterable<readonly [field: string, 
   if (event.kind === "lose") yield ["kind", "loss"];
   if (event.kind === "deliver" && event.duplicate === true) yield ["duplicate", "disorder"];
   if ("interruptedBy" in event && event.interruptedBy !== undefined) yield ["interruptedBy", event.interruptedBy.kind];
+  if ("keepByFile" in event) yield ["keepByFile", "crashByFile"];
+  if ("interruptedBy" in event && event.interruptedBy?.keepByFile !== undefined) yield ["interruptedBy", "crashByFile"];
 }
 
 /**

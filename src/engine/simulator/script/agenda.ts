@@ -5,7 +5,7 @@ import { ANY_INCARNATION, EVENT, type Process, type Timer, WorldEvent } from "..
 import { noticeEvent } from "../trace.ts";
 import type { World } from "../world.ts";
 import { type Allowed, allowedBy, type Disturbance } from "./schema.ts";
-import { describeEffect, lossText, msText } from "./words.ts";
+import { describeEffect, fileLossText, lossText, msText } from "./words.ts";
 
 /** The time that passes before each event of a script, except a timer. It is the shortest latency of a timed run. */
 export const GAP_US = 100;
@@ -57,6 +57,8 @@ export interface Crash {
   readonly kind: "crash" | "kill";
   /** The number of pieces of unsynced records that reach the disk. */
   readonly keep: number;
+  /** In place of `keep`: the number of unsynced records of each file that reach the disk. */
+  readonly keepByFile?: readonly number[] | undefined;
 }
 
 /** A crash in the middle of a step. */
@@ -425,18 +427,23 @@ export class ScriptedAgenda<T extends MachineTypes> implements Agenda<WorldEvent
     });
   }
 
-  #stop(process: Process<T>, { kind, keep }: Crash, when: string): void {
+  #stop(process: Process<T>, { kind, keep, keepByFile }: Crash, when: string): void {
     if (process.status !== "up" || !this.#world.mayStop(process.id)) return;
     const world = this.#world;
-    const { id } = process;
-    const pieces = process.disk.unsyncedPieces;
-    this.#report(kind, () =>
-      kind === "kill" ? `${id} is killed${when}` : `${id} loses power${when}${lossText(pieces, keep)}`,
-    );
-    if (kind === "kill") world.kill(process.id);
-    else {
-      process.disk.keepPieces(keep);
-      world.losePower(process.id, false);
+    const { id, disk } = process;
+    if (kind === "kill") {
+      this.#report(kind, () => `${id} is killed${when}`);
+      world.kill(id);
+    } else if (keepByFile === undefined) {
+      const pieces = disk.unsyncedPieces;
+      this.#report(kind, () => `${id} loses power${when}${lossText(pieces, keep)}`);
+      disk.keepPieces(keep);
+      world.losePower(id, false);
+    } else {
+      const files = disk.unsyncedFiles;
+      this.#report("crashByFile", () => `${id} loses power${when}${fileLossText(files, keepByFile)}`);
+      disk.keepByFile(keepByFile);
+      world.losePower(id, false);
     }
     world.enforceCrashStop(process);
     for (const message of this.messages.filter(isForEndedProcess)) this.#discard(message, "removed");

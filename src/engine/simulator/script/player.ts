@@ -84,7 +84,11 @@ export class ScriptPlayer<T extends MachineTypes> implements Director<T> {
       case "crash":
       case "kill":
         if (process?.status !== "up" || allowed[event.kind] === undefined) return null;
-        return { kind: "stop", process, crash: { kind: event.kind, keep: event.keep ?? 0 } };
+        return {
+          kind: "stop",
+          process,
+          crash: { kind: event.kind, keep: event.keep ?? 0, keepByFile: event.keepByFile },
+        };
       case "lose": {
         if (allowed.loss === undefined) return null;
         const all = agenda.messages.filter(({ sender }) => sender !== null);
@@ -123,8 +127,8 @@ export function targetOf<T extends MachineTypes>(operation: object, world: World
   return world.processes.find(({ id }) => id === to) ?? null;
 }
 
-function crashOf({ kind, keep = 0, afterEffects }: Interruption): CrashInStep {
-  return { kind, keep, effectsDone: () => afterEffects };
+function crashOf({ kind, keep = 0, keepByFile, afterEffects }: Interruption): CrashInStep {
+  return { kind, keep, keepByFile, effectsDone: () => afterEffects };
 }
 
 export function nameOf<T extends MachineTypes>({ event }: Pending<T>): string {

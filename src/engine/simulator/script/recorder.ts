@@ -75,6 +75,7 @@ function messageFields<T extends MachineTypes>(pending: Pending<T>, among: reado
   return { ...named, ...(nth > 1 && { nth }) };
 }
 
-function crashFields({ kind, keep }: Crash) {
+function crashFields({ kind, keep, keepByFile }: Crash) {
+  if (kind === "crash" && keepByFile !== undefined) return { kind, keepByFile };
   return { kind, ...(kind === "crash" && keep > 0 && { keep }) };
 }

@@ -11,6 +11,10 @@ const crashFields = {
     "`crash`: the host loses power. `kill`: only the process dies, and unsynced writes stay in the page cache.",
   ),
   keep: optional(Count, "For `crash`: how many pieces of the unsynced records reach the disk. Left out: none."),
+  keepByFile: optional(
+    Schema.Array(Count),
+    "For `crash`, in place of `keep`: how many unsynced records of each file reach the disk. The files are in the order of their first such record.",
+  ),
 };
 
 const choosesField = {
@@ -113,13 +117,14 @@ const ALLOWED_BY = {
   kill: ["kill"],
 } as const satisfies Record<string, readonly Fault["kind"][]>;
 
-/** `reset` breaks a TCP connection. */
-export type Disturbance = keyof typeof ALLOWED_BY | "reset";
+/** `reset` breaks a TCP connection. `crashByFile` is a crash with `keepByFile`. */
+export type Disturbance = keyof typeof ALLOWED_BY | "reset" | "crashByFile";
 
 /** For each disturbance, the kind of fault that allows it, or undefined if it is not allowed. */
 export type Allowed = Readonly<Record<Disturbance, Fault["kind"] | undefined>>;
 
 export function kindsAllowing(disturbance: Disturbance): readonly Fault["kind"][] {
+  if (disturbance === "crashByFile") return [disturbance];
   return disturbance === "reset" ? ["reset", ...ALLOWED_BY.loss] : ALLOWED_BY[disturbance];
 }
 
@@ -134,6 +139,7 @@ export function allowedBy(kinds: readonly Fault["kind"][], isTcp = false): Allow
     disorder: isTcp ? undefined : first("disorder"),
     pause: first("pause"),
     crash: first("crash"),
+    crashByFile: first("crashByFile"),
     kill: first("kill"),
   };
 }

@@ -29,3 +29,11 @@ export function lossText(pieces: number, keep: number): string {
   if (keep >= pieces) return "";
   return keep === 0 ? "; its unsynced writes are lost" : `; the disk keeps ${keep} of ${pieces} unsynced pieces`;
 }
+
+/** Says how many unsynced records each file keeps in a power failure. */
+export function fileLossText(files: ReadonlyMap<string, readonly unknown[]>, counts: readonly number[]): string {
+  const shares = [...files].map(
+    ([name, { length }], i) => `${JSON.stringify(name)} keeps ${Math.min(counts[i] ?? 0, length)} of ${length}`,
+  );
+  return shares.length === 0 ? "" : `; of the unsynced records, the file ${shares.join(", ")}`;
+}
