@@ -1,6 +1,6 @@
 /** Finds the options of a simulation that may be meant, but that are more often a slip which empties its runs. */
 import type { MachineTypes } from "../../models/kernel/index.ts";
-import { definitionOf, processesOf, type UserProcess } from "./contract/processes.ts";
+import { declaresFiles, definitionOf, processesOf, type UserProcess } from "./contract/processes.ts";
 import type { Simulation } from "./simulate.ts";
 
 /** A shorter fault phase has probably been given in seconds. */
@@ -8,12 +8,14 @@ const CHAOS_MS_MIN = 100;
 
 /** Returns the parts that a simulation does without, for the extent of its verdict. */
 export function partsLeftOutOf(options: object): readonly string[] {
-  const { request, properties, raft, chaosMs = CHAOS_MS_MIN } = options as Partial<Simulation<MachineTypes>>;
+  const { request, faults, properties, raft, chaosMs = CHAOS_MS_MIN } = options as Partial<Simulation<MachineTypes>>;
   const processes = processesOf(options);
   const hasNoCheck =
     processes.length > 0 && raft === undefined && properties!.flat().every(({ kind }) => kind === "sometimes");
+  const ignoresFiles = processes.some(declaresFiles) && faults?.includes("crash") && !faults.includes("crashByFile");
   return [
     ...(processes.some(takesRequests) && request === undefined ? ["requests"] : []),
+    ...(ignoresFiles ? ["the fault crashByFile"] : []),
     ...(hasNoCheck ? ["properties of its own"] : []),
     ...(chaosMs < CHAOS_MS_MIN ? [`faults after the first ${chaosMs} ms`] : []),
   ];

@@ -63,6 +63,7 @@ test("survivors are printed and are on the page, and a low score does not pass",
   expect(all.stdout).toContain("The score is below 90 %");
   expect(all.status).toBe(1);
   const page = readFileSync(reports.at("all", "mutation", "campaign.html"), "utf8");
+  expect(page).toMatch(/<h1 class="bad">Mutation score \d+ %/);
   expect(page).toContain("<del>last &lt; 3</del><ins>last &gt;= 3</ins>");
   expect(page).toContain(`[${location.start.line},&quot;${id} survived`);
 });

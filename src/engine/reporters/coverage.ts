@@ -7,6 +7,7 @@ import { isRuleHit, MESSAGES_COMPONENT, type RuleRow, ruleRowsOf, usedColumns } 
 import { codeShares, fraction, missedOf, percent } from "./coverage/share.ts";
 import { allFiles, ruleShare } from "./coverage/totals.ts";
 import { formatTable, wrapText } from "./format.ts";
+import { situationsOf } from "./situations.ts";
 
 const WIDTH = 100;
 const NAME_WIDTH_MAX = 56;
@@ -20,8 +21,9 @@ export function renderCoverage(result: CampaignResult): string {
   return `${[...blocks, ...codeBlocks(allFiles(result))].join("\n\n")}\n`;
 }
 
-function situationBlocks({ suite, reached, verification }: SuiteResult): readonly string[] {
-  const lines = Object.entries(reached)
+function situationBlocks(result: SuiteResult): readonly string[] {
+  const { suite, verification } = result;
+  const lines = [...situationsOf(result)]
     .sort(([a, runsOfA], [b, runsOfB]) => runsOfA - runsOfB || compareText(a, b))
     .map(([id, runs]) => `${(runs === 0 ? "never" : formatCount(runs)).padStart(9)}  ${printable(id)}`);
   return lines.length === 0

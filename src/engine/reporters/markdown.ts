@@ -20,6 +20,7 @@ import {
   shortNumber,
 } from "./format.ts";
 import { describeOccurrences, nameOfFinding } from "./known-findings.ts";
+import { missedSituationsOf, situationsOf } from "./situations.ts";
 
 const MARKS = { holds: "✅ holds", violated: "❌ violated", unknown: "❓ undecided" } as const;
 
@@ -129,8 +130,8 @@ function suiteTable({ suites }: CampaignResult): string[] {
   ];
 }
 
-function describeMissed({ reached }: SuiteResult): string {
-  return `${Object.values(reached).filter((runs) => runs === 0).length} of ${Object.keys(reached).length}`;
+function describeMissed(suite: SuiteResult): string {
+  return `${missedSituationsOf(suite).length} of ${situationsOf(suite).length}`;
 }
 
 function searchesRow(suite: SuiteResult): string {
@@ -211,8 +212,9 @@ function errorPart(error: CampaignResult["faults"][number], result: CampaignResu
   ];
 }
 
-function unreachedPart({ suite, reached, runs }: SuiteResult): string[] {
-  const missed = Object.keys(reached).filter((id) => reached[id] === 0);
+function unreachedPart(result: SuiteResult): string[] {
+  const { suite, runs } = result;
+  const missed = missedSituationsOf(result);
   if (missed.length === 0 || runs === 0) return [];
   return detailsBlock(`${suite}: never reached: ${pluralize(missed.length, "situation")}`, [
     missed.map(code).join(", "),

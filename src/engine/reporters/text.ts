@@ -24,6 +24,7 @@ import {
 } from "./format.ts";
 import { invariantsOf } from "./invariants.ts";
 import { describeFinding } from "./known-findings.ts";
+import { situationsOf } from "./situations.ts";
 
 /** Functions that highlight parts of a text, for example with colours. */
 export interface Colors {
@@ -258,15 +259,6 @@ function sampleLines(suite: SuiteResult, { paint, paragraph }: Layout, prefix: s
     paint.doubtful(paragraph(`${prefix}${sample.heading}:`)),
     ...sample.lines.map((line) => `    ${printable(line)}`),
   ];
-}
-
-/**
- * Returns each `sometimes` property with the number of runs that reached it. Filters out the required properties of
- * other kinds, which `reached` also counts.
- */
-function situationsOf({ properties, reached }: SuiteResult): readonly (readonly [id: string, runs: number])[] {
-  const others = new Set(properties.filter(({ kind }) => kind !== "sometimes").map(({ id }) => id));
-  return Object.entries(reached).filter(([id]) => !others.has(id));
 }
 
 function fixedFailureLines(files: readonly string[], { paragraph }: Layout): string[] {

@@ -2,6 +2,7 @@ import { join, posix, relative, resolve, sep } from "node:path";
 import process from "node:process";
 import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/results/code-coverage.ts";
 import { printable } from "../../engine/narration/text.ts";
+import { hasBranchCounts } from "../../engine/reporters/coverage/share.ts";
 import { escapeXml } from "../../engine/reporters/junit.ts";
 import { VERSION } from "../loader/project.ts";
 import { writeAtomically } from "../loader/writing.ts";
@@ -183,8 +184,9 @@ function ratesOf(files: readonly FileCoverage[]): string {
   const { lines, branches } = totalsOf(files);
   const rateOf = ({ covered, total }: Ratio, ofNone: number) =>
     total === 0 ? ofNone : Math.floor((10_000 * covered) / total) / 10_000;
-  // Code without branches gets a branch rate of 1 only if it ran.
-  return `line-rate="${rateOf(lines, 0)}" branch-rate="${rateOf(branches, lines.covered > 0 ? 1 : 0)}" complexity="0"`;
+  // Code without branches gets a branch rate of 1 only if it ran. Go has no count of branches, but the format needs a rate.
+  const ofNoBranches = lines.covered > 0 && hasBranchCounts(files) ? 1 : 0;
+  return `line-rate="${rateOf(lines, 0)}" branch-rate="${rateOf(branches, ofNoBranches)}" complexity="0"`;
 }
 
 /** Renders the profile that `go test -coverprofile` writes and `go tool cover` reads, or null without Go files. */

@@ -77,7 +77,7 @@ export function verdictLines(replayed: ReplayedRun): string[] {
   const { verdict } = outcome.result;
   switch (verdict.kind) {
     case "holds": {
-      const count = applicableProperties(suite, replayed.scenario).length;
+      const count = applicableProperties(suite, replayed.scenario).filter(({ kind }) => kind !== "sometimes").length;
       return [title, `  ${paint.good("HOLDS")}: ${pluralize(count, "property", "properties")} checked`];
     }
     case "unknown":

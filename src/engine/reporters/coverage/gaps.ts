@@ -1,5 +1,6 @@
 import { countsBySubject } from "../../checkers/obligations.ts";
 import type { CampaignResult, SuiteResult } from "../../harness/results/result.ts";
+import { situationsOf } from "../situations.ts";
 import { isRuleHit, ruleRowsOf } from "./rules.ts";
 
 /**
@@ -22,7 +23,7 @@ export interface CoverageGap {
  * lists, to whether any run reached it.
  */
 function reachedIn(suite: SuiteResult, kind: CoverageGap["kind"]): ReadonlyMap<string, boolean> {
-  if (kind === "situation") return new Map(Object.entries(suite.reached).map(([id, runs]) => [id, runs > 0]));
+  if (kind === "situation") return new Map(situationsOf(suite).map(([id, runs]) => [id, runs > 0]));
   if (kind === "property")
     return new Map(Object.entries(failuresByProperty(suite)).map(([id, count]) => [id, count > 0]));
   return new Map(

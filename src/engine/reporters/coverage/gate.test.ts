@@ -62,6 +62,13 @@ describe("thresholds", () => {
       ]);
   });
 
+  test("fail for branches if a Go file has no count of them", () => {
+    const code = [...suite.code!, sampleFile("a.go", [1], { go: { name: "a.go", blocks: [] } })];
+    expect(failures(sampleCampaign([{ ...suite, code }]), "lines=1,branches=1")).toEqual([
+      expect.stringContaining("the branches of Go files are not measured"),
+    ]);
+  });
+
   test("fail if one suite of several has no code coverage", () => {
     expect(failures(sampleCampaign([suite, sampleSuite({ suite: "store" })]), "1")).toEqual([
       "The threshold of 1 % for lines cannot be checked: store ran without --coverage.",

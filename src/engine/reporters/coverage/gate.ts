@@ -2,7 +2,7 @@ import type { CampaignResult } from "../../harness/results/result.ts";
 import { formatCount } from "../../narration/numbers.ts";
 import { joinNames, printable } from "../../narration/text.ts";
 import { regressionsOf } from "./regressions.ts";
-import { MEASURES, type Measure, percent } from "./share.ts";
+import { hasBranchCounts, MEASURES, type Measure, percent } from "./share.ts";
 import { campaignTotals, type Totals } from "./totals.ts";
 
 /** The minimum coverage that passes for each measure, in percent. */
@@ -64,6 +64,8 @@ function whyUnmeasured({ suites }: CampaignResult, totals: Totals, measure: Meas
   if (measure === "rules") return totals.rules.total > 0 ? null : "no suite lists its rules";
   const without = suites.filter(({ code }) => code === undefined).map(({ suite }) => printable(suite));
   if (without.length > 0) return `${joinNames(without)} ran without --coverage`;
+  if (measure === "branches" && !suites.every(({ code = [] }) => hasBranchCounts(code)))
+    return "the branches of Go files are not measured";
   // Test only for lines. Measured code may have no branches or functions at all, and then it misses none.
   return totals.lines.total > 0 ? null : "no executable line was measured";
 }

@@ -1,4 +1,5 @@
 import type { CampaignResult, SuiteResult } from "../../harness/results/result.ts";
+import { situationsOf } from "../situations.ts";
 import { ruleRowsOf } from "./rules.ts";
 
 /**
@@ -20,8 +21,8 @@ export interface CoverageGrowth {
 }
 
 /**
- * Computes how a suite's coverage grew with the number of runs. Returns null if no generated run showed any behaviour,
- * or if the result does not record first runs.
+ * Computes how a suite's coverage grew with the number of runs. Returns null if the result does not record first runs,
+ * or if the suite lists no rules. Its few situations would give a flat curve long before its runs stop finding bugs.
  */
 export function coverageGrowthOf(suite: SuiteResult, shard: CampaignResult["shard"]): CoverageGrowth | null {
   const { firstReached, coverage } = suite;
@@ -32,6 +33,8 @@ export function coverageGrowthOf(suite: SuiteResult, shard: CampaignResult["shar
     coverage.firstRuns === undefined
   )
     return null;
+  const rows = ruleRowsOf(suite);
+  if (!rows.some(({ kind }) => kind === "rule")) return null;
   const firstRunsOf = new Map(Object.entries(coverage.firstRuns));
   // Convert run numbers to positions within this shard, which has only every n-th run of its campaign.
   const positions = (runs: readonly number[]): readonly number[] =>
@@ -39,13 +42,13 @@ export function coverageGrowthOf(suite: SuiteResult, shard: CampaignResult["shar
       .filter((run) => run >= 0)
       .map((run) => Math.floor(run / shard.of) + 1)
       .sort(ascending);
-  const byRule = ruleRowsOf(suite)
+  const byRule = rows
     .filter(({ kind }) => kind !== "message")
     .map(({ name }) => positions(firstRunsOf.get(name) ?? []));
-  const situations = positions(Object.values(firstReached));
+  const situations = positions(situationsOf(suite).flatMap(([id]) => firstReached[id] ?? []));
   const cells = byRule.flat().sort(ascending);
+  if (cells.length === 0) return null;
   const last = Math.max(situations.at(-1) ?? 0, cells.at(-1) ?? 0);
-  if (last === 0) return null;
   const runs = Math.max(suite.runs, last);
   const rules = byRule.flatMap((firsts) => firsts.slice(0, 1)).sort(ascending);
   return { runs, situations, rules, cells, runsSinceNew: runs - last };

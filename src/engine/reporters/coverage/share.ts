@@ -30,9 +30,18 @@ export function hitsOf(files: readonly FileCoverage[], measure: CodeMeasure): re
   }
 }
 
+/** Whether the branches of all these files were measured. Go counts only blocks. */
+export function hasBranchCounts(files: readonly FileCoverage[]): boolean {
+  return files.every(({ go }) => go === undefined);
+}
+
 export function codeShares(files: readonly FileCoverage[]): Readonly<Record<CodeMeasure, Share>> {
   const share = (measure: CodeMeasure) => shareOf(hitsOf(files, measure));
-  return { lines: share("lines"), branches: share("branches"), functions: share("functions") };
+  return {
+    lines: share("lines"),
+    branches: hasBranchCounts(files) ? share("branches") : shareOf([]),
+    functions: share("functions"),
+  };
 }
 
 export function missedOf({ covered, total }: Share): number {

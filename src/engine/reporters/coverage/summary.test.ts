@@ -165,8 +165,11 @@ test("only complete coverage is 100 %", () => {
 
 test("growth counts the runs of a shard, and leaves out messages and the corpus", () => {
   const firstRuns = { "x/a": [1, 9, -1], "x/b": [-1, -1, -1], ping: [37, -1, -1] };
-  const coverage = sampleTable({ "x/a": [1, 1, 0], "x/b": [1, 0, 0], ping: [1, 0, 0] }, { firstRuns });
-  const suite = sampleSuite({ runs: 10, firstReached: { s: 5 }, coverage });
+  const coverage = sampleTable(
+    { "x/a": [1, 1, 0], "x/b": [1, 0, 0], ping: [1, 0, 0] },
+    { firstRuns, rules: ["x/a", "x/b"] },
+  );
+  const suite = sampleSuite({ runs: 10, reached: { s: 1 }, firstReached: { s: 5 }, coverage });
   const shard = { index: 1, of: 4 };
   expect(coverageGrowthOf(suite, shard)).toEqual({
     runs: 10,
@@ -176,4 +179,13 @@ test("growth counts the runs of a shard, and leaves out messages and the corpus"
     runsSinceNew: 7,
   });
   expect(coverageGrowthOf(sampleSuite(), shard)).toBeNull();
+  expect(coverageGrowthOf({ ...suite, coverage: { ...coverage, rules: [] } }, shard)).toBeNull();
+});
+
+test("an invariant that had something to check is no situation", () => {
+  const properties = [{ id: "a", kind: "always", source: "", required: true }] as const;
+  expect(suiteTotals(sampleSuite({ properties, reached: { a: 3, s: 0 } })).situations).toEqual({
+    covered: 0,
+    total: 1,
+  });
 });

@@ -1,6 +1,7 @@
 import { type FileCoverage, keyOfFile, mergeCodeCoverage } from "../../harness/results/code-coverage.ts";
 import type { CampaignResult, SuiteResult } from "../../harness/results/result.ts";
 import { compareText, groupBy } from "../../simulator/collections.ts";
+import { situationsOf } from "../situations.ts";
 import { failuresByProperty } from "./gaps.ts";
 import { isRuleHit, mergeRuleRows, type RuleRow, ruleRowsOf } from "./rules.ts";
 import { codeShares, type Measure, missedOf, type Share, shareOf } from "./share.ts";
@@ -21,7 +22,7 @@ export function ruleShare(rows: readonly RuleRow[]): Share {
 export function suiteTotals(suite: SuiteResult): Totals {
   return {
     name: suite.suite,
-    situations: shareOf(Object.values(suite.reached)),
+    situations: shareOf(situationsOf(suite).map(([, runs]) => runs)),
     properties: shareOf(Object.values(failuresByProperty(suite))),
     rules: ruleShare(ruleRowsOf(suite)),
     ...codeShares(suite.code ?? []),
@@ -43,7 +44,7 @@ export function campaignTotals(result: CampaignResult): Totals {
   const { suites } = result;
   return {
     name: "total",
-    situations: shareOf(suites.flatMap(({ reached }) => Object.values(reached))),
+    situations: shareOf(suites.flatMap(situationsOf).map(([, runs]) => runs)),
     properties: shareOf(suites.flatMap((suite) => Object.values(failuresByProperty(suite)))),
     rules: ruleShare(mergeRuleRows(suites).rows),
     ...codeShares(allFiles(result)),

@@ -3,6 +3,7 @@ import { keyOfFile } from "../../../engine/harness/results/code-coverage.ts";
 import { isSurvivor, type TestedMutant } from "../../../engine/harness/results/mutation.ts";
 import type { CampaignResult } from "../../../engine/harness/results/result.ts";
 import { pluralize } from "../../../engine/narration/numbers.ts";
+import { joinNames } from "../../../engine/narration/text.ts";
 import { type BaselineChange, changeOf } from "../../../engine/reporters/coverage/gaps.ts";
 import { listOmissions } from "../../../engine/reporters/coverage/overview.ts";
 import { codeShares, fraction, missedOf, percent, shareOf } from "../../../engine/reporters/coverage/share.ts";
@@ -50,9 +51,14 @@ export function codeSection(
     .sort((a, b) => Number(a.isUnused) - Number(b.isUnused) || compareGaps(a, b))
     .map(({ name, group }) => renderComponent(name, group, context));
   const { lines, branches, functions } = codeShares(files);
+  const shares = [
+    `${percent(lines)} of lines (${fraction(lines)})`,
+    ...(branches.total > 0 ? [`${percent(branches)} of branches`] : []),
+    ...(functions.total > 0 ? [`${percent(functions)} of functions`] : []),
+  ];
   return {
     ...section,
-    note: `${percent(lines)} of lines (${fraction(lines)}), ${percent(branches)} of branches and ${percent(functions)} of functions ran. Largest gaps first; unused code counts as 0 %.${omissions}`,
+    note: `${joinNames(shares)} ran. Largest gaps first; unused code counts as 0 %.${omissions}`,
     body: html`<div class="card"><div class="files head"><span>Component</span><span>Lines</span><span>Branches</span><span class="wide">Functions</span></div>${components}</div>`,
   };
 }

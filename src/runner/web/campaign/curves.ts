@@ -51,7 +51,7 @@ export function growthSection({ suites }: CampaignResult, growths: readonly (Cov
     id: "growth",
     label: "Behaviours",
     title: "Distinct behaviours by run",
-    note: "Each curve rises to its own total. While it still rises at the right, more runs will reach more.",
+    note: "Each curve rises to its own total. While it still rises at the right, more runs will reach more. Even after it is flat, more runs can find a bug.",
     body: html`<div class="charts">${charts}</div>`,
   };
 }

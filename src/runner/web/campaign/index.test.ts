@@ -81,7 +81,7 @@ describe("the campaign page", () => {
   });
 
   test("counts the runs since the last new behaviour", () => {
-    const coverage = sampleTable({ "x/a": [1, 1, 0] }, { firstRuns: { "x/a": [0, 249, -1] } });
+    const coverage = sampleTable({ "x/a": [1, 1, 0] }, { firstRuns: { "x/a": [0, 249, -1] }, rules: ["x/a"] });
     const page = render(sampleCampaign([sampleSuite({ firstReached: {}, coverage })]));
     expect(textOf(page, "growth")).toContain("Runs since the last new one: 750");
     expect(page).toContain('<path class="cells" d="M0 100H0V50H24.9V0H100"/>');

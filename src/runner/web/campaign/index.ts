@@ -12,7 +12,7 @@ import { errorsSection, failuresSection, undecidedSection } from "./failures.ts"
 import { answersSection, exemptionsSection, faultsSection } from "./faults.ts";
 import { rulesSection } from "./heat-map.ts";
 import { html, Markup } from "./html.ts";
-import { mutantsSection } from "./mutants.ts";
+import { mutantsSection, mutationHeadline, renderMutationHeader } from "./mutants.ts";
 import { describeSettings, notesSection, renderHeader, suitesSection } from "./overview.ts";
 import { findingsSection, propertiesSection } from "./properties.ts";
 import { SCRIPT } from "./script.ts";
@@ -44,8 +44,8 @@ export function renderCampaignPage(
     failuresSection(result, baseline, linkTo),
     errorsSection(result),
     undecidedSection(result),
-    suitesSection(result, totals, growths),
     mutation === undefined ? null : mutantsSection(mutation),
+    suitesSection(result, totals, growths),
   ];
   const sideBySide = [
     isVerification(result) ? null : rulesSection(result, baseline),
@@ -67,10 +67,10 @@ export function renderCampaignPage(
   return html`<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'">
-<title>${VERDICTS[result.verdict].word}: ${result.suites.map(({ suite }) => suite).join(", ")} · seatrial</title>
+<title>${mutation ? mutationHeadline(mutation) : VERDICTS[result.verdict].word}: ${result.suites.map(({ suite }) => suite).join(", ")} · seatrial</title>
 <style>${new Markup(STYLE)}</style><script>${new Markup(SCRIPT)}</script></head>
 <body><div class="top"><div><b>seatrial</b><span class="note">${describeSettings(result)}</span><nav>${links}</nav></div></div>
-<main>${renderHeader(result, totals, baseline)}
+<main>${mutation ? renderMutationHeader(mutation, result) : renderHeader(result, totals, baseline)}
 ${first.map(renderSection)}<div class="columns">${sideBySide.map(renderSection)}</div>${last.map(renderSection)}</main>
 <footer class="note">Took ${formatSeconds(result.wallSeconds)} with ${pluralize(result.workers, "worker")} · seatrial ${result.seatrial} · Node.js ${result.node}${result.runs > 0 && !isVerification(result) && ` · hash of all runs ${result.hashOfAllSearches ?? result.hash}`}</footer>
 </body></html>

@@ -3,6 +3,7 @@ import { countRuns } from "../../../engine/harness/verdict/verdict.ts";
 import { isVerification } from "../../../engine/harness/verdict/verification.ts";
 import { formatCount } from "../../../engine/narration/numbers.ts";
 import { changeOf, findSuite, isRequired } from "../../../engine/reporters/coverage/gaps.ts";
+import { situationsOf } from "../../../engine/reporters/situations.ts";
 import { html } from "./html.ts";
 import { renderBadge, renderBar, renderChange, renderFolded, type Section } from "./widgets.ts";
 
@@ -14,7 +15,7 @@ const SHOWN = 24;
  */
 export function situationsSection(result: CampaignResult, baseline: CampaignResult | undefined): Section | null {
   const situations = result.suites.flatMap((suite) =>
-    Object.entries(suite.reached).map(([id, runs]) => {
+    situationsOf(suite).map(([id, runs]) => {
       const runsBefore = findSuite(baseline, suite.suite)?.reached[id];
       const before = runsBefore === undefined ? undefined : runsBefore > 0;
       const change = baseline === undefined ? null : changeOf(runs > 0, before);

@@ -134,6 +134,7 @@ describe.skipIf(!HAS_GO)("a Go package", () => {
 
     const first = prepareGoProgram(join(app, "cmd"));
     expect(first.root).toBe(app);
+    expect(first.info.counted.map(({ path }) => path)).toEqual(["cmd/main.go"]);
     expect([contentOf(app), contentOf(join(top, "modules", "example.com"))]).toEqual(before);
     expect(readFileSync(first.file).includes(top)).toBe(false);
 
@@ -162,10 +163,12 @@ describe.skipIf(!HAS_GO)("a Go package", () => {
     expect(() => prepareGoProgram(app)).toThrow(/cannot compile example.com\/lock\n.*more\.go:3: undefined: missing/);
   });
 
-  test("takes a dependency from a replace directive with a relative path", () => {
+  test("takes a dependency from a replace directive with a relative path, and counts its coverage", () => {
     const replace = "\nreplace example.com/lock => ../lock\n";
     const project = write("replaced", { "app/go.mod": GO_MOD + replace, "app/main.go": MAIN, ...below("lock", LOCK) });
-    expect(readFileSync(prepareGoProgram(join(project, "app")).file).includes(top)).toBe(false);
+    const { file, info } = prepareGoProgram(join(project, "app"));
+    expect(readFileSync(file).includes(top)).toBe(false);
+    expect(info.counted.map(({ path }) => path)).toContain("../lock/lock_linux.go");
   });
 
   test("built earlier runs without Go, with Linux's system calls, named gaps, coverage and its hash", async () => {

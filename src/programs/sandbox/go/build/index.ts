@@ -17,7 +17,7 @@ import { inheritOrCompute } from "../../../../os/inherited.ts";
 import { cacheFor } from "../../node/modules/cache.ts";
 import { Build, shortened } from "./build.ts";
 import { cachePath, exclusively, sha256 } from "./cache.ts";
-import { countersSource, type TestedModule } from "./instrument.ts";
+import { COUNTING_VERSION, countersSource, type TestedModule } from "./instrument.ts";
 import { libraryHash, refuseOldRelease } from "./library.ts";
 import { simulatedCalls } from "./linux/syscall-package.ts";
 import { type BuildInfo, readBuildInfo } from "./module-file.ts";
@@ -104,7 +104,7 @@ function buildUnlessCached(folder: string, options: GoOptions, tested?: TestedMo
   refuseOldRelease(folder, settings);
   const inputs = JSON.stringify([folder, options, settings, tested]);
   const entryFile = cachePath(
-    `${basename(nameFor(inputs, libraryHash(), countersSource(), ...simulatedCalls().flat()))}.json`,
+    `${basename(nameFor(inputs, libraryHash(), countersSource(), COUNTING_VERSION, ...simulatedCalls().flat()))}.json`,
   );
   const label = `Building ${printable(tested?.name ?? shortened(folder))}`;
   const update = (): GoProgram => {

@@ -1,4 +1,4 @@
-// Every build counts the blocks of the user's module. So a run is the same with and without `--coverage`.
+// Every build counts the blocks of the user's modules. So a run is the same with and without `--coverage`.
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
@@ -7,9 +7,12 @@ import { cachePath, sha256 } from "./cache.ts";
 import type { Overlay } from "./overlay.ts";
 import { BuildRefusal } from "./refusal.ts";
 import { applyEdits, blankOut, functionsIn, packageClauseIn } from "./source.ts";
-import { type GoPackage, OUTPUT, type Toolchain } from "./toolchain.ts";
+import { type GoPackage, isLocal, OUTPUT, type Toolchain } from "./toolchain.ts";
 
 const COUNTERS_PACKAGE = "seatrial/counters";
+
+/** A part of the key of cached builds. Raise it when the choice of the counted packages changes. */
+export const COUNTING_VERSION = "2";
 
 export const countersSource = (): string => readFileSync(new URL("./counters.go.txt", import.meta.url), "utf8");
 
@@ -45,7 +48,7 @@ export interface TestedModule {
   readonly name: string;
   /** The folder that the program's go.mod names for the module. It must not be in Go's module cache. */
   readonly root: string;
-  /** The folders of the packages whose coverage is counted, instead of that of the main modules. */
+  /** The folders of the packages whose coverage is counted, instead of that of the local modules. */
   readonly packages: readonly string[];
   /** The sources of further files, by their paths. Their coverage is not counted. */
   readonly added: Readonly<Record<string, string>>;
@@ -56,7 +59,7 @@ export interface TestedModule {
   readonly edits: readonly { readonly file: string; readonly find: string; readonly replace: string }[];
 }
 
-/** Adds coverage counters to the files of the main Go modules or of a tested module, using Go's own `cover` tool. */
+/** Adds coverage counters to the files of the local Go modules or of a tested module, using Go's own `cover` tool. */
 export class Instrumenter {
   readonly #go: Toolchain;
   readonly #overlay: Overlay;
@@ -96,7 +99,7 @@ export class Instrumenter {
   }
 
   #isCounted(one: GoPackage): boolean {
-    return this.#tested === undefined ? one.Module?.Main === true : this.isTested(one);
+    return this.#tested === undefined ? isLocal(one) : this.isTested(one);
   }
 
   /**

@@ -50,6 +50,21 @@ interface GoModule {
   readonly Main?: boolean;
   readonly Dir?: string;
   readonly GoMod?: string;
+  /** The target of a `replace` directive. A folder has no version. */
+  readonly Replace?: Pick<GoModule, "Path" | "Version">;
+}
+
+/**
+ * The virtual folder in which modules of the module cache are mirrored, relative to the folder of go.mod or go.work.
+ * Nothing is written there on disk.
+ */
+export const MIRRORS = "./.seatrial-modules";
+
+/** Whether a package is in a main module, or in one that the user's `replace` directive takes from a local folder. */
+export function isLocal({ Module }: GoPackage): boolean {
+  const target = Module?.Replace;
+  if (target === undefined) return Module?.Main === true;
+  return target.Version === undefined && !target.Path.startsWith(`${MIRRORS}/`);
 }
 
 const FIELDS = "ImportPath,Name,Dir,Standard,Module,GoFiles,CgoFiles,SFiles,EmbedFiles,Imports,Error";

@@ -3,7 +3,7 @@ import { basename, dirname, join, relative } from "node:path";
 import type { PackageFailure } from "../compiler-errors.ts";
 import type { Overlay } from "../overlay.ts";
 import { importsIn, packageClauseIn } from "../source.ts";
-import { type GoPackage, isBelow, LINUX, type Toolchain, WASI } from "../toolchain.ts";
+import { type GoPackage, isBelow, LINUX, MIRRORS, type Toolchain, WASI } from "../toolchain.ts";
 import { lacksSdkOutput, SDK_OUTPUT } from "./antithesis.ts";
 import {
   hasStub,
@@ -40,12 +40,6 @@ const WITHOUT_ASSEMBLY = ["purego", "noasm"];
 
 /** Matches a compiler error about a `syscall` type that has fewer fields in WebAssembly than on Linux. */
 const ABOUT_SHARED_TYPE = /syscall"?\.(Stat_t|SysProcAttr|WaitStatus|Rusage)\b/;
-
-/**
- * The virtual folder in which modules of the module cache are mirrored, relative to the folder of go.mod or go.work.
- * Nothing is written there on disk.
- */
-const MIRRORS = "./.seatrial-modules";
 
 type SourceReader = (one: GoPackage, name: string) => string;
 
