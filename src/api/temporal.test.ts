@@ -285,11 +285,31 @@ test("a message in flight keeps its class", () => {
   expect(search(suite, {}).verdict).toBe("verified");
 });
 
-describe("a monitor with a memory that reads inputs", () => {
+const wrapped =
+  (hook) =>
+  (...given) =>
+    hook(...given);
+
+test("a monitor of states that reads its arguments through a wrapper is not verified", () => {
+  const monitor = (context) => {
+    const check = wrapped((_process, _before, _after, input) => input?.body === 9 && context.violate("wrong input"));
+    return { onBoot: check, onStep: check };
+  };
+  const properties = [{ id: "p", kind: "always", source: "", dependsOn: "state", monitor }];
+  const suite = suiteWith(
+    ["a"],
+    () => {},
+    () => {},
+    { request: (n) => n, properties },
+  );
+  expect(JSON.stringify(search(suite, { requests: 1 }))).toContain("observes single events");
+});
+
+describe("a monitor with a memory that reads inputs through a wrapper", () => {
   const verdictOf = (isWrong) => {
     const monitor = (context) => ({
       memory: {},
-      onStep: (_process, _before, _after, input) => isWrong(input) && context.violate("wrong input"),
+      onStep: wrapped((_process, _before, _after, input) => isWrong(input) && context.violate("wrong input")),
     });
     const properties = [{ id: "p", kind: "always", source: "", dependsOn: "memory", monitor }];
     return search(

@@ -245,8 +245,7 @@ export function leadsTo<T extends MachineTypes>(
         states.hold(process, null);
         if (recordStart(context, monitor, process)) check();
       },
-      // A search calls a hook without parameters also when a client's call ends.
-      onStep: context.isExhaustive ? check : (process, before) => states.hold(process, before) || check(),
+      onStep: (process, before) => states.hold(process, before) || check(),
       onSync: release,
       onCrash: release,
       pending: () =>
@@ -274,6 +273,7 @@ function temporalProperty<T extends MachineTypes>(
     kind: "always",
     source: `${name} (${form})`,
     dependsOn: "memory",
+    ignoresInputs: true,
     required: true,
     hasCondition: true,
     monitor(context) {

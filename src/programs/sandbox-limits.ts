@@ -2,7 +2,7 @@ import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { ConditionContext } from "../api/properties.ts";
 import type { Monitor, MonitorContext, Property } from "../engine/checkers/property.ts";
 import { sharedByRun } from "../engine/checkers/shared-monitor.ts";
-import { checkHooks } from "../engine/harness/run/monitor-hooks.ts";
+import { checkHooks, HAS_CHECKED_HOOKS } from "../engine/harness/run/monitor-hooks.ts";
 import type { ProcessView } from "../engine/simulator/system.ts";
 import { hasEndedByItself } from "./deployment/ending.ts";
 import { exitMessageOf } from "./program-output.ts";
@@ -83,7 +83,7 @@ function guardProperty<T extends MachineTypes>(property: Property<T>, finderOf: 
  * would lose.
  */
 function bindMethods<T extends MachineTypes>(monitor: Monitor<T>): Monitor<T> {
-  const members: Record<string, unknown> = {};
+  const members: Record<string | symbol, unknown> = { [HAS_CHECKED_HOOKS]: true };
   for (let at = monitor; at !== null && at !== Object.prototype; at = Object.getPrototypeOf(at))
     for (const key of Object.getOwnPropertyNames(at)) {
       const value: unknown = Reflect.get(monitor, key);

@@ -155,7 +155,7 @@ export function provideHistory<T extends MachineTypes>(
 }
 
 /** The part of a monitor's context that is needed to find the history of its run. */
-export interface HistoryContext<T extends MachineTypes> extends Pick<MonitorContext<T>, "processes"> {
+export interface HistoryContext<T extends MachineTypes> extends Pick<MonitorContext<T>, "processes" | "watchCalls"> {
   /** Whether the run has hit a limit of the sandbox, after which properties observe nothing more. */
   readonly isBlocked?: () => boolean;
 }
@@ -184,6 +184,7 @@ export function historyOf<T extends MachineTypes>(context: HistoryContext<T>): C
 
 /** Calls a function whenever a call or an operation of a monitor's run has ended, or a stream has grown. */
 export function watchHistory<T extends MachineTypes>(context: HistoryContext<T>, onEnd: Listener<T>): void {
+  context.watchCalls?.(onEnd);
   ledgerOf(context)?.listeners.push((ended) => {
     if (context.isBlocked?.() !== true) onEnd(ended);
   });

@@ -129,6 +129,7 @@ describe("the result of a condition", () => {
 
 test.each([
   [{ onstep() {} }, "unknown hook onstep (did you mean onStep?)"],
+  [{ onstep: isZero.bind(null) }, "unknown hook onstep"],
   [{ check() {} }, "unknown hook check"],
   [{ async atEnd() {} }, "must be synchronous"],
   [false, "is not an object with hooks"],

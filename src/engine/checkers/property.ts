@@ -30,8 +30,7 @@ export interface Property<T extends MachineTypes> {
    * `pending`, or `atEnd` for `history`, or one function without parameters as both `onStep` and `onBoot`.
    *
    * `memory`: the monitor keeps all that it remembers in {@link Monitor.memory}. It may have `onBoot`, `onStep`,
-   * `onSend`, `onCrash` and `pending`. Unless it has `onSend`, it must not read inputs, effects or the states of processes
-   * that are down, and must not count steps that change no state.
+   * `onSend`, `onCrash` and `pending`. It must not read the states of processes that are down.
    */
   readonly dependsOn?: "state" | "history" | "memory";
   /**
@@ -39,6 +38,11 @@ export interface Property<T extends MachineTypes> {
    * faster, because it shows the monitor only one of the steps that look alike.
    */
   reads?(process: ProcessView<MachineTypes>): unknown;
+  /**
+   * With `dependsOn: "memory"`: promises that `onStep` reads no inputs or effects, and does not count steps that change no
+   * state. `verify` then needs fewer states.
+   */
+  readonly ignoresInputs?: boolean;
   /** For `verify`: the monitor uses `onSync` only to ignore a step whose first effect is a sync that never ends. */
   readonly awaitsSyncs?: boolean;
   /** For `verify`: an `eventually` property may become pending again and again, but must not stay so for ever. */
@@ -66,6 +70,8 @@ export interface MonitorContext<T extends MachineTypes> {
   readonly propertyId?: string;
   /** Whether the monitor judges the states of a search of `verify`, and not a run. */
   readonly isExhaustive?: boolean;
+  /** In such a search: registers a function that is called whenever a call of a client has ended. */
+  readonly watchCalls?: (onEnd: (call: never) => void) => void;
   /** Returns the current virtual time. */
   readonly now: () => Micros;
   /**

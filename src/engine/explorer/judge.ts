@@ -22,6 +22,17 @@ export interface Suspicion {
 /** The times between two steps with which a history is judged. A condition that measures durations often fails with one. */
 const UNITS_MS = [0.001, 1e9];
 
+const OBSERVES_EVENTS = "its monitor observes single events";
+
+/** Ends a hook that has read an argument which a search cannot supply. */
+class UnknownArgument extends Error {}
+
+const refuseRead = (): never => {
+  throw new UnknownArgument();
+};
+const unknownArgument = () => new Proxy({}, { get: refuseRead, has: refuseRead, ownKeys: refuseRead }) as never;
+const [UNKNOWN, OTHER_UNKNOWN] = [unknownArgument(), unknownArgument()];
+
 const STEP_HOOKS = ["onBoot", "onStep", "onSend", "onCrash"];
 
 /** A process as monitors see it. It reports the reading of a field that the search does not keep exactly. */
@@ -67,11 +78,14 @@ class View implements ProcessView<MachineTypes> {
   }
 }
 
+type CallListener = (call: never) => void;
+
 export interface Watched {
   readonly id: string;
   readonly recurs: boolean;
   readonly property: Property<MachineTypes>;
   readonly monitor: Monitor<MachineTypes>;
+  readonly callListeners: readonly CallListener[];
 }
 
 /** Evaluates the properties in the states of a search. */
@@ -125,10 +139,11 @@ export class Judge {
     });
     const watch = (wanted: (property: Property<MachineTypes>) => boolean) =>
       properties.filter(wanted).flatMap((property): readonly Watched[] => {
-        const monitor = this.#monitorOf(property, giveUp);
+        const callListeners: CallListener[] = [];
+        const monitor = this.#monitorOf(property, giveUp, callListeners);
         if (hasSupportedHooks(monitor, property))
-          return [{ id: property.id, recurs: property.recurs === true, property, monitor }];
-        if (property.kind !== "sometimes") this.unjudged.set(property.id, "its monitor observes single events");
+          return [{ id: property.id, recurs: property.recurs === true, property, monitor, callListeners }];
+        if (property.kind !== "sometimes") this.unjudged.set(property.id, OBSERVES_EVENTS);
         return [];
       });
     this.copy = exploration.copy ?? ((memory) => structuredClone(memory));
@@ -190,7 +205,7 @@ export class Judge {
   }
 
   /** Calls the hooks of a monitor with a memory, as a run does for the same move. Returns its violation, or null. */
-  showStep({ id, monitor }: Watched, transition: Transition): Suspicion | null {
+  showStep({ id, monitor, callListeners }: Watched, transition: Transition): Suspicion | null {
     const { space, row, next, local, stimulus, outcome } = transition;
     const { histories, processes } = space.rules;
     const { replies, effects, crash, stepped } = outcome;
@@ -207,11 +222,10 @@ export class Judge {
         wasDown: false,
         isDown: false,
       }) ?? null;
-    // A run tells a monitor about the end of a call through `watchHistory`, with the same check as after a step.
     const endCall = (history: History | null) => {
       if (history === shown) return;
       showHistory(history);
-      if (monitor.onStep?.length === 0) (monitor.onStep as () => void)();
+      for (const listener of callListeners) this.#callWithoutEvent(listener, monitor);
     };
     this.#current = id;
     this.#suspicion = null;
@@ -238,17 +252,32 @@ export class Judge {
     return this.#suspicion;
   }
 
+  /** Calls a hook that must depend only on the state. If it reads an argument, its property cannot be judged. */
+  #callWithoutEvent(hook: (...event: never[]) => void, monitor: Monitor<MachineTypes>): void {
+    try {
+      hook.call(monitor, UNKNOWN, UNKNOWN, OTHER_UNKNOWN, UNKNOWN);
+    } catch (error) {
+      if (!(error instanceof UnknownArgument)) throw error;
+      this.#giveUp(OBSERVES_EVENTS);
+    }
+  }
+
   /** Looks for a `sometimes` property again, because the simulator has not reached it on the same path. */
   forgetReach(id: string): void {
     this.reached.delete(id);
     this.#ofStates = [...this.#ofStates, ...this.#watchAgain(id)];
   }
 
-  #monitorOf({ id, kind, monitor }: Property<MachineTypes>, giveUp: (reason: string) => void): Monitor<MachineTypes> {
+  #monitorOf(
+    { id, kind, monitor }: Property<MachineTypes>,
+    giveUp: (reason: string) => void,
+    callListeners: CallListener[],
+  ): Monitor<MachineTypes> {
     return monitor({
       propertyId: id,
       processes: this.#views,
       isExhaustive: true,
+      watchCalls: (listener) => void callListeners.push(listener),
       now: () => {
         giveUp("it reads the time");
         return 0;
@@ -278,7 +307,7 @@ export class Judge {
       if (isEvaluated)
         for (const { id, monitor } of this.#ofStates) {
           this.#current = id;
-          monitor.onBoot!(this.#views[0]!);
+          this.#callWithoutEvent(monitor.onStep!, monitor);
         }
       if (history?.isChecked !== true)
         for (const { id, monitor } of this.#ofHistory) {
@@ -348,6 +377,7 @@ export class Judge {
 /**
  * Whether a monitor is of the form that a search can evaluate in any state: one check without parameters after each
  * step and start, or a check at the end of the history, or a liveness condition. One with a memory may see steps.
+ * A check that hides its parameters behind a wrapper is refused when it reads one.
  */
 function hasSupportedHooks(
   monitor: Monitor<MachineTypes>,

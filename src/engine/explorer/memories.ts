@@ -13,7 +13,6 @@ interface Memory extends Pooled {
 const ENTRY_BYTES = 80;
 /** The size of the cache of steps. Without a limit, it could need a hundred times as much memory as the states. */
 const KNOWN_MAX = 200_000;
-const PARAMETERS_WITH_INPUT = 4;
 
 /** The values of the field `memory` of one monitor. The result of each distinct step is cached. */
 export class Memories implements Track {
@@ -35,7 +34,8 @@ export class Memories implements Track {
     const { onSend, onStep, pending } = watched.monitor;
     this.column = column;
     this.outlastsFaults = pending !== undefined;
-    this.seesAllDeliveries = onSend !== undefined || onStep?.length === PARAMETERS_WITH_INPUT;
+    // Watching for reads of inputs would not do: a monitor may read only those of the steps that the search skips.
+    this.seesAllDeliveries = onSend !== undefined || (onStep !== undefined && watched.property.ignoresInputs !== true);
     this.#judge = judge;
     this.#watched = watched;
     this.#meter = meter;
@@ -109,7 +109,7 @@ export class Memories implements Track {
   }
 
   #idOf(suspicion: Suspicion | null): number {
-    // The monitor is asked for its doubts after the search, and must not change a stored value then.
+    // The monitor is asked for its obligations after the search, and must not change a stored value then.
     const { memory } = this.#watched.monitor;
     const key = this.#encoder.encode([suspicion, memory]);
     return this.#values.get(key, (id) => ({ id, value: this.#judge.copy(memory), suspicion })).id;

@@ -24,6 +24,7 @@ export function observeRaft<T extends MachineTypes>(
     ...property,
     ...(reader.group !== null && { id: property.id.replace("/", `/${reader.group}/`) }),
     dependsOn: "memory",
+    ignoresInputs: true,
     reads(process) {
       const status = reader.read(process as ProcessView<T>);
       return status && identityOf(status);

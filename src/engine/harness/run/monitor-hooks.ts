@@ -26,6 +26,9 @@ const HOOKS = Object.keys({
   obligations: 0,
 } satisfies Record<Exclude<keyof Monitor<MachineTypes>, "concerns" | "memory">, 0>);
 
+/** Marks a copy of a monitor that has been checked. The copy may have the private methods of a class as fields. */
+export const HAS_CHECKED_HOOKS = Symbol("has checked hooks");
+
 const checked = new WeakSet<object>();
 
 /**
@@ -48,11 +51,8 @@ function problemOf(monitor: unknown): string | null {
   if (typeof monitor !== "object" || monitor === null || monitor instanceof Promise)
     return "is not an object with hooks, such as { onStep() {} }";
   // The fields of a class may be functions that only its methods call.
-  if (Object.getPrototypeOf(monitor) !== Object.prototype) return null;
-  // A wrapper has bound copies of the methods of a monitor, which it has checked itself.
-  const functions = Object.entries(monitor).filter(
-    ([, value]) => typeof value === "function" && !value.name.startsWith("bound "),
-  );
+  if (Object.getPrototypeOf(monitor) !== Object.prototype || HAS_CHECKED_HOOKS in monitor) return null;
+  const functions = Object.entries(monitor).filter(([, value]) => typeof value === "function");
   for (const [name, hook] of functions) {
     if (HOOKS.includes(name)) {
       if (/^Async|Generator/.test(hook.constructor.name)) return `has the hook ${name}, which must be synchronous`;
