@@ -2,7 +2,7 @@ import { performance } from "node:perf_hooks";
 import { type CampaignPlan, describeError, scenarioOf } from "../../engine/harness/campaign/campaign.ts";
 import type { Outcome } from "../../engine/harness/campaign/comparison.ts";
 import { findIneffectiveFaults } from "../../engine/harness/campaign/fault-trials.ts";
-import { eventHashes, type Failure } from "../../engine/harness/results/failure.ts";
+import { EventHashRecorder, eventHashes, type Failure } from "../../engine/harness/results/failure.ts";
 import { confirmViolation, runAudited } from "../../engine/harness/run/audit.ts";
 import { errorNameOf, TaskError } from "../../engine/harness/run/condition-error.ts";
 import { type RunResult, runScenario, type Violation } from "../../engine/harness/run/run.ts";
@@ -226,11 +226,17 @@ async function performTrial(suite: AnySuite, task: TrialTask, attributor: Violat
 
 async function finish(suite: AnySuite, task: FinishTask, attributor: ViolationAttributor): Promise<FinishedViolation> {
   const { scenario } = task;
-  const result = task.result ? confirmViolation(suite, scenario, task.result) : runAudited(suite, scenario);
+  // If the scenario stays as it is, the run that repeats it also records its hashes. An audited run has no trace.
+  const trace = task.shrink || task.result || suite.isAudited ? null : new EventHashRecorder();
+  const result = task.result
+    ? confirmViolation(suite, scenario, task.result)
+    : runAudited(suite, scenario, trace === null ? {} : { trace });
   const { hash, events } = result;
   const violation = violationIn(result);
-  if (!task.shrink)
-    return { scenario, violation, hash, events, eventHashes: eventHashes(suite, scenario), shrinking: null };
+  if (!task.shrink) {
+    const hashes = trace?.text() ?? eventHashes(suite, scenario);
+    return { scenario, violation, hash, events, eventHashes: hashes, shrinking: null };
+  }
   const isSameCause = await attributor.isSameCause(violation);
   return outsidePromiseJobs(suite, () => shrinkViolation(suite, scenario, task.budget, isSameCause));
 }

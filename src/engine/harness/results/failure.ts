@@ -82,14 +82,22 @@ export const EVENT_HASHES_MAX = 5000;
  * the first event at which it diverges.
  */
 export function eventHashes(suite: AnySuite, scenario: Scenario): string {
-  const hashes: string[] = [];
-  const trace = {
-    tell({ event, hash }: TraceEntry) {
-      if (event < EVENT_HASHES_MAX) hashes[event] = hash.toString(16).padStart(8, "0");
-    },
-  };
+  const trace = new EventHashRecorder();
   runScenario(suite, scenario, { trace, eventsMax: EVENT_HASHES_MAX });
-  return Array.from(hashes, (hash) => hash ?? "--------").join("");
+  return trace.text();
+}
+
+/** Collects the {@link eventHashes} of a run. */
+export class EventHashRecorder implements TraceSink {
+  readonly #hashes: number[] = [];
+
+  tell({ event, hash }: TraceEntry): void {
+    if (event < EVENT_HASHES_MAX) this.#hashes[event] = hash;
+  }
+
+  text(): string {
+    return Array.from(this.#hashes, (hash) => hash?.toString(16).padStart(8, "0") ?? "--------").join("");
+  }
 }
 
 /** Looks in a run for the first event whose hash differs from the recorded one. */
