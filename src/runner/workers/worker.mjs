@@ -2,7 +2,7 @@
 import process from "node:process";
 import { parentPort, workerData } from "node:worker_threads";
 import { useCompileCache } from "../loader/hooks/cache.mjs";
-import { acceptEdits } from "../loader/hooks/edits.mjs";
+import { acceptEdits, editOnlyOwnSources } from "../loader/hooks/edits.mjs";
 import { isCheckout, preloadEntry, prepareImport } from "../loader/hooks/typescript.mjs";
 
 /**
@@ -25,7 +25,7 @@ if (measures) {
 
 async function loadWithoutHooks() {
   await prepareImport("./worker.ts", import.meta.url, acceptEdits);
-  if (workerData.suites.length === 0) return;
+  if (workerData.suites.length === 0) return editOnlyOwnSources();
   await import("./worker.ts");
   await preloadEntry();
   acceptEdits();

@@ -1,8 +1,10 @@
-// Module hooks that load a suite a second time with edits in its models. They run in a thread of their own.
+// Module hooks that load a suite a second time with edits in its models. They run in a thread of their own, except for
+// those of `inThreadHooks`.
 //
 // `suite.ts?edits=3` is the suite in edition 3. An edition has its own copies of the edited files and of all files that
 // import them, directly or not. Their URLs end with `?edits=3`. All other modules are shared with the original suite.
 import { readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
 
 /** For each file that was loaded without edits, the files that import it. */
 const importers = new Map();
@@ -23,11 +25,16 @@ const scanned = new Set();
 
 /** @param {{ port: import("node:worker_threads").MessagePort }} data */
 export function initialize({ port }) {
-  port.on("message", ({ question, edition, sources }) => {
-    if (question === "prepare") prepare(edition, sources);
-    port.postMessage([...editions.get(edition).unused]);
-  });
+  port.on("message", (message) => port.postMessage(answer(message)));
   port.unref();
+}
+
+/** @typedef {{ question: "prepare" | "unused", edition: string, sources?: Record<string, string> }} Question */
+
+/** @type {(message: Question) => string[]} Returns the edited files of the edition that have not been loaded yet. */
+export function answer({ question, edition, sources = {} }) {
+  if (question === "prepare") prepare(edition, sources);
+  return [...editions.get(edition).unused];
 }
 
 /** @type {(edition: string, sources: Record<string, string>) => void} */
@@ -76,19 +83,55 @@ export async function resolve(specifier, context, nextResolve) {
     addImport(url, context.parentURL && withoutQuery(context.parentURL));
     return resolved;
   }
+  return { ...resolved, url: urlInEdition(url, number) };
+}
+
+/** @type {(url: string, number: string) => string} */
+function urlInEdition(url, number) {
   if (scan(url)) for (const edition of editions.values()) edition.reloaded = withImporters(edition.reloaded);
   const isShared = importers.has(url) && !editions.get(number).reloaded.has(url);
-  return { ...resolved, url: isShared ? url : `${url}?edits=${number}` };
+  return isShared ? url : `${url}?edits=${number}`;
 }
 
 /** @type {import("node:module").LoadHook} */
 export async function load(url, context, nextLoad) {
   const loaded = await nextLoad(url, context);
+  const source = takeEditedSource(url);
+  return source === undefined ? loaded : { ...loaded, source };
+}
+
+/** @type {(url: string) => string | undefined} Returns the source of an edited module, and marks it as used. */
+function takeEditedSource(url) {
   const edition = editions.get(editionOf(url));
-  const source = edition?.sources[withoutQuery(url)];
-  if (source === undefined) return loaded;
-  edition.unused.delete(withoutQuery(url));
-  return { ...loaded, source };
+  edition?.unused.delete(withoutQuery(url));
+  return edition?.sources[withoutQuery(url)];
+}
+
+/**
+ * Returns hooks for `module.registerHooks`, which need no round trip to another thread for each import. They load only
+ * the sources of a checkout, and only for the editions that this thread has prepared.
+ *
+ * @param {import("./compiler.mjs")["isOwnSource"]} isOwnSource
+ * @param {(source: string, file: string) => string} compile
+ * @returns {{ resolve: import("node:module").ResolveHook, load: import("node:module").LoadHook }}
+ */
+export function inThreadHooks(isOwnSource, compile) {
+  return {
+    resolve(specifier, context, nextResolve) {
+      const number = editionOf(specifier) ?? editionOf(context.parentURL) ?? "";
+      const namesFile = editions.has(number) && /^(?:\.|file:)/.test(specifier);
+      const url = namesFile ? withoutQuery(new URL(specifier, context.parentURL).href) : "";
+      return isOwnSource(url)
+        ? { url: urlInEdition(url, number), shortCircuit: true }
+        : nextResolve(specifier, context);
+    },
+    load(url, context, nextLoad) {
+      if (!editions.has(editionOf(url))) return nextLoad(url, context);
+      const file = fileURLToPath(url);
+      const source = compile(takeEditedSource(url) ?? readFileSync(file, "utf8"), file);
+      return { format: "module", source, shortCircuit: true };
+    },
+  };
 }
 
 /**

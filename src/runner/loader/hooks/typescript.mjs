@@ -94,7 +94,7 @@ async function startOwnLoader() {
  * Returns the cache folder for seatrial's compiled TypeScript sources, or null if none is available. Without one, the
  * checkout is compiled at each start.
  */
-function sourceCache() {
+export function sourceCache() {
   try {
     return checkoutCache();
   } catch {
