@@ -28,7 +28,7 @@ const GROUPS: readonly Group[] = [
       "test/package/{on-demand,two-installations,usage}",
     ],
   },
-  // These files of the shared folders below run commands, need the package or a browser, or change their process.
+  // These exceptions to the next two projects run commands, and test nothing that depends on the version of Node.
   {
     name: "e2e-commands",
     files: [
