@@ -10,7 +10,7 @@ import { sep } from "node:path";
 
 const TOP = new URL("../../../../", import.meta.url).href;
 const require = createRequire(import.meta.url);
-const OPTIONS = { sourceType: "module", sourcemap: true, typescript: { onlyRemoveTypeImports: true } };
+const OPTIONS = { sourceType: "module", typescript: { onlyRemoveTypeImports: true } };
 const COMPILER = JSON.stringify([require("oxc-transform/package.json").version, OPTIONS]);
 
 /** The benchmarks find their data as the tests do, and start a real API server as the comparisons do. */
@@ -22,18 +22,19 @@ export function isOwnSource(url) {
 }
 
 /**
- * Returns the JavaScript of a TypeScript module, with an inline source map.
+ * Returns the JavaScript of a TypeScript module.
  *
  * @param {string} source
  * @param {string} file
  * @param {string | null} cache a private directory for compiled sources
+ * @param {boolean} hasMap whether the code ends with a source map
  * @throws SyntaxError
  */
-export function compileSource(source, file, cache) {
-  if (cache === null) return compile(source, file);
-  const entry = cache + sep + hash("sha1", `${COMPILER}${file}\n${source}`);
+export function compileSource(source, file, cache, hasMap = true) {
+  if (cache === null) return compile(source, file, hasMap);
+  const entry = cache + sep + hash("sha1", `${COMPILER}${hasMap}${file}\n${source}`);
   if (existsSync(entry)) return readFileSync(entry, "utf8");
-  const code = compile(source, file);
+  const code = compile(source, file, hasMap);
   try {
     writeCacheEntry(entry, code);
   } catch {
@@ -42,15 +43,16 @@ export function compileSource(source, file, cache) {
   return code;
 }
 
-/** @type {(source: string, file: string) => string} */
-function compile(source, file) {
+/** @type {(source: string, file: string, sourcemap: boolean) => string} */
+function compile(source, file, sourcemap) {
   /** @type {import("oxc-transform").TransformResult} */
-  const { code, map, errors } = require("oxc-transform").transformSync(file, source, OPTIONS);
+  const { code, map, errors } = require("oxc-transform").transformSync(file, source, { ...OPTIONS, sourcemap });
   const error = errors.find(({ severity }) => severity === "Error");
   if (error !== undefined) {
     const before = Buffer.from(source).toString("utf8", 0, error.labels[0]?.start ?? 0);
     throw new SyntaxError(`${file}:${before.split("\n").length}: ${error.message}`);
   }
+  if (!sourcemap) return code;
   const json = JSON.stringify({ version: 3, sources: [file], names: map?.names, mappings: map?.mappings });
   return `${code}\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(json).toString("base64")}\n`;
 }

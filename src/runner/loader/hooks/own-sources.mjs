@@ -2,7 +2,8 @@
 import { createRequire } from "node:module";
 import process from "node:process";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { isOwnSource } from "./compiler.mjs";
+import { compileSource, isOwnSource } from "./compiler.mjs";
+import { mapStacksOnDemand, needsAllSourceMaps } from "./lazy-source-maps.mjs";
 import { SourceLoader } from "./source-loader.mjs";
 
 /** A test checks that this matches every `import()` in the sources, and no string. */
@@ -25,7 +26,9 @@ async function __load(specifier, options) {
  */
 export function createOwnLoader(cache) {
   process.setSourceMapsEnabled(true);
-  const loader = new SourceLoader(cache, adapt);
+  const hasMaps = needsAllSourceMaps();
+  if (!hasMaps) mapStacksOnDemand(cache);
+  const loader = new SourceLoader(cache, (source, file) => adapt(compileSource(source, file, cache, hasMaps)));
   acceptRequire(loader);
   return (url) => {
     if (!isOwnSource(url) || !url.endsWith(".ts")) return false;

@@ -8,7 +8,7 @@ import { existsSync, readFileSync } from "node:fs";
 import Module from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { compileSource, writeCacheEntry } from "./compiler.mjs";
+import { writeCacheEntry } from "./compiler.mjs";
 
 /** The compiler prints each import declaration on one line. */
 const RELATIVE_IMPORT = /^(import|(?:import|export) [^;"\n]*from) "(\.[^"]+)";$/gm;
@@ -17,7 +17,7 @@ const RELATIVE_IMPORT = /^(import|(?:import|export) [^;"\n]*from) "(\.[^"]+)";$/
 
 export class SourceLoader {
   #cache;
-  #adapt;
+  #compile;
   /** @type {Map<string, unknown>} The exports of each loaded file. */
   #exports = new Map();
   /** @type {Map<string, unknown>} Node.js fails an internal assertion if it links a broken module a second time. */
@@ -25,11 +25,11 @@ export class SourceLoader {
 
   /**
    * @param {string} cache a private directory for compiled sources
-   * @param {(code: string) => string} adapt changes the compiled code of each module
+   * @param {(source: string, file: string) => string} compile
    */
-  constructor(cache, adapt) {
+  constructor(cache, compile) {
     this.#cache = cache;
-    this.#adapt = adapt;
+    this.#compile = compile;
   }
 
   /**
@@ -55,7 +55,7 @@ export class SourceLoader {
     if (this.#errors.has(file)) throw this.#errors.get(file);
     const earlier = waiting.findIndex((module) => module.file === file);
     if (earlier >= 0) return earlier;
-    const code = this.#adapt(compileSource(readFileSync(file, "utf8"), file, this.#cache));
+    const code = this.#compile(readFileSync(file, "utf8"), file);
     const index = waiting.push({ file, code }) - 1;
     let lowest = index;
     for (const [, , specifier = ""] of code.matchAll(RELATIVE_IMPORT)) {

@@ -12,7 +12,7 @@ afterAll(() => rmSync(cache, { recursive: true }));
 function loaderOf(files: Readonly<Record<string, string>>) {
   const folder = mkdtempSync(join(cache, "project-"));
   for (const [name, source] of Object.entries(files)) writeFileSync(join(folder, name), source);
-  const loader = new SourceLoader(cache, (code) => code);
+  const loader = new SourceLoader(cache, (source, file) => compileSource(source, file, cache));
   return (name: string) => loader.load(join(folder, name));
 }
 
