@@ -7,6 +7,7 @@ import { startHeartbeat } from "../os/heartbeat.ts";
 import { claimProcess } from "../os/own-process.mjs";
 import { endWithPackageManager } from "../os/parent.ts";
 import { UsageError } from "../runner/loader/usage-error.ts";
+import { firstStatusOf } from "./announce.ts";
 import { EXIT, type ExitStatus } from "./exit.ts";
 import { createProgram } from "./program.ts";
 import { setResultsAside } from "./stale-results.ts";
@@ -46,12 +47,12 @@ async function runCommandLine(args: readonly string[], ownsProcess: boolean): Pr
       // A debugger may hold the command for any length of time.
       const isDebugged =
         debug || breakAt !== undefined || process.execArgv.some((flag) => flag.startsWith("--inspect"));
-      if (!isDebugged && !SERVERS.includes(command.name())) startHeartbeat(`seatrial ${command.name()} is working`);
+      if (!isDebugged && !SERVERS.includes(command.name())) startHeartbeat(firstStatusOf(command.name()));
     });
   program.hook("preAction", async (_root, command) => {
-    const { runs, profile } = command.opts();
-    if (ownsProcess && command.name() === "run")
-      (await import("../runner/workers/v8-flags.ts")).tuneV8ForRuns(runs, profile);
+    // Loading is as brief as a campaign without runs. The workers choose their own setting with each task.
+    if (ownsProcess && ["run", "list"].includes(command.name()))
+      (await import("../runner/workers/v8-flags.ts")).tuneV8ForRuns(0);
     if (OUTSIDE_CAMPAIGNS.includes(command.name()))
       (await import("../runner/loader/edited-sources.ts")).refuseIgnoredEdits();
   });

@@ -1,8 +1,13 @@
+import type { Scenario } from "../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../engine/harness/suite/suite.ts";
 import { FAULT_KINDS } from "../engine/simulator/faults.ts";
+import { displayPath } from "../os/files.ts";
 import { loadCatalogue } from "./bugs/catalogue.ts";
 import { loadFindings } from "./bugs/known-findings.ts";
-import { entryName, namedScenarios } from "./loader/corpus.ts";
+import { entryName, namedScenarioFiles } from "./loader/corpus.ts";
+import { readDocument } from "./loader/document.ts";
+import { isInLibrary } from "./loader/library-yaml.ts";
+import { loadScenario } from "./loader/scenarios.ts";
 import { loadSuites, pickSuites } from "./loader/suites.ts";
 
 export type Inventory = Awaited<ReturnType<typeof loadInventory>>;
@@ -16,7 +21,8 @@ export async function loadInventory(
   modules: readonly string[] = [],
   findingPaths?: readonly string[],
 ) {
-  const suites = await loadSuites(modules);
+  // The user's files of findings may be about any suite.
+  const suites = await loadSuites(modules, findingPaths === undefined ? names : []);
   const picked = pickSuites(suites, names);
   const findings = loadFindings(suites, findingPaths).filter((finding) =>
     picked.some(({ name }) => finding.suites.includes(name)),
@@ -36,11 +42,21 @@ function inventoryOf(suites: readonly AnySuite[], suite: AnySuite) {
     summary: suite.summary,
     profiles: Object.values(suite.profiles),
     properties: suite.properties.map(({ id, kind, source }) => ({ id, kind, source })),
-    scenarios: namedScenarios(suites, suite).map((entry) => ({
-      name: entryName(entry),
-      file: entry.file,
-      title: entry.scenario.title ?? "",
-      expect: entry.scenario.expect?.verdict ?? "holds",
-    })),
+    scenarios: namedScenarioFiles(suite).flatMap((path) => {
+      const file = displayPath(path);
+      const scenario = readListedScenario(suites, file);
+      if (scenario.suite !== suite.name) return [];
+      return {
+        name: entryName({ file }),
+        file,
+        title: scenario.title ?? "",
+        expect: scenario.expect?.verdict ?? "holds",
+      };
+    }),
   };
+}
+
+/** Validates only the user's scenarios. seatrial's own take long, and its campaigns validate them. */
+function readListedScenario(suites: readonly AnySuite[], file: string): Partial<Scenario> {
+  return isInLibrary(file) ? Object(readDocument(file).value) : loadScenario(suites, file).scenario;
 }

@@ -7,8 +7,8 @@ import { Progress, progressOf } from "./progress.ts";
 afterEach(() => void vi.restoreAllMocks());
 
 test.each([
-  [0, "0 violations;"],
-  [2, "0 violations, 2 undecided;"],
+  [0, ": 0 of 10 runs\n"],
+  [2, ": 0 of 10 runs, 2 undecided\n"],
 ])("the progress line with %i undecided runs has %j", (count, text) => {
   const tally = new BatchCollector();
   tally.unknown.push(...Array(count).fill({ run: 0, reason: "uses UDP" }));
@@ -30,4 +30,23 @@ test("a log gets ever fewer lines, but one at least every five minutes", () => {
   }
   const times = write.mock.calls.map(([line]) => Number(line.slice(2)));
   expect(times).toEqual([4, 8, 12, 18, 27, 41, 62, 93, 140, 210, 315, 473, 710, 1010, 1310]);
+});
+
+test("work that goes on at once shares a line, until it ends", async () => {
+  const now = vi.spyOn(performance, "now").mockReturnValue(0);
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  const progress = new Progress();
+  progress.begin("1 of 3 suites done");
+  await progress.withPart(async (first) => {
+    await progress.withPart(async (ended) => ended.begin("network"));
+    first.begin("raft: shrinking");
+    await progress.withPart(async (second) => {
+      second.begin("store");
+      now.mockReturnValue(60_000);
+      second.update({ done: 1, total: 60, violations: 0, faults: 0, others: ["2 of 9 corpus files"] });
+    });
+  });
+  expect(write.mock.calls).toEqual([
+    ["1 of 3 suites done; raft: shrinking; store: 1 of 60 runs, 2 of 9 corpus files\n"],
+  ]);
 });

@@ -3,7 +3,7 @@ import process from "node:process";
 import { type BatchCollector, endedRunCount } from "../engine/harness/campaign/campaign.ts";
 import { formatCount, pluralize } from "../engine/narration/numbers.ts";
 import { printable, truncate } from "../engine/narration/text.ts";
-import { formatSeconds, shortNumber } from "../engine/reporters/format.ts";
+import { formatSeconds } from "../engine/reporters/format.ts";
 import { SILENCE_SECONDS, setStatus } from "../os/heartbeat.ts";
 import { logSilenceMs } from "../os/heartbeat-thread.mjs";
 
@@ -11,22 +11,21 @@ export interface ProgressState {
   readonly done: number;
   /** The planned number of runs; null if only time limits them. */
   readonly total: number | null;
-  readonly events: number;
-  readonly virtualSeconds: number;
   readonly violations: number;
   readonly undecided?: number;
   readonly faults: number;
+  /** The progress of other work than the generated runs, such as `12 of 117 corpus files`. */
+  readonly others?: readonly string[];
 }
 
 export function progressOf(
   { sums, violationCount, unknown, faults }: BatchCollector,
   total: number | null,
 ): ProgressState {
-  const figures = { events: sums.events, virtualSeconds: sums.virtualUs / 1e6, violations: violationCount };
   return {
     done: endedRunCount({ sums, faults }),
     total,
-    ...figures,
+    violations: violationCount,
     undecided: unknown.length,
     faults: faults.length,
   };
@@ -55,8 +54,12 @@ export class Progress {
   #started = performance.now();
   #shownAt = performance.now();
   #drawn = false;
-  /** The first state of the current work. The runs up to it also paid for loading and compiling, so estimates omit them. */
+  /** The first state with an ended run. The runs up to it also paid for loading and compiling, so estimates omit them. */
   #first: { readonly done: number; readonly at: number } | null = null;
+  /** The display whose line this one is a part of. */
+  #whole: Progress | null = null;
+  /** The latest text of each part. */
+  readonly #parts = new Map<Progress, string>();
 
   /** @param secondsMax the time limit of a campaign */
   constructor(secondsMax = Number.POSITIVE_INFINITY) {
@@ -69,13 +72,40 @@ export class Progress {
     this.#started = performance.now();
     this.#shownAt = this.#started;
     this.#first = null;
-    setStatus(printable(label));
-    if (this.#stream.isTTY) this.#draw(`${printable(label)} ...`);
+    if (this.#whole !== null) this.#show(label);
+    else {
+      setStatus(this.#lineOf(label));
+      if (this.#stream.isTTY) this.#draw(`${this.#lineOf(label)} ...`);
+    }
   }
 
   /** Shows the state, unless it was shown a moment ago. */
   update(state: ProgressState | string): void {
-    const text = printable(`${this.#label}: ${typeof state === "string" ? state : this.#describe(state)}`);
+    this.#show(`${this.#label}: ${typeof state === "string" ? state : this.#describe(state)}`);
+  }
+
+  /** Runs one of several pieces of work that go on at once, and share the line. */
+  async withPart<T>(work: (part: Progress) => Promise<T>): Promise<T> {
+    const part = new Progress(this.#secondsMax);
+    part.#whole = this;
+    try {
+      return await work(part);
+    } finally {
+      this.#parts.delete(part);
+    }
+  }
+
+  #lineOf(own: string): string {
+    return printable([own, ...this.#parts.values()].join("; "));
+  }
+
+  #show(own: string): void {
+    if (this.#whole !== null) {
+      this.#whole.#parts.set(this, own);
+      this.#whole.#show(this.#whole.#label);
+      return;
+    }
+    const text = this.#lineOf(own);
     const hasHeartbeat = setStatus(text);
     const { isTTY } = this.#stream;
     const logSeconds = logSilenceMs(SILENCE_SECONDS * 1000, this.#shownAt - this.#createdAt) / 1000;
@@ -93,6 +123,7 @@ export class Progress {
 
   /** Erases the progress line from the terminal. */
   clear(): void {
+    this.#whole?.clear();
     if (!this.#drawn) return;
     this.#stream.write("\r\u001b[2K");
     this.#drawn = false;
@@ -100,13 +131,12 @@ export class Progress {
 
   #describe(state: ProgressState): string {
     const { done, total } = state;
-    this.#first ??= { done, at: performance.now() };
-    const seconds = secondsSince(this.#started);
-    const measured = done - this.#first.done;
-    const limit = Math.max(0, this.#secondsMax - seconds);
-    if (total === null) return describe(state, seconds, limit);
-    if (measured < ESTIMATE_RUNS_MIN) return describe(state, seconds, Number.POSITIVE_INFINITY);
-    return describe(state, seconds, Math.min(limit, (secondsSince(this.#first.at) / measured) * (total - done)));
+    const limit = Math.max(0, this.#secondsMax - secondsSince(this.#started));
+    if (total === null) return describe(state, limit);
+    if (done > 0) this.#first ??= { done, at: performance.now() };
+    const first = this.#first;
+    if (first === null || done - first.done < ESTIMATE_RUNS_MIN) return describe(state, Number.POSITIVE_INFINITY);
+    return describe(state, Math.min(limit, (secondsSince(first.at) / (done - first.done)) * (total - done)));
   }
 
   #draw(text: string): void {
@@ -117,21 +147,15 @@ export class Progress {
 }
 
 /** @param left the remaining seconds; infinite if they are not known */
-function describe(state: ProgressState, seconds: number, left: number): string {
-  const { done, total, events, virtualSeconds, violations, undecided = 0, faults } = state;
-  const perSecond = (number: number) => shortNumber(number / Math.max(seconds, 0.001));
+function describe(state: ProgressState, left: number): string {
+  const { done, total, violations, undecided = 0, faults, others = [] } = state;
   // The most important figures come first, because a narrow terminal cuts off the end.
-  const standing = [
-    total === null ? pluralize(done, "run") : `${formatCount(done)}/${formatCount(total)} runs`,
-    pluralize(violations, "violation"),
+  return [
+    total === null ? pluralize(done, "run") : `${formatCount(done)} of ${pluralize(total, "run")}`,
+    ...(violations > 0 ? [pluralize(violations, "violation")] : []),
     ...(undecided > 0 ? [`${formatCount(undecided)} undecided`] : []),
     ...(faults > 0 ? [pluralize(faults, "error")] : []),
-    ...(Number.isFinite(left) ? [`${formatSeconds(left)} left`] : []),
-  ];
-  const speed = [
-    `${perSecond(done)} runs/s`,
-    `${perSecond(events)} events/s`,
-    `${(virtualSeconds / 3600).toFixed(1)} virtual h`,
-  ];
-  return `${standing.join(", ")}; ${speed.join(", ")}`;
+    ...(Number.isFinite(left) && left >= 1 ? [`about ${formatSeconds(left)} left`] : []),
+    ...others,
+  ].join(", ");
 }

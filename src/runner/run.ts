@@ -29,7 +29,7 @@ import { UsageError } from "./loader/usage-error.ts";
 import { type PlanOptions, scenarioSettings } from "./plan.ts";
 import type { Coordinator } from "./queue/coordinator.ts";
 import { limitedToSearch } from "./single-search.ts";
-import { WorkerPool } from "./workers/pool.ts";
+import type { CampaignWorkers } from "./workers/campaign-workers.ts";
 
 /** The options of `run`. Durations are in seconds. */
 export interface RunOptions extends PlanOptions, RealOptions, ReportingOptions {
@@ -61,9 +61,15 @@ export type PlannedCampaign = Awaited<ReturnType<typeof planCampaign>>;
  * Loads the suites, known findings and corpus files of a campaign.
  *
  * @param given names of suites, and files that define suites; none for all suites
+ * @param threads the workers that may start meanwhile
  * @throws UsageError if an option or a file is invalid
  */
-export async function planCampaign(given: readonly string[], seed: number, options: RunOptions) {
+export async function planCampaign(
+  given: readonly string[],
+  seed: number,
+  options: RunOptions,
+  threads?: CampaignWorkers,
+) {
   if (options.searchCorpus !== undefined && options.manifests !== undefined)
     throw new UsageError(
       "--search-corpus: its scenarios have their own objects, not those of --manifests; leave out one of the two",
@@ -80,6 +86,9 @@ export async function planCampaign(given: readonly string[], seed: number, optio
   const named = own.length > 0 ? own : scenarios.flatMap(modulesNamedIn);
   const modules = [...new Set(named)];
   const real = realComponentsFor(wanted, [...names, ...given]);
+  const runsAll = given.length === 0 && (options.scenario ?? options.manifests) === undefined;
+  const builtIn = BUILT_IN_NAMES.filter((name) => runsAll || given.includes(name));
+  if (wanted.real !== true) threads?.startEarly(modules, builtIn, options);
   for (const name of given)
     names.push(...(files.includes(name) ? (await suitesIn(name)).map((suite) => suite.name) : [name]));
   // Load all suites if the user names scenario or finding files, because those may be about any suite.
@@ -261,11 +270,12 @@ export async function runOnWorkers(
   options: RunOptions,
   reports: CampaignReports,
   session: Session,
+  threads: CampaignWorkers,
 ) {
   const { output, progress } = session;
   const own = { modules, findings: findingsForWorkers(findings), results: [options.reports, ...reports.paths] };
   const skipsModels = !plans.some(({ suite }) => BUILT_IN_NAMES.includes(suite.name));
-  const pool = new WorkerPool({
+  const pool = threads.open({
     workers,
     workersMax: options.workers ?? availableParallelism(),
     suites: modules,
@@ -314,6 +324,5 @@ export async function runOnWorkers(
     return { result, page: reports.writeArtifacts(result, output) };
   } finally {
     await coordinator?.close(isDone);
-    await pool.close();
   }
 }

@@ -11,6 +11,7 @@ import * as search from "../../runner/bug-search/search.ts";
 import { planSearches } from "../../runner/bugs/plan.ts";
 import { RESULT_HEADER } from "../../runner/loader/project.ts";
 import { assertWritable } from "../../runner/loader/writing.ts";
+import { announce } from "../announce.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
 import { withSession } from "../interrupt.ts";
 import { colorsFor } from "../paint.ts";
@@ -23,6 +24,7 @@ export async function bugsCommand(ids: readonly string[], options: search.BugSea
   const keptFile = counterexamples ?? record;
   const kept = keptFile === undefined ? null : new Counterexamples(existsSync(keptFile) ? keptFile : null, options);
   const known = recorded !== undefined ? new Counterexamples(recorded, options) : record === undefined ? kept : null;
+  announce("looking for", ids.length === 0 ? ["all seeded bugs"] : ids);
   const searches = await planSearches(ids, options);
   return withSession(seconds, async (session) => {
     const { output, progress, signal } = session;

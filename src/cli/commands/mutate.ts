@@ -13,7 +13,6 @@ import { displayPath } from "../../os/files.ts";
 import { CampaignReports } from "../../runner/campaign/reports.ts";
 import { readSource } from "../../runner/coverage/sources.ts";
 import { OutputFiles, suitesOptions } from "../../runner/failure-files.ts";
-import { VERSION } from "../../runner/loader/project.ts";
 import { UsageError } from "../../runner/loader/usage-error.ts";
 import { assertWritable } from "../../runner/loader/writing.ts";
 import { runBaseline } from "../../runner/mutation/baseline.ts";
@@ -22,6 +21,7 @@ import { renderBugFile } from "../../runner/mutation/patches.ts";
 import { type MutateOptions, type MutationPlan, planMutation } from "../../runner/mutation/plan.ts";
 import { RETRIAL_RUNS } from "../../runner/mutation/retrial.ts";
 import { renderCampaignPage } from "../../runner/web/campaign/index.ts";
+import { announce } from "../announce.ts";
 import { EXIT, type ExitStatus, exitStatusOf } from "../exit.ts";
 import { withSession } from "../interrupt.ts";
 import { colorsFor } from "../paint.ts";
@@ -47,6 +47,7 @@ export async function mutateCommand(given: readonly string[], flags: MutateOptio
   if ((options.list ?? options.save) === true && (options.minScore ?? options.json) !== undefined)
     throw new UsageError("--list and --save test no mutant: leave out --min-score and --json");
   assertWritable({ "--json": options.json });
+  if ((options.list ?? options.save) !== true) announce("testing mutants of", given);
   const plan = await planMutation(given, options);
   if (options.save === true) return saveAsBugs(plan);
   if (options.list !== true) return testAndReport(given, plan, options);
@@ -66,9 +67,7 @@ function testAndReport(given: readonly string[], plan: MutationPlan, options: Mu
     output.prepare(directory);
     const campaigns = plan.plans.map(({ plan: { suite, runs } }) => `${pluralize(runs, "run")} of ${suite}`).join(", ");
     const mutants = plan.retrials?.flatMap((retrial) => retrial.mutants) ?? plan.mutants;
-    progress.say(
-      `seatrial ${VERSION}: ${pluralize(mutants.length, "mutant")} against ${campaigns}, seed ${options.seed}`,
-    );
+    progress.say(`Plan: ${pluralize(mutants.length, "mutant")} against ${campaigns}, seed ${options.seed}`);
     const baseline = await runBaseline(plan, options, session);
     const isViolated = exitStatusOf(baseline.result) === EXIT.violated && !baseline.result.interrupted;
     const holding = sumBy([...baseline.reach.values()], ({ runCount }) => runCount);

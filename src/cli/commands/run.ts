@@ -11,11 +11,12 @@ import { RUNS_UNBOUNDED } from "../../runner/campaign/batches.ts";
 import { CampaignReports } from "../../runner/campaign/reports.ts";
 import { hasCodeCoverage } from "../../runner/campaign/results.ts";
 import type { SuitePlan } from "../../runner/campaign/run-suites.ts";
-import { VERSION } from "../../runner/loader/project.ts";
 import { DEFAULT_SIMULATION_FILE, isSimulationFile } from "../../runner/loader/simulation-file.ts";
 import { UsageError } from "../../runner/loader/usage-error.ts";
 import { assertWritable, warn } from "../../runner/loader/writing.ts";
 import { type PlannedCampaign, planCampaign, type RunOptions, runOnWorkers } from "../../runner/run.ts";
+import { CampaignWorkers } from "../../runner/workers/campaign-workers.ts";
+import { announce } from "../announce.ts";
 import { EXIT, type ExitStatus, exitStatusOf } from "../exit.ts";
 import { withSession } from "../interrupt.ts";
 import { colorsFor } from "../paint.ts";
@@ -26,9 +27,12 @@ export async function runCommand(given: readonly string[], options: RunOptions):
   const { seed, how } = chooseSeed(options);
   const isNamed = given.length > 0 || (options.scenario ?? options.suites ?? options.real) !== undefined;
   const names = isNamed || !existsSync(DEFAULT_SIMULATION_FILE) ? given : [DEFAULT_SIMULATION_FILE];
-  const campaign = await planCampaign(names, seed, options);
-  await warnOfManifests(campaign.plans);
-  return runAndReport(campaign, options, reports, describePlans(campaign.plans, how));
+  announce("running", options.scenario ?? (names.length === 0 && options.real === true ? ["real components"] : names));
+  return CampaignWorkers.use(async (threads) => {
+    const campaign = await planCampaign(names, seed, options, threads);
+    await warnOfManifests(campaign.plans);
+    return runAndReport(campaign, options, reports, describePlans(campaign.plans, how), threads);
+  });
 }
 
 /** Checks the options about reports, before anything runs. */
@@ -50,6 +54,7 @@ export function runAndReport(
   options: RunOptions,
   reports: CampaignReports,
   heading: string,
+  threads: CampaignWorkers,
 ): Promise<ExitStatus> {
   return withSession(options.time, async (session) => {
     // A project with a simulation file should need no other change, not even of its own .gitignore.
@@ -57,8 +62,8 @@ export function runAndReport(
       session.output.write(join(options.reports, ".gitignore"), "*\n");
     session.output.prepare(join(options.reports, "failures"));
     const where = options.queue === undefined ? pluralize(campaign.workers, "worker") : "on other machines";
-    session.progress.say(`seatrial ${VERSION}: ${heading}, ${where}`);
-    const { result, page } = await runOnWorkers(campaign, options, reports, session);
+    session.progress.say(`Plan: ${heading}, ${where}`);
+    const { result, page } = await runOnWorkers(campaign, options, reports, session, threads);
     const shown = hasCodeCoverage(result) || reports.hasGate ? result : null;
     process.stdout.write(reports.text(result, shown, colorsFor(process.stdout), page));
     const status = exitStatusOf(result);

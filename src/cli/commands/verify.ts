@@ -6,6 +6,8 @@ import type { SuitePlan } from "../../runner/campaign/run-suites.ts";
 import { UsageError } from "../../runner/loader/usage-error.ts";
 import { planCampaign, type RunOptions } from "../../runner/run.ts";
 import { planVerification, SEARCH_BYTES_MAX } from "../../runner/verify.ts";
+import { CampaignWorkers } from "../../runner/workers/campaign-workers.ts";
+import { announce } from "../announce.ts";
 import type { ExitStatus } from "../exit.ts";
 import { prepareReports, runAndReport } from "./run.ts";
 
@@ -18,12 +20,19 @@ export interface VerifyOptions extends Omit<RunOptions, "profile" | "corpus"> {
 const WIDENING_SECONDS = 30;
 
 /** Explores all states of simulations within bounds, and reports the result as `run` does. */
-export async function verifyCommand(given: readonly string[], own: VerifyOptions): Promise<ExitStatus> {
+export function verifyCommand(given: readonly string[], own: VerifyOptions): Promise<ExitStatus> {
+  return CampaignWorkers.use((threads) => verify(given, own, threads));
+}
+
+async function verify(given: readonly string[], own: VerifyOptions, threads: CampaignWorkers): Promise<ExitStatus> {
   const options = { ...own, profile: "quick", corpus: false, bail: true };
   if (given.length === 0 && own.suites === undefined)
     throw new UsageError("expected a file that calls simulate with a machine");
   const reports = prepareReports(options);
-  const campaign = await planCampaign(given, 1, options);
+  announce("verifying", given.length > 0 ? given : (own.suites ?? []));
+  // Each of the given bounds is one search, which needs only one worker.
+  const hasWorkForAll = own.bounds === undefined || own.bounds.length >= (own.workers ?? availableParallelism());
+  const campaign = await planCampaign(given, 1, options, hasWorkForAll && given.length > 0 ? threads : undefined);
   const named =
     given.length > 0 ? campaign.plans : campaign.plans.filter(({ suite }) => suite.exploration !== undefined);
   const plans = (named.length > 0 ? named : campaign.plans).map((plan) =>
@@ -34,7 +43,7 @@ export async function verifyCommand(given: readonly string[], own: VerifyOptions
     one.plan.verification!.given.length === 0 ? { ...one, secondsMax: own.time ?? WIDENING_SECONDS } : one,
   );
   const heading = timed.length > 2 ? pluralize(timed.length, "suite") : timed.map(describePlan).join("; ");
-  return runAndReport({ ...campaign, plans: timed, workers }, options, reports, heading);
+  return runAndReport({ ...campaign, plans: timed, workers }, options, reports, heading, threads);
 }
 
 function describePlan({ suite, plan, secondsMax }: SuitePlan): string {

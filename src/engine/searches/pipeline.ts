@@ -17,6 +17,8 @@ export interface PipelineOptions
   extends Partial<Pick<Job, "attributor" | "generate" | "execute" | "goesOn" | "resume">> {
   /** Called before each run, so that the caller knows which run was executing if the worker dies. */
   readonly onRun?: (run: number) => void;
+  /** Called before each attempt, with its position among those of its search for that run. */
+  readonly onAttempt?: (run: number, search: ChosenSearch["row"], index: number) => void;
   /** Whether to stop at a violation. A known finding stops nothing. */
   readonly stopAtViolation?: boolean;
   /** Set if the caller may still excuse a violation, as with `--base`. No violation then cuts its own run short. */
@@ -96,6 +98,7 @@ export class Pipeline {
     let current: Attempt | undefined;
     try {
       for (current of search.strategy.attempts(job)) {
+        this.#options.onAttempt?.(job.run, search.row, hashes.length);
         const outcome = yield* awaited(current.make());
         const end = yield* this.#judge(current, outcome, placeOf(search, job, hashes.length));
         this.#batch.addAttempt(search, outcome);

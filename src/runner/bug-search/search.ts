@@ -108,7 +108,7 @@ export async function searchBugs(
 async function searchBug(search: BugSearch, pool: WorkerPool, context: SearchContext): Promise<BugSearchResult> {
   const { options, progress, signal } = context;
   const { bug, suite, plan, patched } = search;
-  progress.begin(`${bug.id}: starting`);
+  progress.begin(`${bug.id}: loading the suite with the bug`);
   await pool.load(plan.suite, patched);
   progress.begin(bug.id);
   const started = performance.now();

@@ -42,6 +42,7 @@ export class CorpusRunner {
   readonly #later: readonly CorpusEntry[];
   readonly #filesPerRun: number;
   readonly #answers = new Map<CorpusEntry, JudgedRun | Error>();
+  #ended = 0;
 
   constructor(run: SuiteRun, entries: readonly CorpusEntry[]) {
     const runs = runCount(run.plan);
@@ -62,12 +63,20 @@ export class CorpusRunner {
     return this.#runAlone(this.#first);
   }
 
-  get interleaved(): InterleavedWork {
+  /** Says how many files have run, or returns null if all have. */
+  describeProgress(): string | null {
+    const total = this.#first.length + this.#later.length;
+    return this.#ended < total ? `${this.#ended} of ${pluralize(total, "corpus file")}` : null;
+  }
+
+  /** @param onFile is called whenever a file has run */
+  interleaved(onFile: () => void): InterleavedWork {
     return {
       runs: Math.ceil(this.#later.length / this.#filesPerRun),
       make: (runs) =>
         this.#runFiles(
           this.#later.slice(this.#filesBefore(runs[0]!), this.#filesBefore(runs.at(-1)!) + this.#filesPerRun),
+          onFile,
         ),
     };
   }
@@ -129,23 +138,26 @@ export class CorpusRunner {
   /** Runs files while no search is running, and shows their progress. */
   async #runAlone(entries: readonly CorpusEntry[]): Promise<StopReason | null> {
     const { progress, plan, bail } = this.#run;
-    if (entries.length > 0) progress.begin(`${plan.suite}: the corpus`);
-    let done = 0;
-    const hasFailed = await this.#runFiles(entries, () =>
-      progress.update(`${++done} of ${pluralize(entries.length, "file")}`),
-    );
+    if (entries.length === 0) return null;
+    const show = () => progress.update(this.describeProgress() ?? "all corpus files have run");
+    progress.begin(plan.suite);
+    show();
+    const hasFailed = await this.#runFiles(entries, show);
     if (entries.some((entry) => !this.#answers.has(entry))) return "interrupt";
     return bail && hasFailed ? "bail" : null;
   }
 
   /** Returns whether one of the files fails. A file that an interrupt has cut off gets no answer. */
-  async #runFiles(entries: readonly CorpusEntry[], onFile = () => {}): Promise<boolean> {
+  async #runFiles(entries: readonly CorpusEntry[], onFile: () => void): Promise<boolean> {
     const { pool, signal, selfCheck, triage, progress } = this.#run;
     const answers = await Promise.all(
       entries.map((entry) =>
         unlessAborted(runCorpusEntry(pool, entry, selfCheck), signal)
           .catch((error: Error) => error)
-          .finally(onFile),
+          .finally(() => {
+            this.#ended++;
+            onFile();
+          }),
       ),
     );
     let hasFailed = false;

@@ -9,7 +9,9 @@ import { projectPath } from "../failure-files.ts";
 import type { CorpusEntry } from "../loader/corpus.ts";
 import { refuseIgnoredEdits } from "../loader/edited-sources.ts";
 import { RESULT_HEADER } from "../loader/project.ts";
+import { localBackend } from "./batches.ts";
 import { withProbedConditions } from "./probing.ts";
+import { runSideBySide } from "./side-by-side.ts";
 import { type RunContext, runSuite, type Scope, type SuiteOutcome } from "./suite-run.ts";
 
 /** The plan for one suite: its corpus and its generated runs. */
@@ -24,29 +26,17 @@ export interface SuitePlan {
   readonly secondsMax?: number;
 }
 
-/** Runs suites one after the other: their corpus on `context.pool`, and their generated runs on `context.work`. */
+/** Runs suites: their corpus on `context.pool`, and their generated runs on `context.work`. */
 export async function runSuites(plans: readonly SuitePlan[], context: RunContext): Promise<CampaignResult> {
   // The workers start meanwhile.
   refuseIgnoredEdits();
   const { pool, work, signal, coverage, replay } = context;
-  const outcomes: SuiteOutcome[] = [];
-  for (const { suite, plan, corpus, unreadable, scope, secondsMax = context.secondsMax } of plans) {
-    // `verify` stops at the first violation of each suite, but goes on with the next suite.
-    if (signal.aborted || (outcomes.at(-1)?.stoppedBy === "bail" && plan.verification === undefined)) break;
-    context.progress.begin(`${suite.name}: starting`);
-    // Ctrl-C in a terminal also kills the compilers that loading has started, so ignore a load that fails after an
-    // interrupt.
-    await unlessAborted(pool.load(suite.name), signal);
-    if (signal.aborted) break;
-    const timed = { ...context, secondsMax };
-    outcomes.push(
-      plan.verification?.given.length === 0
-        ? await (await import("./search-and-sample.ts")).searchAndSample(timed, suite, plan)
-        : await runSuite(timed, suite, plan, corpus, unreadable, scope),
-    );
-  }
+  const outcomes = await (fitSideBySide(plans, context) ? runTogether : runInTurn)(plans, context);
   // Suites may share a condition, so no probe begins before the last suite has ended.
-  for (const [i, outcome] of outcomes.entries()) outcomes[i] = await withProbedConditions(context, plans[i]!, outcome);
+  for (const [i, outcome] of outcomes.entries()) {
+    const planned = plans.find(({ suite }) => suite.name === outcome.result.suite)!;
+    outcomes[i] = await withProbedConditions(context, planned, outcome);
+  }
   context.progress.clear();
   const how = {
     ...replay,
@@ -58,6 +48,61 @@ export async function runSuites(plans: readonly SuitePlan[], context: RunContext
   if (coverage === undefined || outcomes.length === 0) return result;
   const suites = plans.map(({ suite }) => suite);
   return { ...result, ...(await coverage.listUnmeasured(suites, result)) };
+}
+
+async function runInTurn(plans: readonly SuitePlan[], context: RunContext): Promise<SuiteOutcome[]> {
+  const { pool, signal } = context;
+  const outcomes: SuiteOutcome[] = [];
+  for (const { suite, plan, corpus, unreadable, scope, secondsMax = context.secondsMax } of plans) {
+    // `verify` stops at the first violation of each suite, but goes on with the next suite.
+    if (signal.aborted || (outcomes.at(-1)?.stoppedBy === "bail" && plan.verification === undefined)) break;
+    context.progress.begin(`${suite.name}: loading it in the workers`);
+    // Ctrl-C in a terminal also kills the compilers that loading has started, so ignore a load that fails after an
+    // interrupt.
+    await unlessAborted(pool.load(suite.name), signal);
+    if (signal.aborted) break;
+    const timed = { ...context, secondsMax };
+    outcomes.push(
+      plan.verification?.given.length === 0
+        ? await (await import("./search-and-sample.ts")).searchAndSample(timed, suite, plan)
+        : await runSuite(timed, suite, plan, corpus, unreadable, scope),
+    );
+  }
+  return outcomes;
+}
+
+/** Whether the suites are very short, and no option depends on their order, or gives each of them all workers. */
+function fitSideBySide(plans: readonly SuitePlan[], context: RunContext): boolean {
+  const { pool, work, bail, coverage, base, secondsMax } = context;
+  if (bail || Number.isFinite(secondsMax) || (coverage ?? base ?? work.threads) !== undefined) return false;
+  const areShort = plans.every(({ plan }) => plan.profile.name === "start" && plan.runs <= plan.profile.runs);
+  return areShort && plans.length > 1 && pool.workers > 1;
+}
+
+async function runTogether(plans: readonly SuitePlan[], context: RunContext): Promise<SuiteOutcome[]> {
+  const { pool, signal } = context;
+  context.progress.begin("loading the suites in the workers");
+  for (const { suite } of plans) if (!signal.aborted) await unlessAborted(pool.load(suite.name), signal);
+  let done = 0;
+  const showDone = () => context.progress.begin(`${done} of ${plans.length} suites done`);
+  showDone();
+  // The suites with many short runs go last, because several workers can share those evenly.
+  const ordered = plans.toSorted((a, b) => a.plan.runs - b.plan.runs);
+  const outcomes = await runSideBySide(
+    ordered,
+    pool,
+    signal,
+    async ({ suite, plan, corpus, unreadable, scope }, share) => {
+      const outcome = await context.progress.withPart((progress) => {
+        const own = { ...context, progress, pool: share, work: localBackend(share) };
+        return runSuite(own, suite, plan, corpus, unreadable, scope);
+      });
+      done++;
+      showDone();
+      return outcome;
+    },
+  );
+  return plans.flatMap((plan) => outcomes[ordered.indexOf(plan)] ?? []);
 }
 
 type CampaignSettings = Pick<CampaignResult, "workers" | "interrupted"> &

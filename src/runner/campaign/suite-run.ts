@@ -32,7 +32,6 @@ import {
   type CampaignBackend,
   type CampaignOptions,
   type CampaignOutcome,
-  type InterleavedWork,
   RUNS_UNBOUNDED,
   type StopReason,
 } from "./batches.ts";
@@ -133,7 +132,7 @@ async function runPhases(
   const generated =
     plan.runs === 0 || stoppedAtOnce !== null
       ? { tally: new BatchCollector(), stoppedBy: stoppedAtOnce }
-      : await runGenerated(run, files.interleaved);
+      : await runGenerated(run, files);
   const { tally } = generated;
   const stoppedBy = await files.runRest(generated);
   const corpus = files.finish();
@@ -229,11 +228,17 @@ async function sharedCacheFor({ suite, pool, coverage }: SuiteRun): Promise<Camp
   return new SharedCache();
 }
 
-async function runGenerated(run: SuiteRun, interleaved: InterleavedWork): Promise<CampaignOutcome> {
+async function runGenerated(run: SuiteRun, files: CorpusRunner): Promise<CampaignOutcome> {
   const { work, plan, progress, signal, bail, selfCheck, secondsMax, runSecondsMax } = run;
   const total = plan.runs === RUNS_UNBOUNDED ? null : runCount(plan);
   const searching = plan.verification && new SearchProgress(progress, plan.verification);
   let errors = 0;
+  let state = progressOf(new BatchCollector(), total);
+  // The number of runs may stand still for a long time, while corpus files and side searches take their turns.
+  const show = (attempt = "") => {
+    const others = [files.describeProgress(), attempt === "" ? null : `now at ${attempt}`];
+    progress.update({ ...state, others: others.filter((text) => text !== null) });
+  };
   const onBatch: CampaignOptions["onBatch"] = (batch, tally) => {
     // A violation or an error ends the searches at once, so the report follows without delay.
     if (searching) return searching.finish(batch);
@@ -244,10 +249,12 @@ async function runGenerated(run: SuiteRun, interleaved: InterleavedWork): Promis
         progress.say(
           `! error in ${describeRun({ run: number, attempt })}, scenario seed ${runSeedOf(plan.seed, number) >>> 0}: ${message.split("\n")[0]}`,
         );
-    progress.update(progressOf(tally, total));
+    state = progressOf(tally, total);
+    show();
   };
   progress.begin(plan.suite);
-  progress.update("the first runs have not ended yet");
+  if (searching) progress.update("starting the searches");
+  else show();
   const coverage = run.coverage !== undefined;
   const untilMs = Number.isFinite(secondsMax) ? Date.now() + secondsMax * 1000 : undefined;
   const ofSearches = searching && { onStates: (number: number, states: number) => searching.update(number, states) };
@@ -262,9 +269,9 @@ async function runGenerated(run: SuiteRun, interleaved: InterleavedWork): Promis
     coverage,
     cache: await sharedCacheFor(run),
     onBatch,
-    interleaved,
+    interleaved: files.interleaved(show),
     ...screening,
-    ...ofSearches,
+    ...(ofSearches ?? { onActivity: show }),
   });
 }
 

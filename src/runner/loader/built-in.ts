@@ -54,6 +54,16 @@ export async function loadBuiltIn(names: readonly string[], query = ""): Promise
   return suites;
 }
 
+/** Returns the task with which a worker loads built-in suites before it needs them. */
+export function preloadingCall(names: readonly string[]) {
+  return { module: import.meta.url, name: preloadBuiltIn.name, argument: names };
+}
+
+/** Returns nothing, because a suite cannot leave its thread. */
+export async function preloadBuiltIn(names: readonly string[]): Promise<void> {
+  await loadBuiltIn(names);
+}
+
 /** Loads the module that finds the secret values of the built-in clusters, and so makes it the fallback of all suites. */
 export async function loadBuiltInSecrets(): Promise<void> {
   await importOwn("src/kubernetes/cluster/scenario/scenario-secrets.ts");

@@ -5,10 +5,11 @@ import type { AttemptAddress } from "../../engine/harness/campaign/search-rows.t
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { runAttributedBatch } from "../../engine/searches/batch.ts";
-import { jobOf } from "../../engine/searches/pipeline.ts";
+import { jobOf, type PipelineOptions } from "../../engine/searches/pipeline.ts";
 import { searchesOf } from "../../engine/searches/strategies.ts";
 import type { Job, Strategy } from "../../engine/searches/strategy.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
+import { writeActivity } from "./activity.ts";
 import type { PatchedBug, ViolationAttributor } from "./attribution.ts";
 import { redactBatch } from "./redaction.ts";
 
@@ -28,6 +29,8 @@ export interface BatchTask extends PlanTask {
   readonly selfCheck: boolean;
   /** Shared 32-bit integers that the worker sets: its current run, the states of its search, and a count of its steps. */
   readonly progress: SharedArrayBuffer;
+  /** The memory in which the worker names its current attempt of a side search. */
+  readonly activity?: SharedArrayBuffer;
   /** The memory of the campaign's shared cache. */
   readonly cacheMemory?: SharedArrayBuffer | undefined;
   /** The time at which long searches stop, in milliseconds since 1970. */
@@ -54,6 +57,9 @@ export async function performBatch(
     if (current.length > 2 && states === undefined) Atomics.add(current, 2, 1);
     return Date.now() < untilMs;
   };
+  const onAttempt: PipelineOptions["onAttempt"] = (run, { isMain, noun }, index) => {
+    if (task.activity !== undefined) writeActivity(task.activity, isMain ? "" : `${noun} ${index + 1} of run ${run}`);
+  };
   const generate = await attributor.generator();
   const hooks = { attributor, generate, onRun, goesOn, resume: resumerOf(suite), nowMs: () => performance.now() };
   const searches = generate((own) => searchesOf(own, plan)).map(({ strategy, row }) => ({
@@ -68,7 +74,7 @@ export async function performBatch(
     suite,
     plan,
     runs,
-    { ...hooks, stopAtViolation, completesRuns, selfCheck },
+    { ...hooks, onAttempt, stopAtViolation, completesRuns, selfCheck },
     searches,
   ).finally(() => suite.useSharedCache?.(null));
   return outsidePromiseJobs(suite, () => redactBatch(suite, plan, batch));

@@ -1,6 +1,7 @@
 import { performance } from "node:perf_hooks";
 import { type BatchResult, type CampaignPlan, joinBatches } from "../../engine/harness/campaign/campaign.ts";
 import { secondsSince } from "../progress.ts";
+import { createActivity, readActivity } from "../tasks/activity.ts";
 import type { PatchedBug } from "../tasks/attribution.ts";
 import type { SharedCache } from "../tasks/shared-cache.ts";
 import type { BatchTask } from "../tasks/tasks.ts";
@@ -37,6 +38,8 @@ export interface BatchOptions {
   readonly cache?: SharedCache | undefined;
   /** Called every second during an exhaustive search, with its run number and its number of states. */
   readonly onStates?: (run: number, states: number) => void;
+  /** Called every second during a batch, with the name of its current attempt. That of a generated run is empty. */
+  readonly onActivity?: (attempt: string) => void;
 }
 
 /** How long a search may go without a new state once its time is up. */
@@ -80,11 +83,12 @@ export class LocalBatchRunner implements BatchRunner {
       completesRuns,
       selfCheck,
       progress,
+      activity: createActivity(),
       cacheMemory: cache?.memory,
       bug,
       untilMs,
     };
-    const watch = watchRuns(current, this.#options, giveUp);
+    const watch = watchRuns(current, task.activity, this.#options, giveUp);
     try {
       return await this.#pool.run("batch", task, watch.signal).finally(watch.stop);
     } catch (error) {
@@ -107,7 +111,8 @@ export class LocalBatchRunner implements BatchRunner {
  */
 function watchRuns(
   current: Int32Array,
-  { runSecondsMax, untilMs = Number.POSITIVE_INFINITY, onStates }: BatchOptions,
+  activity: SharedArrayBuffer,
+  { runSecondsMax, untilMs = Number.POSITIVE_INFINITY, onStates, onActivity }: BatchOptions,
   giveUp: AbortSignal,
 ) {
   const controller = new AbortController();
@@ -123,6 +128,7 @@ function watchRuns(
     if (progress !== seen) since = performance.now();
     seen = progress;
     if (states >= 0) onStates?.(run, states);
+    onActivity?.(readActivity(activity));
     const secondsMax = states >= 0 && Date.now() > untilMs ? Math.min(runSecondsMax, OVERTIME_SECONDS) : runSecondsMax;
     if (run < 0 || secondsSince(since) <= secondsMax) return;
     const stuck = `the search found no new state for ${secondsMax} s; a step or a condition probably never returns`;

@@ -9,6 +9,7 @@ import { TaskError } from "../../engine/harness/run/condition-error.ts";
 import type { FileHits } from "../../instrumentation/counters.ts";
 import { HitLedger } from "../coverage/hits.ts";
 import { type CoverageSettings, readCoverageSettings } from "../coverage/settings.ts";
+import { preloadingCall } from "../loader/built-in.ts";
 import { definesNoCluster } from "../loader/suites.ts";
 import type { PatchedBug, PatchedFinding } from "../tasks/attribution.ts";
 import type { BatchTask, TaskKind, TaskRunner, Tasks } from "../tasks/tasks.ts";
@@ -38,7 +39,7 @@ type Answer<Output> =
 
 /** Worker threads that perform tasks. */
 export class WorkerPool implements TaskRunner {
-  readonly workers: number;
+  #workers: number;
   /** The coverage settings, or null if the workers do not measure coverage. */
   readonly coverage: CoverageSettings | null;
   readonly #workersMax: number;
@@ -51,10 +52,11 @@ export class WorkerPool implements TaskRunner {
   readonly #ownLedger = new AsyncLocalStorage<HitLedger>();
 
   #laterFindings: readonly PatchedFinding[] | null = null;
+  #preloading: Promise<unknown> = Promise.resolve();
 
   /** @throws UsageError when the settings for coverage cannot be read */
   constructor({ workers, workersMax = workers, suites, real, findings = [], coverage = false }: PoolOptions) {
-    this.workers = workers;
+    this.#workers = workers;
     this.#workersMax = Math.max(workers, workersMax);
     this.coverage = coverage === true ? readCoverageSettings() : coverage || null;
     const measuring = this.coverage !== null && { coverage: this.coverage, mayHaveCluster: !definesNoCluster(suites) };
@@ -67,6 +69,21 @@ export class WorkerPool implements TaskRunner {
     });
     // Ignore errors between tasks: Piscina replaces the dead worker, and nothing is lost.
     this.#piscina.on("error", () => {});
+  }
+
+  get workers(): number {
+    return this.#workers;
+  }
+
+  /** Lowers the number of workers, for a pool that has started before it was known. The other threads stay. */
+  narrow(workers: number): void {
+    this.#workers = Math.min(this.#workers, workers);
+  }
+
+  /** Lets all workers load built-in suites, even while this thread is busy. {@link load} reports their errors. */
+  preload(names: readonly string[]): void {
+    const task = preloadingCall(names);
+    this.#preloading = Promise.allSettled(Array.from({ length: this.workers }, () => this.run("call", task)));
   }
 
   /** Replaces the known findings of the options, for a pool that has started before they were read. */
@@ -129,6 +146,7 @@ export class WorkerPool implements TaskRunner {
 
   /** Waits until all workers have loaded a suite, with the seeded bug if one is given. Throws if one cannot load it. */
   async load(suite: string, bug?: PatchedBug): Promise<void> {
+    await this.#preloading;
     await Promise.all(Array.from({ length: this.workers }, () => this.run("load", { suite, bug })));
   }
 

@@ -94,7 +94,11 @@ export function setOptimizationDelayed(delayed: boolean): void {
 export const FEW_RUNS = 20;
 
 /** How much bytecode a function executes before Node.js 20 considers optimizing it. */
-const BUDGET = { usual: "--interrupt-budget=67584", late: "--interrupt-budget=1000000" };
+const BUDGET = {
+  usual: "--interrupt-budget=67584",
+  start: "--interrupt-budget=250000",
+  late: "--interrupt-budget=1000000",
+};
 
 /**
  * Delays optimization from the start of a short campaign, until longer work such as shrinking begins. Node.js 20 would
@@ -103,5 +107,7 @@ const BUDGET = { usual: "--interrupt-budget=67584", late: "--interrupt-budget=10
  * @param runs the number of runs, or undefined if it is that of the profile
  */
 export function tuneV8ForRuns(runs: number | undefined, profile?: string): void {
-  if (IS_NODE_20 && (runs === undefined ? profile === "start" : runs <= FEW_RUNS)) setV8Flag(BUDGET.late);
+  if (!IS_NODE_20) return;
+  if (runs === undefined && profile === "start") setV8Flag(BUDGET.start);
+  else if (runs !== undefined && runs <= FEW_RUNS) setV8Flag(BUDGET.late);
 }
