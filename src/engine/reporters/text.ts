@@ -9,6 +9,7 @@ import { preexistingSuffix } from "../harness/verdict/preexisting.ts";
 import { countErrors, countRuns, decideVerdict, remediesOf } from "../harness/verdict/verdict.ts";
 import { isVerification, statesOf } from "../harness/verdict/verification.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
+import { citedSourceOf } from "../narration/sources.ts";
 import { joinNames, printable, truncate } from "../narration/text.ts";
 import { compareText, sumBy } from "../simulator/collections.ts";
 import { describeClients, sampleOf } from "./clients.ts";
@@ -361,7 +362,7 @@ function violationPart(
   ];
   if (violation.comparison !== undefined)
     lines.push(paragraph(`${isPreexisting ? "" : "Counted as new. "}${violation.comparison}`, "    "));
-  const source = suite.properties.find(({ id }) => id === property)?.source;
+  const source = citedSourceOf(suite.properties.find(({ id }) => id === property));
   if (source !== undefined && !violation.isAbridged) lines.push(paint.faint(paragraph(`Source: ${source}`, "    ")));
   if (violation.shrinkExecutions > 0) {
     const cost = `${formatSeconds(violation.shrinkSeconds)} (${pluralize(violation.shrinkExecutions, "execution")})`;

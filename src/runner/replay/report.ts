@@ -10,6 +10,7 @@ import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { decideRun } from "../../engine/harness/verdict/decisions.ts";
 import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
 import { actorsOf, ColumnFormatter, preciseTimeText, relativeTimeText } from "../../engine/narration/render.ts";
+import { citedSourceOf } from "../../engine/narration/sources.ts";
 import { storyEndOf } from "../../engine/narration/story.ts";
 import { printable, printableLines, truncate } from "../../engine/narration/text.ts";
 import { formatSeconds, wrapText } from "../../engine/reporters/format.ts";
@@ -121,7 +122,7 @@ function evidenceText(
   { property, evidence }: Violation,
   { suite, retold: replay, paint, width }: ReplayedRun,
 ): string[] {
-  const source = suite.properties.find(({ id }) => id === property)?.source;
+  const source = citedSourceOf(suite.properties.find(({ id }) => id === property));
   const isEmpty = (value: unknown) => value === "" || value === null || (Array.isArray(value) && value.length === 0);
   // The story shows the step at `stepAtUs`, with a relative time.
   const figures = Object.entries(evidence).filter(([key, value]) => !isEmpty(value) && key !== "stepAtUs");

@@ -1,6 +1,7 @@
 import type { Micros } from "../../../../models/kernel/index.ts";
 import type { Scenario } from "../../../engine/harness/suite/scenario.ts";
 import { formatCount } from "../../../engine/narration/numbers.ts";
+import { citedSourceOf } from "../../../engine/narration/sources.ts";
 import { truncate } from "../../../engine/narration/text.ts";
 import type { PageData } from "../data.ts";
 import type { Recording } from "../recording.ts";
@@ -90,7 +91,7 @@ function Facts({ data, scenario: { network }, recording: { result } }: FactsProp
       {violation !== null && (
         <>
           <p>
-            {violation.property}: {data.rules[violation.property]?.source}
+            {violation.property}: {citedSourceOf(data.rules[violation.property])}
           </p>
           <p>Evidence: {evidenceText(violation.evidence)}</p>
         </>

@@ -3,6 +3,7 @@ import { sentencesOf } from "../../../engine/harness/results/violation-rows.ts";
 import { isSameViolation } from "../../../engine/harness/run/cause.ts";
 import { describeViolatedBounds, isVerification } from "../../../engine/harness/verdict/verification.ts";
 import { formatCount, pluralize } from "../../../engine/narration/numbers.ts";
+import { citedSourceOf } from "../../../engine/narration/sources.ts";
 import { findSuite } from "../../../engine/reporters/coverage/gaps.ts";
 import { describeShrinking, describeViolated, groupUndecided } from "../../../engine/reporters/format.ts";
 import { type Content, html, type Markup } from "./html.ts";
@@ -51,7 +52,7 @@ function renderExplanation(failure: Failure, result: CampaignResult): Markup {
   const { suite, property, explanation, shrinkExecutions } = failure;
   const own = findSuite(result, suite);
   const where = (own && describeViolatedBounds(own, failure.run)) ?? describeViolated(failure);
-  const source = own?.properties.find(({ id }) => id === property)?.source;
+  const source = citedSourceOf(own?.properties.find(({ id }) => id === property));
   const shrunk = shrinkExecutions > 0 && ` ${describeShrinking(failure)}.`;
   return html`<p class="explanation">${explanation}</p>
 <p class="note">Suite ${suite}, violated ${where}.${shrunk}${sentencesOf(failure).map((note) => html`<br>${note}`)}${failure.comparison !== undefined && html`<br>${failure.comparison}`}${source ? html`<br>Source: ${source}` : null}</p>`;
