@@ -10,8 +10,8 @@ test("a pod gets what it lacks, and keeps what it has", () => {
     return run.done(id, pod(resources)).violated;
   };
   expect(stored({ requests: { cpu: "100m" }, limits: { cpu: "1" } })).toBeNull();
-  expect(stored({ requests: { cpu: "100m" } })).toMatch(/other limits for container main/);
-  expect(stored({ requests: { cpu: "1" }, limits: { cpu: "1" } })).toMatch(/other requests/);
+  expect(stored({ requests: { cpu: "100m" } })).toMatch('limits: expected {"cpu":"1"}, got nothing');
+  expect(stored({ requests: { cpu: "1" }, limits: { cpu: "1" } })).toMatch('requests.cpu: expected "100m", got "1"');
 });
 
 test("a selector gets the pod's values of its label keys", () => {

@@ -1,5 +1,6 @@
 import type { KubeObject, PersistentVolumeClaim, Pod, PodAffinityTerm } from "../../models/machinery/kinds/index.ts";
 import { CLAIM_PROTECTION_FINALIZER, NOT_READY_TAINT, UNREACHABLE_TAINT } from "../../models/machinery/well-known.ts";
+import { describeMismatch, findMismatch } from "../../src/engine/checkers/mismatch.ts";
 import { type Policies, withDefaults } from "../cluster/admission.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
@@ -31,7 +32,7 @@ function differenceOf(policies: Policies, sent: KubeObject, stored: KubeObject):
   if (stored.kind === "Pod")
     return podDifference(policies, due as Pod, stored as Pod) ?? selectorDifference(sent as Pod, stored as Pod);
   const [wanted, given] = [due, stored].map((claim) => (claim as PersistentVolumeClaim).spec.storageClassName);
-  if (wanted !== given) return `the storage class ${given || "none"}, where ${wanted || "none"} is due`;
+  if (wanted !== given) return `the wrong ${describeMismatch("storageClassName", wanted, given)}`;
   return stored.metadata.finalizers?.includes(CLAIM_PROTECTION_FINALIZER) ? null : "no protection";
 }
 
@@ -40,17 +41,15 @@ function podDifference({ priorityClasses }: Policies, due: Pod, stored: Pod): st
   for (const [i, { name, resources }] of containersOf(due.spec).entries())
     for (const side of ["requests", "limits"] as const)
       if (!same(amountsOf(resources?.[side]), amountsOf(given[i]?.resources?.[side])))
-        return `other ${side} for container ${name} than ${JSON.stringify(resources?.[side])}`;
+        return `for container ${name} the wrong ${describeMismatch(side, resources?.[side], given[i]?.resources?.[side])}`;
   const { priorityClassName = "", priority = 0, preemptionPolicy = "PreemptLowerPriority" } = stored.spec;
   if (priorityClassName !== due.spec.priorityClassName)
-    return `the priority class ${priorityClassName || "none"}, where ${due.spec.priorityClassName || "none"} is due`;
+    return `the wrong ${describeMismatch("priorityClassName", due.spec.priorityClassName, priorityClassName)}`;
   const own = priorityClasses.find(({ metadata }) => metadata.name === priorityClassName);
   const isBuiltIn = own === undefined && priorityClassName !== "";
-  if (
-    !isBuiltIn &&
-    (priority !== (own?.value ?? 0) || preemptionPolicy !== (own?.preemptionPolicy ?? "PreemptLowerPriority"))
-  )
-    return `the priority ${priority} with ${preemptionPolicy}, which is not that of its class`;
+  const ofClass = { priority: own?.value ?? 0, preemptionPolicy: own?.preemptionPolicy ?? "PreemptLowerPriority" };
+  const wrong = isBuiltIn ? null : findMismatch("", ofClass, { priority, preemptionPolicy });
+  if (wrong !== null) return `the wrong ${wrong}`;
   // A runtime class merges its own tolerations into these.
   if ("runtimeClassName" in due.spec) return null;
   const { tolerations = [] } = due.spec;
@@ -60,9 +59,8 @@ function podDifference({ priorityClasses }: Policies, due: Pod, stored: Pod): st
         !tolerations.some(({ key, effect }) => (key || taint) === taint && (effect || "NoExecute") === "NoExecute"),
     )
     .map((key) => ({ key, operator: "Exists", effect: "NoExecute", tolerationSeconds: 300 }));
-  return same(stored.spec.tolerations?.slice(tolerations.length) ?? [], added)
-    ? null
-    : "other default tolerations than are due";
+  const defaults = stored.spec.tolerations?.slice(tolerations.length) ?? [];
+  return same(defaults, added) ? null : `the wrong default ${describeMismatch("tolerations", added, defaults)}`;
 }
 
 /**
@@ -85,7 +83,8 @@ function selectorDifference(sent: Pod, stored: Pod): string | null {
       ...added("In", term.matchLabelKeys),
       ...added("NotIn", term.mismatchLabelKeys),
     ];
-    if (!same(due, requirementsOf(given[i]))) return `a selector with other requirements than [${due.join(", ")}]`;
+    if (!same(due, requirementsOf(given[i])))
+      return `a selector with the wrong ${describeMismatch("matchExpressions", due, requirementsOf(given[i]))}`;
   }
   return null;
 }

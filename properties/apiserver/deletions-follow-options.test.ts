@@ -13,8 +13,12 @@ test("grace period and propagation are those of a request", () => {
     return run;
   };
   expect(deleting({}).put(marked(30)).violated).toBeNull();
-  expect(deleting({ gracePeriodSeconds: 5 }).put(marked(30)).violated).toMatch(/where 5 s are due/);
-  expect(deleting({ propagationPolicy: "Orphan" }).put(marked(30)).violated).toMatch(/where orphan is due/);
+  expect(deleting({ gracePeriodSeconds: 5 }).put(marked(30)).violated).toMatch(
+    "deletionGracePeriodSeconds: expected 5, got 30",
+  );
+  expect(deleting({ propagationPolicy: "Orphan" }).put(marked(30)).violated).toMatch(
+    'finalizer for its dependents: expected "orphan", got nothing',
+  );
   expect(deleting({}).put(marked(30)).put(marked(0)).violated).toMatch(/from 30 s to 0 s/);
   expect(deleting({}).put(marked(30)).remove(podA).violated).toMatch(/during its grace period/);
   const forced = { gracePeriodSeconds: 0 };

@@ -2,6 +2,7 @@ import type { RequestId } from "../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse } from "../../models/machinery/api.ts";
 import type { DeleteOptions, Eviction, KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
 import { DEFINITIONS } from "../../models/machinery/resources.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import { type ApiCall, callLedgerOf, isDryRun, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Change, type ClusterLedger, objectsAt } from "../cluster/ledger.ts";
@@ -157,9 +158,10 @@ function whyUnasked(ledger: ClusterLedger, change: Change, open: ReadonlyMap<Req
       : `has its grace period changed from ${had} s to ${has} s, which nobody asked for`;
   }
   const timely = asked.filter((options) => graceOf(options, before) === has);
-  if (timely.length === 0) return `gets a grace period of ${has} s, where ${graceOf(asked[0]!, before)} s are due`;
+  if (timely.length === 0)
+    return `gets the wrong ${describeMismatch("deletionGracePeriodSeconds", graceOf(asked[0]!, before), has)}`;
   if (timely.some((options) => finalizerFor(options, before) === finalizerOf(after))) return null;
-  return `gets ${finalizerOf(after) ?? "no finalizer"} for its dependents, where ${finalizerFor(timely[0]!, before) ?? "none"} is due`;
+  return `gets the wrong ${describeMismatch("finalizer for its dependents", finalizerFor(timely[0]!, before), finalizerOf(after))}`;
 }
 
 function concerns(request: ApiRequest, key: string, object: KubeObject): boolean {

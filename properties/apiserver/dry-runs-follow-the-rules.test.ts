@@ -110,7 +110,7 @@ test("the feature gate of StatefulSets changes only what is expected of maxUnava
   const set = merged(usual, { spec: { updateStrategy: { rollingUpdate: { maxUnavailable: 1 } } } });
   expect(violationOf(request, set, gated())).toBeNull();
   expect(violationOf(request, set, gated("Other"))).toMatch("maxUnavailable is 1");
-  expect(violationOf(request, usual, gated())).toMatch("maxUnavailable is nothing instead of 1");
+  expect(violationOf(request, usual, gated())).toMatch("maxUnavailable: expected 1, got nothing");
   expect(violationOf(request, merged(set, { spec: { replicas: 7 } }), gated())).toMatch("/spec/replicas is 7");
   expect(violationOf(request, refusal(), gated())).toMatch("although kube-apiserver accepts it");
   const patch = patchRequest("statefulsets", "checked", "sample", { spec: { serviceName: "other" } });

@@ -1,5 +1,6 @@
 import type { ApiRequest, ApiResponse, CreateRequest, PatchRequest } from "../../models/machinery/api.ts";
 import { resourceNamed } from "../../models/machinery/resources.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import { runsPlugins } from "../cluster/admission.ts";
 import { type ApiCall, callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
@@ -146,8 +147,8 @@ function isGatedCreation({ processes }: ClusterContext, { request, server }: Api
 function whyUnlikeGated(kind: RecordedKind, request: DryRun, stored: Value, response: ApiResponse) {
   const rollingOf = ({ object }: Value) => object?.spec?.updateStrategy?.rollingUpdate;
   if (response.kind !== "object" || !rollingOf(response)) return whyUnlikeRecorded(kind, request, stored, response);
-  const [given = "nothing", due] = [rollingOf(response).maxUnavailable, rollingOf(request)?.maxUnavailable ?? 1];
-  if (given !== due) return `with an object in which maxUnavailable is ${given} instead of ${due}`;
+  const [given, due] = [rollingOf(response).maxUnavailable, rollingOf(request)?.maxUnavailable ?? 1];
+  if (given !== due) return `with the wrong ${describeMismatch("maxUnavailable", due, given)}`;
   const object = merged(response.object, { spec: { updateStrategy: { rollingUpdate: { maxUnavailable: null } } } });
   return whyUnlikeRecorded(kind, request, stored, { ...response, object });
 }
@@ -177,5 +178,5 @@ function whyWrong({ shape }: KindRules, due: Verdict, response: ApiResponse): st
   if (due.object === null) return null;
   const difference =
     differenceOf(shape, due.object, response.object) ?? differenceOf(ONLY_SPEC, due.object, response.object);
-  return difference === null ? null : `with an object in which ${difference}`;
+  return difference === null ? null : `with the wrong ${difference}`;
 }

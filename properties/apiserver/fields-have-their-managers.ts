@@ -1,5 +1,6 @@
 import type { ApiRequest, ApiResponse, PatchRequest } from "../../models/machinery/api.ts";
 import type { KubeObject } from "../../models/machinery/kinds/index.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Fields, same } from "../cluster/objects.ts";
 import { checkConfigMapWrites } from "./config-map-writes.ts";
@@ -76,7 +77,7 @@ function whyWrongApply(request: PatchRequest, before: KubeObject | null, respons
   const kept = Object.entries(old).filter(([path]) => !last.includes(path) || ofOthers.includes(path));
   const [values, now] = [{ ...Object.fromEntries(kept), ...wanted }, leavesOf(response.object)];
   const wrong = Object.keys({ ...values, ...now }).find((path) => !same(values[path], now[path]));
-  if (wrong !== undefined) return `with ${wrong} ${JSON.stringify(now[wrong])}, not ${JSON.stringify(values[wrong])}`;
+  if (wrong !== undefined) return `with the wrong ${describeMismatch(wrong, values[wrong], now[wrong])}`;
   return whyWrongOwners(
     { ...keeping(others, (path) => !isChanged(path)), [own]: Object.keys(wanted) },
     response.object,
@@ -115,7 +116,8 @@ function whyWrongOwners(due: Owners, object: KubeObject): string | null {
   const owners = ownersOf(object);
   for (const manager of Object.keys({ ...due, ...owners })) {
     const [wanted, got] = [due, owners].map((one) => (one[manager] ?? []).toSorted());
-    if (!same(wanted, got)) return `with [${got}] for the manager ${manager}, where [${wanted}] are due`;
+    if (!same(wanted, got))
+      return `with the wrong ${describeMismatch(`fields of the manager ${manager}`, wanted, got)}`;
   }
   return null;
 }

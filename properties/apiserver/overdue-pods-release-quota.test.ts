@@ -14,6 +14,6 @@ const story = () =>
 
 test("an overdue pod may count until the next periodic recount, and no longer", () => {
   expect(story().after(30).violated).toBeNull();
-  expect(story().after(40).violated).toMatch(/corrected quota default\/team, whose status says that 100m cpu/);
+  expect(story().after(40).violated).toMatch("used.cpu: expected 0, got 0.1");
   expect(story().after(30).put(quota("0")).after(60).violated).toBeNull();
 });

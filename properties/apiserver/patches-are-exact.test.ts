@@ -16,7 +16,9 @@ function violation(type: Loose, patch: Loose, after: Loose) {
 test("a JSON patch is applied if all its operations can be", () => {
   const move = (to: string) => [{ op: "move", from: "/metadata/finalizers/0", path: `/metadata/finalizers/${to}` }];
   expect(violation("json", move("-"), having("b", "a"))).toBeNull();
-  expect(violation("json", move("-"), having("a", "b", "a"))).toMatch(/where the json patch gives/);
+  expect(violation("json", move("-"), having("a", "b", "a"))).toMatch(
+    'finalizers: expected ["b","a"], got ["a","b","a"]',
+  );
   expect(violation("json", move("1"), null)).toMatch(/can be applied/);
   expect(violation("json", move("2"), null)).toBeNull();
   expect(violation("json", move("2"), having("b", "a"))).toMatch(/cannot be applied/);

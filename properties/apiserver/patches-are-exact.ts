@@ -1,5 +1,6 @@
 import type { ApiRequest, ApiResponse } from "../../models/machinery/api.ts";
 import type { KubeObject } from "../../models/machinery/kinds/index.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Fields, same } from "../cluster/objects.ts";
 import { checkConfigMapWrites } from "./config-map-writes.ts";
@@ -37,7 +38,7 @@ function whyWrong(request: ApiRequest, before: KubeObject | null, response: ApiR
   const wrong = Object.keys(wanted).find((name) => !sameOrEmpty(wanted[name], got[name]));
   return wrong === undefined
     ? null
-    : `with ${wrong} ${JSON.stringify(got[wrong])}, where the ${request.type} patch gives ${JSON.stringify(wanted[wrong])}`;
+    : `of type ${request.type} with the wrong ${describeMismatch(wrong, wanted[wrong], got[wrong])}`;
 }
 
 /**

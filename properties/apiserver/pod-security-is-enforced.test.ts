@@ -53,7 +53,7 @@ test("a warning names exactly the broken controls", () => {
   const warned = (...warnings: string[]) => violation({ warn: "baseline" }, createRequest(PRIVILEGED), warnings);
   expect(warned('would violate PodSecurity "baseline:latest": privileged (main)')).toBeNull();
   expect(warned('would violate PodSecurity "baseline:latest": privileged (main), hostPort (80)')).toMatch(/hostPort/);
-  expect(warned()).toMatch(/warns of \[\], where \[privileged\]/);
+  expect(warned()).toMatch('controls: expected ["privileged"], got []');
 });
 
 test("a namespace cannot get an invalid standard", () => {

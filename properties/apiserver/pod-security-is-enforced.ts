@@ -1,5 +1,6 @@
 import type { ApiResponse } from "../../models/machinery/api.ts";
 import { POD_SECURITY_LABEL_PREFIX } from "../../models/machinery/well-known.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { same } from "../cluster/objects.ts";
 import { checkedBy, type Known, type Write } from "./admission/writes.ts";
@@ -63,7 +64,7 @@ export const podSecurityIsEnforced: ClusterProperty = {
       const given = controlsNamedBy(warnings.find((one) => one.startsWith("would violate PodSecurity")) ?? "");
       return same(due, given)
         ? null
-        : `it warns of [${given.join(", ")}], where [${due.join(", ")}] of ${nameOf(standard)} are due`;
+        : `for ${nameOf(standard)} it warns of the wrong ${describeMismatch("controls", due, given)}`;
     },
   }),
 };

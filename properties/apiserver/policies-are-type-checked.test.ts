@@ -24,12 +24,18 @@ function cluster(): ClusterHarness {
 test("a policy gets the warnings of its latest generation", () => {
   expect(cluster().put(policy(WARNED)).pending).toBeNull();
   expect(cluster().put(policy({ ...WARNED, observedGeneration: 1 })).pending).toMatch(/no status for its generation 2/);
-  expect(cluster().put(policy({ observedGeneration: 2 })).pending).toMatch(/has warnings for \[\]/);
-  expect(cluster().put(policy(WARNED, "*")).pending).toMatch(/where \[\] are due/);
+  expect(cluster().put(policy({ observedGeneration: 2 })).pending).toMatch(
+    'warnings: expected ["spec.validations[0].expression"], got []',
+  );
+  expect(cluster().put(policy(WARNED, "*")).pending).toMatch(
+    'warnings: expected [], got ["spec.validations[0].expression"]',
+  );
 });
 
 test("a policy must not keep the warnings of a deleted one with its name", () => {
-  expect(cluster().put(policy({})).remove(policy({})).put(policy(WARNED, "*")).pending).toMatch(/where \[\] are due/);
+  expect(cluster().put(policy({})).remove(policy({})).put(policy(WARNED, "*")).pending).toMatch(
+    'warnings: expected [], got ["spec.validations[0].expression"]',
+  );
 });
 
 test("a policy whose warnings are not known is named beside the verdict", () => {

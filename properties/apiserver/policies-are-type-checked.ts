@@ -1,3 +1,4 @@
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import { blindSpot } from "../../src/engine/narration/text.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
@@ -33,7 +34,7 @@ export const policiesAreTypeChecked: ClusterProperty = {
       if (status?.observedGeneration !== generation) return `has no status for its generation ${generation}`;
       const due = mistypedFieldsOf(spec);
       const given = (status.typeChecking?.expressionWarnings ?? []).map(({ fieldRef }: Value) => fieldRef);
-      return due === undefined || same(due, given) ? null : `has warnings for [${given}], where [${due}] are due`;
+      return due === undefined || same(due, given) ? null : `has the wrong ${describeMismatch("warnings", due, given)}`;
     };
     return ledger.with({
       pending() {

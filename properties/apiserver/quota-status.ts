@@ -4,6 +4,7 @@ import { type Micros, mapEntries } from "../../models/kernel/index.ts";
 import type { ResourceName } from "../../models/machinery/api.ts";
 import type { Informer } from "../../models/machinery/client/types.ts";
 import type { KubeObject, ResourceQuota } from "../../models/machinery/kinds/index.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterState } from "../cluster/cluster-property.ts";
 import { microsOf } from "../cluster/objects.ts";
 import { isInScope, milliOf, usageOf } from "../cluster/quota-usage.ts";
@@ -29,9 +30,7 @@ export function whyOtherLimits({ spec, status }: ResourceQuota): string | null {
   const name = Object.keys({ ...wanted, ...told }).find(
     (one) => !(one in wanted && one in told) || milliOf(wanted[one]) !== milliOf(told[one]),
   );
-  return name === undefined
-    ? null
-    : `limits ${name} to ${told[name] ?? "nothing"}, and its spec to ${wanted[name] ?? "nothing"}`;
+  return name === undefined ? null : `has the wrong ${describeMismatch(`hard.${name}`, wanted[name], told[name])}`;
 }
 
 /**
@@ -60,7 +59,7 @@ export function whyOtherUsage(
     }
     const told = quota.status?.used?.[name];
     if (milliOf(told) < least || milliOf(told) > most)
-      return `says that ${told ?? "no"} ${name} are in use, but ${most / 1000} are`;
+      return `has the wrong ${describeMismatch(`used.${name}`, most / 1000, milliOf(told) / 1000)}`;
   }
   return null;
 }

@@ -10,7 +10,7 @@ test("the status converges, unless its recount is far away", () => {
       quota("100m"),
     );
   expect(run(10_000_000).put(pod()).pending).toBeNull();
-  expect(run(10_000_000).pending).toMatch(/100m cpu are in use, but 0 are/);
+  expect(run(10_000_000).pending).toMatch("used.cpu: expected 0, got 0.1");
   const raised = { ...quota("100m"), spec: { hard: { cpu: "1" } } };
   expect(run(300_000_000).put(raised).pending, "new limits need no recount").toMatch(/quota default\/team/);
   expect(run(300_000_000).pending).toBeNull();

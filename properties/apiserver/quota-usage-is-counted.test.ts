@@ -16,7 +16,7 @@ test("the controller writes what its caches show", () => {
     return run.violated;
   };
   expect(written("100m")).toBeNull();
-  expect(written("0")).toMatch(/says that 0 cpu are in use, but 0.1 are/);
+  expect(written("0")).toMatch("used.cpu: expected 0.1, got 0");
 });
 
 test("the controller counts again when a pod goes", () => {
@@ -32,6 +32,6 @@ test("a pod that is being deleted counts until a grace period after its deletion
     run.call(MANAGER, updateRequest(quota("0"), "status"));
     return run.violated;
   };
-  expect(releasedAt("2026-01-01T00:01:00Z")).toMatch(/says that 0 cpu are in use/);
+  expect(releasedAt("2026-01-01T00:01:00Z")).toMatch("used.cpu: expected 0.1, got 0");
   expect(releasedAt("2026-01-01T00:01:01Z")).toBeNull();
 });

@@ -3,6 +3,7 @@ import type { ApiResponse, GetRequest, ListRequest } from "../../models/machiner
 import type { Deployment, KubeObject, Scale } from "../../models/machinery/kinds/index.ts";
 import { resourceNamed } from "../../models/machinery/resources.ts";
 import type { Revision } from "../../models/store/types.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf, objectsAt } from "../cluster/ledger.ts";
 import { joinKey, keyOf } from "../cluster/objects.ts";
@@ -115,7 +116,8 @@ function whyWrongList(
   if (response.kind !== "list") return null;
   const version = Number(response.resourceVersion);
   if (version < oldest) return `with version ${version}, where at least ${oldest} is due`;
-  if (isExact(request) && version !== oldest) return `with version ${version}, where exactly ${oldest} is due`;
+  if (isExact(request) && version !== oldest)
+    return `with the wrong ${describeMismatch("resourceVersion", oldest, version)}`;
   // The cache answers for any version, and has no pages.
   const limit = request.resourceVersion === "0" ? 0 : request.limit;
   if (limit > 0 && response.items.length > limit) return `with more than its limit of ${limit} objects`;
@@ -150,7 +152,7 @@ function whyWrongList(
     const left = [...stored.values()].filter(({ object }) => filter(object)).length - listed.size;
     return response.remainingItemCount === left
       ? null
-      : `with ${response.remainingItemCount} objects to come, of ${left}`;
+      : `with the wrong ${describeMismatch("remainingItemCount", left, response.remainingItemCount)}`;
   }
   for (const [key, { object }] of stored)
     if (!listed.has(key) && filter(object)) return `without ${key}, which belongs to the list at version ${version}`;

@@ -23,7 +23,7 @@ test("holds for old versions, and for deleted objects", () => {
 
 test("violated by a version that belongs to another state, or does not exist", () => {
   expect(harness().send("api-1", "kubelet-1", told(podOf("a"), 3)).violated).toBe(
-    "api-1 returns pods default/a at version 3, which is not what was stored at that version",
+    'api-1 returns pods default/a at version 3, which is not what was stored at that version, in status.phase: expected "Failed", got "Running"',
   );
   expect(harness().send("api-1", "kubelet-1", told(podOf("a"), 9)).violated).toMatch(
     /but nothing was written to it at that version/,

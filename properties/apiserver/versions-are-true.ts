@@ -1,6 +1,7 @@
 import type { ProcessId } from "../../models/kernel/index.ts";
 import type { KubeObject } from "../../models/machinery/kinds/index.ts";
 import { resourceOfKind } from "../../models/machinery/resources.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterMessage, ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { type Fields, keyOf, same, sameExcept } from "../cluster/objects.ts";
@@ -46,7 +47,7 @@ export const versionsAreTrue: ClusterProperty = {
       )
         return;
       context.violate(
-        `${server} returns ${resource} ${key} at version ${revision}, which is not what was stored at that version`,
+        `${server} returns ${resource} ${key} at version ${revision}, which is not what was stored at that version${resource === "secrets" ? "" : `, in ${describeMismatch("", withoutVersion(stored), withoutVersion(object))}`}`,
         {
           resource,
           key,
@@ -66,6 +67,10 @@ export const versionsAreTrue: ClusterProperty = {
     });
   },
 };
+
+function withoutVersion(object: KubeObject): unknown {
+  return { ...object, metadata: { ...object.metadata, resourceVersion: undefined } };
+}
 
 function sameButVersion(stored: KubeObject, object: KubeObject): boolean {
   const [one, two] = [stored, object] as unknown as readonly [Fields, Fields];

@@ -2,6 +2,7 @@ import type { Micros } from "../../models/kernel/index.ts";
 import type { ApiWatchRequest, WatchEvent, WatchId } from "../../models/machinery/api.ts";
 import { INITIAL_EVENTS_END_ANNOTATION } from "../../models/machinery/well-known.ts";
 import type { Revision } from "../../models/store/types.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty, ClusterState } from "../cluster/cluster-property.ts";
 import { type Change, type ClusterLedger, clusterLedgerOf, objectsAt } from "../cluster/ledger.ts";
 import { keyOf, same } from "../cluster/objects.ts";
@@ -96,7 +97,7 @@ function whyWrongStart(ledger: ClusterLedger, server: Server, watch: Watch, even
     const what = type === "BOOKMARK" ? metadata.annotations?.[INITIAL_EVENTS_END_ANNOTATION] : keyOf(object);
     return `${type} ${what} ${metadata.resourceVersion}`;
   });
-  return same(sent.sort(), due.sort()) ? null : `with [${sent}] at first, where [${due}] are due`;
+  return same(sent.sort(), due.sort()) ? null : `with the wrong ${describeMismatch("initial events", due, sent)}`;
 }
 
 function whyWrong(ledger: ClusterLedger, watch: Watch, { type, object }: WatchEvent): string | null {

@@ -4,6 +4,7 @@ import {
   HEADLESS_LABEL,
   OVER_CAPACITY_ANNOTATION,
 } from "../../models/machinery/well-known.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import { rowsOf, rowsOfEndpoints, wrongRow } from "../cluster/address-rows.ts";
 import { keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
@@ -110,13 +111,15 @@ function addressOf(service: Service, { metadata: { name, namespace = "", uid = "
  * them may be omitted, but a ready pod must not be omitted in favour of an unready one.
  */
 function wrongEndpoints(endpoints: Endpoints, { labels, pods }: Wanted, addressesMax: number): string | null {
-  if (!same(endpoints.metadata.labels, labels)) return "has other labels than its service calls for";
+  if (!same(endpoints.metadata.labels, labels))
+    return `has the wrong ${describeMismatch("labels", labels, endpoints.metadata.labels)}`;
   const isOver = pods.length > addressesMax;
   if (endpoints.metadata.annotations?.[OVER_CAPACITY_ANNOTATION] !== (isOver ? "truncated" : undefined))
     return isOver ? "is not marked as truncated" : "is marked as truncated";
   const actual = rowsOfEndpoints(endpoints);
   const kept = isOver ? pods.filter(({ rows }) => actual.includes(rows[0]!)) : pods;
-  if (isOver && kept.length !== addressesMax) return `has ${kept.length} of its pods instead of ${addressesMax}`;
+  if (isOver && kept.length !== addressesMax)
+    return `has the wrong ${describeMismatch("number of pods", addressesMax, kept.length)}`;
   if (kept.some((pod) => !pod.isReady) && pods.some((pod) => pod.isReady && !kept.includes(pod)))
     return "leaves out a ready pod for one that is not ready";
   return wrongRow(

@@ -30,7 +30,7 @@ test("a new block fits the settings", () => {
       patch: { spec: { podCIDR } },
     }).violated;
   expect(violationOf("10.244.1.0/24")).toBeNull();
-  expect(violationOf("10.244.1.0/25")).toMatch("another size");
+  expect(violationOf("10.244.1.0/25")).toMatch("mask size: expected 24, got 25");
   expect(violationOf("10.245.1.0/24")).toMatch("outside of the cluster");
   expect(violationOf("10.244.0.0/24")).toMatch("for services");
 });

@@ -1,5 +1,6 @@
 import type { Node } from "../../models/machinery/kinds/index.ts";
 import type { CidrSet } from "../../models/machinery/net/index.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { uidOf } from "../cluster/objects.ts";
 import type { LeaderSession } from "../controllers/leader-session.ts";
@@ -49,7 +50,8 @@ export const givenBlocksStayTaken: ClusterProperty = {
 function wrongBlock(session: LeaderSession, block: string): string | null {
   const [base = "", bits] = block.split("/");
   const services = session.setting<string>(IPAM, "serviceCIDR", "10.96.0.0/12");
-  if (Number(bits) !== session.setting(IPAM, "nodeMaskSize", 24)) return "which has another size than configured";
+  const size = session.setting(IPAM, "nodeMaskSize", 24);
+  if (Number(bits) !== size) return `which has the wrong ${describeMismatch("mask size", size, Number(bits))}`;
   if (!isWithin(session.setting(IPAM, "clusterCIDR", "10.244.0.0/16"), base)) return "which is outside of the cluster";
   return services !== "" && isWithin(services, base) ? "which is for services" : null;
 }

@@ -18,7 +18,9 @@ test("each pod is listed once, as it is now", () => {
   expect(story().violated).toMatch("it has no slice");
   expect(story(RIGHT).put(pod("10.0.0.2")).violated).toMatch("its slices list pod 10.0.0.2 0 times");
   expect(story(RIGHT, withMeta(RIGHT, { name: "web-y" })).violated).toMatch("its slices list pod 10.0.0.1 2 times");
-  expect(story(RIGHT).put(pod("10.0.0.1", { deleting: true })).violated).toMatch("the conditions");
+  expect(story(RIGHT).put(pod("10.0.0.1", { deleting: true })).violated).toMatch(
+    "conditions.ready: expected false, got true",
+  );
 });
 
 test("a pod whose node is missing may be listed or not", () => {

@@ -29,7 +29,9 @@ test("a written slice has the addresses, family and labels of its Endpoints", ()
   expect(creates(slice())).toBeNull();
   expect(creates(slice({ ports: [{ port: 81 }] }))).toMatch(/surplus address "192.0.2.1 81\/TCP ready"$/);
   expect(creates(slice({ addressType: "IPv6" }))).toMatch(/not IPv6$/);
-  expect(creates(slice(), withMeta(endpoints, { labels: { tier: "a" } }))).toMatch(/other labels$/);
+  expect(creates(slice(), withMeta(endpoints, { labels: { tier: "a" } }))).toMatch(
+    'labels.tier: expected "a", got nothing',
+  );
   expect(creates(slice(), withMeta(endpoints, { labels: { [SKIP_MIRROR_LABEL]: "true" } }))).toMatch(
     /not to be mirrored$/,
   );

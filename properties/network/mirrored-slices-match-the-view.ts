@@ -6,6 +6,7 @@ import {
   SLICE_MANAGED_BY_LABEL,
   TRIGGER_TIME_ANNOTATION,
 } from "../../models/machinery/well-known.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import { rowsOfSlice, serviceOfSlice, wrongRow } from "../cluster/address-rows.ts";
 import { keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
@@ -57,11 +58,11 @@ function wrongSlice(slice: EndpointSlice, source: Endpoints): string | null {
   const { name, labels, annotations } = source.metadata;
   const { [TRIGGER_TIME_ANNOTATION]: _time, [LAST_APPLIED_ANNOTATION]: _applied, ...copied } = annotations ?? {};
   if (controllerOf(slice)?.uid !== uidOf(source)) return "has another owner";
-  if (
-    !same(slice.metadata.labels, { ...labels, [SERVICE_NAME_LABEL]: name, [SLICE_MANAGED_BY_LABEL]: MIRRORING_MANAGER })
-  )
-    return "has other labels";
-  if (!same(slice.metadata.annotations ?? {}, copied)) return "has other annotations";
+  const due = { ...labels, [SERVICE_NAME_LABEL]: name, [SLICE_MANAGED_BY_LABEL]: MIRRORING_MANAGER };
+  if (!same(slice.metadata.labels, due))
+    return `has the wrong ${describeMismatch("labels", due, slice.metadata.labels)}`;
+  if (!same(slice.metadata.annotations ?? {}, copied))
+    return `has the wrong ${describeMismatch("annotations", copied, slice.metadata.annotations)}`;
   const [rows, wanted] = [rowsOfSlice(slice), wantedRows(source)];
   if (rows.length === 0) return "is empty";
   if (slice.endpoints.some(({ addresses }) => addresses[0]!.includes(":") !== (slice.addressType === "IPv6")))

@@ -36,5 +36,5 @@ test.each([
 
 test("a server without its lists fails", () => {
   expect(violationOf("None", "A", WEB, "SERVFAIL", false)).toBeNull();
-  expect(violationOf("None", "A", WEB, "NXDOMAIN", false)).toMatch("instead of SERVFAIL");
+  expect(violationOf("None", "A", WEB, "NXDOMAIN", false)).toMatch('records: expected "SERVFAIL", got "NXDOMAIN"');
 });

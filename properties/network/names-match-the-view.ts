@@ -1,5 +1,6 @@
 import type { EndpointSlice, Namespace, Service } from "../../models/machinery/kinds/index.ts";
 import type { DnsResult, DnsState, DnsType } from "../../models/network/types.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import { serviceOfSlice } from "../cluster/address-rows.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { keyOf } from "../cluster/objects.ts";
@@ -24,7 +25,9 @@ export const namesMatchTheView: ClusterProperty = {
       const { name, type } = input.message;
       const given = answer?.message.kind === "dnsAnswer" ? describe(answer.message.result) : "nothing";
       const allowed = allowedAnswers(before, built.zone, name.toLowerCase().replace(/\.$/, ""), type);
-      return allowed.includes(given) ? null : `answers ${type} ${name} with ${given} instead of ${allowed[0]}`;
+      return allowed.includes(given)
+        ? null
+        : `answers ${type} ${name} with the wrong ${describeMismatch("records", allowed[0], given)}`;
     });
   },
 };

@@ -29,7 +29,9 @@ describe("the rules of a proxy", () => {
     const first = [rule(["10.0.0.1"], { serving })];
     const all = [rule(["10.0.0.1", "10.0.0.2"])];
     expect(synced(hinted(zones("a"), zones("b")), first).pending).toBeNull();
-    expect(synced(hinted(zones("a"), zones("b")), all).pending).toMatch(/instead of \["10.0.0.1:8080"\]$/);
+    expect(synced(hinted(zones("a"), zones("b")), all).pending).toMatch(
+      'cluster: expected ["10.0.0.1:8080"], got ["10.0.0.1:8080","10.0.0.2:8080"]',
+    );
     expect(synced(hinted(node("node-1", "a"), node("node-2", "a")), first).pending).toBeNull();
     expect(synced(hinted(zones("a"), undefined), all).pending, "one is for nobody").toBeNull();
     expect(synced(hinted(zones("b"), zones("b")), all).pending, "none is for here").toBeNull();
@@ -46,7 +48,7 @@ describe("the rules of a proxy", () => {
 
     test("may take the address to be on the node of either", () => {
       const remote = [rule(["10.0.0.1"], { internalLocal: true, local: [] })];
-      expect(synced(differing({}, "Local"), remote).pending).toMatch(/has local \[\] instead of/);
+      expect(synced(differing({}, "Local"), remote).pending).toMatch('local: expected ["10.0.0.1:8080"], got []');
       const run = synced(differing({ nodeName: "node-2" }, "Local"), remote);
       expect(run.pending).toBeNull();
       expect(run.exemptions).toEqual([{ object: "Service default/web", reason: "two endpoints have one address" }]);
@@ -54,21 +56,27 @@ describe("the rules of a proxy", () => {
 
     test("must not drop the address", () => {
       const empty = [rule(["10.0.0.1"], { cluster: [] })];
-      expect(synced(differing({ nodeName: "node-2" }), empty).pending).toMatch(/has cluster \[\] instead of/);
+      expect(synced(differing({ nodeName: "node-2" }), empty).pending).toMatch(
+        'cluster: expected ["10.0.0.1:8080"], got []',
+      );
       const hints = { forZones: [{ name: "a" }] };
-      expect(synced(differing({ hints }), [rule([])]).pending).toMatch(/has serving \[\] instead of/);
+      expect(synced(differing({ hints }), [rule([])]).pending).toMatch('serving: expected ["10.0.0.1:8080"], got []');
     });
   });
 
   test("may lag behind a slice for the time between two syncs", () => {
     const run = synced(harness().put(slice(["10.0.0.1", "ready"])), [rule(["10.0.0.1"])]).after(5);
     expect(run.put(slice(["10.0.0.2", "ready"])).after(1).pending).toBeNull();
-    expect(run.put(slice(["10.0.0.3", "ready"])).after(0.2).pending).toMatch(/instead of \["10.0.0.3/);
+    expect(run.put(slice(["10.0.0.3", "ready"])).after(0.2).pending).toMatch(
+      'serving: expected ["10.0.0.3:8080"], got ["10.0.0.1:8080"]',
+    );
   });
 
   test("are pending while they differ", () => {
     const run = harness().put(slice(["10.0.0.1", "ready"]));
     expect(synced(run, []).pending).toBe("proxy-1: has rules for 0 of 1 ports of default/web");
-    expect(synced(run, [rule(["10.0.0.2"])]).pending).toMatch(/10.0.0.2.* instead of .*10.0.0.1/);
+    expect(synced(run, [rule(["10.0.0.2"])]).pending).toMatch(
+      'serving: expected ["10.0.0.1:8080"], got ["10.0.0.2:8080"]',
+    );
   });
 });

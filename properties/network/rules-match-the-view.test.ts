@@ -17,8 +17,8 @@ const violationOf = (rules: readonly PortRule[], objects = SEEN, more: Loose = {
 
 test("rules have the endpoints and the settings of their service, unless a sync is planned", () => {
   expect(violationOf([RIGHT])).toBeNull();
-  expect(violationOf([{ ...RIGHT, cluster: [] }])).toMatch('has cluster [] instead of ["10.0.0.1:8080"]');
-  expect(violationOf([{ ...RIGHT, affinityUs: 1 }])).toMatch("has affinityUs 1 instead of 0");
+  expect(violationOf([{ ...RIGHT, cluster: [] }])).toMatch('cluster: expected ["10.0.0.1:8080"], got []');
+  expect(violationOf([{ ...RIGHT, affinityUs: 1 }])).toMatch("affinityUs: expected 0, got 1");
   expect(violationOf([RIGHT], SEEN.slice(1))).toMatch("has rules for default/web, which it should not serve");
   expect(violationOf([], SEEN, { isFullDue: true })).toBeNull();
 });

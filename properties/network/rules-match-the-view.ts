@@ -2,6 +2,7 @@ import { mapEntries, mapGet } from "../../models/kernel/index.ts";
 import type { EndpointSlice, KubeObject, Node, Service, ServicePort } from "../../models/machinery/kinds/index.ts";
 import { ZONE_LABEL } from "../../models/machinery/well-known.ts";
 import type { PortRule, ProxyState } from "../../models/proxy/types.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import { serviceOfSlice } from "../cluster/address-rows.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Fields, keyOf, same } from "../cluster/objects.ts";
@@ -87,7 +88,7 @@ function wrongField(
   const actual: Fields = { ...rule, cluster, local, serving: rule.serving.toSorted() };
   const field = Object.keys(wanted).find((name) => !same(wanted[name], actual[name]));
   if (field === undefined) return null;
-  return `${field} ${JSON.stringify(actual[field])} instead of ${JSON.stringify(wanted[field])}`;
+  return `the wrong ${describeMismatch(field, wanted[field], actual[field])}`;
 }
 
 function wrongRoutes({ kernel: { routes } }: ProxyState, view: View): string | null {

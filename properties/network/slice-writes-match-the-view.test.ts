@@ -17,10 +17,16 @@ const story = (spec: Loose = {}, settings: Loose = {}) =>
 
 test("endpoints say what their pods and their service say", () => {
   expect(story().asks("create", RIGHT).violated).toBeNull();
-  expect(story().asks("create", ownSlice(["10.0.0.2", "dead"])).violated).toMatch("pod 10.0.0.2 the conditions");
+  expect(story().asks("create", ownSlice(["10.0.0.2", "dead"])).violated).toMatch(
+    "conditions.serving: expected true, got false",
+  );
   expect(story().asks("create", ownSlice(["10.0.0.3", "ready"])).violated).toMatch("not one of the service's pods");
-  expect(story({ trafficDistribution: "PreferSameNode" }).asks("create", RIGHT).violated).toMatch("the hints null");
-  expect(story({ ports: [{ port: 80 }] }).asks("create", RIGHT).violated).toMatch("the ports");
+  expect(story({ trafficDistribution: "PreferSameNode" }).asks("create", RIGHT).violated).toMatch(
+    'hints: expected {"forNodes":[{"name":"node-1"}]}, got nothing',
+  );
+  expect(story({ ports: [{ port: 80 }] }).asks("create", RIGHT).violated).toMatch(
+    'ports[0].protocol: expected "TCP", got "UDP"',
+  );
 });
 
 test("a slice has its service as owner, is not too large, and is only written for a change", () => {

@@ -2,6 +2,7 @@
  * An independent computation of the expected contents of a service's EndpointSlices, written from the documentation of
  * EndpointSlices.
  */
+
 import { mapEntries, memoized, type OrderedMap } from "../../models/kernel/index.ts";
 import type { Endpoint, EndpointSlice, KubeObject, Node, Pod, Service } from "../../models/machinery/kinds/index.ts";
 import {
@@ -10,6 +11,7 @@ import {
   SLICE_MANAGED_BY_LABEL,
   ZONE_LABEL,
 } from "../../models/machinery/well-known.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import { serviceOfSlice } from "../cluster/address-rows.ts";
 import { type Fields, isDeleting, isReady, isTerminal, keyOf, same, selects } from "../cluster/objects.ts";
 import type { View } from "../cluster/view.ts";
@@ -62,7 +64,8 @@ export function wrongSlice(view: View, service: Service, slice: EndpointSlice, i
     [SERVICE_NAME_LABEL]: service.metadata.name,
     [SLICE_MANAGED_BY_LABEL]: MANAGER,
   };
-  if (!same(slice.metadata.labels, labels)) return difference("the labels", slice.metadata.labels, labels);
+  if (!same(slice.metadata.labels, labels))
+    return `has the wrong ${describeMismatch("labels", labels, slice.metadata.labels)}`;
   const pods = podsBehind(view, service);
   for (const endpoint of slice.endpoints ?? []) {
     const pod = pods.find(({ metadata }) => metadata.uid === endpoint.targetRef?.uid);
@@ -74,7 +77,8 @@ export function wrongSlice(view: View, service: Service, slice: EndpointSlice, i
     const wanted = endpointFor(service, pod, isFresh ? node?.metadata.labels?.[ZONE_LABEL] : endpoint.zone);
     const actual: Fields = { ...endpoint, ports: slice.ports ?? [] };
     const field = Object.keys(wanted).find((one) => !same(inOrder(actual[one]), inOrder(wanted[one])));
-    if (field !== undefined) return difference(`for pod ${name} the ${field}`, actual[field], wanted[field]);
+    if (field !== undefined)
+      return `has for pod ${name} the wrong ${describeMismatch(field, inOrder(wanted[field]), inOrder(actual[field]))}`;
   }
   return null;
 }
@@ -82,10 +86,6 @@ export function wrongSlice(view: View, service: Service, slice: EndpointSlice, i
 /** Sorts a list of ports by name for comparison, because ports may be listed in any order. */
 function inOrder(value: unknown): unknown {
   return Array.isArray(value) ? value.toSorted((one, other) => (one.name < other.name ? -1 : 1)) : value;
-}
-
-function difference(what: string, actual: unknown, wanted: unknown): string {
-  return `has ${what} ${JSON.stringify(actual ?? null)} instead of ${JSON.stringify(wanted ?? null)}`;
 }
 
 /** The fields of a pod's endpoint, and the ports of its slice. */

@@ -26,8 +26,8 @@ test("a pod has one sandbox at a time, on its own network", () => {
   const run = (given: KubeletHarness, attempt: number, hostNetwork = false) =>
     given.ask("runPodSandbox", { attempt, hostNetwork }).violated;
   expect(run(first(), 0)).toBeNull();
-  expect(run(first(), 1)).toMatch(/as attempt 1/);
-  expect(run(first(), 0, true)).toMatch(/on the wrong network/);
+  expect(run(first(), 1)).toMatch("attempt: expected 0, got 1");
+  expect(run(first(), 0, true)).toMatch("hostNetwork: expected false, got true");
   expect(run(harness(), 1)).toMatch(/while the old one runs/);
 });
 
@@ -39,6 +39,6 @@ test("a sandbox on the host's network has the ports of its containers and sideca
       .pod({ spec: { hostNetwork: true, initContainers, containers: [spec("main", on(3))] } })
       .ask("runPodSandbox", { attempt: 0, hostNetwork: true, hostPorts }).violated;
   expect(run(2, 3)).toBeNull();
-  expect(run(3)).toMatch("with the ports [3] of its host");
+  expect(run(3)).toMatch("hostPorts: expected [2,3], got [3]");
   expect(run(1, 2, 3)).not.toBeNull();
 });

@@ -1,7 +1,7 @@
 import type { PodWorker } from "../../models/kubelet/types.ts";
 import type { CriRequest } from "../../models/runtime/types.ts";
+import { describeMismatch, findMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { same } from "../cluster/objects.ts";
 import { containerText, hostPortsOf, newest, podText, statusNamed } from "./kubelet/pods.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { type KubeletListener, watchKubelets } from "./kubelet/watch.ts";
@@ -50,15 +50,18 @@ function wrongSandbox(
   const { sandboxes, containers } = kubelet.snapshot(worker);
   if (sandboxes.some(({ state }) => state === "ready") || containers.some(({ state }) => state === "running"))
     return "while the old one runs";
-  if (attempt !== (sandboxes[0]?.attempt ?? -1) + 1) return `as attempt ${attempt}`;
-  if (hostNetwork !== (worker.pod.spec.hostNetwork === true)) return "on the wrong network";
-  if (hostNetwork && !hasPortsOf(worker, hostPorts)) return `with the ports [${hostPorts.join(" ")}] of its host`;
+  const next = (sandboxes[0]?.attempt ?? -1) + 1;
+  if (attempt !== next) return `with the wrong ${describeMismatch("attempt", next, attempt)}`;
+  if (hostNetwork !== (worker.pod.spec.hostNetwork === true))
+    return `with the wrong ${describeMismatch("hostNetwork", !hostNetwork, hostNetwork)}`;
+  const ports = hostNetwork ? wrongPorts(worker, hostPorts) : null;
+  if (ports !== null) return `with the wrong ${ports}`;
   return hostNetwork || kubelet.state.runtime.podCIDR !== "" ? null : "before its node has a network";
 }
 
-function hasPortsOf({ pod }: PodWorker, ports: readonly number[]): boolean {
+function wrongPorts({ pod }: PodWorker, ports: readonly number[]): string | null {
   const declared = hostPortsOf(pod.spec).map(({ hostPort }) => hostPort);
-  return same(ports.toSorted(), declared.toSorted());
+  return findMismatch("hostPorts", declared.toSorted(), ports.toSorted());
 }
 
 /**

@@ -14,7 +14,7 @@ test("a status has the state, exit code and restart count of its container", () 
   };
   expect(reported(harness(exited("main", 1)), ended).violated).toBeNull();
   expect(reported(harness(exited("main", 2)), ended).violated).toMatch(/with exit code 1, but it has ended with 2/);
-  expect(reported(harness(real("main", { attempt: 1 }))).violated).toMatch(/with 0 restarts instead of 1/);
+  expect(reported(harness(real("main", { attempt: 1 }))).violated).toMatch("restartCount: expected 1, got 0");
   expect(
     reported(harness(real("main")))
       .runs(exited("main", 1))
@@ -38,7 +38,9 @@ test("readiness changes at the thresholds", () => {
 
 test("a status has the start of its container, and the end of the one before", () => {
   const harness = (...containers: Loose[]) => new KubeletHarness(containerStatusesAreTrue).runs(...containers);
-  expect(reported(harness(real("main", { startedAt: 2 * S }))).violated).toMatch(/wrong time/);
+  expect(reported(harness(real("main", { startedAt: 2 * S }))).violated).toMatch(
+    'startedAt: expected "2026-01-01T00:00:02Z", got "2026-01-01T00:00:00Z"',
+  );
   const restarted = () => harness(exited("main", 1, { id: "old" }), real("main"));
   expect(reported(restarted(), { lastState: { terminated: { containerID: "docker://old" } } }).violated).toBeNull();
   expect(reported(restarted()).violated).toMatch(/without the end of its last run/);
@@ -59,8 +61,8 @@ test("a container that does not exist counts a restart only when it is lost", ()
   const waiting = (restartCount: number) => ({ state: { waiting: {} }, ready: false, started: false, restartCount });
   const harness = () => new KubeletHarness(containerStatusesAreTrue);
   expect(reported(harness().runs(), waiting(0)).violated).toBeNull();
-  expect(reported(harness().runs(), waiting(1)).violated).toMatch(/with 1 restarts instead of 0/);
+  expect(reported(harness().runs(), waiting(1)).violated).toMatch("restartCount: expected 0, got 1");
   const lost = () => reported(reported(harness().runs(real("main"))).runs(), waiting(1));
   expect(lost().violated).toBeNull();
-  expect(reported(lost(), waiting(2)).violated).toMatch(/with 2 restarts instead of 1/);
+  expect(reported(lost(), waiting(2)).violated).toMatch("restartCount: expected 1, got 2");
 });

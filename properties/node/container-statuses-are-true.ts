@@ -1,7 +1,9 @@
 import type { Micros } from "../../models/kernel/index.ts";
 import type { PodWorker } from "../../models/kubelet/types.ts";
 import type { Container, ContainerStatus } from "../../models/machinery/kinds/index.ts";
+import { timeOf } from "../../models/machinery/time.ts";
 import type { PodSnapshot, RuntimeContainer } from "../../models/runtime/types.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { containersOf, restartsAfter } from "../cluster/containers.ts";
 import { microsOf } from "../cluster/objects.ts";
@@ -68,10 +70,13 @@ function wrongHistory(
   { state, lastState }: ContainerStatus,
 ): string | null {
   if (real === undefined || real.state === "created") return null;
-  const isAt = (time: string | undefined, us: Micros) => Math.abs(microsOf(time ?? "") - us) < SECOND_US;
+  const wrongTime = (field: string, time: string | undefined, us: Micros) =>
+    Math.abs(microsOf(time ?? "") - us) < SECOND_US ? null : describeMismatch(field, timeOf(us), time);
   const end = real.state === "exited" ? (state?.terminated ?? lastState?.terminated) : undefined;
-  if (!isAt((state?.running ?? end)?.startedAt, real.startedAt) || (end && !isAt(end.finishedAt, real.finishedAt)))
-    return "with the wrong time of its start or end";
+  const wrong =
+    wrongTime("startedAt", (state?.running ?? end)?.startedAt, real.startedAt) ??
+    (end && wrongTime("finishedAt", end.finishedAt, real.finishedAt));
+  if (wrong) return `with the wrong ${wrong}`;
   const last = containers.findLast((one) => one !== real && one.container === real.container && one.state === "exited");
   if (last === undefined || state?.waiting !== undefined) return null;
   return lastState?.terminated?.containerID?.endsWith(`://${last.id}`) ? null : "without the end of its last run";
@@ -82,7 +87,9 @@ function wrongCount(real: RuntimeContainer | undefined, own: ContainerStatus, ol
   // A container that the runtime has lost, or has removed so that all start again, may count once.
   const isGone = real === undefined && (old?.state?.running ?? old?.state?.terminated) !== undefined;
   if (isGone && own.restartCount === count + 1) return null;
-  return own.restartCount === count ? null : `with ${own.restartCount} restarts instead of ${count}`;
+  return own.restartCount === count
+    ? null
+    : `with the wrong ${describeMismatch("restartCount", count, own.restartCount)}`;
 }
 
 function wrongReadiness(

@@ -1,7 +1,8 @@
 import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { Node, NodeStatus } from "../../models/machinery/kinds/index.ts";
+import { findMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { conditionOf, isTrue, same } from "../cluster/objects.ts";
+import { conditionOf, isTrue } from "../cluster/objects.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
 
@@ -51,8 +52,9 @@ function statusIn(request: ApiRequest): NodeStatus | undefined {
 
 function wrongIn(kubelet: KubeletView, status: NodeStatus, evictedNow: number): string | null {
   const { capacity, allocatable } = kubelet.config;
-  if (!same(status.capacity, capacity) || !same(status.allocatable, allocatable))
-    return "with other resources than it has";
+  const wrong =
+    findMismatch("capacity", capacity, status.capacity) ?? findMismatch("allocatable", allocatable, status.allocatable);
+  if (wrong !== null) return `with the wrong ${wrong}`;
   const type = wrongCondition(kubelet, status, evictedNow);
   if (type !== null) return `with the condition ${type} ${conditionOf(status.conditions, type)?.status}`;
   const moved = status.conditions?.find(({ type, status, lastTransitionTime, lastHeartbeatTime }) => {

@@ -23,7 +23,7 @@ const harness = (podSpec: Loose = {}) => new KubeletHarness(podStatusesAreTrue, 
 test("the phase and the address follow from the containers and the sandbox", () => {
   expect(harness().report(status()).violated).toBeNull();
   expect(harness().report(status({ phase: "Pending" })).violated).toBe(
-    "kubelet-1 reports pod default/web with the phase Pending instead of Running",
+    'kubelet-1 reports pod default/web with the wrong phase: expected "Running", got "Pending"',
   );
   expect(harness().report(status({ podIP: "10.0.0.3" })).violated).toMatch(/the addresses 10.0.0.3/);
 });
@@ -32,14 +32,16 @@ test("a pod whose containers have run is pending while an init container runs ag
   const again = status({ initContainerStatuses: [shown("init")] });
   const verdictWith = (more: Loose) =>
     harness({ initContainers: [{ name: "init", image: "web:1", ...more }] }).report(again).violated;
-  expect(verdictWith({})).toMatch(/the phase Running instead of Pending/);
+  expect(verdictWith({})).toMatch('phase: expected "Pending", got "Running"');
   expect(verdictWith({ restartPolicy: "Always" })).toBeNull();
 });
 
 test("a pod is ready only with all containers and gates", () => {
   const unready = { containerStatuses: [shown("main", { ready: false })] };
-  expect(harness().report(status(unready)).violated).toMatch(/ContainersReady true/);
-  expect(harness({ readinessGates: [{ conditionType: "gate" }] }).report(status()).violated).toMatch(/ Ready true/);
+  expect(harness().report(status(unready)).violated).toMatch("condition ContainersReady: expected false, got true");
+  expect(harness({ readinessGates: [{ conditionType: "gate" }] }).report(status()).violated).toMatch(
+    "condition Ready: expected false, got true",
+  );
 });
 
 test("a transition time changes only with its condition", () => {
@@ -58,6 +60,6 @@ test("a condition may change and change back within one step", () => {
 test("a pod keeps the phase and the reason with which the API shows its end", () => {
   const ended = () => harness().pod({ phase: "Failed", status: { reason: "Evicted" } }, { phase: "terminating" });
   expect(ended().report(status({ phase: "Failed", reason: "Evicted" })).violated).toBeNull();
-  expect(ended().report(status({ phase: "Succeeded" })).violated).toMatch(/Succeeded instead of Failed/);
-  expect(ended().report(status({ phase: "Failed" })).violated).toMatch(/another reason than that of its end/);
+  expect(ended().report(status({ phase: "Succeeded" })).violated).toMatch('phase: expected "Failed", got "Succeeded"');
+  expect(ended().report(status({ phase: "Failed" })).violated).toMatch('reason: expected "Evicted", got nothing');
 });

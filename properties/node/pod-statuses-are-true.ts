@@ -1,6 +1,7 @@
 import { mapGet } from "../../models/kernel/index.ts";
 import type { KubeletState, PodWorker } from "../../models/kubelet/types.ts";
 import type { Container, PodStatus, Uid } from "../../models/machinery/kinds/index.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { containersOf, isSidecar } from "../cluster/containers.ts";
 import { conditionOf, isTerminal, isTrue, microsOf, phaseOf } from "../cluster/objects.ts";
@@ -29,7 +30,7 @@ export const podStatusesAreTrue: ClusterProperty = {
         const phase = duePhase(worker, status, old);
         const wrong =
           phase !== null && phase !== status.phase
-            ? `the phase ${status.phase} instead of ${phase}`
+            ? `the wrong ${describeMismatch("phase", phase, status.phase)}`
             : (wrongCondition(kubelet, worker, status, old) ??
               wrongTime(kubelet, worker, status, old) ??
               wrongField(kubelet, worker, status, old));
@@ -106,7 +107,7 @@ function wrongCondition(kubelet: KubeletView, worker: PodWorker, status: PodStat
   };
   for (const [type, expected] of Object.entries(due))
     if (expected !== null && expected !== isTrue(status.conditions, type))
-      return `the condition ${type} ${expected ? "not true" : "true"}`;
+      return `the wrong condition ${describeMismatch(type, expected, !expected)}`;
   return null;
 }
 
@@ -133,7 +134,8 @@ function wrongField(kubelet: KubeletView, worker: PodWorker, status: PodStatus, 
   if (status.podIP !== ip || status.hostIP !== address) return `the addresses ${status.podIP} and ${status.hostIP}`;
   if (old !== undefined && old.startTime !== status.startTime) return "another start time";
   if (status.observedGeneration !== pod.metadata.generation) return `the generation ${status.observedGeneration}`;
-  if (isTerminal(pod) && status.reason !== pod.status?.reason) return "another reason than that of its end";
+  if (isTerminal(pod) && status.reason !== pod.status?.reason)
+    return `the wrong ${describeMismatch("reason", pod.status?.reason, status.reason)}`;
   const { hasRun, hasEnded } = factsOf(status);
   if (phase === "terminated" && pod.spec.containers.some(hasRun) && !containersOf(pod.spec).every(hasEnded))
     return "a container that has not ended";

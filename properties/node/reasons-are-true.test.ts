@@ -29,7 +29,9 @@ test("only exit code 0 is Completed, and only a pod that has succeeded", () => {
   expect(shows(harness(), { terminated: { exitCode: 1, reason: "Completed" } }).violated).not.toBeNull();
   const conditions = [{ type: "Ready", status: "False", reason: "PodCompleted" }];
   expect(harness().report({ phase: "Succeeded", conditions }).violated).toBeNull();
-  expect(harness().report({ phase: "Failed", conditions }).violated).toMatch(/a wrong reason for Ready/);
+  expect(harness().report({ phase: "Failed", conditions }).violated).toMatch(
+    'reason for Ready: expected "PodFailed", got "PodCompleted"',
+  );
 });
 
 test("a condition has the reason of its status and of the pod's phase, or none", () => {
@@ -39,7 +41,9 @@ test("a condition has the reason of its status and of the pod's phase, or none",
   expect(violationOf("Running", type, "False")).toBeNull();
   expect(violationOf("Running", type, "True", "RestartAllContainersStarted")).toBeNull();
   expect(violationOf("Failed", type, "False", "PodFailed")).toBeNull();
-  expect(violationOf("Running", type, "False", "PodCompleted")).toMatch(`a wrong reason for ${type}`);
-  expect(violationOf("Failed", type, "False")).toMatch(`a wrong reason for ${type}`);
-  expect(violationOf("Running", "Ready", "True", "ContainersNotReady")).toMatch("a wrong reason for Ready");
+  expect(violationOf("Running", type, "False", "PodCompleted")).toMatch(`the wrong reason for ${type}`);
+  expect(violationOf("Failed", type, "False")).toMatch(`the wrong reason for ${type}`);
+  expect(violationOf("Running", "Ready", "True", "ContainersNotReady")).toMatch(
+    'reason for Ready: expected nothing, got "ContainersNotReady"',
+  );
 });

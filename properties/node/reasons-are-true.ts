@@ -1,6 +1,7 @@
 import type { PodWorker } from "../../models/kubelet/types.ts";
 import type { Container, ContainerStatus, PodStatus, Uid } from "../../models/machinery/kinds/index.ts";
 import type { CriRequest } from "../../models/runtime/types.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { containersOf } from "../cluster/containers.ts";
 import { isTrue } from "../cluster/objects.ts";
@@ -72,8 +73,8 @@ function listen(kubelet: KubeletView): KubeletListener {
         if (typeof reason === "string")
           kubelet.violate(`reports ${containerText(worker, spec.name)} with the reason "${reason}"`, worker);
       }
-      const type = wrongCondition(worker, status);
-      if (type !== undefined) kubelet.violate(`reports ${podText(worker)} with a wrong reason for ${type}`, worker);
+      const wrong = wrongCondition(worker, status);
+      if (wrong !== undefined) kubelet.violate(`reports ${podText(worker)} with the wrong ${wrong}`, worker);
     },
     tickOf(worker) {
       const silent = worker.phase === "sync" && kubelet.isIdle(worker) ? waitsSilently(kubelet, worker) : undefined;
@@ -132,7 +133,7 @@ function waitsSilently(kubelet: KubeletView, worker: PodWorker): Container | und
 }
 
 /**
- * Returns the type of a pod condition that has the wrong reason, or undefined. A terminating pod is not checked,
+ * Describes the first wrong reason of a pod condition, or returns undefined. A terminating pod is not checked,
  * because it may already show the reasons of its final phase.
  */
 function wrongCondition({ phase, pod }: PodWorker, { conditions, phase: shown }: PodStatus): string | undefined {
@@ -146,7 +147,8 @@ function wrongCondition({ phase, pod }: PodWorker, { conditions, phase: shown }:
     Ready: { False: isTrue(conditions, "ContainersReady") ? "ReadinessGatesNotReady" : unready },
     AllContainersRestarting: { True: "RestartAllContainersStarted", False: end },
   };
-  return conditions?.find(
-    ({ type, status, reason }) => status !== "Unknown" && type in due && reason !== due[type]![status],
-  )?.type;
+  for (const { type, status, reason } of conditions ?? [])
+    if (status !== "Unknown" && type in due && reason !== due[type]![status])
+      return describeMismatch(`reason for ${type}`, due[type]![status], reason);
+  return undefined;
 }

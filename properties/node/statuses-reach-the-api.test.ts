@@ -21,7 +21,7 @@ function harness(isReadyInApi: boolean): ClusterHarness {
 test("pending while the API, the kubelet and the runtime disagree", () => {
   expect(harness(true).pending).toBeNull();
   expect(harness(false).pending).toBe(
-    "the status of pod default/web has another phase or readiness than its kubelet has computed",
+    "the status of pod default/web differs from what its kubelet has computed, in Ready: expected true, got false",
   );
   expect(runs(harness(true), "runtime-1").pending).toMatch(/wrong about whether container main runs/);
 });

@@ -1,10 +1,11 @@
 import { mapGet, mapHas } from "../../models/kernel/index.ts";
 import type { KubeletState } from "../../models/kubelet/types.ts";
 import type { Pod } from "../../models/machinery/kinds/index.ts";
+import { findMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { containersOf, mayRestartAll, restartsAfter } from "../cluster/containers.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
-import { isActive, isReady, isTrue, phaseOf, same, uidOf } from "../cluster/objects.ts";
+import { isActive, isReady, isTrue, phaseOf, uidOf } from "../cluster/objects.ts";
 import { type RunningLedger, runningLedgerOf } from "../cluster/running.ts";
 import { statusNamed } from "./kubelet/pods.ts";
 
@@ -52,12 +53,13 @@ function differenceOf({ workers, reports, calls }: KubeletState, running: Runnin
     if (runsAgain && !restartsAfter(pod.spec, init, 0) && !mayRestartAll(pod.spec)) return null;
   }
   const own = mapGet(reports, uid)?.status;
-  if (own?.phase !== phaseOf(pod) || isTrue(own.conditions, "Ready") !== isReady(pod))
-    return "has another phase or readiness than its kubelet has computed";
-  if (!same(own.containerStatuses, pod.status?.containerStatuses)) return "has other containers than its kubelet knows";
-  if (!same(own.initContainerStatuses, pod.status?.initContainerStatuses))
-    return "has other init containers than its kubelet knows";
-  if (own.podIPs !== undefined && !same(own.podIPs, pod.status?.podIPs)) return "has other addresses than its sandbox";
+  const mismatch =
+    findMismatch("phase", own?.phase, phaseOf(pod)) ??
+    findMismatch("Ready", isTrue(own?.conditions, "Ready"), isReady(pod)) ??
+    findMismatch("containerStatuses", own?.containerStatuses, pod.status?.containerStatuses) ??
+    findMismatch("initContainerStatuses", own?.initContainerStatuses, pod.status?.initContainerStatuses) ??
+    (own?.podIPs && findMismatch("podIPs", own.podIPs, pod.status?.podIPs));
+  if (mismatch) return `differs from what its kubelet has computed, in ${mismatch}`;
   const isShown = (name: string) => statusNamed(pod.status, name)?.state?.running !== undefined;
   const wrong = containersOf(pod.spec).find(({ name }) => isShown(name) !== real.includes(name));
   return wrong === undefined ? null : `is wrong about whether container ${wrong.name} runs`;

@@ -17,7 +17,7 @@ test("a container gets what its preStop hook has left of the grace period, and a
   expect(stop(after(5), "main", 25)).toBeNull();
   expect(stop(after(29), "main", 2)).toBeNull();
   expect(stop(after(5), "main", 30)).toBe(
-    "kubelet-1 stops container main of pod default/web with a grace period of 30 s instead of 25 s",
+    "kubelet-1 stops container main of pod default/web with the wrong grace period in seconds: expected 25, got 30",
   );
   expect(stop(after(4), "main", 26)).toMatch(/during its preStop hook/);
   expect(stop(hooked(), "main", 30)).toMatch(/without its preStop hook/);
@@ -45,7 +45,7 @@ test("a container that has survived the stop for its postStart hook gets the gra
     return run.answer({ kind: "error" }).probed("main", "liveness", false);
   };
   expect(stop(survivor(), "main", 4)).toBeNull();
-  expect(stop(survivor(), "main", 40)).toMatch(/with a grace period of 40 s/);
+  expect(stop(survivor(), "main", 40)).toMatch("grace period in seconds: expected 30, got 40");
 });
 
 test("a preStop hook may take the whole grace period", () => {

@@ -2,6 +2,7 @@ import type { Micros } from "../../models/kernel/index.ts";
 import type { PodWorker } from "../../models/kubelet/types.ts";
 import type { Container, LifecycleHandler, Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import type { RuntimeContainer } from "../../models/runtime/types.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { isSidecar } from "../cluster/containers.ts";
 import { isDeleting } from "../cluster/objects.ts";
@@ -96,7 +97,9 @@ function wrongHookEnd(now: Micros, grace: Grace, { lifecycle }: Container, endNo
 
 function wrongGrace(now: Micros, { earliestNow, latestNow }: Grace, graceUs: Micros): string | null {
   const due = Math.max(GRACE_MIN_US, Math.min(Math.max(graceUs, earliestNow - now), latestNow - now));
-  return due === graceUs ? null : `with a grace period of ${secondsText(graceUs)} instead of ${secondsText(due)}`;
+  return due === graceUs
+    ? null
+    : `with the wrong ${describeMismatch("grace period in seconds", due / 1e6, graceUs / 1e6)}`;
 }
 
 /** Why a container must not get SIGTERM yet, although its grace period is not over. */

@@ -1,3 +1,4 @@
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import { termAt } from "./log.ts";
 import type { RaftProperty } from "./raft-property.ts";
 import { auditSteps, type MessageOf, type RaftStep, sentTo } from "./steps.ts";
@@ -33,7 +34,7 @@ function check(step: RaftStep): string | null {
   if (message.kind === "appendEntries" && reply.kind === "appendEntriesReply") return checkAppend(step, message, reply);
   return reply.matchIndex === after.commitIndex
     ? null
-    : `acknowledges index ${reply.matchIndex} after a snapshot, not ${after.commitIndex}`;
+    : `acknowledges a snapshot with the wrong ${describeMismatch("matchIndex", after.commitIndex, reply.matchIndex)}`;
 }
 
 function checkAppend(
@@ -46,7 +47,8 @@ function checkAppend(
   if (success !== fits)
     return `${success ? "accepts" : "refuses"} an append after index ${prevLogIndex} of term ${prevLogTerm}, where its log has term ${termAt(before.log, prevLogIndex)}`;
   const expected = isCompacted ? before.commitIndex : prevLogIndex + (fits ? entries.length : 0);
-  if (matchIndex !== expected) return `answers an append with index ${matchIndex}, not ${expected}`;
+  if (matchIndex !== expected)
+    return `answers an append with the wrong ${describeMismatch("matchIndex", expected, matchIndex)}`;
   const commitIndex = Math.max(before.commitIndex, fits ? Math.min(leaderCommit, expected) : 0);
   if (after.commitIndex === commitIndex && after.lastApplied === commitIndex) return null;
   return `commits index ${after.commitIndex} and applies ${after.lastApplied} after an append that commits ${commitIndex}`;

@@ -1,4 +1,5 @@
 import type { MemberId } from "../../models/raft/types.ts";
+import { findMismatch } from "../../src/engine/checkers/mismatch.ts";
 import { lastIndex, lastTerm } from "./log.ts";
 import { inForce, isQuorum } from "./quorum.ts";
 import type { RaftProperty } from "./raft-property.ts";
@@ -70,12 +71,12 @@ function checkRequests(step: RaftStep): string | null {
     if (voter === process.id) continue;
     const request = sentTo(step, voter, isPreVote ? "requestPreVote" : "requestVote");
     if (request === undefined) return `campaigns without asking ${voter}`;
-    const isTrue =
-      request.term === after.currentTerm + (isPreVote ? 1 : 0) &&
-      request.lastLogIndex === lastIndex(after.log) &&
-      request.lastLogTerm === lastTerm(after.log) &&
-      request.transfer === transfer;
-    if (!isTrue) return `sends ${voter} a request that misstates its campaign: ${JSON.stringify(request)}`;
+    const wrong =
+      findMismatch("term", after.currentTerm + (isPreVote ? 1 : 0), request.term) ??
+      findMismatch("lastLogIndex", lastIndex(after.log), request.lastLogIndex) ??
+      findMismatch("lastLogTerm", lastTerm(after.log), request.lastLogTerm) ??
+      findMismatch("transfer", transfer, request.transfer);
+    if (wrong !== null) return `asks ${voter} for its vote with the wrong ${wrong}`;
   }
   return null;
 }

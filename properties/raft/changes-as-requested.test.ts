@@ -16,6 +16,6 @@ function run(member: string, voters: string[]) {
 
 test("the appended configuration is the requested one", () => {
   expect(run("c", ["a", "b"])).toBeNull();
-  expect(run("c", ["a", "c"])).toMatch("which asks for");
+  expect(run("c", ["a", "c"])).toMatch('configuration.voters: expected ["a","b"], got ["a","c"]');
   expect(run("d", ["a", "b", "c"])).toMatch("removeMember does not apply to d");
 });

@@ -1,4 +1,5 @@
 import type { Configuration, MemberId, MembershipChange, RaftRequest } from "../../models/raft/types.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import { describeConfiguration, entryAt, lastIndex, sameConfiguration } from "./log.ts";
 import { inForce, inForceSince, isJoint } from "./quorum.ts";
 import type { MemberState, RaftProperty } from "./raft-property.ts";
@@ -55,7 +56,7 @@ function check(step: RaftStep): string | null {
   if (entry?.kind !== "configuration")
     return `does not append the configuration of ${input.id}, ${describeConfiguration(expected)}`;
   if (sameConfiguration(entry.configuration, expected)) return null;
-  return `appends ${JSON.stringify(entry.configuration)} for ${input.id}, which asks for ${JSON.stringify(expected)}`;
+  return `appends an entry for ${input.id} with the wrong ${describeMismatch("configuration", expected, entry.configuration)}`;
 }
 
 /** The configuration that a request asks for, or why the leader has to refuse it. */

@@ -46,7 +46,7 @@ test.each([
       .step("m1", { log, lastApplied, application: { ...chain.apply(chain.initial, "a", 1, false).state, hash: 255 } })
       .reply("m1", "r", { ...response, result }).violated;
   expect(violated(right)).toBeNull();
-  expect(violated("other")).toBe(`m1 answers r with "other", but its state gives "${right}"`);
+  expect(violated("other")).toBe(`m1 answers r with the wrong result: expected "${right}", got "other"`);
   expect(violated("other", 2)).toBeNull();
 });
 

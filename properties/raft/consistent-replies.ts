@@ -1,6 +1,7 @@
 import type { RequestId } from "../../models/kernel/index.ts";
 import type { ChainState } from "../../models/raft/chain.ts";
 import type { Index, Term } from "../../models/raft/types.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import { IndexWindow } from "./index-window.ts";
 import { entryAt, termAt } from "./log.ts";
 import type { Member, RaftProperty } from "./raft-property.ts";
@@ -147,7 +148,9 @@ export const consistentRepliesOfChain: RaftProperty = {
         const { count, hash } = application as ChainState;
         const right = (isRead ? `${count}:` : "") + hash.toString(16).padStart(8, "0");
         if (response.result !== right)
-          context.violate(`${process.id} answers ${id} with "${response.result}", but its state gives "${right}"`);
+          context.violate(
+            `${process.id} answers ${id} with the wrong ${describeMismatch("result", right, response.result)}`,
+          );
       },
     };
   },

@@ -13,7 +13,7 @@ test("holds when a read sees all writes that were acknowledged before it began",
 
 test("violated by a read that misses an acknowledged write", () => {
   const run = harness().committed("m1", "w1", 5, 1).request("m2", "r1", { kind: "read" }).reply("m2", "r1", read(4));
-  expect(run.violated).toBe("read r1 at m2 sees index 4, but clients had been told of index 5 before it was asked");
+  expect(run.violated).toBe("read r1 at m2 sees index 4, but w1 had been acknowledged at index 5 before it was asked");
 });
 
 test("violated by a read that sees less than an earlier one", () => {

@@ -18,23 +18,26 @@ export const linearizableReads: RaftProperty = {
   monitor(context) {
     let told: Index = 0;
     let toldBy: MemberId = "";
+    /** The request whose reply first had that index. */
+    let toldIn: RequestId = "";
     /**
      * The pending reads of each member, by process index, each with the highest log index that clients had learned of
      * when it began.
      */
-    const asked: Map<RequestId, Index>[] = [];
+    const asked: Map<RequestId, { readonly told: Index; readonly toldIn: RequestId }>[] = [];
 
     return {
       onRequest(process, id, body) {
         if (body.kind !== "read") return;
         const reads = asked[process.index];
-        if (reads === undefined) asked[process.index] = new Map([[id, told]]);
-        else reads.set(id, told);
+        if (reads === undefined) asked[process.index] = new Map([[id, { told, toldIn }]]);
+        else reads.set(id, { told, toldIn });
       },
       onReply(process, id, response) {
         if (response.kind === "committed") {
           if (response.index <= told) return;
           told = response.index;
+          toldIn = id;
           toldBy = process.id;
           return;
         }
@@ -43,10 +46,10 @@ export const linearizableReads: RaftProperty = {
         if (floor !== undefined) reads!.delete(id);
         if (response.kind !== "read") return;
         const { appliedIndex, readIndex } = response;
-        if (floor !== undefined && appliedIndex < floor)
+        if (floor !== undefined && appliedIndex < floor.told)
           context.violate(
-            `read ${id} at ${process.id} sees index ${appliedIndex}, but clients had been told of index ${floor} before it was asked`,
-            { request: id, member: process.id, appliedIndex, readIndex, told: floor, latestToldBy: toldBy },
+            `read ${id} at ${process.id} sees index ${appliedIndex}, but ${floor.toldIn} had been acknowledged at index ${floor.told} before it was asked`,
+            { request: id, member: process.id, appliedIndex, readIndex, told: floor.told, latestToldBy: toldBy },
             "stale",
           );
         if (appliedIndex < readIndex)
@@ -57,6 +60,7 @@ export const linearizableReads: RaftProperty = {
           );
         if (appliedIndex <= told) return;
         told = appliedIndex;
+        toldIn = id;
         toldBy = process.id;
       },
       onCrash(process) {

@@ -15,5 +15,5 @@ function run(prevLogIndex: number) {
 
 test("a leader goes on where the hint says", () => {
   expect(run(1)).toBeNull();
-  expect(run(3)).toMatch("goes on after index 3, not 1");
+  expect(run(3)).toMatch("prevLogIndex: expected 1, got 3");
 });

@@ -1,3 +1,4 @@
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import { termAt } from "./log.ts";
 import type { RaftProperty } from "./raft-property.ts";
 import { auditSteps, lastIndexUpToTerm, progressOf, type RaftStep, sentTo } from "./steps.ts";
@@ -51,5 +52,5 @@ function checkRetry(step: RaftStep): string | null {
   const actual = sentTo(step, from, "appendEntries")?.prevLogIndex;
   return actual === expected
     ? null
-    : `goes on after index ${actual ?? "none"}, not ${expected}, when ${from} refuses index ${refused}`;
+    : `goes on, when ${from} refuses index ${refused}, with the wrong ${describeMismatch("prevLogIndex", expected, actual)}`;
 }

@@ -14,7 +14,7 @@ function run(lastApplied: number, compactedTo: number | null) {
 test("a snapshot is taken when due, and keeps some entries", () => {
   expect(run(2, null)).toBeNull();
   expect(run(3, 2)).toBeNull();
-  expect(run(3, null)).toMatch("with a snapshot at 0");
-  expect(run(2, 1)).toMatch("with a snapshot at 2");
-  expect(run(3, 3)).toMatch("a log after 3");
+  expect(run(3, null)).toMatch("snapshot.index: expected 3, got 0");
+  expect(run(2, 1)).toMatch("snapshot.index: expected 0, got 2");
+  expect(run(3, 3)).toMatch("log.prevIndex: expected 2, got 3");
 });

@@ -1,3 +1,4 @@
+import { findMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { RaftProperty } from "./raft-property.ts";
 
 export const snapshotsAreDue: RaftProperty = {
@@ -23,11 +24,15 @@ export const snapshotsAreDue: RaftProperty = {
       const expected = isDue ? after.lastApplied : last;
       const compacted = Math.max(before.log.prevIndex, isDue ? expected - snapshotCatchUpEntries : 0);
       const actual = after.snapshot?.index ?? 0;
-      if (actual === expected && after.log.prevIndex === compacted) return;
-      context.violate(
-        `${id} has applied index ${after.lastApplied}, with a snapshot at ${actual} and a log after ${after.log.prevIndex}, not at ${expected} and after ${compacted}`,
-        { member: id, snapshotEntries, snapshotCatchUpEntries },
-      );
+      const wrong =
+        findMismatch("snapshot.index", expected, actual) ??
+        findMismatch("log.prevIndex", compacted, after.log.prevIndex);
+      if (wrong === null) return;
+      context.violate(`${id} has applied index ${after.lastApplied}, and has the wrong ${wrong}`, {
+        member: id,
+        snapshotEntries,
+        snapshotCatchUpEntries,
+      });
     },
   }),
 };

@@ -1,3 +1,4 @@
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import { lastIndex } from "./log.ts";
 import { inForce } from "./quorum.ts";
 import type { RaftProperty } from "./raft-property.ts";
@@ -21,7 +22,8 @@ function checkRequest(step: RaftStep): string | null {
   const { to } = input.body;
   const isPossible = to !== process.id && inForce(before).voters.includes(to);
   const expected = isPossible ? "transferStarted" : "refused";
-  if (responseKind(step) !== expected) return `answers a transfer to ${to} with ${responseKind(step)}, not ${expected}`;
+  if (responseKind(step) !== expected)
+    return `answers a transfer to ${to} with the wrong ${describeMismatch("response", expected, responseKind(step))}`;
   const target = after.leader?.leadTransferee ?? null;
   if (target === (isPossible ? to : before.leader.leadTransferee)) return null;
   return `answers a transfer to ${to} with ${expected}, and transfers leadership to ${target ?? "nobody"}`;

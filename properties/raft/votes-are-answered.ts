@@ -1,4 +1,5 @@
 import type { MemberId } from "../../models/raft/types.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import { lastIndex, lastTerm } from "./log.ts";
 import type { MemberState, RaftProperty } from "./raft-property.ts";
 import { auditSteps, type MessageOf, type RaftStep, sentTo } from "./steps.ts";
@@ -36,7 +37,9 @@ function check(step: RaftStep): string | null {
   if (reply.voteGranted && obstacle !== null) return `grants ${what}, although ${obstacle}`;
   if (!reply.voteGranted && obstacle === null) return `refuses ${what} without a reason`;
   const expected = isPreVote && !reply.voteGranted ? before.currentTerm : Math.max(term, before.currentTerm);
-  return reply.term === expected ? null : `answers ${what} with term ${reply.term}, not ${expected}`;
+  return reply.term === expected
+    ? null
+    : `answers ${what} with the wrong ${describeMismatch("term", expected, reply.term)}`;
 }
 
 function obstacleTo(

@@ -30,7 +30,9 @@ test("violated by extra and missing nodes and pods", () => {
   expect(seen({ ...good, ...informersOf([n1], [waits]) })).toBe(
     "scheduler-1 has default/x on n1, but the pod does not exist",
   );
-  expect(seen({ ...good, ...informersOf([n1, nodeOf("n2")], [bound, waits]) })).toContain("has 1 nodes in its cache");
+  expect(seen({ ...good, ...informersOf([n1, nodeOf("n2")], [bound, waits]) })).toContain(
+    "number of nodes in its cache: expected 2, got 1",
+  );
   const other = pendingPod("z", { node: "n1" });
   expect(seen({ ...good, ...informersOf([n1], [bound, waits, other]) })).toContain("does not have default/z on n1");
 });

@@ -1,6 +1,7 @@
 import { emptyOrderedMap, mapEach, mapEntries, mapGet, mapHas } from "../../models/kernel/index.ts";
 import type { KubeObject, Node, Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import type { CachedNode, CachedPod, SchedulerState } from "../../models/scheduler/types.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { cachedObject } from "../cluster/informers.ts";
 import { keyOf } from "../cluster/objects.ts";
@@ -62,7 +63,9 @@ function wrongNode(state: SchedulerState): string | null {
     return wrong === null;
   });
   if (wrong !== null) return wrong;
-  return present === nodes.size ? null : `has ${present} nodes in its cache instead of ${nodes.size}`;
+  return present === nodes.size
+    ? null
+    : `has the wrong ${describeMismatch("number of nodes in its cache", nodes.size, present)}`;
 }
 
 function wrongIn({ name, node, pods }: CachedNode, known: KubeObject | undefined): string | null {

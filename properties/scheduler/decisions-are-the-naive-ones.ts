@@ -2,8 +2,9 @@ import type { Node } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Decided, decisionsOf, evidenceOf, NODES_MAX } from "./decisions.ts";
 import { fitsOn } from "./feasible.ts";
-import { naiveScores } from "./naive/score.ts";
+import { naivePluginScores, naiveScores } from "./naive/score.ts";
 import { defaultSpreadOf } from "./spread.ts";
+import { describeWrongScore } from "./wrong-scores.ts";
 
 export const decisionsAreTheNaiveOnes: ClusterProperty = {
   id: "scheduler/decisions-are-the-naive-ones",
@@ -40,7 +41,21 @@ function differenceOf(decided: Decided): string | null {
   const at = feasible.findIndex(({ metadata }) => metadata.name === decision.node);
   if (at < 0 || totals[at] === most) return null;
   const scores = feasible.map(({ metadata }, i) => `${metadata.name} ${totals[i]}`);
-  return `gets ${decision.node}, which is not the best of ${scores.join(", ")}`;
+  return `gets ${decision.node}, which is not the best of ${scores.join(", ")}${causeOf(decided, feasible)}`;
+}
+
+/** Returns a clause about a feasible node that was not scored, or about a wrong score, or "" if there is neither. */
+function causeOf(decided: Decided, feasible: readonly Node[]): string {
+  const { known, pod, decision, state } = decided;
+  const scored = decision.scores.flatMap(({ node }) => feasible.filter(({ metadata }) => metadata.name === node));
+  const missing = feasible.filter((node) => !scored.includes(node) && node.metadata.name !== decision.node);
+  if (missing.length > 0) return `; it has no score for ${namesOf(missing)}`;
+  if (scored.length < decision.scores.length) return "";
+  const wrong = describeWrongScore(
+    decided,
+    naivePluginScores(known.cluster, pod, scored, pod, defaultSpreadOf(state, pod)),
+  );
+  return wrong === null ? "" : `; ${wrong}`;
 }
 
 function namesOf(nodes: readonly Node[]): string {

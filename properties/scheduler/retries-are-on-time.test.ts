@@ -20,7 +20,7 @@ function rejected(entry: Loose, ...seconds: readonly number[]): ClusterHarness {
 test("a backoff has its length, and ends", () => {
   const backoff = { place: "backoff", backoffUntil: 1e6 };
   expect(rejected(backoff, 0.5, 9, 9.1).violated).toBeNull();
-  expect(rejected({ ...backoff, backoffUntil: 2e6 }).violated).toContain("back off for 2 s instead of 1 s");
+  expect(rejected({ ...backoff, backoffUntil: 2e6 }).violated).toContain("backoff in seconds: expected 1, got 2");
   expect(rejected(backoff, 2, 3, 4, 5).violated).toContain("leaves default/a in its backoff queue");
 });
 

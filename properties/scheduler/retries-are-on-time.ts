@@ -1,6 +1,7 @@
 import { type Micros, mapEntries, mapGet, type ProcessId } from "../../models/kernel/index.ts";
 import type { Pod } from "../../models/machinery/kinds/index.ts";
 import type { QueuedPod, SchedulerState } from "../../models/scheduler/types.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { cachedObject } from "../cluster/informers.ts";
 import { backoffUs, type Wait, waitsOf } from "./waits.ts";
@@ -85,7 +86,7 @@ function wrongPlace(state: SchedulerState, queued: QueuedPod, wait: Wait): strin
   const { key, place, backoffUntil, gatingPlugin } = queued;
   if (place === "backoff" && backoffUntil !== backoffEndUs(state, wait)) {
     const seconds = (endUs: Micros) => (endUs - wait.sinceUs) / 1e6;
-    return `lets ${key} back off for ${seconds(backoffUntil)} s instead of ${seconds(backoffEndUs(state, wait))} s`;
+    return `gives ${key} the wrong ${describeMismatch("backoff in seconds", seconds(backoffEndUs(state, wait)), seconds(backoffUntil))}`;
   }
   if (gatingPlugin !== "SchedulingGates") return null;
   const pod = cachedObject(state, "pods", key) as Pod | null;

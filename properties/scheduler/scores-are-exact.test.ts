@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { HOSTNAME_LABEL } from "../../models/machinery/well-known.ts";
+import { nodesOf } from "../../models/scheduler/framework/snapshot.ts";
 import { ClusterHarness, objectOf } from "../cluster/testing.ts";
 import { scoresAreExact } from "./scores-are-exact.ts";
 import { decided, nodeOf, pendingPod, schedulerState } from "./testing.ts";
@@ -18,7 +19,24 @@ test("holds for the sum of the formulas, and is violated by any other number", (
   ];
   expect(after(exact)).toBeNull();
   expect(after([exact[0]!, { node: "n2", total: exact[1]!.total + 1 }])).toMatch(
-    /^n2 has a score of \d+ for default\/a,? instead of/,
+    /total score: expected 436, got 437 \(the plugins should give TaintToleration 300/,
+  );
+});
+
+test("names the plugin whose score is wrong", () => {
+  // The plugins read the sums of a node's requests, and the naive scores read its pods.
+  const resources =
+    "namespaces services replicasets statefulsets persistentvolumeclaims persistentvolumes storageclasses poddisruptionbudgets";
+  const others = Object.fromEntries(resources.split(" ").map((resource) => [resource, []]));
+  const idle = schedulerState([nodeOf("n1"), nodeOf("n2")], [], { others });
+  const next = decided(idle, pendingPod("a"), {
+    node: "n2",
+    scores: ["n1", "n2"].map((node) => ({ node, total: 300 + 74 + 62 })),
+  });
+  next.lastDecision.schedulerName = "default-scheduler";
+  Object.assign(nodesOf(idle.snapshot.nodes)[0]!, { pods: nodesOf(state.snapshot.nodes)[0]!.pods });
+  expect(new ClusterHarness(scoresAreExact).step("scheduler-1", next).violated).toBe(
+    "for default/a, n1 has the wrong weighted score of NodeResourcesFit: expected 48, got 74",
   );
 });
 
@@ -37,5 +55,5 @@ test("a node without a zone is scored by the default constraint for hosts alone"
   };
   // Each constraint adds its maxSkew - 1, so the raw scores are 2 + 4 and 2.
   expect(withSpread(33, 100)).toBeNull();
-  expect(withSpread(100, 100)).toMatch(/^n1 has a score of 636/);
+  expect(withSpread(100, 100)).toMatch("total score: expected 502, got 636");
 });

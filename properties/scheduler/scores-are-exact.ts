@@ -1,7 +1,8 @@
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { decisionsOf, evidenceOf } from "./decisions.ts";
-import { naiveScores } from "./naive/score.ts";
+import { naivePluginScores, naiveScores } from "./naive/score.ts";
 import { defaultSpreadOf } from "./spread.ts";
+import { describeWrongScore } from "./wrong-scores.ts";
 
 export const scoresAreExact: ClusterProperty = {
   id: "scheduler/scores-are-exact",
@@ -20,15 +21,14 @@ export const scoresAreExact: ClusterProperty = {
       const spread = defaultSpreadOf(state, pod);
       if (nodes.includes(undefined)) return;
       const exact = naiveScores(known.cluster, pod, nodes as never, pod, spread);
-      const at = scores.findIndex(({ total }, i) => total !== exact[i]);
-      if (at < 0) return;
+      if (scores.every(({ total }, i) => total === exact[i])) return;
       // NodeResourcesFit ignores the pod-level requests of the new pod. If that gives the pod a worse node,
       // `scheduler/decisions-are-the-naive-ones` reports it (score-ignores-pod-level-requests).
       const { resources: _, ...spec } = pod.spec;
       const without = naiveScores(known.cluster, pod, nodes as never, { ...pod, spec }, spread);
       if (scores.every(({ total }, i) => total === without[i])) return;
-      const { node, total } = scores[at]!;
-      context.violate(`${node} has a score of ${total} for ${decided.name}, instead of ${exact[at]}`, {
+      const expected = naivePluginScores(known.cluster, pod, nodes as never, { ...pod, spec }, spread);
+      context.violate(`for ${decided.name}, ${describeWrongScore(decided, expected)}`, {
         ...evidenceOf(decided),
         scores,
         exact,

@@ -26,7 +26,9 @@ function after(chosen: Loose): string | null {
 
 test("holds for the smallest volume, and is violated by a larger one", () => {
   expect(after(small)).toBeNull();
-  expect(after(large)).toBe("default/a gets n1, but its claim default/data gets large instead of small");
+  expect(after(large)).toBe(
+    'default/a gets n1, but its claim default/data gets the wrong volume: expected "small", got "large"',
+  );
 });
 
 test("a volume that two pods have shared is free again when the binding of one has failed", () => {
@@ -44,5 +46,5 @@ test("a volume that two pods have shared is free again when the binding of one h
   const takesSmall = decided(stateWith(["Pod-a", cycle(first)], ["Pod-c", cycle(second)]), pod, { node: "n1" });
   const harness = () => new ClusterHarness(smallestVolumesAreChosen);
   expect(harness().step("scheduler-1", shared).step("scheduler-1", takesSmall).violated).toBeNull();
-  expect(harness().step("scheduler-1", takesSmall).violated).toContain("gets small instead of large");
+  expect(harness().step("scheduler-1", takesSmall).violated).toContain('volume: expected "large", got "small"');
 });

@@ -1,6 +1,7 @@
 import { mapGet } from "../../models/kernel/index.ts";
 import type { PersistentVolume } from "../../models/machinery/kinds/index.ts";
 import { SELECTED_NODE_ANNOTATION } from "../../models/machinery/well-known.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { keyOf, uidOf } from "../cluster/objects.ts";
 import { type Decided, decisionsOf, evidenceOf } from "./decisions.ts";
@@ -47,7 +48,7 @@ function whatIsWrong({ state, pod, known, decision }: Decided): string | null {
       chosen === undefined ||
       (keyOf(chosen) !== keyOf(best) && !isAsGood(known.storage, keyOf(chosen), best, claim, node))
     )
-      return `but its claim ${key} gets ${chosen?.metadata.name ?? "no volume"} instead of ${keyOf(best)}`;
+      return `but its claim ${key} gets the wrong ${describeMismatch("volume", keyOf(best), chosen?.metadata.name)}`;
   }
   return null;
 }

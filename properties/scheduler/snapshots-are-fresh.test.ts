@@ -19,5 +19,5 @@ test("violated by an old, deleted or missing node, and by other pods", () => {
   expect(taken(of([nodeOf("n1")]))).toBe("scheduler-1 tries default/a with n1 in an old version in its snapshot");
   expect(taken(of([]))).toBe("scheduler-1 tries default/a without n1 in its snapshot");
   expect(taken(of([n1, nodeOf("n2")], [pendingPod("x", { node: "n1" })]))).toContain("with n2, which is deleted");
-  expect(taken(of([n1]))).toContain("with other pods on n1");
+  expect(taken(of([n1]))).toContain('pods on n1 in its snapshot: expected ["x');
 });

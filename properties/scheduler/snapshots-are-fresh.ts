@@ -1,6 +1,7 @@
 import { mapEach } from "../../models/kernel/index.ts";
 import { nodesOf } from "../../models/scheduler/framework/snapshot.ts";
 import type { CachedNode, SchedulerState } from "../../models/scheduler/types.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 
 /**
@@ -42,7 +43,10 @@ function staleIn({ cache, snapshot }: SchedulerState): string | null {
           .map(({ id, pod }) => `${id}@${pod.metadata.resourceVersion}`)
           .sort()
           .join(" ");
-      if (ids(info.pods) !== ids(pods)) wrong = `with other pods on ${name} in its snapshot than there are`;
+      const labelOf = ({ pod: { metadata } }: CachedNode["pods"][number]) =>
+        `${metadata.name}@${metadata.resourceVersion}`;
+      if (ids(info.pods) !== ids(pods))
+        wrong = `with the wrong ${describeMismatch(`pods on ${name} in its snapshot`, pods.map(labelOf).sort(), info.pods.map(labelOf).sort())}`;
     }
     return wrong === null;
   });

@@ -27,7 +27,7 @@ test("the condition is written, unless the pod has it", () => {
 test("a nomination is written, and cleared when preemption cannot help", () => {
   expect(after({ conditions }, { nominatedNodeName: "n1" }, { nominated: "n1" })).toBeNull();
   expect(after({ conditions }, { nominatedNodeName: "n1" }, { nominated: "n1" }, "")).toContain("is not kept");
-  expect(after({ conditions }, {}, { nominated: "n1" })).toContain("nominates no node instead of n1");
+  expect(after({ conditions }, {}, { nominated: "n1" })).toContain('nominatedNodeName: expected "n1", got ""');
   expect(after({ conditions, nominatedNodeName: "n1" }, { nominatedNodeName: null })).toBeNull();
-  expect(after({ conditions, nominatedNodeName: "n1" }, {})).toContain("nominates n1 instead of none");
+  expect(after({ conditions, nominatedNodeName: "n1" }, {})).toContain('nominatedNodeName: expected "", got "n1"');
 });

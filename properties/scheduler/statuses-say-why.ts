@@ -1,5 +1,6 @@
 import { mapEntries, mapGet } from "../../models/kernel/index.ts";
 import type { Pod } from "../../models/machinery/kinds/index.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { cachedObject } from "../cluster/informers.ts";
 import { conditionOf, uidOf } from "../cluster/objects.ts";
@@ -46,7 +47,7 @@ function whatIsWrong(decided: Decided): string | null {
   const after = patch?.nominated ?? before;
   const expected = expectedNominations(decided, before);
   if (expected.includes(after)) return null;
-  return `its status nominates ${after || "no node"} instead of ${expected[0] || "none"}`;
+  return `its status has the wrong ${describeMismatch("nominatedNodeName", expected[0], after)}`;
 }
 
 /** The patch of the pod's status that was sent in the step of the decision. */

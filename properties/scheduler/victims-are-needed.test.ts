@@ -25,10 +25,10 @@ test("violated by a victim of the same priority, by one too many, and by the wro
     "equal of priority 10 is preempted for default/a of priority 10",
   );
   expect(after([low, tiny, high], { nominated: "n1", victims: [low, tiny] })).toBe(
-    "low, tiny on n1 are preempted for default/a, but low would be enough",
+    'the preemption for default/a on n1 has the wrong victims: expected ["default/low"], got ["default/low","default/tiny"]',
   );
   expect(after([low, tiny, high], { nominated: "n2", victims: [high] })).toBe(
-    "high on n2 are preempted for default/a, but low on n1 would cost less",
+    "high on n2 are preempted for default/a, but low on n1 would cost less, by the highest priority",
   );
 });
 
@@ -47,7 +47,9 @@ test("pods that a budget protects are the last victims", () => {
   });
   const others = { poddisruptionbudgets: [budget] };
   expect(after([one, two, high], { nominated: "n1", victims: [two] }, others)).toBeNull();
-  expect(after([one, two, high], { nominated: "n1", victims: [one] }, others)).toContain("but two would be enough");
+  expect(after([one, two, high], { nominated: "n1", victims: [one] }, others)).toContain(
+    'victims: expected ["default/two"], got ["default/one"]; the PodDisruptionBudgets (default/b disruptionsAllowed=0) cover default/one',
+  );
 });
 
 test("a pod that a budget spares may come at any place among equally important victims", () => {
@@ -65,6 +67,6 @@ test("violated by victims of a possible order that cost more than those of anoth
   const decision = { nominated: "n1", victims: [one, two] };
   expect(after([one, two, big, high], decision)).toBeNull();
   expect(after([one, two, big, on("n2", "other", "2", 1)], decision)).toBe(
-    "one, two on n1 are preempted for default/a, but other on n2 would cost less",
+    "one, two on n1 are preempted for default/a, but other on n2 would cost less, by the sum of priorities",
   );
 });

@@ -1,11 +1,12 @@
 import type { Pod, PodDisruptionBudget } from "../../models/machinery/kinds/index.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { keyOf } from "../cluster/objects.ts";
 import { type Decided, decisionsOf, evidenceOf, informed } from "./decisions.ts";
 import { priorityOf } from "./feasible.ts";
 import { podsOn } from "./naive/filter.ts";
 import { requested } from "./naive/requests.ts";
-import { type Choice, choiceOn, isBetter } from "./victims.ts";
+import { type Choice, choiceOn, countsAgainst, decidingCriterion, isBetter } from "./victims.ts";
 
 export const victimsAreNeeded: ClusterProperty = {
   id: "scheduler/victims-are-needed",
@@ -60,7 +61,7 @@ function whatIsWrong(decided: Decided): string | null {
   if (own.victims.length === 0 && victims.length > 0)
     return `${named(victims)} on ${nominated} are preempted for ${name}, but it fits there without a victim`;
   if (!isTaken(own))
-    return `${named(victims)} on ${nominated} are preempted for ${name}, but ${named(own.victims)} would be enough`;
+    return `the preemption for ${name} on ${nominated} has the wrong ${describeMismatch("victims", own.victims.map(keyOf).sort(), taken.toSorted())}${describeBudgets(budgets, [...victims, ...own.victims])}`;
   for (const other of known.cluster.nodes) {
     const choice = other === node ? null : choiceOn(known, pod, other, budgets);
     if (choice === null || !isBetter(choice, isTaken(usual) ? usual : own)) continue;
@@ -71,10 +72,23 @@ function whatIsWrong(decided: Decided): string | null {
     const better =
       choice.victims.length === 0
         ? `it fits on ${other.metadata.name} without a victim`
-        : `${named(choice.victims)} on ${other.metadata.name} would cost less`;
+        : `${named(choice.victims)} on ${other.metadata.name} would cost less, by the ${decidingCriterion(choice, isTaken(usual) ? usual : own)}${describeBudgets(budgets, [...victims, ...choice.victims])}`;
     return `${named(victims)} on ${nominated} are preempted for ${name}, but ${better}`;
   }
   return null;
+}
+
+/**
+ * Returns a clause about the budgets that bear on a choice among some pods. It also names budgets that protect none of
+ * them, because the scheduler may have wrongly applied one. Shrinking removes the budgets that do not matter.
+ */
+function describeBudgets(budgets: readonly PodDisruptionBudget[], pods: readonly Pod[]): string {
+  if (budgets.length === 0) return "";
+  const covered = pods.filter((pod) => budgets.some((budget) => countsAgainst(pod, budget)));
+  const names = budgets.map(
+    (budget) => `${keyOf(budget)} disruptionsAllowed=${budget.status?.disruptionsAllowed ?? 0}`,
+  );
+  return `; the PodDisruptionBudgets (${names.join(", ")}) cover ${[...new Set(covered.map(keyOf))].join(", ") || "none of these pods"}`;
 }
 
 /**

@@ -97,14 +97,33 @@ function violatingOf(pods: readonly Pod[], budgets: readonly PodDisruptionBudget
   const violating = new Set<Pod>();
   for (const pod of pods)
     for (const budget of budgets) {
-      const { namespace, labels = {}, name } = pod.metadata;
-      const { selector } = budget.spec;
-      if (budget.metadata.namespace !== namespace || isBlank(selector) || !selects(selector, labels)) continue;
-      if (Object.keys(labels).length === 0 || budget.status?.disruptedPods?.[name] !== undefined) continue;
+      if (!countsAgainst(pod, budget)) continue;
       left.set(budget, left.get(budget)! - 1);
       if (left.get(budget)! < 0) violating.add(pod);
     }
   return violating;
+}
+
+/** Whether the preemption of a pod uses up one of the disruptions that a budget allows. */
+export function countsAgainst(pod: Pod, budget: PodDisruptionBudget): boolean {
+  const { namespace, labels = {}, name } = pod.metadata;
+  const { selector } = budget.spec;
+  if (budget.metadata.namespace !== namespace || isBlank(selector) || !selects(selector, labels)) return false;
+  return Object.keys(labels).length > 0 && budget.status?.disruptedPods?.[name] === undefined;
+}
+
+/** The names of {@link Choice.costs}. */
+const CRITERIA = [
+  "violations of disruption budgets",
+  "highest priority",
+  "sum of priorities",
+  "number of victims",
+  "start time",
+];
+
+/** Returns the name of the criterion that decides between two choices of different costs. */
+export function decidingCriterion({ costs }: Choice, other: Choice): string {
+  return CRITERIA[costs.findIndex((cost, i) => cost !== other.costs[i])]!;
 }
 
 export function isBetter({ costs }: Choice, other: Choice): boolean {

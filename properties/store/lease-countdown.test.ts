@@ -21,7 +21,7 @@ const run = (now: number, expiresAt: number) =>
 
 test("a renewal gives a live lease its TTL", () => {
   expect(run(200_000, 700_000)).toBeNull();
-  expect(run(200_000, 900_000)).toMatch("gives lease 1 700 ms");
+  expect(run(200_000, 900_000)).toMatch("time in ms: expected 500, got 700");
   expect(run(200_000, 500_000)).toMatch("does not give it its whole TTL");
   expect(run(600_000, 1_100_000)).toMatch("has expired");
 });

@@ -1,5 +1,6 @@
 import { mapGet } from "../../models/kernel/index.ts";
 import type { LeaseId } from "../../models/store/types.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import { entryAt } from "../raft/log.ts";
 import { commandOf } from "./ledger.ts";
 import { auditMembers, type MemberStep, ownAnswers, TOPIC } from "./steps.ts";
@@ -37,7 +38,7 @@ function checkClocks(step: MemberStep): string | null {
     // A checkpoint that is applied with the renewal leaves less; `store/lease-keys-stay` judges that.
     const givenUs = expiresAt - input.now;
     if (givenUs !== lease.ttlUs && lease.remainingTtlUs === 0)
-      return `gives lease ${id} ${givenUs / 1000} ms, not ${lease.ttlUs / 1000} ms`;
+      return `gives lease ${id} the wrong ${describeMismatch("time in ms", lease.ttlUs / 1000, givenUs / 1000)}`;
   }
   return null;
 }

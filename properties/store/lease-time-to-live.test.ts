@@ -22,6 +22,6 @@ const run = (ttlUs: number, keys: string[]) =>
 
 test("the answer has the time that is left, and the keys", () => {
   expect(run(300_000, ["a"])).toBeNull();
-  expect(run(500_000, ["a"])).toMatch("of lease 1, not");
-  expect(run(300_000, [])).toMatch("of lease 1, not");
+  expect(run(500_000, ["a"])).toMatch("ttlUs: expected 300000, got 500000");
+  expect(run(300_000, [])).toMatch('keys: expected ["a"], got []');
 });

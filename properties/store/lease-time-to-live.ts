@@ -1,5 +1,6 @@
 import { type Micros, mapEach, mapGet } from "../../models/kernel/index.ts";
 import type { Key, LeaseId } from "../../models/store/types.ts";
+import { findMismatch } from "../../src/engine/checkers/mismatch.ts";
 import { liveVersion } from "./content.ts";
 import { auditMembers, type MemberStep, ownAnswers } from "./steps.ts";
 import type { MemberState, StoreProperty } from "./store-property.ts";
@@ -20,9 +21,8 @@ function check(step: MemberStep): string | null {
     if (answer.kind !== "leaseTimeToLive") continue;
     const { id, grantedTtlUs, ttlUs, keys } = answer;
     if (after.raft.role !== "leader") return `tells the time of lease ${id}, although it does not lead`;
-    const actual = JSON.stringify({ grantedTtlUs, ttlUs, keys });
-    const expected = JSON.stringify(describeLease(after, id, input.now));
-    if (actual !== expected) return `tells ${actual} of lease ${id}, not ${expected}`;
+    const wrong = findMismatch("", describeLease(after, id, input.now), { grantedTtlUs, ttlUs, keys });
+    if (wrong !== null) return `describes lease ${id} with the wrong ${wrong}`;
   }
   return null;
 }

@@ -10,6 +10,6 @@ const run = (askedUs: number, ttlUs: number) =>
 test("a TTL is raised to the minimum, and no further", () => {
   expect(run(1000, 300_000)).toBeNull();
   expect(run(400_000, 400_000)).toBeNull();
-  expect(run(1000, 1000)).toMatch("for 1 ms, not 300 ms");
-  expect(run(400_000, 500_000)).toMatch("not 400 ms");
+  expect(run(1000, 1000)).toMatch("TTL in ms: expected 300, got 1");
+  expect(run(400_000, 500_000)).toMatch("TTL in ms: expected 400, got 500");
 });

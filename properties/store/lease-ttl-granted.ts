@@ -1,4 +1,5 @@
 import type { Micros, RequestId } from "../../models/kernel/index.ts";
+import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import { isMember, type StoreProperty } from "./store-property.ts";
 
 export const leaseTtlGranted: StoreProperty = {
@@ -22,7 +23,7 @@ export const leaseTtlGranted: StoreProperty = {
         const expected = Math.max(askedUs, process.config.leaseTtlMinUs);
         if (response.kind !== "leaseGrant" || response.ttlUs === expected) return;
         context.violate(
-          `${process.id} grants lease ${response.id} for ${response.ttlUs / 1000} ms, not ${expected / 1000} ms`,
+          `${process.id} grants lease ${response.id} with the wrong ${describeMismatch("TTL in ms", expected / 1000, response.ttlUs / 1000)}`,
           { request: id, askedUs },
         );
       },

@@ -7,6 +7,7 @@ import { type StoreModelState, type StoreOp, storeModel } from "../../src/engine
 import type { Monitor } from "../../src/engine/checkers/property.ts";
 import { Witness } from "../../src/engine/checkers/witness.ts";
 import { entryAt } from "../raft/log.ts";
+import { explainAnswer } from "./answers.ts";
 import { STORE_CALLS } from "./calls.ts";
 import { COMMANDS } from "./commands.ts";
 import { FedOnce, sharedByRun } from "./shared.ts";
@@ -36,7 +37,7 @@ export interface LedgerListener extends CallListener<StoreOp> {
 export class StoreLedger {
   readonly recorder: HistoryRecorder<StoreWorldTypes, StoreOp>;
   /** The order in which the members have applied the commands. */
-  readonly witness = new Witness<StoreModelState, StoreOp>(storeModel);
+  readonly witness = new Witness<StoreModelState, StoreOp>(storeModel, explainAnswer);
   /** The highest log index that any member of the store has applied. */
   upTo: Index = 0;
   /**

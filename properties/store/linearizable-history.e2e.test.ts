@@ -8,5 +8,5 @@ test("a read with other content is a violation also if too many calls are open f
   for (let i = 0; i < 16; i++) run.run(putOf("a", `${i}`), `w${i}`);
   run.call("c2", "m2", "r1", rangeOf("a"));
   run.answer("m2", "c2", "r1", { kind: "range", revision: 17, kvs: [], count: 0, more: false });
-  expect(run.violated).toMatch(/^no order of the calls explains the answers: c2's read of a/);
+  expect(run.violated).toMatch(/^no order of the calls explains c2's read of a/);
 });

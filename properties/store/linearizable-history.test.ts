@@ -42,7 +42,9 @@ test("violated by a read that misses an answer from before it began", () => {
 test("violated by a read of the right revision with other content", () => {
   const run = harness().write("c1", "m1", "w1", putOf("a", "1"));
   run.call("c2", "m2", "r1", rangeOf("a")).answer("m2", "c2", "r1", nothing(2));
-  expect(run.violated).toMatch(/^no order of the calls explains the answers: c2's read of a at m2 \(r1\) is answered/);
+  expect(run.violated).toMatch(
+    "no order of the calls explains c2's read of a at m2 (r1): its answer has the wrong count: expected 1, got 0",
+  );
 });
 
 test("violated by an acknowledged write that is missing later", () => {
@@ -64,7 +66,9 @@ test("violated by two transactions that both find the key unchanged", () => {
   run.run(swap("1"), "t1").answer("m1", "c1", "t1", run.responseAt()).run(swap("2"), "t2");
   const done = { kind: "put" as const, revision: 3, prevKv: null };
   run.answer("m1", "c2", "t2", { kind: "txn", revision: 3, succeeded: true, responses: [done] });
-  expect(run.violated).toMatch(/^no order of the calls explains the answers/);
+  expect(run.violated).toMatch(
+    "no order of the calls explains c2's transaction at m1 (t2): its answer has the wrong revision: expected 2, got 3",
+  );
 });
 
 test("the end of a lease explains that its keys are gone", () => {

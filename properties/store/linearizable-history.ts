@@ -49,20 +49,21 @@ export const linearizableWithin = (bounds: SearchBounds): StoreProperty => ({
       const { response } = call.op;
       const floor = floors.get(call.id);
       if (floor === undefined || response === null) return;
-      const revision = response.kind === "error" ? 0 : response.revision;
+      const revision = revisionOf(call);
       const verdict = unexplained === null ? witness.answer(call.id, call.op) : null;
       end(call);
       if (revision > 0 && revision < floor.told) {
+        const earlier = missedWriteOf(ledger, call) ?? floor.by!;
         context.violate(
-          `${describeCall(call)} is answered at revision ${revision}, after ${describeCall(floor.by!)} had been answered at revision ${floor.told}, before it was asked`,
-          { call: shown(call), earlier: shown(floor.by!) },
+          `${describeCall(call)} is answered at revision ${revision}, after ${describeCall(earlier)} had been answered at revision ${revisionOf(earlier)}, before it was asked`,
+          { call: shown(call), earlier: shown(earlier), answeredBy: call.server },
           // Any two calls may show this, so their kinds must not tell causes apart.
           "revision-goes-back",
         );
         return;
       }
       if (verdict?.kind === "unexplained") {
-        unexplained = `${describeCall(call)} is answered otherwise than the members carried it out: ${verdict.reason}`;
+        unexplained = `${describeCall(call)}: ${verdict.reason}`;
         search(unexplained, call);
       }
       if (revision <= told) return;
@@ -75,16 +76,18 @@ export const linearizableWithin = (bounds: SearchBounds): StoreProperty => ({
       const verdict = checkLinearizability(storeModel, historyOf(ledger), bounds);
       if (verdict.kind === "notLinearizable") {
         const { longest, stuck } = verdict.evidence;
-        context.violate(`no order of the calls explains the answers: ${why}`, {
-          ...(last === null ? {} : { call: shown(last) }),
+        context.violate(`no order of the calls explains ${why}`, {
+          ...(last === null ? {} : { call: shown(last), answeredBy: last.server }),
           explained: longest.length,
           lastExplained: longest.slice(-SHOWN_MAX).map(({ call, state }) => ({ call: shown(call), state })),
           stuck: stuck.slice(0, SHOWN_MAX).map(({ call, reason }) => ({ call: shown(call), reason })),
         });
       } else if (verdict.kind === "unknown" && last === null)
-        context.undecided(`${why}; and a search for another order is ${verdict.reason}`);
+        context.undecided(
+          `the order in which the members applied the calls does not explain ${why}; and a search for another order is ${verdict.reason}`,
+        );
       else if (verdict.kind === "unknown" && !ledger.incomplete && contradictsLog)
-        context.violate(`no order of the calls explains the answers: ${why}`, { call: shown(last!) });
+        context.violate(`no order of the calls explains ${why}`, { call: shown(last!), answeredBy: last!.server });
     }
 
     return ledger.monitor(
@@ -127,6 +130,22 @@ function historyOf(ledger: StoreLedger): readonly Call<StoreOp>[] {
     own.push({ process, op: { request, response: null }, invokedAt, returnedAt: Number.POSITIVE_INFINITY });
   }
   return [...own, ...calls];
+}
+
+/** The revision of a call's answer, or 0 if it has none. */
+function revisionOf({ op: { response } }: Call<StoreOp>): Revision {
+  return response === null || response.kind === "error" ? 0 : response.revision;
+}
+
+/** Returns a write that was acknowledged before a call began, and that made a later revision than the call has seen. */
+function missedWriteOf(ledger: StoreLedger, call: RecordedCall<StoreOp>): RecordedCall<StoreOp> | undefined {
+  const missed = ledger.recorder.calls().filter((other) => {
+    const place = ledger.placeOf(other.id);
+    const hasWritten = place !== undefined && place.revision !== ledger.revisionAt(place.index - 1);
+    return hasWritten && other.returnedAt < call.invokedAt && revisionOf(other) > revisionOf(call);
+  });
+  const keyOf = ({ op: { request } }: Call<StoreOp>) => ("key" in request ? request.key : null);
+  return missed.findLast((other) => keyOf(other) === keyOf(call)) ?? missed.at(-1);
 }
 
 export function describeCall({ client, server, id, op }: RecordedCall<StoreOp>): string {

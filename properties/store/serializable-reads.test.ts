@@ -26,7 +26,9 @@ test("holds for the latest content, and for any older one", () => {
 });
 
 test("violated by content that was not there at the revision of the answer", () => {
-  expect(answered(written(), answer(3, "1"))).toMatch(/^c2's serializable read of a is answered by m2 otherwise/);
+  expect(answered(written(), answer(3, "1"))).toMatch(
+    'c2\'s serializable read of a is answered by m2 at revision 3 with the wrong kvs[0].value: expected "2", got "1"',
+  );
 });
 
 test("violated by a revision that no member has reached", () => {

@@ -1,4 +1,5 @@
 import { applyRequest, matchesResponse, stateAtRevision } from "../../src/engine/checkers/models/store.ts";
+import { describeWrongAnswer } from "./answers.ts";
 import { describeRequest, isSerializable } from "./calls.ts";
 import { storeLedgerOf } from "./ledger.ts";
 import type { StoreProperty } from "./store-property.ts";
@@ -16,17 +17,18 @@ export const serializableReads: StoreProperty = {
         const { request, response } = op;
         if (response === null || ledger.incomplete || !isSerializable(request)) return;
         const { committed } = ledger;
+        const evidence = { id, request, response, answeredBy: server };
         if (response.kind === "error") {
           if (response.code !== "compacted" || request.kind !== "range") return;
           if (request.revision <= 0) {
             const explanation = `${client}'s ${describeRequest(request)} at the current revision is refused by ${server} as compacted`;
-            context.violate(explanation, { id, request, response });
+            context.violate(explanation, evidence);
             return;
           }
           if (request.revision < committed.compactRevision) return;
           context.violate(
             `${client}'s ${describeRequest(request)} at revision ${request.revision} is refused by ${server} as compacted, but only what is before revision ${committed.compactRevision} is`,
-            { id, request, response },
+            evidence,
           );
           return;
         }
@@ -34,15 +36,15 @@ export const serializableReads: StoreProperty = {
         if (state === undefined) {
           context.violate(
             `${client}'s ${describeRequest(request)} is answered by ${server} at revision ${response.revision}, but the members have got to ${committed.revision} only`,
-            { id, request, response },
+            evidence,
           );
           return;
         }
         const expected = applyRequest(state, request).response;
         if (matchesResponse(expected, response)) return;
         context.violate(
-          `${client}'s ${describeRequest(request)} is answered by ${server} otherwise than what was there at revision ${response.revision}`,
-          { id, request, response, expected },
+          `${client}'s ${describeRequest(request)} is answered by ${server} at revision ${response.revision} with the wrong ${describeWrongAnswer(expected, response)}`,
+          { ...evidence, expected },
         );
       },
     });

@@ -20,7 +20,9 @@ test("violated by a promise ahead of the events that it covers", () => {
 });
 
 test("violated by a response ahead of its member, and by one older than its events", () => {
-  expect(story().open().promise(9).violated).toMatch(/response of revision 9, where the member's store has revision 1/);
+  expect(story().open().promise(9).violated).toMatch(
+    "stream w1 of c1 at m1 is sent a response of revision 9, but the entries that the member has applied lead only to revision 1",
+  );
   const run = story().open().put("a", "b");
   expect(run.respond({ events: run.events(2), revision: 1 }).violated).toMatch(/by a response of revision 1/);
 });

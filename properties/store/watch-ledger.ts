@@ -188,7 +188,7 @@ export class WatchLedger {
     if (response.revision > revision)
       report(
         "bookmarks",
-        `is sent a response of revision ${response.revision}, where the member's store has revision ${revision}`,
+        `is sent a response of revision ${response.revision}, but the entries that the member has applied lead only to revision ${revision}`,
         { sent: response.revision, revision },
       );
     stream.audit.take(response, compactRevision, report);

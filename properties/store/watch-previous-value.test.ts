@@ -27,11 +27,11 @@ test("violated when it is wrong, is missing, or was not asked for", () => {
   const other = withWatch();
   const wrong = eventOf(deleted!.kv, before(run, 2));
   expect(other.respond({ events: [...told(run).slice(0, 2), wrong] }).violated).toMatch(
-    /a wrong previous value of "a"/,
+    /prevKv.value: expected "a3", got "a2"/,
   );
   const none = story().open().put("a", "a");
   expect(none.respond({ events: told(run).slice(0, 2) }).violated).toMatch(
-    /a wrong previous value of "a" at revision 3/,
+    /prevKv: expected null, got \{"key":"a","value":"a2","createRevision":2,"modRevision":2,"version":1,"lease":0\}/,
   );
 });
 

@@ -51,7 +51,7 @@ test("violated by a change that differs from the committed one", () => {
     const [event] = run.events(2);
     return run.respond({ revision: 9, events: [eventOf({ ...event!.kv, ...change })] }).violated;
   };
-  expect(wrong({ value: "x" })).toMatch(/is told of a change of "a" at revision 2 that was not committed/);
-  expect(wrong({ version: 0 })).toMatch(/that was not committed/);
+  expect(wrong({ value: "x" })).toMatch('kv.value: expected "a2", got "x"');
+  expect(wrong({ version: 0 })).toMatch('type: expected "put", got "delete"');
   expect(wrong({ modRevision: 9 })).toMatch(/is told of revision 9, which no member has applied/);
 });

@@ -1,6 +1,4 @@
 import type { StoreWorldTypes } from "../../models/client/types.ts";
-import { applyCommand } from "../../models/store/apply.ts";
-import { INITIAL_STORE } from "../../models/store/state.ts";
 import { entryAt } from "../../properties/raft/log.ts";
 import { commandOf } from "../../properties/store/ledger.ts";
 import { type NarratedLine, type Narrator, WEIGHT } from "../engine/narration/narrator.ts";
@@ -13,6 +11,7 @@ import { OPERATOR, StoreNarrator } from "../raft/suites/store/narrator.ts";
 import { isClientId } from "../raft/suites/store/scenario.ts";
 import { readConsistentIndex } from "./backend.ts";
 import { asClusterRequest, asClusterResponse, describeChange } from "./cluster-calls.ts";
+import { ExpectedResults } from "./expected-results.ts";
 import { isIdle } from "./launcher.ts";
 import { type RealMemberState, ROLE_LINE } from "./member.ts";
 import { describeConfiguration, membershipIn } from "./membership.ts";
@@ -32,6 +31,7 @@ export class RealStoreNarrator implements Narrator<StoreWorldTypes> {
   readonly #store = new StoreNarrator();
   readonly #program = new ProgramNarrator();
   readonly #lastApplied = new Map<string, number>();
+  readonly #expected = new ExpectedResults();
   readonly #shown = new Set<string>();
   /** The consistent index with which each member has last started. It skips the entries up to that one. */
   readonly #consistentIndex = new Map<string, number>();
@@ -105,7 +105,7 @@ export class RealStoreNarrator implements Narrator<StoreWorldTypes> {
     const index = readConsistentIndex(recovered as unknown as readonly DiskRecord[]) ?? 0;
     this.#consistentIndex.set(who, index);
     if (index === 0) return [];
-    const revision = revisionAt(state as RealMemberState, index);
+    const { revision } = this.#expected.at((state as RealMemberState).raft.log, index).state;
     const what = `has a backend with the consistent index ${index}, at which the store must have revision ${revision}`;
     return [{ who, what, weight: WEIGHT.turn, about: [`index ${index}`] }];
   }
@@ -146,21 +146,22 @@ export class RealStoreNarrator implements Narrator<StoreWorldTypes> {
       const consistentIndex = this.#consistentIndex.get(who) ?? 0;
       const what = `${index <= consistentIndex ? "skips" : "applies"} index ${index}: ${requestText(command.op)}`;
       const weight = index < consistentIndex ? WEIGHT.plumbing : WEIGHT.detail;
-      lines.push({ who, what, weight, about: [`index ${index}`, command.id] });
+      const line = { who, what, weight, about: [`index ${index}`, command.id] };
+      const { state, refusal } = this.#expected.at(raft.log, index);
+      if (refusal === null || index <= consistentIndex) lines.push(line);
+      else
+        lines.push({
+          ...line,
+          what: `${what}, which must fail because ${refusal}, and leave revision ${state.revision}`,
+          weight: WEIGHT.change,
+          eventKind: "must-fail",
+          // If the member carries it out, all its later revisions are wrong, so a violation may name any of them.
+          facts: [`revision ${state.revision}`, "revision"],
+        });
     }
     this.#lastApplied.set(who, raft.lastApplied);
     return lines;
   }
-}
-
-function revisionAt({ raft }: RealMemberState, lastIndex: number): number {
-  let store = INITIAL_STORE;
-  for (let index = 1; index <= lastIndex; index++) {
-    const entry = entryAt(raft.log, index);
-    const command = entry && commandOf(entry);
-    if (command) store = applyCommand(store, command, index).state;
-  }
-  return store.revision;
 }
 
 /** Returns the line for an operator's call about the membership or for its answer, and null for any other entry. */

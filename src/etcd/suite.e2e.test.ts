@@ -10,6 +10,7 @@ import { fc } from "../engine/harness/suite/fast-check.ts";
 import { decode } from "../engine/harness/suite/schema.ts";
 import { encodeMessage } from "../programs/sandbox/grpc/messages.ts";
 import { StoreScenarioSchema } from "../raft/suites/store/scenario.ts";
+import { replayScenario } from "../runner/tasks/replay.ts";
 import { Bridge } from "./bridge.ts";
 import { loadStore } from "./index.ts";
 import { APPLY_PREFIX } from "./member.ts";
@@ -68,6 +69,26 @@ describe("the suite", () => {
     ["loses its revision", "revision-goes-back"],
   ] as const)("identifies a member that %s by a code, so that shrinking may change the calls", (bug, code) => {
     expect(runScenario(suiteWith(bug), scenarioWith()).verdict).toMatchObject({ violation: { code } });
+  });
+
+  test("names the wrong field of an answer, and marks the member's step", () => {
+    const { outcome, story } = replayScenario(suiteWith("loses its keys"), {
+      suite: "store",
+      scenario: scenarioWith(),
+    });
+    const explanation = expect.stringMatching(/wrong count: expected \d, got \d$/);
+    expect(outcome).toMatchObject({ result: { verdict: { violation: { explanation } } } });
+    expect(story.filter(({ isDecisive }) => isDecisive)).toContainEqual(
+      expect.objectContaining({ whom: "m1", outcomeOf: "get all keys" }),
+    );
+  });
+
+  test("says why a write that the member has carried out had to fail", () => {
+    const scenario = scenarioWith({ workload: [BASE.workload[0], { ...BASE.workload[1], lease: 7 }], faults: [] });
+    const { story } = replayScenario(suiteWith(), { suite: "store", scenario });
+    expect(story.map(({ what }) => what).join("\n")).toMatch(
+      /applies .* must fail because its lease does not exist, and leave revision 1/,
+    );
   });
 
   const servedTooLate = { violation: { explanation: expect.stringContaining("was compacted when it was opened") } };

@@ -331,7 +331,9 @@ test("pods-get-their-topology", () => {
   const labels = { "topology.kubernetes.io/zone": "a" };
   const server = () => serverWith(podsGetTheirTopology, [objectOf("Node", "n", { metadata: { labels } })]);
   expect(admitting(server(), creating(pod({ nodeName: "n" })), { metadata: { labels } })).toBeNull();
-  expect(admitting(server(), creating(pod({ nodeName: "n" })))).toMatch(/zone is not a/);
+  expect(admitting(server(), creating(pod({ nodeName: "n" })))).toMatch(
+    'label topology.kubernetes.io/zone: expected "a", got nothing',
+  );
 });
 
 test("preemption-policies-follow-classes", () => {
@@ -373,9 +375,9 @@ test("ingresses-get-the-default-class", () => {
   const ingress = objectOf("Ingress", "a", {}, "networking.k8s.io/v1");
   const given = { spec: { ingressClassName: "c" } };
   expect(admitting(server(), creating(ingress), given)).toBeNull();
-  expect(admitting(server(), creating(ingress))).toMatch(/the class none, where c is due/);
+  expect(admitting(server(), creating(ingress))).toMatch('ingressClassName: expected "c", got nothing');
   const annotated = withMeta(ingress, { annotations: { "kubernetes.io/ingress.class": "own" } });
-  expect(admitting(server(), creating(annotated), given)).toMatch(/the class c, where none is due/);
+  expect(admitting(server(), creating(annotated), given)).toMatch('ingressClassName: expected nothing, got "c"');
 });
 
 test("certificates-need-permission", () => {

@@ -1,4 +1,5 @@
 import { DEFAULT_INGRESS_CLASS_ANNOTATION, INGRESS_CLASS_ANNOTATION } from "../../../models/machinery/well-known.ts";
+import { describeMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import { newestDefaultOf } from "../../cluster/admission.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { checkedBy } from "./writes.ts";
@@ -19,7 +20,7 @@ export const ingressesGetTheDefaultClass: ClusterProperty = {
       const due =
         asked.spec?.ingressClassName ?? newestDefaultOf(classes, DEFAULT_INGRESS_CLASS_ANNOTATION)?.metadata.name;
       const given = admitted.spec?.ingressClassName;
-      return given === due ? null : `it gets the class ${given ?? "none"}, where ${due ?? "none"} is due`;
+      return given === due ? null : `it gets the wrong ${describeMismatch("ingressClassName", due, given)}`;
     },
   }),
 };

@@ -1,3 +1,4 @@
+import { describeMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { same } from "../../cluster/objects.ts";
 import { mutated, POLICY_PLUGINS } from "./policies.ts";
@@ -13,7 +14,7 @@ const MUTATING_POLICIES: Check = {
   },
   differenceOf(write, known) {
     const [due, given] = [mutated(write, known)!.data, write.admitted.data ?? {}];
-    return same(due, given) ? null : `its data are ${JSON.stringify(given)}, where ${JSON.stringify(due)} are due`;
+    return same(due, given) ? null : `it gets the wrong ${describeMismatch("data", due, given)}`;
   },
 };
 

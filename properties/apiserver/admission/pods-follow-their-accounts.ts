@@ -1,4 +1,5 @@
 import { MIRROR_POD_ANNOTATION, MOUNTABLE_SECRETS_ANNOTATION } from "../../../models/machinery/well-known.ts";
+import { describeMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { containersOf } from "../../cluster/containers.ts";
 import { same } from "../../cluster/objects.ts";
@@ -30,7 +31,8 @@ export const ACCOUNTS: Check = {
     const account = mirrors ? { automountServiceAccountToken: false } : accountOf(write, known);
     if ((spec.serviceAccountName ?? "") !== (mirrors ? "" : accountNameOf(asked))) return "it gets another account";
     const pulled = asked.imagePullSecrets?.length > 0 ? asked.imagePullSecrets : account.imagePullSecrets;
-    if (!same(namesOf(spec.imagePullSecrets), namesOf(pulled))) return "it gets other pull secrets than are due";
+    if (!same(namesOf(spec.imagePullSecrets), namesOf(pulled)))
+      return `it gets the wrong ${describeMismatch("imagePullSecrets", namesOf(pulled), namesOf(spec.imagePullSecrets))}`;
     const isDue = !mirrors && (asked.automountServiceAccountToken ?? account.automountServiceAccountToken ?? true);
     return tokenDifferenceOf(asked, spec, isDue);
   },

@@ -1,4 +1,5 @@
 import { NOT_READY_TAINT, UNREACHABLE_TAINT } from "../../../models/machinery/well-known.ts";
+import { describeMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { same } from "../../cluster/objects.ts";
 import { milliOf } from "../../cluster/quota-usage.ts";
@@ -26,9 +27,10 @@ export const RUNTIME_CLASSES: Check = {
     const chosen = classOf(asked.spec.runtimeClassName, known);
     const { overhead, scheduling = {} } = chosen;
     if (!same(amountsOf(spec.overhead), amountsOf(overhead?.podFixed)))
-      return "it lacks the overhead of its runtime class";
-    if (!same(spec.nodeSelector ?? {}, { ...asked.spec.nodeSelector, ...scheduling.nodeSelector }))
-      return "its node selector is not its own together with that of its runtime class";
+      return `it gets the wrong ${describeMismatch("overhead", overhead?.podFixed, spec.overhead)}`;
+    const selector = { ...asked.spec.nodeSelector, ...scheduling.nodeSelector };
+    if (!same(spec.nodeSelector ?? {}, selector))
+      return `it gets the wrong ${describeMismatch("nodeSelector", selector, spec.nodeSelector)}`;
     const due = [...(asked.spec.tolerations ?? []), ...(scheduling.tolerations ?? [])];
     const given = spec.tolerations ?? [];
     const taint = taintsNear([...due, ...given]).find((one) => secondsOf(due, one) !== secondsOf(given, one));

@@ -1,4 +1,5 @@
 import { REGION_LABEL, ZONE_LABEL } from "../../../models/machinery/well-known.ts";
+import { describeMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { checkedBy } from "./writes.ts";
 
@@ -19,7 +20,9 @@ export const podsGetTheirTopology: ClusterProperty = {
       const ofNode = known.get("nodes", asked.spec.nodeName ?? "")?.metadata.labels ?? {};
       const dueOf = (label: string) => ofNode[label] ?? asked.metadata.labels?.[label];
       const label = [ZONE_LABEL, REGION_LABEL].find((label) => admitted.metadata.labels?.[label] !== dueOf(label));
-      return label === undefined ? null : `its label ${label} is not ${dueOf(label) ?? "absent"}`;
+      return label === undefined
+        ? null
+        : `it gets the wrong label ${describeMismatch(label, dueOf(label), admitted.metadata.labels?.[label])}`;
     },
   }),
 };

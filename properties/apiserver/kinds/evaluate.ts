@@ -2,7 +2,9 @@
  * Evaluates a value against a shape, the description of a field's type and validation rules, to predict how
  * the API server must treat the value.
  */
+
 import { copyWith, isObject, memoized } from "../../../models/kernel/index.ts";
+import { describeMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import { same } from "../../cluster/objects.ts";
 import type { Shape, Value } from "./shape.ts";
 
@@ -122,14 +124,10 @@ export function differenceOf(shape: Shape, due: Value, given: Value, path = ""):
   const isScalar = shape.fields === undefined && shape.each === undefined;
   const hasMore = () => shape.each !== undefined && Object.keys(given).length > Object.keys(due).length;
   if (isScalar || due === undefined || given === undefined || (!shape.isExtended && hasMore()))
-    return same(due, given) ? null : `${path} is ${textOf(given)}, where ${textOf(due)} is due`;
+    return same(due, given) ? null : describeMismatch(path, due, given);
   for (const [step, part, inner] of partsOf(shape, due, (_field, name) => given[name] !== undefined)) {
     const found = differenceOf(part, inner, given[step], pathOf(path, shape, step));
     if (found !== null) return found;
   }
   return null;
-}
-
-function textOf(value: Value): string {
-  return JSON.stringify(value) ?? "nothing";
 }

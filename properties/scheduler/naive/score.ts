@@ -25,16 +25,28 @@ export function naiveScores(
   allocated = pod,
   defaultSpread: readonly TopologySpreadConstraint[] = [],
 ): readonly number[] {
-  const parts: readonly (readonly [weight: number, scores: readonly number[]])[] = [
-    [3, inverted(nodes.map((node) => badTaints(pod, node)))],
-    [2, upTo100(nodes.map((node) => preferredNode(pod, node)))],
-    [1, nodes.map((node) => leastAllocated(cluster, allocated, node))],
-    [2, spreadScores(cluster, pod, nodes, defaultSpread)],
-    [2, between(nodes.map((node) => friendship(cluster, pod, node)))],
-    [1, nodes.map((node) => balance(cluster, pod, node))],
-    [1, nodes.map((node) => imagesThere(cluster, pod, node))],
-  ];
-  return nodes.map((_, i) => parts.reduce((sum, [weight, scores]) => sum + weight * scores[i]!, 0));
+  const parts = Object.values(naivePluginScores(cluster, pod, nodes, allocated, defaultSpread));
+  return nodes.map((_, i) => parts.reduce((sum, scores) => sum + scores[i]!, 0));
+}
+
+/** Returns the terms of {@link naiveScores}: for each plugin, the weighted scores of the nodes. */
+export function naivePluginScores(
+  cluster: NaiveCluster,
+  pod: Pod,
+  nodes: readonly Node[],
+  allocated: Pod,
+  defaultSpread: readonly TopologySpreadConstraint[],
+): Readonly<Record<string, readonly number[]>> {
+  const weighted = (weight: number, scores: readonly number[]) => scores.map((score) => weight * score);
+  return {
+    TaintToleration: weighted(3, inverted(nodes.map((node) => badTaints(pod, node)))),
+    NodeAffinity: weighted(2, upTo100(nodes.map((node) => preferredNode(pod, node)))),
+    NodeResourcesFit: nodes.map((node) => leastAllocated(cluster, allocated, node)),
+    PodTopologySpread: weighted(2, spreadScores(cluster, pod, nodes, defaultSpread)),
+    InterPodAffinity: weighted(2, between(nodes.map((node) => friendship(cluster, pod, node)))),
+    NodeResourcesBalancedAllocation: nodes.map((node) => balance(cluster, pod, node)),
+    ImageLocality: nodes.map((node) => imagesThere(cluster, pod, node)),
+  };
 }
 
 function upTo100(scores: readonly number[]): readonly number[] {

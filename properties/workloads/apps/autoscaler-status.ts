@@ -2,10 +2,12 @@
  * Checks the contents of an autoscaler's status (kubernetes tasks, HorizontalPodAutoscaler Walkthrough, Status
  * Conditions).
  */
+
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { HorizontalPodAutoscaler } from "../../../models/machinery/kinds/index.ts";
 import { milliValue } from "../../../models/machinery/quantity.ts";
-import { conditionOf, microsOf, same } from "../../cluster/objects.ts";
+import { describeMismatch, findMismatch } from "../../../src/engine/checkers/mismatch.ts";
+import { conditionOf, microsOf } from "../../cluster/objects.ts";
 import { wrongCount } from "./counts.ts";
 import type { Measurement } from "./recommendation.ts";
 
@@ -55,16 +57,19 @@ export function wrongCondition(status: Status, reasons: Reasons): string | null 
     const right = `${/^(Failed|Ambiguous|ScalingDisabled|DesiredWithinRange)/.test(reason) ? "False" : "True"} (${reason})`;
     const condition = conditionOf(status?.conditions, type);
     const told = condition === undefined ? "missing" : `${condition.status} (${condition.reason})`;
-    if (told !== right) return `${type} is ${told} instead of ${right}`;
+    if (told !== right) return `it has the wrong condition ${describeMismatch(type, right, told)}`;
   }
   return null;
 }
 
 function wrongMetrics(status: Status, measurements: readonly (Measurement | null)[]): string | null {
-  const right = measurements.flatMap((one) => (one === null ? [] : [[one.average, one.utilization ?? null]]));
+  const right = measurements.flatMap((one) =>
+    one === null ? [] : [{ averageMilliValue: one.average, averageUtilization: one.utilization ?? null }],
+  );
   const told = ((status?.currentMetrics ?? []) as readonly MetricStatus[]).map(({ resource, containerResource }) => {
     const { averageValue, averageUtilization = null } = (resource ?? containerResource)?.current ?? {};
-    return [milliValue(averageValue), averageUtilization];
+    return { averageMilliValue: milliValue(averageValue), averageUtilization };
   });
-  return same(told, right) ? null : `its metrics are ${JSON.stringify(told)} instead of ${JSON.stringify(right)}`;
+  const wrong = findMismatch("currentMetrics", right, told);
+  return wrong && `it has the wrong ${wrong}`;
 }

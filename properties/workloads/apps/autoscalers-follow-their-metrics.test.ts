@@ -50,11 +50,15 @@ test("the status has the replicas and metrics that were read, and the reason of 
     story("210").updates(objectOf("HorizontalPodAutoscaler", "web", { status: { ...statusOf(105), ...changes } }))
       .violated;
   expect(reported({})).toBeNull();
-  expect(reported({ currentReplicas: 3 })).toBe("reports that status.currentReplicas is 3 instead of 2");
-  expect(reported(statusOf(100))).toMatch(/its metrics are/);
-  expect(reported(statusOf(105, "ScaleDownStabilized"))).toMatch(/instead of True \(ReadyForNewScale\)/);
+  expect(reported({ currentReplicas: 3 })).toBe(
+    "reports a status, but it has the wrong status.currentReplicas: expected 2, got 3",
+  );
+  expect(reported(statusOf(100))).toMatch("currentMetrics[0].averageMilliValue: expected 105000, got 100000");
+  expect(reported(statusOf(105, "ScaleDownStabilized"))).toMatch(
+    'condition AbleToScale: expected "True (ReadyForNewScale)", got "True (ScaleDownStabilized)"',
+  );
 });
 
 test("a sync that writes nothing must have found the right status", () => {
-  expect(story("190").ends().violated).toMatch(/its metrics are/);
+  expect(story("190").ends().violated).toMatch("currentMetrics[0].averageMilliValue: expected 95000, got 105000");
 });

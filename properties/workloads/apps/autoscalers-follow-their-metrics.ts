@@ -72,7 +72,7 @@ export const autoscalersFollowTheirMetrics: ClusterProperty = {
       // A sync that ends here leaves the status as it is.
       const status = (request === null ? autoscaler : updatedBy<HorizontalPodAutoscaler>(request, AUTOSCALERS))?.status;
       const report = (wrong: string | null) => {
-        if (wrong !== null) reportSync(context, sync, `reports that ${wrong}`);
+        if (wrong !== null) reportSync(context, sync, `reports a status, but ${wrong}`);
       };
       if (!isSuccess(response))
         return report(wrongCondition(status, { AbleToScale: `Failed${last.verb === "get" ? "Get" : "Update"}Scale` }));

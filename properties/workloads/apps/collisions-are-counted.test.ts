@@ -30,8 +30,8 @@ test.each(["StatefulSet", "DaemonSet"])("a %s counts only a revision of another 
       .gets(withMeta(webRevision(kind, version), { name: "v2" }))
       .updates(web(kind, {}, { status: { collisionCount } })).violated;
   expect([violation(1, 1), violation(2, 0)]).toEqual([null, null]);
-  expect(violation(1, 0)).toBe("writes 0 as its collisionCount instead of 1");
-  expect(violation(2, 1)).toBe("writes 1 as its collisionCount instead of 0");
+  expect(violation(1, 0)).toBe("writes the wrong collisionCount: expected 1, got 0");
+  expect(violation(2, 1)).toBe("writes the wrong collisionCount: expected 0, got 1");
 });
 
 test("a DaemonSet must count a collision, unless its cached count is stale", () => {
@@ -44,5 +44,5 @@ test("a DaemonSet must count a collision, unless its cached count is stale", () 
   expect(collided().gets(counting(0)).ends().violated).toBe("does not count the collision with v2");
   expect(collided().gets(counting(0)).updates(counting(1)).ends().violated).toBeNull();
   expect(collided().gets(counting(1)).ends().violated).toBeNull();
-  expect(collided().gets(counting(1)).updates(counting(2)).violated).toMatch(/^writes 2/);
+  expect(collided().gets(counting(1)).updates(counting(2)).violated).toMatch("collisionCount: expected 1, got 2");
 });

@@ -1,6 +1,7 @@
 import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { ControllerRevision, Deployment, KubeObject, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
 import { isAlreadyExists } from "../../../models/machinery/status.ts";
+import { describeMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, same, uidOf } from "../../cluster/objects.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
@@ -53,7 +54,7 @@ function wrongRevisionCollisions({ owner, controller, exchanges }: Sync<Versione
   const right = taken.length > 0 ? [countOf(owner) + taken.length] : [owner, ...live].map(countOf);
   return right.includes(countOf(written))
     ? null
-    : `writes ${countOf(written)} as its collisionCount instead of ${right[0]}`;
+    : `writes the wrong ${describeMismatch("collisionCount", right[0], countOf(written))}`;
 }
 
 function wrongCollisionCount(sync: Sync<Deployment>, request: ApiRequest | null): string | null {

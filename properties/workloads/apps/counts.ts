@@ -1,5 +1,6 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { Pod } from "../../../models/machinery/kinds/index.ts";
+import { describeMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import { conditionOf, isReady, microsOf } from "../../cluster/objects.ts";
 
 /** The pod counts in a workload's status, by field name, such as `readyReplicas`. */
@@ -33,13 +34,13 @@ export function sum<T>(values: readonly T[], numberOf: (value: T) => number | un
 }
 
 /**
- * Describes the first wrong count in a status, as in "replicas is 2 instead of 3", or returns null if all are right. A
- * missing field counts as 0.
+ * Describes the first wrong count in a status, as in "it has the wrong status.replicas: expected 3, got 2", or returns
+ * null if all are right. A missing field counts as 0.
  */
 export function wrongCount(status: object | undefined, right: Counts): string | null {
   for (const [field, number] of Object.entries(right)) {
     const told = (status as Counts | undefined)?.[field] ?? 0;
-    if (told !== number) return `status.${field} is ${told} instead of ${number}`;
+    if (told !== number) return `it has the wrong ${describeMismatch(`status.${field}`, number, told)}`;
   }
   return null;
 }

@@ -6,6 +6,7 @@ import {
   MAX_REPLICAS_ANNOTATION,
   POD_TEMPLATE_HASH_LABEL,
 } from "../../../models/machinery/well-known.ts";
+import { describeMismatch, findMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, same, uidOf } from "../../cluster/objects.ts";
 import type { Moment, Sync } from "../../controllers/sync.ts";
@@ -105,18 +106,22 @@ function wrongNewSet(owner: Deployment, sets: readonly ReplicaSet[], set: Replic
   if (existing !== undefined) return `${existing.metadata.name} has its template already`;
   if (newSetOf(owner, [set]) === undefined || controllerOf(set)?.uid !== uidOf(owner))
     return "with another template or owner";
-  if ((set.spec.minReadySeconds ?? 0) !== (owner.spec.minReadySeconds ?? 0)) return "with other minReadySeconds";
+  if ((set.spec.minReadySeconds ?? 0) !== (owner.spec.minReadySeconds ?? 0))
+    return `with the wrong ${describeMismatch("minReadySeconds", owner.spec.minReadySeconds, set.spec.minReadySeconds)}`;
   const hash = set.spec.selector.matchLabels?.[POD_TEMPLATE_HASH_LABEL];
   if (hash === undefined) return "its selector also matches the pods of other templates";
   const { selector, template } = owner.spec;
   const hashed = (labels: object | undefined) => ({ ...labels, [POD_TEMPLATE_HASH_LABEL]: hash });
-  if (
-    !same(set.spec.selector.matchLabels, hashed(selector.matchLabels)) ||
-    !same(set.spec.selector.matchExpressions ?? [], selector.matchExpressions ?? [])
-  )
-    return "with another selector";
-  if (![set, set.spec.template].every(({ metadata }) => same(metadata?.labels, hashed(template.metadata?.labels))))
-    return "without the labels of its template and its hash";
-  const next = Math.max(0, ...sets.map(revisionOf)) + 1;
-  return revisionOf(set) === next ? null : `as revision ${revisionOf(set)} instead of ${next}`;
+  const labels = hashed(template.metadata?.labels);
+  const wrong =
+    findMismatch("selector.matchLabels", hashed(selector.matchLabels), set.spec.selector.matchLabels) ??
+    findMismatch(
+      "selector.matchExpressions",
+      selector.matchExpressions ?? [],
+      set.spec.selector.matchExpressions ?? [],
+    ) ??
+    findMismatch("labels", labels, set.metadata.labels) ??
+    findMismatch("template.metadata.labels", labels, set.spec.template.metadata?.labels) ??
+    findMismatch("revision", Math.max(0, ...sets.map(revisionOf)) + 1, revisionOf(set));
+  return wrong && `with the wrong ${wrong}`;
 }

@@ -15,7 +15,7 @@ function refused(kind: string, status: Loose, others: readonly Loose[] = []) {
 
 test("a ReplicaSet gets the condition ReplicaFailure, unless it has it", () => {
   expect(refused("ReplicaSet", {}).ends().violated).toBe(
-    "fails to create pods, and then leaves a status in which ReplicaFailure is false, but a request for a pod has failed",
+    "fails to create pods, and then leaves a status that is outdated: ReplicaFailure is false, but a request for a pod has failed",
   );
   expect(refused("ReplicaSet", {}).updates(web("ReplicaSet")).ends().violated).toBeNull();
   const conditions = [{ type: "ReplicaFailure", status: "True", reason: "FailedCreate" }];
@@ -26,8 +26,8 @@ test("a DaemonSet counts the node that lacks its pod, and observes its generatio
   const left = (status: Loose) => refused("DaemonSet", status, [node(0)]).ends().violated;
   const right = { desiredNumberScheduled: 1, numberUnavailable: 1 };
   expect(left(right)).toBeNull();
-  expect(left({})).toMatch(/desiredNumberScheduled is 0 instead of 1$/);
-  expect(left({ ...right, observedGeneration: 0 })).toMatch(/observedGeneration is 0 instead of 1$/);
+  expect(left({})).toMatch("status.desiredNumberScheduled: expected 1, got 0");
+  expect(left({ ...right, observedGeneration: 0 })).toMatch("status.observedGeneration: expected 1, got 0");
 });
 
 test("a StatefulSet names its revisions", () => {

@@ -40,7 +40,7 @@ export const failedSyncsWriteTheirStatus: ClusterProperty = {
         const why = outdated(sync);
         const { verb, resource } = sync.exchanges[at]!.request;
         if (why !== null)
-          reportSync(context, sync, `fails to ${verb} ${resource}, and then leaves a status in which ${why}`);
+          reportSync(context, sync, `fails to ${verb} ${resource}, and then leaves a status that is outdated: ${why}`);
       });
     watch("replicaset", (sync) => outdatedBy(STATUS_CHECKS.replicaset, sync));
     watch("statefulset", (sync) => outdatedBy(STATUS_CHECKS.statefulset, sync));

@@ -37,9 +37,13 @@ test.each(["StatefulSet", "DaemonSet"])(
     expect(story(0).creates(next).deletes(old).violated).toBeNull();
     expect(story(1, next).deletes(old).violated).toMatch(/within its history limit/);
     expect(story(0, next, webPod(kind, 0, 1)).deletes(old).violated).toMatch(/in use/);
-    expect(story(0).creates({ ...next, revision: 1 }).violated).toBe("writes v2 as revision 1 instead of 2");
+    expect(story(0).creates({ ...next, revision: 1 }).violated).toBe(
+      "writes v2 with the wrong revision: expected 2, got 1",
+    );
     expect(story(0).creates(withMeta(next, { ownerReferences: [] })).violated).toMatch(/without its owner/);
-    expect(story(0).creates(withMeta(next, { annotations: { a: "b" } })).violated).toMatch(/without the annotations/);
+    expect(story(0).creates(withMeta(next, { annotations: { a: "b" } })).violated).toMatch(
+      'annotations: expected nothing, got {"a":"b"}',
+    );
   },
 );
 
@@ -50,7 +54,7 @@ test("a revision needs no annotations if its owner has an empty map of them", ()
       revision: 1,
     }).violated;
   expect(created({})).toBeNull();
-  expect(created({ a: "b" })).toMatch(/without the annotations/);
+  expect(created({ a: "b" })).toMatch('annotations: expected {"a":"b"}, got nothing');
 });
 
 test("a DaemonSet keeps either of two equal revisions with the same number", () => {
@@ -76,7 +80,7 @@ test("a set to which a Deployment returns lists its earlier revisions", () => {
     new SyncStory(historyIsKept, web("Deployment"), [set("3", "1")]).updates(next).violated;
   expect(written(set("5", "1,3"))).toBeNull();
   expect(written(set("3", "1"))).toBeNull();
-  expect(written(set("5", "3"))).toBe('writes "3" as the earlier revisions of web-2 instead of "1,3"');
+  expect(written(set("5", "3"))).toBe('gives web-2 the wrong earlier revisions: expected "1,3", got "3"');
 });
 
 test.each(["Deployment", "StatefulSet", "DaemonSet"])(

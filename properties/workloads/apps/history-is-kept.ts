@@ -8,6 +8,7 @@ import type {
 } from "../../../models/machinery/kinds/index.ts";
 import { isNotFound, isSuccess } from "../../../models/machinery/status.ts";
 import { REVISION_ANNOTATION, REVISION_HISTORY_ANNOTATION } from "../../../models/machinery/well-known.ts";
+import { describeMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, same, selects, uidOf } from "../../cluster/objects.ts";
 import type { View } from "../../cluster/view.ts";
@@ -148,7 +149,7 @@ function wrongEarlierRevisions(sync: Sync<Deployment>, set: ReplicaSet): string 
   while (left && right.length > 2000) right = right.replace(/^[^,]*,?/, "");
   return has === right
     ? null
-    : `writes "${has}" as the earlier revisions of ${set.metadata.name} instead of "${right}"`;
+    : `gives ${set.metadata.name} the wrong ${describeMismatch("earlier revisions", right, has)}`;
 }
 
 /**
@@ -187,11 +188,13 @@ function ofRevisions(sync: Sync<Versioned>, request: ApiRequest, { view }: Momen
     return `${does}, without its owner or the labels of its selector`;
   // `kubectl rollout history` reads the cause of a change from them. A patch may leave an empty map, which Go omits.
   if (request.verb === "create" && !same(annotations ?? {}, owner.metadata.annotations ?? {}))
-    return `${does}, without the annotations of its owner`;
+    return `${does}, with the wrong ${describeMismatch("annotations", owner.metadata.annotations, annotations)}`;
   const existing = request.verb === "create" ? updateRevisionOf(owner, revisions) : undefined;
   if (existing !== undefined) return `${does}, but ${existing.metadata.name} has its template already`;
   const next = Math.max(0, ...revisions.filter((one) => !isOfTemplate(one)).map(({ revision }) => revision)) + 1;
-  return written.revision === next ? null : `${does} instead of ${next}`;
+  return written.revision === next
+    ? null
+    : `writes ${written.metadata.name} with the wrong ${describeMismatch("revision", next, written.revision)}`;
 }
 
 /** Describes why a sync must not delete one of these revisions, given the pods in `view`, or returns null. */

@@ -18,7 +18,9 @@ test("missing pods and orphans need a place in the queue", () => {
 
 test("a ready pod that is not available needs a timer", () => {
   expect(story(1, { availableReplicas: 0 }).ends(5).violated).toBeNull();
-  expect(story(1, { availableReplicas: 0 }).ends().violated).toBe("status.availableReplicas is 0 instead of 1");
+  expect(story(1, { availableReplicas: 0 }).ends().violated).toBe(
+    "it has the wrong status.availableReplicas: expected 1, got 0",
+  );
 });
 
 test("the timer comes when the next pod is available", () => {

@@ -13,7 +13,7 @@ test("a pod of a ReplicaSet has the template", () => {
   const set = web("ReplicaSet");
   expect(new SyncStory(podsMatchTheirTemplate, set).creates(podFor(set, 2)).violated).toBeNull();
   expect(new SyncStory(podsMatchTheirTemplate, set).creates(podFor(set, 1)).violated).toBe(
-    "creates a pod with the wrong containers",
+    'creates a pod with the wrong containers[0].image: expected "web:2", got "web:1"',
   );
 });
 
@@ -32,5 +32,5 @@ test("below the partition, a pod of a StatefulSet has the current revision", () 
     ).creates(podFor(set, version, { ...identity, "controller-revision-hash": `v${version}` }, { hostname: "web-0" }))
       .violated;
   expect(created(1)).toBeNull();
-  expect(created(2)).toBe("creates a pod with the wrong revision");
+  expect(created(2)).toBe('creates a pod with the wrong revision: expected "v1", got "v2"');
 });

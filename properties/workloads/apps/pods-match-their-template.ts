@@ -9,6 +9,7 @@ import type {
   StatefulSet,
 } from "../../../models/machinery/kinds/index.ts";
 import { POD_INDEX_LABEL, POD_NAME_LABEL } from "../../../models/machinery/well-known.ts";
+import { describeMismatch, findMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { toleratedTaints, tolerates } from "../../cluster/desired.ts";
 import { controllerOf, same, selects, uidOf } from "../../cluster/objects.ts";
@@ -41,19 +42,23 @@ function ofNewPods<O extends KubeObject>(whatIsWrong: (sync: Sync<O>, pod: Pod) 
 }
 
 /**
- * Returns the name of the first part in which a pod differs from its owner's template (owner, labels, annotations,
- * finalizers or a spec field), or null. The spec fields in `set` are ignored, because the controller sets them.
+ * Describes the first part in which a pod differs from its owner's template (owner, labels, annotations,
+ * finalizers or a spec field), or returns null. It ignores the spec fields in `set`, which the controller sets.
  */
 function difference(owner: KubeObject, template: PodTemplateSpec, pod: Pod, set: readonly (keyof PodSpec)[]) {
   const { labels = {}, annotations, finalizers } = template.metadata ?? {};
   const controller = controllerOf(pod);
   if (controller?.uid !== uidOf(owner) || controller.blockOwnerDeletion !== true) return "owner";
   if (!(pod.metadata.name || pod.metadata.generateName)?.startsWith(owner.metadata.name)) return "name";
-  if (!selects({ matchLabels: labels }, pod.metadata.labels)) return "labels";
-  if (!same(annotations, pod.metadata.annotations)) return "annotations";
-  if (!same(finalizers, pod.metadata.finalizers)) return "finalizers";
+  if (!selects({ matchLabels: labels }, pod.metadata.labels))
+    return describeMismatch("labels", { ...pod.metadata.labels, ...labels }, pod.metadata.labels);
+  if (!same(annotations, pod.metadata.annotations))
+    return describeMismatch("annotations", annotations, pod.metadata.annotations);
+  if (!same(finalizers, pod.metadata.finalizers))
+    return describeMismatch("finalizers", finalizers, pod.metadata.finalizers);
   const fields = Object.keys({ ...template.spec, ...pod.spec }) as (keyof PodSpec)[];
-  return fields.find((field) => !set.includes(field) && !same(template.spec[field], pod.spec[field])) ?? null;
+  const wrong = fields.find((field) => !set.includes(field) && !same(template.spec[field], pod.spec[field]));
+  return wrong === undefined ? null : describeMismatch(wrong, template.spec[wrong], pod.spec[wrong]);
 }
 
 /**
@@ -67,24 +72,33 @@ function wrongStatefulPod(sync: Sync<StatefulSet>, pod: Pod): string | null {
   const isHeldBack = set.spec.updateStrategy?.type !== "OnDelete" && !isRolledOut(set, ordinal);
   const current = revisionsIn(sync).find(({ metadata }) => metadata.name === set.status?.currentRevision);
   const revision = (isHeldBack ? current : undefined) ?? updateRevisionIn(sync);
-  if (revision === undefined || !hasRevision(set, pod, revision)) return "revision";
-  if (labels[POD_NAME_LABEL] !== name || labels[POD_INDEX_LABEL] !== String(ordinal)) return "identity labels";
-  if (pod.spec.hostname !== name || (pod.spec.subdomain ?? "") !== (set.spec.serviceName ?? "")) return "host name";
+  if (revision === undefined || !hasRevision(set, pod, revision)) return wrongRevision(pod, revision);
+  const identity =
+    findMismatch(POD_NAME_LABEL, name, labels[POD_NAME_LABEL]) ??
+    findMismatch(POD_INDEX_LABEL, String(ordinal), labels[POD_INDEX_LABEL]) ??
+    findMismatch("hostname", name, pod.spec.hostname) ??
+    findMismatch("subdomain", set.spec.serviceName ?? "", pod.spec.subdomain ?? "");
+  if (identity !== null) return identity;
   const template = templateIn(revision);
   const claims = (set.spec.volumeClaimTemplates ?? []).map(({ metadata }) => metadata.name);
   const others = ({ volumes = [] }: PodSpec) => volumes.filter((volume) => !claims.includes(volume.name));
   if (!hasClaims(set, pod)) return "claims";
   if (pod.spec.volumes?.some((one) => claims.includes(one.name) && one.persistentVolumeClaim?.readOnly))
     return "access to its claims";
-  if (!same(others(template.spec), others(pod.spec))) return "volumes";
+  if (!same(others(template.spec), others(pod.spec)))
+    return describeMismatch("volumes", others(template.spec), others(pod.spec));
   if ((pod.spec.volumes?.length ?? 0) > claims.length + others(pod.spec).length) return "number of volumes";
   return difference(set, template, pod, ["hostname", "subdomain", "volumes"]);
+}
+
+function wrongRevision({ metadata }: Pod, revision: KubeObject | undefined): string {
+  return describeMismatch("revision", revision?.metadata.name, metadata.labels?.["controller-revision-hash"]);
 }
 
 function wrongDaemonPod(sync: Sync<DaemonSet>, pod: Pod): string | null {
   const { owner: set } = sync;
   const { template } = set.spec;
-  if (!hasRevision(set, pod, updateRevisionIn(sync))) return "revision";
+  if (!hasRevision(set, pod, updateRevisionIn(sync))) return wrongRevision(pod, updateRevisionIn(sync));
   const { tolerations = [], affinity } = pod.spec;
   const lasting = tolerations.filter(({ tolerationSeconds }) => tolerationSeconds === undefined);
   const isKept = (template.spec.tolerations ?? []).every((own) =>
@@ -94,11 +108,17 @@ function wrongDaemonPod(sync: Sync<DaemonSet>, pod: Pod): string | null {
   const added = tolerations.filter((one) => !template.spec.tolerations?.some((own) => same(own, one)));
   const isDue = ({ key, effect }: (typeof added)[number]) =>
     toleratedTaints(set).some((taint) => taint.key === key && taint.effect === effect);
-  if (!added.every(isDue)) return "further tolerations";
+  if (!added.every(isDue))
+    return describeMismatch(
+      "further tolerations",
+      [],
+      added.filter((one) => !isDue(one)),
+    );
   const unpinned = (one: PodSpec["affinity"]) => ({
     ...one,
     nodeAffinity: one?.nodeAffinity?.preferredDuringSchedulingIgnoredDuringExecution,
   });
-  if (!same(unpinned(affinity), unpinned(template.spec.affinity))) return "affinity";
+  if (!same(unpinned(affinity), unpinned(template.spec.affinity)))
+    return describeMismatch("affinity", unpinned(template.spec.affinity), unpinned(affinity));
   return difference(set, template, pod, ["tolerations", "affinity"]);
 }

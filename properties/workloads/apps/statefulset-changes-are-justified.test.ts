@@ -16,7 +16,9 @@ test("a pod is created within the ordinals, and after its claims", () => {
   expect(story({ volumeClaimTemplates }).creates(claim).creates(pod(0)).violated).toBeNull();
   expect(story({ volumeClaimTemplates }).creates(pod(0)).violated).toMatch(/before its claim data-web-0/);
   const labelled = [{ metadata: { name: "data", labels: { content: "state" } } }];
-  expect(story({ volumeClaimTemplates: labelled }).creates(claim).violated).toMatch(/labels of its template/);
+  expect(story({ volumeClaimTemplates: labelled }).creates(claim).violated).toMatch(
+    'labels.content: expected "state", got nothing',
+  );
   expect(story({ ordinals: { start: 1 } }).creates(pod(0)).violated).toMatch(/outside of its ordinals/);
 });
 

@@ -3,6 +3,7 @@ import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { KubeObject, PersistentVolumeClaim, Pod, StatefulSet } from "../../../models/machinery/kinds/index.ts";
 import { isSuccess } from "../../../models/machinery/status.ts";
 import { POD_NAME_LABEL } from "../../../models/machinery/well-known.ts";
+import { findMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, isTerminal, phaseOf, same, selects, uidOf } from "../../cluster/objects.ts";
 import type { View } from "../../cluster/view.ts";
@@ -196,8 +197,10 @@ function ofClaim(sync: Sync<StatefulSet>, claim: PersistentVolumeClaim, isNew: b
   const template = set.spec.volumeClaimTemplates![claimNames(set, `${set.metadata.name}-${ordinal}`).indexOf(name)]!;
   const specOf = ({ spec }: Pick<PersistentVolumeClaim, "spec">) =>
     (canonical({ ...claim, spec } as KubeObject).object as PersistentVolumeClaim).spec;
-  const isCopy = same(specOf(claim), specOf(template)) && same(labels, { ...template.metadata.labels, ...matchLabels });
-  return isCopy ? null : `creates claim ${name} without the spec or the labels of its template`;
+  const wrong =
+    findMismatch("spec", specOf(template), specOf(claim)) ??
+    findMismatch("labels", { ...template.metadata.labels, ...matchLabels }, labels);
+  return wrong && `creates claim ${name} with the wrong ${wrong}`;
 }
 
 /**

@@ -11,7 +11,7 @@ test.each<[string, Loose[], Loose, Loose, RegExp]>([
     [webPod("ReplicaSet", 0), webPod("ReplicaSet", 1, 2, { deleting: true })],
     { replicas: 1, fullyLabeledReplicas: 1, readyReplicas: 1, availableReplicas: 1, terminatingReplicas: 1 },
     { readyReplicas: 2 },
-    /readyReplicas is 2 instead of 1/,
+    /status.readyReplicas: expected 1, got 2/,
   ],
   [
     "Deployment",
@@ -32,14 +32,14 @@ test.each<[string, Loose[], Loose, Loose, RegExp]>([
     [webRevision("StatefulSet", 2), webPod("StatefulSet", 0, 2, { ready: false })],
     { replicas: 1, currentReplicas: 1, updatedReplicas: 1, currentRevision: "v2", updateRevision: "v2" },
     { currentRevision: "v1" },
-    /current revision is v1 instead of v2/,
+    /status.currentRevision: expected "v2", got "v1"/,
   ],
   [
     "DaemonSet",
     [webRevision("DaemonSet", 2), node(0), node(1, [{ key: "busy", effect: "NoSchedule" }]), webPod("DaemonSet", 1)],
     { desiredNumberScheduled: 1, numberUnavailable: 1, numberMisscheduled: 1 },
     { numberReady: 1 },
-    /numberReady is 1 instead of 0/,
+    /status.numberReady: expected 0, got 1/,
   ],
 ])("the status of a %s", (kind, others, right, wrong, why) => {
   const written = (status: Loose) =>
@@ -57,7 +57,7 @@ test("ReplicaFailure says which request has failed", () => {
     return story.updates(web("ReplicaSet", {}, { status })).violated;
   };
   expect(written("FailedCreate")).toBeNull();
-  expect(written("FailedDelete")).toMatch(/FailedDelete instead of FailedCreate/);
+  expect(written("FailedDelete")).toMatch('reason of ReplicaFailure: expected "FailedCreate", got "FailedDelete"');
 });
 
 test("a DaemonSet's new pod still counts if it is orphaned later in the same sync", () => {
@@ -101,5 +101,7 @@ test("a rollout reports the ReplicaFailure of any of its sets", () => {
     return story.updates(web("Deployment", {}, { status })).violated;
   };
   expect(written(failure)).toBeNull();
-  expect(written()).toBe("writes that ReplicaFailure is missing, but its sets report FailedCreate");
+  expect(written()).toBe(
+    "writes a status that contradicts its view: ReplicaFailure is missing, but its sets report FailedCreate",
+  );
 });

@@ -1,6 +1,7 @@
 import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { DaemonSet, Deployment, Pod, ReplicaSet, StatefulSet } from "../../../models/machinery/kinds/index.ts";
 import { isNamespaceTerminating, isNotFound, isSuccess } from "../../../models/machinery/status.ts";
+import { describeMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, isDeleting, isTrue, same } from "../../cluster/objects.ts";
 import { type Moment, resourceOf, type Sync } from "../../controllers/sync.ts";
@@ -35,7 +36,7 @@ export const STATUS_CHECKS = {
 };
 
 function written(wrong: string | null): string | null {
-  return wrong && `writes that ${wrong}`;
+  return wrong && `writes a status that contradicts its view: ${wrong}`;
 }
 
 type Workload = ReplicaSet | Deployment | StatefulSet | DaemonSet;
@@ -73,7 +74,8 @@ function ofReplicaSet(sync: Sync<ReplicaSet>, request: ApiRequest, { wall }: Mom
   // The condition keeps its first reason.
   const first = conditionOf(sync.owner.status?.conditions, "ReplicaFailure")?.reason;
   const right = first ?? (creates ? "FailedCreate" : "FailedDelete");
-  if (hasFailed && reason !== right) return `the reason of ReplicaFailure is ${reason} instead of ${right}`;
+  if (hasFailed && reason !== right)
+    return `it has the wrong ${describeMismatch("reason of ReplicaFailure", right, reason)}`;
   return wrongCount(status, replicaSetCounts(sync.owner, membersIn(sync, "pods"), wall));
 }
 
@@ -133,7 +135,7 @@ function ofStatefulSet(sync: Sync<StatefulSet>, request: ApiRequest, { wall }: M
   const wrong = wrongCount(status, { ...statefulSetCounts(set, pods, wall), updatedReplicas: having(update) });
   if (wrong !== null) return wrong;
   if (status.updateRevision !== update?.metadata.name)
-    return `${status.updateRevision} is the revision of its template`;
+    return `it has the wrong ${describeMismatch("status.updateRevision", update?.metadata.name, status.updateRevision)}`;
   const before = revisionsIn(sync).find(({ metadata }) => metadata.name === set.status?.currentRevision) ?? update;
   const isAll = (number = 0) => number === sizeOf(set);
   const mayBeDone =
@@ -142,7 +144,7 @@ function ofStatefulSet(sync: Sync<StatefulSet>, request: ApiRequest, { wall }: M
   const isDone = mayBeDone && (isAll(status.availableReplicas) || status.currentRevision === status.updateRevision);
   const current = isDone ? update : before;
   if (status.currentRevision !== current?.metadata.name)
-    return `the current revision is ${status.currentRevision} instead of ${current?.metadata.name}`;
+    return `it has the wrong ${describeMismatch("status.currentRevision", current?.metadata.name, status.currentRevision)}`;
   // Pods that this sync replaces are subtracted (stateful_set_control.go, updateStatefulSet).
   const { currentReplicas = 0 } = status;
   const mayUpdate = pods.some((pod) => !hasRevision(set, pod, update)) && currentReplicas < having(current);

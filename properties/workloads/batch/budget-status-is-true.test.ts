@@ -22,8 +22,10 @@ test("holds for the numbers that the caches imply", () => {
 });
 
 test("violated by other numbers, and by disruptions although the pods cannot be counted", () => {
-  expect(seen().writes(budget, { ...right, desiredHealthy: 1 }).violated).toMatch(/implies 2 of 3/);
-  expect(seen().writes(budget, { ...right, disruptionsAllowed: 2 }).violated).toMatch(/in place of 1/);
+  expect(seen().writes(budget, { ...right, desiredHealthy: 1 }).violated).toMatch("desiredHealthy: expected 2, got 1");
+  expect(seen().writes(budget, { ...right, disruptionsAllowed: 2 }).violated).toMatch(
+    "disruptionsAllowed: expected 1, got 2",
+  );
   expect(
     story()
       .sees(budget, ...pods)
@@ -36,5 +38,5 @@ test("violated if the status does not follow a pod", () => {
     seen()
       .sees(podOf("a", { owner: set, ready: false }))
       .idles(6).violated,
-  ).toMatch(/3 healthy pods, but sees 2/);
+  ).toMatch("currentHealthy: expected 2, got 3");
 });

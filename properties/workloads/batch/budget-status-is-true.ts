@@ -1,5 +1,6 @@
 import type { DisruptionConfig } from "../../../models/controllers/disruption/types.ts";
 import type { KubeObject, Pod, PodDisruptionBudget, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
+import { describeMismatch, findMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import {
   conditionOf,
@@ -73,10 +74,13 @@ function violationOfWrite(written: PodDisruptionBudget, cached: PodDisruptionBud
     maxUnavailable === undefined
       ? scaled(minAvailable, expected, true)
       : Math.max(0, expected - scaled(maxUnavailable, expected, true));
-  if (expectedPods !== expected || desiredHealthy !== desired)
-    return `with ${desiredHealthy} of ${expectedPods} pods desired, but its spec implies ${desired} of ${expected}`;
+
   const allowed = expected === 0 ? 0 : Math.max(0, currentHealthy - desired);
-  if (disruptionsAllowed !== allowed) return `with ${disruptionsAllowed} allowed disruptions in place of ${allowed}`;
+  const wrong =
+    findMismatch("expectedPods", expected, expectedPods) ??
+    findMismatch("desiredHealthy", desired, desiredHealthy) ??
+    findMismatch("disruptionsAllowed", allowed, disruptionsAllowed);
+  if (wrong !== null) return `with the wrong ${wrong}`;
   return violationOfPods(written, cached, known);
 }
 
@@ -90,16 +94,19 @@ function violationOfPods(
   { view, wall, config }: Known,
 ): string | null {
   const { observedGeneration, currentHealthy, disruptedPods = {} } = status ?? {};
-  if (observedGeneration !== cached.metadata.generation) return `with a status for generation ${observedGeneration}`;
+  if (observedGeneration !== cached.metadata.generation)
+    return `with the wrong ${describeMismatch("observedGeneration", cached.metadata.generation, observedGeneration)}`;
   const { deletionTimeoutUs } = config as DisruptionConfig;
   const pods = podsOf(cached, view).filter((pod) => !isDeleting(pod));
   const awaited = Object.entries(cached.status?.disruptedPods ?? {})
     .filter(([name, at]) => microsOf(at) + deletionTimeoutUs > wall && pods.some((pod) => pod.metadata.name === name))
     .map(([name]) => name);
-  const [told, right] = [Object.keys(disruptedPods).sort().join(), awaited.sort().join()];
-  if (told !== right) return `with the evictions [${told}], but waits for [${right}]`;
+  const wrong = findMismatch("disruptedPods", awaited.sort(), Object.keys(disruptedPods).sort());
+  if (wrong !== null) return `with the wrong ${wrong}`;
   const healthy = pods.filter((pod) => isActive(pod) && isReady(pod) && !awaited.includes(pod.metadata.name)).length;
-  return currentHealthy === healthy ? null : `with ${currentHealthy} healthy pods, but sees ${healthy}`;
+  return currentHealthy === healthy
+    ? null
+    : `with the wrong ${describeMismatch("currentHealthy", healthy, currentHealthy)}`;
 }
 
 function podsOf({ metadata, spec }: PodDisruptionBudget, view: View): readonly Pod[] {

@@ -1,8 +1,9 @@
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { CronJob, Job } from "../../../models/machinery/kinds/index.ts";
 import { timeOf } from "../../../models/machinery/time.ts";
+import { findMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { controllerOf, same, selects } from "../../cluster/objects.ts";
+import { controllerOf } from "../../cluster/objects.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
 import type { Sync } from "../../controllers/sync.ts";
 import { cronJobOf, intervalOf, isOver, isTooLate, latestRun, scheduledTimeOf } from "./cron-facts.ts";
@@ -42,11 +43,12 @@ function violationOf(sync: Sync, cron: CronJob, job: Job): string | null {
   if (concurrencyPolicy !== "Allow" && running !== undefined)
     return `beside ${running.name}, although its policy is ${concurrencyPolicy}`;
   const { labels = {}, annotations = {} } = jobTemplate.metadata ?? {};
-  const followsTemplate =
-    same(job.spec, jobTemplate.spec) &&
-    selects({ matchLabels: labels }, job.metadata.labels) &&
-    selects({ matchLabels: annotations }, job.metadata.annotations);
-  if (!followsTemplate) return "that differs from its template";
+  const { metadata } = job;
+  const wrong =
+    findMismatch("spec", jobTemplate.spec, job.spec) ??
+    findMismatch("labels", { ...metadata.labels, ...labels }, metadata.labels ?? {}) ??
+    findMismatch("annotations", { ...metadata.annotations, ...annotations }, metadata.annotations ?? {});
+  if (wrong !== null) return `that differs from its template in ${wrong}`;
   return controllerOf(job)?.uid === cron.metadata.uid ? null : "that it does not control";
 }
 

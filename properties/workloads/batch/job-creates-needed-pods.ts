@@ -1,13 +1,14 @@
 import type { JobConfig } from "../../../models/controllers/job/types.ts";
-import type { Container, Job, Pod, PodSpec } from "../../../models/machinery/kinds/index.ts";
+import type { Container, Job, Pod } from "../../../models/machinery/kinds/index.ts";
 import {
   INDEX_FAILURES_ANNOTATION as FAILURES,
   INDEX_IGNORED_FAILURES_ANNOTATION as IGNORED_FAILURES,
   JOB_INDEX_ANNOTATION,
   JOB_INDEX_VARIABLE,
 } from "../../../models/machinery/well-known.ts";
+import { findMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { controllerOf, isDeleting, keyOf, same, selects, uidOf } from "../../cluster/objects.ts";
+import { controllerOf, isDeleting, keyOf, selects, uidOf } from "../../cluster/objects.ts";
 import { afterFailedBatch } from "../apps/replicaset-changes-are-justified.ts";
 import { finalConditionOf, isManagedElsewhere, isTracked, type JobFacts, numberIn } from "./job-facts.ts";
 import { type JobSync, jobSyncsOf, podCreated } from "./job-syncs.ts";
@@ -69,7 +70,8 @@ function violationOfPod({ sync, facts }: JobSync, pod: Pod): string | null {
   if (controllerOf(pod)?.uid !== uidOf(job)) return "that the Job does not control";
   if (!isTracked(pod)) return "without the tracking finalizer";
   if (!selects(job.spec.selector, pod.metadata.labels)) return "that the Job does not select";
-  if (!followsTemplate(pod, job, facts.isIndexed)) return "that differs from its template";
+  const wrong = templateMismatch(pod, job, facts.isIndexed);
+  if (wrong !== null) return `that differs from its template in ${wrong}`;
   if (!facts.isIndexed) {
     const indexIn = ({ metadata }: Job["spec"]["template"]) => metadata?.annotations?.[JOB_INDEX_ANNOTATION];
     return indexIn(pod) === indexIn(job.spec.template) ? null : "with an index although the Job is not indexed";
@@ -90,37 +92,41 @@ function violationOfPod({ sync, facts }: JobSync, pod: Pod): string | null {
   return facts.limitsEachIndex ? violationOfCounts(facts, pod, index) : null;
 }
 
-function followsTemplate({ metadata, spec }: Pod, { spec: { template } }: Job, isIndexed: boolean): boolean {
+function templateMismatch({ metadata, spec }: Pod, { spec: { template } }: Job, isIndexed: boolean): string | null {
   const { labels = {}, annotations = {}, finalizers = [] } = template.metadata ?? {};
   const { [JOB_INDEX_ANNOTATION]: _label, ...ownLabels } = labels;
   const own = Object.entries(annotations).filter(
     ([key]) => ![JOB_INDEX_ANNOTATION, FAILURES, IGNORED_FAILURES].includes(key),
   );
+  const expected: Record<string, unknown> = { ...spec, ...template.spec };
+  if (isIndexed) {
+    expected["hostname"] = spec.hostname;
+    for (const field of ["containers", "initContainers"] as const)
+      if (template.spec[field]?.length)
+        expected[field] = template.spec[field].map((one, i) => withIndexVariable(one, spec[field]?.[i]));
+      else if (!spec[field]?.length) expected[field] = spec[field];
+  }
   return (
-    selects({ matchLabels: ownLabels }, metadata.labels) &&
-    own.every(([key, value]) => metadata.annotations?.[key] === value) &&
-    finalizers.every((one) => metadata.finalizers?.includes(one)) &&
-    Object.entries(template.spec).every(([field, value]) => {
-      const actual = spec[field as keyof PodSpec];
-      if (!isIndexed) return same(actual, value);
-      if (field !== "containers" && field !== "initContainers") return field === "hostname" || same(actual, value);
-      const [containers = [], given] = [actual as Container[] | undefined, value as Container[]];
-      return containers.length === given.length && containers.every((one, i) => hasIndexVariable(one, given[i]!));
-    })
+    findMismatch("labels", { ...metadata.labels, ...ownLabels }, metadata.labels ?? {}) ??
+    findMismatch("annotations", { ...metadata.annotations, ...Object.fromEntries(own) }, metadata.annotations ?? {}) ??
+    findMismatch(
+      "finalizers",
+      finalizers,
+      finalizers.filter((one) => metadata.finalizers?.includes(one)),
+    ) ??
+    findMismatch("spec", expected, spec)
   );
 }
 
-/** Whether a container is that of the template, with a variable for the index unless the template defines it. */
-function hasIndexVariable(container: Container, given: Container): boolean {
+/** Adds the variable for the index to a container of the template, unless it has one. Its exact form is the pod's. */
+function withIndexVariable(given: Container, actual: Container | undefined): unknown {
   const { env = [] } = given;
   const isVariable = (one: unknown) => (one as { readonly name: string } | undefined)?.name === JOB_INDEX_VARIABLE;
-  if (env.some(isVariable)) return same(container, given);
-  const last = container.env?.at(-1);
-  return (
-    isVariable(last) &&
-    JSON.stringify(last).includes(JOB_INDEX_ANNOTATION) &&
-    same(container, { ...given, env: [...env, last] })
-  );
+  if (env.some(isVariable)) return given;
+  const last = actual?.env?.at(-1);
+  const isRight = isVariable(last) && JSON.stringify(last).includes(JOB_INDEX_ANNOTATION);
+  const fieldRef = { fieldPath: `metadata.labels['${JOB_INDEX_ANNOTATION}']` };
+  return { ...given, env: [...env, isRight ? last : { name: JOB_INDEX_VARIABLE, valueFrom: { fieldRef } }] };
 }
 
 function violationOfCounts(facts: JobFacts, pod: Pod, index: number): string | null {

@@ -14,7 +14,7 @@ test("holds for the status that the caches imply", () => {
 });
 
 test.each([
-  [{ ready: 0 }, /0 ready pods, but knows of 1/],
+  [{ ready: 0 }, /status.ready: expected 1, got 0/],
   [{ uncountedTerminatedPods: {} }, /0 successes, but knows of 1/],
   [{ failed: 1 }, /1 failures, but knows of 0/],
   [{ startTime: at(1) }, /in place of/],
@@ -37,7 +37,9 @@ test("a sync that fails to create a pod must still count the others", () => {
   const left = (status: object) =>
     story().sees(jobOf({}, status), jobPodOf("a")).creates(jobPodOf("b")).refused(403, "Forbidden", "retries").violated;
   expect(left({ active: 1, ready: 1 })).toBeNull();
-  expect(left({})).toMatch(/fails to create a pod, and then leaves a status with 0 active pods, but knows of 1/);
+  expect(left({})).toMatch(
+    "Job default/work: controller-manager-1 fails to create a pod, and then leaves a status with the wrong status.active: expected 1, got 0",
+  );
 });
 
 test("three consecutive indexes are written as a range, and two are not", () => {
@@ -47,7 +49,7 @@ test("three consecutive indexes are written as a range, and two are not", () => 
       .sees(job, jobPodOf("a", { index: 2, exitCode: 0 }))
       .writes(job, { ...job.status, succeeded: 5, completedIndexes }).violated;
   expect(written("0-2,4,5")).toBeNull();
-  expect(written("0-2,4-5")).toMatch(/instead of "0-2,4,5"/);
+  expect(written("0-2,4-5")).toMatch('notation of completedIndexes: expected "0-2,4,5", got "0-2,4-5"');
 });
 
 test("a status lists no more uncounted pods than the limit", () => {

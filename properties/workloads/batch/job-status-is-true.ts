@@ -1,5 +1,6 @@
 import type { JobConfig } from "../../../models/controllers/job/types.ts";
 import type { Job, Pod } from "../../../models/machinery/kinds/index.ts";
+import { describeMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, isDeleting, isReady, isTrue, microsOf } from "../../cluster/objects.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
@@ -69,7 +70,9 @@ function violationOfPods(jobSync: JobSync, { status = {} }: Job): string | null 
   const isSpared = (pod: Pod) => !sync.sent.some((one) => podDeleted(facts, one) === pod);
   if ((status.ready ?? 0) === left.filter(isSpared).filter(isReady).length) right.ready = status.ready ?? 0;
   const wrong = (["active", "ready", "terminating"] as const).find((field) => (status[field] ?? 0) !== right[field]);
-  return wrong === undefined ? null : `${status[wrong] ?? 0} ${wrong} pods, but knows of ${right[wrong]}`;
+  return wrong === undefined
+    ? null
+    : `the wrong ${describeMismatch(`status.${wrong}`, right[wrong], status[wrong] ?? 0)}`;
 }
 
 /**
@@ -94,10 +97,10 @@ function compressed(indexes: ReadonlySet<number>): string {
 function violationOfTotals({ sync, facts }: JobSync, job: Job): string | null {
   for (const field of facts.isIndexed ? (["completedIndexes", "failedIndexes"] as const) : []) {
     const [told, right] = [indexesIn(job.status?.[field]).join(), [...facts[field]].join()];
-    if (told !== right) return `${field} [${told}], but knows of [${right}]`;
+    if (told !== right) return `the wrong ${describeMismatch(field, right, told)}`;
     const text = job.status?.[field] ?? "";
     if (text !== (facts.job.status?.[field] ?? "") && text !== compressed(facts[field]))
-      return `${field} "${text}" instead of "${compressed(facts[field])}"`;
+      return `the wrong notation of ${describeMismatch(field, compressed(facts[field]), text)}`;
   }
   // A Job that fails counts its unfinished pods as failed. Otherwise a failed pod may wait for its successor.
   const type = announcedEnding(job)?.type;

@@ -65,5 +65,5 @@ test("a pod that a terminating namespace has refused may count as active, but no
       .refused(403, "NamespaceTerminating", "forgets")
       .idles(6).violated;
   expect([idle(0), idle(1)]).toEqual([null, null]);
-  expect(idle(2)).toMatch(/2 active pods in its status, but sees 0/);
+  expect(idle(2)).toMatch("status.active: expected 0, got 2");
 });

@@ -1,5 +1,6 @@
 import type { JobConfig } from "../../../models/controllers/job/types.ts";
 import type { Job, Pod } from "../../../models/machinery/kinds/index.ts";
+import { describeMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, isReady, isTrue, joinKey, keyOf, uidOf } from "../../cluster/objects.ts";
 import type { Owner } from "../../cluster/view.ts";
@@ -89,7 +90,8 @@ function overdueAlways(facts: JobFacts, { timerWall, view, lastSync }: Poll): st
   const refused = lastSync(keyOf(job))?.exchanges.filter((one) => failsWith(one, "NamespaceTerminating")) ?? [];
   if (status.active === seen.active + refused.length) seen.active = status.active;
   const wrong = (["active", "ready", "terminating"] as const).find((field) => (status[field] ?? 0) !== seen[field]);
-  if (wrong !== undefined) return `with ${status[wrong] ?? 0} ${wrong} pods in its status, but sees ${seen[wrong]}`;
+  if (wrong !== undefined)
+    return `with the wrong ${describeMismatch(`status.${wrong}`, seen[wrong], status[wrong] ?? 0)}`;
   const [finished] = [
     ...newSuccesses,
     ...newFailures.filter((pod) => facts.predecessorsOf(facts.indexOf(pod)).length === 0),

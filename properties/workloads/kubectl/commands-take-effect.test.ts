@@ -84,7 +84,9 @@ test("an undo restores the previous revision, and a new image or taint changes n
   const taint = (taints: Loose) =>
     violated({ kind: "taint", add: [b], remove: [] }, [GET, node({ taints: [a] })], [patch({ spec: { taints } }), {}]);
   expect(taint([a, b])).toBeNull();
-  expect(taint([b])).toMatch(/with the taints \[b\]/);
+  expect(taint([b])).toMatch(
+    'taints: expected [{"key":"a","effect":"NoSchedule"},{"key":"b","effect":"NoSchedule"}], got [{"key":"b","effect":"NoSchedule"}]',
+  );
 });
 
 test("apply sets the fields of the manifest, deletes those that it has lost, and keeps all others", () => {
@@ -106,7 +108,11 @@ test("apply sets the fields of the manifest, deletes those that it has lost, and
   );
   const wrong = (spec: Loose) => wrongField(pod(wanted), live, pod(spec, wanted));
   expect(wrong({ nodeName: "n", containers: [main] })).toBeNull();
-  expect(wrong({ containers: [main] })).toBe("spec.nodeName");
-  expect(wrong({ nodeName: "n", containers: [main, old] })).toBe("spec.containers.old");
-  expect(wrong({ nodeName: "n", containers: [{ ...main, image: "v1" }] })).toBe("spec.containers.main.image");
+  expect(wrong({ containers: [main] })).toBe('spec.nodeName: expected "n", got nothing');
+  expect(wrong({ nodeName: "n", containers: [main, old] })).toBe(
+    'spec.containers.old: expected nothing, got {"name":"old"}',
+  );
+  expect(wrong({ nodeName: "n", containers: [{ ...main, image: "v1" }] })).toBe(
+    'spec.containers.main.image: expected "v2", got "v1"',
+  );
 });

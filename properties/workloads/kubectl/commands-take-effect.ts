@@ -10,6 +10,7 @@ import type {
   ReplicaSet,
 } from "../../../models/machinery/kinds/index.ts";
 import { MIRROR_POD_ANNOTATION, REVISION_ANNOTATION } from "../../../models/machinery/well-known.ts";
+import { describeMismatch, findMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { templateOf } from "../../cluster/desired.ts";
 import { controllerOf, keyOf, same, uidOf } from "../../cluster/objects.ts";
@@ -89,7 +90,7 @@ function violationOfObjects({ kind, objects }: Of<"apply" | "create">, exchanges
       return `${what} has failed with ${refusal}`;
     const { read, result } = editOf(own);
     const field = kind === "apply" && result !== undefined ? wrongField(manifest, read, result) : null;
-    if (field !== null) return `gets ${field} of ${what} wrong`;
+    if (field !== null) return `gives ${what} the wrong ${field}`;
   }
   return null;
 }
@@ -143,7 +144,8 @@ function violationOfUndo({ resource, toRevision }: Of<"rolloutUndo">, exchanges:
   const template = templates.get(number ?? Number.NaN);
   if (template === undefined || result === undefined) return "has found no such revision";
   const { $patch: _, ...wanted } = template as PodTemplateSpec & { readonly $patch?: string };
-  return same(templateOf(wanted), templateOf(result.spec.template)) ? null : `has not restored revision ${number}`;
+  const wrong = findMismatch("template", templateOf(wanted), templateOf(result.spec.template));
+  return wrong && `has not restored revision ${number}, in ${wrong}`;
 }
 
 function violationOfImages({ container, image }: Of<"setImage">, exchanges: readonly Exchange[]): string | null {
@@ -156,7 +158,7 @@ function violationOfImages({ container, image }: Of<"setImage">, exchanges: read
   );
   return same(wanted, containersOf(result))
     ? null
-    : `has not given the image ${image} to just the container ${container}`;
+    : `has not given the image ${image} to just the container ${container}, in ${describeMismatch("containers", wanted, containersOf(result))}`;
 }
 
 function violationOfTaints({ node, add, remove }: Of<"taint">, exchanges: readonly Exchange[]): string | null {
@@ -166,5 +168,5 @@ function violationOfTaints({ node, add, remove }: Of<"taint">, exchanges: readon
   );
   const [wanted, taints] = [[...others, ...add], result?.spec?.taints ?? []];
   const isRight = wanted.length === taints.length && wanted.every((one) => taints.some((taint) => same(one, taint)));
-  return isRight ? null : `leaves node ${node} with the taints [${taints.map(({ key }) => key).join(", ")}]`;
+  return isRight ? null : `leaves node ${node} with the wrong ${describeMismatch("taints", wanted, taints)}`;
 }

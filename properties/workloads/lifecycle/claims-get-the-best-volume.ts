@@ -3,6 +3,7 @@ import type {
   PersistentVolumeClaim as Claim,
   PersistentVolume as Volume,
 } from "../../../models/machinery/kinds/index.ts";
+import { findMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, keyOf, same, uidOf, versionOf } from "../../cluster/objects.ts";
 import type { View } from "../../cluster/view.ts";
@@ -125,6 +126,8 @@ function whyUntrue({ object, subresource }: UpdateRequest, sync: Sync): string |
   if (phase === "Lost") return wasBound(claim) && hasLost(claim, volume) ? null : `marks claim ${key} as lost`;
   if (phase !== "Bound") return wasBound(claim) ? `marks the bound claim ${key} as ${phase}` : null;
   if (!isItsOwn || !wasBound(claim)) return `marks claim ${key} as bound before it and its volume refer to each other`;
-  const isTrue = same(capacity, volume.spec.capacity) && same(accessModes, volume.spec.accessModes);
-  return isTrue ? null : `reports for claim ${key} another capacity or other access modes than its volume has`;
+  const wrong =
+    findMismatch("capacity", volume.spec.capacity, capacity) ??
+    findMismatch("accessModes", volume.spec.accessModes, accessModes);
+  return wrong && `reports for claim ${key} the wrong ${wrong}`;
 }

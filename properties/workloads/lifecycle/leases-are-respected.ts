@@ -3,6 +3,7 @@ import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { ElectionConfig, ElectionState } from "../../../models/machinery/client/election.ts";
 import type { ApiState } from "../../../models/machinery/client/types.ts";
 import type { Lease } from "../../../models/machinery/kinds/index.ts";
+import { describeMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterInput, ClusterProcess, ClusterProperty } from "../../cluster/cluster-property.ts";
 import { same } from "../../cluster/objects.ts";
 
@@ -131,5 +132,5 @@ function whyWrongWrite(config: ElectionConfig, { now, answered, next }: Step, me
   const transitions = leaseTransitions + (holder === identity ? 0 : 1);
   return spec?.leaseTransitions === transitions
     ? null
-    : `counts ${spec?.leaseTransitions} transitions, not ${transitions}`;
+    : `writes the wrong ${describeMismatch("leaseTransitions", transitions, spec?.leaseTransitions)}`;
 }

@@ -1,6 +1,7 @@
 import { DATABASES, type Database } from "../../../models/controllers/database-operator/types.ts";
 import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { PersistentVolumeClaim as Claim, Pod } from "../../../models/machinery/kinds/index.ts";
+import { describeMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import {
@@ -66,7 +67,7 @@ function whyUntrue(request: ApiRequest, sync: Sync): string | null {
     const { readyReplicas } = database.status ?? {};
     return readyReplicas === ready
       ? null
-      : `reports ${readyReplicas} ready instances of ${keyOf(database)}, not ${ready}`;
+      : `reports for ${keyOf(database)} the wrong ${describeMismatch("readyReplicas", ready, readyReplicas)}`;
   }
   if (hasFinalizer(database, FINALIZER) || (isDeleting(database) && sync.listed(CLAIMS)?.length === 0)) return null;
   return `lets database ${keyOf(database)} go without having seen that it has no claims`;

@@ -1,4 +1,5 @@
 import { CLUSTER_ROLES, type PolicyRule, type Role } from "../../../models/machinery/rbac.ts";
+import { describeMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { same, selects, versionOf } from "../../cluster/objects.ts";
 import { eachSession } from "../../controllers/leaders.ts";
@@ -12,27 +13,26 @@ export const rolesAreAggregated: ClusterProperty = {
   summary: "A ClusterRole with an aggregation rule gets exactly the rules of the other roles that it selects.",
   source: "kubernetes reference, Using RBAC Authorization: Aggregated ClusterRoles",
   monitor: eachSession((session) => {
-    const isDue = ({ metadata, aggregationRule }: Role, given: readonly PolicyRule[]) => {
+    const wrongRules = ({ metadata, aggregationRule }: Role, given: readonly PolicyRule[]) => {
       const isSelected = (other: Role) =>
         other.metadata.name !== metadata.name &&
         aggregationRule?.clusterRoleSelectors?.some((selector) => selects(selector, other.metadata.labels));
       const due = session.view
         .all<Role>(CLUSTER_ROLES)
         .flatMap((other) => (isSelected(other) ? (other.rules ?? []) : []));
-      return includes(due, given) && includes(given, due);
+      return includes(due, given) && includes(given, due) ? null : describeMismatch("rules", due, given);
     };
     session.checkRequests(CONTROLLER, (request) => {
       if (request.verb !== "patch") return null;
       const role = session.view.get<Role>(CLUSTER_ROLES, request.name);
       if (role?.aggregationRule === undefined) return `writes ClusterRole ${request.name}, which aggregates nothing`;
       const { rules } = request.patch as Pick<Role, "rules">;
-      return isDue(role, rules ?? [])
-        ? null
-        : `gives ClusterRole ${request.name} other rules than those that it selects`;
+      const wrong = wrongRules(role, rules ?? []);
+      return wrong && `gives ClusterRole ${request.name} the wrong ${wrong}`;
     });
     expectInTime(session, CONTROLLER, [CLUSTER_ROLES], function* () {
       for (const role of session.view.all<Role>(CLUSTER_ROLES))
-        if (role.aggregationRule !== undefined && !isDue(role, role.rules ?? []))
+        if (role.aggregationRule !== undefined && wrongRules(role, role.rules ?? []) !== null)
           yield { what: `aggregated the rules of ClusterRole ${role.metadata.name}`, version: versionOf(role) };
     });
   }),

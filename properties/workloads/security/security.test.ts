@@ -27,10 +27,10 @@ describe("roles-are-aggregated", () => {
   test("only an aggregated role is written, with exactly the rules that it selects", () => {
     const gives = (target: Loose, ...rules: readonly Loose[]) =>
       story(view()).asks("patch", target, { patch: { rules } }).violated;
-    const SAID = "gives ClusterRole view other rules than those that it selects";
+    const SAID = /^gives ClusterRole view the wrong rules: expected .*"get".*, got /;
     expect(gives(view(), GET)).toBeNull();
-    expect(gives(view())).toBe(SAID);
-    expect(gives(view(), GET, LIST)).toBe(SAID);
+    expect(gives(view())).toMatch(SAID);
+    expect(gives(view(), GET, LIST)).toMatch(SAID);
     expect(gives(selected, GET)).toBe("writes ClusterRole selected, which aggregates nothing");
   });
 

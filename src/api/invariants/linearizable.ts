@@ -1,6 +1,7 @@
 import type { MachineTypes } from "../../../models/kernel/index.ts";
 import { isObject } from "../../../models/kernel/index.ts";
 import type { Call, LinearizabilityEvidence, SequentialModel } from "../../engine/checkers/history.ts";
+import { findEarlierCall } from "../../engine/checkers/linearizability/conflict.ts";
 import { checkLinearizability } from "../../engine/checkers/linearizability.ts";
 import type { Evidence, MonitorContext, Property } from "../../engine/checkers/property.ts";
 import { isProgramConfig } from "../../engine/harness/suite/sandbox.ts";
@@ -108,7 +109,8 @@ export function linearizable<T extends MachineTypes, State, Op, const Given exte
         if (calls.some(needsWrite)) context.reach();
         const verdict = checkLinearizability(ofAttempts, calls, { stepsMax, memoryBytesMax: MEMORY_BYTES_MAX });
         if (verdict.kind === "unknown") context.undecided(`the search gave up, ${verdict.reason}; see stepsMax`);
-        if (verdict.kind === "notLinearizable") context.violate(...explain(ofAttempts, verdict.evidence, entries));
+        if (verdict.kind === "notLinearizable")
+          context.violate(...explain(ofAttempts, calls, verdict.evidence, entries));
       },
     }),
   };
@@ -150,17 +152,22 @@ function operationsOf<T extends MachineTypes, Op>(operationOf: OperationOf<Recor
 
 function explain<State, Op>(
   model: SequentialModel<State, Op>,
-  { partition, longest, stuck }: LinearizabilityEvidence<Op>,
+  calls: readonly Call<Op>[],
+  evidence: LinearizabilityEvidence<Op>,
   entries: readonly Mapped<unknown>[],
 ): [string, Evidence] {
+  const { partition, longest, stuck } = evidence;
   const describe = ({ op, process }: Call<Op>) => `${model.describe(op)} (${process})`;
   const { call, reason } = stuck[0]!;
-  const last = longest.at(-1);
+  const earlier = findEarlierCall(model, calls, evidence);
+  const conflict = earlier?.isMissed
+    ? `: it misses ${describe(earlier.call)}, which was acknowledged before it began`
+    : `${earlier ? ` after ${describe(earlier.call)}` : ""}: ${reason}`;
   const entryOf = ({ process }: Call<Op>) => entries.find(({ label }) => label === process)!.entry;
   const unexplained = entryOf(call);
   const shown = [...longest.slice(-CALLS_SHOWN), ...stuck.slice(0, CALLS_SHOWN)].map((one) => entryOf(one.call));
   return [
-    `no order of the calls explains ${describe(call)}${last ? ` after ${describe(last.call)}` : ""}: ${reason}`,
+    `no order of the calls explains ${describe(call)}${conflict}`,
     {
       ...(partition !== null && { partition }),
       longestOrder: longest.slice(-CALLS_SHOWN).map(({ call, state }) => `${describe(call)} -> ${state}`),

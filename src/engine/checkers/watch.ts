@@ -1,4 +1,5 @@
 /** Checks the guarantees of a watch (etcd, API guarantees) on the responses that one watcher gets. */
+
 import type {
   Key,
   KeyRange,
@@ -9,6 +10,7 @@ import type {
   WatchResponse,
 } from "../../../models/store/types.ts";
 import { type CommittedEvent, type CommittedEvents, isTombstone, sameVersion } from "./committed-events.ts";
+import { describeMismatch } from "./mismatch.ts";
 
 /**
  * A watch's guarantees. Quotations are from etcd, API guarantees, "Watch APIs", and from rpc.proto.
@@ -229,7 +231,12 @@ export class WatchChecker {
     }
     const committed = eventOf(changes, kv.key);
     if (committed === null || !sameVersion(committed.kv, kv) || (event.type === "delete") !== isTombstone(kv)) {
-      report("reliable", `is told of a change of "${kv.key}" at revision ${kv.modRevision} that was not committed`, {
+      const expected = committed && { kv: committed.kv, type: isTombstone(committed.kv) ? "delete" : "put" };
+      const problem =
+        expected === null
+          ? "that was not committed"
+          : `with the wrong ${describeMismatch("", expected, { kv, type: event.type })}`;
+      report("reliable", `is told of a change of "${kv.key}" at revision ${kv.modRevision} ${problem}`, {
         told: event,
         committed: committed === null ? null : committed.kv,
       });
@@ -244,10 +251,14 @@ export class WatchChecker {
           previous,
         });
     } else if (!this.create.prevKv || previous === null || !sameVersion(previous, prevKv))
-      report("previousValue", `is told a wrong previous value of "${kv.key}" at revision ${kv.modRevision}`, {
-        told: event,
-        previous,
-      });
+      report(
+        "previousValue",
+        `is told of "${kv.key}" at revision ${kv.modRevision} with the wrong ${describeMismatch("prevKv", this.create.prevKv ? previous : null, prevKv)}`,
+        {
+          told: event,
+          previous,
+        },
+      );
   }
 
   /**

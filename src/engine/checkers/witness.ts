@@ -12,6 +12,9 @@ interface OpenCall {
   readonly floor: number;
 }
 
+/** Says what is wrong with a response that fits none of the states in which its call may have taken effect. */
+type AnswerExplainer<State, Op> = (states: readonly State[], op: Op, isApplied: boolean) => string | null;
+
 const EXPLAINED: WitnessVerdict = { kind: "explained" };
 
 /**
@@ -29,6 +32,7 @@ const EXPLAINED: WitnessVerdict = { kind: "explained" };
  */
 export class Witness<State, Op> {
   readonly #model: SequentialModel<State, Op>;
+  readonly #explain: AnswerExplainer<State, Op>;
   /**
    * The retained states of the sequential model: `#states[i]` is the state after the first `#base + i` operations that
    * the system applied. Older states have been discarded.
@@ -41,8 +45,9 @@ export class Witness<State, Op> {
   /** The highest position in the witness order that any response has revealed to a client. */
   #observed = 0;
 
-  constructor(model: SequentialModel<State, Op>) {
+  constructor(model: SequentialModel<State, Op>, explain: AnswerExplainer<State, Op> = () => null) {
     this.#model = model;
+    this.#explain = explain;
     this.#states = [model.initial];
   }
 
@@ -94,7 +99,9 @@ export class Witness<State, Op> {
       this.#observed = Math.max(this.#observed, position);
       return EXPLAINED;
     }
-    const what = `it did not take effect, and the state gave no such answer from ${this.#describe(open.floor)} to ${this.#describe(this.length)}`;
+    const what =
+      this.#explain(this.#states.slice(open.floor - this.#base), op, false) ??
+      `it did not take effect, and the state gave no such answer from ${this.#describe(open.floor)} to ${this.#describe(this.length)}`;
     return { kind: "unexplained", reason: what };
   }
 
@@ -103,7 +110,12 @@ export class Witness<State, Op> {
       return { kind: "unexplained", reason: `it took effect before something that was known when it was asked` };
     const after = this.#model.step(this.#stateAt(place), op);
     if (after === undefined || !areEqualStates(this.#model, after, this.#stateAt(place + 1)))
-      return { kind: "unexplained", reason: `it took effect in ${this.#describe(place)}, which gives another answer` };
+      return {
+        kind: "unexplained",
+        reason:
+          this.#explain([this.#stateAt(place)], op, true) ??
+          `it took effect in ${this.#describe(place)}, which gives another answer`,
+      };
     this.#observed = Math.max(this.#observed, place + 1);
     return EXPLAINED;
   }

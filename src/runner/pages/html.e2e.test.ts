@@ -229,7 +229,9 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
 
   test("leads from a stale read to the broken rule, and shows the logs of Raft side by side", async () => {
     await openBroken("raft.html", STALE_READ, "raft/linearizable-reads");
-    expect(await page.textContent("h1")).toMatch(/^read op0 at m3 sees index 3, but clients had been told of index 5/);
+    expect(await page.textContent("h1")).toMatch(
+      /^read op0 at m3 sees index 3, but \S+ had been acknowledged at index 5/,
+    );
     // Only the visible rows are drawn.
     await page.locator(".rows").evaluate((rows) => rows.scrollTo(0, 0));
     await page.locator(".row.world", { hasText: "m4 cut off" }).first().waitFor();

@@ -133,7 +133,7 @@ test("the story of a stale read has six faults, and the answer that told a clien
   };
   const bug = { patch: { name: "stale read", edits: [edit] }, properties: ["raft/linearizable-reads"] };
   const { text, explanation } = await storyOf(scenario, bug);
-  expect(explanation).toContain("clients had been told of index 5");
+  expect(explanation).toContain("op1.1 had been acknowledged at index 5");
   expect(text).toContain("answers op1.1: committed at index 5");
   expect(text).toContain("m4 cut off from");
 }, 120_000);

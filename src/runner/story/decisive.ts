@@ -1,7 +1,7 @@
 /** Finds the step that a violation is about, and describes its input and effects. */
 import type { Effect, Input, MachineTypes } from "../../../models/kernel/index.ts";
 import type { Violation } from "../../engine/harness/run/run.ts";
-import type { CausalityTracker } from "../../engine/narration/causes.ts";
+import type { CausalityTracker, TracedStep } from "../../engine/narration/causes.ts";
 import type { Replacer } from "../../engine/narration/redactor.ts";
 import { mentionsName } from "../../engine/narration/relevance.ts";
 import { stateJson } from "../../engine/narration/state-changes.ts";
@@ -20,7 +20,8 @@ const VALUE_MAX = 300;
  */
 export function decisivePartOf(violation: Violation, causes: CausalityTracker, work: WorkLog): StepPart | null {
   const { property, explanation, evidence, event, atUs } = violation;
-  const judged = causes.stepAt(evidence["process"], evidence["stepAtUs"]);
+  const judged =
+    causes.stepAt(evidence["process"], evidence["stepAtUs"]) ?? senderOf(causes.stepOf(event), evidence["answeredBy"]);
   const step = judged ?? causes.stepOf(event);
   if (step === null || (judged === null && !causes.isInStep(atUs))) return null;
   const text = `${explanation} ${JSON.stringify(evidence)}`;
@@ -32,6 +33,12 @@ export function decisivePartOf(violation: Violation, causes: CausalityTracker, w
   // An action that is overdue is noticed in whichever step comes next.
   if (best === undefined && evidence["overdueMs"] !== undefined) return null;
   return best !== undefined && judged === null ? best : { step, span: work.spansWithEffects(step).at(-1)! };
+}
+
+/** Returns the step in which a server sent the answer that a client's step receives, or null if it receives none. */
+function senderOf(step: TracedStep | null, server: unknown): TracedStep | null {
+  const sender = step?.cause?.step;
+  return sender !== undefined && sender.process.id === server ? sender : null;
 }
 
 /** Whether a line is about the input of a part's step, or about what the part did. */
