@@ -50,6 +50,8 @@ const LIBRARIES = ["kernel", "machinery"];
 const IMPURE = [
   "src/os/",
   "src/instrumentation/",
+  "src/engine/simulator/region.ts",
+  "src/api/contract/environment.ts",
   "src/api/contract/objects.ts",
   "src/api/contract/traps.ts",
   "src/api/mistakes/",

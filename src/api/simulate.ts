@@ -2,6 +2,7 @@ import * as Schema from "effect/Schema";
 import type { Machine, MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { Property } from "../engine/checkers/property.ts";
 import type { Bounds, Exploration } from "../engine/explorer/types.ts";
+import { savedInputsField } from "../engine/harness/suite/saved-inputs.ts";
 import { Observation, type Scenario, scenarioFields } from "../engine/harness/suite/scenario.ts";
 import { decode, integer, withDefault } from "../engine/harness/suite/schema.ts";
 import type { Walks } from "../engine/harness/suite/search-hooks.ts";
@@ -19,6 +20,7 @@ import { machineExploration, scopeOf } from "./exploration.ts";
 import { failureRulesOf, findForbiddenLoss, withFailures } from "./failures.ts";
 import { type FaultFreeRun, faultPointsIn, observeFaultFreeRun } from "./fault-points.ts";
 import { type RunGenerator, requestsAndFaults } from "./faults.ts";
+import { withInputs } from "./inputs/recorder.ts";
 import { withInvariants } from "./invariants/options.ts";
 import { raftResolver, raftRoles } from "./invariants/raft/index.ts";
 import type { RaftOption } from "./invariants/raft/status.ts";
@@ -185,6 +187,15 @@ export function machineSuite<T extends MachineTypes>(name: string, simulation: S
   const own = { machine, requestTo: request === undefined ? (rest.requestTo ?? ids) : asked, configOf };
   const suite = createSuite(name, { ...rest, ...own, faults, properties, ids, workload, walks, more });
   if (ids.length === 0) throw new Error("processes: expected one or more processes, such as { a: {} }");
+  withInputs(suite, {
+    request,
+    options: () => ({ processes: ids.toSorted(), connected: rest.connected || undefined, failures: rest.failures }),
+    settleMs: () => rest.settleMs ?? DEFAULT_SETTLE_MS,
+    machines: {
+      configs: Object.fromEntries(members.map(({ id, config }) => [id, config])),
+      suiteWith: (processes) => machineSuite(name, { ...simulation, processes }),
+    },
+  });
   const { system } = suite;
   const guard = createGuard(members);
   // Change the suite in place, because its own methods refer to it.
@@ -238,6 +249,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
     phases: Schema.Struct({ ...scenarioFields.phases.fields, ...Observation.fields }),
     system: withDefault(SystemSchema, {}),
     workload: withDefault(Schema.Array(workload.schema), []),
+    inputs: savedInputsField,
   });
   const { engines = {}, calendarStartMs } = simulation;
   const recorded = Object.keys(engines).length > 0 && { engines };
@@ -334,6 +346,8 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       }
       yield* workload.simplify?.(scenario) ?? [];
     },
+    // Every generated run has at least two operations.
+    shrinkLimits: { chaosMs, isInEveryRun: ({ n }) => n < 2 },
     simplifyOperation: (operation) => (workload.simplifyOperation?.(operation) ?? []) as Iterable<ClientRequest>,
     ...simulation.more,
   };

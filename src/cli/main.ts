@@ -2,6 +2,7 @@ import process from "node:process";
 import { CommanderError } from "commander";
 import { errorNameOf, isConditionError } from "../engine/harness/run/condition-error.ts";
 import { printableLines } from "../engine/narration/text.ts";
+import { fixRegion } from "../engine/simulator/region.ts";
 import { NoCacheError } from "../os/cache-directory.ts";
 import { startHeartbeat } from "../os/heartbeat.ts";
 import { claimProcess } from "../os/own-process.mjs";
@@ -17,6 +18,9 @@ const SERVERS = ["serve", "worker"];
 
 /** The commands that run models without `runSuites`, which looks for ignored edits itself. */
 const OUTSIDE_CAMPAIGNS = ["replay", "bisect", "worker", "bugs", "serve", "check", "play", "schedule"];
+
+/** The commands that run users' simulations. */
+const WITH_SIMULATIONS = ["run", "replay", "verify", "mutate", "bugs", "bisect", "worker"];
 
 /**
  * Runs the command line.
@@ -50,6 +54,7 @@ async function runCommandLine(args: readonly string[], ownsProcess: boolean): Pr
       if (!isDebugged && !SERVERS.includes(command.name())) startHeartbeat(firstStatusOf(command.name()));
     });
   program.hook("preAction", async (_root, command) => {
+    if (WITH_SIMULATIONS.includes(command.name())) setRegion();
     // Loading is as brief as a campaign without runs. The workers choose their own setting with each task.
     if (ownsProcess && ["run", "list"].includes(command.name()))
       (await import("../runner/workers/v8-flags.ts")).tuneV8ForRuns(0);
@@ -91,4 +96,13 @@ async function runCommandLine(args: readonly string[], ownsProcess: boolean): Pr
  */
 function ignoreClosedPipe(error: NodeJS.ErrnoException): void {
   if (error.code !== "EPIPE") throw error;
+}
+
+/** A worker keeps the time zone that it has first used, so this must happen before any worker starts. */
+function setRegion(): void {
+  try {
+    fixRegion();
+  } catch (error) {
+    throw new UsageError((error as Error).message);
+  }
 }

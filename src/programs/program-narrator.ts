@@ -1,4 +1,5 @@
 import type { ProcessId } from "../../models/kernel/index.ts";
+import { SECRET_HEADER } from "../api/inputs/values.ts";
 import { framesText } from "../engine/narration/frames.ts";
 import { type NarratedLine, type Narrator, WEIGHT, type Weight } from "../engine/narration/narrator.ts";
 import { pluralize } from "../engine/narration/numbers.ts";
@@ -35,8 +36,6 @@ const CHUNK_SIZE = /^[\da-f]+\r\n/i;
 /** The headers that HTTP libraries add by themselves. */
 const USUAL_HEADER =
   /^(host|connection|keep-alive|date|te|user-agent|transfer-encoding|content-(length|type)|accept(-.*)?|sec-.*)$/i;
-/** The headers that may hold credentials. */
-const SECRET_HEADER = /auth|cookie|token|secret|pass|credential|session|sig|jwt|csrf|xsrf|(?<!idempotency-?)key/i;
 const SECRET_VALUE = /^(basic|bearer) |^eyJ|:\/\/.*[@?]/i;
 
 const ERROR_WORDS = /\b(error|failed|unable to|cannot)\b/i;

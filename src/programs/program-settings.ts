@@ -87,3 +87,15 @@ export function stringifyValues(variables: Variables | undefined): Variables {
   const set = Object.entries(variables ?? {}).filter(([, value]) => value !== undefined);
   return Object.fromEntries(set.map(([name, value]) => [name, String(value)]));
 }
+
+/** Returns the settings whose change outdates a saved scenario. One that differs by host is a list of its values. */
+export function settingsByName(settings: ProgramSettings, ids: readonly ProcessId[]): Record<string, unknown> {
+  const hosts = ids.map((id) => applySettings(settings, id, ids));
+  const joined = (values: readonly unknown[]) => (new Set(values).size > 1 ? values : values[0]);
+  const names = hosts.flatMap(({ env }) => Object.keys(env)).filter((name) => name !== "PEERS");
+  return {
+    nodes: hosts.map(({ env }) => env["PEERS"]),
+    args: joined(hosts.map(({ args }) => args)),
+    ...Object.fromEntries(names.map((name) => [`env.${name}`, joined(hosts.map(({ env }) => env[name]))])),
+  };
+}

@@ -11,7 +11,7 @@ import { runBatch } from "../engine/searches/batch.ts";
 import { searchesOf } from "../engine/searches/strategies.ts";
 import { campaignResultOf } from "./campaign/run-suites.ts";
 import { failureFileName, failureOf, fileReplayCommand, foundRunOf, OutputFiles } from "./failure-files.ts";
-import { formerPropertyOf, mismatchOf, scenarioOfEntry } from "./loader/corpus.ts";
+import { formerPropertyOf, mismatchOf, mustCheckInputs, scenarioOfEntry } from "./loader/corpus.ts";
 import { refuseIgnoredEdits } from "./loader/edited-sources.ts";
 import { withMissedActions } from "./loader/missed-actions.ts";
 import { withProbe } from "./probes/probe.ts";
@@ -43,7 +43,8 @@ export function mustHold(suite: AnySuite, test: TestRun): void {
     const scenario = scenarioOfEntry(entry);
     const own = withMissedActions(entry, runAudited(suite, scenario));
     const property = formerPropertyOf(entry, own);
-    const checked = property === null ? null : recheckSteps(suite, { scenario, property, result: own }).next().value;
+    const isFinal = property === null && !mustCheckInputs(scenario, own);
+    const checked = isFinal ? null : recheckSteps(suite, { scenario, property, result: own }).next().value;
     const result = checked?.result ?? own;
     addRun(corpus, result);
     const why = result.verdict.kind === "unknown" ? `: ${result.verdict.reason}` : "";

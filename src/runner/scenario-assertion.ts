@@ -85,7 +85,10 @@ export class ScenarioAsserter {
       lines.push(`Known findings were not applied: ${(error as Error).message.split("\n")[0]}`);
     }
     this.#violated.set(given, property);
-    throw this.#failure(lines, run);
+    throw this.#failure(lines, {
+      ...run,
+      scenario: this.#suite.inputs?.record(this.#suite, scenario, property) ?? scenario,
+    });
   }
 
   #explain(run: Omit<FailedRun, "modules" | "suite" | "findings">): readonly string[] | null {

@@ -58,7 +58,7 @@ describe.skipIf(!HAS_GO)("a Go project", { timeout: 900_000 }, () => {
     const violated = campaign("--runs 1");
     expect(violated.text).toMatch(/no-forbidden-request .* Replay: seatrial replay/);
     // The command has the scenario inline, and would exceed this length with the manifests.
-    expect(/seatrial replay .*/.exec(violated.stdout)![0].length).toBeLessThan(720);
+    expect(/seatrial replay .*/.exec(violated.stdout)![0].length).toBeLessThan(1000);
     const [failure] = readdirSync(join(project, "reports/failures"));
     expect(run(`seatrial replay reports/failures/${failure} --save --no-shrink`).text).toContain(
       "Saved: scenarios/lamps/",

@@ -96,7 +96,7 @@ export class ValueSource {
 }
 
 /** Whether a round trip through JSON leaves a value unchanged. A field that is undefined counts as absent. */
-function survivesJson(value: unknown): boolean {
+export function survivesJson(value: unknown): boolean {
   if (typeof value === "number") return Number.isFinite(value);
   if (typeof value !== "object" || value === null) return value === null || /string|boolean/.test(typeof value);
   if (Array.isArray(value)) return value.every(survivesJson);

@@ -135,7 +135,9 @@ export async function replayCommand(
       ? await withSession(undefined, (session) => replayer.shrink(given, { ...session, secondsMax }))
       : null;
     const source = shrunk?.source ?? given;
-    if (savesJson) output.write(saveFile, `${JSON.stringify(source.scenario, null, 2)}\n`, modeOf(source));
+    const writeJson = (saved: object) => output.write(saveFile!, `${JSON.stringify(saved, null, 2)}\n`, modeOf(source));
+    // The run may never end, so the file is written before it, and gets its inputs afterwards.
+    if (savesJson) writeJson(source.scenario);
     const { replayed, print } = await replayAndPrint(replayer, source, options, debugging?.retell(variant));
     const { retold: replay, known, scenario, failure, paint } = replayed;
     if (shrunk !== null) {
@@ -154,8 +156,12 @@ export async function replayCommand(
       print(...compareWithReport(options, (shrunk?.before ?? replay.outcome.result).hash, replayed));
     print(...(given.otherAttempts ?? []).map((sentence) => wrapText(printable(sentence), replayed.width, "  ")));
     const isNew = violationOf(replay.outcome) !== null && known.length === 0 && !(failure?.bug ?? given.bug);
-    if (savesRegression)
-      print(...saveRegression(await replayer.regressionOf(replayed, format?.module), saveFile, output));
+    if (savesJson && source.suite.inputs !== undefined && replayed.variation === undefined)
+      writeJson(await replayer.scenarioToSave(replayed));
+    // A regression test that accepts the present inputs of its simulation stays in its file.
+    const isRenewed = source.suite.inputs && scenario.expect?.regressionOf && violationOf(replay.outcome) === null;
+    const file = saveFile ?? (isRenewed && /\.ya?ml$/.test(what ?? "") ? what : undefined);
+    if (savesRegression) print(...saveRegression(await replayer.regressionOf(replayed, format?.module), file, output));
     else if (isNew && save === undefined && scenario.expect === undefined)
       print(
         paint.faint(

@@ -115,16 +115,8 @@ export class HttpCallTracker extends CallTracker<ProgramTypes> {
   protected override resultOf(response: HttpAnswer): CallResult<ProgramTypes> {
     if ("error" in response)
       return { outcome: response.error === NOT_LISTENING ? "failed" : "unknown", error: response.error };
-    const { status, code, body, headers = {} } = response;
-    const answer: HttpResponse = {
-      status,
-      ...(code !== undefined && { code }),
-      ok: status < 400,
-      headers,
-      body,
-      json: parseJson(body),
-    };
-    return { outcome: answer.ok ? "ok" : status < 500 ? "failed" : "unknown", answer };
+    const answer = responseOf(response);
+    return { outcome: answer.ok ? "ok" : answer.status < 500 ? "failed" : "unknown", answer };
   }
 
   /**
@@ -236,7 +228,15 @@ export function describeTarget({
   return `${host}, ${grpc ?? `${method} ${truncate(path, BODY_LENGTH_MAX)}`}`;
 }
 
-function parseJson(text: string): unknown {
+/** Returns a response in the form in which clients get it. */
+export function responseOf(
+  sent: Pick<HttpResponse, "status" | "code" | "body"> & Partial<Pick<HttpResponse, "headers">>,
+): HttpResponse {
+  const { status, code, body, headers = {} } = sent;
+  return { status, ...(code !== undefined && { code }), ok: status < 400, headers, body, json: parseJson(body) };
+}
+
+export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

@@ -11,7 +11,6 @@ import { requestId } from "../../engine/harness/run/run.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import { hashData } from "../../engine/simulator/hash.ts";
 import { randomInt, randomUniform, type StreamKey, streamKey } from "../../engine/simulator/random.ts";
-import type { World } from "../../engine/simulator/world.ts";
 import type { HttpRequest } from "../sandbox/node/http.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
 import { settlePromises } from "../sandbox/node/settle-promises.ts";
@@ -21,6 +20,21 @@ import { describeCall, type HttpCallTracker, type OpenStream } from "./http-call
 import type { StreamPort } from "./stream.ts";
 
 type Call = ClientCall<ProgramTypes>;
+
+/** The part of the simulator that clients need. */
+export interface ClientWorld {
+  readonly now: Micros;
+  readonly processes: readonly { readonly id: ProcessId }[];
+  readonly hash: { add(value: number): void };
+  process(id: ProcessId): {
+    readonly config: ProgramTypes["config"];
+    readonly clock: { read(now: Micros): { readonly wall: Micros } };
+  };
+  schedule(atUs: Micros, action: () => void): void;
+  tell(text: () => string): void;
+}
+
+export type ClientCalls = Pick<HttpCallTracker, "ledger" | "send" | "open" | "control" | "cancel" | "end">;
 
 /** The state of one invocation of the user's client function. */
 interface Running {
@@ -57,8 +71,8 @@ export class ClientRunner {
    * client just ends.
    */
   onFailure: ((name: string, error: unknown, calls: readonly Call[]) => void) | null = null;
-  readonly #world: World<ProgramTypes>;
-  readonly #calls: HttpCallTracker;
+  readonly #world: ClientWorld;
+  readonly #calls: ClientCalls;
   readonly #hosts: readonly ProcessId[];
   readonly #scenario: Scenario;
   readonly #clients: Running[] = [];
@@ -73,7 +87,7 @@ export class ClientRunner {
   #waiting = 0;
   #isSettling = false;
 
-  constructor(world: World<ProgramTypes>, scenario: Scenario, calls: HttpCallTracker, hosts: readonly ProcessId[]) {
+  constructor(world: ClientWorld, scenario: Scenario, calls: ClientCalls, hosts: readonly ProcessId[]) {
     this.#world = world;
     this.#calls = calls;
     this.#hosts = hosts;

@@ -13,7 +13,7 @@ import {
 import { mistake } from "../../api/conditions.ts";
 import { requestId } from "../../engine/harness/run/run.ts";
 import type { HttpRequest, ProgramTypes } from "../sandbox/node/machine.ts";
-import type { ClientBehaviour } from "./client.ts";
+import type { Client, ClientBehaviour } from "./client.ts";
 import { HttpCallTracker } from "./http-calls.ts";
 import { requestErrorOf } from "./request-check.ts";
 import { ClientRunner } from "./runner.ts";
@@ -55,10 +55,7 @@ export function programWorkload(
     perform(world, start, index) {
       const { calls, runner } = runs.get(world)!;
       if (start.kind === "client") {
-        const input = structuredClone(generatedValueOf(start, sources));
-        runner.start(start.n, start.to, index, (own) =>
-          typeof client === "object" ? client.run(own, input) : client!(own),
-        );
+        runner.start(start.n, start.to, index, clientFunctionOf(client!, start));
         return;
       }
       const asked = requestOf(start, request, sources);
@@ -69,4 +66,11 @@ export function programWorkload(
       calls.send(id, id, start.to, asked as HttpRequest);
     },
   };
+}
+
+/** Returns the function that an operation starts, with its input. */
+export function clientFunctionOf(client: ClientBehaviour, start: ClientStart): (own: Client) => unknown {
+  if (typeof client === "function") return client;
+  const input = structuredClone(generatedValueOf(start, { client: new ValueSource("client", client.input, false) }));
+  return (own) => client.run(own, input);
 }

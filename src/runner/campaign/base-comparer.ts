@@ -140,7 +140,11 @@ export class BaseComparer {
     if (this.#latestSystem?.key !== key)
       this.#latestSystem = { key, system: withoutDefaults(this.#suite, bareOf(original))["system"] };
     const { system } = this.#latestSystem;
-    return ({ expect: _expect, ...scenario }) => child.ask("run", { ...scenario, system });
+    return async ({ expect: _expect, inputs, ...scenario }) => {
+      const outcome = await child.ask("run", { ...scenario, system, ...(inputs && { inputs }) });
+      // The base may have a release of seatrial that does not know the field `inputs`.
+      return inputs && outcome.kind === "unfit" ? child.ask("run", { ...scenario, system }) : outcome;
+    };
   }
 
   #runWithChange(scenario: Scenario): Promise<Outcome> {

@@ -2,6 +2,7 @@ import type { RunResult } from "../../engine/harness/run/run.ts";
 import {
   type CorpusEntry,
   formerPropertyOf,
+  mustCheckInputs,
   scenarioOfEntry,
   variationOf,
   violationToExplain,
@@ -22,7 +23,7 @@ export async function runCorpusEntry(pool: TaskRunner, entry: CorpusEntry, selfC
   const task = { suite: entry.suite.name, scenario: scenarioOfEntry(entry) };
   const result = withMissedActions(entry, await pool.run("scenario", { ...task, selfCheck }));
   const property = formerPropertyOf(entry, result);
-  if (property !== null) {
+  if (property !== null || mustCheckInputs(task.scenario, result)) {
     const { failing, variations, result: last } = await pool.run("recheck", { ...task, property, result });
     return { entry: failing === null ? entry : variationOf(entry, failing, variations), result: last, findings: null };
   }

@@ -126,7 +126,8 @@ export class ViolationCollector {
     const { shrink, progress, output } = this.#context;
     const asTheyAre: Finished[] = [];
     const shrinking = causes.map(async ({ first, occurrences, ofOtherCauses = 0, isAbridged }) => {
-      const one = await this.#finishRun(foundBy(first), first.run, occurrences, isAbridged);
+      const found = foundBy(isAbridged ? await this.#withInputs(first) : first);
+      const one = await this.#finishRun(found, first.run, occurrences, isAbridged);
       return { ...one, row: { ...one.row, ...(ofOtherCauses > 0 && { ofOtherCauses }) } };
     });
     for (const [cause, file] of this.#files) {
@@ -166,6 +167,19 @@ export class ViolationCollector {
     // After Ctrl-C, the user has the files at hand. A cancelled CI job may leave only its log.
     const { aborted, reason } = this.#context.signal;
     return aborted && reason !== TERMINATED && !isInCi() ? rows.map((row) => this.#withFileCommand(row)) : rows;
+  }
+
+  /** Records the inputs of a counterexample that is saved as it was found. */
+  async #withInputs(found: FoundViolation): Promise<FoundViolation> {
+    const { pool, signal } = this.#context;
+    if (this.#loaded?.inputs === undefined || signal.aborted) return found;
+    const task = { suite: this.#suite, scenario: found.scenario, property: found.violation.property };
+    const scenario = await orNull(
+      pool.run("recordInputs", task),
+      "the inputs of a run could not be saved",
+      this.#context,
+    );
+    return { ...found, scenario: scenario ?? found.scenario };
   }
 
   /** Returns a row whose command replays its failure file, and goes on shrinking if the interrupt has stopped that. */

@@ -80,6 +80,11 @@ export function formerPropertyOf(entry: CorpusEntry, { verdict }: RunResult): st
   return expect?.verdict === "holds" ? (expect.regressionOf ?? null) : null;
 }
 
+/** Whether a run holds, but may do so only because the inputs that its scenario has recorded have changed. */
+export function mustCheckInputs({ inputs, expect }: Scenario, { verdict }: RunResult): boolean {
+  return verdict.kind === "holds" && inputs !== undefined && expect?.verdict !== "violated";
+}
+
 /** Returns the entry for a variation of a file's scenario. Like a scenario of a search corpus, it has no file of its own. */
 export function variationOf({ file, suite, kind }: CorpusEntry, scenario: Scenario, number: number): LoadedScenario {
   const name = `${file}, variation ${number}`;

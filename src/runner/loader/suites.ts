@@ -4,6 +4,7 @@ import { pathToFileURL } from "node:url";
 import { takeSimulations, whileLoading } from "../../engine/harness/suite/registry.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
+import { fixRegion } from "../../engine/simulator/region.ts";
 import { isDirectory } from "../../os/files.ts";
 import { BUILT_IN_NAMES, importOwn, loadBuiltIn, SUITE_DEFAULTS } from "./built-in.ts";
 import { acceptProjectOf, registerHooks } from "./hooks/typescript.mjs";
@@ -68,6 +69,7 @@ export async function suitesIn(module: string, query = ""): Promise<readonly Any
   // Discard the simulations defined so far, because they do not belong to this module.
   takeSimulations();
   try {
+    fixRegion();
     if (isSimulationFile(file)) {
       if (!simulations.has(url)) await whileLoading(() => defineSimulationOf(module, query));
     } else {

@@ -71,9 +71,10 @@ export class ReplayCommands {
     const shrinksAgain = origin && this.forRun(origin, found, true);
     const isSeedEnough = origin !== null && modules.length === 0 && manifests === undefined;
     if (shrunk === null && isSeedEnough) return shrinksAgain;
-    const inline = this.forScenario(shrunk ?? found, shrunk === null);
-    if (inline !== null && (!isSeedEnough || found.isDerived) && inline.length <= INLINE_LENGTH_PREFERRED)
-      return inline;
+    const inline = this.forScenario(finished ?? found, shrunk === null);
+    const { inputs } = (finished ?? found).scenario;
+    const preferredLength = INLINE_LENGTH_PREFERRED + (inputs === undefined ? 0 : encodeInline(inputs).length);
+    if (inline !== null && (!isSeedEnough || found.isDerived) && inline.length <= preferredLength) return inline;
     const bySeed = origin && (shrunk === null ? shrinksAgain : this.#edited(this.#runWords(origin), found, shrunk));
     return shorter(inline, bySeed) ?? shrinksAgain;
   }

@@ -8,9 +8,9 @@ import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 
 type Fields = Record<string, unknown>;
 
-/** Twelve hexadecimal digits that identify everything in a scenario that decides its run. */
+/** Twelve hexadecimal digits that identify a scenario. They stay the same when its inputs are recorded. */
 export function scenarioDigest(suite: AnySuite, scenario: Scenario): string {
-  const { title: _title, expect: _expect, module: _module, ...rest } = scenario;
+  const { title: _title, expect: _expect, module: _module, inputs: _inputs, ...rest } = scenario;
   const plain: unknown = JSON.parse(JSON.stringify(rest));
   return createHash("sha256")
     .update(decodedText(suite, plain) ?? canonical(plain))
@@ -19,7 +19,11 @@ export function scenarioDigest(suite: AnySuite, scenario: Scenario): string {
 }
 
 /** The scenario without the fields that its schema would fill in with the same values. */
-export function withoutDefaults(suite: AnySuite, scenario: Scenario): Fields {
+export function withoutDefaults(suite: AnySuite, { inputs, ...scenario }: Scenario): Fields {
+  return { ...prunedCopyOf(suite, scenario), ...(inputs && { inputs }) };
+}
+
+function prunedCopyOf(suite: AnySuite, scenario: Scenario): Fields {
   const root = JSON.parse(JSON.stringify(scenario)) as Fields;
   const whole = decodedText(suite, root);
   if (whole === null) return root;

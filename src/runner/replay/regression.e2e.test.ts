@@ -173,7 +173,7 @@ describe("in a project that has installed seatrial", () => {
     expect(piped.status).toBe(1);
     const { yaml } = keepAsRegression(withOneWorker(project), replay, ["simulation.mjs", "--runs", "0"], fix);
     expect(yaml).toContain("module: simulation.mjs");
-    expect(yaml.split("\n").length).toBeLessThan(25);
+    expect(yaml.split("\n").length).toBeLessThan(30);
   });
 
   test("a simulation among other tests of vitest", { timeout: 600_000 }, async () => {

@@ -51,7 +51,7 @@ export function regressionFile({ suite, scenario, verdict, module }: Regression)
 export function renderRegression({ suite, scenario, verdict, finding, module, formerly }: Regression): string {
   const violation = verdict?.kind === "violated" ? verdict.violation : null;
   const property = violation?.property ?? formerly;
-  const { title, expect, module: _module, ...rest } = scenario;
+  const { title, expect, module: _module, inputs, ...rest } = scenario;
   const { suite: name, seed, system, workload, faults, phases, ...profiles } = withoutDefaults(suite, rest);
   const document = new Document({
     suite: name,
@@ -59,6 +59,7 @@ export function renderRegression({ suite, scenario, verdict, finding, module, fo
     title: title ?? (property === undefined ? REPLAYED_TITLE : `Regression of ${property}`),
     ...{ seed, system, ...profiles, workload, faults, phases },
     expect: expect ?? expectationOf(property, finding),
+    inputs,
   });
   const scripts = ["events", "loop"].map((list) => document.getIn(["schedule", list]));
   // Put each event of a script, fault, operation or small group of settings on one line, as in hand-written scenarios.

@@ -12,7 +12,7 @@ import type { LineFormat } from "../../engine/narration/trace-lines.ts";
 import { setStatus } from "../../os/heartbeat.ts";
 import { bugOfFailure, patchedBug } from "../bugs/catalogue.ts";
 import { findingsForWorkers, type KnownFinding } from "../bugs/known-findings.ts";
-import { formerPropertyOf } from "../loader/corpus.ts";
+import { formerPropertyOf, mustCheckInputs } from "../loader/corpus.ts";
 import { withMissedActions } from "../loader/missed-actions.ts";
 import { suitesIn } from "../loader/suites.ts";
 import { planProbe, withCounts } from "../probes/plan.ts";
@@ -143,7 +143,7 @@ export class Replayer {
     const { name: file, suite, failure, loaded, variation } = source;
     const entry = failure === null ? loaded : ({ kind: "failure", file, suite, failure } as const);
     const property = entry && formerPropertyOf(entry, result);
-    if (property === null || variation !== undefined) return null;
+    if ((property === null && !mustCheckInputs(source.scenario, result)) || variation !== undefined) return null;
     setStatus("the scenario holds; trying other timings and orders");
     try {
       return await this.#pool.run("recheck", { ...taskOf(source), property, result }, this.#timeout());
@@ -203,15 +203,31 @@ export class Replayer {
   }
 
   /** @param implied a module that `replay` loads without being told, so that the file need not name it */
-  async regressionOf(
-    { suite, scenario, retold: replay, known, failure }: ReplayedRun,
-    implied?: string,
-  ): Promise<Regression> {
+  async regressionOf(replayed: ReplayedRun, implied?: string): Promise<Regression> {
+    const { suite, retold: replay, known, failure } = replayed;
+    const scenario = await this.scenarioToSave(replayed);
     const verdict = replay.outcome.kind === "ended" ? replay.outcome.result.verdict : null;
     let [module] = encodeVariant([], realOf(suite));
     for (const candidate of this.#modules)
       if (candidate !== implied && (await suitesIn(candidate)).includes(suite)) module = candidate;
-    return { suite, scenario, verdict, finding: known[0]?.id, module, formerly: failure?.property };
+    return {
+      suite,
+      scenario,
+      verdict,
+      finding: known[0]?.id,
+      module,
+      formerly: failure?.property ?? scenario.inputs?.property,
+    };
+  }
+
+  /** Returns a replayed scenario with its inputs. Without a violation, only a regression test accepts changed ones. */
+  async scenarioToSave(replayed: ReplayedRun): Promise<Scenario> {
+    const { suite, scenario, failure, retold } = replayed;
+    if (suite.inputs === undefined || retold.outcome.kind === "fault") return scenario;
+    const violation = violationOf(retold.outcome);
+    if (violation === null && scenario.inputs !== undefined && scenario.expect === undefined) return scenario;
+    const property = violation?.property ?? failure?.property ?? scenario.expect?.regressionOf;
+    return this.#pool.run("recordInputs", { ...taskOf(replayed), property }, this.#timeout());
   }
 
   close(): Promise<void> {

@@ -1,5 +1,6 @@
 /** Decides whether the bug of a saved failure is gone, after the failure's own run has held. */
 
+import { describeChangedInputs } from "../../engine/harness/campaign/changed-inputs.ts";
 import { StaleNameFinder } from "../../engine/harness/campaign/stale-names.ts";
 import { runAudited } from "../../engine/harness/run/audit.ts";
 import { type RunResult, SKIPPED_EVENTS } from "../../engine/harness/run/run.ts";
@@ -13,8 +14,8 @@ import { redactorFor, redactResult } from "./redaction.ts";
 import type { ScenarioTask } from "./tasks.ts";
 
 export interface RecheckTask extends ScenarioTask {
-  /** The property that the scenario violated when it was saved. */
-  readonly property: string;
+  /** The property that the scenario violated when it was saved. With null, only its inputs are checked. */
+  readonly property: string | null;
   /** The result of the scenario's own run. */
   readonly result: RunResult;
 }
@@ -45,14 +46,14 @@ export function* recheckSteps(
   suite: AnySuite,
   { scenario, property, result: own }: Omit<RecheckTask, "suite">,
 ): Generator<Recheck, Recheck> {
-  const variations = nearbyRunCount(suite, scenario, own.events);
+  const variations = property === null ? 0 : nearbyRunCount(suite, scenario, own.events);
   const hasProperty = suite.properties.some(({ id }) => id === property);
   const undecided = (made: number, reason: string): Recheck => ({
     variations: made,
     failing: null,
     result: { ...own, verdict: { kind: "unknown", reason } },
   });
-  if (!hasProperty && scenario.expect?.regressionOf !== undefined)
+  if (property !== null && !hasProperty && scenario.expect?.regressionOf !== undefined)
     return undecided(
       0,
       `it is a regression test of ${property}, and the suite no longer has that property. Change expect.regressionOf, or delete the file`,
@@ -70,12 +71,18 @@ export function* recheckSteps(
       scenario.schedule.kind === "script" &&
       suite.properties.some(({ id, kind }) => id === violated && kind === "eventually");
     if (violated === property || !hasProperty || !mayLackOperations)
-      yield { variations: made, failing, result: runAudited(suite, failing) };
+      yield {
+        variations: made,
+        failing: suite.inputs?.record(suite, failing, violated) ?? failing,
+        result: runAudited(suite, failing),
+      };
     else remarks.add(`a variation of a saved failure of ${property} violates ${violated} instead`);
   }
+  const changed = describeChangedInputs(suite, scenario, variations);
+  if (changed !== null) return undecided(variations, changed);
   if (2 * undecidedRuns > variations)
     return undecided(variations, `it holds, but ${undecidedRuns} of its ${variations} variations are undecided`);
-  const stale = scenario.expect?.mayMiss === true ? [] : names.finish(scenario);
+  const stale = property === null || scenario.expect?.mayMiss === true ? [] : names.finish(scenario);
   if (stale.length > 0) {
     const advice = scenario.expect === undefined ? "delete the file" : "set expect.mayMiss: true";
     return undecided(

@@ -118,6 +118,8 @@ const PERFORMERS = {
   ineffectiveFaults: (suite: AnySuite, { plan, kinds }: PlanTask & { readonly kinds: readonly string[] }) =>
     findIneffectiveFaults(suite, plan, kinds),
   probe: (suite: AnySuite, { probe }: SuiteTask & { readonly probe: ProbePlan }) => probeConditions(suite, probe),
+  recordInputs: (suite: AnySuite, { scenario, property }: ScenarioTask & { readonly property: string | undefined }) =>
+    suite.inputs?.record(suite, scenario, property) ?? scenario,
   retell: replayScenario,
   stream: streamTrace,
   record: (suite: AnySuite, { scenario }: ScenarioTask) => recordForPage(suite, scenario),
@@ -235,7 +237,8 @@ async function finish(suite: AnySuite, task: FinishTask, attributor: ViolationAt
   const violation = violationIn(result);
   if (!task.shrink) {
     const hashes = trace?.text() ?? eventHashes(suite, scenario);
-    return { scenario, violation, hash, events, eventHashes: hashes, shrinking: null };
+    const saved = suite.inputs?.record(suite, scenario, violation.property) ?? scenario;
+    return { scenario: saved, violation, hash, events, eventHashes: hashes, shrinking: null };
   }
   const isSameCause = await attributor.isSameCause(violation);
   return outsidePromiseJobs(suite, () => shrinkViolation(suite, scenario, task.budget, isSameCause));
@@ -253,7 +256,7 @@ export function shrinkViolation(
   const seconds = (performance.now() - started) / 1000;
   confirmViolation(suite, shrunk.scenario, result);
   return {
-    scenario: shrunk.scenario,
+    scenario: suite.inputs?.record(suite, shrunk.scenario, violation.property) ?? shrunk.scenario,
     violation,
     hash: result.hash,
     events: result.events,

@@ -95,7 +95,8 @@ export function runInSlices(
   options: RunOptions,
   sliceEvents: number,
 ): Generator<Micros, RunResult> {
-  return new Run(suite, scenario, options, sliceEvents).execute();
+  const restored = (scenario.inputs && suite.inputs?.restore(scenario)) ?? scenario;
+  return new Run(suite, restored, options, sliceEvents).execute();
 }
 
 /** A property and its monitor for this run. */

@@ -42,7 +42,8 @@ export function runNearby(
   const varied = varyScenario(saved, number);
   if (isScripted(varied)) return runScript(suite, varied, draw);
   const reseeded = { ...saved, seed: varied.seed, schedule: varied.schedule };
-  const timed = mayStretch(suite, saved, varied) ? varied : reseeded;
+  const stretched = withUsualChaos(suite, saved, varied);
+  const timed = mayStretch(suite, saved, stretched) ? stretched : reseeded;
   const faults = timed.faults.map((fault, i) => {
     const isMissed = own.missed?.some(({ list, index }) => list === "faults" && index === i) ?? false;
     return isMissed || draw(2) === 0 ? moveFault(fault, isMissed, timed.phases.chaosMs, draw) : fault;
@@ -50,6 +51,13 @@ export function runNearby(
   const moved = { ...timed, faults };
   const scenario = suite.contradiction(moved) === null ? moved : reseeded;
   return { scenario, result: runScenario(suite, scenario) };
+}
+
+/** If a scenario has the whole fault phase of its simulation, its variations get no less, and more only if they need it. */
+function withUsualChaos({ shrinkLimits }: AnySuite, saved: Scenario, varied: Scenario): Scenario {
+  if (shrinkLimits === undefined || saved.phases.chaosMs < shrinkLimits.chaosMs) return varied;
+  const chaosMs = Math.max(saved.phases.chaosMs, ...[...varied.faults, ...varied.workload].map(({ atMs }) => atMs));
+  return { ...varied, phases: { ...varied.phases, chaosMs } };
 }
 
 /**

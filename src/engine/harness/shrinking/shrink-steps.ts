@@ -61,6 +61,18 @@ export function cutAt(scenario: Scenario, { atUs, originUs = 0 }: Violation): Sc
   return { ...scenario, phases: withChaos(Math.max(0, ...ends) + 100) };
 }
 
+/** Returns the scenario with a fault phase of at least this length. */
+export function withChaosOf(scenario: Scenario, chaosMs: number): Scenario {
+  return scenario.phases.chaosMs < chaosMs ? { ...scenario, phases: { ...scenario.phases, chaosMs } } : scenario;
+}
+
+/** Returns a timed scenario that has only these operations, and no faults. */
+export function withOnly(scenario: Scenario, workload: readonly Operation[]): Scenario {
+  const network = { ...scenario.network, loss: 0, duplicate: 0, reorder: 0 };
+  const phases = { ...scenario.phases, stayDown: [] };
+  return { ...scenario, schedule: { kind: "timed" }, network, faults: [], workload, phases };
+}
+
 /** Shorter pauses between two actions stay as they are. */
 const PAUSE_MS_MIN = 2000;
 
@@ -121,7 +133,8 @@ function* simplerActions(action: Record<string, unknown>): Iterable<Record<strin
   for (const [key, value] of Object.entries(action)) {
     if (key === "count" && typeof value === "number")
       for (const less of [1, 2, 3, Math.ceil(value / 2)]) if (less < value) yield { ...action, [key]: less };
-    if (/Ms$/.test(key) && typeof value === "number")
+    // The grace period of a fault is a time limit of the simulation.
+    if (/Ms$/.test(key) && key !== "graceMs" && typeof value === "number")
       for (const unit of [1000, 500, 100, 50, 10, 1]) {
         const round: number = Math.floor(value / unit) * unit;
         if (round !== value && (round > 0 || key === "atMs")) yield { ...action, [key]: round };

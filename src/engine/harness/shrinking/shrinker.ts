@@ -1,7 +1,7 @@
 import { type Symptom, symptomOf } from "../run/cause.ts";
 import type { RunResult, Violation } from "../run/run.ts";
 import { DEFAULT_SETTLE } from "../suite/run-hooks.ts";
-import type { Scenario } from "../suite/scenario.ts";
+import type { Operation, Scenario } from "../suite/scenario.ts";
 import type { RemovableParts } from "../suite/shrink-hooks.ts";
 import type { AnySuite } from "../suite/suite.ts";
 import type { ShrinkBudget } from "./shrink.ts";
@@ -41,6 +41,9 @@ type Step<T = void> = Generator<Search, T, void>;
 const EVENTS_FACTOR = 1.5;
 const EVENTS_MIN = 500;
 
+/** The further events that a run may need to reach the time limit for convergence. */
+const LIVENESS_EVENTS = 100_000;
+
 /** The latest time of the violation in a hasty trial: DELAY_FACTOR times its time so far, plus DELAY_US. */
 const DELAY_FACTOR = 1.25;
 const DELAY_US = 2_000_000;
@@ -66,7 +69,7 @@ const LATE_VERIFICATIONS_MAX = 2;
  * as the scenario changes.
  *
  * A candidate must have the symptom of the original violation. Three checks are expensive, and only the result gets
- * them: the other properties of a cluster, the whole time limit for convergence, and the search for another cause, such
+ * them: the other properties of a cluster, the whole fault phase and time limit, and the search for another cause, such
  * as a known finding. If the result fails a check, that check becomes part of every trial, and shrinking resumes from
  * the last scenario that passes it.
  */
@@ -86,6 +89,11 @@ export class Shrinker {
   readonly #otherCauses: OtherCause[] = [];
   /** The shortened time limit for convergence in trials. Infinite if trials get the limit of their scenario. */
   #settleMs = Number.POSITIVE_INFINITY;
+  /** The shortest fault phase of the result, and that of trials. */
+  readonly #chaosMs: number;
+  #trialChaosMs = 0;
+  /** The number of operations that every candidate must keep, among those that every generated run has. */
+  #neededOperations = 0;
   /** The only properties that trials check, or null for all. */
   #properties: readonly string[] | null = null;
   /** Whether trials are given up soon after the time of the violation. */
@@ -106,6 +114,7 @@ export class Shrinker {
     this.#mayHaveOtherCause = mayHaveOtherCause;
     this.#tried.add(JSON.stringify(scenario));
     this.proven = found;
+    this.#chaosMs = Math.min(scenario.phases.chaosMs, suite.shrinkLimits?.chaosMs ?? 0);
     if (suite.shrinkHints !== undefined && !this.#isLiveness()) this.#properties = [violation.property];
   }
 
@@ -120,6 +129,7 @@ export class Shrinker {
   }
 
   *searches(): Step {
+    yield* this.#findNeededOperations();
     yield* this.#shortenSettle();
     for (let late = 0; late < LATE_VERIFICATIONS_MAX; late += Number(this.exhausted)) {
       yield* this.#focus();
@@ -186,7 +196,8 @@ export class Shrinker {
     yield* this.#adoptFirst([{ ...scenario, schedule: { ...schedule, endsRun: true } }]);
     if (!this.#hasBudget()) return;
     const { played } = yield* this.#run({ ...this.#trialOf(this.best.scenario), otherCauses: [], isRecorded: true });
-    if (played !== undefined) yield* this.#adoptFirst([played]);
+    // The trial may have had a shortened time limit.
+    if (played !== undefined) yield* this.#adoptFirst([{ ...played, phases: scenario.phases }]);
   }
 
   /** Removes events of a script until none can go, and simplifies the others. */
@@ -247,7 +258,7 @@ export class Shrinker {
     const sources = new Map<Trial, { candidate: T; scenario: Scenario; text: string; edit: string }>();
     const trialOf = (candidate: T): Trial | null => {
       const scenario = scenarioOf(candidate);
-      if (scenario === null) return null;
+      if (scenario === null || this.#usualOperations(scenario).length < this.#neededOperations) return null;
       const edit = isMinor ? steps.editKeyOf(best, scenario) : "";
       if (isMinor && (edit === "" || seen.has(edit) || this.#rejectedEdits.has(edit))) return null;
       const text = JSON.stringify(scenario);
@@ -273,6 +284,31 @@ export class Shrinker {
   }
 
   /**
+   * A liveness property may rely on the operations that every generated run has. Without them, a scenario would go on
+   * failing after a fix. They are kept if a run without faults fails with none of them, or only with a part of them.
+   */
+  *#findNeededOperations(): Step {
+    const { scenario, events } = this.proven;
+    const usual = this.#usualOperations(scenario);
+    const properties = this.#suite.properties.filter(({ kind }) => kind === "eventually").map(({ id }) => id);
+    // The script of a safety violation ends before liveness is checked.
+    if (usual.length === 0 || properties.length === 0 || (isScripted(scenario) && !this.#isLiveness())) return;
+    const trial = { symptom: this.#symptom, eventsMax: 10 * events + LIVENESS_EVENTS, otherCauses: [], properties };
+    const failsWith = (workload: readonly Operation[]) =>
+      this.#violates({ ...trial, scenario: steps.withOnly(scenario, workload) });
+    const isNeeded = (yield* failsWith([])) || ((yield* failsWith(usual.slice(0, 1))) && !(yield* failsWith(usual)));
+    if (isNeeded) this.#neededOperations = usual.length;
+  }
+
+  *#violates(trial: Trial): Step<boolean> {
+    return this.#hasBudget() && (yield* this.#run(trial, false)).result?.verdict.kind === "violated";
+  }
+
+  #usualOperations({ workload }: Scenario): readonly Operation[] {
+    return workload.filter((operation) => this.#suite.shrinkLimits?.isInEveryRun(operation));
+  }
+
+  /**
    * A liveness violation is detected only at the time limit for convergence, and waiting for that is most of the run.
    * So trials get the shortest of a few limits at which the original scenario has its symptom.
    */
@@ -288,8 +324,9 @@ export class Shrinker {
   /** Whether the best scenario passes all checks. If not, makes trials stricter, and returns to an earlier scenario. */
   *#verify(): Step<boolean> {
     if (this.#adopted.length === 0) return true;
-    const { scenario } = this.best;
-    if (this.#mayHaveOtherCause || this.#properties !== null || this.#isShortened(scenario)) {
+    const scenario = steps.withChaosOf(this.best.scenario, this.#chaosMs);
+    const wasShorter = scenario !== this.best.scenario || this.#isShortened(scenario);
+    if (this.#mayHaveOtherCause || this.#properties !== null || wasShorter) {
       // The limit of the events only ends a run that has become far longer than the original one.
       const eventsMax = 10 * this.proven.events + EVENTS_MIN;
       const outcome = yield* this.#run({ scenario, symptom: this.#symptom, eventsMax, otherCauses: "all" });
@@ -311,6 +348,7 @@ export class Shrinker {
       this.#otherCauses.push(otherCause);
     else if (this.#properties !== null) this.#properties = null;
     else {
+      this.#trialChaosMs = this.#chaosMs;
       const convergedMs = result?.verdict.kind === "holds" ? result.virtualUs / 1000 - scenario.phases.chaosMs : 0;
       this.#settleMs = Math.max(SETTLE_FACTOR * this.#settleMs, Math.ceil(convergedMs));
     }
@@ -341,7 +379,8 @@ export class Shrinker {
     return taken;
   }
 
-  #trialOf(scenario: Scenario): Trial {
+  #trialOf(candidate: Scenario): Trial {
+    const scenario = steps.withChaosOf(candidate, this.#trialChaosMs);
     const phases = { ...scenario.phases, settleMs: this.#settleMs };
     return {
       scenario: this.#isShortened(scenario) ? { ...scenario, phases } : scenario,

@@ -4,6 +4,7 @@ import { FaultSchema } from "../../simulator/fault-kinds.ts";
 import { ClockProfileSchema, DiskProfileSchema, NetworkProfileSchema } from "../../simulator/profiles.ts";
 import { described, integer, Milliseconds, optional, withDefault } from "../../simulator/schema.ts";
 import { ScriptSchema } from "../../simulator/script/schema.ts";
+import type { SavedInputs } from "./saved-inputs.ts";
 
 export { ClockProfileSchema, DiskProfileSchema, FaultSchema, NetworkProfileSchema, PointSchema };
 
@@ -160,4 +161,6 @@ export interface Scenario<Spec = unknown, Op extends Operation = Operation> exte
   readonly phases: Fields["phases"] & Partial<typeof LastingPartition.Type> & typeof Observation.Type;
   readonly system: Spec;
   readonly workload: readonly Op[];
+  /** In a saved scenario of a simulation: the inputs that the simulation gave to its run. */
+  readonly inputs?: SavedInputs;
 }

@@ -8,6 +8,12 @@ export interface ShrinkHooks<Op, S> {
   readonly shrinkHints?: ShrinkHints<S> | undefined;
   /** The time limit and the first steps of shrinking, for a suite whose runs take seconds. */
   readonly slowShrinking?: SlowShrinking<S>;
+  /** The features of all generated runs. A correct system may rely on them, so a shrunk scenario keeps them. */
+  readonly shrinkLimits?: {
+    /** The shortest fault phase. A system can use the rest of it to converge. */
+    readonly chaosMs: number;
+    isInEveryRun(this: void, operation: Op): boolean;
+  };
 }
 
 /** Adapts shrinking to slow runs. Unlike with `shrinkHints`, each trial checks all properties and runs to its end. */

@@ -8,6 +8,7 @@ import type { InputHooks } from "./input-hooks.ts";
 import type { Profile } from "./profile.ts";
 import type { DeclaredObligations, ReportHooks } from "./report-hooks.ts";
 import type { ConvergenceHooks, RunHooks } from "./run-hooks.ts";
+import type { InputRecorder } from "./saved-inputs.ts";
 import type { Operation, Scenario } from "./scenario.ts";
 import type { SearchHooks } from "./search-hooks.ts";
 import type { ShrinkHooks } from "./shrink-hooks.ts";
@@ -43,6 +44,8 @@ export interface Suite<
   readonly schema: Schema.ConstraintDecoder<unknown> & { readonly Type: S };
   readonly profiles: Readonly<Record<string, Profile>>;
   readonly properties: readonly Property<T>[];
+  /** For a suite whose runs have inputs that its generated scenarios lack. */
+  readonly inputs?: InputRecorder<Scenario, AnySuite>;
   /**
    * Generates scenarios.
    *

@@ -3,12 +3,15 @@ import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import { memoized, type ProcessId } from "../../../../models/kernel/index.ts";
 import { clusterLedgerOf } from "../../../../properties/cluster/ledger.ts";
 import { type ClientRequest, requestSchema } from "../../../api/clients/requests.ts";
+import { requestOf } from "../../../api/clients/workload.ts";
+import { withInputs } from "../../../api/inputs/recorder.ts";
 import { toKebabCase, withIdsIn } from "../../../api/names.ts";
 import { type ConditionContext, runningProcesses } from "../../../api/properties.ts";
 import type { Monitor, MonitorContext, Property } from "../../../engine/checkers/property.ts";
 import { combineMonitors } from "../../../engine/checkers/shared-monitor.ts";
 import { checkHooks } from "../../../engine/harness/run/monitor-hooks.ts";
 import { requestId } from "../../../engine/harness/run/run.ts";
+import { savedInputsField } from "../../../engine/harness/suite/saved-inputs.ts";
 import type { Scenario } from "../../../engine/harness/suite/scenario.ts";
 import { integer, renderPath, validate, withDefault } from "../../../engine/harness/suite/schema.ts";
 import type { Profile, Suite } from "../../../engine/harness/suite/suite.ts";
@@ -16,7 +19,7 @@ import type { Fault } from "../../../engine/simulator/faults.ts";
 import type { ProcessView } from "../../../engine/simulator/system.ts";
 import type { World } from "../../../engine/simulator/world.ts";
 import { assertionsIn, binariesOf, remarksOnBuilds } from "../../../programs/go-programs.ts";
-import { applySettings, type ProgramSettings } from "../../../programs/program-settings.ts";
+import { applySettings, type ProgramSettings, settingsByName } from "../../../programs/program-settings.ts";
 import { CALENDAR_START_MS } from "../../../programs/sandbox/calendar.ts";
 import type { HttpRequest } from "../../../programs/sandbox/node/machine.ts";
 import { checkPlatform } from "../../../programs/sandbox/node/self-test.ts";
@@ -192,6 +195,7 @@ export function clusterParts(
     suite: Schema.Literal(id),
     calendarStartMs: Schema.optionalKey(integer(0, 4_000_000_000_000)),
     usesManifests: Schema.optionalKey(Schema.Boolean),
+    inputs: savedInputsField,
   };
   const operations = [OperationSchema, requestSchema(asked), ...ApiFaultOperationSchema.members];
   const schema = Schema.Struct({ ...fields, workload: withDefault(Schema.Array(Schema.Union(operations)), []) });
@@ -241,7 +245,8 @@ export function clusterParts(
       for (const simpler of base.simplify(scenario)) if (count(simpler) === count(scenario)) yield simpler;
     },
     perform(world, operation, index) {
-      if (operation.kind === "request") world.request(operation.to, requestId(index, 0), request!(operation.n));
+      if (operation.kind === "request")
+        world.request(operation.to, requestId(index, 0), requestOf(operation, request, {}) as HttpRequest);
       else if (isApiFault(operation)) performApiFault(world as unknown as World<ClusterTypes>, operation, index);
       else performOperation(world as unknown as World<ClusterTypes>, operation, index);
     },
@@ -252,6 +257,7 @@ export function clusterParts(
     excuse: (world) => lostProcessExemption(world.processes as unknown as readonly ProcessView<ClusterTypes>[]),
     narrator: () => new OperatorNarrator(),
   };
+  withInputs(suite, { request, options: () => settingsByName(simulation, ids), settleMs: () => settleMs });
   return { suite, installation, ids, options, spec, fields, operations, followed, systemOf, adapt };
 }
 

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import vm from "node:vm";
 import type { ClockReading, Effect, Input, Machine, Micros, ProcessId, Step } from "../../../../models/kernel/index.ts";
 import { hashText } from "../../../engine/simulator/hash.ts";
+import { fixLocale } from "../../../engine/simulator/region.ts";
 import { shareCounters } from "../../../instrumentation/counters.ts";
 import type { GrpcMethods } from "../grpc/wire.ts";
 import { callAddon } from "./addons.ts";
@@ -263,6 +264,7 @@ export class Realm {
       poll: (tick, clockReads) => this.#watchdog.poll(tick, clockReads),
       reportGap: (name, sites) => reportGap({ name }, sites),
     };
+    fixLocale(() => vm.runInContext("globalThis", this.#context));
     kernelScript ??= compileKernel();
     this.#kernel = evaluate<typeof createKernel>(kernelScript)(host);
     shareCounters(this.#context);

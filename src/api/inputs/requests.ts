@@ -1,0 +1,55 @@
+import { canonicalJson } from "../../../models/kernel/equality.ts";
+import type { SavedInputs } from "../../engine/harness/suite/saved-inputs.ts";
+import type { Operation } from "../../engine/harness/suite/scenario.ts";
+import { isArbitrary, ValueSource } from "../clients/generated.ts";
+import type { ClientStart, Requests } from "../clients/workload.ts";
+
+/** More than the requests of any generated run. */
+const SAMPLES = 256;
+
+/** Whether an operation gets its request from the simulation. The value of an arbitrary is in the operation itself. */
+export function isNumberedRequest(operation: Operation): operation is ClientStart {
+  return operation.kind === "request" && !("generated" in operation);
+}
+
+/**
+ * Chooses between a saved request and the one that the simulation has for its number today. The saved one is sent as
+ * long as the simulation still makes such requests. Otherwise the protocol may have changed, and then neither a
+ * violation nor a pass with the saved request would say anything about the bug.
+ */
+export class SavedRequests {
+  readonly #request: Requests<unknown> | undefined;
+  #forms: ReadonlySet<string> | undefined;
+
+  constructor(request: Requests<unknown> | undefined) {
+    this.#request = request;
+  }
+
+  /** Returns today's request with a number, or undefined if there is none. */
+  current(n: number): unknown {
+    const request = this.#request;
+    try {
+      return isArbitrary(request) ? new ValueSource("request", request, true).generate(n).value : request?.(n);
+    } catch {
+      // A run that needs this request reports the error.
+      return undefined;
+    }
+  }
+
+  /** Returns the saved request with a number, or undefined if there is none that can still be sent. */
+  saved(n: number, inputs: SavedInputs | undefined): unknown {
+    const saved = inputs?.requests?.[n];
+    if (saved === undefined || formOf(saved) === formOf(this.current(n))) return structuredClone(saved);
+    this.#forms ??= new Set(Array.from({ length: SAMPLES }, (_, other) => formOf(this.current(other))));
+    return this.#forms.has(formOf(saved)) ? structuredClone(saved) : undefined;
+  }
+}
+
+/** Requests have the same form if they differ only in numbers, which are mostly derived from `n`. */
+function formOf(request: unknown): string {
+  try {
+    return canonicalJson(JSON.parse(JSON.stringify(request))).replace(/(?<!\/v)\d+/g, "0");
+  } catch {
+    return "";
+  }
+}

@@ -1,0 +1,50 @@
+/** The inputs of a run that come from its simulation. Generated scenarios lack them, and saved ones record them. */
+import * as Schema from "effect/Schema";
+import { integer, Milliseconds, optional } from "../../simulator/schema.ts";
+
+const Values = Schema.Record(Schema.String, Schema.Unknown);
+
+const AnswerSchema = Schema.Struct({
+  afterMs: optional(Milliseconds, "The duration of the call. Left out: it never ended."),
+  outcome: Schema.Literals(["ok", "failed", "unknown"]),
+  error: Schema.optionalKey(Schema.String),
+  status: Schema.optionalKey(Schema.Int),
+  code: Schema.optionalKey(Schema.String),
+  headers: Schema.optionalKey(Values),
+  body: Schema.optionalKey(Schema.String),
+  received: optional(Schema.Array(Schema.Unknown), "The messages of a stream."),
+});
+
+export type SavedAnswer = typeof AnswerSchema.Type;
+
+const SavedInputsSchema = Schema.Struct({
+  property: optional(Schema.String, "The id of the property that the run violated."),
+  settleMs: optional(Milliseconds, "The simulation's time limit. If that grows, so does `phases.settleMs`."),
+  timeZone: optional(Schema.String, "The time zone of the run. Left out: UTC."),
+  requests: optional(Values, "The results of the function `request`, by its argument."),
+  configs: optional(Values, "The configs of the state machines, by process."),
+  answers: optional(Schema.Record(Schema.String, AnswerSchema), "The answers that client functions got, by call."),
+  digests: optional(Schema.Record(Schema.String, integer(0, 0xffff)), "A checksum of each input that is not stored."),
+});
+
+export type SavedInputs = typeof SavedInputsSchema.Type;
+
+/** The field `inputs` in the scenarios of a suite that has an {@link InputRecorder}. */
+export const savedInputsField = optional(SavedInputsSchema, "The simulation's inputs when the scenario was saved.");
+
+/** Keeps a saved scenario from silently testing something else after its simulation was edited. */
+export interface InputRecorder<S, Suite> {
+  /**
+   * Returns the scenario with the inputs of its run. This may run it.
+   *
+   * @param suite the suite that runs it, which may be an edited copy of the simulation
+   * @param property the property that it violates, or once violated
+   */
+  record(suite: Suite, scenario: S, property: string | undefined): S;
+  /** Returns the scenario to run: it has the saved requests, and the simulation's time limit if that has grown. */
+  restore(scenario: S): S;
+  /** Names the inputs that have changed, and that cannot be restored. */
+  changes(scenario: S): readonly string[];
+  /** If the configs have changed, returns versions of the suite with the saved ones. The last keeps added fields. */
+  withSavedConfigs(scenario: S): readonly Suite[];
+}

@@ -1,0 +1,37 @@
+/** The inputs of a simulation of a program, which its saved scenarios record. */
+import { environmentVariables } from "../api/contract/environment.ts";
+import type { InputSources } from "../api/inputs/recorder.ts";
+import { secretsAmong } from "../api/inputs/values.ts";
+import { sampleArbitrary } from "../engine/harness/suite/fast-check.ts";
+import type { Scenario } from "../engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../engine/harness/suite/suite.ts";
+import { playClients, recordAnswers } from "./clients/playback.ts";
+import type { ProgramSimulation } from "./program.ts";
+import { settingsByName } from "./program-settings.ts";
+
+export function programInputs(suite: AnySuite, simulation: ProgramSimulation): InputSources {
+  const { request, client, nodes, requestTo, fileSystem } = simulation;
+  const ids = Array.from({ length: nodes }, (_, i) => `n${i + 1}`);
+  const hosts = requestTo?.length ? requestTo : ids;
+  const secretsIn = (scenario: Scenario) =>
+    [environmentVariables(), ...suite.system(scenario).processes.map(({ config }) => config.env)].flatMap(secretsAmong);
+  let { settleMs } = simulation;
+  return {
+    request,
+    options: () => ({
+      ...settingsByName(simulation, ids),
+      fileSystem: fileSystem === "journaling" ? undefined : fileSystem,
+      startInOrder: simulation.startInOrder || undefined,
+    }),
+    // The default limit depends on the timers of the program, so a fix may raise it.
+    isLimitObserved: settleMs === undefined,
+    settleMs: () =>
+      (settleMs ??= sampleArbitrary<Scenario>(suite.arbitrary(suite.profiles["quick"]!), 0, 0).phases.settleMs),
+    ...(client && {
+      clients: {
+        answersIn: (running, scenario) => recordAnswers(running, scenario, secretsIn(scenario)),
+        actionsFor: (scenario, answers) => playClients(suite, scenario, answers, { client, hosts }),
+      },
+    }),
+  };
+}

@@ -1,0 +1,177 @@
+// @ts-nocheck: users write such simulations without types.
+/** A saved failure of a state machine is red or outdated until its bug is fixed, and then green. */
+import process from "node:process";
+import { afterEach, describe, expect, test, vi } from "vitest";
+import { digestOf } from "../../src/api/inputs/values.ts";
+import { takeSimulations } from "../../src/engine/harness/suite/registry.ts";
+import { STRATEGIES } from "../../src/engine/searches/strategies.ts";
+import { always, defineMachine, eventually, fc, noLostWrites, simulate } from "../../src/index.ts";
+import { findAndSave, verdictOf } from "./saved.ts";
+
+afterEach(() => {
+  vi.unstubAllEnvs();
+  takeSimulations();
+});
+
+const order = (n) => ({ kind: "order", item: `i${n}` });
+/** The saved numbers now stand for reads. */
+const readsFirst = (n) => (n < 100 ? { kind: "get" } : order(n));
+const allShipped = () => eventually("shipped", (nodes) => nodes.every(({ state }) => state.open === 0));
+
+/** A restarted node forgets to ship its open orders, unless it has a fix. It takes orders only at night. */
+function shop({ fix, isEdited, ...options } = {}) {
+  const machine = defineMachine({
+    state: { open: 0, ...(isEdited && { visits: 0 }) },
+    durable: ["open"],
+    start(turn) {
+      if (fix === "at once") turn.state.open = 0;
+      if (typeof fix === "number" && turn.state.open > 0) turn.setTimer("ship", fix * 1_000_000);
+    },
+    request(turn, { kind }, id) {
+      if (isEdited) turn.state.visits++;
+      const isOpen = new Date(turn.wall / 1000 + 3_600_000).getHours() < 6 && !process.env["SHOP_CLOSED"];
+      if (kind === "order" && isOpen && !turn.config.isClosed) {
+        turn.state.open++;
+        turn.setTimer("ship", 300_000);
+      }
+      turn.reply(id, { kind: "ok" });
+    },
+    timer: (turn) => {
+      turn.state.open = 0;
+    },
+  });
+  const usual = { processes: ["a"], request: order, faults: ["kill"], settleMs: 20_000 };
+  return simulate("shop", { machine, ...usual, properties: options.properties ?? [allShipped()], ...options });
+}
+
+/** Gives a simulation a search that otherwise only built-in suites or operators have. */
+function withSearch(suite, search) {
+  const arbitrary = suite.arbitrary(suite.profiles.quick);
+  const scenarios = fc.sample(arbitrary, { seed: 1, numRuns: 40 });
+  const points = scenarios.map((scenario, i) => ({ name: `point ${i}`, kinds: [], scenario }));
+  const path = { explanation: "an order is left", steps: [], scenarios: () => scenarios };
+  const explored = { search: { states: 1, transitions: 1, end: "complete", unjudged: [] }, rules: new Map() };
+  const world = { name: "shop", bounds: {}, properties: ["shop/shipped"], size: 1, repeat: () => path.explanation };
+  const worlds = [{ ...world, search: () => ({ explored, counterexamples: [path] }) }];
+  const members = {
+    "fault-points": { planFaults: () => ({ points, remarks: [], runAt: (run) => points[run], random: arbitrary }) },
+    "component-runs": { componentRuns: { of: suite, count: () => 4, arbitrary, components: {} } },
+    "small-worlds": { smallWorlds: { of: suite, suiteProperties: suite.properties, statesPerRun: 1, worlds } },
+  };
+  return Object.assign(suite, members[search]);
+}
+
+test.each(STRATEGIES.map(({ name }) => name))("a failure of %s is red until it is fixed", async (search) => {
+  const saved = await findAndSave(withSearch(shop(), search), search);
+  const later = (changes) => {
+    vi.stubEnv("TZ", "Asia/Tokyo");
+    return verdictOf(shop({ isEdited: true, request: readsFirst, ...changes }), saved);
+  };
+  expect(await later({})).toBe("violated");
+  expect(await later({ request: () => ({ kind: "get" }) })).toMatch(/outdated: request\(\d+\)/);
+  expect(await later({ fix: "at once" })).toBe("holds");
+  expect(await later({ fix: 17 })).toBe("holds");
+  expect(await later({ fix: 60 })).toBe("violated");
+  expect(await later({ fix: 60, settleMs: 70_000 })).toBe("holds");
+});
+
+test("a lost write stays red after the workload has got reads, and an older file still opens", async () => {
+  const store = (hasReads) =>
+    simulate("store", {
+      machine: defineMachine({
+        state: { keys: [] },
+        request(turn, { kind, key }, id) {
+          if (kind === "put") {
+            turn.state.keys.push(key);
+            turn.write("keys");
+          }
+          turn.reply(id, { kind: "ok" });
+        },
+      }),
+      processes: ["a"],
+      request: (n) => (hasReads && n < 100 ? { kind: "get" } : { kind: "put", key: `k${n}` }),
+      properties: [
+        noLostWrites(
+          ({ request }) => request.key,
+          ([node]) => node?.state.keys,
+        ),
+      ],
+    });
+  const saved = await findAndSave(store(false));
+  expect(await verdictOf(store(true), saved)).toBe("violated");
+  expect(await verdictOf(store(false), saved.replace(/^inputs:.*/ms, ""))).toBe("violated");
+});
+
+test("the checksums of saved files stay the same", () => {
+  expect([["a"], "tcp", { b: new Map([[1, null]]), a: 1.5 }].map((value) => digestOf(value))).toEqual([
+    17830, 35034, 52133,
+  ]);
+});
+
+describe("a change that hides the bug outdates the test", () => {
+  test("a config, unless the saved one holds too", async () => {
+    const saved = await findAndSave(shop());
+    const processes = { a: { isClosed: true } };
+    expect(await verdictOf(shop({ processes }), saved)).toContain("but not with the saved ones");
+    expect(await verdictOf(shop({ processes, fix: 1 }), saved)).toBe("holds");
+  });
+
+  test("a failure assumption", async () => {
+    const saved = await findAndSave(shop());
+    expect(await verdictOf(shop({ failures: [{ atMost: 0 }] }), saved)).toContain("outdated: failures");
+  });
+
+  test.each([
+    ["SHOP_CLOSED", "1", "outdated: process.env.SHOP_CLOSED"],
+    ["SEATRIAL_TZ", "Asia/Tokyo", "outdated: the time zone"],
+  ])("the variable %s", async (name, value, reason) => {
+    const saved = await findAndSave(shop());
+    vi.stubEnv(name, value);
+    expect(await verdictOf(shop(), saved)).toContain(reason);
+  });
+});
+
+test("a request or a config with a secret is not stored, but its change is noticed", async () => {
+  vi.stubEnv("LICENCE", "swordfish-1");
+  const request = (n) => ({ ...order(n), note: `by ${process.env["LICENCE"]}` });
+  const processes = { a: { password: "swordfish-2" } };
+  const saved = await findAndSave(shop({ request, processes }));
+  expect(saved).not.toContain("swordfish");
+  expect(await verdictOf(shop({ request: readsFirst, processes }), saved)).toContain("outdated: request(");
+  expect(await verdictOf(shop({ request, processes: { a: { password: "another one" } }, fix: 1 }), saved)).toBe(
+    "holds",
+  );
+});
+
+describe("a shrunk scenario keeps what every generated run has", () => {
+  const lamp = (handlers, ...more) =>
+    simulate("lamp", {
+      machine: defineMachine({ state: { isOn: false, isBroken: false }, request() {}, ...handlers }),
+      processes: ["a"],
+      request: () => ({ kind: "switch" }),
+      faults: [],
+      settleMs: 4000,
+      properties: [eventually("on", ([a]) => a.state.isOn), ...more],
+    });
+  const turnOn = (turn) => {
+    turn.state.isOn = true;
+  };
+
+  test("the fault phase, in which a slow fix can converge", async () => {
+    const slow = lamp({ start: (turn) => turn.setTimer("on", 7_000_000), timer: turnOn });
+    expect(await verdictOf(slow, await findAndSave(lamp({})))).toBe("holds");
+  });
+
+  test.each(["timed-runs", "walks"])("the requests on which liveness relies: %s", async (search) => {
+    expect(await verdictOf(lamp({ request: turnOn }), await findAndSave(lamp({}), search))).toBe("holds");
+  });
+
+  test("those requests also after a violation of safety", async () => {
+    const whole = () => always("whole", ([a]) => !a?.state.isBroken);
+    const start = (turn) => {
+      turn.state.isBroken = true;
+    };
+    const saved = await findAndSave(lamp({ start, request: turnOn }, whole()));
+    expect(await verdictOf(lamp({ request: turnOn }, whole()), saved)).toBe("holds");
+  });
+});
