@@ -115,7 +115,7 @@ describe("the result of a condition", () => {
       [([a]) => leader && isZero(a), /^holds .*empty-result/],
     ])("is not taken for a goal that is reached: %#", (condition, outcome) => {
       expect(outcomeOf(() => eventually<any>("p", condition as never))).toMatch(outcome);
-      expect(outcomeOf(() => eventually<any>("p", (nodes: any) => condition(nodes)))).toContain("empty-result");
+      expect(outcomeOf(() => eventually<any>("p", ((nodes: any) => condition(nodes)) as never))).toContain("empty-result");
       expect(outcomeOf(() => leadsTo<any>("p", () => true, condition as never))).toMatch(/^violated/);
       expect(outcomeOf(() => always<any>("p", condition as never))).toMatch(/^holds/);
     });

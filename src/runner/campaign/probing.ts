@@ -15,7 +15,14 @@ export async function withProbedConditions(
   const runs = plan.runs === RUNS_UNBOUNDED ? result.runs : plan.runs;
   // All shards would measure the same.
   const probe = planProbe(suite, result.obligations, runs, plan.shard.index === 0 && runs > 0);
-  if (probe === null || result.violations.length + faults.length > 0 || signal.aborted) return outcome;
+  if (probe === null) return outcome;
+  if (result.violations.length + faults.length > 0 || signal.aborted) {
+    // The suite cannot pass, and its report must not blame a condition that nobody has tried.
+    const others = Object.entries(result.obligations ?? {}).filter(([key]) => !key.startsWith("property/empty-result"));
+    return probe.empty.length === 0
+      ? outcome
+      : { ...outcome, result: { ...result, obligations: Object.fromEntries(others) } };
+  }
   progress.begin(`${suite.name}: trying whether the properties can fail`);
   const task = pool
     .run("probe", { suite: suite.name, probe }, timeLimit(Math.max(runSecondsMax, 60)))

@@ -53,6 +53,8 @@ test("run, verify and merged shards name the property that never fails, and only
   expect((await run("report whole.json --min-coverage properties=80 --exit-code")).status).toBe(0);
   const whole = readFileSync(`${project.top}/whole.json`, "utf8");
   project.write({ "main.json": whole.replace(/(can-fail misspelt\/p": ?)0/, (_, key) => `${key}1`) });
+  project.write({ "old.json": whole.replaceAll("property/can-fail", "other") });
+  expect((await run("report old.json --min-coverage properties=1 --exit-code")).status).toBe(3);
   const compared = await run("report whole.json --baseline main.json --exit-code");
   expect(compared).toMatchObject({ status: 3, stdout: expect.stringContaining("misspelt/p no longer fails") });
 });

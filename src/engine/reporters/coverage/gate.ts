@@ -1,6 +1,7 @@
-import type { CampaignResult } from "../../harness/results/result.ts";
+import type { CampaignResult, SuiteResult } from "../../harness/results/result.ts";
 import { formatCount } from "../../narration/numbers.ts";
 import { joinNames, printable } from "../../narration/text.ts";
+import { failuresByProperty } from "./gaps.ts";
 import { regressionsOf } from "./regressions.ts";
 import { hasBranchCounts, MEASURES, type Measure, percent } from "./share.ts";
 import { campaignTotals, type Totals } from "./totals.ts";
@@ -57,10 +58,21 @@ function unmetThresholds(result: CampaignResult, thresholds: Thresholds): readon
   });
 }
 
+/** The ends of the sources that `always` and its like give their properties, also in the results of earlier releases. */
+const SOURCE_OF_CONDITION = / \((?:always|eventually|every step|leads to)\)$/;
+
+/** A suite without conditions has none to miss, and a violated one needs no further reason. */
+function hasUntriedConditions(suite: SuiteResult): boolean {
+  if (suite.violations.length > 0 || Object.keys(failuresByProperty(suite)).length > 0) return false;
+  return suite.properties.some(({ source }) => SOURCE_OF_CONDITION.test(source));
+}
+
 function whyUnmeasured({ suites }: CampaignResult, totals: Totals, measure: Measure): string | null {
   if (measure === "situations") return totals.situations.total > 0 ? null : "no suite has a `sometimes` property";
-  // A suite without conditions of the user's has none to miss.
-  if (measure === "properties") return suites.some(({ runs }) => runs > 0) ? null : "there was no generated run";
+  if (measure === "properties") {
+    const untried = suites.filter(hasUntriedConditions).map(({ suite }) => printable(suite));
+    return untried.length === 0 ? null : `the conditions of ${joinNames(untried)} were not tried on damaged states`;
+  }
   if (measure === "rules") return totals.rules.total > 0 ? null : "no suite lists its rules";
   const without = suites.filter(({ code }) => code === undefined).map(({ suite }) => printable(suite));
   if (without.length > 0) return `${joinNames(without)} ran without --coverage`;
