@@ -211,7 +211,7 @@ describe("a campaign with only one search", () => {
       (await inProcess(["report", one.file, two.file, "--format", "json"], broken.top)).stdout,
     );
     expect([whole.status, factsOf(merged.suites[0]!)]).toEqual([0, factsOf(whole.read())]);
-    expect(merged.extent).toContain("without generated runs or the corpus or components other than idle");
+    expect(merged.extent).toContain("without generated runs or faults or the corpus or components other than idle");
     const other = await of("busy", "--shard", "2/2", "--no-shrink");
     expect((await inProcess(["report", one.file, other.file], broken.top)).stderr).toContain(
       "expected --component idle",
@@ -269,9 +269,9 @@ test("a listed fault that a search cannot inject leaves it undecided, unlike one
   });
   const outputOf = async (...args: readonly string[]) => {
     const { status, stdout } = await inProcess([...args, "--suites", "faults.mjs", "--workers", "1"], sound.top);
-    return [status, /faults lists (.*), which/.exec(stdout)?.[1]];
+    return [status, ...[...stdout.matchAll(/faults lists (.*), which/g)].map(([, kind]) => kind)];
   };
-  expect(await outputOf("run", "walks", "--seed", "1", "--runs", "1")).toEqual([3, "partition and fullDisk"]);
+  expect(await outputOf("run", "walks", "--seed", "1", "--runs", "1")).toEqual([3, "partition", "fullDisk"]);
   expect(await outputOf("verify", OF_VERIFY, "--bounds", "requests=1")).toEqual([3, "fullDisk"]);
 });
 

@@ -1,7 +1,6 @@
 /** Decides which conditions a test probes, and with how many runs. */
 import { joinCounts, type ObligationCounts, unmetSubjects } from "../../engine/checkers/obligations.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
-import { sortedByKey } from "../../engine/simulator/collections.ts";
 
 /** The share of a campaign's runs that a probe may add, and the limits of their number. */
 const RUNS = { share: 0.02, ofMachineMin: 20, ofProgramMin: 5, max: 200 };
@@ -25,7 +24,7 @@ export function withCounts<Result extends { readonly obligations?: ObligationCou
   counts: ObligationCounts | undefined,
 ): Result {
   const all = joinCounts([result.obligations, counts]);
-  return all === undefined ? result : { ...result, obligations: sortedByKey(all) };
+  return all === undefined ? result : { ...result, obligations: all };
 }
 
 /**
