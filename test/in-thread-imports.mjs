@@ -31,7 +31,7 @@ loader.resolve = (specifier, parentURL, importAttributes) => {
   const next = (/** @type {string} */ name) => nextResolve(name, parentURL, importAttributes);
   if (parentURL === undefined || !isPlainSource(parentURL)) return next(specifier);
   if (/^\..*\.ts$/.test(specifier)) return { url: new URL(specifier, parentURL).href };
-  return resolve(specifier, { parentURL, importAttributes, conditions: [] }, next);
+  return resolve(specifier, { parentURL, importAttributes, importAssertions: {}, conditions: [] }, next);
 };
 
 /** @type {(url: string, context: import("node:module").LoadHookContext) => Promise<unknown>} */

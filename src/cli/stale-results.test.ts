@@ -1,4 +1,5 @@
 import { existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import process from "node:process";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { inProcess, Reports } from "../../test/cli.ts";
 import { createProgram } from "./program.ts";
@@ -44,7 +45,8 @@ test("a JSON file is a result if the command has another input", async () => {
   expect(readdirSync(folder.path)).toEqual(["out.json.stale"]);
 });
 
-test("neither the last run nor a file behind a link stays", async () => {
+// On Windows, a link to a file needs a privilege.
+test.skipIf(process.platform === "win32")("neither the last run nor a file behind a link stays", async () => {
   symlinkSync("target", folder.at("link"));
   await runWith("run --typo --reports . --json link", "last-run.json", "campaign.html", "target");
   expect(readdirSync(folder.path).sort()).toEqual([

@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import process from "node:process";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { Reports } from "../../../test/cli.ts";
 import { UsageError } from "./usage-error.ts";
@@ -30,13 +31,13 @@ test("appends to the job summary of GitHub Actions", () => {
   expect(readFileSync(summary, "utf8")).toBe("earlier\n\nours\n");
 });
 
-test("writes to a device without replacing it", () => {
+test.skipIf(process.platform === "win32")("writes to a device without replacing it", () => {
   assertWritable({ "--json": "/dev/null" });
   writeAtomically("/dev/null", "gone");
   expect(readFileSync("/dev/null", "utf8")).toBe("");
 });
 
-test("names each option whose file cannot be written, with the reason", () => {
+test.runIf(process.platform === "linux")("names each option whose file cannot be written, with the reason", () => {
   writeFileSync(folder.at("file"), "");
   const outputs = { "--json": folder.at("file", "out"), "--junit": folder.path, "--markdown": "/proc/nowhere/out" };
   const lines = [

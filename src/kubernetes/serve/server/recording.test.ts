@@ -1,6 +1,7 @@
 import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import process from "node:process";
 import { afterAll, expect, test } from "vitest";
 import { servedScenario } from "../suite.ts";
 import { RecordingWriter, readRecording } from "./recording.ts";
@@ -15,7 +16,7 @@ test.each(["new", "existing"])("only its owner can read a recording in a file th
     chmodSync(file, 0o644);
   }
   const recording = new RecordingWriter(file, servedScenario({}));
-  expect(statSync(file).mode & 0o777).toBe(0o600);
+  if (process.platform !== "win32") expect(statSync(file).mode & 0o777).toBe(0o600);
   await recording.end();
   expect(JSON.parse(readFileSync(file, "utf8"))).toMatchObject({ suite: "served", workload: [] });
 });
