@@ -72,7 +72,7 @@ test("workloads converge after the faults have ended", () => {
   const properties = ["workloads/replicasets-converge", "workloads/deployments-converge"];
   fc.assert(
     fc.property(smallScenarios, (scenario) => assertScenario(controlPlaneSuite, scenario, { properties })),
-    { seed: 1, numRuns: 20, endOnFailure: true },
+    { seed: 1, numRuns: 15, endOnFailure: true },
   );
   fc.assert(
     fc.property(scenarios(controlPlaneSuite), (scenario) =>

@@ -1,10 +1,11 @@
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { raftSuite } from "../../src/raft/suites/raft/suite.ts";
+import { longTest } from "../../test/long-cases.ts";
 import { describeScenarios } from "../../test/scenarios.ts";
 
 const here = fileURLToPath(new URL(".", import.meta.url));
-const named = describeScenarios(raftSuite, here);
+const named = describeScenarios(raftSuite, here, longTest);
 
 test.each([
   ["rejoin-without-prevote", "rejoin-with-prevote", "preVote"],

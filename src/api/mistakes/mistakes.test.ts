@@ -1,7 +1,7 @@
 // biome-ignore-all lint: the conditions have mistakes on purpose
 
 import assert from "node:assert";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { joinCounts } from "../../engine/checkers/obligations.ts";
 import { scenarioOf } from "../../engine/harness/campaign/campaign.ts";
 import { always, eventually, leadsTo, runScenario, simulate, sometimes } from "../../index.ts";
@@ -77,6 +77,9 @@ describe("the result of a condition", () => {
     [sometimes, (nodes) => nodes.filter(isNegative), /^holds$/],
     [sometimes, (nodes) => nodes.map(isNegative), /^holds$/],
   ])("does not hide mistake %#", (kind, condition, outcome) => {
+    // A failed console.assert prints a warning.
+    const warn = vi.spyOn(console, "warn").mockReturnValue();
+    onTestFinished(() => warn.mockRestore());
     expect(outcomeOf(() => kind("p", condition))).toMatch(outcome);
     // A wrapper hides the source.
     if (!String(outcome).includes("holds"))

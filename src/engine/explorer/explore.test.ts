@@ -67,7 +67,7 @@ describe("generated machines", () => {
 describe("two-phase commit", () => {
   const bounds = { timers: "unlimited", duplicates: "unlimited" } as const;
 
-  test.each([
+  longTest.each([
     [3, 288],
     [5, 8832],
   ])("%i participants have the published %i states", (count, states) => {
@@ -100,7 +100,7 @@ describe("two-phase commit", () => {
     );
   });
 
-  test("symmetry saves most states", () => {
+  longTest("symmetry saves most states", () => {
     const { verdict, states, remarks } = search(
       twoPhaseCommit(5, { symmetric: [["r0", "r1", "r2", "r3", "r4"]] }),
       bounds,
