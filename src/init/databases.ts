@@ -1,5 +1,6 @@
 // The databases of a project, and what creates their tables.
-import { basename, dirname, join } from "node:path";
+import { basename, dirname } from "node:path";
+import { join } from "./paths.ts";
 import type { Project } from "./project.ts";
 import { binOf, commandsOf, launchesOf, sourceOf } from "./scripts.ts";
 import type { Sources } from "./sources.ts";

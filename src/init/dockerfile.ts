@@ -1,7 +1,8 @@
 // Finds out which files of a project its Dockerfile copies into the image. It does not follow `RUN`.
 import { existsSync, readdirSync } from "node:fs";
-import { join, posix } from "node:path";
+import { posix } from "node:path";
 import { isDirectory } from "../os/files.ts";
+import { join } from "./paths.ts";
 import type { Project } from "./project.ts";
 import { wordsOf } from "./scripts.ts";
 

@@ -1,8 +1,8 @@
 // Finds the parts of a project that cannot be simulated, and the steps that are missing before it can start.
 import { readdirSync } from "node:fs";
 import { isBuiltin } from "node:module";
-import { join } from "node:path";
 import { type Migrations, prismaProviderOf, prismaSchemaOf } from "./databases.ts";
+import { join } from "./paths.ts";
 import type { Project } from "./project.ts";
 import type { Sources } from "./sources.ts";
 

@@ -1,8 +1,9 @@
 // The files of the project that `init` looks at. It never reads a real `.env`.
 import { existsSync, lstatSync, readdirSync, readFileSync, realpathSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { dirname } from "node:path";
 import { parse } from "yaml";
 import { decodeFileText } from "../os/files.ts";
+import { join, relative, resolve } from "./paths.ts";
 
 /** The parts of a package.json that tell how a project runs. */
 export interface PackageJson {

@@ -1,6 +1,7 @@
 // Finds out which programs a project's scripts start.
-import { join, relative, resolve } from "node:path";
+
 import { split } from "shlex";
+import { join, relative, resolve } from "./paths.ts";
 import type { Project } from "./project.ts";
 
 /** A single shell command in a project's script. */

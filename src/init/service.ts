@@ -1,4 +1,4 @@
-import { basename, dirname, join, relative } from "node:path";
+import { basename, dirname } from "node:path";
 import {
   type Databases,
   findDatabases,
@@ -10,6 +10,7 @@ import {
 import { chooseEnvironment, type Environment, SYNCHRONIZE } from "./environment.ts";
 import { findLogin, type Login } from "./login.ts";
 import { findMissingSteps, findUnsupported } from "./obstacles.ts";
+import { join, relative } from "./paths.ts";
 import { type PackageJson, Project } from "./project.ts";
 import type { Route } from "./route.ts";
 import { type Autoloaded, findRoutes } from "./routes.ts";

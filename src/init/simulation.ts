@@ -1,8 +1,9 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename } from "node:path";
 import process from "node:process";
 import { displayPath } from "../os/files.ts";
 import { UsageError } from "../runner/loader/usage-error.ts";
+import { join } from "./paths.ts";
 import { renderSimulation } from "./render.ts";
 import { type DetectedService, detectServices, inspectProgram, type PackageJson } from "./service.ts";
 import { writeNew } from "./write-new.ts";

@@ -1,12 +1,13 @@
 // The project's own files that a program imports, parsed, and the packages that they import.
 import { readFileSync, realpathSync } from "node:fs";
 import { isBuiltin } from "node:module";
-import { dirname, relative, resolve } from "node:path";
+import { dirname } from "node:path";
 import { type ParserPlugin, parse } from "@babel/parser";
 import type { Node, Program } from "@babel/types";
 import { build, type PluginBuild } from "esbuild";
 import { childrenOf, type SyntaxNode } from "../instrumentation/syntax.ts";
 import { aliasedPaths } from "../programs/sandbox/node/modules/aliases.ts";
+import { relative, resolve } from "./paths.ts";
 import type { Project } from "./project.ts";
 
 export interface Source {

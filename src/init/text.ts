@@ -1,6 +1,7 @@
 // Pieces of the JavaScript that `init` writes.
-import { dirname, relative } from "node:path";
+import { dirname } from "node:path";
 import { printable } from "../engine/narration/text.ts";
+import { relative } from "./paths.ts";
 
 export const quote = (text: string) => JSON.stringify(text);
 export const comment = (text: string) => `// ${printable(text)}`;

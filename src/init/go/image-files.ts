@@ -1,8 +1,9 @@
 // Chooses the option `files` of an operator from its Dockerfile.
 import { realpathSync } from "node:fs";
-import { basename, join, posix } from "node:path";
+import { basename, posix } from "node:path";
 import { listImageFiles, readImageFiles } from "../../programs/sandbox/image-files.ts";
 import { copiedPathsOf } from "../dockerfile.ts";
+import { join } from "../paths.ts";
 import type { Project } from "../project.ts";
 
 export interface ImageFiles {

@@ -1,5 +1,5 @@
 // The manifests that install a controller.
-import { basename, dirname, join, relative, resolve } from "node:path";
+import { basename, dirname } from "node:path";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { JSON_CHARACTERS_MAX } from "../../kubernetes/cluster/manifests/documents.ts";
 import { hasChart, listManifestFiles, readManifestPaths } from "../../kubernetes/cluster/manifests/files.ts";
@@ -12,6 +12,7 @@ import {
   OTHER_OPERATOR_KINDS,
 } from "../../kubernetes/operators/cluster/installation/deployment.ts";
 import { isDirectory } from "../../os/files.ts";
+import { join, relative, resolve } from "../paths.ts";
 import { Project } from "../project.ts";
 
 export interface Installation {

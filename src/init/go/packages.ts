@@ -1,8 +1,9 @@
 // The main packages of a Go project, and the sources of each. They are read as text, so Go need not be installed.
 import { existsSync, readdirSync } from "node:fs";
-import { basename, dirname, join, relative } from "node:path";
+import { basename, dirname } from "node:path";
 import { isDirectory } from "../../os/files.ts";
 import { foldersUpFrom } from "../../os/packages.ts";
+import { join, relative } from "../paths.ts";
 import type { Project } from "../project.ts";
 
 export interface MainPackage {

@@ -1,9 +1,10 @@
 // Detects the program, manifests and samples of a Go project for `init`.
-import { basename, dirname, join, relative, resolve } from "node:path";
+import { basename, dirname } from "node:path";
 import { toKebabCase } from "../../api/names.ts";
 import { guessOtherOperator } from "../../kubernetes/operators/cluster/installation/deployment.ts";
 import { BUILT_IN_NAMES } from "../../runner/loader/built-in.ts";
 import { UsageError } from "../../runner/loader/usage-error.ts";
+import { join, relative, resolve } from "../paths.ts";
 import { Project } from "../project.ts";
 import { type CommandLines, flagsIn, guessCommandLines } from "./flags.ts";
 import { findImageFiles, type ImageFiles } from "./image-files.ts";

@@ -1,6 +1,6 @@
 // The objects on which the users of a controller act, from the examples and the documentation of its project.
 
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { valueAt } from "../../../models/machinery/meta.ts";
 import { parseApiVersion } from "../../../models/machinery/resources.ts";
@@ -8,6 +8,7 @@ import { groupBy } from "../../engine/simulator/collections.ts";
 import { readManifests } from "../../kubernetes/cluster/manifests/read.ts";
 import { identityOf, refusalOf, subjectOf } from "../../kubernetes/operators/campaign/resources/subjects.ts";
 import { isDirectory } from "../../os/files.ts";
+import { join } from "../paths.ts";
 import type { Project } from "../project.ts";
 import { madeUpObjects } from "./made-up.ts";
 import { DEFINITION, type Installation, OF_TESTS, yamlFilesOf } from "./manifests.ts";

@@ -1,9 +1,10 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { dirname } from "node:path";
 import process from "node:process";
 import { foldersUpFrom } from "../../os/packages.ts";
 import { DEFAULT_SIMULATION_FILE } from "../../runner/loader/simulation-file.ts";
+import { join, resolve } from "../paths.ts";
 import { Project } from "../project.ts";
 import { writeNew } from "../write-new.ts";
 import type { DetectedGoProgram } from "./project.ts";

@@ -1,5 +1,5 @@
 /** Finds the variables, types and fields that were renamed between two versions of a project. */
-import { dirname, join } from "node:path";
+import { dirname, join } from "node:path/posix";
 import { groupBy } from "../../engine/simulator/collections.ts";
 import { type ModuleNames, type Name, namesIn, type Statement } from "./names.ts";
 
