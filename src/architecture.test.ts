@@ -85,7 +85,9 @@ const ALLOWED_CYCLE = ["models/apiserver/cacher/fresh.ts", "models/apiserver/res
 
 const sources = ["models", "src", "properties", "scenarios"]
   .flatMap((folder) =>
-    readdirSync(top + folder, { recursive: true, encoding: "utf8" }).map((file) => join(folder, file)),
+    readdirSync(top + folder, { recursive: true, encoding: "utf8" }).map((file) =>
+      join(folder, file.replaceAll("\\", "/")),
+    ),
   )
   .filter((file) => /\.([cm]?[jt]s|[jt]sx)$/.test(file) && !/\.test\.ts$|\/testdata\//.test(file))
   .sort();

@@ -87,7 +87,8 @@ function renderEntry(entry: string, all: readonly Export[], describedIn: Map<unk
 }
 
 function sourceLink({ path }: Module, root: string): string {
-  return `[\`${relative(root, path)}\`](../../${relative(root, path)})`;
+  const name = relative(root, path).replaceAll("\\", "/");
+  return `[\`${name}\`](../../${name})`;
 }
 
 function renderExport(name: string, declarations: readonly Declaration[]): string[] {

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
+import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import { createProgram } from "../../src/cli/program.ts";
 import { PROJECT_ROOT } from "../../src/runner/loader/project.ts";
@@ -21,5 +22,5 @@ test.each([
 
 test.each([...entryPoints(PROJECT_ROOT)])("the generator finds every value that %s exports", async (_name, path) => {
   const found = listExports(loadModule(path)).map(({ name }) => name);
-  expect(found).toEqual(expect.arrayContaining(Object.keys(await import(path))));
+  expect(found).toEqual(expect.arrayContaining(Object.keys(await import(pathToFileURL(path).href))));
 });

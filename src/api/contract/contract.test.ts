@@ -59,7 +59,7 @@ function expectSameRuns(parts: Parts, pure: Parts, runs = sampleSize({ quick: 2,
   expect(hashes).toEqual(campaign(unguarded(pure), runs, seed).hashes);
 }
 
-const HERE = /\(at src\/api\/contract\/contract.test.ts:\d+:\d+\)$/;
+const HERE = /\(at src[\\/]api[\\/]contract[\\/]contract.test.ts:\d+:\d+\)$/;
 
 afterEach(() => {
   vi.useRealTimers();

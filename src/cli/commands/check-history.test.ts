@@ -1,4 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
+import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
@@ -313,7 +314,8 @@ describe("control characters of a file are escaped", () => {
     ["in a mistake", call(name, 1), ["--model", "register"], 2],
     ["in a hint at the model", call(name, 1), [], 2],
   ])("%s", async (_where, lines, options, expected) => {
-    const { status, stdout, stderr } = await checkHistory(written("escapes\u0007.jsonl", ...lines), ...options);
+    const file = process.platform === "win32" ? "escapes\u202e.jsonl" : "escapes\u0007.jsonl";
+    const { status, stdout, stderr } = await checkHistory(written(file, ...lines), ...options);
     expect(status).toBe(expected);
     expect(stdout + stderr).toContain("c\\u001b[31m\\u009b\\u202e");
     expect((stdout + stderr).replaceAll("\n", "")).not.toMatch(/[\p{Cc}\u202e]/u);

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import process from "node:process";
 import { expect, onTestFinished, test } from "vitest";
 import { decodeVariant, encodeVariant } from "../../engine/harness/edits/variant.ts";
 import { suitesOptions } from "../failure-files.ts";
@@ -13,7 +14,8 @@ test("real components keep their released form in files, and are printed as flag
   const stored = ["seatrial:really.ts", "seatrial:real?suite=control-plane&kubernetes=..%2Fmy+k8s%26co&compare=true"];
   expect(encodeVariant(["seatrial:really.ts"], real[0])).toEqual(stored);
   expect(decodeVariant(stored)).toEqual({ modules: ["seatrial:really.ts"], real });
-  expect(suitesOptions([], real[0])).toBe(" --real --kubernetes '../my k8s&co' --compare");
+  const quoted = process.platform === "win32" ? '"../my k8s&co"' : "'../my k8s&co'";
+  expect(suitesOptions([], real[0])).toBe(` --real --kubernetes ${quoted} --compare`);
 });
 
 test.each([

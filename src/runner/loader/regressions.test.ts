@@ -27,7 +27,7 @@ function findFrom(folder: string) {
   process.chdir(project.at(folder));
   const module = { file: project.at(MODULE), names: ["counter", "sibling"] };
   const { entries, dropped } = findScenarios([COUNTER, raftSuite], COUNTER, module, true);
-  return { files: entries.map(({ file }) => relative(project.path, resolve(file))), dropped };
+  return { files: entries.map(({ file }) => relative(project.path, resolve(file)).replaceAll("\\", "/")), dropped };
 }
 
 beforeEach(() => {

@@ -1,6 +1,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, sep } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { SUITES } from "../../../test/fixtures/suites.ts";
 import { loadFailure, loadScenario, loadScenarioOrFailure } from "./scenarios.ts";
@@ -21,7 +21,7 @@ function complaints(
   try {
     load(SUITES, file);
   } catch (error) {
-    if (error instanceof UsageError) return error.lines.map((line) => line.replace(`${directory}/`, ""));
+    if (error instanceof UsageError) return error.lines.map((line) => line.replace(directory + sep, ""));
     throw error;
   }
   return [];
