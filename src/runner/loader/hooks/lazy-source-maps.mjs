@@ -32,6 +32,8 @@ export function mapStacksOnDemand(cache) {
  */
 export function addSourceMap(url, cache, script = url) {
   if (!isOwnSource(url) || findSourceMap(script) !== undefined) return;
+  // From now on, Node.js also reads the maps of the packages that it loads.
+  process.setSourceMapsEnabled(true);
   try {
     const file = fileURLToPath(url);
     const code = compileSource(readFileSync(file, "utf8"), file, cache);

@@ -25,9 +25,9 @@ async function __load(specifier, options) {
  * @returns {(url: string) => boolean}
  */
 export function createOwnLoader(cache) {
-  process.setSourceMapsEnabled(true);
   const hasMaps = needsAllSourceMaps();
-  if (!hasMaps) mapStacksOnDemand(cache);
+  if (hasMaps) process.setSourceMapsEnabled(true);
+  else mapStacksOnDemand(cache);
   const loader = new SourceLoader(cache, (source, file) => adapt(compileSource(source, file, cache, hasMaps)));
   acceptRequire(loader);
   return (url) => {
