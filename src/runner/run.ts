@@ -1,6 +1,6 @@
 /** Plans a campaign from its options, and runs it on worker threads or on a queue. */
 
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, resolve } from "node:path";
 import type { CampaignPlan } from "../engine/harness/campaign/campaign.ts";
@@ -88,7 +88,9 @@ export async function planCampaign(
   const real = realComponentsFor(wanted, [...names, ...given]);
   const runsAll = given.length === 0 && (options.scenario ?? options.manifests) === undefined;
   const builtIn = BUILT_IN_NAMES.filter((name) => runsAll || given.includes(name));
-  if (wanted.real !== true) threads?.startEarly(modules, builtIn, options);
+  // A mistyped name or path should get its message without the start of workers.
+  const areKnown = modules.every(existsSync) && given.every((name) => files.includes(name) || builtIn.includes(name));
+  if (areKnown && wanted.real !== true) threads?.startEarly(modules, builtIn, options);
   for (const name of given)
     names.push(...(files.includes(name) ? (await suitesIn(name)).map((suite) => suite.name) : [name]));
   // Load all suites if the user names scenario or finding files, because those may be about any suite.
