@@ -28,8 +28,8 @@ export function placeIn(stack: unknown): string | null {
   if (frame === undefined) return null;
   const plain = frame.replace(/\?[^:]*/, "");
   const path = plain.startsWith("file://") ? decodeURIComponent(plain.slice("file://".length)) : plain;
-  const folder = `${globalThis.process?.cwd?.()}/`;
-  return path.startsWith(folder) ? path.slice(folder.length) : path;
+  const folder = String(globalThis.process?.cwd?.());
+  return path.startsWith(`${folder}/`) || path.startsWith(`${folder}\\`) ? path.slice(folder.length + 1) : path;
 }
 
 /** Returns the position of the user's code that is running. */

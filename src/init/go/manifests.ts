@@ -152,7 +152,7 @@ function withWholeFolders({ root }: Project, paths: readonly string[]): readonly
     const files = folder === "." || hasChart(join(root, folder)) ? [] : listManifestFiles(join(root, folder));
     return (
       files.length > 1 &&
-      files.every((file) => dirname(file) === join(root, folder) && paths.includes(relative(root, file)))
+      files.every((file) => join(file, "..") === join(root, folder) && paths.includes(relative(root, file)))
     );
   };
   return [...new Set(paths.map((path) => (isWhole(dirname(path)) ? dirname(path) : path)))];
