@@ -184,3 +184,29 @@ test.each([
   expect(stdout + stderr).toContain(message);
   expect(status).toBe(expected);
 });
+
+test("a job sets the seed and the size of its tests", () => {
+  const code = `simulate("free", tally);
+    simulate("pinned", tally, { seed: 5 });
+    simulate("sized", sound, { runs: 2 });
+    import { beforeEach, describe, vi } from "vitest";
+    describe("invalid", () => {
+      beforeEach(() => void vi.stubEnv("SEATRIAL_RUNS", "many"));
+      simulate("refused", sound);
+    });`;
+  write("job.test.mjs", "seatrial/vitest", code);
+  const job = (variables: Record<string, string>) => {
+    rmSync(project.at("reports"), { recursive: true, force: true });
+    const args = ["node_modules/.bin/vitest", "run", "job.test.mjs", "--sequence.seed=77"];
+    const { stdout, stderr } = project.run(process.execPath, args, variables);
+    return stdout + stderr;
+  };
+  const plain = job({ SEATRIAL_SEED: "" });
+  expect(plain).toMatch(/free.*seed 77\b/);
+  expect(plain).toMatch(/pinned.*seed 5\b/);
+  expect(plain).toContain('SEATRIAL_RUNS: expected an integer from 1, not "many"');
+  const nightly = job({ SEATRIAL_SEED: "9", SEATRIAL_RUNS: "7", SEATRIAL_PROFILE: "ci" });
+  expect(nightly).toMatch(/pinned.*seed 9\b/);
+  expect(nightly).toMatch(/profile ci\b/);
+  expect(nightly).toMatch(/sized: HOLDS for 7 /);
+});

@@ -4,7 +4,7 @@ import process from "node:process";
 import * as Schema from "effect/Schema";
 import type { MachineTypes } from "../models/kernel/index.ts";
 import type { Machines } from "./api/machines/types.ts";
-import { currentTestFile } from "./api/mistakes/current-test.ts";
+import { currentTestFile, worker } from "./api/mistakes/current-test.ts";
 import { BOUNDS_FORM, check, checkArgument, Flag, isBounds, listOf, matching } from "./api/options.ts";
 import type { MachineOptions, SimulatedTypes, Simulation, SimulationSuite } from "./api/simulate.ts";
 import type { Bounds } from "./engine/explorer/types.ts";
@@ -16,6 +16,7 @@ import type { ProgramSimulation } from "./programs/program.ts";
 import type { ProgramTypes } from "./programs/sandbox/node/machine.ts";
 import { shellQuote } from "./runner/failure-files.ts";
 import { BUILT_IN_NAMES } from "./runner/loader/built-in.ts";
+import { profileOf } from "./runner/plan.ts";
 import {
   assertHolds,
   defaultTestRuns,
@@ -63,6 +64,8 @@ export { mustHold } from "./runner/must-hold.ts";
 /** The vitest module if Vitest runs this file. Workers and child processes of a test only inherit its variables. */
 const vitest = currentTestFile() === undefined ? null : await import("vitest");
 
+const vitestSeed = worker.__vitest_worker__?.config?.sequence?.seed;
+
 const { optional } = Schema;
 const integerFrom = (minimum: number) =>
   optional(matching(`an integer from ${minimum}`, (value) => /^\d+$/.test(String(value)) && Number(value) >= minimum));
@@ -76,7 +79,7 @@ const COMMON_FIELDS = {
 export interface TestOptions {
   /** The number of generated runs [100; for a machine whose runs are short, up to 1,000; 30 if they show nothing new]. */
   readonly runs?: number;
-  /** The seed of the first run [1]. */
+  /** The seed of the campaign [Vitest's `sequence.seed`, or else 1]. */
   readonly seed?: number;
   /** Files of known findings, besides those in `scenarios/findings`. */
   readonly findings?: readonly string[];
@@ -89,6 +92,7 @@ export interface TestOptions {
  * scenarios, and then generated ones. It fails if the campaign is violated or undecided. It shrinks the first
  * counterexample, shows what led to the violation, and saves it in `reports/failures`. If the variable `SEATRIAL_BASE`
  * names a Git revision, a violation that this revision has too is only printed, as with `seatrial run --base`.
+ * `SEATRIAL_SEED`, `SEATRIAL_RUNS` and `SEATRIAL_PROFILE` override the options.
  */
 export function simulate<None extends never>(
   name: string,
@@ -103,9 +107,12 @@ export function simulate<T extends MachineTypes, M extends Machines = never>(
 export function simulate(name: string, simulation: object, options: TestOptions = {}): AnySuite {
   checkOptions("simulate", { ...COMMON_FIELDS, guided: optional(Flag) }, options);
   const suite = defineSimulation(name, simulation as Simulation<MachineTypes>, simulate);
-  defineTest(name, 600, async (module) => {
-    const runs = Number(options.runs ?? defaultTestRuns(suite));
-    await assertResult(suite, module, await runTest(suite, { ...options, ...settingsOf(options), runs, module }));
+  const isResized = process.env["SEATRIAL_RUNS"] || process.env["SEATRIAL_PROFILE"];
+  defineTest(name, isResized ? 86_400 : 600, async (module) => {
+    const settings = settingsOf(options);
+    const profile = settings.profile === undefined ? undefined : profileOf(suite, settings.profile, "SEATRIAL_PROFILE");
+    const runs = settings.runs ?? profile?.runs ?? defaultTestRuns(suite);
+    await assertResult(suite, module, await runTest(suite, { ...options, ...settings, profile, runs, module }));
   });
   return suite;
 }
@@ -116,7 +123,7 @@ export interface CampaignOptions {
   readonly profile?: string;
   /** The number of generated runs. Defaults to that of the profile. */
   readonly runs?: number;
-  /** The seed of the campaign [1]. */
+  /** The seed of the campaign [Vitest's `sequence.seed`, or else 1]. */
   readonly seed?: number;
   /** Files of known findings, besides those in `scenarios/findings`. */
   readonly findings?: readonly string[];
@@ -139,9 +146,8 @@ export function campaign(suite: string, options: CampaignOptions = {}): void {
   const fields = { profile: optional(Schema.String), corpus: optional(Flag), workers: integerFrom(1) };
   checkOptions("campaign", { ...COMMON_FIELDS, ...fields }, options);
   requireVitest("campaign", `run ${suite}`);
-  const { profile = "quick", corpus = true, runs, workers, findings } = options;
+  const { profile = "quick", corpus = true, workers, findings } = options;
   const given = {
-    ...(runs !== undefined && { runs: Number(runs) }),
     ...(workers !== undefined && { workers: Number(workers) }),
     ...(findings !== undefined && { findings }),
   };
@@ -149,7 +155,7 @@ export function campaign(suite: string, options: CampaignOptions = {}): void {
   defineTest(suite, 86_400, async () =>
     assertHolds(
       { summary: suite },
-      await runCampaignTest(suite, { ...given, ...settingsOf(options), profile, corpus }),
+      await runCampaignTest(suite, { ...given, profile, corpus, ...settingsOf(options) }),
     ),
   );
 }
@@ -192,10 +198,28 @@ function checkOptions(...[caller, fields, options]: Parameters<typeof checkArgum
   checkArgument(caller, fields, options);
 }
 
-function settingsOf({ seed = 1 }: Pick<TestOptions, "seed">) {
-  const base = process.env["SEATRIAL_BASE"];
-  // Replay commands have the unsigned form of a seed, which gives the same runs.
-  return { seed: seed >>> 0, reports: "reports", ...(base && { base }) };
+/** Combines a test's options with the variables by which a job overrides them. An empty variable counts as unset. */
+function settingsOf(options: Pick<TestOptions, "seed" | "runs">) {
+  const { SEATRIAL_BASE: base, SEATRIAL_PROFILE: profile, SEATRIAL_RUNS, SEATRIAL_SEED } = process.env;
+  const seed = integerOf("SEATRIAL_SEED", SEATRIAL_SEED) ?? options.seed ?? integerOf("sequence.seed", vitestSeed) ?? 1;
+  const runs = integerOf("SEATRIAL_RUNS", SEATRIAL_RUNS, 1) ?? (profile ? undefined : options.runs);
+  return {
+    // Replay commands have the unsigned form of a seed, which gives the same runs.
+    seed: seed >>> 0,
+    reports: "reports",
+    ...(base && { base }),
+    ...(profile && { profile }),
+    ...(runs !== undefined && { runs: Number(runs) }),
+  };
+}
+
+function integerOf(name: string, given: number | string = "", minimum?: number): number | undefined {
+  if (given === "") return undefined;
+  const value = /^-?\d+$/.test(String(given)) ? Number(given) : Number.NaN;
+  if (Number.isSafeInteger(value) && value >= (minimum ?? value)) return value;
+  throw new Error(
+    `${name}: expected an integer${minimum === undefined ? "" : ` from ${minimum}`}, not ${JSON.stringify(given)}`,
+  );
 }
 
 function requireVitest(caller: string, command: string): void {
@@ -214,7 +238,15 @@ async function assertResult(suite: AnySuite, module: string, result: CampaignRes
   if (result.verdict === "holds" || (await loadsWithoutVitest(suite, module))) return assertHolds(suite, result);
   // The test begins with the failure that it has saved, and otherwise makes the same runs again.
   const pattern = suite.summary.replace(/[^\p{L}\p{N} ]/gu, ".+");
-  const command = `npx vitest run ${shellQuote(module)} -t ${shellQuote(pattern)}`;
+  const command = withJobSettings(`npx vitest run ${shellQuote(module)} -t ${shellQuote(pattern)}`);
   const replace = (key: string, value: unknown) => (key === "replay" && typeof value === "string" ? command : value);
   assertHolds(suite, JSON.parse(JSON.stringify(result, replace)));
+}
+
+/** Adds the seed and the size that this job has set to a command of Vitest. */
+function withJobSettings(command: string): string {
+  const variables = ["SEATRIAL_SEED", "SEATRIAL_RUNS", "SEATRIAL_PROFILE"]
+    .filter((name) => process.env[name])
+    .map((name) => `${name}=${shellQuote(process.env[name]!)}`);
+  return [...variables, command, ...(vitestSeed === undefined ? [] : [`--sequence.seed=${vitestSeed}`])].join(" ");
 }

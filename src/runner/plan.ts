@@ -38,11 +38,11 @@ export function scenarioSettings(
 }
 
 /** The profile of that name. Throws UsageError when the suite does not have it. */
-export function profileOf(suite: AnySuite, name: string): Profile {
+export function profileOf(suite: AnySuite, name: string, option = "--profile"): Profile {
   const profile = Object.hasOwn(suite.profiles, name) ? suite.profiles[name] : undefined;
   if (profile === undefined)
     throw new UsageError(
-      `--profile ${name}: suite ${suite.name} has no such profile; expected one of ${Object.keys(suite.profiles).join(", ")}`,
+      `${option} ${name}: suite ${suite.name} has no such profile; expected one of ${Object.keys(suite.profiles).join(", ")}`,
     );
   return profile;
 }

@@ -9,7 +9,7 @@ import { scenarioOf } from "../engine/harness/campaign/campaign.ts";
 import type { CampaignResult } from "../engine/harness/results/result.ts";
 import { runScenario } from "../engine/harness/run/run.ts";
 import { simulationNames } from "../engine/harness/suite/registry.ts";
-import type { AnySuite } from "../engine/harness/suite/suite.ts";
+import type { AnySuite, Profile } from "../engine/harness/suite/suite.ts";
 import { caveatsOf } from "../engine/harness/verdict/caveats.ts";
 import { printable } from "../engine/narration/text.ts";
 import { NO_COLORS, renderText } from "../engine/reporters/text.ts";
@@ -71,6 +71,8 @@ function defaultRunsOrLeast(suite: AnySuite): number {
 export interface TestRun {
   readonly runs: number;
   readonly seed: number;
+  /** The size of the runs. Defaults to the profile `quick`. */
+  readonly profile?: Profile | undefined;
   /** The file that defines the suite. */
   readonly module: string;
   /** The directory for results. */
@@ -201,12 +203,15 @@ function runPlans(
 /** @param names the names of all suites of the test's file, if they are known */
 export function planTest(
   suite: AnySuite,
-  { runs, seed, reports, module }: TestRun,
+  { runs, seed, reports, module, profile: given }: TestRun,
   names: readonly string[] | null = null,
 ): SuitePlan {
   // Use the default profile of `seatrial run`, so that a seed gives the same runs in both. Lower its run count, so that
   // even a short test must reach every required property: nobody reads the notes of a test that passes.
-  const profile = { ...(suite.profiles["quick"] ?? suite.profiles["smoke"]!), runs: Math.min(runs, TEST_RUNS) };
+  const profile = {
+    ...(given ?? suite.profiles["quick"] ?? suite.profiles["smoke"]!),
+    runs: Math.min(runs, TEST_RUNS),
+  };
   const failures = savedFailures([suite], suite, reports);
   const named = findScenarios([suite], suite, { file: module, names });
   const corpus = [...failures.entries, ...named.entries];

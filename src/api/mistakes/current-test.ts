@@ -4,7 +4,11 @@ import type * as Vitest from "vitest";
 /** The globals of Vitest's workers. The main entry point must not import Vitest, which is optional. */
 export const worker = globalThis as {
   readonly __vitest_index__?: typeof Vitest;
-  readonly __vitest_worker__?: { readonly current?: Vitest.RunnerTask; readonly filepath?: string };
+  readonly __vitest_worker__?: {
+    readonly current?: Vitest.RunnerTask;
+    readonly filepath?: string;
+    readonly config?: { readonly sequence?: { readonly seed?: number | string } };
+  };
 };
 
 /** Returns the absolute path of the file that Vitest is running in this thread, if there is one. */
