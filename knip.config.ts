@@ -17,7 +17,7 @@ export default {
     "test/fixtures/searches/suites.mjs",
     "test/v8-coverage.mjs",
     "src/compat/compat.json",
-    "src/{index,vitest,kubernetes/cluster/index,entries/*}.ts",
+    "src/{index,vitest,vitest-in-page,kubernetes/cluster/index,entries/*}.ts",
     // Loaded by their URL: threads, module hooks, programs for simulated hosts, and the scripts of pages.
     "src/**/*.mjs",
     "src/runner/{coverage/hooks,base/answers}.ts",

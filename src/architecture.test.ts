@@ -35,7 +35,7 @@ const PARTS: Record<string, { paths: string[]; imports: string[] }> = {
   operators: { paths: ["src/kubernetes/operators/"], imports: ["kubernetes", "programs"] },
   real: { paths: ["src/kubernetes/real/"], imports: ["kubernetes", "programs"] },
   init: { paths: ["src/init/"], imports: ["operators", "runner"] },
-  entries: { paths: ["src/entries/", "src/index.ts", "src/vitest.ts"], imports: ["operators", "runner"] },
+  entries: { paths: ["src/entries/", "src/index.ts", "src/vitest"], imports: ["operators", "runner"] },
   cli: { paths: ["src/cli/"], imports: ["entries", "init", "play", "schedule", "raftPage"] },
   compat: { paths: ["src/compat/"], imports: ["cli"] },
 };

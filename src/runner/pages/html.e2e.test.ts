@@ -350,6 +350,40 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
     );
   });
 
+  test("shows the handler of a test file, whose condition uses Vitest's expect", async () => {
+    const project = await InstalledProject.create(["vitest"]);
+    const source = `import { always, defineMachine, simulate, verify } from "seatrial/vitest";
+      import { describe, expect, test } from "vitest";
+      const machine = defineMachine({
+        state: { count: 0 },
+        request(turn, _body, id) {
+          turn.reply(id, { kind: "count", count: ++turn.state.count });
+        },
+      });
+      const properties = [always("zero", (nodes) => nodes.forEach(({ state }) => expect(state).toEqual({ count: 0 })))];
+      describe("group", () => {
+        verify(simulate("own", { machine, processes: ["a"], request: () => ({ kind: "add" }), properties }, { runs: 5 }));
+        test("other", () => expect(1).toBe(2));
+      });`;
+    const open = async (name: string, text: string) => {
+      project.write(`${name}.test.mjs`, text);
+      const options = ["--seed", "1", "--runs", "5", "--workers", "1", "--bail", "--html", "--reports", name];
+      const { stdout, stderr } = project.seatrial(["run", `${name}.test.mjs`, ...options]);
+      expect(stdout, stderr).toContain("Open in a browser");
+      await page.goto(`file://${project.at(/Open in a browser: (.*\.html)/.exec(stdout)![1]!)}#tab=code`);
+    };
+    await open("plain", source);
+    await page
+      .locator(".row", { hasText: "a answers" })
+      .or(page.locator(".row", { hasText: "count 0 → 1" }))
+      .first()
+      .click();
+    expect(await page.textContent("h1")).toContain("to deeply equal");
+    expect((await texts(".excerpt .ran code")).join()).toContain("++turn.state.count");
+    await open("variable", source.replace("runs: 5", "runs: process.env.RUNS"));
+    await page.getByText("This run was recorded").waitFor({ state: "attached" });
+  });
+
   test("shows what each incident of a check did, and when", async () => {
     const service = { namespace: "default", name: "web", outageSeconds: 40, failedShare: 1, recoveredAfterSeconds: 40 };
     const changes = [

@@ -38,7 +38,8 @@ export interface RunSource {
 /**
  * Renders a self-contained HTML page with a scenario, its suite and the simulator. The page runs the scenario when it
  * is opened, without a network. Programs, and suites that import Node modules, cannot run in a browser, so their page
- * contains a recording of the run instead. So does the page of a suite whose source may contain a Secret.
+ * contains a recording of the run instead. So does the page of a suite whose source may contain a Secret, and
+ * that of an endless loop, which a browser could not stop.
  */
 export async function renderRunPage(
   { title, suite, scenario, modules, bug, ...known }: RunPageInput,
@@ -49,6 +50,7 @@ export async function renderRunPage(
   const own = await userFilesOf(modules, redactor);
   const needsRecording =
     suite.binaries !== undefined ||
+    known.violation?.property.endsWith("/every-step-returns") ||
     programProcessesOf(suite, scenario).length > 0 ||
     own.some(({ mayHoldSecret }) => mayHoldSecret);
   const { pageTabs = DEFAULT_TABS } = suite.system(scenario);
@@ -108,15 +110,17 @@ async function simulatorWith(
 }
 
 /**
- * Whether these modules import anything that needs Node, not counting seatrial itself. This check is much faster than
- * building the full bundle.
+ * Whether these modules need Node's modules or its environment, not counting seatrial and Vitest. This check is much
+ * faster than building the full bundle.
  */
 async function importNode(modules: readonly string[]): Promise<boolean> {
   const { build } = await import("esbuild");
   const entryPoints = modules.map((module) => resolve(module));
   const options = { entryPoints, bundle: true, write: false, outdir: "/", logLevel: "silent" } as const;
-  return build({ ...options, platform: "browser", plugins: [withoutSeatrial] }).then(
-    () => false,
+  const marker = "$seatrialEnvironment";
+  const define = { "process.env": marker, "import.meta.env": marker };
+  return build({ ...options, platform: "browser", define, external: ["vitest"], plugins: [withoutSeatrial] }).then(
+    ({ outputFiles }) => outputFiles.some(({ text }) => text.includes(marker)),
     () => true,
   );
 }

@@ -11,6 +11,7 @@ import { bundledFileOf, PROJECT_ROOT } from "../loader/project.ts";
 import type { PackedSources } from "../web/code/sources.ts";
 import { type PageFile, packSources, pageFileOf } from "./files.ts";
 import { instrumentForPage } from "./instrument.ts";
+import { STAND_IN_NAMESPACE, withoutTests } from "./test-files.ts";
 
 /**
  * The bundled, instrumented script of an HTML page that runs the simulator, together with the source files from which
@@ -64,7 +65,7 @@ async function buildSimulator(contents: string, patches: readonly Patch[]): Prom
   const textOf = (ending: string) => outputFiles.find(({ path }) => path.endsWith(ending))!.text;
   const map = JSON.parse(textOf(".map")) as SourceMap;
   const inMap = map.sources.map((source, i) =>
-    source.startsWith(NEEDS_NODE_NAMESPACE)
+    source.startsWith(STAND_IN_NAMESPACE)
       ? null
       : pageFileOf(resolve(PROJECT_ROOT, decodeURI(source)), map.sourcesContent[i] ?? ""),
   );
@@ -92,7 +93,7 @@ function optionsFor(contents: string, patches: readonly Patch[]) {
     jsx: "automatic",
     jsxImportSource: "preact",
     logLevel: "silent",
-    plugins: [edited(patches), withoutNode, isCheckout ? releasedPaths : MODEL_SOURCES],
+    plugins: [edited(patches), withoutNode, withoutTests, isCheckout ? releasedPaths : MODEL_SOURCES],
   } satisfies BuildOptions;
 }
 
@@ -141,7 +142,6 @@ const releasedPaths: Plugin = {
   },
 };
 
-const NEEDS_NODE_NAMESPACE = "needs-node";
 const NEEDS_NODE = `module.exports = new Proxy({}, {
   get: (_, name) => function missing() { throw new Error(String(name) + " needs Node"); },
 });`;
@@ -162,10 +162,14 @@ const withoutNode: Plugin = {
         return /^(dist\/)?src\/(programs\/(sandbox\/|index)|kubernetes\/(operators\/|cluster\/manifests\/files))/.test(
           file,
         )
-          ? { path, namespace: NEEDS_NODE_NAMESPACE }
+          ? { path, namespace: STAND_IN_NAMESPACE }
           : undefined;
       },
     );
-    bundler.onLoad({ filter: /./, namespace: NEEDS_NODE_NAMESPACE }, () => ({ contents: NEEDS_NODE }));
+    // A browser cannot interrupt a call.
+    bundler.onLoad({ filter: /src[\\/]os[\\/]endless-calls[\\/]index\.[jt]s$/ }, () => ({
+      contents: "export function watchCalls() {}",
+    }));
+    bundler.onLoad({ filter: /./, namespace: STAND_IN_NAMESPACE }, () => ({ contents: NEEDS_NODE }));
   },
 };

@@ -4,6 +4,22 @@ const QUERY = "?seatrial-without-runner";
 /** Code that defines a stub of the global worker state, which Vitest 3 reads while it is imported. */
 const WORKER_STATE = 'globalThis.__vitest_worker__ ??= { config: {}, environment: { name: "node" } };';
 
+/** Code that exports Vitest's functions for defining tests. They only run the bodies of groups. */
+export const IGNORED_TESTS = `
+  // Both also stand for their variants, such as test.each(rows)(name, body) and describe.skip.
+  const ignored = new Proxy(() => {}, { get: (_, key) => (key === "then" ? undefined : ignored), apply: () => ignored });
+  const isBody = (value) => typeof value === "function";
+  const each = (rows) => (name, ...rest) => {
+    for (const row of rows) rest.find(isBody)?.(...(Array.isArray(row) ? row : [row]));
+  };
+  const group = new Proxy(() => {}, {
+    get: (_, key) => (key === "each" ? each : key === "then" ? undefined : group),
+    apply: (_, __, args) => (args.find(isBody)?.(ignored), group),
+  });
+  export { group as describe, group as suite, ignored as test, ignored as it };
+  export { ignored as beforeAll, ignored as beforeEach, ignored as afterAll, ignored as afterEach };
+`;
+
 /** @type {import("node:module").ResolveHook} */
 export async function resolve(specifier, context, nextResolve) {
   const resolved = await nextResolve(specifier, context);
@@ -16,18 +32,7 @@ export function load(url, context, nextLoad) {
   const source = `
     import "data:text/javascript,${encodeURIComponent(WORKER_STATE)}";
     export * from ${JSON.stringify(url.split("?")[0])};
-    // Both also stand for their variants, such as test.each(rows)(name, body) and describe.skip.
-    const ignored = new Proxy(() => {}, { get: (_, key) => (key === "then" ? undefined : ignored), apply: () => ignored });
-    const isBody = (value) => typeof value === "function";
-    const each = (rows) => (name, ...rest) => {
-      for (const row of rows) rest.find(isBody)?.(...(Array.isArray(row) ? row : [row]));
-    };
-    const group = new Proxy(() => {}, {
-      get: (_, key) => (key === "each" ? each : key === "then" ? undefined : group),
-      apply: (_, __, args) => (args.find(isBody)?.(ignored), group),
-    });
-    export { group as describe, group as suite, ignored as test, ignored as it };
-    export { ignored as beforeAll, ignored as beforeEach, ignored as afterAll, ignored as afterEach };
+    ${IGNORED_TESTS}
   `;
   return { format: "module", source, shortCircuit: true };
 }
