@@ -25,6 +25,7 @@ const GROUPS: readonly Group[] = [
       "src/programs/{clients/clients,disk/storage}",
       "src/runner/{coverage/package,workers/v8-flags}",
       "src/cli/serve",
+      "src/os/endless-calls/*",
       "test/package/{on-demand,two-installations,usage}",
     ],
   },

@@ -1,7 +1,9 @@
 /** Calls users' conditions, and distinguishes between a result, a failed assertion, and a bug in the condition. */
-import { ConditionError } from "../engine/harness/run/condition-error.ts";
+import { ConditionError, EndlessConditionError } from "../engine/harness/run/condition-error.ts";
 import { truncate, withoutColors } from "../engine/narration/text.ts";
 import { callUndoingChanges } from "./contract/conditions.ts";
+import { placeIn } from "./contract/places.ts";
+import { EndlessCall, RAISE_LIMIT } from "./contract/watched-calls.ts";
 
 const SYNCHRONOUS = "a condition must answer at once, because the simulation stands still while it runs";
 const MESSAGE_LENGTH_MAX = 500;
@@ -44,6 +46,7 @@ export function evaluateCondition<Seen extends readonly unknown[]>(
     answer = callUndoingChanges(condition, seen);
   } catch (error) {
     if (error instanceof ConditionError) throw error;
+    if (error instanceof EndlessCall) throw endlessCondition(name, error);
     if (isAssertionError(error)) return new FailedAssertion(error);
     throw conditionError(`the condition ${JSON.stringify(name)} throws ${String(error)}`, error);
   }
@@ -60,6 +63,11 @@ export function evaluateCondition<Seen extends readonly unknown[]>(
 export function isAssertionError(error: unknown): error is Error {
   if (typeof error !== "object" || error === null) return false;
   return /Assertion/.test(String((error as Error).name)) || "matcherResult" in error;
+}
+
+function endlessCondition(name: string, { stack }: EndlessCall): ConditionError {
+  const error = new EndlessConditionError(`the condition ${JSON.stringify(name)} does not return. ${RAISE_LIMIT}`);
+  return Object.assign(error, { stack: `${error}\n    at ${placeIn(stack)}` });
 }
 
 function isPromise(value: unknown): value is PromiseLike<unknown> {

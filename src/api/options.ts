@@ -50,6 +50,8 @@ const PropertySchema = matching("a property that is made with always, eventually
 
 export const RaftReader = matching(RAFT_OPTION_FORMS, isRaftOption);
 
+export const StepLimit = matching("a number of milliseconds above 0", (ms) => typeof ms === "number" && ms > 0);
+
 export const COMMON_FIELDS = {
   properties: listOf("a list of properties, made with always, eventually and sometimes", PropertySchema),
   request: optional(
@@ -89,6 +91,7 @@ const MACHINE_FIELDS: FieldsOf<Simulation<MachineTypes>> = {
   failures: optional(listOf("a list of assumptions, such as [{ atMost: 1, forever: true }]", Schema.Unknown)),
   raft: optional(RaftReader),
   bounds: optional(matching(BOUNDS_FORM, (value) => [value].flat().every(isBounds))),
+  stepLimitMs: optional(StepLimit),
   constraint: optional(Callback),
   clockStepsMs: optional(
     listOf(

@@ -22,6 +22,7 @@ test("a simulation is registered under its name", () => {
   expect(takeSimulations()).toEqual([]);
   expect(suite.properties.map(({ id }) => id)).toEqual([
     "two-phase-commit/no-process-throws",
+    "two-phase-commit/every-step-returns",
     "two-phase-commit/atomic",
     "two-phase-commit/nobody-is-in-doubt",
     "two-phase-commit/a-transaction-commits",
@@ -78,7 +79,7 @@ test.each([
   [false, "does not hold: all is well"],
   ["a is late", "a is late"],
 ])("a condition that says %o", (answer, explanation) => {
-  const [, property] = simulate<TwoPhaseCommit>("answers", {
+  const [, , property] = simulate<TwoPhaseCommit>("answers", {
     machine,
     processes: { a: { peers: [], isCoordinator: true } },
     properties: [always("all is well", () => answer)],

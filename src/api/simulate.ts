@@ -14,7 +14,7 @@ import type { Supervision, System } from "../engine/simulator/system.ts";
 import type { Workload } from "./clients/operations.ts";
 import type { ClientRequest } from "./clients/requests.ts";
 import { machineWorkload, type Requests } from "./clients/workload.ts";
-import { createGuard, withNoProcessThrows } from "./contract/index.ts";
+import { createGuard, withCallProperties } from "./contract/index.ts";
 import { declaresFiles, mayTakeRequests, processesOf } from "./contract/processes.ts";
 import { machineExploration, scopeOf } from "./exploration.ts";
 import { failureRulesOf, findForbiddenLoss, withFailures } from "./failures.ts";
@@ -86,6 +86,8 @@ export interface Simulation<T extends MachineTypes> {
   readonly chaosMs?: number;
   /** The time limit for liveness properties after the faults have ended, in milliseconds [10,000, and more for long timers]. */
   readonly settleMs?: number;
+  /** The CPU time after which a call of a machine or a condition counts as an endless loop, in milliseconds [5000]. */
+  readonly stepLimitMs?: number;
   /**
    * For `verify`: the bounds of its search, or of several. A bound that is left out is 0, but messages in flight are
    * unlimited, and so are duplicates if the states allow that. By default, `verify` widens all bounds until its time is up.
@@ -158,7 +160,7 @@ export function machineSuite<T extends MachineTypes>(name: string, simulation: S
   const members = processesOf<T>(simulation);
   const ids = members.map(({ id }) => id);
   const serving = members.filter(mayTakeRequests).map(({ id }) => id);
-  const properties = withNoProcessThrows(rest.properties);
+  const properties = withCallProperties(rest.properties);
   const faults =
     rest.faults ?? (members.some(declaresFiles) ? [...DEFAULT_FAULTS, "crashByFile" as const] : DEFAULT_FAULTS);
   const { request, requestTo = serving, symmetric = [], bounds, clockStepsMs } = rest;

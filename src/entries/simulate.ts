@@ -6,6 +6,7 @@
 import * as Schema from "effect/Schema";
 import type { MachineTypes } from "../../models/kernel/index.ts";
 import { placeOfCall } from "../api/contract/places.ts";
+import { watchedCalls } from "../api/contract/watched-calls.ts";
 import { partsLeftOutOf } from "../api/left-out.ts";
 import type { Machines } from "../api/machines/types.ts";
 import { refuseDroppedProperties } from "../api/mistakes/dropped-properties.ts";
@@ -24,6 +25,7 @@ import type { AnySuite } from "../engine/harness/suite/suite.ts";
 import { fixRegion } from "../engine/simulator/region.ts";
 import type { ClusterSimulation, OperatorSuite } from "../kubernetes/operators/cluster/suite.ts";
 import type { OperatorTypes } from "../kubernetes/operators/cluster/system.ts";
+import { watchCalls } from "../os/endless-calls/index.ts";
 import type { ProgramSimulation } from "../programs/program.ts";
 import type { ProgramTypes } from "../programs/sandbox/node/machine.ts";
 import { loadOperators, loadPrograms } from "./products.ts";
@@ -108,9 +110,22 @@ export function defineSimulation(
     Object.assign(suite, { obligations: { ...suite.obligations, ...countOf("fault/any") } });
   const leftOut = partsLeftOutOf(simulation);
   if (leftOut.length > 0) Object.assign(suite, { leftOut });
+  watchForEndlessCalls(suite, simulation);
   registerSimulation(suite, place);
   if (place !== undefined) expectUse(suite, place, called !== simulate);
   return suite;
+}
+
+/** Makes each thread that runs the suite end the endless calls of its machines and conditions. */
+function watchForEndlessCalls(suite: AnySuite, simulation: { readonly stepLimitMs?: number }): void {
+  const { name, system } = suite;
+  const isOfProgram = "program" in simulation || "cluster" in simulation;
+  const subject = { name, limitMs: simulation.stepLimitMs, mayLowerLimit: !isOfProgram };
+  const watchedSystem: AnySuite["system"] = (scenario) => {
+    watchCalls(watchedCalls, subject);
+    return system.call(suite, scenario);
+  };
+  Object.assign(suite, { system: watchedSystem });
 }
 
 function suiteFor(

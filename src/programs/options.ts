@@ -17,6 +17,7 @@ import {
   objectOf,
   RaftReader,
   recordOf,
+  StepLimit,
 } from "../api/options.ts";
 import { Milliseconds } from "../engine/harness/suite/schema.ts";
 import { printable } from "../engine/narration/text.ts";
@@ -119,7 +120,7 @@ export const HOST_FIELDS = {
       } satisfies FieldsOf<GoOptions>),
     ),
   ),
-  stepLimitMs: optional(matching("a number of milliseconds above 0", Schema.is(Schema.Number.check(ABOVE_ZERO)))),
+  stepLimitMs: optional(StepLimit),
   allowUnsupported: optional(
     listOf("a list of calls", expecting('the name of a call, such as "child_process.execSync"', Schema.String)),
   ),

@@ -3,7 +3,7 @@ import { difference } from "../../../models/kernel/contract.ts";
 import type { MachineTypes, ProcessId, Step } from "../../../models/kernel/index.ts";
 import { ContractError } from "../../engine/harness/run/condition-error.ts";
 import type { Audit } from "../../engine/simulator/system.ts";
-import { differenceOf, GuardedMachine, Shared, type Subject, sourceError, Thrown } from "./guard.ts";
+import { differenceOf, GuardedMachine, isEndless, Shared, type Subject, sourceError, Thrown } from "./guard.ts";
 import { deepCopy } from "./objects.ts";
 import { type Arguments, contractError, describeCall, type FunctionName } from "./places.ts";
 import { EXTREMES, silently, withOtherValues } from "./traps.ts";
@@ -31,7 +31,7 @@ export function beginAudit<T extends MachineTypes>(
 ): Audit {
   const calls: Call[] = [];
   shared.record = (process, name, given, outcome) => {
-    if (calls.length >= CALLS_MAX) return;
+    if (calls.length >= CALLS_MAX || isEndless(outcome)) return;
     const copy = outcome instanceof Thrown ? outcome : deepCopy(outcome);
     calls.push({ process, name, given, outcome, copy, json: jsonOf(outcome) });
   };

@@ -3,6 +3,7 @@ import type { ProcessView } from "../../engine/simulator/system.ts";
 import { GuardedMachine } from "./guard.ts";
 import { copySelected } from "./objects.ts";
 import { Snapshot } from "./snapshot.ts";
+import { callWatched } from "./watched-calls.ts";
 
 type GuardedProcess = ProcessView<MachineTypes> & {
   readonly machine: GuardedMachine<MachineTypes>;
@@ -24,8 +25,8 @@ export function callUndoingChanges<Seen extends readonly unknown[]>(
   if (!(machine instanceof GuardedMachine) || machine.subject.conditionChecksLeft === 0)
     // This runs after every step, and spreading the arguments is slow.
     return seen.length === 3
-      ? (condition as unknown as (...three: unknown[]) => unknown)(first, seen[1], seen[2])
-      : condition(...seen);
+      ? callWatched(condition as unknown as (...three: unknown[]) => unknown, first, seen[1], seen[2])
+      : callWatched(condition, ...seen);
   return callWithSnapshot(condition, seen, machine);
 }
 
@@ -40,7 +41,7 @@ function callWithSnapshot<Seen extends readonly unknown[]>(
   snapshot.add(([first].flat() as GuardedProcess[]).map(({ state, disk, config }) => [state, disk.durable, config]));
   let answer: unknown;
   try {
-    answer = condition(...seen);
+    answer = callWatched(condition, ...seen);
   } finally {
     const changes = snapshot.changes();
     if (changes !== null) {

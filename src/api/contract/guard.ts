@@ -20,6 +20,7 @@ import { NO_DISK, running, type UserProcess } from "./processes.ts";
 import { type Addresses, effectProblem, RETURNS_PROMISE, stepProblem } from "./results.ts";
 import { Snapshot } from "./snapshot.ts";
 import { EXTREMES, silently, traps, type Use, withOtherValues } from "./traps.ts";
+import { callWatched, EndlessCall, RAISE_LIMIT } from "./watched-calls.ts";
 
 /** A user's machines, and the facts about them that outlast a run. */
 export interface Subject<T extends MachineTypes> extends Addresses {
@@ -38,6 +39,10 @@ export interface Subject<T extends MachineTypes> extends Addresses {
 /** The data that the guards of one system's processes share. */
 export class Shared {
   failure: string | null = null;
+  /** Whether the failure is a call that does not return, and not an exception. */
+  isEndless = false;
+  /** Reports such a failure, if its property is checked. */
+  onEndless: ((failure: string) => void) | null = null;
   opaqueReason: string | null = null;
   changesParts = false;
   /** The first boot of each process in a group of walks, unless it has made a choice. */
@@ -58,6 +63,11 @@ export class Thrown {
   }
 }
 
+/** Whether an outcome is that of a call which did not return. Repeating such a call is slow. */
+export function isEndless(outcome: unknown): boolean {
+  return outcome instanceof Thrown && outcome.error instanceof EndlessCall;
+}
+
 const MESSAGE_LENGTH_MAX = 500;
 
 /** The snapshot for the next call. Null during a call, in case the machine is built from another guarded machine. */
@@ -65,8 +75,8 @@ let spare: Snapshot | null = new Snapshot();
 
 /**
  * The machine of one process, made safe to simulate. Calls leave their arguments unchanged, even if the user's code
- * changes them in place, unless the state is opaque. An exception is kept for {@link takeFailure}, and its call has no
- * effect. Any other breach of the contract throws a `ContractError`.
+ * changes them in place, unless the state is opaque. An exception or an endless loop is kept for {@link takeFailure},
+ * and its call has no effect. Any other breach of the contract throws a `ContractError`.
  */
 export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
   readonly disk: DiskFormat<T>;
@@ -133,16 +143,20 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
   step(state: T["state"], input: Input<T>): Step<T> {
     if (input.kind === "request") this.subject.requests.add(input.id);
     const outcome = this.call("step", state, input, undefined);
-    return outcome instanceof Thrown ? { state, effects: NO_EFFECTS } : (outcome as Step<T>);
+    if (!(outcome instanceof Thrown)) return outcome as Step<T>;
+    // An endless loop leaves a live state with values that depend on when it was stopped.
+    return { state: this.isLive && isEndless(outcome) ? null : state, effects: NO_EFFECTS };
   }
 
   /** Calls a function of the machine with all checks. Returns its result, or a {@link Thrown}. */
   call(name: FunctionName, a: unknown, b: unknown, c: unknown): unknown {
+    // A run without properties goes on after an endless call, and could meet the slow loop thousands of times.
+    if (this.shared.isEndless && this.shared.failure !== null) return new Thrown(new EndlessCall());
     traps.wasRead = false;
     this.#chooseFor(name, b, c);
     let outcome = this.#isolate(name, a, b, c);
     if (traps.deferred !== null) this.#refuseDeferred(name, [a, b, c]);
-    if (traps.wasRead && !this.#isLiveStep(name)) this.#checkSources(name, [a, b, c], outcome);
+    if (traps.wasRead && !this.#isLiveStep(name) && !isEndless(outcome)) this.#checkSources(name, [a, b, c], outcome);
     if (outcome instanceof Thrown) this.#fail(name, [a, b, c], outcome.error);
     else if (name === "step" || name === "boot") outcome = this.#checkStep(name, a, b, c, outcome);
     else if (outcome instanceof Promise) this.#refuse(name, [a, b, c], RETURNS_PROMISE, outcome);
@@ -171,7 +185,6 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
   }
 
   #invoke(name: FunctionName, a: unknown, b: unknown, c: unknown): unknown {
-    const { machine } = this.member;
     const outerProcess = running.process;
     running.process = this.member;
     const wasArmed = traps.isArmed;
@@ -181,10 +194,7 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
     choosing.current = outer ?? (name === "step" || name === "boot" ? this.#choosing : null);
     this.#choosing.position = 0;
     try {
-      if (name === "step") return machine.step(a, b as Input<T>);
-      if (name === "disk.write") return this.#format.write(a, b);
-      if (name === "boot") return machine.boot(a, b, c as BootReading);
-      return name === "disk.pieces" ? this.#format.pieces(a) : this.#format.file!(a);
+      return callWatched(GuardedMachine.#dispatch, this, name, a, b, c);
     } catch (error) {
       return new Thrown(error);
     } finally {
@@ -192,6 +202,20 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
       running.process = outerProcess;
       choosing.current = outer;
     }
+  }
+
+  static #dispatch<T extends MachineTypes>(
+    guard: GuardedMachine<T>,
+    name: FunctionName,
+    a: unknown,
+    b: unknown,
+    c: unknown,
+  ): unknown {
+    const { machine } = guard.member;
+    if (name === "step") return machine.step(a, b as Input<T>);
+    if (name === "disk.write") return guard.#format.write(a, b);
+    if (name === "boot") return machine.boot(a, b, c as BootReading);
+    return name === "disk.pieces" ? guard.#format.pieces(a) : guard.#format.file!(a);
   }
 
   // ---- Changes in place
@@ -328,13 +352,17 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
 
   #fail(name: FunctionName, given: Arguments, error: unknown): void {
     if (error instanceof ConditionError) throw error;
-    if (this.shared.failure !== null) return;
+    if (this.shared.failure !== null && !(error instanceof EndlessCall)) return;
     const { stack, message } = Object(error) as Partial<Error>;
     const text = withoutColors(stack !== undefined && message !== undefined ? String(error) : show(error));
     const place = placeIn(stack) ?? (this.#isLiveStep(name) ? null : this.locate(name, given));
     const thrown = truncate(text.replace(/\s+/g, " ").trim(), MESSAGE_LENGTH_MAX);
     const call = describeCall(this.#process, name, given);
-    this.shared.failure = `${call} throws ${thrown}${place === null ? "" : ` (at ${place})`}`;
+    const at = place === null ? "" : ` (at ${place})`;
+    this.shared.isEndless = error instanceof EndlessCall;
+    this.shared.failure = this.shared.isEndless
+      ? `${call} does not return${at}. ${RAISE_LIMIT}`
+      : `${call} throws ${thrown}${at}`;
   }
 
   /**
@@ -364,6 +392,7 @@ export function differenceOf(first: unknown, second: unknown): string | null {
   if (!(first instanceof Thrown || second instanceof Thrown)) return difference(first, second, "result");
   if (first instanceof Thrown && second instanceof Thrown) return null;
   const { error } = (first instanceof Thrown ? first : second) as Thrown;
+  if (error instanceof EndlessCall) return "only one of the two calls returns";
   return `only one of the two calls throws ${error instanceof Error ? String(error) : show(error)}`;
 }
 

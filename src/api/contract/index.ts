@@ -1,6 +1,6 @@
 /** Enforces the machine contract on users' machines. */
 import type { MachineTypes } from "../../../models/kernel/index.ts";
-import type { Property } from "../../engine/checkers/property.ts";
+import type { Monitor, Property } from "../../engine/checkers/property.ts";
 import type { Picker } from "../../engine/simulator/choices.ts";
 import { hashData } from "../../engine/simulator/hash.ts";
 import type { System } from "../../engine/simulator/system.ts";
@@ -13,32 +13,55 @@ import { installTraps } from "./traps.ts";
 
 export { GuardedMachine } from "./guard.ts";
 
-/** The name of the built-in property that an exception in a machine violates. Its id ends in `/no-process-throws`. */
-const NO_PROCESS_THROWS = "no process throws";
-
 const noProcessThrows: Property<MachineTypes> = {
-  id: NO_PROCESS_THROWS,
+  id: "no process throws",
   kind: "always",
   source: "an uncaught error ends a process",
   dependsOn: "state",
   monitor({ processes, violate }) {
-    const machine = (processes[0] as { readonly machine?: unknown } | undefined)?.machine;
-    if (!(machine instanceof GuardedMachine)) return {};
-    const check = () => {
-      const failure = machine.takeFailure();
-      if (failure !== null) violate(failure, { isException: true });
-    };
-    machine.shared.onDiskFailure = check;
-    return { onBoot: check, onStep: check };
+    const guard = guardOf(processes);
+    return guard === null ? {} : watchFailures(guard, (failure) => violate(failure, { isException: true }));
   },
 };
 
-/** Adds the property {@link NO_PROCESS_THROWS}. It comes first, so that no other monitor judges a failed call. */
-export function withNoProcessThrows<T extends MachineTypes>(
-  properties: readonly Property<T>[],
-): readonly Property<T>[] {
-  const others = properties.filter(({ monitor }) => monitor !== (noProcessThrows.monitor as unknown));
-  return [noProcessThrows as unknown as Property<T>, ...others];
+const everyStepReturns: Property<MachineTypes> = {
+  id: "every step returns",
+  kind: "always",
+  source: "an endless loop blocks a process",
+  dependsOn: "state",
+  monitor({ processes, violate }) {
+    const guard = guardOf(processes);
+    if (guard === null) return {};
+    guard.shared.onEndless = (failure) => violate(failure, { isException: true, isEndless: true });
+    // The hooks of `noProcessThrows` serve both properties, which saves a call after every step.
+    return guard.shared.onDiskFailure === null ? watchFailures(guard, () => {}) : {};
+  },
+};
+
+function guardOf(processes: readonly object[]): GuardedMachine<MachineTypes> | null {
+  const machine = (processes[0] as { readonly machine?: unknown } | undefined)?.machine;
+  return machine instanceof GuardedMachine ? machine : null;
+}
+
+function watchFailures(
+  guard: GuardedMachine<MachineTypes>,
+  onException: (failure: string) => void,
+): Monitor<MachineTypes> {
+  const { shared } = guard;
+  const check = () => {
+    const failure = guard.takeFailure();
+    if (failure === null) return;
+    if (shared.isEndless && shared.onEndless !== null) shared.onEndless(failure);
+    else onException(failure);
+  };
+  shared.onDiskFailure = check;
+  return { onBoot: check, onStep: check };
+}
+
+/** Adds the properties that a failed call violates. They come first, so that no other monitor judges such a call. */
+export function withCallProperties<T extends MachineTypes>(properties: readonly Property<T>[]): readonly Property<T>[] {
+  const own = [noProcessThrows, everyStepReturns] as unknown as readonly Property<T>[];
+  return [...own, ...properties.filter(({ monitor }) => !own.some((one) => one.monitor === monitor))];
 }
 
 /** The number of calls of conditions in which each worker looks for changes in place. */

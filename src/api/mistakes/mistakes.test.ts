@@ -153,7 +153,7 @@ test("each property gets an id of its own, in any script", () => {
     sometimes(name, () => true),
   );
   const ids = define({ properties }, "選挙").properties.map(({ id }) => id);
-  expect(ids.slice(1)).toEqual(["n-0", "n-0-3", "n-0-2", "リーダー-は一人", "gr-er"].map((id) => `選挙/${id}`));
+  expect(ids.slice(2)).toEqual(["n-0", "n-0-3", "n-0-2", "リーダー-は一人", "gr-er"].map((id) => `選挙/${id}`));
 });
 
 const properties = [always("false", () => false)];

@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import process from "node:process";
 import { realOf } from "../../engine/harness/edits/variant.ts";
-import { errorNameOf, isConditionError } from "../../engine/harness/run/condition-error.ts";
+import { errorNameOf, isConditionError, isEndlessCondition } from "../../engine/harness/run/condition-error.ts";
 import { holdsSecrets } from "../../engine/harness/suite/secrets.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { printable, printableLines } from "../../engine/narration/text.ts";
@@ -168,7 +168,9 @@ export async function replayCommand(
           `  Add --save to ${options.edits !== undefined ? "" : "shrink it and "}keep it as a regression test.`,
         ),
       );
-    if (html !== undefined && !hasDied(replay) && output.write(html, await replayer.renderPage(replayed)))
+    if (html !== undefined && replay.outcome.kind === "fault" && isEndlessCondition(replay.outcome))
+      warn("seatrial: no page was written, because a browser could not stop the condition");
+    else if (html !== undefined && !hasDied(replay) && output.write(html, await replayer.renderPage(replayed)))
       print(`  Open it in a browser: ${displayPath(html)}`);
     if (replay.fileFault !== null) warn(`seatrial: ${displayPath(traceFile!)}: cannot be written: ${replay.fileFault}`);
     debugging?.assertStopped();

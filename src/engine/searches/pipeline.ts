@@ -2,7 +2,7 @@
 
 import { type BatchResult, type CampaignPlan, describeError, type NumberedRun } from "../harness/campaign/campaign.ts";
 import { AUDITED_RUNS, confirmViolation, runAudited } from "../harness/run/audit.ts";
-import { ContractError, errorNameOf, FixError } from "../harness/run/condition-error.ts";
+import { ContractError, errorNameOf, FixError, isEndlessCondition } from "../harness/run/condition-error.ts";
 import { type RunResult, runScenario } from "../harness/run/run.ts";
 import { describeDifference } from "../harness/run/self-check.ts";
 import type { Scenario } from "../harness/suite/scenario.ts";
@@ -86,7 +86,8 @@ export class Pipeline {
   }
 
   #isStopped(): boolean {
-    return this.#options.stopAtViolation === true && this.#batch.violations.length > 0;
+    const { violations, faults } = this.#batch;
+    return this.#options.stopAtViolation === true && (violations.length > 0 || faults.some(isEndlessCondition));
   }
 
   /** Makes the attempts of one search for one run. Returns whether an error has ended them. */

@@ -9,6 +9,7 @@ import {
   runCount,
   runNumbersOf,
 } from "../../engine/harness/campaign/campaign.ts";
+import { isEndlessCondition } from "../../engine/harness/run/condition-error.ts";
 import { secondsSince } from "../progress.ts";
 import { finishViolation, type ShrinkControl } from "../replay/shrinking.ts";
 import type { FinishedViolation, FinishTask, TaskRunner } from "../tasks/tasks.ts";
@@ -120,7 +121,8 @@ export async function runCampaign(
       if (batch === null) continue;
       tally.add(batch);
       if (bail) batches.push(batch);
-      if (bail && batch.violations.length > 0) stopAfter(batch.violations[0]!.run);
+      const failure = batch.violations[0] ?? batch.faults.find(isEndlessCondition);
+      if (bail && failure !== undefined) stopAfter(failure.run);
       // Only a campaign that cannot pass any more leaves out its remaining runs.
       if (batch.isFinal && batch.violations.length + batch.unknown.length > 0) next = count;
       onBatch?.(batch, tally);

@@ -24,7 +24,9 @@ export async function testMutants(
   context: Context,
 ): Promise<MutationResult> {
   const { options, progress } = context;
-  const checked = baseline.result.suites.flatMap(({ properties }) => properties).filter(canKill);
+  const checked = baseline.result.suites.flatMap(({ properties }) =>
+    properties.filter((one) => canKill(one, properties)),
+  );
   const common = {
     properties: [...new Set(checked.map(({ id }) => id))],
     population: plan.population,
@@ -50,9 +52,10 @@ export async function testMutants(
   return { ...common, mutants: await inLanes(plan.mutants, testOne, plan, baseline, context), planned };
 }
 
-/** A mutant that throws counts as crashed, so the property that reports exceptions kills none. */
-function canKill({ id, kind }: SuiteResult["properties"][number]): boolean {
-  return kind !== "sometimes" && !id.endsWith("/no-process-throws");
+/** A machine's mutant that throws or never returns counts as crashed, so the properties that report this kill none. */
+function canKill({ id, kind }: SuiteResult["properties"][number], all: SuiteResult["properties"]): boolean {
+  const isOfMachine = all.some((one) => one.id.endsWith("/no-process-throws"));
+  return kind !== "sometimes" && !(isOfMachine && /\/(?:no-process-throws|every-step-returns)$/.test(id));
 }
 
 /**

@@ -3,6 +3,11 @@ export class ConditionError extends Error {
   override readonly name: string = "ConditionError";
 }
 
+/** A condition that does not return. Each such run is slow, so `--bail` stops at it as it does at a violation. */
+export class EndlessConditionError extends ConditionError {
+  override readonly name = "EndlessConditionError";
+}
+
 /** A breach of the machine contract by a user's machine, such as an invalid effect or hidden state. */
 export class ContractError extends ConditionError {
   override readonly name = "ContractError";
@@ -46,9 +51,14 @@ export function isContractError({ errorName }: RunError): boolean {
   return errorName === "ContractError";
 }
 
-/** Whether a run ended with a {@link ConditionError}, which may be a {@link ContractError}. */
+/** Whether a run ended with an {@link EndlessConditionError}. */
+export function isEndlessCondition({ errorName }: RunError): boolean {
+  return errorName === "EndlessConditionError";
+}
+
+/** Whether a run ended with a {@link ConditionError} of any kind. */
 export function isConditionError(error: RunError): boolean {
-  if (isContractError(error)) return true;
+  if (isContractError(error) || isEndlessCondition(error)) return true;
   const { errorName, message } = error;
   // Results of earlier releases have the name only in their message.
   return errorName === undefined ? /^(?:[^\n]*?: )?ConditionError: /.test(message) : errorName === "ConditionError";

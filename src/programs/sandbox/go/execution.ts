@@ -1,9 +1,9 @@
 import type { ClockReading, Effect } from "../../../../models/kernel/index.ts";
 import { isCounting } from "../../../instrumentation/counters.ts";
+import { Watchdog } from "../../../os/watchdog.ts";
 import { type BootDisk, type ProgramConfig, type ProgramTypes, reportUnsupported } from "../node/machine.ts";
 import { findShipped, Project } from "../node/modules/project.ts";
 import type { Gap } from "../node/modules/withheld.ts";
-import { Watchdog } from "../node/watchdog.ts";
 import { Counters } from "./imports/counters.ts";
 import { fileCalls } from "./imports/files.ts";
 import { processCalls, STOPPED } from "./imports/process.ts";

@@ -4,6 +4,7 @@ import type { ClockReading, Effect, Input, Machine, Micros, ProcessId, Step } fr
 import { hashText } from "../../../engine/simulator/hash.ts";
 import { fixLocale } from "../../../engine/simulator/region.ts";
 import { shareCounters } from "../../../instrumentation/counters.ts";
+import { POLL_TICKS, type Stall, Watchdog } from "../../../os/watchdog.ts";
 import type { GrpcMethods } from "../grpc/wire.ts";
 import { callAddon } from "./addons.ts";
 import { compileScript, programOf } from "./bundle.ts";
@@ -23,7 +24,6 @@ import type { SocketPeers } from "./realm/sockets.ts";
 import type { ConnectionEnd } from "./realm/tcp.ts";
 import { callerLine, captureCallSites, describeFrames, locateStackLine } from "./stack-frames.ts";
 import { withoutWarnings } from "./surface.ts";
-import { POLL_TICKS, type Stall, Watchdog } from "./watchdog.ts";
 
 export { isProgramConfig } from "./program-config.ts";
 

@@ -1,9 +1,10 @@
+import { performance } from "node:perf_hooks";
 import process from "node:process";
 import v8 from "node:v8";
-import { readProcessStat } from "../../../os/process-stat.ts";
+import { readProcessStat } from "./process-stat.ts";
 
 /** The CPU time that one step of a program may take, unless a simulation has its own limit. */
-const STEP_LIMIT_MS = 5000;
+export const STEP_LIMIT_MS = 5000;
 /** The factor by which the first step's time limit is longer, because that step loads all modules. */
 const BOOT_FACTOR = 3;
 /**
@@ -82,7 +83,7 @@ interface Search<Site> {
 /**
  * Detects that a step of a program does not return. It measures this thread's CPU time, so load on the machine makes no
  * difference. Instrumented programs call it from their functions and loops: see `instrument/ticks.ts`, and
- * `wasm/instrument.ts` for Go.
+ * `wasm/instrument.ts` for Go. For machines and conditions, `endless-calls` calls it from interrupts.
  */
 export class Watchdog<Site> {
   stall: Stall<Site> | null = null;
@@ -152,7 +153,7 @@ export class Watchdog<Site> {
     if (this.#measure()) this.#search ??= this.#searchIfDue(this.#kind, clockReads);
     const search = this.#search;
     if (search === null) return POLL_TICKS;
-    if (!search.stacks.has(tick)) search.stacks.set(tick, this.#captureStack());
+    this.note(tick);
     if (this.#usedMs < search.untilMs) return 1;
     this.#search = null;
     const [loop, sites] = [...search.stacks].reduce((best, one) => (isOuter(one, best) ? one : best));
@@ -162,11 +163,21 @@ export class Watchdog<Site> {
     return 0;
   }
 
+  /** Whether the watchdog is searching for the endless loop, and so needs to know all code that runs. */
+  get isSearching(): boolean {
+    return this.#search !== null;
+  }
+
+  /** Tells the search that a function or a loop is running. */
+  note(tick: number): void {
+    if (this.#search?.stacks.has(tick) === false) this.#search.stacks.set(tick, this.#captureStack());
+  }
+
   /**
    * Adds the CPU time since the last reading to the step's total. Returns false if it is too early for another reading.
    */
   #measure(): boolean {
-    const wallMs = performance.now();
+    const wallMs = readWallMs();
     if (Number.isNaN(this.#wallMs)) this.#startMs = this.#wallMs = wallMs;
     if (wallMs - this.#wallMs < READING_MS) return false;
     const cpuMs = readCpuMs();
@@ -209,6 +220,9 @@ function isOuter([tick, stack]: TickStack, [otherTick, otherStack]: TickStack): 
   if (stack.length === 0 || otherStack.length === 0) return stack.length > otherStack.length;
   return stack.length === otherStack.length ? tick < otherTick : stack.length < otherStack.length;
 }
+
+/** The guard of a machine replaces `performance.now`, and so do fake timers. */
+const readWallMs: () => number = Object.getPrototypeOf(performance).now.bind(performance);
 
 let hasThreadFile = process.platform === "linux";
 
