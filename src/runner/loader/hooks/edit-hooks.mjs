@@ -111,7 +111,7 @@ function takeEditedSource(url) {
  * Returns hooks for `module.registerHooks`, which need no round trip to another thread for each import. They load only
  * the sources of a checkout, and only for the editions that this thread has prepared.
  *
- * @param {import("./compiler.mjs")["isOwnSource"]} isOwnSource
+ * @param {(url: string) => boolean} isOwnSource
  * @param {(source: string, file: string) => string} compile
  * @returns {{ resolve: import("node:module").ResolveHook, load: import("node:module").LoadHook }}
  */
