@@ -4,7 +4,7 @@ import process from "node:process";
 import * as Schema from "effect/Schema";
 import type { MachineTypes } from "../models/kernel/index.ts";
 import type { Machines } from "./api/machines/types.ts";
-import { currentTestFile, worker } from "./api/mistakes/current-test.ts";
+import { checkAfterAllTests, currentTestFile, worker } from "./api/mistakes/current-test.ts";
 import { BOUNDS_FORM, check, checkArgument, Flag, isBounds, listOf, matching } from "./api/options.ts";
 import type { MachineOptions, SimulatedTypes, Simulation, SimulationSuite } from "./api/simulate.ts";
 import type { Bounds } from "./engine/explorer/types.ts";
@@ -63,6 +63,7 @@ export { mustHold } from "./runner/must-hold.ts";
 
 /** The vitest module if Vitest runs this file. Workers and child processes of a test only inherit its variables. */
 const vitest = currentTestFile() === undefined ? null : await import("vitest");
+if (vitest !== null) checkAfterAllTests();
 
 const vitestSeed = worker.__vitest_worker__?.config?.sequence?.seed;
 

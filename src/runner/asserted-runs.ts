@@ -2,7 +2,7 @@
 import { limitsOf, reasonOf } from "../engine/checkers/decide.ts";
 import { addRun, BatchCollector, emptyTotals } from "../engine/harness/campaign/campaign.ts";
 import { tryMissedFaults } from "../engine/harness/campaign/fault-trials.ts";
-import { isGenerated } from "../engine/harness/campaign/scenario-arbitrary.ts";
+import { isGenerated, shrunkFrom } from "../engine/harness/campaign/scenario-arbitrary.ts";
 import type { SuiteResult } from "../engine/harness/results/result.ts";
 import { suiteResultOf } from "../engine/harness/results/suite-result.ts";
 import type { RunResult } from "../engine/harness/run/run.ts";
@@ -39,7 +39,8 @@ export class AssertedRuns {
    */
   add(scenario: Scenario, properties: readonly string[] | null, assert: () => RunResult): void {
     try {
-      addRun(this.#tally.sums, assert());
+      const result = assert();
+      if (shrunkFrom(scenario) === undefined) addRun(this.#tally.sums, result);
     } catch (error) {
       this.#hasThrown = true;
       throw error;
@@ -50,9 +51,9 @@ export class AssertedRuns {
 
   /** Throws if the runs leave the test undecided, and otherwise prints the limits of its pass. */
   assertDecided(): void {
-    // A test that passes although an assertion has thrown has expected that failure.
-    if (this.#hasThrown) return;
     const { runs } = this.#tally.sums;
+    // A test that passes although an assertion has thrown has expected that failure, which has cut its runs short.
+    if (runs === 0 || (this.#hasThrown && runs < SAMPLE_MIN)) return;
     const { verdict, unmet } = decideSuite(this.#result(), { shard: WHOLE });
     const { name } = this.#suite;
     if (verdict !== "holds") {

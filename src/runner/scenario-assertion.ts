@@ -1,6 +1,7 @@
 /** Runs a single scenario as an assertion, for tests in which fast-check generates and shrinks the scenarios. */
 
 import { workerData } from "node:worker_threads";
+import { describeChangedInputs } from "../engine/harness/campaign/changed-inputs.ts";
 import { shrunkFrom } from "../engine/harness/campaign/scenario-arbitrary.ts";
 import { candidateFindings } from "../engine/harness/edits/known-findings.ts";
 import { runAudited } from "../engine/harness/run/audit.ts";
@@ -11,6 +12,7 @@ import type { AnySuite } from "../engine/harness/suite/suite.ts";
 import { printable } from "../engine/narration/text.ts";
 import { findingsForWorkers, loadFindings } from "./bugs/known-findings.ts";
 import { BUILT_IN_NAMES } from "./loader/built-in.ts";
+import { mustCheckInputs } from "./loader/corpus.ts";
 import { refuseIgnoredEdits } from "./loader/edited-sources.ts";
 import { PatchedSuites } from "./loader/patched-suites.ts";
 import { withOnlyProperties } from "./loader/suites.ts";
@@ -62,6 +64,8 @@ export class ScenarioAsserter {
       fc.pre(wanted === undefined);
       throw redactError(error, redactorFor(this.#suite, scenario));
     }
+    const reason = mustCheckInputs(scenario, result) ? describeChangedInputs(this.#suite, scenario, 0) : null;
+    if (reason !== null) result = { ...result, verdict: { kind: "unknown", reason } };
     if (result.verdict.kind !== "holds") result = redactResult(result, redactorFor(this.#suite, scenario));
     const { verdict, hash, remarks = [] } = result;
     if (verdict.kind === "holds") {

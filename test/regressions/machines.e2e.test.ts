@@ -1,10 +1,13 @@
 // @ts-nocheck: users write such simulations without types.
 /** A saved failure of a state machine is red or outdated until its bug is fixed, and then green. */
 import process from "node:process";
+import { load } from "js-yaml";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { digestOf } from "../../src/api/inputs/values.ts";
 import { takeSimulations } from "../../src/engine/harness/suite/registry.ts";
+import { decode } from "../../src/engine/harness/suite/schema.ts";
 import { STRATEGIES } from "../../src/engine/searches/strategies.ts";
+import { assertScenario } from "../../src/entries/scenarios.ts";
 import { always, defineMachine, eventually, fc, noLostWrites, simulate } from "../../src/index.ts";
 import { findAndSave, verdictOf } from "./saved.ts";
 
@@ -114,6 +117,26 @@ describe("a change that hides the bug outdates the test", () => {
     const processes = { a: { isClosed: true } };
     expect(await verdictOf(shop({ processes }), saved)).toContain("but not with the saved ones");
     expect(await verdictOf(shop({ processes, fix: 1 }), saved)).toBe("holds");
+  });
+
+  test("a config, if a copy of the simulation has added the property", async () => {
+    const { properties } = shop();
+    const copyOf = (options) => ({ ...shop({ ...options, properties: [] }), properties });
+    const saved = await findAndSave(copyOf({}));
+    expect(await verdictOf(copyOf({ processes: { a: { isClosed: true } } }), saved)).toContain("outdated");
+  });
+
+  test("a setting whose name resembles that of a credential", () => {
+    expect(digestOf("optional", "env.AUTH_MODE")).not.toBe(digestOf("required", "env.AUTH_MODE"));
+  });
+
+  test("a renamed kind in an arbitrary, but not an added one", async () => {
+    const of = (...kinds) => fc.record({ kind: fc.constantFrom(...kinds), item: fc.nat() });
+    const saved = await findAndSave(shop({ request: of("order") }));
+    const renamed = shop({ request: of("buy"), fix: 1 });
+    expect(await verdictOf(renamed, saved)).toContain("outdated: the form of requests");
+    expect(() => assertScenario(renamed, decode(renamed.schema, load(saved), "file"))).toThrow("outdated");
+    expect(await verdictOf(shop({ request: of("get", "order"), fix: 1 }), saved)).toBe("holds");
   });
 
   test("a failure assumption", async () => {

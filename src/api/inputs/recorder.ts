@@ -7,7 +7,7 @@ import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import { validate } from "../../engine/harness/suite/schema.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { currentTimeZone } from "../../engine/simulator/region.ts";
-import type { Requests } from "../clients/workload.ts";
+import type { ClientStart, Requests } from "../clients/workload.ts";
 import { environmentVariables, variablesReadIn } from "../contract/environment.ts";
 import { isNumberedRequest, SavedRequests } from "./requests.ts";
 import { digestOf, storableCopyOf } from "./values.ts";
@@ -122,6 +122,9 @@ class SimulationInputs implements InputRecorder<Scenario, AnySuite> {
     const values = { ...options() };
     for (const n of numbersIn(scenario))
       if (stored.requests?.[n] === undefined) values[`request(${n})`] = this.#requests.current(n);
+    // A rare or shrunk value can be foreign from the start, so only a change of this list counts.
+    const foreign = storedRequestsIn(scenario, stored).flatMap((request) => this.#requests.foreignFieldsOf(request));
+    if (foreign.length > 0) values["the form of requests"] = [...new Set(foreign)].sort();
     for (const [id, config] of Object.entries(machines?.configs ?? {}))
       if (stored.configs?.[id] === undefined) values[`processes.${id}`] = config;
     for (const name of variables) values[VARIABLE + name] = environmentVariables()[name] ?? null;
@@ -138,6 +141,13 @@ export function withInputs<Suite extends AnySuite>(suite: Suite, sources: InputS
 
 function numbersIn({ workload }: Scenario): readonly number[] {
   return [...new Set(workload.filter(isNumberedRequest).map(({ n }) => n))];
+}
+
+function storedRequestsIn({ workload }: Scenario, { requests }: SavedInputs): readonly unknown[] {
+  return (workload as readonly ClientStart[])
+    .filter(({ kind }) => kind === "request")
+    .map(({ n, generated }) => generated?.value ?? requests?.[n])
+    .filter((request) => request !== undefined);
 }
 
 function storableAmong(entries: readonly (readonly [string | number, unknown])[]): Values | undefined {

@@ -1,11 +1,14 @@
 import { canonicalJson } from "../../../models/kernel/equality.ts";
 import type { SavedInputs } from "../../engine/harness/suite/saved-inputs.ts";
 import type { Operation } from "../../engine/harness/suite/scenario.ts";
+import { groupBy } from "../../engine/simulator/collections.ts";
 import { isArbitrary, ValueSource } from "../clients/generated.ts";
 import type { ClientStart, Requests } from "../clients/workload.ts";
 
 /** More than the requests of any generated run. */
 const SAMPLES = 256;
+/** A field with at most this many values among the samples is an enumeration, such as a kind or a version. */
+const ENUMERATION_MAX = 16;
 
 /** Whether an operation gets its request from the simulation. The value of an arbitrary is in the operation itself. */
 export function isNumberedRequest(operation: Operation): operation is ClientStart {
@@ -20,6 +23,7 @@ export function isNumberedRequest(operation: Operation): operation is ClientStar
 export class SavedRequests {
   readonly #request: Requests<unknown> | undefined;
   #forms: ReadonlySet<string> | undefined;
+  #fields: ReadonlyMap<string, readonly Field[]> | undefined;
 
   constructor(request: Requests<unknown> | undefined) {
     this.#request = request;
@@ -43,6 +47,32 @@ export class SavedRequests {
     this.#forms ??= new Set(Array.from({ length: SAMPLES }, (_, other) => formOf(this.current(other))));
     return this.#forms.has(formOf(saved)) ? structuredClone(saved) : undefined;
   }
+
+  /** Returns the paths of a request's fields that today's requests lack, or at which they never have its value. */
+  foreignFieldsOf(request: unknown): readonly string[] {
+    this.#fields ??= groupBy(
+      Array.from({ length: SAMPLES }, (_, n) => fieldsOf(this.current(n))).flat(),
+      ({ path }) => path,
+    );
+    return fieldsOf(request).flatMap(({ path, value }) => {
+      const values = new Set(this.#fields!.get(path)?.map((field) => field.value));
+      return values.has(value) || values.size > ENUMERATION_MAX ? [] : path;
+    });
+  }
+}
+
+interface Field {
+  readonly path: string;
+  readonly value: unknown;
+}
+
+/** Returns the primitive values in a request. The items of a list share their path. */
+function fieldsOf(value: unknown, path = "", parents: readonly unknown[] = []): readonly Field[] {
+  if (typeof value !== "object" || value === null) return [{ path, value }];
+  if (parents.includes(value) || ArrayBuffer.isView(value)) return [];
+  return Object.entries(value).flatMap(([key, item]) =>
+    fieldsOf(item, Array.isArray(value) ? `${path}[]` : `${path}.${key}`, [...parents, value]),
+  );
 }
 
 /** Requests have the same form if they differ only in numbers, which are mostly derived from `n`. */

@@ -17,6 +17,9 @@ const SECRET_TEXT = new RegExp(
 /** The headers that may hold credentials. */
 export const SECRET_HEADER =
   /auth|cookie|token|secret|pass|credential|session|sig|jwt|csrf|xsrf|(?<!idempotency-?)key/i;
+/** The name of a credential itself. `AUTH_MODE` and `tokenStore` are settings, whose change must be noticed. */
+const CREDENTIAL_NAME =
+  /(authorization|cookie|token|secret|pass(word|wd|phrase)|credentials?|signature|jwt|(api|private|access|secret).?key)$/i;
 const HIDDEN = "hidden";
 /** Shorter values of variables, such as `true`, are in many texts by chance. */
 const SECRET_LENGTH_MIN = 8;
@@ -70,7 +73,7 @@ export function digestOf(value: unknown, name = ""): number {
 
 function describe(value: unknown, name: string, parents: readonly unknown[]): string {
   if (typeof value === "string") {
-    if (SECRET_NAME.test(name) && value.length >= SECRET_LENGTH_MIN) return HIDDEN;
+    if (CREDENTIAL_NAME.test(name) && value.length >= SECRET_LENGTH_MIN) return HIDDEN;
     const folder = workingDirectory();
     return JSON.stringify(folder.length > 1 ? value.replaceAll(`${folder}/`, "./") : value);
   }

@@ -24,6 +24,8 @@ export function currentTest(): object | undefined {
 const UNDECIDED_STATUS = 3;
 const NO_TIMEOUT = 0;
 
+/** The checks that belong to no single test, because they come from a hook or from concurrent tests. */
+const outsideTests: (() => Promise<void>)[] = [];
 const atExit: ((hasPassed: boolean) => void)[] = [];
 
 /**
@@ -39,8 +41,18 @@ export function afterCurrentTest(
   const vitest = worker.__vitest_index__;
   const hook = () => schedule(() => check(task?.result?.state !== "fail" && task?.result?.state !== "skip"));
   if (task?.type === "test") task.context.onTestFinished(hook, NO_TIMEOUT);
-  else if (vitest !== undefined) vitest.afterAll(hook, NO_TIMEOUT);
-  else if (atExit.push(check) === 1) process.once("exit", checkAtExit);
+  else if (vitest !== undefined) {
+    outsideTests.push(hook);
+    checkAfterAllTests();
+  } else if (atExit.push(check) === 1) process.once("exit", checkAtExit);
+}
+
+/** Makes Vitest run the checks that belong to no test. It takes effect only while Vitest collects the tests of a file. */
+export function checkAfterAllTests(): void {
+  if (worker.__vitest_worker__?.current?.type === "test") return;
+  worker.__vitest_index__?.afterAll(async () => {
+    for (const hook of outsideTests.splice(0)) await hook();
+  }, NO_TIMEOUT);
 }
 
 function checkAtExit(status: number): void {

@@ -19,7 +19,11 @@ export function describeChangedInputs(suite: AnySuite, scenario: Scenario, varia
     const more = changes.length > NAMES_MAX ? [`${changes.length - NAMES_MAX} more inputs`] : [];
     return `it is outdated: ${joinNames([...changes.slice(0, NAMES_MAX), ...more])} changed after it was saved. ${advice}`;
   }
-  const outcomes = suite.inputs.withSavedConfigs(scenario).map((former) => outcomeOf(former, scenario, variations));
+  const outcomes = suite.inputs.withSavedConfigs(scenario).map((former) => {
+    // A copy of the simulation may have added the property that was violated.
+    const added = suite.properties.filter(({ id }) => !former.properties.some((own) => own.id === id));
+    return outcomeOf({ ...former, properties: [...former.properties, ...added] }, scenario, variations);
+  });
   // Today's code may need the added fields of a config, so only the version that has them must hold.
   if (!outcomes.includes("sameFailure") && outcomes.at(-1) !== "otherFailure") return null;
   return `it is outdated: it holds with today's configs of the processes, but not with the saved ones. ${advice}`;
