@@ -13,6 +13,7 @@ import { displayPath } from "../../os/files.ts";
 import { CampaignReports } from "../../runner/campaign/reports.ts";
 import { readSource } from "../../runner/coverage/sources.ts";
 import { OutputFiles, suitesOptions } from "../../runner/failure-files.ts";
+import { VERSION } from "../../runner/loader/project.ts";
 import { UsageError } from "../../runner/loader/usage-error.ts";
 import { assertWritable } from "../../runner/loader/writing.ts";
 import { runBaseline } from "../../runner/mutation/baseline.ts";

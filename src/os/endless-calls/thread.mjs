@@ -103,8 +103,8 @@ async function isDebugged(session) {
   const expression = 'process.getBuiltinModule("node:inspector").url()';
   // A pause within an evaluation would never end.
   const query = { expression, disableBreaks: true };
-  const { result } = await session.post("Runtime.evaluate", query);
-  return result.type === "string";
+  const answer = await /** @type {Post} */ (session.post.bind(session))("Runtime.evaluate", query);
+  return typeof answer?.result?.value === "string";
 }
 
 /**
