@@ -16,6 +16,7 @@ export default {
   entry: [
     "test/fixtures/searches/suites.mjs",
     "test/v8-coverage.mjs",
+    "test/fixtures/obligations/*.mjs",
     "src/compat/compat.json",
     "src/{index,vitest,vitest-in-page,kubernetes/cluster/index,entries/*}.ts",
     // Loaded by their URL: threads, module hooks, programs for simulated hosts, and the scripts of pages.

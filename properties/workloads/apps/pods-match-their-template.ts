@@ -8,7 +8,7 @@ import type {
   ReplicaSet,
   StatefulSet,
 } from "../../../models/machinery/kinds/index.ts";
-import { POD_INDEX_LABEL, POD_NAME_LABEL } from "../../../models/machinery/well-known.ts";
+import { POD_INDEX_LABEL, POD_NAME_LABEL, REVISION_HASH_LABEL } from "../../../models/machinery/well-known.ts";
 import { describeMismatch, findMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { toleratedTaints, tolerates } from "../../cluster/desired.ts";
@@ -92,7 +92,7 @@ function wrongStatefulPod(sync: Sync<StatefulSet>, pod: Pod): string | null {
 }
 
 function wrongRevision({ metadata }: Pod, revision: KubeObject | undefined): string {
-  return describeMismatch("revision", revision?.metadata.name, metadata.labels?.["controller-revision-hash"]);
+  return describeMismatch("revision", revision?.metadata.name, metadata.labels?.[REVISION_HASH_LABEL]);
 }
 
 function wrongDaemonPod(sync: Sync<DaemonSet>, pod: Pod): string | null {

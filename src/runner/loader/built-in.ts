@@ -59,7 +59,11 @@ export function preloadingCall(names: readonly string[]) {
   return { module: import.meta.url, name: preloadBuiltIn.name, argument: names };
 }
 
-/** Returns nothing, because a suite cannot leave its thread. */
+/**
+ * Returns nothing, because a suite cannot leave its thread.
+ *
+ * @public
+ */
 export async function preloadBuiltIn(names: readonly string[]): Promise<void> {
   await loadBuiltIn(names);
 }

@@ -67,7 +67,7 @@ test.each([
     "evicts at once without options",
     eviction(),
     { object: { deleteOptions: { gracePeriodSeconds: 0 } } },
-    "without its grace period|grace period of 0 s",
+    "without its grace period|deletionGracePeriodSeconds: expected 30, got 0",
   ],
   [
     "ignores a dry run in an eviction",
