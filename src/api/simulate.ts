@@ -20,6 +20,7 @@ import { machineExploration, scopeOf } from "./exploration.ts";
 import { failureRulesOf, findForbiddenLoss, withFailures } from "./failures.ts";
 import { type FaultFreeRun, faultPointsIn, observeFaultFreeRun } from "./fault-points.ts";
 import { type RunGenerator, requestsAndFaults } from "./faults.ts";
+import { breadthOf } from "./inputs/breadth.ts";
 import { withInputs } from "./inputs/recorder.ts";
 import { withInvariants } from "./invariants/options.ts";
 import { raftResolver, raftRoles } from "./invariants/raft/index.ts";
@@ -280,6 +281,15 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       ...property,
     })),
     rules: [],
+    breadth: () =>
+      breadthOf({
+        ids,
+        asked,
+        faultTargets: simulation.struck ?? ids,
+        failures,
+        isOrdered: Boolean(simulation.connected),
+        request,
+      }),
     ...(failures?.losable.length && { mayStayDown: true }),
     ...recorded,
     arbitrary(profile, _given, campaign) {

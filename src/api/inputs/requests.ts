@@ -1,7 +1,6 @@
 import { canonicalJson } from "../../../models/kernel/equality.ts";
 import type { SavedInputs } from "../../engine/harness/suite/saved-inputs.ts";
 import type { Operation } from "../../engine/harness/suite/scenario.ts";
-import { groupBy } from "../../engine/simulator/collections.ts";
 import { isArbitrary, ValueSource } from "../clients/generated.ts";
 import type { ClientStart, Requests } from "../clients/workload.ts";
 
@@ -23,7 +22,7 @@ export function isNumberedRequest(operation: Operation): operation is ClientStar
 export class SavedRequests {
   readonly #request: Requests<unknown> | undefined;
   #forms: ReadonlySet<string> | undefined;
-  #fields: ReadonlyMap<string, readonly Field[]> | undefined;
+  #values: Map<string, Set<unknown>> | undefined;
 
   constructor(request: Requests<unknown> | undefined) {
     this.#request = request;
@@ -50,14 +49,24 @@ export class SavedRequests {
 
   /** Returns the paths of a request's fields that today's requests lack, or at which they never have its value. */
   foreignFieldsOf(request: unknown): readonly string[] {
-    this.#fields ??= groupBy(
-      Array.from({ length: SAMPLES }, (_, n) => fieldsOf(this.current(n))).flat(),
-      ({ path }) => path,
-    );
     return fieldsOf(request).flatMap(({ path, value }) => {
-      const values = new Set(this.#fields!.get(path)?.map((field) => field.value));
+      const values = this.#valuesByPath().get(path) ?? new Set();
       return values.has(value) || values.size > ENUMERATION_MAX ? [] : path;
     });
+  }
+
+  /** Counts the fields of today's requests that have more than one value. */
+  countVaryingFields(): number {
+    return [...this.#valuesByPath().values()].filter(({ size }) => size > 1).length;
+  }
+
+  #valuesByPath(): ReadonlyMap<string, ReadonlySet<unknown>> {
+    if (this.#values !== undefined) return this.#values;
+    this.#values = new Map();
+    for (let n = 0; n < SAMPLES; n++)
+      for (const { path, value } of fieldsOf(this.current(n)))
+        this.#values.set(path, (this.#values.get(path) ?? new Set()).add(value));
+    return this.#values;
   }
 }
 

@@ -61,8 +61,10 @@ describe("a property", () => {
     ["confirmed", ["crashed", "p"], EARLIER],
     ["weaker", ["p", "rival"], EARLIER],
     ["unconfirmed", ["crashed", "crashed", "p"], EARLIER],
-    ["substituted", ["rival", "p"], REWRITTEN],
-    ["unconfirmed", ["rival", "added"], REWRITTEN],
+    ["weaker", ["rival", "p"], REWRITTEN],
+    ["substituted", ["p", "p", "rival", "p"], REWRITTEN],
+    ["substituted", ["rival", "rival", "rival", "rival", "p"], REWRITTEN],
+    ["unconfirmed", ["p", "p", "rival", "added"], REWRITTEN],
   ])("is %s after %j", async (kind, results, present) => {
     expect(await retryProperty(planFor([1, 1], present), testerWith(results))).toMatchObject({ kind });
   });

@@ -1,9 +1,11 @@
 /** `mutate --baseline`: checks that each property still kills a few of the mutants that it killed in an earlier report. */
 import type { PropertyRetrial, TestedMutant } from "../../engine/harness/results/mutation.ts";
+import { describeChange } from "../../engine/reporters/mutation/text.ts";
 import { groupBy } from "../../engine/simulator/collections.ts";
 import { findCounterparts } from "./counterparts.ts";
 import type { EarlierKill, EarlierReport } from "./earlier-report.ts";
 import type { PlannedMutant } from "./mutants.ts";
+import { mutatedSource } from "./patches.ts";
 
 /** The default number of runs. */
 export const RETRIAL_RUNS = 200;
@@ -16,11 +18,20 @@ const MUTANTS_MAX = 8;
 const RUNS_MARGIN = 20;
 /** The runs for each substitute. They are few, because most substitutes do not concern the property. */
 const SUBSTITUTE_RUNS = 20;
+const CONTROLS_MAX = 3;
+
+interface RestoredMutant {
+  readonly mutant: PlannedMutant;
+  /** Other killed mutants of that version. Unless one of them is killed again, the test no longer fits the version. */
+  readonly controls: readonly PlannedMutant[];
+}
 
 export interface RetrialPlan {
   readonly property: string;
   /** Today's counterparts of mutants that the property has killed. */
   readonly mutants: readonly PlannedMutant[];
+  /** Killed mutants of code that has been rewritten. Each puts back the earlier version of its whole file. */
+  readonly restored: readonly RestoredMutant[];
   /** The mutants of new and rewritten code. The property must kill one of them if no counterpart is left to try. */
   readonly substitutes: readonly PlannedMutant[];
   /** The other properties of the earlier report, which would hide this one's weakness if their kills counted. */
@@ -47,16 +58,41 @@ export function planRetrials(
   const unknown = present.filter((mutant) => !known.has(mutant));
   return [...groupBy(earlier.kills, ({ property }) => property)].map(([property, kills]) => {
     const found = kills.filter(({ mutant }) => counterparts.has(mutant));
+    const rewritten = kills.filter(({ mutant }) => !counterparts.has(mutant));
+    const restored = chooseKills(rewritten, runs)
+      .filter((kill) => isReliable(kill, runs))
+      .flatMap(({ mutant }) => {
+        const file = present.find((one) => one.file.path === mutant.file.path)?.file;
+        if (file === undefined) return [];
+        const others = kills.filter((kill) => kill.mutant !== mutant && kill.mutant.file.path === file.path);
+        const easiest = others.toSorted((a, b) => a.runs - b.runs).slice(0, CONTROLS_MAX);
+        return { mutant: restore(mutant, file), controls: easiest.map((kill) => restore(kill.mutant, file)) };
+      });
     const nearnessOf = ({ file, mutator }: PlannedMutant): number =>
       Number(kills.some(({ mutant }) => mutant.file.path === file.path)) +
       Number(kills.some(({ mutant }) => mutant.mutator === mutator));
     return {
       property,
       mutants: chooseKills(found, runs).map(({ mutant }) => counterparts.get(mutant)!),
+      restored,
       substitutes: unknown.toSorted((a, b) => nearnessOf(b) - nearnessOf(a)),
       rivals: earlier.properties.filter((id) => id !== property),
     };
   });
+}
+
+/** Returns a mutant that replaces today's file with an earlier mutant's version of it. */
+function restore(earlier: PlannedMutant, file: PlannedMutant["file"]): PlannedMutant {
+  const whole = { start: 0, end: file.source.length, replacement: mutatedSource(earlier) };
+  return { ...earlier, ...whole, file, counter: null, branches: [], earlierChange: describeChange(earlier) };
+}
+
+function isReliable(kill: EarlierKill, runs: number): boolean {
+  return kill.runs === 1 || kill.runs * RUNS_MARGIN <= runs;
+}
+
+function hasSurvived({ outcome }: TestedMutant): boolean {
+  return !["killed", "crashed", "timedOut"].includes(outcome.kind);
 }
 
 /**
@@ -65,7 +101,7 @@ export function planRetrials(
  */
 function chooseKills(kills: readonly EarlierKill[], runs: number): readonly EarlierKill[] {
   const hardestFirst = kills.toSorted((a, b) => b.runs - a.runs);
-  const reliable = hardestFirst.filter((kill) => kill.runs === 1 || kill.runs * RUNS_MARGIN <= runs);
+  const reliable = hardestFirst.filter((kill) => isReliable(kill, runs));
   if (reliable.length === 0) return hardestFirst.slice(-1);
   const byFunction = groupBy(reliable, ({ mutant }) => mutant.within.function);
   const turnOf = (kill: EarlierKill): number => byFunction.get(kill.mutant.within.function)!.indexOf(kill);
@@ -74,16 +110,28 @@ function chooseKills(kills: readonly EarlierKill[], runs: number): readonly Earl
 
 /** Tries the mutants of one property, up to the first that it no longer kills. Returns null after an interrupt. */
 export async function retryProperty(
-  { property, mutants, substitutes, rivals }: RetrialPlan,
+  { property, mutants, restored, substitutes, rivals }: RetrialPlan,
   test: MutantTester,
 ): Promise<PropertyRetrial | null> {
   const tried: TestedMutant[] = [];
+  // A new property may kill a mutant too, because the earlier one may have been renamed or divided.
+  const mayKill = (id: string) => !rivals.includes(id);
   for (const mutant of mutants) {
-    // A new property may kill it too, because the earlier one may have been renamed or divided.
-    const tested = await test(mutant, { mayKill: (id) => !rivals.includes(id) });
+    const tested = await test(mutant, { mayKill });
     if (tested === null) return null;
     tried.push(tested);
-    if (!["killed", "crashed", "timedOut"].includes(tested.outcome.kind)) return { property, kind: "weaker", tried };
+    if (hasSurvived(tested)) return { property, kind: "weaker", tried };
+  }
+  // A new bug often rewrites the very line whose mutants show that the test has become weaker. These kills confirm
+  // nothing, because the earlier file may fail today's test even without a mutant.
+  for (const { mutant, controls } of restored) {
+    const tested = await test(mutant, { mayKill });
+    if (tested === null) return null;
+    for (const control of hasSurvived(tested) ? controls : []) {
+      const outcome = (await test(control, { mayKill, runsMax: SUBSTITUTE_RUNS }))?.outcome;
+      if (outcome === undefined) return null;
+      if (outcome.kind === "killed") return { property, kind: "weaker", tried: [...tried, tested] };
+    }
   }
   if (tried.some(({ outcome }) => outcome.kind === "killed")) return { property, kind: "confirmed", tried };
   for (const mutant of substitutes) {

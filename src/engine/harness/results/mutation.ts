@@ -23,6 +23,8 @@ export interface Mutant {
   readonly from: Position;
   readonly to: Position;
   readonly replacement: string;
+  /** Set if the replacement is an earlier version of the file with one change, which this text describes. */
+  readonly earlierChange?: string;
 }
 
 /** Identifies a generated run of a campaign by its suite and number. */

@@ -107,6 +107,7 @@ const SUBJECT_FIELDS = {
 
 /** The work that was planned. */
 const PLAN_FIELDS = {
+  breadth: optional(CountsByName, "For a simulation: counts of what it tries, such as its processes that may fail."),
   plannedRuns: optional(Schema.NullOr(Count), "The planned runs of all parts; null if only time limits them."),
   plannedFiles: optional(Count, "How many corpus files were to run."),
   defaultRuns: optional(Count, "How many runs the suite gets by default. A pass with fewer says so."),

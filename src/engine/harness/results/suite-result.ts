@@ -75,6 +75,7 @@ export function suiteResultOf(
       runsToReach: Math.min(plan.profile.runs, suite.profiles["quick"]?.runs ?? plan.profile.runs),
     }),
     defaultRuns: suite.profiles["quick"]?.runs ?? plan.profile.runs,
+    ...(suite.breadth !== undefined && { breadth: suite.breadth() }),
     corpus: corpus.runs,
     mended: [],
     knownFindings: [],

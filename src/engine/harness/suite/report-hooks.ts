@@ -40,6 +40,8 @@ export interface ReportHooks<T extends MachineTypes, S> {
   remarks?(scenario: S): readonly string[];
   /** A sentence about the kind of campaign, for a suite that has several kinds. Reports show it beside the verdict. */
   readonly campaign?: string;
+  /** Counts what the suite tries, by plural nouns such as `processes`. A lower count fails against a baseline. */
+  breadth?(): Readonly<Record<string, number>>;
   /** For each service that has several implementations, the one in use, keyed by host. Recorded in results. */
   readonly engines?: Readonly<Record<ProcessId, string>>;
   /** The SHA-256 of each Go program's module, by its main package. Results and failure files record it. */

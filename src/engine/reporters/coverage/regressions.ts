@@ -67,6 +67,7 @@ export function regressionsOf(result: CampaignResult, baseline: CampaignResult):
       const comparison: Comparison = { now, before, isExact, chanceMax };
       return [
         ...lostProperties(comparison),
+        ...lostBreadth(comparison),
         ...lostFaults(comparison),
         ...lostSituations(comparison),
         ...unfailingProperties(comparison),
@@ -118,12 +119,20 @@ function lostProperties({ now, before }: Comparison): readonly string[] {
   });
 }
 
+function lostBreadth({ now, before }: Comparison): readonly string[] {
+  return Object.entries(before.breadth ?? {}).flatMap(([noun, earlier]) => {
+    const count = now.breadth?.[noun] ?? earlier;
+    return count < earlier ? `${now.suite} has fewer ${noun}: ${count}, but ${earlier} in the baseline. ${REMEDY}` : [];
+  });
+}
+
 function lostFaults(comparison: Comparison): readonly string[] {
   const { now, before } = comparison;
   const kinds = Object.keys(before.faults).filter(
     (kind) => !now.faults[kind] && before.faults[kind]! >= reliableHits(comparison),
   );
-  if (kinds.length === 0) return [];
+  // Violations end runs before their faults.
+  if (kinds.length === 0 || now.violations.length > 0) return [];
   return [`${now.suite} no longer injects ${joinNames(kinds, kinds.length)}; the baseline did. ${REMEDY}`];
 }
 

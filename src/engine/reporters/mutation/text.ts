@@ -34,6 +34,7 @@ export function originalOf({ file, start, end }: Mutant): string {
 
 /** Formats a mutant's change on one line: `a < b → a <= b`. */
 export function describeChange(mutant: Mutant): string {
+  if (mutant.earlierChange !== undefined) return `${mutant.earlierChange}, in the baseline's version of the file`;
   const texts = [originalOf(mutant), mutant.replacement].map((text) => text.replace(/\s+/g, " "));
   return texts.map((text) => truncateMiddle(text, 120)).join(" → ");
 }
