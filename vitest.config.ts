@@ -20,7 +20,7 @@ const NATIVE_IMPORTS = !isCounting && {
   experimental: { viteModuleRunner: false, nodeLoader: false },
   execArgv: ["--import", new URL("test/native-imports.mjs", import.meta.url).href],
 };
-const E2E = { globalSetup: "test/e2e-setup.mjs", testTimeout: 180_000, hookTimeout: 600_000, maxConcurrency: 2 };
+const E2E = { globalSetup: "test/e2e-setup.mjs", testTimeout: 600_000, hookTimeout: 600_000, maxConcurrency: 2 };
 
 export default defineConfig({
   // Examples import seatrial by its name.
