@@ -16,6 +16,7 @@ export { redis } from "./sandbox/redis/index.ts";
 /** Checks the options of a simulation of a program, and creates its suite. */
 export function programSuite(name: string, simulation: ProgramSimulation): SimulationSuite<ProgramTypes> {
   checkProgramOptions({ ...simulation });
-  const suite = createSuite(name, deployedProgram(withInvariants(simulation)));
+  const { request } = simulation;
+  const suite = createSuite(name, { ...deployedProgram(withInvariants(simulation)), ...(request && { request }) });
   return withInputs(suite, programInputs(suite, simulation));
 }

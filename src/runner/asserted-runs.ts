@@ -26,7 +26,8 @@ export class AssertedRuns {
   readonly #tally = new BatchCollector();
   readonly #checked = new Set<string>();
   #generated = 0;
-  #hasThrown = false;
+  /** The number of runs before the latest assertion that has thrown. */
+  #runsAtThrow = Number.NEGATIVE_INFINITY;
 
   constructor(suite: AnySuite) {
     this.#suite = suite;
@@ -42,7 +43,7 @@ export class AssertedRuns {
       const result = assert();
       if (shrunkFrom(scenario) === undefined) addRun(this.#tally.sums, result);
     } catch (error) {
-      this.#hasThrown = true;
+      this.#runsAtThrow = this.#tally.sums.runs;
       throw error;
     }
     if (isGenerated(scenario)) this.#generated++;
@@ -53,7 +54,7 @@ export class AssertedRuns {
   assertDecided(): void {
     const { runs } = this.#tally.sums;
     // A test that passes although an assertion has thrown has expected that failure, which has cut its runs short.
-    if (runs === 0 || (this.#hasThrown && runs < SAMPLE_MIN)) return;
+    if (runs === 0 || runs - this.#runsAtThrow < SAMPLE_MIN) return;
     const { verdict, unmet } = decideSuite(this.#result(), { shard: WHOLE });
     const { name } = this.#suite;
     if (verdict !== "holds") {

@@ -123,7 +123,9 @@ class SimulationInputs implements InputRecorder<Scenario, AnySuite> {
     for (const n of numbersIn(scenario))
       if (stored.requests?.[n] === undefined) values[`request(${n})`] = this.#requests.current(n);
     // A rare or shrunk value can be foreign from the start, so only a change of this list counts.
-    const foreign = storedRequestsIn(scenario, stored).flatMap((request) => this.#requests.foreignFieldsOf(request));
+    const foreign = storedRequestsIn(scenario, stored).flatMap((request, i) =>
+      this.#requests.foreignFieldsOf(request).map((path) => i + path),
+    );
     if (foreign.length > 0) values["the form of requests"] = [...new Set(foreign)].sort();
     for (const [id, config] of Object.entries(machines?.configs ?? {}))
       if (stored.configs?.[id] === undefined) values[`processes.${id}`] = config;

@@ -6,7 +6,7 @@ import type { ClientStart, Requests } from "../clients/workload.ts";
 
 /** More than the requests of any generated run. */
 const SAMPLES = 256;
-/** A field with at most this many values among the samples is an enumeration, such as a kind or a version. */
+/** A field with at most this many values among the samples is an enumeration, unless its numbers vary. */
 const ENUMERATION_MAX = 16;
 
 /** Whether an operation gets its request from the simulation. The value of an arbitrary is in the operation itself. */
@@ -51,7 +51,8 @@ export class SavedRequests {
   foreignFieldsOf(request: unknown): readonly string[] {
     return fieldsOf(request).flatMap(({ path, value }) => {
       const values = this.#valuesByPath().get(path) ?? new Set();
-      return values.has(value) || values.size > ENUMERATION_MAX ? [] : path;
+      const isFree = values.size > (typeof value === "number" || /\d/.test(String(value)) ? 1 : ENUMERATION_MAX);
+      return isFree || values.has(value) ? [] : path;
     });
   }
 

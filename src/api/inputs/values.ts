@@ -19,7 +19,7 @@ export const SECRET_HEADER =
   /auth|cookie|token|secret|pass|credential|session|sig|jwt|csrf|xsrf|(?<!idempotency-?)key/i;
 /** The name of a credential itself. `AUTH_MODE` and `tokenStore` are settings, whose change must be noticed. */
 const CREDENTIAL_NAME =
-  /(authorization|cookie|token|secret|pass(word|wd|phrase)|credentials?|signature|jwt|(api|private|access|secret).?key)$/i;
+  /(authorization|_auth|cookie|token|secret|_pass|pass(word|wd|phrase)|credentials?|signature|jwt|(api|private|access|secret).?key\w*)$/i;
 const HIDDEN = "hidden";
 /** Shorter values of variables, such as `true`, are in many texts by chance. */
 const SECRET_LENGTH_MIN = 8;

@@ -75,7 +75,8 @@ export function suiteResultOf(
       runsToReach: Math.min(plan.profile.runs, suite.profiles["quick"]?.runs ?? plan.profile.runs),
     }),
     defaultRuns: suite.profiles["quick"]?.runs ?? plan.profile.runs,
-    ...(suite.breadth !== undefined && { breadth: suite.breadth() }),
+    // The measures call the user's code, which may be what has ended a worker.
+    ...(suite.breadth !== undefined && tally.faults.length === 0 && { breadth: suite.breadth() }),
     corpus: corpus.runs,
     mended: [],
     knownFindings: [],
