@@ -1,6 +1,6 @@
 /** Divides the arguments of a condition into the data that a probe may damage, and the rest, such as ids and configs. */
 import { isObject, type MachineTypes } from "../../models/kernel/index.ts";
-import type { ConditionOutcome, ConditionSample } from "../engine/checkers/condition-samples.ts";
+import type { ConditionOutcome, ConditionSample, ProcessSelector } from "../engine/checkers/condition-samples.ts";
 import { isProgramConfig } from "../engine/harness/suite/sandbox.ts";
 import type { ProcessView } from "../engine/simulator/system.ts";
 import { outcomeOf, type ResultReader } from "./condition-results.ts";
@@ -13,7 +13,7 @@ import { readCode } from "./mistakes/syntax.ts";
 type Process = ProcessView<MachineTypes> & { readonly machine?: unknown };
 type Data = Record<string, unknown>;
 /** Builds an argument from the data. It reads a field of the data only when the condition does. */
-type Builder = (data: Data, runningMax?: number) => unknown;
+type Builder = (data: Data, select?: ProcessSelector) => unknown;
 
 /** The meaning of an argument of a condition. */
 export type ArgumentKind = "processes" | "services" | "history" | "messages" | "memory" | "view";
@@ -35,8 +35,8 @@ export function sampleOf(
 ): ConditionSample {
   const parts = new Parts();
   const builders = parameters.map((parameter, i) => parts.add(parameter, seen[i]));
-  const evaluate = (data: object, runningMax?: number): ConditionOutcome => {
-    const given = builders.map((build) => build(data as Data, runningMax));
+  const evaluate = (data: object, select?: ProcessSelector): ConditionOutcome => {
+    const given = builders.map((build) => build(data as Data, select));
     const outcome = outcomeOf(() => (holds as AnyCondition)(...given), kind);
     return outcome === "empty" && kind === "eventually" && reader.skipsTest(given) ? "fails" : outcome;
   };
@@ -59,7 +59,7 @@ class Parts {
     switch (kind) {
       case "processes": {
         const builders = (value as Process[]).map((process) => this.#addProcess(process));
-        return (data, runningMax) => builders.slice(0, runningMax).map((build) => build(data));
+        return (data, select) => (select?.(builders) ?? builders).map((build) => build(data));
       }
       case "services": {
         const builders = Object.values(value as Process[]).map((one) => [one.id, this.#addProcess(one)] as const);
@@ -126,7 +126,7 @@ class Parts {
             query(data, given),
       ];
     });
-    return (data, runningMax) => Object.fromEntries(members.map(([name, build]) => [name, build(data, runningMax)]));
+    return (data, select) => Object.fromEntries(members.map(([name, build]) => [name, build(data, select)]));
   }
 }
 

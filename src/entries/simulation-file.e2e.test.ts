@@ -21,7 +21,7 @@ async function run(text: string) {
     ["run", file, "--seed", "1", "--runs", "1", "--no-shrink", "--no-corpus"],
     folder,
   );
-  return `${status} ${stdout}${stderr}`.replace(/\s+/g, " ");
+  return `${status} ${stdout}${stderr.replace(/^seatrial .*: running .*\n/, "")}`.replace(/\s+/g, " ");
 }
 
 test("arguments and variables reach the program as they are written, also from a file with a BOM and CRLF", async () => {

@@ -16,6 +16,7 @@ test.each([
   ["processes that get requests: 1", { requestTo: ["a"] }],
   ["processes that may fail: 2", { failures: [{ of: ["a"], atMost: 0 }] }],
   ["processes that may be down at once: 1", { failures: [{ atMost: 1 }] }],
+  ["processes that restart: 2", { failures: [{ of: ["a"], restarts: false }] }],
   ["links that may reorder messages: 0", { connected: true }],
   ["fields that vary between requests: 0", { request: () => ({ kind: "put", n: 1 }) }],
 ])("a baseline notices fewer %s", (words, changes) => {

@@ -27,6 +27,7 @@ export function breadthOf({ ids, asked, faultTargets, failures, isOrdered, reque
     "processes that get requests": asked.length,
     "processes that may fail": faultTargets.filter((id) => mayStop(id, [])).length,
     "processes that may be down at once": down.length,
+    "processes that restart": faultTargets.filter((id) => failures?.restarts(id) ?? true).length,
     "processes that may stay down": failures?.losable.length ?? 0,
     "links that may reorder messages": isOrdered ? 0 : ids.length * (ids.length - 1),
     "fields that vary between requests": new SavedRequests(request).countVaryingFields(),

@@ -6,6 +6,8 @@
  */
 export type ConditionOutcome = "holds" | "empty" | "fails" | "invalid";
 
+export type ProcessSelector = <Process>(running: readonly Process[]) => readonly Process[];
+
 /** The arguments of one call of a condition. */
 export interface ConditionSample {
   /**
@@ -18,9 +20,9 @@ export interface ConditionSample {
   /**
    * Calls the condition on a copy of `data`, which may be damaged.
    *
-   * @param runningMax the most processes that the condition sees
+   * @param select chooses the processes that the condition sees
    */
-  evaluate(data: object, runningMax?: number): ConditionOutcome;
+  evaluate(data: object, select?: ProcessSelector): ConditionOutcome;
   /** Returns source text, whose words and literals suggest further values for damaged copies. */
   sources(): { readonly ofSystem: string; readonly ofCondition: string };
 }

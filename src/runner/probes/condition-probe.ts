@@ -14,6 +14,7 @@ const CALL_WORK = 30;
 /** Damage can make a loop endless that reads nothing. Only real time ends it, so this limit is far above any call. */
 const TIMEOUT_MS = 1000;
 const TIMEOUTS_MAX = 3;
+const REPEATS = 10;
 /** Each timeout needs a thread, so one covers this much work. */
 const SLICE_WORK = 3000;
 
@@ -96,6 +97,16 @@ export class ConditionProbe implements ConditionSampler {
     this.#damage.learnCode(this.#samples[0]?.sources().ofCondition ?? "");
   }
 
+  /** Shows the condition each process several times. No bug can do that, but it trips an assertion about their number. */
+  repeatProcesses(): void {
+    const sample = this.#samples.at(-1);
+    if (sample === undefined) return;
+    const data = plainCopy(sample.data, () => {});
+    runWithTimeout(() => {
+      this.hasFailed ||= sample.evaluate(data, (all) => Array.from({ length: REPEATS }, () => all).flat()) === "fails";
+    });
+  }
+
   /** Calls the condition until it has done so much work, counted in reads, or `isDone` says so. */
   search(work: number, isDone: () => boolean): void {
     const end = this.#work + work;
@@ -117,7 +128,7 @@ export class ConditionProbe implements ConditionSampler {
   /** A condition that reads no data may count the running processes. For any other, this would only trip a guard. */
   #stopProcesses(): void {
     const { data, names, evaluate } = this.#samples.at(-1)!;
-    const running = names.findLastIndex((_, count) => evaluate(data, count) === "fails");
+    const running = names.findLastIndex((_, count) => evaluate(data, (all) => all.slice(0, count)) === "fails");
     this.hasFailed ||= running >= 0;
     if (running > 0 && !this.#labels.has("fails")) this.#labels.set("fails", new Set());
   }

@@ -92,5 +92,6 @@ function isChecking(probe: ConditionProbe, isLiveness: boolean, work: number): b
     probe.useOwnWords();
     probe.search(RUNS_FOR_MEANING * work, () => probe.hasFailed && !isLiveness);
   }
+  if (!probe.hasFailed && !isLiveness) probe.repeatProcesses();
   return isLiveness ? probe.isEmptyAfterTest : probe.hasFailed;
 }
