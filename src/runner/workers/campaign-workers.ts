@@ -1,4 +1,5 @@
 import { availableParallelism } from "node:os";
+import { lastingCacheDirectory } from "../../os/cache-directory.ts";
 import { type PoolOptions, WorkerPool } from "./pool.ts";
 
 /** The options of a command that decide how its workers start. */
@@ -23,6 +24,8 @@ export class CampaignWorkers {
     const { workers = availableParallelism(), runs = Number.POSITIVE_INFINITY, shard, scenario, coverage } = options;
     const mayNeedFewer = scenario !== undefined || runs / (shard?.of ?? 1) < workers;
     if (coverage === true || (workers > 1 && mayNeedFewer)) return;
+    // A temporary cache must come from this thread, because a worker would never remove one of its own.
+    if (lastingCacheDirectory("node") === null) return;
     this.#pool = new WorkerPool({ workers, suites: modules });
     this.#pool.preload(builtIn);
   }
