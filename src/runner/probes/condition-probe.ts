@@ -1,5 +1,10 @@
 import { createContext, Script } from "node:vm";
-import type { ConditionOutcome, ConditionSample, ConditionSampler } from "../../engine/checkers/condition-samples.ts";
+import type {
+  ConditionOutcome,
+  ConditionSample,
+  ConditionSampler,
+  ProcessSelector,
+} from "../../engine/checkers/condition-samples.ts";
 import { Damage } from "./damage.ts";
 import { copyAt, type Place, plainCopy, rootOf, watchedCopy } from "./places.ts";
 
@@ -99,11 +104,14 @@ export class ConditionProbe implements ConditionSampler {
 
   /** Shows the condition each process several times. No bug can do that, but it trips an assertion about their number. */
   repeatProcesses(): void {
-    const sample = this.#samples.at(-1);
-    if (sample === undefined) return;
-    const data = plainCopy(sample.data, () => {});
+    const repeat: ProcessSelector = (all) => Array.from({ length: REPEATS }, () => all).flat();
+    const fails = ({ data, evaluate }: ConditionSample) =>
+      evaluate(
+        plainCopy(data, () => {}),
+        repeat,
+      ) === "fails";
     runWithTimeout(() => {
-      this.hasFailed ||= sample.evaluate(data, (all) => Array.from({ length: REPEATS }, () => all).flat()) === "fails";
+      this.hasFailed ||= this.#samples.some(fails);
     });
   }
 
