@@ -1,4 +1,6 @@
 import { describe, expect, test } from "vitest";
+import { accessOf } from "./auth/request-info.ts";
+import { parseApiRequest } from "./requests.ts";
 import { TestApi } from "./testing.ts";
 
 const api = new TestApi();
@@ -273,5 +275,50 @@ describe("custom resources", () => {
     expect(api.ask("GET", widgets).code).toBe(404);
     api.ask("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition);
     expect(api.ask("GET", widgets).body.items).toEqual([]);
+  });
+});
+
+describe("the deprecated paths of watches", () => {
+  const parse = (url: string) => parseApiRequest({ method: "GET", url, headers: {}, body: "" });
+
+  test.each([
+    ["/api/v1", "configmaps"],
+    ["/api/v1", "namespaces"],
+    ["/api/v1", "namespaces/default"],
+    ["/api/v1", "namespaces/default/configmaps/one"],
+    ["/apis/apps/v1", "namespaces/default/deployments"],
+  ])("%s/watch/%s equals the watch by query, whatever its own query says", (root, rest) => {
+    const asked = parse(`${root}/watch/${rest}?resourceVersion=7&watch=false`);
+    expect(asked).toMatchObject({ kind: "watch", request: { resourceVersion: "7" } });
+    expect(asked).toEqual(parse(`${root}/${rest}?resourceVersion=7&watch=true`));
+  });
+
+  test.each([
+    ["DELETE", "/api/v1/watch/namespaces/default/configmaps/one", 405],
+    ["GET", "/api/v1/watch/namespaces/default/pods/one/status", 404],
+    ["GET", "/apis/authorization.k8s.io/v1/watch/subjectaccessreviews", 404],
+  ])("%s %s gets %i", (method, url, code) => {
+    expect(api.ask(method, url).code).toBe(code);
+  });
+
+  test("they need the permission to watch", () => {
+    const parts = "api/v1/watch/namespaces/shop/secrets".split("/");
+    expect(accessOf("GET", parts, new URLSearchParams("fieldSelector=metadata.name=one"), false)).toEqual({
+      verb: "watch",
+      group: "",
+      resource: "secrets",
+      subresource: "",
+      namespace: "shop",
+      name: "",
+    });
+  });
+
+  test("OpenAPI lists them, because the package kubernetes-client derives its methods from there", () => {
+    const paths = Object.keys(api.ask("GET", "/openapi/v3/apis/apps/v1").body.paths);
+    expect(paths.filter((path) => /watch.*deployments/.test(path))).toEqual([
+      "/apis/apps/v1/watch/namespaces/{namespace}/deployments",
+      "/apis/apps/v1/watch/deployments",
+      "/apis/apps/v1/watch/namespaces/{namespace}/deployments/{name}",
+    ]);
   });
 });

@@ -92,6 +92,7 @@ function route(
   const place = isObject ? parseResourcePath(parts, custom) : null;
   if (place === null) return answered(nothingAt(parts));
   const { resource, subresource } = place;
+  if (place.isWatch && http.method !== "GET") throw NOT_ALLOWED;
   // Across namespaces, objects can only be listed and watched.
   if (resource.namespaced && place.namespace === "" && (http.method === "POST" || http.method === "DELETE")) {
     if (resource.defined === undefined) throw NOT_ALLOWED;
@@ -201,7 +202,8 @@ function toApiRequest(
   switch (http.method) {
     case "GET":
     case "HEAD": {
-      if (isTrue(text("watch"))) return { kind: "watch", request: watchOf(place, query, selection), resource, form };
+      if (place.isWatch || isTrue(text("watch")))
+        return { kind: "watch", request: watchOf(place, query, selection), resource, form };
       if (name !== "") return call({ verb: "get", ...at, subresource, resourceVersion });
       const match = text("resourceVersionMatch");
       if (match !== "" && match !== "Exact" && match !== "NotOlderThan")

@@ -1,5 +1,6 @@
 import type { Access } from "../../../../../models/apiserver/authorization/rules.ts";
 import { parseFieldSelector } from "../../../../../models/machinery/selectors.ts";
+import { segmentsAfterVersion } from "../resource-paths.ts";
 
 const VERBS: Readonly<Record<string, string>> = {
   POST: "create",
@@ -19,12 +20,14 @@ const VERBS: Readonly<Record<string, string>> = {
 export function accessOf(method: string, parts: readonly string[], query: URLSearchParams, isWatch: boolean): Access {
   const start = parts[0] === "api" ? 2 : parts[0] === "apis" ? 3 : parts.length;
   if (parts.length <= start) return { verb: method.toLowerCase(), path: `/${parts.join("/")}` };
-  const rest = parts.slice(start);
+  const { segments: rest, isWatch: isWatchPath } = segmentsAfterVersion(parts);
   // A namespace is in itself, so a Role can allow to read it.
   const namespace = rest[0] === "namespaces" ? (rest[1] ?? "") : "";
   const isInside = namespace !== "" && rest.length > 2 && rest[2] !== "status" && rest[2] !== "finalize";
   const [resource = "", name = "", subresource = ""] = isInside ? rest.slice(2) : rest;
   const at = { group: start === 2 ? "" : parts[1]!, resource, subresource, namespace };
+  // Kubernetes does not look at the field selector of such a path.
+  if (isWatchPath) return { verb: "watch", ...at, name };
   const verb = VERBS[method] ?? "";
   if (verb === "get" && isWatch) return { verb: "watch", ...at, name: name || selectedName(query) };
   if (name !== "") return { verb, ...at, name };

@@ -147,7 +147,7 @@ function operationsOf(resources: readonly ServedResource[], isVersion2: boolean)
     names.map((name) => ({ name, in: "query", ...(isVersion2 ? { type } : { schema: { type } }) })),
   );
   const paths: Record<string, object> = {};
-  for (const { group, version, kind, apiVersion, namespaced, plural, verbs, subresources } of resources) {
+  for (const { group, version, kind, apiVersion, namespaced, plural, verbs, subresources, defined } of resources) {
     const root = `/${group === "" ? "api" : "apis"}/${apiVersion}`;
     const own = { group, version, kind };
     const operation = (action: string, of: object) => ({
@@ -174,6 +174,11 @@ function operationsOf(resources: readonly ServedResource[], isVersion2: boolean)
         own,
       );
     for (const part of subresources) paths[`${collection}/{name}/${part.name}`] = onObject(part.verbs, part.kind);
+    // Kubernetes publishes the deprecated paths of watches only for built-in kinds.
+    if (defined !== undefined || !verbs.includes("watch")) continue;
+    const watched = `${root}/watch${collection.slice(root.length)}`;
+    for (const path of [watched, `${root}/watch/${plural}`]) paths[path] = { get: operation("watchlist", own) };
+    paths[`${watched}/{name}`] = { get: operation("watch", own) };
   }
   return paths;
 }
