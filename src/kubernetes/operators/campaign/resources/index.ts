@@ -91,8 +91,8 @@ export function resourceWorkloads(
   const refusals = new Map(all.map((subject) => [subject, refusalOf(subject)]));
   const subjects = all.filter((subject) => refusals.get(subject) === null);
   const unused = objects
-    .filter((one) => one.kind === "CustomResourceDefinition" && !all.some(({ definition }) => definition === one))
-    .map(({ metadata }) => metadata.name);
+    .flatMap(({ kind, metadata }) => (kind === "CustomResourceDefinition" ? metadata.name : []))
+    .filter((name) => !all.some(({ resource }) => resource === name));
   // A chart may install dozens of custom resources. The samples say which ones the user cares about.
   const asked = subjects.filter((subject) => sampled.some((one) => identityOf(one) === identityOf(subject)));
   const wanted = new Set(asked.flatMap((one) => [one, ...referencesOf(one, subjects)]));

@@ -56,6 +56,16 @@ describe("workloads from samples", () => {
     expect(remarks).toEqual(["no workload creates backups.example.com, of which there is no sample"]);
   });
 
+  test("a null in a schema below `items` is an empty schema", () => {
+    const oneOf = [{ properties: { colour: null }, required: ["colour"] }];
+    const items = { type: "object", properties: { colour: { type: "string" } }, oneOf };
+    const lamps = definition("Lamp", "lamps", { bulbs: { type: "array", items } });
+    const countWith = (bulb: object) =>
+      resourceWorkloads(undefined, [lamps], [resource("Lamp", "one", { bulbs: [bulb] })])!.listed.length;
+    expect(countWith({ colour: "red" })).toBeGreaterThan(0);
+    expect(countWith({})).toBe(0);
+  });
+
   test("samples come before the custom resources that the manifests install", () => {
     const { listed } = resourceWorkloads(undefined, [...DEFINITIONS, resource("Backup", "daily", {})], [STORE])!;
     expect(listed.findIndex(({ name }) => name.startsWith("Backup daily"))).toBe(5);

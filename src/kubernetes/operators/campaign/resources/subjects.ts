@@ -4,21 +4,32 @@ import {
   storedVersionOf,
   versionOf,
 } from "../../../../../models/apiserver/kinds/custom/schema.ts";
+import { memoized } from "../../../../../models/kernel/index.ts";
 import type { ResourceName } from "../../../../../models/machinery/api.ts";
 import type { KubeObject, UnstructuredObject } from "../../../../../models/machinery/kinds/index.ts";
 import { withMeta, withoutMeta } from "../../../../../models/machinery/meta.ts";
-import { parseApiVersion, resourceNamed, STORED_RESOURCES } from "../../../../../models/machinery/resources.ts";
+import {
+  DEFINITIONS,
+  parseApiVersion,
+  resourceNamed,
+  STORED_RESOURCES,
+} from "../../../../../models/machinery/resources.ts";
 import { strategyWithRules } from "../../../cluster/http/validation-rules.ts";
 
 /** An object that a workload acts on. */
 export interface Subject {
   readonly object: KubeObject;
   readonly resource: ResourceName;
-  /** The definition of a custom resource. Undefined for a built-in kind. */
+  /** The definition of a custom resource, as the API server stores it. Undefined for a built-in kind. */
   readonly definition?: Definition;
   /** Whether the resource is among the cluster's initial objects. */
   readonly existsAtStart?: boolean;
 }
+
+/** Decodes a definition as the API server does, which turns a null in a schema into an empty schema. */
+const storedDefinition = memoized(
+  (written: Definition) => strategyWithRules(resourceNamed(DEFINITIONS)).defaults(written) as Definition,
+);
 
 /**
  * Pairs an object with its resource, and sets its namespace to match the resource's scope. Returns null if its kind is
@@ -26,17 +37,18 @@ export interface Subject {
  */
 export function subjectOf(object: KubeObject, objects: readonly KubeObject[], namespace = "default"): Subject | null {
   const { group } = parseApiVersion(object.apiVersion);
-  const definition = (objects as readonly Definition[]).find(
+  const written = (objects as readonly Definition[]).find(
     ({ kind, spec }) => kind === "CustomResourceDefinition" && spec.group === group && spec.names.kind === object.kind,
   );
   const placed = (whole: KubeObject, isNamespaced: boolean) =>
     isNamespaced
       ? withMeta(whole, { namespace: object.metadata.namespace ?? namespace })
       : withoutMeta(whole, "namespace");
-  if (definition === undefined) {
+  if (written === undefined) {
     const builtIn = STORED_RESOURCES.find((one) => one.apiVersion === object.apiVersion && one.kind === object.kind);
     return builtIn === undefined ? null : { object: placed(object, builtIn.namespaced), resource: builtIn.name };
   }
+  const definition = storedDefinition(written);
   // kubebuilder's samples begin with a spec that has only a comment.
   const needsSpec = versionOf(definition, object.apiVersion)?.schema?.openAPIV3Schema?.required?.includes("spec");
   const whole = needsSpec === true ? { ...object, spec: (object as UnstructuredObject).spec ?? {} } : object;
