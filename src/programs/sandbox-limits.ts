@@ -55,6 +55,10 @@ function guardProperty<T extends MachineTypes>(property: Property<T>, finderOf: 
       const guardedContext: ConditionContext<T> = {
         ...context,
         violate: (...report) => void (find() === null && context.violate(...report)),
+        abandon(reason) {
+          const found = find();
+          context.abandon?.(found === null ? reason : `${explain(found)}. Then ${reason}`);
+        },
         isBlocked: () => find() !== null,
       };
       const monitor = checkHooks(property, property.monitor(guardedContext));

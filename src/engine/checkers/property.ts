@@ -93,6 +93,8 @@ export interface MonitorContext<T extends MachineTypes> {
    * something is violated. Only the first call counts.
    */
   undecided(reason: string): void;
+  /** @internal Ends a timed run at once. Its verdict is `unknown`, unless something is violated. */
+  readonly abandon?: (reason: string) => void;
 }
 
 /**

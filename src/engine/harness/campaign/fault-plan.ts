@@ -10,8 +10,8 @@ type Counts = Readonly<Record<string, number>>;
 const UNTRIED_SHOWN = 3;
 
 /**
- * Returns the fault points, workloads and remarks that one run adds to the campaign's totals. A fault point counts as
- * tried if its faults were injected, the run was decided, and no liveness exemption got in the way.
+ * Returns the fault points, workloads, remarks and obligations that one run adds to the campaign's totals. A fault
+ * point counts as tried if its faults were injected, the run was decided, and no liveness exemption got in the way.
  */
 export function notesOfPlan(plan: FaultPlan, run: number, result: RunResult) {
   const own = plan.runAt(run);
@@ -25,6 +25,7 @@ export function notesOfPlan(plan: FaultPlan, run: number, result: RunResult) {
   return {
     faultPoints: Object.fromEntries(plan.points.map((point) => [point.name, tried(point) ? 1 : 0])),
     ...(plan.workloads !== undefined && { workloads: plan.workloads }),
+    ...(plan.obligations !== undefined && { obligations: plan.obligations }),
     ...(plan.remarks.length > 0 && { remarks: Object.fromEntries(plan.remarks.map((remark) => [remark, 1])) }),
   };
 }

@@ -445,6 +445,10 @@ class Run<T extends MachineTypes> {
       undecided: (reason) => {
         this.#undecided ??= `${property.id} is not decided: ${reason}`;
       },
+      abandon: (reason) => {
+        this.#unknown ??= reason;
+        this.#world.stopped = true;
+      },
     });
   }
 
@@ -483,7 +487,10 @@ class Run<T extends MachineTypes> {
     const faultCounts: Record<string, number> = {};
     for (const [kind, count] of world.faultCounts) faultCounts[kind] = count;
     const missed = this.#missed();
-    const obligations = joinCounts(this.#monitors.map(({ monitor }) => obligationsOf(monitor)));
+    const obligations = joinCounts([
+      this.#clients?.obligations?.(),
+      ...this.#monitors.map(({ monitor }) => obligationsOf(monitor)),
+    ]);
     // A walk has few steps, and spreading the optional fields would take as long as several of them.
     const result: Draft<RunResult> = {
       verdict: this.#verdict(),

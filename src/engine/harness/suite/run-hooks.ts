@@ -1,4 +1,5 @@
 import type { MachineTypes } from "../../../../models/kernel/index.ts";
+import type { ObligationCounts } from "../../checkers/obligations.ts";
 import type { Evidence } from "../../checkers/property.ts";
 import type { Observer, System } from "../../simulator/system.ts";
 import type { World } from "../../simulator/world.ts";
@@ -85,4 +86,6 @@ export interface RunClients<T extends MachineTypes> extends Observer<T> {
   injectedFaults?(): string | null;
   /** Returns sentences to show beside the verdict. Called once, at the end of the run. */
   remarks?(): readonly string[];
+  /** Returns how often the workload has met each of its obligations. Called once, at the end of the run. */
+  obligations?(): ObligationCounts | undefined;
 }

@@ -1,4 +1,5 @@
 import type { MachineTypes, ProcessId } from "../../../../models/kernel/index.ts";
+import type { ObligationCounts } from "../../checkers/obligations.ts";
 import type { Bounds, Exploration } from "../../explorer/types.ts";
 import type { Screening } from "../../rounds/environment.ts";
 import type { Fault } from "../../simulator/faults.ts";
@@ -58,6 +59,8 @@ export interface FaultPlan<S = Scenario> {
    * Sentences to show beside the verdict, about behaviour of the system under test at which this plan injects no fault.
    */
   readonly remarks: readonly string[];
+  /** The things that the runs planned so far must do for a pass, each with a count of 0. */
+  readonly obligations?: ObligationCounts;
   /**
    * Says which workloads (sequences of operations) this fault plan covers. Maps the name of each workload to 1 if its
    * fault points are in this plan, or to 0 if only the plans for later runs include them.

@@ -8,6 +8,12 @@ import { durationFields, startFields } from "../../../engine/simulator/fault-fie
 import { optional } from "../../../engine/simulator/schema.ts";
 import { faultNameIn } from "../../cluster/api-faults/names.ts";
 
+/** The causes that the API server gives in the errors that faults inject. */
+export const INJECTED_ERRORS = {
+  failedWrite: "etcdserver: leader changed",
+  lostAnswer: "request did not complete in time",
+} as const;
+
 const WRITE_VERBS = ["create", "update", "patch", "delete", "deletecollection"] as const;
 
 const WriteSelectorSchema = described(

@@ -10,7 +10,7 @@ import { patchRequest } from "../../../../models/machinery/client/requests.ts";
 import { annotationOf, splitKey } from "../../../../models/machinery/meta.ts";
 import { internalError, isSuccess, objectOf, statusResponse, timeout } from "../../../../models/machinery/status.ts";
 import { isInitialState, type Message, type Send, Turn } from "../../cluster/api-faults/turn.ts";
-import { describeWrite, selects, type Write, type WriteFault } from "./faults.ts";
+import { describeWrite, INJECTED_ERRORS, selects, type Write, type WriteFault } from "./faults.ts";
 import { TOUCH_ANNOTATION } from "./objects.ts";
 import { type Call, leaseSecondsIn, writeOf } from "./requests.ts";
 
@@ -149,7 +149,7 @@ export class Interceptor {
     const around = this.#surroundings!;
     const { resource } = call.request;
     const fail = () => {
-      const response = statusResponse(internalError("etcdserver: leader changed"));
+      const response = statusResponse(internalError(INJECTED_ERRORS.failedWrite));
       turn.send(from, { kind: "apiAnswer", id: call.id, response });
     };
     const isStillFailing = around.now() < (this.#failingUntilUs.get(describeWrite(write)) ?? 0);
@@ -177,7 +177,7 @@ export class Interceptor {
         pass(turn, (response) => {
           inject();
           if (fault.kind === "crashAfterWrite") return null;
-          return fault.kind === "lostAnswer" ? statusResponse(timeout("request did not complete in time")) : response;
+          return fault.kind === "lostAnswer" ? statusResponse(timeout(INJECTED_ERRORS.lostAnswer)) : response;
         });
         break;
       case "slowAnswer":

@@ -1,4 +1,17 @@
 import { afterAll, expect, test } from "vitest";
+import {
+  agentWith,
+  campaignOf,
+  create,
+  definitionOf,
+  generated,
+  manifests,
+  pointOf,
+  remove,
+  suiteWith,
+  verdictOf,
+  widget,
+} from "../../../../test/operators.ts";
 import { scenarioOf } from "../../../engine/harness/campaign/campaign.ts";
 import {
   boundOf,
@@ -12,62 +25,11 @@ import { takeSimulations } from "../../../engine/harness/suite/registry.ts";
 import { decode } from "../../../engine/harness/suite/schema.ts";
 import type { AnySuite } from "../../../engine/harness/suite/suite.ts";
 import { runBatch } from "../../../engine/searches/batch.ts";
-import { type Cluster, eventually, simulate } from "../../../entries/api.ts";
+import { type Cluster, eventually } from "../../../entries/api.ts";
 import type { ClusterSimulation } from "../cluster/suite.ts";
 import { LATER_WORK } from "./scheduled-work.ts";
 
 afterAll(takeSimulations);
-
-const widget = { apiVersion: "example.com/v1", kind: "Widget", metadata: { name: "a" }, spec: { replicas: 1 } };
-const [create, remove] = [{ create: widget }, { delete: "a" }];
-const manifests = new URL("./testdata/manifests.yaml", import.meta.url);
-let count = 0;
-
-function suiteWith(bug: string, options: Partial<ClusterSimulation> = {}): AnySuite {
-  return simulate(`widgets ${count++}`, {
-    program: new URL("./testdata/operator.ts", import.meta.url),
-    cluster: { manifests },
-    env: { BUG: bug },
-    resources: { w: [create] },
-    settleMs: 40_000,
-    ...options,
-  });
-}
-
-/** Returns the suite of one of the operators in `agent.ts`. */
-function agentWith(MODE: string, BUG: string, options: Partial<ClusterSimulation> = {}): AnySuite {
-  return suiteWith(BUG, { program: new URL("./testdata/agent.ts", import.meta.url), env: { MODE, BUG }, ...options });
-}
-
-/** The options for workloads that seatrial derives from a sample. */
-const generated = { samples: [widget], resources: undefined as never };
-
-function definitionOf(kind: string, openAPIV3Schema: object) {
-  const plural = `${kind.toLowerCase()}s`;
-  const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema } }];
-  return {
-    apiVersion: "apiextensions.k8s.io/v1",
-    kind: "CustomResourceDefinition",
-    metadata: { name: `${plural}.example.com` },
-    spec: { group: "example.com", scope: "Namespaced", names: { kind, plural }, versions },
-  };
-}
-
-function campaignOf(suite: AnySuite) {
-  return { suite: suite.name, seed: 1, profile: suite.profiles["smoke"]!, runs: 30, shard: { index: 0, of: 1 } };
-}
-
-function pointOf(suite: AnySuite, start: string, part = "") {
-  const { points } = suite.planFaults!(1, campaignOf(suite).profile);
-  return points.find(({ name }) => name.startsWith(start) && name.includes(part))!;
-}
-
-function verdictOf(suite: AnySuite, scenario = scenarioOf(suite, campaignOf(suite), 0)): string {
-  const { verdict } = runScenario(suite, scenario);
-  if (verdict.kind === "violated")
-    return `${verdict.violation.property.split("/")[1]}: ${verdict.violation.explanation}`;
-  return verdict.kind === "unknown" ? verdict.reason : "holds";
-}
 
 test.each([
   ["crash", 'crashAfterWrite at "create secrets', {}, "same-final-objects: secrets default/a-private is missing"],
@@ -179,17 +141,6 @@ test("a generated name gets a retry while the cache lags, and the violation has 
       violation: { evidence: { objects: expect.arrayContaining([expect.stringMatching(/^default\/a-0\w{5}$/)]) } },
     },
   });
-});
-
-test("a definition may be too large for `kubectl apply`, and an object that is refused is named", () => {
-  const description = "x".repeat(270_000);
-  const objects = [
-    definitionOf("Gadget", { type: "object", description }),
-    { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "large" }, data: { description } },
-  ];
-  const suite = suiteWith("none", { cluster: { manifests, objects } });
-  const { remarks = {} } = runBatch(suite, campaignOf(suite), [0]).sums;
-  expect(Object.keys(remarks)).toContainEqual(expect.stringMatching(/^the cluster lacks .*"large"/));
 });
 
 test("a step waits for pods whose probes begin late", () => {
@@ -489,15 +440,6 @@ test("a watched kind that no workload changes is named", () => {
   );
 });
 
-test("a command that the cluster refuses is named", () => {
-  const large = { create: { ...widget, metadata: { name: "b" }, spec: { text: "x".repeat(270_000) } } };
-  const suite = suiteWith("none", { resources: { w: [create, large] } });
-  expect(suite.planFaults!(1, campaignOf(suite).profile).remarks).toEqual([
-    LATER_WORK,
-    expect.stringMatching(/^in step 2 of "w", the user's command is refused: .*"b"/),
-  ]);
-});
-
 test.each([
   [{ cluster: { manifests: "missing.yaml" } }, "missing.yaml"],
   [{ resources: { w: [remove] } }, "is no object"],
@@ -570,14 +512,4 @@ test("only an object that existed before an edit must be replaced", () => {
     verdictOf(suite, pointOf(suite, `failedWrite at "delete pods default/${name}`).scenario);
   expect(keeping("old")).toMatch("pods default/old is replaced without faults");
   expect(keeping("new")).toBe("holds");
-});
-
-test("a sample without a definition is named, and cannot pass as the only custom resource", () => {
-  const gadget = { ...widget, kind: "Gadget" };
-  const settings = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings" } };
-  const cause = /samples of Gadget, .* CustomResourceDefinition to `cluster.manifests`/;
-  expect(verdictOf(suiteWith("none", { ...generated, samples: [gadget, settings] }))).toMatch(cause);
-  const mixed = suiteWith("none", { ...generated, samples: [gadget, widget] });
-  expect(verdictOf(mixed)).toBe("holds");
-  expect(mixed.planFaults!(1, campaignOf(mixed).profile, undefined, 0).remarks.join()).toMatch(cause);
 });

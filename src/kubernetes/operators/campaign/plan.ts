@@ -3,9 +3,11 @@
  * points with other timings, and runs with random faults.
  */
 
+import { unmetCounts } from "../../../engine/checkers/obligations.ts";
 import { fc, sampleArbitrary } from "../../../engine/harness/suite/fast-check.ts";
 import type { FaultPlan } from "../../../engine/harness/suite/search-hooks.ts";
 import type { Profile } from "../../../engine/harness/suite/suite.ts";
+import { printable } from "../../../engine/narration/text.ts";
 import { sumBy } from "../../../engine/simulator/collections.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";
@@ -15,6 +17,7 @@ import { type Reference, type References, refusalIn } from "./references.ts";
 import type { ResourceWorkload, ResourceWorkloads } from "./resources/index.ts";
 import { nodeWorkloads } from "./resources/nodes.ts";
 import { podLossWorkloads } from "./resources/pods.ts";
+import { describeSample, samplesAppliedBy } from "./resources/samples.ts";
 import { REFERENCE_SEED, type Scenario } from "./scenario.ts";
 import { LATER_WORK, leadingCreations, waitForWork, waitsLong } from "./scheduled-work.ts";
 import { remarksOnUnchanged, type Stage, stagesOf } from "./stages.ts";
@@ -227,6 +230,7 @@ export class Planner {
         ...this.#plan.remarks,
         ...remarksOnUnchanged(this.#plan.stages, this.#hasNodeWorkloads ? ["nodes"] : []),
       ],
+      obligations: unmetCounts("workload/usable", this.#plan.faultFree.length > 0 ? [...this.#plan.inputs] : []),
       workloads: Object.fromEntries(this.#listed),
       random: fc.noBias(random.length > 0 ? fc.oneof(...random) : fc.constantFrom(...this.#faultFree)),
     };
@@ -244,6 +248,11 @@ class Plan {
    */
   readonly stages: Stage[] = [];
   readonly remarks = new Set<string>();
+  /**
+   * The samples of the workloads so far, and the user's steps that the cluster refuses. A workload's fault-free run
+   * follows its addition at once, so a sample that no run then applies cannot be tested.
+   */
+  readonly inputs = new Set<string>();
   readonly #setup: PlanSetup;
   readonly #known = new Set<string>();
   /** The workloads that create objects and wait for scheduled work, by the key of their scenario without the wait. */
@@ -258,7 +267,7 @@ class Plan {
    * anything, if it has more new fault points than `room`.
    */
   add(workload: ResourceWorkload, room = Number.POSITIVE_INFINITY): boolean {
-    const { areOwn, failureOf } = this.#setup;
+    const { areOwn, failureOf, workloads } = this.#setup;
     const stages = this.#stagesOf(workload);
     const last = stages.at(-1)!;
     const failure = failureOf(last.reference);
@@ -271,13 +280,19 @@ class Plan {
     }
     const active = working.filter(({ reference }) => reference.idleness === null);
     this.stages.push(...active.filter(({ scenario }) => this.#isNew(`stage ${keyOf(scenario)}`)));
-    for (const { label, reference } of active) {
+    for (const { label, reference } of areOwn ? stages : active) {
       const refusal = refusalIn(reference.answers.slice(-1));
-      if (refusal !== null && this.#isNew(refusal)) this.remarks.add(`${label}, ${refusal}`);
+      if (refusal === null || !this.#isNew(refusal)) continue;
+      if (areOwn) this.inputs.add(printable(`the command ${label}, because ${refusal}`));
+      else this.remarks.add(`${label}, ${refusal}`);
     }
     const obstacle = failure ?? last.reference.idleness;
-    if (obstacle === null || areOwn || last.reference.hasDefect || last.reference.hasUnsupportedCall)
-      this.#addFaultFree(last);
+    const isRun = obstacle === null || areOwn || last.reference.hasDefect || last.reference.hasUnsupportedCall;
+    // A run that fails without faults is undecided, and gives the real reason.
+    if (!isRun || failure === null)
+      for (const sample of samplesAppliedBy(workload.steps, workloads?.samples ?? []))
+        this.inputs.add(describeSample(sample));
+    if (isRun) this.#addFaultFree(last);
     else {
       // The operator may be right to refuse a workload that seatrial has generated.
       this.failing.push(last.scenario);

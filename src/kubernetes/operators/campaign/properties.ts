@@ -1,21 +1,24 @@
 /** The built-in properties that are checked for every operator. */
 
 import type { Micros } from "../../../../models/kernel/index.ts";
-import { FIRST_OBJECTS } from "../../../../models/kubectl/step.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { isDeleting } from "../../../../models/machinery/meta.ts";
 import type { Evidence, Monitor, MonitorContext, Property } from "../../../engine/checkers/property.ts";
 import { joinNames } from "../../../engine/narration/text.ts";
 import { objectsStoredBy } from "../../cluster/scenario/operations.ts";
+import { requestLoopsOf } from "../cluster/request-loops.ts";
 import { type OperatorTypes, PROGRAM_FIELD } from "../cluster/system.ts";
 import { differenceInObjects, type Outcome, surplusIn, unreplacedIn, unsteadyObjects } from "./comparison.ts";
+import { withoutErrorRecords } from "./error-records.ts";
 import { describeWrite } from "./faults.ts";
+import { withEarlyDeletionsUndone } from "./finished-jobs.ts";
 import { allowedCountIn } from "./ranges.ts";
 import type { RecordedWrite, Recorder } from "./recorder.ts";
 import { answersIn, type Reference, type References } from "./references.ts";
 import { describeRepeats, LASTING_US } from "./repeated-errors.ts";
 import { hotLoopIn, unrestOf } from "./rest.ts";
 import { isCommand, isStep, overtakenSteps, type Scenario } from "./scenario.ts";
+import { PATIENCE_MS } from "./scheduled-work.ts";
 import { serialOrdersOf } from "./siblings.ts";
 
 /** The run that is being checked, with the fault-free reference runs of its scenario. */
@@ -49,6 +52,9 @@ const FINISHED_UNSEEN =
 const REPLACED_UNSEEN = "a difference is accepted, because the objects end as if no pod had been deleted";
 const OTHER_ORDER =
   "a difference is accepted, because it also arises without faults if the user creates one object after the other";
+const RECORDED_ERROR = "a difference is accepted, because it only records an error that a fault has caused";
+const DELETED_EARLY =
+  "a difference is accepted, because the finished Job or pod is also deleted without faults, but later";
 const RUNAWAY_MIN = 12;
 const SCHEDULED_WORK = "a difference is accepted, because the operator's scheduled work also makes it without faults";
 /** How much earlier than in the fault-free run scheduled work may happen, through jitter and the skew of clocks. */
@@ -62,13 +68,7 @@ export const BUILT_IN = {
   reconciles: {
     kind: "eventually",
     source: "a run tests an operator only if that finishes its reconciles without faults",
-    monitor: ({ obstacle, recorder }, { undecided }) => ({
-      remarks() {
-        const answer = recorder.answers.get(FIRST_OBJECTS);
-        return answer?.kind === "failed"
-          ? [`the cluster lacks an object of the manifests: ${answer.status.message}`]
-          : [];
-      },
+    monitor: ({ obstacle }, { undecided }) => ({
       atEnd: () => obstacle !== null && undecided(`even without faults, ${obstacle}`),
     }),
   },
@@ -108,8 +108,12 @@ export const BUILT_IN = {
   "comes-to-rest": {
     kind: "eventually",
     source: "Sun et al., Anvil (OSDI 2024): eventually stable reconciliation",
-    monitor({ recorder, first, obstacle }, { now, violate }) {
+    monitor({ scenario, recorder, first, obstacle }, context) {
       if (obstacle !== null) return {};
+      const { now, violate } = context;
+      // Without faults, the operator may be waiting for something that only a real cluster does.
+      if (hasFaults(scenario) && first.every(({ failure }) => failure === null))
+        requestLoopsOf(context).onLoop(({ text, hasModelledAnswer }) => hasModelledAnswer && violate(text));
       const regularWrites = new Set(first.flatMap((reference) => [...reference.regularWrites]));
       const pending = () => {
         const loop = hotLoopIn(recorder.writes);
@@ -219,7 +223,7 @@ function outcomesOf(references: readonly { readonly outcome: Outcome }[]): reado
 function comparing(
   run: CheckedRun,
   { now, violate }: Context,
-  differenceOf: Comparison,
+  comparison: Comparison,
   options: { readonly remarks?: readonly string[]; readonly isOfEveryMoment?: boolean } = {},
 ): Monitor<OperatorTypes> {
   const { scenario, recorder, references, first } = run;
@@ -231,6 +235,7 @@ function comparing(
       return reason === null ? [] : [{ object: "all objects", reason }];
     },
     atEnd() {
+      const differenceOf = withAllowances(run, now(), comparison, remarks);
       const differenceFrom = (some: readonly Reference[]) => differenceOf(recorder.outcome, outcomesOf(some));
       if (exemptionOf(run) !== null || differenceFrom(first) === null) return;
       const allowed = allowedCountIn(recorder.outcome, outcomesOf(first));
@@ -286,6 +291,30 @@ function comparing(
       if (isOfOtherOrder) remarks.push(OTHER_ORDER);
       else violate(difference, { ...evidenceOn(difference, recorder), ...omittedWrites(run), ...repeatedErrorIn(run) });
     },
+  };
+}
+
+/**
+ * Returns a comparison that accepts two harmless traces of a fault: a record of its error, and the early deletion of a
+ * finished Job. If anything else differs too, the description still has them, because they often explain it.
+ *
+ * @param remarks gets a remark for each accepted difference
+ */
+function withAllowances(run: CheckedRun, nowUs: Micros, comparison: Comparison, remarks: string[]): Comparison {
+  const { scenario, recorder, references } = run;
+  const laterOutcome = () => references.until(scenario, nowUs + PATIENCE_MS * 1000).outcome;
+  return (outcome, expected, later) => {
+    const difference = comparison(outcome, expected, later);
+    if (difference === null || !hasFaults(scenario)) return difference;
+    const withoutRecords = withoutErrorRecords(
+      outcome,
+      expected,
+      recorder.faultErrors.endedBy(scenario.phases.chaosMs * 1000),
+    );
+    const withJobs = withEarlyDeletionsUndone(withoutRecords, expected[0]!, recorder.deletedWhenFinished, laterOutcome);
+    if (withJobs === outcome || comparison(withJobs, expected, later) !== null) return difference;
+    remarks.push(`${withJobs === withoutRecords ? RECORDED_ERROR : DELETED_EARLY}: ${difference}`);
+    return null;
   };
 }
 

@@ -21,6 +21,7 @@ import { isConditional } from "../../cluster/api-faults/requests.ts";
 import { isPacket, isProgram, type OperatorTypes, PROGRAM_FIELD } from "../cluster/system.ts";
 import type { Outcome } from "./comparison.ts";
 import { Denials } from "./denials.ts";
+import { FaultErrors } from "./error-records.ts";
 import { errorsIn, panicIn } from "./errors.ts";
 import { describeWrite, type Write } from "./faults.ts";
 import type { IgnoreRules } from "./ignore.ts";
@@ -125,7 +126,10 @@ export class Recorder {
   hasNodeFailed = false;
   /** The Jobs and pods that have run to their end, by id. Those of built-in controllers are left out. */
   readonly finished = new Map<string, Execution>();
+  /** The last contents of those Jobs and pods whose deletion began after they had finished, by id. */
+  readonly deletedWhenFinished = new Map<string, readonly Content[]>();
   readonly repeatedErrors = new RepeatedErrors();
+  readonly faultErrors = new FaultErrors();
   readonly #addedNodes: readonly string[];
   readonly #createdUs = new Map<string | undefined, Micros>();
   readonly #world: World<OperatorTypes>;
@@ -169,8 +173,11 @@ export class Recorder {
         this.onInterruption();
       },
       onReply: ({ state }, id, response) => state.kind === "kubectl" && this.#onAnswer(id, response as KubectlResponse),
-      onSend: ({ state }, _to, message) =>
-        state.kind === "apiServer" && isPacket(message) && this.denials.onData(message.text ?? "", world.now),
+      onSend: ({ state }, _to, message) => {
+        if (state.kind !== "apiServer" || !isPacket(message)) return;
+        this.denials.onData(message.text ?? "", world.now);
+        this.faultErrors.onData(message.text ?? "", world.now);
+      },
     };
     this.observer = this.ledger.with(own as unknown as Observer<ClusterTypes>) as unknown as Observer<OperatorTypes>;
   }
@@ -318,8 +325,8 @@ export class Recorder {
     if (resource === "nodes" && before !== null && isReady(before))
       this.hasNodeFailed ||= after === null ? !this.#addedNodes.includes(object.metadata.name) : !isReady(after);
     if ((resource === "jobs" || resource === "pods") && !isDerived(resource, object)) this.#onExecution(change);
-    if (resource === "pods" && before !== null && !isDeleting(before) && (after === null || isDeleting(after)))
-      this.lostPods.push(before);
+    if (before !== null && !isDeleting(before) && (after === null || isDeleting(after)))
+      this.#onDeletion(resource, before);
     if (!this.#isVisible(change)) return;
     this.#outcome = null;
     this.activeUs = change.atUs;
@@ -342,6 +349,14 @@ export class Recorder {
     const counts = before === null ? this.#created : this.#deleted;
     counts.set(id, (counts.get(id) ?? 0) + 1);
     if (before === null && counts.get(id)! > this.#mostCreated[1]) this.#mostCreated = [id, counts.get(id)!];
+  }
+
+  #onDeletion(resource: ResourceName, object: KubeObject): void {
+    if (resource === "pods") this.lostPods.push(object);
+    if ((resource !== "jobs" && resource !== "pods") || isDerived(resource, object) || !hasFinished(resource, object))
+      return;
+    const id = idOf(resource, object);
+    this.deletedWhenFinished.set(id, [...(this.deletedWhenFinished.get(id) ?? []), this.#contentOf(resource, object)]);
   }
 
   #onExecution({ resource, before, after, atUs }: Change): void {

@@ -2,6 +2,7 @@
 
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { Micros, ProcessId } from "../../../../models/kernel/index.ts";
+import type { RunClients } from "../../../engine/harness/suite/run-hooks.ts";
 import type { Suite } from "../../../engine/harness/suite/suite.ts";
 import { FAULT_LABEL } from "../../../engine/narration/faults.ts";
 import { formatMicros, joinNames } from "../../../engine/narration/text.ts";
@@ -44,13 +45,17 @@ const STANDBY = "operator-2";
 /**
  * Creates a suite that records each run of the operator.
  *
- * @param onRun is called before anything happens in a run. It returns a function that says whether the run must
- *   continue
+ * @param onRun is called before anything happens in a run. It returns the hooks that say whether the run must continue,
+ *   and which obligations it has met
  */
 export function recordingSuite(
   parts: ClusterParts,
   ignored: IgnoreRules,
-  onRun: (recorder: Recorder, scenario: Scenario, world: World<OperatorTypes>) => () => boolean,
+  onRun: (
+    recorder: Recorder,
+    scenario: Scenario,
+    world: World<OperatorTypes>,
+  ) => Pick<RunClients<OperatorTypes>, "isBusy" | "obligations">,
 ): RecordingSuite {
   const base = parts.suite;
   const interceptors = new WeakMap<object, Interceptor>();
@@ -125,7 +130,7 @@ export function recordingSuite(
       if (hasStandby(scenario)) world.schedule(0, () => world.kill(STANDBY, "waits as a standby"));
       return {
         ...recorder.observer,
-        isBusy: onRun(recorder, scenario, world),
+        ...onRun(recorder, scenario, world),
         tally: () => undefined,
         faultSite: () => (sites.size === 0 ? null : [...sites].join(", and at ")),
         injectedFaults() {

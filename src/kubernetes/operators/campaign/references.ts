@@ -20,6 +20,7 @@ import { firstUnsupportedCallOrStall, isProgramConfig } from "../../../programs/
 import { objectsStoredBy } from "../../cluster/scenario/operations.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";
 import { unansweredIn } from "../cluster/pods/unanswered.ts";
+import { requestLoopsOf } from "../cluster/request-loops.ts";
 import type { OperatorTypes } from "../cluster/system.ts";
 import { differenceInObjects, type Outcome } from "./comparison.ts";
 import { lastMessageIn } from "./errors.ts";
@@ -58,7 +59,7 @@ export interface Reference {
   readonly failure: string | null;
   /** The explanation of why the run tested nothing, if the operator wrote nothing; otherwise null. */
   readonly idleness: string | null;
-  /** Whether the operator panicked or sent a request that its roles forbid. */
+  /** Whether the operator panicked, sent a request that its roles forbid, or repeated a request without a pause. */
   readonly hasDefect: boolean;
   /** Whether the operator made a call or a request that cannot be simulated. */
   readonly hasUnsupportedCall: boolean;
@@ -250,8 +251,9 @@ export class References {
     let processes: readonly ProcessView<OperatorTypes>[] = [];
     const suite = recordingSuite(this.#parts, this.#ignored, (made, _, world) => {
       [recorder, processes] = [made, world.processes];
-      return () => false;
+      return { isBusy: () => false };
     });
+    let repeatsRequest = false;
     const rests: Property<OperatorTypes> = {
       id: "reconciles",
       kind: "eventually",
@@ -270,14 +272,19 @@ export class References {
     const properties = this.#parts.adapt([rests]).map(
       (property): Property<OperatorTypes> => ({
         ...property,
-        monitor: (context) =>
-          property.monitor({
+        monitor(context) {
+          const monitor = property.monitor({
             ...context,
             undecided(reason) {
               undecidedReason ??= reason;
               context.undecided(reason);
             },
-          }),
+          });
+          requestLoopsOf(context).onLoop(() => {
+            repeatsRequest = true;
+          });
+          return monitor;
+        },
       }),
     );
     const { verdict, virtualUs } = runScenario({ ...suite, properties }, scenario);
@@ -305,7 +312,7 @@ export class References {
       regularWrites: isLooping || verdict.kind !== "violated" ? new Set() : regularWritesIn(recorder.writes, virtualUs),
       failure: gap ?? (isCutShort ? SLOW_PODS : explained(failureIn(recorder, virtualUs))),
       idleness: explained(idlenessIn(recorder, steps, answers)),
-      hasDefect: recorder.panic !== null || recorder.forbidden.size > 0,
+      hasDefect: recorder.panic !== null || recorder.forbidden.size > 0 || repeatsRequest,
       hasUnsupportedCall: processes.some(
         ({ config }) => isProgramConfig(config) && firstUnsupportedCallOrStall(config)?.kind === "gap",
       ),

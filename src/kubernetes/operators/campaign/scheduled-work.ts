@@ -11,7 +11,7 @@ import type { Step } from "./scenario.ts";
 import type { Stage } from "./stages.ts";
 
 /** How long that run waits. Five minutes is a common period, and jitter adds up to a tenth. */
-const PATIENCE_MS = 340_000;
+export const PATIENCE_MS = 340_000;
 /** Writes of one kind that are closer together than this belong to the same occurrence of scheduled work. */
 const SAME_WORK_US = 25_000_000;
 

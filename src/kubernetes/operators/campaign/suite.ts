@@ -3,24 +3,29 @@
 import * as Schema from "effect/Schema";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { resourceAmong } from "../../../../models/machinery/resources.ts";
+import { countOf, joinCounts, unmetCounts } from "../../../engine/checkers/obligations.ts";
 import type { Property } from "../../../engine/checkers/property.ts";
 import { decode, withDefault } from "../../../engine/harness/suite/schema.ts";
 import type { FaultPlan } from "../../../engine/harness/suite/search-hooks.ts";
 import type { AnySuite, Profile } from "../../../engine/harness/suite/suite.ts";
-import { joinNames, quoteValue } from "../../../engine/narration/text.ts";
+import { quoteValue } from "../../../engine/narration/text.ts";
 import { CALENDAR_START_MS } from "../../../programs/sandbox/calendar.ts";
 import { FAULTS, smallCluster } from "../cluster/generate.ts";
+import { describeUndefined } from "../cluster/installation/index.ts";
 import { simplifyKernel } from "../cluster/kernel-variations.ts";
-import { type ClusterSimulation, clusterParts } from "../cluster/suite.ts";
+import { asksForSamples, type ClusterSimulation, clusterParts } from "../cluster/suite.ts";
 import type { OperatorTypes } from "../cluster/system.ts";
 import { StatedWriteFaultSchema } from "./faults.ts";
 import { parseIgnore } from "./ignore.ts";
 import { isCustom } from "./objects.ts";
 import { Planner } from "./plan.ts";
 import { BUILT_IN, type BuiltInName, type CheckedRun } from "./properties.ts";
+import type { Recorder } from "./recorder.ts";
 import { type ClusterParts, type RecordingSuite, recordingSuite } from "./recording.ts";
-import { type Reference, References } from "./references.ts";
-import { resourceWorkloads } from "./resources/index.ts";
+import { answersIn, type Reference, References } from "./references.ts";
+import { type ResourceWorkloads, resourceWorkloads } from "./resources/index.ts";
+import { describeSample, samplesAppliedBy } from "./resources/samples.ts";
+import type { Subject } from "./resources/subjects.ts";
 import { AddNodeSchema, isStep, type Scenario, WaitSchema } from "./scenario.ts";
 import { objectionToCopies } from "./siblings.ts";
 
@@ -75,19 +80,18 @@ function operatorSuite(name: string, simulation: ClusterSimulation, parts: Clust
   const ownWorkloads = workloadsOf(installation.objects);
   const isDefinition = (object: unknown) => (object as KubeObject).kind === "CustomResourceDefinition";
   const lacksResources = !ownWorkloads?.listed.length && installation.objects?.some(isDefinition) === true;
-  const undefinedSamples = resources === undefined ? describeUndefined(installation.builtInSamples) : null;
   const failureOf = ({ failure }: Reference) =>
-    // Beside other custom resources, a sample without a definition may be an object that those only refer to.
-    (installation.samples.length === 0 ? undefinedSamples : null) ??
-    (names.includes("reconciles") ? failure : null) ??
-    (lacksResources ? NO_RESOURCES : null);
+    (names.includes("reconciles") ? failure : null) ?? (lacksResources ? NO_RESOURCES : null);
   const runs = new WeakMap<object, CheckedRun>();
   const recording = recordingSuite(parts, ignored, (recorder, scenario, world) => {
     const first = references.first(scenario);
     const obstacle = failureOf(first[0]!) ?? first[0]!.idleness;
     const { objects } = parts.followed.resolve(scenario).system;
     runs.set(world.processes, { scenario, objects, recorder, references, first, obstacle });
-    return () => obstacle === null && !recorder.isLeading;
+    return {
+      isBusy: () => obstacle === null && !recorder.isLeading,
+      obligations: () => countSamples(ownWorkloads?.samples ?? [], scenario, recorder),
+    };
   });
   const builtIn = names.map(
     (id): Property<OperatorTypes> => ({
@@ -121,11 +125,7 @@ function operatorSuite(name: string, simulation: ClusterSimulation, parts: Clust
       seed,
       profile,
     );
-    const remarks =
-      undefinedSamples === null
-        ? (workloads?.remarks ?? [NO_SAMPLE])
-        : [undefinedSamples, ...(workloads?.remarks ?? [])];
-    return { planner, remarks: [...remarks, ...skip.map((id) => `the property ${id} is skipped`)] };
+    return { planner, remarks: workloads?.remarks ?? [NO_SAMPLE] };
   };
   let last: ({ readonly key: string } & ReturnType<typeof makePlan>) | null = null;
   const planOf = (
@@ -146,6 +146,18 @@ function operatorSuite(name: string, simulation: ClusterSimulation, parts: Clust
     ...recording,
     schema: schema as unknown as RecordingSuite["schema"],
     properties: parts.adapt([...builtIn, ...properties]),
+    obligations: {
+      ...recording.obligations,
+      ...unmetCounts("workload/usable", unusedSamplesOf(simulation, parts, ownWorkloads)),
+      ...unmetCounts(
+        "sample/applied",
+        ownWorkloads?.samples.map((sample) => describeSample(sample)),
+      ),
+      ...unmetCounts(
+        "part/included",
+        skip.map((id) => `the property ${id}`),
+      ),
+    },
     planFaults: planOf,
     useSharedCache(cache) {
       references.shared = cache;
@@ -160,11 +172,23 @@ function operatorSuite(name: string, simulation: ClusterSimulation, parts: Clust
   };
 }
 
-/** Describes the custom resources among the samples that have no definition. Returns null if there are none. */
-function describeUndefined(samples: readonly KubeObject[]): string | null {
-  const kinds = new Set(samples.filter((one) => isCustom(resourceAmong(one, []))).map(({ kind }) => kind));
-  if (kinds.size === 0) return null;
-  return `no workload can use the samples of ${joinNames([...kinds])}, which the manifests do not define: add each CustomResourceDefinition to \`cluster.manifests\`, even if the operator creates it itself`;
+/** Describes the samples that the user has asked for, but that no workload can apply. */
+function unusedSamplesOf(
+  simulation: ClusterSimulation,
+  { installation }: ClusterParts,
+  workloads: ResourceWorkloads | null,
+): readonly string[] {
+  if (!asksForSamples(simulation)) return [];
+  const withoutDefinition = installation.builtInSamples.filter((one) => isCustom(resourceAmong(one, [])));
+  return [...withoutDefinition.map(describeUndefined), ...(workloads?.unusedSamples ?? [])];
+}
+
+/** Counts the samples that the cluster has accepted in a run. */
+function countSamples(samples: readonly Subject[], scenario: Scenario, recorder: Recorder) {
+  const answers = answersIn(scenario, recorder);
+  const accepted = scenario.workload.filter(isStep).filter((_, i) => answers[i]?.kind === "done");
+  const applied = samplesAppliedBy(accepted, samples).map((sample) => describeSample(sample));
+  return joinCounts(applied.flatMap((one) => [countOf("workload/usable", one, 1), countOf("sample/applied", one, 1)]));
 }
 
 /**

@@ -10,6 +10,7 @@ import type { ServiceReference } from "../../../../models/apiserver/kinds/custom
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { DEFINITIONS } from "../../../../models/machinery/resources.ts";
 import { POD_SECURITY_ENFORCE_LABEL } from "../../../../models/machinery/well-known.ts";
+import { countsOf, type ObligationCounts } from "../../../engine/checkers/obligations.ts";
 import {
   type IgnoredField,
   ignoredFieldsIn,
@@ -22,7 +23,7 @@ import type { ClusterView } from "./view.ts";
 
 type Finder = (object: KubeObject) => readonly IgnoredField[];
 
-const ROLES = ["Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding"];
+export const ROLES = ["Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding"];
 const ADMINISTRATOR = "the program is an administrator, unless the option serviceAccount names its account";
 
 /** For each kind, field or label, the admission plugin that it needs in order to have an effect. */
@@ -69,6 +70,29 @@ export function remarksOnObjects(objects: readonly object[], ignoredIn: Finder):
  * registered them during the run.
  */
 export function remarksOnWebhooks(cluster: ClusterView): readonly string[] {
+  return withoutCalledWebhooks(cluster).flatMap((object) =>
+    uncalledWebhooksIn(object).map(({ why }) => `${labelOf(object)}: ${why}`),
+  );
+}
+
+/** Counts the objects whose webhooks are called at the end of a run. The verdict line of a pass names the others. */
+export function countWebhooks(cluster: ClusterView): ObligationCounts {
+  const resources = [DEFINITIONS, ...Object.values(REGISTERED).map(({ webhooks }) => webhooks)];
+  const countsIn = (objects: readonly KubeObject[], count: number) =>
+    objects
+      .filter((one) => uncalledWebhooksIn(one).length > 0)
+      .map((one) => [`the webhooks of ${labelOf(one)}`, count] as const);
+  const registered = resources.flatMap((resource) => cluster.list<KubeObject>(resource));
+  const counts = [...countsIn(registered, 1), ...countsIn(withoutCalledWebhooks(cluster), 0)];
+  return countsOf("part/included", Object.fromEntries(counts));
+}
+
+function labelOf({ kind, metadata }: KubeObject): string {
+  return `${kind} ${metadata.name}`;
+}
+
+/** Returns the definitions and webhook configurations of a cluster, without the webhooks that are called. */
+function withoutCalledWebhooks(cluster: ClusterView): readonly KubeObject[] {
   const reader = {
     get: (resource: string, namespace: string, name: string) => cluster.get(resource, name, namespace) ?? null,
     list: (resource: string, namespace: string) =>
@@ -84,13 +108,10 @@ export function remarksOnWebhooks(cluster: ClusterView): readonly string[] {
     ...configuration,
     webhooks: configuration.webhooks?.filter(({ clientConfig }) => !isOfProgram(clientConfig.service)),
   });
-  const objects = [
+  return [
     ...cluster.list<KubeObject>(DEFINITIONS).filter((definition) => !isCalled(definition)),
     ...Object.values(REGISTERED).flatMap(({ webhooks }) =>
       cluster.list<WebhookConfiguration>(webhooks).map(withoutCalled),
     ),
   ];
-  return objects.flatMap((object) =>
-    uncalledWebhooksIn(object).map(({ why }) => `${object.kind} ${object.metadata.name}: ${why}`),
-  );
 }

@@ -7,8 +7,9 @@ import { requestOf } from "../../../api/clients/workload.ts";
 import { withInputs } from "../../../api/inputs/recorder.ts";
 import { toKebabCase, withIdsIn } from "../../../api/names.ts";
 import { type ConditionContext, runningProcesses } from "../../../api/properties.ts";
+import { unmetCounts } from "../../../engine/checkers/obligations.ts";
 import type { Monitor, MonitorContext, Property } from "../../../engine/checkers/property.ts";
-import { combineMonitors } from "../../../engine/checkers/shared-monitor.ts";
+import { SharedMonitor, sharedByRun } from "../../../engine/checkers/shared-monitor.ts";
 import { checkHooks } from "../../../engine/harness/run/monitor-hooks.ts";
 import { requestId } from "../../../engine/harness/run/run.ts";
 import { savedInputsField } from "../../../engine/harness/suite/saved-inputs.ts";
@@ -39,13 +40,15 @@ import { type ApiFaultOperation, ApiFaultOperationSchema, isApiFault, performApi
 import type { ContainerTypes } from "./container.ts";
 import { FollowedManifests } from "./followed-manifests.ts";
 import { operatorScenario } from "./generate.ts";
+import { inputMonitor } from "./input-monitor.ts";
 import { type Installation, type InstallationOptions, installOperator, RULES } from "./installation/index.ts";
 import { installedSystem } from "./installed-system.ts";
 import { type KernelField, kernelField, simplifyKernel, withKernelVariations } from "./kernel-variations.ts";
 import { OperatorNarrator } from "./narrator.ts";
-import { ignoredBySimulation, remarksOnObjects, remarksOnWebhooks } from "./not-simulated.ts";
+import { ignoredBySimulation, ROLES, remarksOnObjects } from "./not-simulated.ts";
 import type { PodAnswers } from "./pods/answers.ts";
 import { guardUnanswered } from "./pods/unanswered.ts";
+import { requestLoopsOf } from "./request-loops.ts";
 import type { ResourceStep } from "./resource-steps.ts";
 import { permissionObjectsIn } from "./service-account.ts";
 import { isProgram, type OperatorTypes, PROGRAM_FIELD, type ServerWrapper } from "./system.ts";
@@ -121,6 +124,11 @@ export type OperatorScenario = Scenario<ClusterSpec, OperatorOperation> &
   };
 export type OperatorSuite = Suite<OperatorTypes, ClusterSpec, OperatorOperation, OperatorScenario>;
 
+/** Whether a pass needs the samples. Workloads in `resources` replace those that a kubebuilder project merely has. */
+export function asksForSamples({ resources, samples = [] }: ClusterSimulation): boolean {
+  return resources === undefined || samples.length > 0;
+}
+
 export function clusterSuite(name: string, simulation: ClusterSimulation): OperatorSuite {
   return clusterParts(name, simulation).suite;
 }
@@ -153,14 +161,21 @@ export function clusterParts(
   const followed = new FollowedManifests(own ?? []);
   // Without roles or a Deployment, the manifests are only the input of a run, which shrinking may reduce.
   const areTested = account !== null || installation.podOf !== null;
+  const inputsOf = sharedByRun(
+    (context: MonitorContext<OperatorTypes>) => new SharedMonitor(inputMonitor(context, own !== undefined)),
+  );
   /**
    * Prepares properties for use in a cluster suite. Lets their conditions see the cluster's objects, adds the program's
-   * Antithesis assertions, makes them undecided after a call that could not be simulated, and prefixes their ids with
-   * the suite's.
+   * Antithesis assertions, makes them undecided after a call that could not be simulated or a hot loop of requests, and
+   * prefixes their ids with the suite's.
    */
   const adapt = (given: readonly Property<OperatorTypes>[]): readonly Property<OperatorTypes>[] => {
     const seeing = given.map(
-      (property): Property<OperatorTypes> => ({ ...property, monitor: (context) => clusterMonitor(property, context) }),
+      (property): Property<OperatorTypes> => ({
+        ...property,
+        monitor: (context) =>
+          requestLoopsOf(context).monitor.with(inputsOf(context).with(clusterMonitor(property, context))),
+      }),
     );
     const assertions = bundles.flatMap(assertionsIn) as unknown as readonly Property<OperatorTypes>[];
     const guarded = bundle === null ? seeing : guardProperties([...seeing, ...assertions].map(guardUnanswered));
@@ -211,6 +226,7 @@ export function clusterParts(
     // Remark only on the user's own objects, not on generated workloads.
     ...(own === undefined ? [] : remarksOnObjects(initial, ignoredIn)),
   ]);
+  const ignoresRoles = ids.length > 0 && account === null && own?.some(({ kind }) => ROLES.includes(kind)) === true;
   const suite: OperatorSuite = {
     ...base,
     ...binariesOf(bundles),
@@ -226,6 +242,10 @@ export function clusterParts(
         ...installation.remarks,
         ...remarksOnBuilds(bundles),
       ];
+    },
+    obligations: {
+      ...unmetCounts("workload/usable", asksForSamples(simulation) ? installation.unusableSamples : []),
+      ...unmetCounts("part/included", ignoresRoles ? ["the roles of the manifests"] : []),
     },
     name: id,
     summary: name,
@@ -285,7 +305,7 @@ function ofCluster(scenario: OperatorScenario): ClusterScenario {
 
 /**
  * Creates the monitor for a property, and gives the property's conditions a view of the stored objects and the running
- * programs. The monitor also remarks on webhooks that are registered but not called.
+ * programs.
  */
 function clusterMonitor(
   property: Property<OperatorTypes>,
@@ -302,8 +322,7 @@ function clusterMonitor(
   const view = { content: clusterViewOf(ledger, programs), changes: ["application", PROGRAM_FIELD] };
   const seen: ConditionContext<OperatorTypes> = { ...context, view };
   const own = checkHooks(property, property.monitor(seen));
-  const monitor = ledger.with(own as unknown as Monitor<ClusterTypes>) as unknown as Monitor<OperatorTypes>;
-  return combineMonitors(monitor, { remarks: () => remarksOnWebhooks(view.content) });
+  return ledger.with(own as unknown as Monitor<ClusterTypes>) as unknown as Monitor<OperatorTypes>;
 }
 
 function profilesOf(chaosMsMax: number): ClusterSuite["profiles"] {

@@ -8,6 +8,7 @@ import type { Step } from "../scenario.ts";
 import { type Copy, copiesOf } from "./copies.ts";
 import { describeEdit, EDIT_KINDS, type Edit, editsOf } from "./edits.ts";
 import { operationsOf } from "./given.ts";
+import { describeSample, isAmong, numberSamples, samplesAppliedBy } from "./samples.ts";
 import { creation, deletion, stepsOfEdit } from "./steps.ts";
 import {
   identityOf,
@@ -40,6 +41,10 @@ export interface ResourceWorkloads {
   readonly generated: Arbitrary<ResourceWorkload> | null;
   /** The copies of samples that the listed workloads create. */
   readonly copies: readonly Copy[];
+  /** The samples that the listed workloads apply. */
+  readonly samples: readonly Subject[];
+  /** Describes the samples that neither a workload nor the manifests apply, each with the reason. */
+  readonly unusedSamples: readonly string[];
   /** Remarks about what the workloads do not cover. */
   readonly remarks: readonly string[];
 }
@@ -72,14 +77,17 @@ export function resourceWorkloads(
   const objects = first as readonly KubeObject[];
   const subjectsIn = (all: readonly unknown[]) =>
     all.flatMap((object) => subjectOf(object as KubeObject, objects, namespace) ?? []);
-  const sampled = withoutOtherVersions(subjectsIn(samples));
-  if (given !== undefined) {
-    const start = { objects, samples: sampled, namespace };
-    const listed = Object.entries(given).map(([name, steps]) => ({ name, steps: operationsOf(name, steps, start) }));
-    return listed.length === 0 ? null : { listed, generated: null, copies: [], remarks: [] };
-  }
   const existing = subjectsIn(objects).map((subject) => ({ ...subject, existsAtStart: true }));
   const installed = existing.filter(({ definition }) => definition !== undefined);
+  const allSamples = numberSamples(subjectsIn(samples));
+  const sampled = withoutOtherVersions(allSamples);
+  const newSamples = allSamples.filter((sample) => !isAmong(sample, installed));
+  if (given !== undefined) {
+    if (Object.keys(given).length === 0) return null;
+    const start = { objects, samples: sampled, namespace };
+    const listed = Object.entries(given).map(([name, steps]) => ({ name, steps: operationsOf(name, steps, start) }));
+    return { listed, ...useOfSamples(listed, newSamples), generated: null, copies: [], remarks: [] };
+  }
   const isNew = (sample: Subject) => !installed.some((one) => identityOf(one) === identityOf(sample));
   const custom = [...sampled.filter(isNew), ...withoutOtherVersions(installed)];
   // Deleting a namespace would delete the other objects in it.
@@ -88,8 +96,8 @@ export function resourceWorkloads(
   const builtIn = subjectsIn(builtInSamples).filter((subject) => !hasContent(subject));
   const all = custom.length > 0 ? custom : builtIn.map((subject) => ({ ...subject, existsAtStart: true }));
   if (all.length === 0) return null;
-  const refusals = new Map(all.map((subject) => [subject, refusalOf(subject)]));
-  const subjects = all.filter((subject) => refusals.get(subject) === null);
+  const isValid = (subject: Subject) => refusalOf(subject) === null;
+  const subjects = all.filter(isValid);
   const unused = objects
     .flatMap(({ kind, metadata }) => (kind === "CustomResourceDefinition" ? metadata.name : []))
     .filter((name) => !all.some(({ resource }) => resource === name));
@@ -102,9 +110,6 @@ export function resourceWorkloads(
     ...(others.length === 0
       ? []
       : [`no workload edits ${joinNames(others.map(labelOf), 3)} of the manifests, which no sample names`]),
-    ...[...refusals].flatMap(([one, why]) =>
-      why === null ? [] : `no workload has the invalid ${labelOf(one)}: ${why}`,
-    ),
     ...(unused.length === 0
       ? []
       : [`no workload creates ${joinNames(unused, unused.length)}, of which there is no sample`]),
@@ -114,7 +119,21 @@ export function resourceWorkloads(
   const ofOtherKinds = others
     .filter((one) => one === [...edited, ...others].find(({ resource }) => resource === one.resource))
     .map((one) => workloadOf(one, subjects, [recreation(one)]));
-  return { listed: [...listedWorkloads(edited, copies), ...ofOtherKinds], generated, copies, remarks };
+  const ofNamesakes = newSamples
+    .filter((one) => !all.includes(one) && isValid(one))
+    .map((one) => workloadOf(one, subjects, [recreation(one)]));
+  const listed = [...listedWorkloads(edited, copies, ofNamesakes), ...ofOtherKinds];
+  return { listed, ...useOfSamples(listed, newSamples), generated, copies, remarks };
+}
+
+function useOfSamples(workloads: readonly ResourceWorkload[], all: readonly Subject[]) {
+  const steps = workloads.flatMap(({ steps }) => steps);
+  const samples = samplesAppliedBy(steps, all);
+  const describeUnused = (sample: Subject) => {
+    const refusal = refusalOf(sample);
+    return describeSample(sample, refusal === null ? "no step of `resources` creates it" : `it is invalid: ${refusal}`);
+  };
+  return { samples, unusedSamples: all.filter((one) => !samples.includes(one)).map(describeUnused) };
 }
 
 /**
@@ -214,7 +233,12 @@ function editsByKind(subject: Subject): readonly (readonly Edit[])[] {
   return EDIT_KINDS.map((kind) => edits.filter((edit) => edit.kind === kind)).filter(({ length }) => length > 0);
 }
 
-function listedWorkloads(subjects: readonly Subject[], copies: readonly Copy[]): readonly ResourceWorkload[] {
+/** @param ofNamesakes the workloads of the samples that have the name of another sample, or of an installed object */
+function listedWorkloads(
+  subjects: readonly Subject[],
+  copies: readonly Copy[],
+  ofNamesakes: readonly ResourceWorkload[],
+): readonly ResourceWorkload[] {
   const hasSamples = subjects.some(({ existsAtStart }) => !existsAtStart);
   const ranked = subjects.flatMap((subject) => {
     const edits = editsByKind(subject).flatMap((ofKind) => firstValid(subject, ofKind) ?? []);
@@ -229,6 +253,7 @@ function listedWorkloads(subjects: readonly Subject[], copies: readonly Copy[]):
       ...createdTogether(subject, subjects, copies).map((workload) => ({ rank: first + 1, workload })),
     ];
   });
+  ranked.push(...ofNamesakes.map((workload, i) => ({ rank: 2 + i, workload })));
   return ranked.toSorted((a, b) => a.rank - b.rank).map(({ workload }) => workload);
 }
 

@@ -66,6 +66,17 @@ describe("workloads from samples", () => {
     expect(countWith({})).toBe(0);
   });
 
+  test("a sample with the name of another sample or of an installed object gets a workload of its own", () => {
+    const larger = resource("Store", "main", { replicas: 4 });
+    const { listed, samples } = resourceWorkloads(undefined, DEFINITIONS, [STORE, STORE, larger])!;
+    expect(samples).toHaveLength(2);
+    const own = listed.find(({ name }) => name === "Store main (no. 2): create, delete, re-create");
+    expect(own?.steps[0]).toMatchObject({ objects: [larger] });
+    const installed = { ...STORE, metadata: { name: "main", namespace: "default" } };
+    const appliedOf = (sample: object) => resourceWorkloads(undefined, [...DEFINITIONS, installed], [sample])!.samples;
+    expect([appliedOf(STORE), appliedOf(larger)]).toMatchObject([[], [{ object: larger }]]);
+  });
+
   test("samples come before the custom resources that the manifests install", () => {
     const { listed } = resourceWorkloads(undefined, [...DEFINITIONS, resource("Backup", "daily", {})], [STORE])!;
     expect(listed.findIndex(({ name }) => name.startsWith("Backup daily"))).toBe(5);
@@ -182,9 +193,11 @@ describe("workloads from samples", () => {
 
   test("a sample comes after the one that it names, and an invalid one is named", () => {
     const samples = [resource("Backup", "daily", { store: "main" }), STORE, resource("Store", "big", { replicas: 9 })];
-    const { listed, remarks } = resourceWorkloads(undefined, DEFINITIONS, samples)!;
+    const { listed, unusedSamples } = resourceWorkloads(undefined, DEFINITIONS, samples)!;
     expect(listed[0]!.steps.slice(0, 2)).toMatchObject([{ objects: [STORE] }, { objects: [samples[0]] }]);
-    expect(remarks).toEqual([expect.stringMatching(/invalid Store big: spec.replicas: .* less than or equal to 4/)]);
+    expect(unusedSamples).toEqual([
+      expect.stringMatching(/Store big, because it is invalid: spec.replicas: .* less than or equal to 4/),
+    ]);
   });
 });
 

@@ -24,6 +24,8 @@ export interface Subject {
   readonly definition?: Definition;
   /** Whether the resource is among the cluster's initial objects. */
   readonly existsAtStart?: boolean;
+  /** The position of a sample among those of its kind and name, counted from 1. Set only for the later ones. */
+  readonly ordinal?: number;
 }
 
 /** Decodes a definition as the API server does, which turns a null in a schema into an empty schema. */
@@ -56,8 +58,8 @@ export function subjectOf(object: KubeObject, objects: readonly KubeObject[], na
 }
 
 /** Returns the kind and name of an object, such as `Vault sample`. */
-export function labelOf({ object }: Subject): string {
-  return `${object.kind} ${object.metadata.name}`;
+export function labelOf({ object, ordinal }: Subject): string {
+  return `${object.kind} ${object.metadata.name}${ordinal === undefined ? "" : ` (no. ${ordinal})`}`;
 }
 
 /** Returns a key for an object that is the same for all its API versions. */

@@ -41,7 +41,8 @@ describe.runIf(canRender)("a kubebuilder config folder", () => {
     writeFileSync(join(config, "samples/wrong.yaml"), "kind: [");
     expect(installOperator("vaults", { objects: [], manifests: [config] }, {}, "go")).toMatchObject({
       samples: [{ kind: "Vault" }],
-      remarks: [expect.stringMatching("read file by file"), expect.stringMatching("left out: .*wrong.yaml")],
+      remarks: [expect.stringMatching("read file by file")],
+      unusableSamples: [expect.stringMatching("with a mistake: .*wrong.yaml")],
     });
   });
 

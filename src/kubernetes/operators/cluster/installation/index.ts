@@ -11,7 +11,7 @@ import { annotationOf, keyOf, valueAt, withMeta } from "../../../../../models/ma
 import { parseApiVersion } from "../../../../../models/machinery/resources.ts";
 import type { AccountName } from "../../../../../models/machinery/users.ts";
 import { DEFAULT_STORAGE_CLASS_ANNOTATION } from "../../../../../models/machinery/well-known.ts";
-import { joinNames } from "../../../../engine/narration/text.ts";
+import { joinNames, printable } from "../../../../engine/narration/text.ts";
 import { groupBy } from "../../../../engine/simulator/collections.ts";
 import { inheritOrCompute } from "../../../../os/inherited.ts";
 import { readImageFiles, withoutMounted } from "../../../../programs/sandbox/image-files.ts";
@@ -59,6 +59,8 @@ export interface Installation {
   readonly samples: readonly KubeObject[];
   /** The samples of built-in kinds. They are among `objects` too, because they often need each other. */
   readonly builtInSamples: readonly KubeObject[];
+  /** Describes the samples that are among neither, each with the reason. */
+  readonly unusableSamples: readonly string[];
   /** The namespace for custom resources that name none: one that the operator watches. */
   readonly namespace: string;
   /** The program's service account, or null if the program is an administrator. */
@@ -129,7 +131,7 @@ export function installOperator(
       account,
       describeVaryingInput,
     };
-  const parts = byDefinition(read.samples, objects);
+  const parts = byDefinition(read, objects);
   // The cluster applies duplicates in order, so the last one counts. Removing them would change the runs of existing
   // simulations, and let an object in the code win over that of a file.
   const all = parts.builtInSamples.length > 0 ? withoutDuplicates([...objects, ...parts.builtInSamples]) : read.objects;
@@ -147,9 +149,21 @@ export function installOperator(
 }
 
 /** Splits samples into the custom resources that `objects` define, and the others. */
-function byDefinition(all: readonly KubeObject[], objects: readonly KubeObject[]) {
-  const builtInSamples = all.filter((one) => !isDefined(one, objects) && !ADD_ONS.includes(groupOf(one)));
-  return { samples: all.filter((one) => isDefined(one, objects)), builtInSamples };
+function byDefinition({ samples, unusableSamples }: ReadManifests, objects: readonly KubeObject[]) {
+  const others = samples.filter((one) => !isDefined(one, objects));
+  const ofAddOns = others.filter((one) => ADD_ONS.includes(groupOf(one)));
+  return {
+    samples: samples.filter((one) => isDefined(one, objects)),
+    builtInSamples: others.filter((one) => !ofAddOns.includes(one)),
+    unusableSamples: [...unusableSamples, ...ofAddOns.map(describeUndefined)],
+  };
+}
+
+/** Describes a sample whose kind is neither built in nor defined by the manifests. */
+export function describeUndefined({ kind, metadata }: KubeObject): string {
+  return printable(
+    `the sample ${kind} ${metadata.name}, because \`cluster.manifests\` lacks its CustomResourceDefinition`,
+  );
 }
 
 /**
@@ -176,7 +190,7 @@ function fitted(
   const samples = read.samples.map((one) =>
     one.metadata.namespace === "default" ? withMeta(one, { namespace }) : one,
   );
-  const parts = byDefinition(samples, kept);
+  const parts = byDefinition({ ...read, samples }, kept);
   const hasClass = kept.some((one) => annotationOf(one, DEFAULT_STORAGE_CLASS_ANNOTATION) === "true");
   const objects = withoutDuplicates([
     ...kept.map((object) => withAuthority(object, authority)),

@@ -28,12 +28,16 @@ export interface ReadManifests {
   readonly samples: readonly KubeObject[];
   readonly isKubebuilder: boolean;
   readonly remarks: readonly string[];
+  /** Describes the samples that are left out, each with the reason. */
+  readonly unusableSamples: readonly string[];
 }
+
+type Notes = Record<"remarks" | "unusableSamples", string[]>;
 
 /**
  * Reads and validates the manifests of a simulation.
  *
- * @throws Error that lists their validation errors, as the API server would. An invalid sample is only skipped
+ * @throws Error that lists their validation errors, as the API server would. A project's invalid samples are only listed
  */
 export function readSimulationManifests(
   name: string,
@@ -53,8 +57,9 @@ export function readSimulationManifests(
   ];
   const objects = files.length === 0 ? undefined : objectsIn(files, `the cluster of ${JSON.stringify(name)}:\n`);
   const ofProjects = [...new Set(projects.flatMap((project) => project?.samples ?? []))];
-  const samples = given.length > 0 ? givenSamples(given) : ofProjects.flatMap((path) => samplesAt(path, remarks));
-  return { objects, samples, isKubebuilder: projects.some((project) => project !== null), remarks };
+  const notes: Notes = { remarks, unusableSamples: [] };
+  const samples = given.length > 0 ? givenSamples(given) : ofProjects.flatMap((path) => samplesAt(path, notes));
+  return { objects, samples, isKubebuilder: projects.some((project) => project !== null), ...notes };
 }
 
 const BYTES_MAX = JSON_CHARACTERS_MAX * 2;
@@ -108,17 +113,17 @@ function givenSamples(samples: readonly Sample[]): readonly KubeObject[] {
  * Reads the sample objects at a path. If their kustomization is broken, reads each file separately, because few
  * projects ever build it.
  */
-function samplesAt(path: string, remarks: string[]): readonly KubeObject[] {
+function samplesAt(path: string, notes: Notes): readonly KubeObject[] {
   try {
     // A sample that was copied from a cluster has owners that do not exist here, and would be garbage-collected at
     // once.
     return objectsIn(filesAt(path), "").map((sample) => withoutMeta(sample, "ownerReferences"));
   } catch (error) {
     const files = kustomizationIn(path) === null ? [] : sampleFilesIn(path);
-    remarks.push(
-      `samples are ${files.length > 0 ? "read file by file" : "left out"}: ${(error as Error).message.split("\n")[0]}`,
-    );
-    return files.flatMap((file) => samplesAt(file, remarks));
+    const [mistake] = (error as Error).message.split("\n");
+    if (files.length > 0) notes.remarks.push(`samples are read file by file: ${mistake}`);
+    else notes.unusableSamples.push(`the samples of a file with a mistake: ${mistake}`);
+    return files.flatMap((file) => samplesAt(file, notes));
   }
 }
 

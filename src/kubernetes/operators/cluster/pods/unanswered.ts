@@ -46,6 +46,7 @@ export function guardUnanswered<T extends MachineTypes>(property: Property<T>): 
       const own = property.monitor({
         ...context,
         violate: (why, ...rest) => (unanswered().length > 0 ? undecided(why) : context.violate(why, ...rest)),
+        abandon: (why) => context.abandon?.([...unanswered().slice(0, 1), why].join(". Then ")),
       });
       let stillPending: string | null = null;
       const atEnd = () => void (stillPending !== null && undecided(stillPending));

@@ -1,0 +1,106 @@
+/** A campaign passes only if it has used what the user has given to it. */
+import { afterAll, expect, test } from "vitest";
+import {
+  campaignOf,
+  create,
+  definitionOf,
+  firstRunWith,
+  generated,
+  manifests,
+  suiteWith,
+  widget,
+} from "../../../../test/operators.ts";
+import { decide, limitsOf, reasonOf } from "../../../engine/checkers/decide.ts";
+import { countOf, joinCounts, type TestSize } from "../../../engine/checkers/obligations.ts";
+import { takeSimulations } from "../../../engine/harness/suite/registry.ts";
+import type { AnySuite } from "../../../engine/harness/suite/suite.ts";
+import { runBatch } from "../../../engine/searches/batch.ts";
+
+afterAll(takeSimulations);
+
+/** Judges the obligations of a suite after some runs, all of which must hold. */
+function judge(suite: AnySuite, runs = [0], size: TestSize = "whole") {
+  const { sums, violations, unknown, faults } = runBatch(suite, campaignOf(suite), runs);
+  expect([...violations, ...unknown, ...faults]).toEqual([]);
+  const counts = joinCounts([suite.obligations, sums.obligations, countOf("runs/made", "", 1)])!;
+  const { verdict, unmet } = decide({ isViolated: false, isIncomplete: false, size }, counts);
+  const why =
+    verdict === "holds"
+      ? limitsOf(unmet)
+      : unmet.filter((one) => one.preventsPass).map((one) => reasonOf(one, runs.length));
+  return { line: [verdict, ...why].join(": "), remarks: Object.keys(sums.remarks ?? {}) };
+}
+
+const ROLES = "without the roles of the manifests";
+const other = { ...widget, metadata: { name: "b" } };
+/** The annotation of `kubectl apply` gets too long for this widget. */
+const large = { ...other, spec: { text: "x".repeat(270_000) } };
+
+test.each([
+  ["Gadget", "example.com/v1"],
+  ["Issuer", "cert-manager.io/v1"],
+])("a sample of %s without a definition leaves a campaign undecided", (kind, apiVersion) => {
+  const suite = suiteWith("none", { ...generated, samples: [widget, { ...other, apiVersion, kind }] });
+  expect(judge(suite).line).toBe(
+    `unknown: no run could test the sample ${kind} b, because \`cluster.manifests\` lacks its CustomResourceDefinition`,
+  );
+});
+
+test("so does an invalid sample, and one that no step creates", () => {
+  const invalid = suiteWith("none", { ...generated, samples: [widget, { ...other, spec: { replicas: -1 } }] });
+  expect(judge(invalid).line).toMatch(/^unknown: .* Widget b, because it is invalid: spec.replicas/);
+  const unused = suiteWith("none", { samples: [widget, other], resources: { w: [{ create: "a" }] } });
+  expect(judge(unused).line).toBe(
+    "unknown: no run could test the sample Widget b, because no step of `resources` creates it",
+  );
+});
+
+test("so does a sample that the cluster refuses", () => {
+  const suite = suiteWith("none", { ...generated, samples: [widget, large] });
+  const { line, remarks } = judge(suite, [0, firstRunWith(suite, '"name":"b"')]);
+  expect(line).toBe("unknown: no run could test the sample Widget b");
+  expect(remarks).toContainEqual(expect.stringMatching(/command is refused: .*"b"/));
+});
+
+test("so does a step that the cluster refuses", () => {
+  const suite = suiteWith("none", { resources: { w: [create, { create: large }] } });
+  expect(judge(suite).line).toMatch(/^unknown: no run could test the command in step 2 of "w", .* is refused: .*"b"/);
+});
+
+test("so does an object of the manifests that it refuses, but a definition may be too large for `kubectl apply`", () => {
+  const description = large.spec.text;
+  const judgeWith = (object: Record<string, unknown>) =>
+    judge(suiteWith("none", { cluster: { manifests, objects: [object] } }));
+  expect(
+    judgeWith({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "large" }, data: { description } }),
+  ).toEqual({
+    line: "unknown: in no run did the cluster accept all objects of the manifests",
+    remarks: expect.arrayContaining([expect.stringMatching(/^the cluster lacks .*"large"/)]),
+  });
+  expect(judgeWith(definitionOf("Gadget", { type: "object", description })).line).toBe(`holds: ${ROLES}`);
+});
+
+test("a sample that only later runs apply limits a small campaign, and leaves a large one undecided", () => {
+  const suite = suiteWith("none", { ...generated, samples: [widget, other], serviceAccount: "manager" });
+  expect(judge(suite).line).toBe("holds: with 1 sample untested");
+  expect(judge(suite, [0], "large").line).toBe("unknown: none of 1 run applied the sample Widget b");
+  expect(judge(suite, [0, firstRunWith(suite, '"name":"b"')], "large").line).toBe("holds");
+});
+
+test("the verdict line names a skipped property, ignored roles, and a webhook that is never called", () => {
+  const webhook = {
+    name: "widgets.example.com",
+    clientConfig: { service: { namespace: "default", name: "other" } },
+    sideEffects: "None",
+    admissionReviewVersions: ["v1"],
+  };
+  const configuration = {
+    apiVersion: "admissionregistration.k8s.io/v1",
+    kind: "ValidatingWebhookConfiguration",
+    metadata: { name: "checks" },
+    webhooks: [webhook],
+  };
+  expect(judge(suiteWith("none", { cluster: { manifests, objects: [configuration] }, skip: ["no-panic"] })).line).toBe(
+    `holds: ${ROLES} or the property no-panic or the webhooks of ValidatingWebhookConfiguration checks`,
+  );
+});

@@ -1,0 +1,63 @@
+// A polling operator for the widget `a`. MODE selects its work, and VARIANT how it reacts to a fault.
+import { readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+
+const { MODE, VARIANT, TTL, KUBERNETES_SERVICE_HOST } = process.env;
+const token = readFileSync("/var/run/secrets/kubernetes.io/serviceaccount/token", "utf8");
+const WIDGET = "apis/example.com/v1/namespaces/default/widgets/a";
+const JOBS = "apis/batch/v1/namespaces/default/jobs";
+const CONFIG_MAPS = "api/v1/namespaces/default/configmaps";
+
+// biome-ignore lint/suspicious/noExplicitAny: what the API sends
+type Json = any;
+
+async function call(method: string, path: string, body?: object): Promise<Json> {
+  const type = method === "PATCH" ? "application/merge-patch+json" : "application/json";
+  const headers = { authorization: `Bearer ${token}`, "content-type": type };
+  const options = { method, headers, body: body ? JSON.stringify(body) : null };
+  return (await fetch(`https://${KUBERNETES_SERVICE_HOST}/${path}`, options)).json();
+}
+
+const setStatus = (status: object) => call("PATCH", `${WIDGET}/status`, { status });
+
+/** Creates a ConfigMap, and records a failure in the status. */
+async function createAndRecord({ status }: Json): Promise<void> {
+  if (status?.phase) return;
+  const { code, message } = await call("POST", CONFIG_MAPS, { metadata: { name: "a" } });
+  if (code >= 500) {
+    const record = { lastError: `cannot create: ${message}`, lastErrorTime: new Date().toISOString() };
+    await setStatus({ ...record, ...(VARIANT === "gives-up" && { phase: "Failed" }) });
+  } else await setStatus({ phase: "Ready", summary: (VARIANT === "stale-summary" && status?.lastError) || "fine" });
+}
+
+/** Creates a ConfigMap, and then reads something without a pause, always or only after an error. */
+async function createAndLoop({ status, spec }: Json): Promise<void> {
+  const hasFailed = !status && (await call("POST", CONFIG_MAPS, { metadata: { name: "a" } })).code >= 500;
+  if (hasFailed && VARIANT === "unsupported")
+    await import("node:child_process").then(({ execSync }) => execSync("true")).catch(() => {});
+  while (hasFailed || (VARIANT === "after-edit" && spec.replicas !== 1))
+    await call("GET", VARIANT === "missing-api" ? "apis/policy/v1/podsecuritypolicies" : `${CONFIG_MAPS}/a`);
+  if (!status) await setStatus({ phase: "Ready" });
+}
+
+let hasCreatedJob = false;
+
+/** Runs a Job. It cleans up the Job of an earlier process at once, and its own only with the variant `later`. */
+async function runJob({ status }: Json): Promise<void> {
+  if (!status) {
+    const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "task:1" }] } };
+    const spec = { template, ...(TTL && { ttlSecondsAfterFinished: Number(TTL) }) };
+    hasCreatedJob = (await call("POST", JOBS, { metadata: { name: "a" }, spec })).kind === "Job";
+    await setStatus({ phase: "Started" });
+  }
+  const job = await call("GET", `${JOBS}/a`);
+  const isOld = VARIANT === "later" && Date.now() - Date.parse(job.status.completionTime) > 200_000;
+  if (job.kind === "Job" && (job.status.succeeded || VARIANT === "unfinished") && (!hasCreatedJob || isOld))
+    await call("DELETE", `${JOBS}/a?propagationPolicy=Background`);
+}
+
+const reconcile = { record: createAndRecord, loop: createAndLoop, job: runJob }[MODE!]!;
+for (; ; await sleep(4000)) {
+  const widget = await call("GET", WIDGET);
+  if (widget.kind === "Widget") await reconcile(widget);
+}
