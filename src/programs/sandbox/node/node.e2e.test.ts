@@ -206,6 +206,28 @@ describe("a program", () => {
     expect(world.process("n1").state.exitCode).toBe(1);
   });
 
+  test.each(['throw "broken"', "process.exit(1)"])("runs no pending promise job after %s", (ending) => {
+    const source = `
+      import { createSocket } from "node:dgram";
+      import { connect, createServer } from "node:net";
+      const print = (data) => console.log("got " + data);
+      const udp = createSocket("udp4", print).bind(53);
+      createServer((socket) => socket.on("data", print).on("end", () => console.log("ended"))).listen(80);
+      if (process.env.HOSTNAME === "n1")
+        setTimeout(() => {
+          const socket = connect(80, "n2");
+          udp.connect(53, "n2");
+          setTimeout(() => {
+            socket.write("early");
+            Promise.resolve().then(() => (udp.send("late"), socket.destroy(), console.log("job")));
+            ${ending};
+          }, 20);
+        }, 10);`;
+    const { world, printed } = start(source, 2);
+    world.run(100_000);
+    expect(printed.filter((line) => !line.includes("Uncaught"))).toEqual(["n2: got early", "n2: ended"]);
+  });
+
   test("answers requests of clients, and shows what it exports", () => {
     const { world, answers } = start(`
       import { createServer } from "node:http";

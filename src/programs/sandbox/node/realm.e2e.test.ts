@@ -21,6 +21,10 @@ function write(source: string): string {
 
 test.each([
   ["bytes on standard output", "process.stdout.write(new TextEncoder().encode('bytes\\n'));"],
+  [
+    "a promise job that is pending at the exit",
+    "setTimeout(() => { console.log('ends'); Promise.resolve('job').then(console.log); process.exit(2); });",
+  ],
   ["an exit code as text", "console.log('ends'); process.exit('3');"],
   [
     "the digest of a part of a buffer",

@@ -18,7 +18,7 @@ import { MemberRunner } from "./member-host.ts";
 import { createModules } from "./modules.ts";
 import { createProcess, type Runtime } from "./process.ts";
 import { type Resources, resourceMethods } from "./resources.ts";
-import type { Breakage, Segment } from "./segments.ts";
+import { type Breakage, isClose, type Segment } from "./segments.ts";
 import { assignAddresses } from "./sockets.ts";
 import { createStandardStreams, type StreamLine } from "./standard-streams.ts";
 import { createStatWatcher } from "./stat-watcher.ts";
@@ -63,8 +63,8 @@ export function createKernel(host: Host) {
   let hasCrashed = false;
   let told: ProgramStatus["told"] = null;
   /**
-   * The number of effects and printed lines at the moment when the program called `process.exit`. Later ones are
-   * dropped, because a program that catches every exception keeps running briefly.
+   * The number of effects and printed lines at the moment when the program exited or crashed. Later ones are
+   * dropped: they come from pending promise jobs, or from code that catches every exception.
    */
   let done: { readonly effects: number; readonly printed: number } | null = null;
 
@@ -307,9 +307,7 @@ export function createKernel(host: Host) {
     } catch (again) {
       if (exitCode === null && !isStalled) die((again as Error | null)?.stack ?? again, 7);
     }
-    // The realm still runs its pending promise jobs. Stored scenarios of other programs include their effects.
-    if (host.channel !== undefined) abort(1);
-    throw EXIT;
+    abort(1);
   }
 
   function die(why: unknown, code: number) {
@@ -488,13 +486,14 @@ export function createKernel(host: Host) {
 
   /**
    * Completes a step of the process. If the process has exited, drops the effects and output that came after
-   * `process.exit`, delivers its last responses, closes its connections, and reports the exit to the simulator.
+   * its end, delivers its last responses, closes its connections, and reports the exit to the simulator.
    */
   function finish() {
     exitIfIdle();
     if (done !== null) {
-      if (host.channel !== undefined) host.drain();
-      effects.length = Math.min(effects.length, done.effects);
+      // A realm cannot discard its pending promise jobs, so they run now and lose their effects.
+      host.drain();
+      effects.push(...effects.splice(done.effects).filter((one) => one.kind === "send" && isClose(one, id)));
       printed.length = Math.min(printed.length, done.printed);
     }
     for (const effect of effects)

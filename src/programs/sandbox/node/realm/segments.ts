@@ -53,3 +53,11 @@ export interface ConnectionEnd {
   /** Whether the peer misses it if a fault closes this end. */
   readonly losesClose: boolean;
 }
+
+/**
+ * Whether a process closes a connection to another one with this send. If it does so after its exit, the send must
+ * stay, because the exit no longer finds that connection open.
+ */
+export function isClose({ to, message }: { to: string; message: { kind: string } }, sender: string): boolean {
+  return to !== sender && (message.kind === "end" || message.kind === "reset");
+}
