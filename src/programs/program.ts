@@ -20,7 +20,7 @@ import type { FileSystem } from "./disk/durability.ts";
 import { diskExemption, diskFaultOf, programStorage } from "./disk/storage.ts";
 import { assertionsIn, binariesOf, remarksOnBuilds } from "./go-programs.ts";
 import { hostsOf, type MessageOptions } from "./messages/options.ts";
-import { isNetworkMessage } from "./messages/protocol.ts";
+import { isNetworkMessage, MESSAGE_GROUP } from "./messages/protocol.ts";
 import { ProgramNarrator } from "./program-narrator.ts";
 import { applySettings, type ProgramSettings, stringifyValues } from "./program-settings.ts";
 import { goroutinePause } from "./sandbox/go/kernel/pauses.ts";
@@ -221,6 +221,7 @@ export function programSystem(fileSystem: FileSystem, builtIn: readonly ProcessI
     connected: () => true,
     retransmits: () => true,
     isDatagram: (message) => message.kind === "datagram" || isNetworkMessage(message),
+    messageGroup: (message) => (isNetworkMessage(message) ? MESSAGE_GROUP : null),
     refusal: connectionRefusal,
     noticeOfRefusal,
     reset: closeConnections,

@@ -60,16 +60,17 @@ export function parseLine(line: string): { readonly dest: unknown; readonly body
   return { dest, body: isObject(body) ? body : { message: body } };
 }
 
-const KIND = "message";
+/** The start of the kind of every message between nodes. A fault that waits for it meets a message of any type. */
+export const MESSAGE_GROUP = "message";
 
 /** Wraps a line for the simulated network. Its kind includes its type, so that faults can aim at each type. */
 export function networkMessage(line: string, { type }: Body): ProgramTypes["message"] {
-  const isNamed = typeof type === "string" && type !== KIND && /^[\w.:/-]{1,40}$/.test(type);
-  return { kind: isNamed ? `${KIND} ${type}` : KIND, text: line };
+  const isNamed = typeof type === "string" && type !== MESSAGE_GROUP && /^[\w.:/-]{1,40}$/.test(type);
+  return { kind: isNamed ? `${MESSAGE_GROUP} ${type}` : MESSAGE_GROUP, text: line };
 }
 
 export function isNetworkMessage({ kind }: ProgramTypes["message"]): boolean {
-  return kind.startsWith(KIND);
+  return kind.startsWith(MESSAGE_GROUP);
 }
 
 /** Shows a value that the host of a library has tagged with its type, such as a BigInt, without that tag. */
@@ -78,7 +79,7 @@ const withoutTags = (key: string, one: unknown) =>
 
 /** Describes a message as its type and its own fields, without the numbers that only match replies to requests. */
 export function describeLine(line: string): string {
-  const { type = KIND, msg_id: _id, in_reply_to: _request, ...fields } = parseLine(line)!.body;
+  const { type = MESSAGE_GROUP, msg_id: _id, in_reply_to: _request, ...fields } = parseLine(line)!.body;
   const content = Object.keys(fields).join() === "message" ? fields["message"] : fields;
   const shown = isObject(content)
     ? Object.fromEntries(Object.entries(content).filter(([, value]) => value !== type))

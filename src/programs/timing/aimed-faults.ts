@@ -4,7 +4,7 @@ import { postpone } from "../../api/generator/gaps.ts";
 import { inTimeOrder, weighted } from "../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../engine/simulator/faults.ts";
-import type { RequestSpan } from "./observer.ts";
+import type { Requests } from "./observer.ts";
 
 export interface Actions {
   readonly workload: readonly ClientOperation[];
@@ -28,7 +28,7 @@ const WEIGHTS: Partial<Record<Fault["kind"], number>> = {
 export function withAimedFault(
   actions: Actions,
   scope: FaultScope,
-  requests: readonly RequestSpan[],
+  requests: Requests,
   chaosMs: number,
 ): Arbitrary<Actions> {
   return aimedFault(actions.workload, scope, requests, chaosMs).map((fault) => ({
@@ -44,7 +44,7 @@ export function withAimedFault(
 export function withConnectionFaults(
   actions: Actions,
   scope: FaultScope,
-  requests: readonly RequestSpan[],
+  requests: Requests,
   chaosMs: number,
   areOnlyFaults: boolean,
 ): Arbitrary<Actions> {
@@ -100,7 +100,7 @@ export function withGoroutinePauses(
 export function withLongFault(
   actions: Actions,
   scope: FaultScope,
-  requests: readonly RequestSpan[],
+  requests: Requests,
   windowMs: number,
   gapMs: number,
 ): Arbitrary<Actions> {
@@ -142,7 +142,7 @@ const BURST_MS = 50;
 function aimedFault(
   workload: readonly ClientOperation[],
   scope: FaultScope,
-  requests: readonly RequestSpan[],
+  { spans, writeDetail }: Requests,
   chaosMs: number,
 ): Arbitrary<Fault> {
   const { ids, kinds, deployed = ids, habits: faultFreeRun } = scope;
@@ -153,7 +153,7 @@ function aimedFault(
   return fc
     .record({
       anchor,
-      span: fc.constantFrom(...(requests.length > 0 ? requests : [{ ms: 10, writes: 4 }])),
+      span: fc.constantFrom(...(spans.length > 0 ? spans : [{ ms: 10, writes: 4 }])),
       kind: weighted(...kinds.map((kind) => [WEIGHTS[kind] ?? 1, kind] as const)),
       timerMs: fc.constantFrom(...faultFreeRun.timersMs),
       anyHost: fc.constantFrom(...deployed),
@@ -167,7 +167,7 @@ function aimedFault(
         fc.nat(Math.ceil(ms)).map((delayMs) => ({ atMs: Math.min(chaosMs, atMs + delayMs) }));
       const atWrite = fc
         .record({ nth: fc.integer({ min: 1, max: span.writes + 1 }), edge: fc.constantFrom("before", "after") })
-        .map((point) => ({ atMs, on: { process: host, effect: "send", detail: "data", ...point } }));
+        .map((point) => ({ atMs, on: { process: host, effect: "send", detail: writeDetail, ...point } }));
       const when = fc.oneof(
         { weight: 3, arbitrary: atWrite },
         { weight: 2, arbitrary: after(span.ms) },

@@ -2,6 +2,7 @@ import type { ProcessId } from "../../../models/kernel/index.ts";
 import type { Timing } from "../../api/generator/plan.ts";
 import type { TraceEntry } from "../../engine/simulator/trace.ts";
 import { noticeKindOf } from "../../engine/simulator/trace.ts";
+import { isNetworkMessage, MESSAGE_GROUP } from "../messages/protocol.ts";
 import { type ProgramTypes, realmOfState } from "../sandbox/node/machine.ts";
 import type { Duration } from "../sandbox/node/realm/durations.ts";
 import { DatabaseTraffic } from "./database-traffic.ts";
@@ -11,13 +12,20 @@ import { type Transfer, Transfers } from "./transfers.ts";
 /** Measurements of a host's work on one request, from receiving it until answering it. */
 export interface RequestSpan {
   readonly ms: number;
-  /** The number of times the host wrote to a connection. */
+  /** The number of times the host wrote to a connection, or sent a single message. */
   readonly writes: number;
+}
+
+/** The work of the hosts on the requests of a fault-free run. */
+export interface Requests {
+  readonly spans: readonly RequestSpan[];
+  /** The name under which a fault waits for one of their writes. */
+  readonly writeDetail: string;
 }
 
 /** The timing of the programs, as observed in a fault-free run. */
 interface ProgramTiming extends Timing {
-  readonly requests: readonly RequestSpan[];
+  readonly requests: Requests;
   /** Whether a process other than a setup job has connected to another one. */
   readonly hasConnections?: boolean;
 }
@@ -48,6 +56,7 @@ export class TimingObserver {
   #starts = 0;
   #idleSteps = 0;
   #hasConnections = false;
+  #hasChannel = false;
 
   /** @param jobs the processes of the setup, whose timers end with them */
   constructor(jobs: readonly ProcessId[]) {
@@ -65,7 +74,7 @@ export class TimingObserver {
   get timing(): ProgramTiming {
     return {
       durations: [...this.#durations.values(), ...this.#traffic.deadlines].sort((a, b) => a.ms - b.ms),
-      requests: this.#requests,
+      requests: { spans: this.#requests, writeDetail: this.#hasChannel ? MESSAGE_GROUP : "data" },
       runCost: this.#stepsUs.length + START_COST * this.#starts,
       idleCost: this.#idleSteps / (IDLE_US / 1e6),
       hasConnections: this.#hasConnections,
@@ -77,6 +86,7 @@ export class TimingObserver {
     if (notice === "heal") this.#idleSteps = this.#stepsUs.filter((us) => us > atUs - IDLE_US).length;
     if (process === null) return;
     if (notice === "boot") this.#starts++;
+    this.#hasChannel ||= process.config.channel !== undefined;
     if (what.kind === "step") {
       this.#stepsUs.push(atUs);
       const { input } = what;
@@ -91,8 +101,12 @@ export class TimingObserver {
     if (effect.kind === "persist" && effect.record.call !== undefined) this.#countCall(process.id, effect.record.call);
     if (effect.kind === "send" && effect.message.kind === "connect" && effect.to !== process.id)
       this.#hasConnections ||= !this.#jobs.includes(process.id);
-    if (effect.kind === "send" && effect.message.kind === "data") {
+    if (
+      effect.kind === "send" &&
+      (this.#hasChannel ? isNetworkMessage(effect.message) : effect.message.kind === "data")
+    )
       for (const request of this.#open.values()) if (request.host === process.id) request.writes++;
+    if (effect.kind === "send" && effect.message.kind === "data") {
       this.#transfers.add(process.id, effect.to, effect.message, atUs);
       const { connection, text: bytes = "" } = effect.message;
       // Read only what is sent to a server (`side` is the receiver's side). A database's answers only repeat what it
