@@ -1,10 +1,11 @@
 import process from "node:process";
+import { loadedSandbox } from "../../engine/harness/suite/sandbox.ts";
 import type { Suite } from "../../engine/harness/suite/suite.ts";
 import { setV8Flag } from "../../os/own-process.mjs";
 
 /**
- * Flags for the V8 of Node.js 20. A row has the default, the value for cluster suites, and that for protocols: Raft, the
- * store and users' machines.
+ * Flags for the V8 of Node.js 20. A row has the default, the value for cluster suites and Node programs, and that for
+ * protocols: Raft, the store and users' machines.
  */
 const NODE_20_FLAGS = [
   ["--bytecode-size-allowance-per-tick=150", "--bytecode-size-allowance-per-tick=1200", null],
@@ -46,8 +47,10 @@ export function tuneV8For(
 ): void {
   const { basedOn, manifests, binaries, isAudited } = suite;
   const isProtocol = basedOn === "raft" || basedOn === "store" || (isAudited === true && !isExhaustive);
+  // Each start of a Node program has a new realm, which cannot use the optimized code of earlier ones.
+  const hasRealms = !isProtocol && binaries === undefined && Boolean(loadedSandbox()?.listMainFiles().length);
   // Cluster suites are the only ones that take manifests.
-  setFlags(manifests !== undefined ? "cluster" : isProtocol ? "protocol" : "usual");
+  setFlags(manifests !== undefined || hasRealms ? "cluster" : isProtocol ? "protocol" : "usual");
   if (binaries !== undefined) limitHeapGrowth(50);
   else if (manifests !== undefined) limitHeapGrowth(30);
 }

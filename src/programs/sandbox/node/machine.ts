@@ -16,7 +16,7 @@ import { gapOfMissingPackage } from "./modules/missing-package.ts";
 import { ModuleFunctions } from "./modules/program.ts";
 import { findShipped } from "./modules/project.ts";
 import { type Gap, withheldGap } from "./modules/withheld.ts";
-import { HOST_SERVICES, NODE_LIBRARY } from "./platform.ts";
+import { HOST_SERVICES, nodeLibrary } from "./platform.ts";
 import { newProcessId } from "./program-config.ts";
 import type { Duration } from "./realm/durations.ts";
 import type { Callback, Host } from "./realm/host.ts";
@@ -228,7 +228,7 @@ export class Realm {
       resident,
     } = config;
     const evaluate = <T>(script: vm.Script): T => script.runInContext(this.#context);
-    const library = evaluate<Host["library"]>(NODE_LIBRARY);
+    const library = evaluate<Host["library"]>(nodeLibrary());
     const program = programOf(file, root);
     const functions = new ModuleFunctions(program, this.#context);
     const watchdog = new Watchdog(file, captureCallSites, config.stepLimitMs);

@@ -132,29 +132,32 @@ function methodsByNumber(HTTPParser: NativeParserClass, names: readonly string[]
   return methods;
 }
 
+const NATIVES = takeBinding("natives");
 const PARAMETERS = "exports,require,module,process,internalBinding,primordials";
 
 /** Matches the modules of Node's library that no realm needs. They make up most of the library's size. */
 const UNWANTED =
   /^internal\/(deps\/(?!undici|cjs|minimatch)|bootstrap|main|test|v8_prof|debugger|per_context\/(dom|mess))/;
 
+let library: vm.Script | undefined;
+
 /**
- * All of Node's library as one script, which evaluates to a function for each module. It has to be a single script that
- * is evaluated before anything runs, because Node drains a realm's microtask queue whenever a script finishes, which
- * must not happen in the middle of a callback.
+ * Returns all of Node's library as one script, which evaluates to a function for each module. It has to be a single
+ * script that is evaluated before anything runs, because Node drains a realm's microtask queue whenever a script
+ * finishes, which must not happen in the middle of a callback. Only a thread that starts a realm pays for compiling it.
  */
-export const NODE_LIBRARY = new vm.Script(
-  `({${Object.entries(takeBinding("natives"))
-    .filter(([name, source]) => typeof source === "string" && !UNWANTED.test(name))
-    .map(([name, source]) => {
-      const parameters = name.endsWith("/primordials")
-        ? "exports,primordials,privateSymbols,perIsolateSymbols"
-        : PARAMETERS;
-      return `${JSON.stringify(name)}:function(${parameters}){${source}\n}`;
-    })
-    .join(",\n")}})`,
-  { filename: "node:lib" },
-);
+export function nodeLibrary(): vm.Script {
+  library ??= new vm.Script(`({${Object.entries(NATIVES).flatMap(wrapModule).join(",\n")}})`, { filename: "node:lib" });
+  return library;
+}
+
+function wrapModule([name, source]: readonly [string, unknown]): readonly string[] {
+  if (typeof source !== "string" || UNWANTED.test(name)) return [];
+  const parameters = name.endsWith("/primordials")
+    ? "exports,primordials,privateSymbols,perIsolateSymbols"
+    : PARAMETERS;
+  return [`${JSON.stringify(name)}:function(${parameters}){${source}\n}`];
+}
 
 /**
  * The names of the global classes and functions that all simulated processes (realms) take from the real Node process,
