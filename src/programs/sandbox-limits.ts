@@ -5,6 +5,7 @@ import { sharedByRun } from "../engine/checkers/shared-monitor.ts";
 import { checkHooks, HAS_CHECKED_HOOKS } from "../engine/harness/run/monitor-hooks.ts";
 import type { ProcessView } from "../engine/simulator/system.ts";
 import { hasEndedByItself } from "./deployment/ending.ts";
+import { MessageFlood } from "./message-flood.ts";
 import { exitMessageOf } from "./program-output.ts";
 import { observationsOf } from "./sandbox/go/observations.ts";
 import { END_OF_INPUT } from "./sandbox/go/stub-exits.ts";
@@ -112,8 +113,19 @@ function stepsReturn<T extends MachineTypes>(finderOf: FinderOf<T>, remarksOn: R
           if (why !== null) context.undecided(why);
         }
       };
-      const remarks = () => context.processes.flatMap((process) => [...remarksOn(process), ...remarksOnCost(process)]);
-      return { onBoot: check, onStep: check, atEnd, remarks };
+      const flood = new MessageFlood();
+      const programs = new Set(context.processes.flatMap(({ id, config }) => (isProgramConfig(config) ? id : [])));
+      return {
+        onBoot: check,
+        onStep: check,
+        onSend({ id }, to, message) {
+          if (id !== to && programs.has(id) && programs.has(to))
+            flood.add(id, to, message as ProgramTypes["message"], context.now());
+        },
+        slowness: () => flood.explain(),
+        atEnd,
+        remarks: () => context.processes.flatMap((process) => [...remarksOn(process), ...remarksOnCost(process)]),
+      };
     },
   };
 }

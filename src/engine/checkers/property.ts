@@ -144,6 +144,11 @@ export interface Monitor<T extends MachineTypes> extends Observer<T> {
    * the end of the run.
    */
   remarks?(): readonly string[];
+  /**
+   * Says why the run has far more events than usual, or returns null. Progress lines and remarks show the reason, and
+   * such a run is left undecided soon after the time limit of its campaign.
+   */
+  slowness?(): string | null;
   /** Returns the obligations of the property, and how often this run has met each. Called once, at the end of the run. */
   obligations?(): ObligationCounts | undefined;
   /** Maps each sign that the property may check nothing to 0 if this run shows it, or to 1 if this run refutes it. */

@@ -26,6 +26,8 @@ export interface PipelineOptions
   readonly onRun?: (run: number) => void;
   /** Called before each attempt, with its position among those of its search for that run. */
   readonly onAttempt?: (run: number, search: ChosenSearch["row"], index: number) => void;
+  /** Called repeatedly during a generated run that is slow for a known reason. Returns whether it may go on. */
+  readonly toleratesSlowness?: (run: number, reason: string) => boolean;
   /** Whether to stop at a violation. A known finding stops nothing. */
   readonly stopAtViolation?: boolean;
   /** Set if the caller may still excuse a violation, as with `--base`. No violation then cuts its own run short. */
@@ -50,10 +52,11 @@ function* awaited<T>(value: T | Promise<T>): Steps<T> {
 const VIOLATIONS_MAX = 100;
 
 export function jobOf(suite: AnySuite, plan: CampaignPlan, run: number, options: PipelineOptions): Job {
+  const toleratesSlowness = options.toleratesSlowness?.bind(null, run);
   const {
     attributor = ALL_NEW,
     generate = (work) => work(suite),
-    execute = (scenario) => (run < AUDITED_RUNS ? runAudited : runScenario)(suite, scenario),
+    execute = (scenario) => (run < AUDITED_RUNS ? runAudited : runScenario)(suite, scenario, { toleratesSlowness }),
     goesOn = () => true,
     resume = async (work) => work(),
   } = options;

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { HAS_GO } from "../../../test/go.ts";
 import { campaign } from "../../api/invariants/testdata/campaign.ts";
+import { scenarioOf } from "../../engine/harness/campaign/campaign.ts";
 import { runScenario } from "../../engine/harness/run/run.ts";
 import { decode } from "../../engine/harness/suite/schema.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
@@ -39,9 +40,9 @@ function run(options: Partial<ProgramSimulation>, faults: readonly object[] = []
   const narrator = new ProgramNarrator();
   const lines: string[] = [];
   const tell = (entry: TraceEntry) => void lines.push(...narrator.tell(entry as never).map(({ what }) => what));
-  const { verdict } = runScenario(suite, decode(suite.schema, scenario, "it"), { trace: { tell } });
+  const { verdict, faultCounts } = runScenario(suite, decode(suite.schema, scenario, "it"), { trace: { tell } });
   const consequences = verdict.kind === "violated" ? suite.consequencesOf!(verdict.violation) : null;
-  return { verdict: JSON.stringify(verdict), story: lines.join("\n"), narrator, consequences };
+  return { verdict: JSON.stringify(verdict), story: lines.join("\n"), narrator, consequences, faultCounts };
 }
 
 const HOLDS = /"kind":"holds"/;
@@ -154,6 +155,27 @@ test("final writes go on with the next number, and a story without connections n
   expect(story).toContain('write {"key":4,"value":6}');
   const scenario = { system: { splitReads: true, slowCalls: true } };
   expect(narrator.subjects(scenario as never)).toMatchObject([{ name: "slowCalls" }]);
+});
+
+test("the generated faults that wait for a write of a request meet a message", () => {
+  const suite = suiteOf({ maelstrom: "broadcast", faults: ["kill"] });
+  const plan = { profile: suite.profiles["quick"]!, seed: 1 };
+  const faults = Array.from({ length: 24 }, (_, run) => scenarioOf(suite, plan, run).faults).flat();
+  const aimed = faults.find(({ on }) => on?.process !== undefined && on.detail !== undefined && on.words === undefined);
+  expect(run({ maelstrom: "broadcast" }, [{ ...aimed, atMs: 100 }]).faultCounts).toMatchObject({ kill: 1 });
+});
+
+test("a run says that its members flood each other, and can be stopped for that", () => {
+  const program = programOf(`export default ({ peers, send }) => {
+    for (let i = 0; i < 20; i++) send(peers[0], { type: "ping" });
+    return { receive: (message, from) => send(from, message), write() {}, read() {} };
+  };`);
+  const suite = suiteOf({ program, library: { without: ["status"] } });
+  const scenario = decode(suite.schema, { suite: "it", phases: { chaosMs: 60_000 } }, "it");
+  const { verdict, remarks, events } = runScenario(suite, scenario, { toleratesSlowness: () => false });
+  expect(verdict).toMatchObject({ kind: "unknown", reason: expect.stringMatching(/was stopped.*most often ping/) });
+  expect(remarks).toContainEqual(expect.stringMatching(/^runs are slow.*most often ping/));
+  expect(events).toBeLessThan(10_000);
 });
 
 test("a correct Raft library has no false alarm", () => {

@@ -2,7 +2,7 @@
 import { Buffer } from "node:buffer";
 
 export function createActivity(): SharedArrayBuffer {
-  return new SharedArrayBuffer(100);
+  return new SharedArrayBuffer(400);
 }
 
 export function writeActivity(memory: SharedArrayBuffer, text: string): void {

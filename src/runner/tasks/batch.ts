@@ -39,6 +39,9 @@ export interface BatchTask extends PlanTask {
   readonly wrap?: (strategy: Strategy) => Strategy;
 }
 
+/** How long a run that is slow for a known reason may go on after the time limit of its campaign. */
+const SLOW_RUN_OVERTIME_MS = 15_000;
+
 export function resumerOf(suite: AnySuite): Job["resume"] {
   return (work) => outsidePromiseJobs(suite, work);
 }
@@ -60,6 +63,11 @@ export async function performBatch(
   const onAttempt: PipelineOptions["onAttempt"] = (run, { isMain, noun }, index) => {
     if (task.activity !== undefined) writeActivity(task.activity, isMain ? "" : `${noun} ${index + 1} of run ${run}`);
   };
+  const toleratesSlowness = (run: number, reason: string) => {
+    if (task.activity !== undefined) writeActivity(task.activity, `run ${run}, which is slow because ${reason}`);
+    // Two passes that stop at different events would seem to differ.
+    return selfCheck || Date.now() < untilMs + SLOW_RUN_OVERTIME_MS;
+  };
   const generate = await attributor.generator();
   const hooks = { attributor, generate, onRun, goesOn, resume: resumerOf(suite), nowMs: () => performance.now() };
   const searches = generate((own) => searchesOf(own, plan)).map(({ strategy, row }) => ({
@@ -74,7 +82,7 @@ export async function performBatch(
     suite,
     plan,
     runs,
-    { ...hooks, onAttempt, stopAtViolation, completesRuns, selfCheck },
+    { ...hooks, onAttempt, toleratesSlowness, stopAtViolation, completesRuns, selfCheck },
     searches,
   ).finally(() => suite.useSharedCache?.(null));
   return outsidePromiseJobs(suite, () => redactBatch(suite, plan, batch));

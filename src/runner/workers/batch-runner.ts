@@ -38,7 +38,7 @@ export interface BatchOptions {
   readonly cache?: SharedCache | undefined;
   /** Called every second during an exhaustive search, with its run number and its number of states. */
   readonly onStates?: (run: number, states: number) => void;
-  /** Called every second during a batch, with the name of its current attempt. That of a generated run is empty. */
+  /** Called every second during a batch, with the name of its current attempt. That of a usual generated run is empty. */
   readonly onActivity?: (attempt: string) => void;
 }
 
@@ -128,11 +128,13 @@ function watchRuns(
     if (progress !== seen) since = performance.now();
     seen = progress;
     if (states >= 0) onStates?.(run, states);
-    onActivity?.(readActivity(activity));
+    const attempt = readActivity(activity);
+    onActivity?.(attempt);
     const secondsMax = states >= 0 && Date.now() > untilMs ? Math.min(runSecondsMax, OVERTIME_SECONDS) : runSecondsMax;
     if (run < 0 || secondsSince(since) <= secondsMax) return;
     const stuck = `the search found no new state for ${secondsMax} s; a step or a condition probably never returns`;
-    controller.abort(states >= 0 ? stuck : `the run took longer than ${secondsMax} s (--run-timeout)`);
+    const late = `the run took longer than ${secondsMax} s (--run-timeout)${attempt === "" ? "" : `, at ${attempt}`}`;
+    controller.abort(states >= 0 ? stuck : late);
   };
   const timer = setInterval(check, Math.min(1000, runSecondsMax * 250));
   const stop = () => {

@@ -21,6 +21,7 @@ const HOOKS = Object.keys({
   mustRecover: 0,
   isWaiting: 0,
   remarks: 0,
+  slowness: 0,
   doubts: 0,
   atEnd: 0,
   obligations: 0,

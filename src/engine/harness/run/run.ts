@@ -32,6 +32,8 @@ export interface RunOptions {
   /** Check these properties only. */
   readonly properties?: readonly string[];
   readonly variation?: Variation;
+  /** Called repeatedly once a monitor has a reason why the run is slow. If it returns false, the run ends undecided. */
+  readonly toleratesSlowness?: ((reason: string) => boolean) | undefined;
   /** For a scenario whose schedule is a script: chooses the events instead of the script. */
   // biome-ignore lint/suspicious/noExplicitAny: a director does not look into states and messages
   readonly director?: Director<any>;
@@ -47,6 +49,7 @@ export interface Variation {
 }
 
 const EVENTS_MAX = 2_000_000;
+const SLOWNESS_POLL_EVENTS = 2000;
 
 /**
  * Settings that thin out the convergence checks (polls) after the faults are healed, for programs that are slow to
@@ -79,7 +82,8 @@ interface Pending {
  * run the final checks.
  */
 export function runScenario(suite: AnySuite, scenario: Scenario, options: RunOptions = {}): RunResult {
-  const run = runInSlices(suite, scenario, options, Number.POSITIVE_INFINITY);
+  const sliceEvents = options.toleratesSlowness === undefined ? Number.POSITIVE_INFINITY : SLOWNESS_POLL_EVENTS;
+  const run = runInSlices(suite, scenario, options, sliceEvents);
   let slice = run.next();
   while (slice.done !== true) slice = run.next();
   return slice.value;
@@ -119,6 +123,9 @@ class Run<T extends MachineTypes> {
   readonly #untriggered = new Set<number>();
   readonly #eventsMax: number;
   readonly #sliceEvents: number;
+  readonly #toleratesSlowness: RunOptions["toleratesSlowness"];
+  /** The monitors that can say why the run is slow. */
+  readonly #explainers: readonly Watched<T>[];
   readonly #isOfComponent: boolean;
   readonly #endsBeforeHeal: boolean;
   readonly #agenda: Agenda<WorldEvent<T>>;
@@ -165,6 +172,8 @@ class Run<T extends MachineTypes> {
     this.#awaited = this.#monitors.filter(
       ({ property, monitor }) => monitor.pending !== undefined && !scenario.tolerates?.includes(property.id),
     );
+    this.#toleratesSlowness = options.toleratesSlowness;
+    this.#explainers = this.#monitors.filter(({ monitor }) => monitor.slowness !== undefined);
     this.#faults = new FaultInjector(this.#world);
   }
 
@@ -407,6 +416,7 @@ class Run<T extends MachineTypes> {
     for (;;) {
       world.eventsMax = Math.min(this.#eventsMax, world.events + this.#sliceEvents);
       world.run(untilUs);
+      this.#stopIfTooSlow();
       if (world.stopped || world.events < world.eventsMax || world.events >= this.#eventsMax) break;
       yield world.now;
     }
@@ -414,6 +424,19 @@ class Run<T extends MachineTypes> {
       this.#unknown = `not decided within ${this.#eventsMax} events`;
       world.stopped = true;
     }
+  }
+
+  #slowness(): string | null {
+    let reason: string | null = null;
+    for (const { monitor } of this.#explainers) reason ??= monitor.slowness!();
+    return reason;
+  }
+
+  #stopIfTooSlow(): void {
+    const reason = this.#isRunning() && this.#slowness();
+    if (!reason || this.#toleratesSlowness?.(reason) !== false) return;
+    this.#unknown = `the run was stopped after the time limit, because ${reason}`;
+    this.#world.stopped = true;
   }
 
   *#runWhile(goesOn: () => boolean, untilUs: Micros): Generator<Micros, void> {
@@ -467,6 +490,8 @@ class Run<T extends MachineTypes> {
     const clients = this.#clients?.tally();
     const ofMonitors: string[] = [];
     for (const { monitor } of this.#monitors) if (monitor.remarks) ofMonitors.push(...(monitor.remarks() ?? []));
+    const slowness = this.#slowness();
+    if (slowness !== null) ofMonitors.push(`runs are slow, because ${slowness}`);
     const isUnchecked =
       this.#player !== null && this.#endsBeforeHeal && this.#awaited.length > 0 && this.#violation === null;
     const ofScript = [
