@@ -21,7 +21,15 @@ const HOOKS = Object.keys({
 } satisfies Record<
   Exclude<
     keyof Monitor<ToyTypes>,
-    "concerns" | "memory" | "exemptions" | "mustRecover" | "isWaiting" | "remarks" | "doubts" | "obligations"
+    | "concerns"
+    | "memory"
+    | "exemptions"
+    | "mustRecover"
+    | "isWaiting"
+    | "remarks"
+    | "slowness"
+    | "doubts"
+    | "obligations"
   >,
   true
 >) as (keyof Observer<ToyTypes>)[];

@@ -67,6 +67,7 @@ const HOOKS: Record<
     | "mustRecover"
     | "isWaiting"
     | "remarks"
+    | "slowness"
     | "doubts"
     | "obligations"
   >,
