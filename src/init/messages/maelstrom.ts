@@ -19,7 +19,7 @@ interface Candidate {
 }
 
 const SPEAKS_PROTOCOL = /["'`]init_ok["'`]|"[\w./-]*maelstrom\/demo\/go"|(from |require\()["'][@\w/-]*maelstrom/;
-const READS_INIT = /\bnode_ids\b/;
+const READS_INIT = /\bnode_ids?\b/;
 const NO_PROGRAM = /\.(d|test|spec|config|simulation|min)\.[cm]?[jt]s$/;
 
 /** The nodes of several workloads use broadcasts or a key-value store themselves, so those two come late. */
