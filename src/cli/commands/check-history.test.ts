@@ -122,7 +122,7 @@ describe("verdicts", () => {
     const { status, stdout } = await checkHistory(file, "--model", "queue");
     expect([status, stdout.split("\n")[1]]).toEqual([
       1,
-      "    at the end: 1 is lost: 1 additions were acknowledged, and it came out 0 times",
+      "    line 4: 1 is lost: it had 1 acknowledged addition before this drain, and came out 0 times",
     ]);
   });
 
@@ -133,6 +133,8 @@ describe("verdicts", () => {
       "1 :invoke :txn [[:r :y nil] [:append :x 1]]",
       "0 :ok :txn [[:r :x nil] [:append :y 1]]",
       "1 :ok :txn [[:r :y nil] [:append :x 1]]",
+      "2 :invoke :txn [[:r :x nil]]",
+      "2 :ok :txn [[:r :x [1]]]",
     );
     const { status, stdout } = await checkHistory(file, "--model", "txn");
     expect([status, stdout.split("\n").slice(1, -1)]).toEqual([
@@ -145,7 +147,10 @@ describe("verdicts", () => {
         "      T1 comes before T2, because it read :x without the 1 that T2 appended. But T2 comes before T1, because it read :y without the 1 that T1 appended.",
       ],
     ]);
-    expect((await checkHistory(file, "--model", "txn", "--isolation", "snapshot-isolation")).status).toBe(0);
+    expect(await checkHistory(file, "--model", "txn", "--isolation", "snapshot-isolation")).toMatchObject({
+      status: 0,
+      stdout: expect.stringContaining("skew.log: snapshot-isolation, with 1 of 2 written keys never observed  3 op"),
+    });
   });
 
   test("transactions whose values repeat are decided by a search", async () => {
@@ -261,8 +266,12 @@ describe("transactions whose order of writes no read shows", () => {
 
 test.each([
   ["a list gets the same element twice", ["[[:append :x 1]]", "[[:append :x 1]]", "[[:r :x [1 1]]]"], []],
-  ["a register is set to nil", ["[[:w :x 1]]", "[[:w :x nil] [:r :x nil]]", "[[:r :x nil]]"], []],
-  ["a register gets its first value again", ["[[:w :x 1]]", "[[:w :x 0]]", "[[:r :x 0]]"], ["--initial", "0"]],
+  ["a register is set to nil", ["[[:w :x 1]]", "[[:r :x 1]]", "[[:w :x nil] [:r :x nil]]", "[[:r :x nil]]"], []],
+  [
+    "a register gets its first value again",
+    ["[[:w :x 1]]", "[[:r :x 1]]", "[[:w :x 0]]", "[[:r :x 0]]"],
+    ["--initial", "0"],
+  ],
   [
     "two updates read equal values",
     ["[[:w :x 1]]", "[[:r :x 1] [:w :x 2]]", "[[:w :x 1]]", "[[:r :x 1] [:w :x 3]]"],

@@ -257,6 +257,52 @@ export const OBLIGATIONS = {
     unmet: "undecided",
     sizeMin: "part",
   },
+  "history/succeeded": {
+    text: "Some call of a recorded history succeeds.",
+    remedy: "Check the system, and the fields that give the outcomes of the calls.",
+    unmet: "undecided",
+    sizeMin: "part",
+    reason: () => "no call succeeded, so the history shows nothing",
+  },
+  "history/observed": {
+    text: "Some answer in a history shows the effect of a write.",
+    remedy: "Record reads that follow the writes.",
+    unmet: "undecided",
+    sizeMin: "part",
+    reason: () => "no successful call observed a write, so the history shows nothing",
+  },
+  "history/elements-checked": {
+    text: "The history of a set or a queue would show the loss of each acknowledged element.",
+    remedy: "End the history with a read or a drain of each key, and let no drain time out.",
+    unmet: "undecided",
+    sizeMin: "part",
+    reason: (elements) => `no answer shows whether ${elements} got lost`,
+  },
+  "history/keys-observed": {
+    text: "For each key that a history writes, some answer shows the effect of a write.",
+    remedy: "End the history with a read of each key.",
+    unmet: "extent",
+    with: (shares) => `${shares.join(" and ")} never observed`,
+  },
+  "history/answers-checked": {
+    text: "Each answer in a history is checked.",
+    remedy: "Complete a last line that is cut short. Reads of etcd's past revisions cannot be checked.",
+    unmet: "extent",
+    without: (answers) => answers,
+  },
+  "postgres/commits-probed": {
+    text: "If a simulation has a safety property, the probe of Postgres runs between any two commits that write.",
+    remedy: "Send each transaction as a request of its own, and do not commit within a procedure or a DO block.",
+    unmet: "undecided",
+    sizeMin: "part",
+    reason: (host) => `${host} committed several transactions at once, so its probe missed the states between them`,
+  },
+  "postgres/probe-unblocked": {
+    text: "If a simulation has a safety property, no table lock delays the probe of Postgres.",
+    remedy: "Take a weaker lock than ACCESS EXCLUSIVE, or leave the table out of the probe.",
+    unmet: "extent",
+    without: (hosts) => hosts.map((host) => `the probe of ${host} during table locks`),
+  },
 } as const satisfies Readonly<Record<string, Obligation>>;
 
 export type ObligationId = keyof typeof OBLIGATIONS;

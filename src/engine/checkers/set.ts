@@ -8,10 +8,18 @@ export class SetChecker {
    * elements with such a call.
    */
   readonly #possible = new Map<string, number>();
-  /** The acknowledged elements, in order of acknowledgement. */
-  readonly #acknowledged: string[] = [];
-  /** For each read in progress, the number of additions that were acknowledged when it began. */
+  /** The elements that later reads must find, in the order in which that became certain. */
+  readonly #required: string[] = [];
+  /** For each required element, whether an acknowledgement or a read has made it so. */
+  readonly #reasons = new Map<string, "acknowledged" | "found">();
+  /** For each read in progress, the number of elements that were required when it began. */
   readonly #reads = new Map<string, number>();
+  readonly #keepsFound: boolean;
+
+  /** With `keepsFound`, a read must also contain every element that an earlier read has found. */
+  constructor({ keepsFound = false }: { readonly keepsFound?: boolean } = {}) {
+    this.#keepsFound = keepsFound;
+  }
 
   /** A client begins to add an element. */
   add(element: string): void {
@@ -20,7 +28,7 @@ export class SetChecker {
 
   /** An addition is acknowledged. */
   acknowledge(element: string): void {
-    this.#acknowledged.push(element);
+    this.#require(element, "acknowledged");
   }
 
   /** Records that an addition has definitely failed, and will never take effect. */
@@ -30,7 +38,7 @@ export class SetChecker {
 
   /** A client begins to read. */
   beginRead(id: string): void {
-    this.#reads.set(id, this.#acknowledged.length);
+    this.#reads.set(id, this.#required.length);
   }
 
   /** A read has found these elements. Returns the violation, or null. */
@@ -45,16 +53,26 @@ export class SetChecker {
    * there is none.
    */
   end(elements: readonly string[]): string | null {
-    return this.#wrong(elements, this.#acknowledged.length);
+    return this.#wrong(elements, this.#required.length);
   }
 
-  #wrong(elements: readonly string[], acknowledged: number): string | null {
-    const found = new Set(elements);
-    for (const element of elements)
+  #require(element: string, reason: "acknowledged" | "found"): void {
+    if (this.#reasons.has(element)) return;
+    this.#reasons.set(element, reason);
+    this.#required.push(element);
+  }
+
+  #wrong(elements: readonly string[], required: number): string | null {
+    const others = new Set(elements);
+    const hasDuplicate = others.size < elements.length;
+    let missing: string | null = null;
+    for (let i = 0; i < required; i++) if (!others.delete(this.#required[i]!)) missing ??= this.#required[i]!;
+    for (const element of others) {
       if ((this.#possible.get(element) ?? 0) <= 0) return `${element} is in it, but nobody added it`;
-    for (let i = 0; i < acknowledged; i++)
-      if (!found.has(this.#acknowledged[i]!))
-        return `${this.#acknowledged[i]} is not in it, though its addition was acknowledged`;
-    return found.size === elements.length ? null : "an element is in it twice";
+      if (this.#keepsFound) this.#require(element, "found");
+    }
+    if (missing === null) return hasDuplicate ? "an element is in it twice" : null;
+    const why = this.#reasons.get(missing) === "found" ? "an earlier read found it" : "its addition was acknowledged";
+    return `${missing} is not in it, though ${why}`;
   }
 }

@@ -29,12 +29,12 @@ export function printableResult(result: HistoryResult): HistoryResult {
 
 /** The verdict on one history file, for a terminal: one line, with the evidence below it. */
 export function renderHistory(result: HistoryResult, paint: Colors = NO_COLORS): string {
-  const { file, verdict, claim, reason, evidence, explanation, hint } = printableResult(result);
+  const { file, verdict, claim, extent, reason, evidence, explanation, hint } = printableResult(result);
   const facts = paint.faint(`  ${describeSize(result)}, ${formatMilliseconds(result.milliseconds)}`);
   const below = [...explanation, ...(hint === null ? [] : [hint])].map((line) => `    ${line}\n`).join("");
   switch (verdict) {
     case "linearizable":
-      return `${paint.good("✓")} ${file}: ${claim}${facts}\n${below}`;
+      return `${paint.good("✓")} ${file}: ${claim}${extent === undefined ? "" : `, ${extent}`}${facts}\n${below}`;
     case "unknown":
       return `${paint.doubtful("?")} ${file}: ${paint.doubtful("unknown")}: ${reason}${facts}\n${below}`;
     case "notLinearizable":

@@ -1,15 +1,12 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { checkText } from "../../../test/histories.ts";
 import { sampleSize } from "../../../test/long-cases.ts";
 import type { ModelName } from "../../engine/checkers/formats/models.ts";
-import { READING_OPTIONS } from "../../engine/checkers/formats/source.ts";
-import { DEFAULT_BOUNDS } from "../../engine/checkers/linearizability.ts";
-import { checkHistory, type HistoryVerdict } from "./check.ts";
+import type { HistoryVerdict } from "./check.ts";
 
 function check(model: ModelName, lines: readonly string[], strictCas = false): HistoryVerdict {
-  const options = { ...READING_OPTIONS, initial: null, strictCas };
-  const bytes = Buffer.from(`${lines.join("\n")}\n`);
-  const result = checkHistory(bytes, model, options, DEFAULT_BOUNDS, "strict-serializable");
+  const result = checkText(model, `${lines.join("\n")}\n`, strictCas);
   if ("kind" in result) throw new Error(JSON.stringify(result.flaws));
   return result;
 }
@@ -40,6 +37,8 @@ describe.each([
     ["two calls without duration are concurrent", 10, 1, missed, 10, 10, "linearizable"],
   ])("%s", (_what, writeStart, reader, found, start, end, verdict) => {
     const lines = [call(1, write, value, writeStart, 10), call(reader, read, found, start, end)];
+    // A pass needs a call that finds the write.
+    if (found === missed) lines.push(call(3, read, seen, 30, 40));
     expect([check(model, lines).verdict, check(model, lines.toReversed()).verdict]).toEqual([verdict, verdict]);
   });
 
@@ -53,7 +52,14 @@ describe.each([
         fc.constantFrom("ok", "ok", "ok", "ok", "fail", "info"),
       )
       .map(([client, [op, data], start, duration, status]) =>
-        call(client, op, data, start, duration === null ? null : start + duration, status),
+        call(
+          client,
+          op,
+          data,
+          start,
+          duration === null ? null : start + duration,
+          duration === null && status === "ok" ? "info" : status,
+        ),
       );
     const orders = fc
       .array(record, { minLength: 2, maxLength: 6 })
@@ -70,9 +76,9 @@ describe.each([
 });
 
 test("rows of CSV that share a time are concurrent", () => {
-  expect(check("register", ["client,op,value,start,end", "1,write,1,0,10", "2,read,,10,20"]).verdict).toBe(
-    "linearizable",
-  );
+  expect(
+    check("register", ["client,op,value,start,end", "1,write,1,0,10", "2,read,,10,20", "2,read,1,30,40"]).verdict,
+  ).toBe("linearizable");
 });
 
 test("a log of events keeps the order of its lines", () => {
@@ -85,10 +91,14 @@ test("a log of events keeps the order of its lines", () => {
   expect(check("register", [...records, ...read()]).verdict).toBe("notLinearizable");
 });
 
-describe("a history passes only if a call observed the state", () => {
+describe("a history passes only if a call observed a write", () => {
   test.each<[ModelName, string[]]>([
     ["register", serial("ok write 1", "ok write 2")],
     ["register", serial("ok write 1", "fail read", "info read")],
+    ["register", serial("ok read", "ok write 1")],
+    ["mutex", serial("ok acquire", "fail acquire")],
+    ["txn", serial('ok txn [["r","x",null],["w","x",1],["r","x",1]]')],
+    ["queue", serial("ok enqueue 1", "info dequeue", "ok drain []")],
     ["cas-register", serial("ok write 1", "fail cas [2,3]", "info cas [1,2]")],
     ["kv", ["client,op,key,value,start,end", "1,put,a,x,0,1", "1,append,a,y,2,3", "1,delete,a,,4,5"]],
     ["set", serial("ok add 1", "fail read", "info read")],
@@ -112,7 +122,7 @@ describe("a history passes only if a call observed the state", () => {
   });
 
   test("a failed cas is an observation with --strict-cas", () => {
-    expect(check("cas-register", serial("ok write 1", "fail cas [2,3]"), true).verdict).toBe("linearizable");
+    expect(check("cas-register", serial("ok write 1", "fail cas [null,3]"), true).verdict).toBe("linearizable");
   });
 });
 
@@ -121,6 +131,10 @@ test.each([
   ["queue", "enqueue", "drain"],
 ] as const)("a %s can only be seen to lose elements from before its last read", (model, add, read) => {
   const after = (found: string) => check(model, serial(`ok ${add} 1`, `ok ${read} ${found}`, `ok ${add} 2`));
-  expect(after("[1]")).toMatchObject({ verdict: "linearizable", hint: expect.stringContaining("at the end") });
+  expect(after("[1]")).toMatchObject({
+    verdict: "unknown",
+    reason: "no answer shows whether 1 acknowledged element got lost",
+    hint: expect.stringContaining("End the history with a read or a drain"),
+  });
   expect(after("[]")).toMatchObject({ verdict: "notLinearizable", hint: null });
 });

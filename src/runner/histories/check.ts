@@ -1,3 +1,4 @@
+import { decide, limitsOf, reasonOf } from "../../engine/checkers/decide.ts";
 import { CollectionCalls } from "../../engine/checkers/formats/collections.ts";
 import type { ModelName } from "../../engine/checkers/formats/models.ts";
 import {
@@ -9,26 +10,38 @@ import {
 } from "../../engine/checkers/formats/read.ts";
 import { type InvalidHistory, readCalls } from "../../engine/checkers/formats/source.ts";
 import { TransactionCalls } from "../../engine/checkers/formats/transactions.ts";
-import type {
-  Call,
-  LinearizabilityEvidence,
-  LinearizabilityVerdict,
-  SearchBounds,
-} from "../../engine/checkers/history.ts";
+import type { Call, LinearizabilityEvidence, SearchBounds } from "../../engine/checkers/history.ts";
 import { checkLinearizability } from "../../engine/checkers/linearizability.ts";
 import { nameOfKey } from "../../engine/checkers/models/multi-register.ts";
+import type { ObligationCounts } from "../../engine/checkers/obligations.ts";
 import { type Anomaly, checkIsolation, type IsolationVerdict } from "../../engine/checkers/transactions/check.ts";
 import { explainAnomaly } from "../../engine/checkers/transactions/explain.ts";
 import { ANOMALIES, type IsolationLevel, isAsStrong } from "../../engine/checkers/transactions/levels.ts";
 import type { TransactionLog } from "../../engine/checkers/transactions/log.ts";
 import type { HistoryEvidence, HistoryResult } from "../../engine/harness/results/histories.ts";
+import {
+  countCalls,
+  countCollectionObservations,
+  countOrderObservations,
+  countTransactionObservations,
+} from "./observations.ts";
 
 /** The verdict on a history, and what led to it. */
 export type HistoryVerdict = Omit<HistoryResult, "file" | "milliseconds" | "flaws" | "flawsFound">;
 
+/** The result of a model's checker. Only `decide` turns it into a verdict. */
+interface Findings {
+  readonly kind: "checked";
+  readonly isViolated: boolean;
+  /** The fields of the result. `reason` is set if the checker could not finish. */
+  readonly facts: Omit<HistoryVerdict, "verdict">;
+  /** Whether the order of the calls depends on how equal timestamps are ordered. */
+  readonly tied: boolean;
+  readonly obligations: ObligationCounts;
+}
+
+const VERDICTS = { holds: "linearizable", violated: "notLinearizable", unknown: "unknown" } as const;
 const TIED = "the verdict depends on the order of events that have the same time";
-const NO_SUCCESS = "no call succeeded, so the history shows nothing";
-const NO_OBSERVATION = "no successful call observed the state, so the history shows nothing";
 const HINT_BOUNDS: SearchBounds = { stepsMax: 1_000_000, memoryBytesMax: 64 * 2 ** 20 };
 /**
  * The maximum number of calls that the result of a failed linearizability check keeps from the longest valid order that
@@ -44,53 +57,56 @@ export function checkHistory(
   bounds: SearchBounds,
   isolation: IsolationLevel,
 ): HistoryVerdict | InvalidHistory {
-  if (model === "txn") return checkTransactions(bytes, isolation, options, bounds);
-  if (model === "set" || model === "queue") return checkCollection(bytes, model, options);
-  return checkOrder(bytes, model, options, bounds);
+  const check = (ties: ReadOptions["ties"]) => {
+    if (model === "txn") return checkTransactions(bytes, isolation, { ...options, ties }, bounds);
+    if (model === "set" || model === "queue") return checkCollection(bytes, model, { ...options, ties });
+    return checkOrder(bytes, model, { ...options, ties }, bounds);
+  };
+  const findings = check(options.ties);
+  if (findings.kind === "flawed") return findings;
+  if (!findings.isViolated || !findings.tied || options.ties === "overlapping") return judge(findings);
+  const looser = check("overlapping");
+  if (looser.kind === "flawed" || looser.isViolated) return judge(findings);
+  const facts = { ...findings.facts, reason: TIED, evidence: null, hint: null };
+  return judge({ ...findings, isViolated: false, facts });
 }
 
-/** Returns the verdict on a history without a violation. A pass needs a successful call and an observation. */
-function passIfObserved(facts: Omit<HistoryVerdict, "verdict">, isObserved: boolean): HistoryVerdict {
-  const hasSuccess = facts.operations > facts.failed + facts.unanswered;
-  if (hasSuccess && isObserved) return { ...facts, verdict: "linearizable" };
-  return { ...facts, verdict: "unknown", reason: hasSuccess ? NO_OBSERVATION : NO_SUCCESS, isolation: null };
+function judge({ isViolated, facts, obligations }: Findings): HistoryVerdict {
+  const { verdict, unmet } = decide({ isViolated, isIncomplete: facts.reason !== null, size: "whole" }, obligations);
+  const result = { ...facts, verdict: VERDICTS[verdict] };
+  if (verdict === "holds") return unmet.length === 0 ? result : { ...result, extent: limitsOf(unmet).join(", ") };
+  if (verdict === "violated" || facts.reason !== null) return result;
+  const first = unmet.find(({ preventsPass }) => preventsPass)!;
+  return { ...result, reason: reasonOf(first, 1), hint: first.row.remedy, isolation: null, explanation: [] };
 }
 
-/** Whether a call has an answer that depends on the state, as a read or a cas does. A write fits every state. */
-function hasObservation({ model, calls }: ParsedHistory): boolean {
-  return calls.some(({ op, returnedAt }) => {
-    const effect = model.effect?.(op);
-    return Number.isFinite(returnedAt) && effect !== "overwrites" && effect !== "total";
-  });
+/** Returns the findings on a history in which nothing is wrong. */
+function findingsOf(
+  history: Omit<ParsedHistory, "model" | "calls" | "unchecked">,
+  claim: string,
+  observations: ObligationCounts,
+): Findings {
+  const { format, operations, failed, unanswered, warnings, tied } = history;
+  const counts = { format, operations, failed, unanswered, warnings };
+  const facts = { ...counts, claim, reason: null, evidence: null, explanation: [], isolation: null, hint: null };
+  return { kind: "checked", isViolated: false, facts, tied, obligations: { ...countCalls(history), ...observations } };
+}
+
+function withFacts(findings: Findings, facts: Partial<Findings["facts"]>): Findings {
+  return { ...findings, facts: { ...findings.facts, ...facts } };
 }
 
 /** Checks the history of a set or queue for elements that were lost, duplicated, or never added. */
-function checkCollection(
-  bytes: Uint8Array,
-  model: "set" | "queue",
-  options: ReadOptions,
-): HistoryVerdict | InvalidHistory {
+function checkCollection(bytes: Uint8Array, model: "set" | "queue", options: ReadOptions): Findings | InvalidHistory {
   const history = readCalls(bytes, options, (notation) => new CollectionCalls(model, notation));
   if (history.kind === "flawed") return history;
-  const { visitor } = history;
-  const violation = visitor.fault();
-  const facts = { ...factsOf(history), claim: `a correct ${model}` };
-  if (violation === null) {
-    const unread =
-      model === "set"
-        ? "nobody read the set at the end"
-        : "nobody drained the queue at the end, or a drain has no answer";
-    const hint = visitor.isComplete ? null : `${unread}: lost elements cannot be seen`;
-    return passIfObserved({ ...facts, hint }, visitor.isObserved);
-  }
-  if (history.tied && options.ties === "sequential") {
-    const looser = checkCollection(bytes, model, { ...options, ties: "overlapping" });
-    return "kind" in looser || looser.verdict === "notLinearizable"
-      ? looser
-      : { ...facts, verdict: "unknown", reason: TIED };
-  }
-  const where = violation.line === null ? "at the end" : `line ${violation.line}`;
-  return { ...facts, verdict: "notLinearizable", explanation: [`${where}: ${violation.message}`] };
+  const findings = findingsOf(history, `a correct ${model}`, countCollectionObservations(history.visitor));
+  const violation = history.visitor.fault();
+  if (violation === null) return findings;
+  return {
+    ...withFacts(findings, { explanation: [`line ${violation.line}: ${violation.message}`] }),
+    isViolated: true,
+  };
 }
 
 /** Checks whether the transactions in a history satisfy the `required` isolation level. */
@@ -99,41 +115,31 @@ function checkTransactions(
   required: IsolationLevel,
   options: ReadOptions,
   bounds: SearchBounds,
-): HistoryVerdict | InvalidHistory {
-  const { initial, ties } = options;
+): Findings | InvalidHistory {
+  const { initial } = options;
   const history = readCalls(
     bytes,
     options,
     (notation) => new TransactionCalls(notation, initial === null ? null : parseGivenValue(initial, notation)),
   );
   if (history.kind === "flawed") return history;
-  const { log, isObserved } = history.visitor;
+  const { log } = history.visitor;
   const verdict = checkIsolation(log, required, bounds);
   const { level, levelMax, reason, anomalies } = verdict;
-  const facts = {
-    ...factsOf(history),
+  const findings = withFacts(findingsOf(history, required, countTransactionObservations(history.visitor)), {
     hint: initialHint(log, anomalies),
-    claim: required,
     isolation: level,
     explanation: explainIsolation(log, history.lines, verdict),
-  };
-  if (levelMax === null || !isAsStrong(levelMax, required)) {
-    if (!history.tied || ties === "overlapping") return { ...facts, verdict: "notLinearizable" };
-    const looser = checkTransactions(bytes, required, { ...options, ties: "overlapping" }, bounds);
-    return "kind" in looser || looser.verdict === "notLinearizable"
-      ? { ...facts, verdict: "notLinearizable" }
-      : { ...facts, verdict: "unknown", reason: TIED };
-  }
-  if (!isObserved || (level !== null && isAsStrong(level, required))) return passIfObserved(facts, isObserved);
-  if (!log.hasRepeatedWrites) return { ...facts, verdict: "unknown", reason };
+  });
+  if (levelMax === null || !isAsStrong(levelMax, required)) return { ...findings, isViolated: true };
+  if (level !== null && isAsStrong(level, required)) return findings;
+  if (!log.hasRepeatedWrites) return withFacts(findings, { reason: reason ?? `${required} could not be decided` });
   // Reads do not tell whose write they found. Only the search for an order of all transactions can.
   const searched = checkOrder(bytes, "txn", options, bounds);
-  if ("kind" in searched) return searched;
-  if (searched.verdict === "linearizable")
-    return { ...facts, verdict: "linearizable", isolation: "strict-serializable" };
-  if (searched.verdict === "notLinearizable" && required === "strict-serializable")
-    return { ...searched, claim: required, isolation: null };
-  return { ...facts, verdict: "unknown", isolation: null, reason };
+  if (searched.kind === "flawed") return searched;
+  if (searched.isViolated && required === "strict-serializable") return withFacts(searched, { claim: required });
+  const isOrdered = !searched.isViolated && searched.facts.reason === null;
+  return withFacts(findings, isOrdered ? { isolation: "strict-serializable" } : { isolation: null, reason });
 }
 
 /**
@@ -171,56 +177,15 @@ function checkOrder(
   model: SearchModelName,
   options: ReadOptions,
   bounds: SearchBounds,
-): HistoryVerdict | InvalidHistory {
+): Findings | InvalidHistory {
   const history = readHistory(bytes, model, options);
   if (history.kind === "flawed") return history;
-  const verdict = decide(bytes, history, model, options, bounds);
-  const facts = { ...factsOf(history), claim: "linearizable", verdict: verdict.kind };
-  if (verdict.kind === "linearizable")
-    return passIfObserved({ ...facts, hint: history.unchecked }, hasObservation(history));
-  if (verdict.kind === "unknown") return { ...facts, reason: verdict.reason };
-  const hint = options.initial === null ? firstValueHint(verdict.evidence, history) : null;
-  return { ...facts, evidence: evidenceOf(verdict.evidence, history), hint };
-}
-
-function factsOf({
-  format,
-  operations,
-  failed,
-  unanswered,
-  warnings,
-}: Omit<ParsedHistory, "model" | "calls" | "unchecked">) {
-  return {
-    format,
-    operations,
-    failed,
-    unanswered,
-    warnings,
-    reason: null,
-    evidence: null,
-    explanation: [],
-    isolation: null,
-    hint: null,
-  } as const;
-}
-
-/**
- * Checks a parsed history for linearizability. If the verdict depends on how events with equal timestamps are ordered,
- * it is `unknown`.
- */
-function decide(
-  bytes: Uint8Array,
-  history: ParsedHistory,
-  model: SearchModelName,
-  options: ReadOptions,
-  bounds: SearchBounds,
-): LinearizabilityVerdict<unknown> {
+  const findings = findingsOf(history, "linearizable", countOrderObservations(history));
   const verdict = checkLinearizability(history.model, history.calls, bounds);
-  if (verdict.kind !== "notLinearizable" || !history.tied) return verdict;
-  const looser = readHistory(bytes, model, { ...options, ties: "overlapping" });
-  if (looser.kind === "flawed" || checkLinearizability(looser.model, looser.calls, bounds).kind === "notLinearizable")
-    return verdict;
-  return { kind: "unknown", reason: TIED };
+  if (verdict.kind === "linearizable") return findings;
+  if (verdict.kind === "unknown") return withFacts(findings, { reason: verdict.reason });
+  const hint = options.initial === null ? firstValueHint(verdict.evidence, history) : null;
+  return { ...withFacts(findings, { evidence: evidenceOf(verdict.evidence, history), hint }), isViolated: true };
 }
 
 /**

@@ -54,7 +54,7 @@ describe("a queue", () => {
     expect(faultOf("queue", ...calls)).toBeNull();
     expect(faultOf("queue", ...calls, "1 :invoke :drain nil", "1 :ok :drain [2 1]")).toBeNull();
     expect(faultOf("queue", ...calls, "1 :invoke :drain nil", "1 :ok :drain [2]")).toBe(
-      "null: 1 is lost: 1 additions were acknowledged, and it came out 0 times",
+      "6: 1 is lost: it had 1 acknowledged addition before this drain, and came out 0 times",
     );
   });
 });

@@ -1,121 +1,117 @@
-import { QueueChecker } from "../queue.ts";
-import { SetChecker } from "../set.ts";
+import { sumBy } from "../../simulator/collections.ts";
+import { nameOfKey } from "../models/multi-register.ts";
+import { checkQueueHistory, type QueueHistory } from "../queue-history.ts";
+import { type CollectionFindings, type CollectionViolation, checkSetHistory, type SetHistory } from "../set-history.ts";
+import { CallFields } from "./call-fields.ts";
 import type { RecordedCall } from "./calls.ts";
 import { type Edn, type Notation, printEdn } from "./edn.ts";
-import { formatValue, type HistoryError, historyError, unknownOperation } from "./events.ts";
+import { type HistoryError, isNil, unknownOperation } from "./events.ts";
 
-/** A violation of a set or a queue, and the line that shows it. */
-export interface CollectionViolation {
-  readonly line: number | null;
-  readonly message: string;
-}
-
-interface Step {
-  readonly at: number;
-  /** Passes this start or end of a call to the set or queue checker. Returns a message if that exposes a violation. */
-  readonly take: () => unknown;
-  readonly line: number;
-}
+export type { CollectionViolation };
 
 /** The names of the operations on each kind of collection. */
 export const COLLECTIONS = { set: ["add", "read"], queue: ["enqueue", "dequeue", "drain"] } as const;
 
-/** Collects the calls on a set or a queue, and replays them in order to the checker. */
+/** Collects the calls on sets or queues, and checks them. Each key is a collection of its own. */
 export class CollectionCalls {
-  readonly flaws: HistoryError[] = [];
+  readonly flaws: HistoryError[];
   readonly #kind: keyof typeof COLLECTIONS;
   readonly #notation: Notation;
-  readonly #steps: Step[] = [];
-  readonly #set = new SetChecker();
-  readonly #queue = new QueueChecker();
-  /** The position at which the last successful read or drain began, or -1. */
-  #lastReadAt = -1;
-  /** The position at which the last addition was acknowledged, or -1. */
-  #lastAddedAt = -1;
-  /** Whether a drain has an unknown outcome. It may have removed any number of elements. */
-  #hasUnknownDrain = false;
-  #hasDequeued = false;
+  readonly #fields: CallFields;
+  /** The calls by key. Only the lists of one kind of collection are used. */
+  readonly #histories = new Map<string | null, SetHistory & QueueHistory>();
+  #findings: readonly (CollectionFindings & { readonly key: string | null })[] | null = null;
 
   constructor(kind: keyof typeof COLLECTIONS, notation: Notation) {
     this.#kind = kind;
     this.#notation = notation;
+    this.#fields = new CallFields(notation);
+    this.flaws = this.#fields.flaws;
   }
 
-  /** Whether the history shows the final content: the set was read, or the queue drained, after the last addition. */
+  /** The number of acknowledged elements whose loss no answer would have shown. */
+  get unchecked(): number {
+    return sumBy(this.#check(), ({ unchecked }) => unchecked);
+  }
+
+  /** Whether the loss of any acknowledged element would have shown. */
   get isComplete(): boolean {
-    return this.#showsLosses && this.#lastReadAt > this.#lastAddedAt;
+    return this.unchecked === 0;
   }
 
-  /** Whether any answer is checked. A dequeue that finds nothing is always accepted, so it does not count. */
+  /** Whether some answer has an element. */
   get isObserved(): boolean {
-    return this.#showsLosses || this.#hasDequeued;
-  }
-
-  get #showsLosses(): boolean {
-    return this.#lastReadAt >= 0 && !this.#hasUnknownDrain;
+    return this.#check().some(({ hasShownElement }) => hasShownElement);
   }
 
   visit(call: RecordedCall): void {
-    const { invocation, completion, number } = call;
-    const { f, line } = invocation;
-    const begin = (take: () => unknown) => this.#steps.push({ at: call.invokedAt, line, take });
-    const end = (take: () => unknown) => this.#steps.push({ at: call.returnedAt, line: completion.line, take });
-    const id = String(number);
-    const isOk = completion.type === "ok";
+    const { invocation, completion, invokedAt, returnedAt } = call;
+    const { f } = invocation;
+    const { line, type } = completion;
     const known: readonly string[] = COLLECTIONS[this.#kind];
     if (!known.includes(f)) {
-      this.flaws.push(historyError(line, "f", unknownOperation(f, known, this.#notation)));
-    } else if (f === "add" || f === "enqueue") {
-      const checker = f === "add" ? this.#set : this.#queue;
-      const value = invocation.value === null ? null : printEdn(invocation.value, this.#notation);
-      if (value === null) {
-        this.flaws.push(historyError(line, "value", "expected what is put in, not nothing"));
-        return;
-      }
-      if (completion.type !== "fail") begin(() => checker.add(value));
-      if (!isOk) return;
-      this.#lastAddedAt = call.returnedAt;
-      // No read or drain has to find an element that was acknowledged after the last of them began.
-      end(() => call.returnedAt < this.#lastReadAt && checker.acknowledge(value));
-    } else if (f === "read") {
-      if (!isOk) return;
-      const elements = this.#elements(completion.value, completion.line);
-      this.#lastReadAt = Math.max(this.#lastReadAt, call.invokedAt);
-      begin(() => this.#set.beginRead(id));
-      end(() => this.#set.endRead(id, elements));
-    } else if (f === "dequeue") {
-      const { value } = completion;
-      if (completion.type === "info") begin(() => this.#queue.maybeTakeOut(null));
-      if (!isOk || value === null || value.kind === "nil") return;
-      this.#hasDequeued = true;
-      end(() => this.#queue.takeOut(printEdn(value, this.#notation)));
-    } else if (isOk) {
-      this.#lastReadAt = Math.max(this.#lastReadAt, call.invokedAt);
-      const elements = this.#elements(completion.value, completion.line);
-      this.#hasDequeued ||= elements.length > 0;
-      end(() => elements.reduce<string | null>((wrong, value) => wrong ?? this.#queue.takeOut(value), null));
-    } else if (completion.type === "info") this.#hasUnknownDrain = true;
-  }
-
-  /**
-   * Checks the collected calls on the set or queue in the order of the history. Returns the first violation, or null.
-   */
-  fault(): CollectionViolation | null {
-    for (const { take, line } of this.#steps.sort((a, b) => a.at - b.at)) {
-      const message = take();
-      if (typeof message === "string") return { line, message };
+      this.#fields.reject(invocation.line, "f", unknownOperation(f, known, this.#notation));
+      return;
     }
-    const lost = this.#kind === "queue" && this.#showsLosses ? this.#queue.end([]) : null;
-    return lost === null ? null : { line: null, message: lost };
+    const key = this.#fields.keyOf(call);
+    if (key === undefined) return;
+    this.#findings = null;
+    const history = this.#historyOf(key);
+    const isDrain = f === "drain";
+    if (f === "add" || f === "enqueue") {
+      const element = this.#addedElement(call);
+      const list = f === "add" ? history.additions : history.enqueues;
+      if (element !== null) list.push({ invokedAt, returnedAt, line, element });
+    } else if (type === "ok") {
+      const elements = this.#foundElements(call);
+      if (f === "read") history.reads.push({ invokedAt, returnedAt, line, elements });
+      else history.removals.push({ invokedAt, returnedAt, line, elements, isDrain });
+    } else if (type === "info" && f !== "read") history.unknownRemovals.push({ invokedAt, returnedAt, line, isDrain });
   }
 
-  #elements(value: Edn | null, line: number): readonly string[] {
-    if (value?.kind === "vector" || value?.kind === "list" || value?.kind === "set")
-      return value.items.map((item) => printEdn(item, this.#notation));
-    if (value?.kind !== "nil")
-      this.flaws.push(
-        historyError(line, "value", `expected all elements, such as [1 2], not ${formatValue(value, this.#notation)}`),
-      );
+  /** Returns the first violation of the first key that has one, or null. */
+  fault(): CollectionViolation | null {
+    for (const { key, violation } of this.#check()) {
+      if (violation === null) continue;
+      const where = key === null ? "" : `key ${JSON.stringify(nameOfKey(key))}: `;
+      return { line: violation.line, message: where + violation.message };
+    }
+    return null;
+  }
+
+  #check(): readonly (CollectionFindings & { readonly key: string | null })[] {
+    const check = this.#kind === "set" ? checkSetHistory : checkQueueHistory;
+    this.#findings ??= [...this.#histories].map(([key, history]) => ({ key, ...check(history) }));
+    return this.#findings;
+  }
+
+  #historyOf(key: string | null): SetHistory & QueueHistory {
+    let history = this.#histories.get(key);
+    if (history === undefined) {
+      history = { additions: [], reads: [], enqueues: [], removals: [], unknownRemovals: [] };
+      this.#histories.set(key, history);
+    }
+    return history;
+  }
+
+  /** Returns the element of an add or an enqueue. Returns null if the call had no effect, or is invalid. */
+  #addedElement(call: RecordedCall): string | null {
+    const { f, value, line } = call.invocation;
+    // A dequeue that returns nil has found nothing, so nil cannot be an element of a queue.
+    if (value === null || (f === "enqueue" && isNil(value)))
+      return this.#fields.reject(line, "value", `expected what is put in, not ${this.#fields.format(value)}`);
+    const outcome = this.#fields.outcomeOfChange(call, true);
+    return outcome === null || outcome === "fail" ? null : printEdn(value, this.#notation);
+  }
+
+  #foundElements(call: RecordedCall): readonly string[] {
+    const print = (item: Edn) => printEdn(item, this.#notation);
+    const found = this.#fields.answerOf(call);
+    if (found === null || found.kind === "nil") return [];
+    if (call.invocation.f === "dequeue") return [print(found)];
+    if (found.kind === "vector" || found.kind === "list" || found.kind === "set") return found.items.map(print);
+    const message = `expected all elements, such as [1 2], not ${this.#fields.format(found)}`;
+    this.#fields.reject(call.completion.line, "value", message);
     return [];
   }
 }

@@ -1,5 +1,5 @@
 import { type CsvError, parse } from "csv-parse/sync";
-import { eventsOfRecord, recordFields } from "./call-records.ts";
+import { eventsOfRecord, isRecordField, recordFields } from "./call-records.ts";
 import type { Edn } from "./edn.ts";
 import { ANY_LENGTH, checkEventLength } from "./event-length.ts";
 import { type EventStream, historyError } from "./events.ts";
@@ -27,8 +27,12 @@ export function* readCsv(text: string, lengthMax = ANY_LENGTH): EventStream {
     // Ignore trailing empty cells in a tab-separated file, because editors drop and add tabs at the end of a line.
     while (delimiter === "\t" && cells.at(-1) === "") cells.pop();
     while (delimiter === "\t" && cells.length < (names?.length ?? 0)) cells.push("");
-    if (names === null) names = cells;
-    else if (cells.length !== names.length)
+    if (names === null) {
+      names = cells;
+      const repeated = cells.find((name, i) => isRecordField(name) && cells.indexOf(name) < i);
+      if (repeated !== undefined)
+        return yield historyError(line, null, `expected each field once, not ${JSON.stringify(repeated)} again`);
+    } else if (cells.length !== names.length)
       yield historyError(line, null, `expected ${names.length} fields, as in the first line, not ${cells.length}`);
     else {
       const fields = recordFields(Object.fromEntries(names.map((name, i) => [name, cells[i]])));

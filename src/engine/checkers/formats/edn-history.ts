@@ -14,19 +14,21 @@ import {
 } from "./events.ts";
 import { mixedFormatError } from "./lines.ts";
 import { unterminatedLine } from "./text.ts";
+import { TimestampReader } from "./timestamps.ts";
 
 const EXAMPLE = "{:process 0, :type :invoke, :f :read, :value nil}";
 
 /**
  * Reads a history in EDN. Each event is a map with `:process`, `:type` and `:f`, and with `:key`, `:value` and `:error`
- * if the operation has them. An `:index` must increase. Other fields, such as Jepsen's `:time`, are ignored, and so are
- * the maps of the nemesis.
+ * if the operation has them. An `:index` must increase. Without one, `:time` decides the order. Other fields are
+ * ignored, and so are the maps of the nemesis.
  *
  * Usually each map has a line of its own, but any layout will do, even one vector or list around all maps. A map may
  * have the tag `jepsen.history.Op`.
  */
 export function* readEdnHistory(text: string, warn: WarningSink, lengthMax = ANY_LENGTH): EventStream {
   const indexes = new IndexOrderCheck();
+  const clock = new TimestampReader();
   const reader = new EdnReader(text, { flat: true, lengthMax });
   const cutLine = unterminatedLine(text);
   let lines: readonly string[] | null = null;
@@ -51,7 +53,7 @@ export function* readEdnHistory(text: string, warn: WarningSink, lengthMax = ANY
     }
     if (form === null) return;
     const map = form.kind === "tagged" && form.tag === "jepsen.history.Op" ? form.value : form;
-    if (map.kind === "map" && map.entries.some(([key]) => key.kind === "keyword")) yield* readMap(map, indexes);
+    if (map.kind === "map" && map.entries.some(([key]) => key.kind === "keyword")) yield* readMap(map, indexes, clock);
     else {
       const other = mixedFormatError(lineText(form.line), "edn");
       const message = other ?? `expected a map such as ${EXAMPLE}, not ${truncate(printEdn(form), 40)}`;
@@ -62,8 +64,21 @@ export function* readEdnHistory(text: string, warn: WarningSink, lengthMax = ANY
   }
 }
 
-function readMap({ line, entries }: Edn & { readonly kind: "map" }, indexes: IndexOrderCheck): EventStream {
-  const fields: EventFields = { index: null, process: null, type: null, f: null, key: null, value: null, error: null };
+function readMap(
+  { line, entries }: Edn & { readonly kind: "map" },
+  indexes: IndexOrderCheck,
+  clock: TimestampReader,
+): EventStream {
+  const fields: EventFields = {
+    index: null,
+    time: null,
+    process: null,
+    type: null,
+    f: null,
+    key: null,
+    value: null,
+    error: null,
+  };
   const repeats: HistoryError[] = [];
   for (const [key, value] of entries) {
     if (key.kind !== "keyword" || !Object.hasOwn(fields, key.name)) continue;
@@ -72,6 +87,6 @@ function readMap({ line, entries }: Edn & { readonly kind: "map" }, indexes: Ind
     fields[name] = value;
   }
   if (fields.process?.kind === "keyword" && fields.process.name === "nemesis") return [];
-  const decoded = decodeEvent(fields, { line, time: null }, "edn", indexes);
+  const decoded = decodeEvent(fields, line, "edn", indexes, clock);
   return repeats.length === 0 ? decoded : [...repeats, ...decoded.filter(isHistoryError)];
 }

@@ -1,5 +1,6 @@
 import { truncate } from "../../narration/text.ts";
 import { type Edn, type Notation, printEdn } from "./edn.ts";
+import type { TimestampReader } from "./timestamps.ts";
 
 /** The start of a call (`invoke`), or its outcome. */
 export type EventType = "invoke" | "ok" | "fail" | "info";
@@ -35,7 +36,8 @@ export interface HistoryEvent {
 export interface HistoryError {
   /** The line number, starting at 1. Null if the error concerns the whole file. */
   readonly line: number | null;
-  readonly field: "process" | "type" | "f" | "key" | "value" | "error" | "index" | "time" | null;
+  /** The name of the field, such as `key` or `time`. Null if the error concerns a whole event. */
+  readonly field: string | null;
   /** The error message, which says what was expected. */
   readonly message: string;
 }
@@ -70,12 +72,18 @@ export function processNameOf(value: Edn | null): string | null {
 export class IndexOrderCheck {
   #last: { readonly index: bigint; readonly line: number } | null = null;
 
+  /** Whether some event so far has had an index. The lines are then in order, whatever their times. */
+  get isUsed(): boolean {
+    return this.#last !== null;
+  }
+
   /**
-   * Records the `index` field of a history's next event. Returns an error message if it is not greater than the
-   * previous event's, and otherwise null.
+   * Records the `index` field of a history's next event. Returns an error message if it is not an integer that is
+   * greater than the previous event's, and otherwise null.
    */
   breach(value: Edn | null, line: number): string | null {
-    if (value?.kind !== "whole") return null;
+    if (value === null || value.kind === "nil") return null;
+    if (value.kind !== "whole") return `expected an integer, not ${formatValue(value, "edn")}`;
     const index = BigInt(value.text);
     if (index < 0n) return null;
     const last = this.#last;
@@ -87,23 +95,27 @@ export class IndexOrderCheck {
 }
 
 /** The fields of an event in EDN or JSON. A missing field is null. */
-export type EventFields = Record<"index" | "process" | "type" | "f" | "key" | "value" | "error", Edn | null>;
+export type EventFields = Record<"index" | "time" | "process" | "type" | "f" | "key" | "value" | "error", Edn | null>;
 
 /**
  * Builds an event from its fields, or returns the errors in them. Event types and operation names are keywords in EDN,
  * and strings in JSON.
  */
 export function decodeEvent(
-  { index, process, type, f, key, value, error }: EventFields,
-  { line, time }: Pick<HistoryEvent, "line" | "time">,
+  { index, time: timestamp, process, type, f, key, value, error }: EventFields,
+  line: number,
   notation: Notation,
   indexes: IndexOrderCheck,
+  clock: TimestampReader,
 ): readonly (HistoryEvent | HistoryError)[] {
   const errors: HistoryError[] = [];
   const reject = (field: keyof EventFields, expected: string, found: Edn | null) =>
     errors.push(historyError(line, field, `${expected}, not ${formatValue(found, notation)}`));
   const disorder = indexes.breach(index, line);
   if (disorder !== null) errors.push(historyError(line, "index", disorder));
+  const hasTime = !indexes.isUsed && !isNil(timestamp);
+  const time = hasTime ? clock.at(textOfTime(timestamp!)) : null;
+  if (hasTime && time === null) reject("time", `expected ${clock.accepted}, or an index on each event`, timestamp);
   const caller = processNameOf(process);
   if (caller === null) reject("process", "expected an integer or a string", process);
   const typeName = nameIn(type, notation);
@@ -111,11 +123,35 @@ export function decodeEvent(
   const name = isNil(f) && isTransaction(value) ? "txn" : nameIn(f, notation);
   if (name === null) reject("f", `expected an operation such as ${formatName("read", notation)}`, f);
   const hasFailed = typeName === "fail" || typeName === "info";
-  if (notation === "json" && !isNil(error) && isEventType(typeName) && !hasFailed)
+  if (notation === "json" && isError(error) && isEventType(typeName) && !hasFailed)
     errors.push(historyError(line, "error", "expected only where type is fail or info"));
   if (errors.length > 0 || caller === null || name === null || !isEventType(typeName)) return errors;
-  const hasReason = !isNil(error) || (hasFailed && value?.kind === "keyword");
+  const hasReason = isError(error) || (hasFailed && value?.kind === "keyword");
   return [{ line, process: caller, type: typeName, f: name, key, value, hasReason, time, call: null }];
+}
+
+function textOfTime(value: Edn): string | null {
+  if (value.kind === "whole" || value.kind === "fraction") return value.text;
+  if (value.kind === "tagged" && value.tag === "inst") return textOfTime(value.value);
+  return value.kind === "string" ? value.value : null;
+}
+
+/** Returns a scalar as text in lower case, and null for any other value. */
+export function wordOf(value: Edn): string | null {
+  if (value.kind === "string") return value.value.toLowerCase();
+  if (value.kind === "keyword") return value.name.toLowerCase();
+  if (value.kind === "boolean") return String(value.value);
+  return value.kind === "whole" ? value.text : null;
+}
+
+/** The texts that languages print for a missing error. */
+const NO_ERROR = new Set(["", "false", "0", "null", "nil", "<nil>", "none"]);
+
+/** Whether the value of an error field reports an error. */
+export function isError(value: Edn | null): boolean {
+  if (value === null || value.kind === "nil") return false;
+  const word = wordOf(value);
+  return word === null || !NO_ERROR.has(word);
 }
 
 function nameIn(value: Edn | null, notation: Notation): string | null {

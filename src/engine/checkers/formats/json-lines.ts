@@ -17,7 +17,6 @@ import { unterminatedLine } from "./text.ts";
 import { TimestampReader } from "./timestamps.ts";
 
 const EXAMPLE = '{"process":"c1","type":"invoke","f":"read"}';
-const FIELDS = ["index", "process", "type", "f", "key", "value", "error"];
 const TIMES = ["time", "timestamp", "ts"];
 
 /**
@@ -76,9 +75,17 @@ function readObject(
   clock: TimestampReader,
 ): EventStream {
   const read = (name: string) => (object[name] === undefined ? null : ednOf(object[name], line));
-  const [index, process, type, f, key, value, error] = FIELDS.map(read);
-  const time = index === null ? clock.at(object[TIMES.find((known) => known in object) ?? "time"]) : null;
-  return decodeEvent({ index, process, type, f, key, value, error }, { line, time }, "json", indexes);
+  const fields = {
+    index: read("index"),
+    time: read(TIMES.find((known) => known in object) ?? "time"),
+    process: read("process"),
+    type: read("type"),
+    f: read("f"),
+    key: read("key"),
+    value: read("value"),
+    error: read("error"),
+  };
+  return decodeEvent(fields, line, "json", indexes, clock);
 }
 
 /** A value of JSON as a value of EDN. */

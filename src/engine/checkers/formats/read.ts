@@ -38,7 +38,7 @@ export interface OperationReader<State, Op> {
    * stay unchanged.
    */
   narrow?(calls: readonly Call<Op>[]): readonly Call<Op>[];
-  /** Describes the responses that were skipped although they could be wrong. Returns null if there are none. */
+  /** Returns a noun phrase for the responses that were skipped although they could be wrong. Returns null if there are none. */
   unchecked?(): string | null;
 }
 
@@ -48,7 +48,7 @@ export interface ParsedHistory<State = unknown, Op = unknown>
   readonly model: SequentialModel<State, Op>;
   /** The calls to be checked, in the order of their invocations. */
   readonly calls: readonly Call<Op>[];
-  /** A description of the responses that `calls` omits although they could be wrong. Null if there are none. */
+  /** A noun phrase for the responses that `calls` omits although they could be wrong. Null if there are none. */
   readonly unchecked: string | null;
 }
 

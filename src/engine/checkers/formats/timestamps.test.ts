@@ -4,7 +4,7 @@ import { TimestampReader } from "./timestamps.ts";
 test("dates count in nanoseconds, whatever their zone, month and year", () => {
   const dates = [
     "1999-12-31T23:59:59.999999999Z",
-    "2000-02-29 12:00:00,5",
+    "2000-02-29 12:00:00,5Z",
     "2000-03-01T00:00:00+02:00",
     "2026-05-02T10:11:12.101-0330",
   ];
@@ -17,6 +17,12 @@ test("dates count in nanoseconds, whatever their zone, month and year", () => {
     Date.UTC(2000, 1, 29, 22),
     Date.UTC(2026, 4, 2, 13, 41, 12, 101),
   ]);
+});
+
+test("dates without a zone are comparable only with each other", () => {
+  const clock = new TimestampReader();
+  const dates = ["2000-02-29 12:00:00", "2000-02-29T12:00:01", "2000-02-29T12:00:01Z"];
+  expect(dates.map((date) => clock.at(date))).toEqual([0, 1e9, null]);
 });
 
 test("numbers keep their differences, and other values are no times", () => {

@@ -1,9 +1,10 @@
 import type { SequentialModel } from "../history.ts";
 import { type TransactionOp, transactionModel } from "../models/transactions.ts";
 import { TransactionLog, type TransactionOutcome } from "../transactions/log.ts";
+import { areEqual, CallFields } from "./call-fields.ts";
 import type { RecordedCall } from "./calls.ts";
 import { type Edn, type Notation, printEdn } from "./edn.ts";
-import { formatValue, type HistoryError, historyError } from "./events.ts";
+import { type HistoryError, isNil } from "./events.ts";
 
 const OUTCOMES: Readonly<Record<string, TransactionOutcome>> = { ok: "committed", fail: "aborted", info: "unknown" };
 const KINDS: Readonly<Record<string, "read" | "write" | "append">> = {
@@ -19,23 +20,32 @@ const KINDS: Readonly<Record<string, "read" | "write" | "append">> = {
  * `[:w key value]` or `[:append key value]`. The completion of a call has the values that were read.
  */
 export class TransactionCalls {
-  readonly flaws: HistoryError[] = [];
+  readonly flaws: HistoryError[];
   readonly log = new TransactionLog();
+  readonly #fields: CallFields;
   readonly #notation: Notation;
   readonly #initial: string | number | null;
   #hasRegisters = false;
-  /** Whether a committed transaction has a read. */
-  isObserved = false;
+  /** The keys that committed transactions have written. */
+  readonly writtenKeys = new Set<string>();
+  /** The keys from which a committed transaction has read a value that it did not write itself. */
+  readonly observedKeys = new Set<string>();
 
   /** @param initial the initial value of each register, or null if registers start empty */
   constructor(notation: Notation, initial: Edn | null) {
     this.#notation = notation;
     this.#initial = initial === null ? null : this.#valueOf(initial);
+    this.#fields = new CallFields(notation);
+    this.flaws = this.#fields.flaws;
+  }
+
+  get isObserved(): boolean {
+    return this.observedKeys.size > 0;
   }
 
   visit(call: RecordedCall): void {
     const { process, completion, invokedAt, returnedAt } = call;
-    const operations = operationsOf(call, this.#notation, this.flaws);
+    const operations = operationsOf(call, this.#fields);
     this.log.begin({ process, outcome: OUTCOMES[completion.type]!, invokedAt, returnedAt });
     for (const { kind, key, value } of operations) {
       if (kind === "write" && this.#isInitial(value)) this.log.reset(key);
@@ -48,12 +58,27 @@ export class TransactionCalls {
           value.items.map((item) => this.#valueOf(item)),
         );
       else if (this.#isInitial(value)) this.log.readNothing(key);
-      else this.log.readValue(key, this.#valueOf(value));
+      else {
+        this.log.readValue(key, this.#valueOf(value));
+        this.#hasRegisters = true;
+      }
       this.#hasRegisters ||= kind === "write";
-      this.isObserved ||= kind === "read";
     }
+    if (completion.type === "ok") this.#noteKeys(operations);
     if (this.#hasRegisters && this.log.hasLists)
-      this.flaws.push(historyError(completion.line, "value", "expected registers or lists in a history, not both"));
+      this.#fields.reject(completion.line, "value", "expected registers or lists in a history, not both");
+  }
+
+  #noteKeys(operations: readonly RecordedOperation[]): void {
+    let ownWrites: Map<string, number> | undefined;
+    for (const { kind, key, value } of operations) {
+      if (this.observedKeys.has(key)) continue;
+      const own = ownWrites?.get(key) ?? 0;
+      if (kind !== "read") {
+        this.writtenKeys.add(key);
+        ownWrites = (ownWrites ?? new Map<string, number>()).set(key, own + 1);
+      } else if (!this.#isInitial(value) && (itemsOf(value)?.length ?? 1) > own) this.observedKeys.add(key);
+    }
   }
 
   #isInitial(value: Edn): boolean {
@@ -74,13 +99,16 @@ export class TransactionCalls {
  * as a single object.
  */
 export class TransactionReader {
-  readonly flaws: HistoryError[] = [];
+  readonly flaws: HistoryError[];
+  readonly #fields: CallFields;
   readonly #notation: Notation;
   readonly #initial: string | null;
 
   constructor(notation: Notation, initial: Edn | null) {
     this.#notation = notation;
     this.#initial = initial === null ? null : printEdn(initial, notation);
+    this.#fields = new CallFields(notation);
+    this.flaws = this.#fields.flaws;
   }
 
   model(): SequentialModel<ReadonlyMap<string, string>, TransactionOp> {
@@ -88,11 +116,11 @@ export class TransactionReader {
   }
 
   read(call: RecordedCall): TransactionOp | null {
-    const operations = operationsOf(call, this.#notation, this.flaws);
+    const operations = operationsOf(call, this.#fields);
     if (call.completion.type === "fail") return null;
     const isAnswered = call.completion.type === "ok";
     return operations.map(({ kind, key, value }) => {
-      const isNothing = value.kind === "nil" || (value.kind === "vector" && value.items.length === 0);
+      const isNothing = value.kind === "nil" || itemsOf(value)?.length === 0;
       const text = kind !== "append" && isNothing ? null : printEdn(value, this.#notation);
       return { kind, key, value: kind === "read" && !isAnswered ? undefined : text };
     });
@@ -107,26 +135,52 @@ interface RecordedOperation {
 
 /**
  * Parses the operations of a transaction: from its completion, which includes the results, if that has them, and
- * otherwise from its invocation.
+ * otherwise from its invocation. If calls have keys, as in `jepsen.independent`, each of those is a store of its own.
  */
-function operationsOf(
-  { invocation, completion }: RecordedCall,
-  notation: Notation,
-  errors: HistoryError[],
-): readonly RecordedOperation[] {
-  const { value, line } = completion.type === "ok" && completion.value !== null ? completion : invocation;
+function operationsOf(call: RecordedCall, fields: CallFields): readonly RecordedOperation[] {
+  const { invocation, completion } = call;
+  const isCommitted = completion.type === "ok";
+  const hasResults = isCommitted && completion.value !== null;
+  const { value, line } = hasResults ? completion : invocation;
   const wrong = (expected: string, found: Edn | null) => {
-    errors.push(historyError(line, "value", `expected ${expected}, not ${formatValue(found, notation)}`));
+    fields.reject(isCommitted ? completion.line : line, "value", `expected ${expected}, not ${fields.format(found)}`);
     return [];
   };
-  if (value?.kind !== "vector" && value?.kind !== "list")
-    return wrong("a transaction such as [[:r :x nil] [:append :y 1]]", value);
-  return value.items.flatMap((operation): readonly RecordedOperation[] => {
-    const [f, key, found, more] = operation.kind === "vector" || operation.kind === "list" ? operation.items : [];
-    const name = f?.kind === "keyword" ? f.name : f?.kind === "string" ? f.value.replace(/^:/, "") : "";
-    const kind = Object.hasOwn(KINDS, name) ? KINDS[name]! : null;
+  const store = fields.keyOf(call);
+  if (store === undefined) return [];
+  const items = itemsOf(value);
+  if (items === null) return wrong("a transaction such as [[:r :x nil] [:append :y 1]]", value);
+  const asked = value === invocation.value ? null : itemsOf(invocation.value);
+  if (asked !== null && (asked.length !== items.length || !asked.every((one, i) => isAnswerTo(one, items[i]!))))
+    return wrong(`the operations of its call on line ${invocation.line}, with the results of its reads`, value);
+  const operations: RecordedOperation[] = [];
+  for (const operation of items) {
+    const [f, key, found, more] = itemsOf(operation) ?? [];
+    const kind = kindOf(f);
     if (kind === null || key === undefined || more !== undefined || (kind !== "read" && found === undefined))
       return wrong("an operation such as [:r :x nil], [:w :x 1] or [:append :x 1]", operation);
-    return [{ kind, key: printEdn(key, notation), value: found ?? { line, kind: "nil" } }];
-  });
+    if (kind === "read" && isCommitted && (found === undefined || !hasResults))
+      return wrong(`what was read by ${fields.format(operation)}`, null);
+    const name = fields.printKey(key, line);
+    if (name === undefined) return [];
+    operations.push({ kind, key: store === null ? name : `${store}/${name}`, value: found ?? { line, kind: "nil" } });
+  }
+  return operations;
+}
+
+/** Whether an operation of a completion repeats that of the invocation. It may add a value that was not known yet. */
+function isAnswerTo(asked: Edn, answered: Edn): boolean {
+  const [one, two] = [itemsOf(asked) ?? [], itemsOf(answered) ?? []];
+  const kind = kindOf(one[0]);
+  if (kind !== kindOf(two[0]) || !areEqual(one[1] ?? null, two[1] ?? null)) return false;
+  return kind === "read" || isNil(one[2] ?? null) || areEqual(one[2]!, two[2] ?? null);
+}
+
+function kindOf(f: Edn | undefined): RecordedOperation["kind"] | null {
+  const name = f?.kind === "keyword" ? f.name : f?.kind === "string" ? f.value.replace(/^:/, "") : "";
+  return Object.hasOwn(KINDS, name) ? KINDS[name]! : null;
+}
+
+function itemsOf(value: Edn | null): readonly Edn[] | null {
+  return value?.kind === "vector" || value?.kind === "list" ? value.items : null;
 }

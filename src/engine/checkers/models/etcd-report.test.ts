@@ -84,7 +84,7 @@ describe("calls without an answer", () => {
     const last = operation(50, 220, 230, "range", { Start: "k49" }, found(41, ["k49", "x", 2]));
     expect(verdictOf(...lost, past, last)).toBe("linearizable");
     expect(readHistory(Buffer.from([...lost, past].join("\n")), "etcd")).toMatchObject({
-      unchecked: "reads of past revisions are not checked: the file has 1",
+      unchecked: "1 read of a past revision",
     });
   });
 

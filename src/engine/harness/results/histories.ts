@@ -1,4 +1,5 @@
 import * as Schema from "effect/Schema";
+import { optional } from "../../simulator/schema.ts";
 import { described } from "../suite/schema.ts";
 
 const Count = Schema.Int;
@@ -40,6 +41,7 @@ const HistoryResultSchema = Schema.Struct({
   unanswered: described(Count, "How many calls have an unknown outcome."),
   milliseconds: described(Schema.Number, "The time that reading and checking took."),
   reason: described(Schema.NullOr(Schema.String), "Why the verdict is unknown, if it is."),
+  extent: optional(Schema.String, "What a pass does not cover, such as `with 1 of 3 written keys never observed`."),
   evidence: described(Schema.NullOr(EvidenceSchema), "Why the history is not linearizable, if it is not."),
   explanation: described(Schema.Array(Schema.String), "Why the claim does not hold, if there is no `evidence`."),
   isolation: described(
@@ -48,7 +50,7 @@ const HistoryResultSchema = Schema.Struct({
   ),
   hint: described(
     Schema.NullOr(Schema.String),
-    "A likely cause of a violation, such as an initial value, or a limit of a pass.",
+    "A likely cause of a violation, such as an initial value, or the remedy for an unknown verdict.",
   ),
   warnings: described(
     Schema.Array(Schema.Struct({ line: Count, message: Schema.String })),

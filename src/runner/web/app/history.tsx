@@ -19,12 +19,16 @@ export function startHistories(data: HistoriesResult): void {
 const WORDS = { linearizable: "holds", notLinearizable: "violated", unknown: "unknown" } as const;
 
 function History({ result }: { readonly result: HistoryResult }) {
-  const { file, verdict, claim, reason, operations, evidence, explanation, hint } = result;
+  const { file, verdict, claim, extent, reason, operations, evidence, explanation, hint } = result;
   return (
     <section aria-label={file}>
       <h1 class={verdict === null ? "violated" : WORDS[verdict]}>
         {file}: {verdict === null ? "not checked" : verdict === "unknown" ? `unknown: ${reason}` : null}
-        {verdict === "linearizable" ? claim : verdict === "notLinearizable" ? `not ${claim}` : null}
+        {verdict === "linearizable"
+          ? [claim, ...(extent === undefined ? [] : [extent])].join(", ")
+          : verdict === "notLinearizable"
+            ? `not ${claim}`
+            : null}
       </h1>
       <p class="facts">{formatCount(operations)} operations</p>
       {evidence !== null && <Evidence evidence={evidence} />}
