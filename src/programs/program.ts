@@ -153,11 +153,16 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
     ...rest,
     settleMs,
     machine: programMachine,
-    properties: guardProperties(mayExit ? properties : [...properties, staysUp], builtIn, (process) => [
-      ...((hasClients || probe !== undefined) && ids.includes(process.id) ? remarksOnPorts(process) : []),
-      ...remarksOnLoopback(process),
-      ...(ids.includes(process.id) ? remarksOnExports(process) : []),
-    ]),
+    properties: guardProperties(
+      mayExit ? properties : [...properties, staysUp],
+      builtIn,
+      (process) => [
+        ...((hasClients || probe !== undefined) && ids.includes(process.id) ? remarksOnPorts(process) : []),
+        ...remarksOnLoopback(process),
+        ...(ids.includes(process.id) ? remarksOnExports(process) : []),
+      ],
+      simulation.properties.some(({ kind }) => kind === "always"),
+    ),
     // Services start before the programs that need them.
     ids: [...beside, ...ids],
     ...(spared.length > 0 && { struck: [...beside, ...ids].filter((id) => !spared.includes(id)) }),

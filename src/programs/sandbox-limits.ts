@@ -1,5 +1,6 @@
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { ConditionContext } from "../api/properties.ts";
+import { countOf, joinCounts, type ObligationCounts } from "../engine/checkers/obligations.ts";
 import type { Monitor, MonitorContext, Property } from "../engine/checkers/property.ts";
 import { sharedByRun } from "../engine/checkers/shared-monitor.ts";
 import { checkHooks, HAS_CHECKED_HOOKS } from "../engine/harness/run/monitor-hooks.ts";
@@ -15,7 +16,7 @@ import {
   type UnsupportedCallOrStall,
 } from "./sandbox/node/machine.ts";
 import { explainWithheld } from "./sandbox/node/modules/withheld.ts";
-import { explainPostgresGap, explainProbeFailure } from "./sandbox/postgres/gaps.ts";
+import { explainPostgresGap, explainProbeFailure, probeMissesOf } from "./sandbox/postgres/gaps.ts";
 
 type Blocker =
   | UnsupportedCallOrStall
@@ -37,14 +38,19 @@ const FRAMES_SHOWN = 4;
  *
  * @param builtIn the services that are part of seatrial. If one exits or stalls, that is not the program's fault either
  * @param remarksOn returns remarks about a process at the end of a run
+ * @param seesEveryState whether one of the user's properties is about every state, and so needs every probe
  */
 export function guardProperties<T extends MachineTypes>(
   properties: readonly Property<T>[],
   builtIn: readonly ProcessId[] = [],
   remarksOn: RemarksOn<T> = () => [],
+  seesEveryState = false,
 ): readonly Property<T>[] {
   const finderOf = sharedByRun((context: MonitorContext<T>) => blockerFinder(context, builtIn));
-  return [...properties.map((property) => guardProperty(property, finderOf)), stepsReturn(finderOf, remarksOn)];
+  return [
+    ...properties.map((property) => guardProperty(property, finderOf)),
+    stepsReturn(finderOf, remarksOn, seesEveryState ? builtIn : []),
+  ];
 }
 
 function guardProperty<T extends MachineTypes>(property: Property<T>, finderOf: FinderOf<T>): Property<T> {
@@ -93,7 +99,12 @@ function bindMethods<T extends MachineTypes>(monitor: Monitor<T>): Monitor<T> {
   return members;
 }
 
-function stepsReturn<T extends MachineTypes>(finderOf: FinderOf<T>, remarksOn: RemarksOn<T>): Property<T> {
+/** @param probed the services whose probes must see every committed state */
+function stepsReturn<T extends MachineTypes>(
+  finderOf: FinderOf<T>,
+  remarksOn: RemarksOn<T>,
+  probed: readonly ProcessId[],
+): Property<T> {
   return {
     id: "every step returns",
     kind: "always",
@@ -113,7 +124,27 @@ function stepsReturn<T extends MachineTypes>(finderOf: FinderOf<T>, remarksOn: R
         }
       };
       const remarks = () => context.processes.flatMap((process) => [...remarksOn(process), ...remarksOnCost(process)]);
-      return { onBoot: check, onStep: check, atEnd, remarks };
+      return { onBoot: check, onStep: check, atEnd, remarks, ...(probed.length > 0 && watchProbes(context, probed)) };
+    },
+  };
+}
+
+const OBLIGATION_OF_MISS = { commit: "postgres/commits-probed", lock: "postgres/probe-unblocked" } as const;
+
+/** Declares an unmet obligation for each probe that has missed a state. Other runs cannot make up for that. */
+function watchProbes<T extends MachineTypes>(
+  { processes }: MonitorContext<T>,
+  hosts: readonly ProcessId[],
+): Pick<Monitor<T>, "onCrash" | "obligations"> {
+  const counts: ObligationCounts[] = [];
+  const collect = ({ id, state }: ProcessView<T>) => {
+    if (hosts.includes(id)) counts.push(...probeMissesOf(state).map((miss) => countOf(OBLIGATION_OF_MISS[miss], id)));
+  };
+  return {
+    onCrash: collect,
+    obligations() {
+      for (const process of processes) collect(process);
+      return joinCounts(counts);
     },
   };
 }

@@ -5,6 +5,7 @@ import { createServer } from "node:net";
 import { Connection } from "./embedded-connection.ts";
 import type { engine as Engine, EngineHost } from "./engine.ts";
 import { gapBehind, gapName, type Observers } from "./gaps.ts";
+import { type InnerCommits, innerCommitsOf, missedCommitQuery, SNAPSHOT_QUERY } from "./inner-commits.ts";
 import {
   buildMessage,
   errorIn,
@@ -17,9 +18,11 @@ import {
   parseMessages,
   prefixStatementNames,
   REQUEST_CODE,
+  type Rows,
   rowsOf,
   SYNC,
   statusOf,
+  stringsOf,
   withSql,
 } from "./protocol.ts";
 import { rewriteSql } from "./rewrite.ts";
@@ -80,6 +83,11 @@ class EmbeddedServer {
    * that query need not run again.
    */
   #hasChanged = true;
+  /** The transactions that the last probe could see. */
+  #snapshot: Rows = [];
+  /** The first words of the command tags since the session was last idle, and the SQL that it has received since. */
+  readonly #verbs: string[] = [];
+  readonly #texts: string[] = [];
   /**
    * The connection that currently holds PGlite's only session, because it is in a transaction or in the middle of a
    * request. Null if the session is free.
@@ -144,7 +152,7 @@ class EmbeddedServer {
     this.#send([SYNC]);
     this.#query("ROLLBACK");
     // The request that began this transaction may have committed an earlier one.
-    this.#runProbe();
+    this.#probeIdleSession();
     this.#work();
   }
 
@@ -173,6 +181,7 @@ class EmbeddedServer {
       refused === undefined
         ? this.#send(batch.map((one) => this.#prepare(one, connection)))
         : this.#refuse(refused, end !== -1);
+    if (this.#probe !== null) this.#noteStatements(texts, answers);
     // A prepared statement may be run without its text.
     connection.hasSet ||= texts.some((sql) => MAY_SET.test(sql));
     this.#mayHaveSet ||= connection.hasSet && (texts.length === 0 || texts.some((sql) => MAY_SET.test(sql)));
@@ -219,7 +228,7 @@ class EmbeddedServer {
     if (status !== null) this.#isInTransaction = status !== "I";
     if (status === "I") {
       this.#release(connection, own);
-      this.#runProbe();
+      this.#probeIdleSession();
     }
     this.#write(connection, joinMessages(own));
     // A notification goes to whoever listens, whichever connection has caused it.
@@ -293,14 +302,37 @@ class EmbeddedServer {
     return isWhole ? [error, status] : [error];
   }
 
-  #runProbe(): void {
+  #noteStatements(texts: readonly string[], answers: readonly Message[]): void {
+    this.#texts.push(...texts);
+    for (const message of answers)
+      if (message.kind === "C") this.#verbs.push(stringsOf(message, 1)[0]!.split(" ")[0]!.toLowerCase());
+    // A statement that fails has no tag, but it may be procedural code that has committed before its error.
+    if (/\bPL\/pgSQL function\b/.test(errorIn(answers)?.W ?? "")) this.#verbs.push("do", "call");
+  }
+
+  /** Runs the probe after the session has become idle. It could not run earlier, even if there were several commits. */
+  #probeIdleSession(): void {
+    const [verbs, texts] = [this.#verbs.splice(0), this.#texts.splice(0)];
+    // A commit does not write the log at once if its tables are unlogged, or if `synchronous_commit` is off.
+    this.#hasChanged ||= verbs.some((verb) => /^(insert|update|delete|merge|truncate|call|do)$/.test(verb));
+    this.#runProbe(innerCommitsOf(verbs, texts.length === 0 ? null : texts.join(";")));
+  }
+
+  #runProbe(inner: InnerCommits | null = null): void {
     if (this.#probe === null || !this.#hasChanged) return;
     this.#hasChanged = false;
     this.#apply(NO_SETTINGS);
+    if (inner !== null && this.#rowsOf(missedCommitQuery(this.#snapshot, inner)).length > 0)
+      this.#observers.onProbeMiss("commit");
+    this.#snapshot = this.#rowsOf(SNAPSHOT_QUERY);
     const answer = this.#query(this.#probe);
     const error = errorIn(answer);
     if (error === null) this.#observers.onProbe(rowsOf(joinMessages(answer)));
     else this.#observers.onProbe([], error.M ?? "");
+  }
+
+  #rowsOf(sql: string): Rows {
+    return rowsOf(joinMessages(this.#query(sql)));
   }
 
   #query(sql: string): readonly Message[] {

@@ -63,12 +63,21 @@ export function explainProbeFailure(host: string, state: unknown): string | null
   return typeof failure === "string" ? `the probe of ${host} fails, so properties see no rows: ${failure}` : null;
 }
 
+/** The ways in which the probe can miss a committed state: between the commits of one request, or behind a lock. */
+export type ProbeMiss = "commit" | "lock";
+
+/** Returns the ways in which the probe of a Postgres service has missed a state since its process started. */
+export function probeMissesOf(state: unknown): readonly ProbeMiss[] {
+  return (state as { exports?: { postgresProbeMisses?: ProbeMiss[] } } | null)?.exports?.postgresProbeMisses ?? [];
+}
+
 /**
  * The callbacks through which both Postgres engines report probe results and unsupported calls to the simulated
  * process, where properties can see them.
  */
 export interface Observers {
   onProbe(rows: Rows, error?: string): void;
+  onProbeMiss(miss: ProbeMiss): void;
   /** Calls `send` once the properties see the latest probe result, so that no client is ahead of them. */
   afterProbes(send: () => void): void;
   onGap(name: string): void;

@@ -1,7 +1,7 @@
 // The simulated process of a Postgres, with either engine.
 import process from "node:process";
 import { type EmbeddedResident, serveEmbedded } from "./embedded-server.ts";
-import type { Observers } from "./gaps.ts";
+import type { Observers, ProbeMiss } from "./gaps.ts";
 import type { NativeResident } from "./native/calls.ts";
 import { relay } from "./native/relay.ts";
 import type { Rows } from "./protocol.ts";
@@ -21,6 +21,8 @@ export let rows: Rows = [];
  * must succeed at the end of a run.
  */
 export let postgresProbeError: string | undefined;
+/** The ways in which the probe has missed a committed state, if it has. */
+export let postgresProbeMisses: readonly ProbeMiss[] | undefined;
 
 /**
  * The probe results that are not exported yet, each with the answers that wait for it. Properties see only the state at
@@ -51,6 +53,9 @@ const observers: Observers = {
     latestJson = json;
     backlog.push({ rows: found, error, sends: [] });
     if (backlog.length === 1) exportNext();
+  },
+  onProbeMiss(miss) {
+    postgresProbeMisses = [...new Set([...(postgresProbeMisses ?? []), miss])];
   },
   afterProbes(send) {
     if (backlog.length === 0) send();

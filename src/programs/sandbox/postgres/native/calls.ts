@@ -1,4 +1,5 @@
 // The messages between the simulated Postgres process and the thread that drives the real server.
+import type { ProbeMiss } from "../gaps.ts";
 import type { Rows } from "../protocol.ts";
 
 /** An event of the simulated Postgres process, which is passed on to the real server. Bytes are encoded as Latin-1. */
@@ -36,6 +37,7 @@ export interface Outcome {
    * properties can see the data.
    */
   readonly probed: readonly { readonly rows: Rows; readonly error?: string }[];
+  readonly misses: readonly ProbeMiss[];
   readonly gaps: readonly string[];
 }
 

@@ -1,7 +1,8 @@
 // A real Postgres in lock step with a simulation. Only one session runs at a time, until it is idle, waits for a lock
 // or sleeps. So transactions overlap as the simulation decides, and the same run gives the same answers.
 import { createHash } from "node:crypto";
-import { gapName } from "../gaps.ts";
+import { gapName, type ProbeMiss } from "../gaps.ts";
+import { type InnerCommits, missedCommitQuery, SNAPSHOT_QUERY } from "../inner-commits.ts";
 import { buildMessage, errorIn, type Fields, joinMessages, rowsOf, SYNC, statusOf } from "../protocol.ts";
 import { presentGap, rewriteSql } from "../rewrite.ts";
 import { quoteString } from "../sql.ts";
@@ -49,6 +50,9 @@ export class LockStep implements Surroundings {
   readonly #probe: string | null;
   #isProbeDue = true;
   readonly #probed: Outcome["probed"][number][] = [];
+  readonly #misses: ProbeMiss[] = [];
+  /** The query that tells whether the running session has committed several times. Null if it cannot have. */
+  #missedCommitQuery: string | null = null;
   #draws = 0;
   #calendar = { ms: Number.NaN, reads: 0 };
   #gaps: string[] = [];
@@ -107,7 +111,8 @@ export class LockStep implements Surroundings {
       backend.dispose();
       this.#sessions.delete(connection);
     }
-    return { output, dueMs: Number.isFinite(dueMs) ? dueMs : null, probed, gaps: this.#gaps.splice(0) };
+    const [misses, gaps] = [this.#misses.splice(0), this.#gaps.splice(0)];
+    return { output, dueMs: Number.isFinite(dueMs) ? dueMs : null, probed, misses, gaps };
   }
 
   #open(connection: number, bytes: Buffer): void {
@@ -130,6 +135,7 @@ export class LockStep implements Surroundings {
       // The next session may overwrite what the last one has committed.
       await this.#runProbe();
       await next.resume();
+      await this.#checkCommits();
       this.#virtualPids.set(next.backend.pid, next.pid);
       // A session that is now waiting for a lock or sleeping may have committed earlier statements of its request.
       if (!next.mayHaveCommitted && next.wait?.kind !== "lock" && next.wait?.kind !== "sleep") continue;
@@ -137,6 +143,19 @@ export class LockStep implements Surroundings {
       this.#isProbeDue = true;
       for (const session of sessions) await session.collectNotifications();
     }
+  }
+
+  async watchCommits(inner: InnerCommits): Promise<void> {
+    if (this.#probe !== null)
+      this.#missedCommitQuery = missedCommitQuery(await this.#monitor.query(SNAPSHOT_QUERY), inner);
+  }
+
+  async #checkCommits(): Promise<void> {
+    if (this.#missedCommitQuery === null) return;
+    if ((await this.#monitor.query(this.#missedCommitQuery)).length > 0) this.#misses.push("commit");
+    this.#missedCommitQuery = null;
+    // Procedural code may have committed, although its request goes on.
+    this.#isProbeDue = true;
   }
 
   /** Returns the suspended sessions whose locks have now been granted. */
@@ -194,7 +213,10 @@ export class LockStep implements Surroundings {
     const answer = await reader.ask([buildMessage("Q", this.#probe)]);
     if (statusOf(answer) !== "I") await reader.query("ROLLBACK");
     const error = errorIn(answer);
-    if (error?.C === LOCK_NOT_AVAILABLE) return;
+    if (error?.C === LOCK_NOT_AVAILABLE) {
+      this.#misses.push("lock");
+      return;
+    }
     this.#isProbeDue = false;
     this.#probed.push(error === null ? { rows: rowsOf(joinMessages(answer)) } : { rows: [], error: error.M ?? "" });
   }

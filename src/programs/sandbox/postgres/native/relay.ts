@@ -14,18 +14,19 @@ const MARK = "/data/postgres.started";
 export function relay(
   resident: NativeResident,
   probe: string | null,
-  { onProbe, afterProbes, onGap }: Observers,
+  { onProbe, onProbeMiss, afterProbes, onGap }: Observers,
 ): void {
   const sockets = new Map<number, Socket>();
   let timer: { readonly dueMs: number; readonly handle: NodeJS.Timeout } | null = null;
 
   function exchange(event: Event): void {
     const nowMs = Math.floor(performance.now());
-    const { output, dueMs, probed, gaps }: Outcome = JSON.parse(
+    const { output, dueMs, probed, misses, gaps }: Outcome = JSON.parse(
       resident.exchange(event, { nowMs, calendarMs: Date.now() }),
     );
     for (const gap of gaps) onGap(gap);
     for (const { rows, error } of probed) onProbe(rows, error);
+    for (const miss of misses) onProbeMiss(miss);
     afterProbes(() => {
       for (const { connection, bytes, ends } of output) {
         const socket = sockets.get(connection);

@@ -12,6 +12,8 @@ interface Analysis {
   /** Whether the SQL may write, and would also behave the same if it were wrapped in a transaction block. */
   readonly writes: boolean;
   readonly listens: boolean;
+  /** The first word of each statement. */
+  readonly verbs: readonly string[];
   /** The timeouts that the SQL sets before its first statement that can wait. */
   readonly leadingTimeouts: Timeouts;
   /**
@@ -36,7 +38,7 @@ export interface Doubt {
   readonly value: string;
 }
 
-export interface Request extends Omit<Analysis, "sql"> {
+export interface Request extends Analysis {
   readonly messages: readonly Message[];
   /** Whether the request may change the session's timeouts. */
   readonly mentionsTimeout: boolean;
@@ -100,6 +102,8 @@ export class Inbox {
     ];
     return {
       ...{ messages, gaps, doubts },
+      sql: run.map(({ sql }) => sql).join(";"),
+      verbs: run.flatMap(({ verbs }) => verbs),
       writes: run.some(({ writes }) => writes),
       listens: run.some(({ listens }) => listens),
       leadingTimeouts: Object.assign({}, ...run.map(({ leadingTimeouts }) => leadingTimeouts)),
@@ -124,6 +128,7 @@ function analyze(written: string): Analysis {
   const analysis: Analysis = {
     ...rewriteSql(written, true, statements),
     writes: words.every(fitsInTransaction) && words.some(mayWrite),
+    verbs: words.map(([first]) => first!),
     listens: /\blisten\b/i.test(written),
     leadingTimeouts: Object.assign({}, ...statements.slice(0, firstWait).map(timeoutSetBy)),
     hasLateTimeout: isSet.slice(firstWait, mayWait.lastIndexOf(true)).includes(true),

@@ -1,6 +1,7 @@
 // A program's connection to the real Postgres. The session runs only when `lockstep.ts` resumes it, and only until it
 // has to wait.
 import { gapBehind, gapName } from "../gaps.ts";
+import { type InnerCommits, innerCommitsOf } from "../inner-commits.ts";
 import {
   buildMessage,
   errorWith,
@@ -51,6 +52,8 @@ export interface Surroundings {
   interrupt(pid: number, error: Fields): void;
   /** Returns the virtual process ID that programs see for a real backend process ID. */
   virtualPid(realPid: number): number;
+  /** Notes that a session is about to run statements which may commit several times before it waits again. */
+  watchCommits(inner: InnerCommits): Promise<void>;
   reportGap(name: string): void;
 }
 
@@ -121,6 +124,8 @@ export class Session {
   /** Whether the current transaction may have changed a timeout setting, which the end of the transaction may undo. */
   #hasTouchedTimeouts = false;
   #request: Request | null = null;
+  /** How the request that is being answered may commit before its end. */
+  #innerCommits: InnerCommits | null = null;
   #transaction = { us: 0, ms: 0 };
   #statement = { us: 0, ms: 0 };
   #interruption: Fields | null = null;
@@ -147,8 +152,9 @@ export class Session {
   }
 
   /** Runs the session until it waits again or ends. */
-  resume(): Promise<void> {
+  async resume(): Promise<void> {
     this.wait = null;
+    if (this.#innerCommits !== null) await this.#around.watchCommits(this.#innerCommits);
     return new Promise((resolve, reject) => {
       this.#yield = { resolve, reject };
       this.#proceed();
@@ -228,8 +234,14 @@ export class Session {
     this.#statement = { us: around.readCalendarUs(), ms: around.nowMs };
     if (this.#status === "I" && !this.#isInRequest) this.#transaction = this.#statement;
     this.#isInRequest = true;
+    this.#innerCommits = innerCommitsOf(
+      this.#status === "I" ? request.verbs : ["begin", ...request.verbs],
+      request.sql,
+    );
+    if (this.#innerCommits !== null) await around.watchCommits(this.#innerCommits);
 
     const answer = await this.#answer(messages, this.#status === "I" && request.writes && !this.#isSkipping);
+    this.#innerCommits = null;
     this.#deliver(answer);
     const last = answer.at(-1);
     const tags = answer.filter(({ kind }) => kind === "C").map((message) => stringsOf(message, 1)[0]);

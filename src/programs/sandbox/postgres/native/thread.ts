@@ -28,7 +28,7 @@ interface Server {
 }
 
 const servers = new Map<string, Server>();
-const NOTHING: Outcome = { output: [], dueMs: null, probed: [], gaps: [] };
+const NOTHING: Outcome = { output: [], dueMs: null, probed: [], misses: [], gaps: [] };
 
 async function exchange({ host, installation, template, event, clock }: Call & { kind: "exchange" }): Promise<Outcome> {
   const key = `${host} ${installation.directory}`;
