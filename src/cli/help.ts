@@ -171,11 +171,11 @@ Models:
   kv            get, put, append, delete and cas by key
   mutex         acquire, release
   set           add, read: all that was added is there when the set is read
-  queue         enqueue, dequeue, drain: each element comes out once; its order does not matter
+  queue         enqueue, dequeue, drain: each element comes out once, and a drain leaves none; order does not matter
   txn           transactions [[:r :x nil] [:w :y 1]] over registers, or [:append :y 1] over lists
   etcd          reports of etcd's robustness tests (cat client-*/operations.json > history.json)
 Values are any data; nil or null is nothing. If events have a key, or values are [key value] as in jepsen.independent,
-each key is a register of its own.
+each key is an object of its own.
 
 For transactions, the verdict is on --isolation, and names the strongest level that holds. Every write to a key should
 have a value of its own; otherwise only short histories can be decided.
@@ -193,11 +193,11 @@ A process makes one call at a time, and each invoke gets at most one answer:
   fail  the call did not happen
   info  unknown: the call may take effect at any later time, or never, as if there were no answer
 
-Events are in the order of their lines. In JSON without an index, a time that goes back puts them in the order of time.
+Events are in the order of their lines. Without an index, a time that goes back puts them in the order of time.
 Records of whole calls, in JSON or CSV, are ordered by their times alone.
 Lines of the nemesis, other fields, and the other messages of a whole jepsen.log are ignored. A file is refused when it
-has any other line that cannot be read, or an index that does not increase. In a log, EDN or JSON lines, a cut-off last
-line only causes a warning.
+has any other line or value that is not understood, or an index that does not increase. In a log, EDN or JSON lines, a
+cut-off last line is left out. A history that never observes its writes is undecided.
 
 Examples:
   seatrial check-history etcd.log --model cas-register

@@ -76,9 +76,9 @@ describe.each([
 });
 
 test("rows of CSV that share a time are concurrent", () => {
-  expect(
-    check("register", ["client,op,value,start,end", "1,write,1,0,10", "2,read,,10,20", "2,read,1,30,40"]).verdict,
-  ).toBe("linearizable");
+  expect(check("register", ["client,op,value,start,end", "1,write,1,0,10", "2,read,,10,20"]).verdict).toBe(
+    "linearizable",
+  );
 });
 
 test("a log of events keeps the order of its lines", () => {
@@ -96,6 +96,7 @@ describe("a history passes only if a call observed a write", () => {
     ["register", serial("ok write 1", "ok write 2")],
     ["register", serial("ok write 1", "fail read", "info read")],
     ["register", serial("ok read", "ok write 1")],
+    ["register", serial("info write 1", "fail write 2", "info write 3", "ok read")],
     ["mutex", serial("ok acquire", "fail acquire")],
     ["txn", serial('ok txn [["r","x",null],["w","x",1],["r","x",1]]')],
     ["queue", serial("ok enqueue 1", "info dequeue", "ok drain []")],
@@ -122,7 +123,7 @@ describe("a history passes only if a call observed a write", () => {
   });
 
   test("a failed cas is an observation with --strict-cas", () => {
-    expect(check("cas-register", serial("ok write 1", "fail cas [null,3]"), true).verdict).toBe("linearizable");
+    expect(check("cas-register", serial("ok write 1", "fail cas [2,3]"), true).verdict).toBe("linearizable");
   });
 });
 

@@ -20,8 +20,8 @@ test.each<[what: string, model: ModelName, verdict: string, calls: object[]]>([
   [
     "a read that misses an unknown write",
     "register",
-    "unknown",
-    [call("write", 1, { outcome: "unknown" }), call("read", null)],
+    "linearizable",
+    [call("write", 1, { outcome: "unknown" }), call("read", null, { outcome: "ok" })],
   ],
   [
     "the same after another write",

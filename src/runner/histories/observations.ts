@@ -4,6 +4,7 @@ import { TRUNCATED_LINE } from "../../engine/checkers/formats/events.ts";
 import type { ParsedHistory } from "../../engine/checkers/formats/read.ts";
 import type { ParsedCalls } from "../../engine/checkers/formats/source.ts";
 import type { TransactionCalls } from "../../engine/checkers/formats/transactions.ts";
+import type { Call } from "../../engine/checkers/history.ts";
 import { countOf, type ObligationCounts } from "../../engine/checkers/obligations.ts";
 import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
 
@@ -22,22 +23,37 @@ export function countCalls({
   };
 }
 
+/**
+ * With fewer writes than this, a correct system may show none by chance, because each timed out or was undone. As for
+ * the writes to a program, that only limits the extent of a pass.
+ */
+const WRITES_MIN = 3;
+
 /** A call observes a write if its answer would be impossible in the initial state. */
-export function countOrderObservations({ model, calls, unchecked }: ParsedHistory): ObligationCounts {
+export function countOrderObservations(history: ParsedHistory): ObligationCounts {
+  const { model, calls, unchecked } = history;
   const written = new Set<unknown>();
   const observed = new Set<unknown>();
   for (const { op, returnedAt } of calls) {
-    if (!Number.isFinite(returnedAt)) continue;
     const key = model.partition?.(op);
     if (observed.has(key)) continue;
-    if (model.step(model.initial, op) === undefined) observed.add(key);
+    if (Number.isFinite(returnedAt) && model.step(model.initial, op) === undefined) observed.add(key);
     else if (model.effect?.(op) !== "reads") written.add(key);
   }
   return {
-    ...countOf("history/observed", "", observed.size),
+    ...countOf("history/observed", "", observed.size || Number(hasReadAfterFewWrites(history))),
     ...countKeys(written, observed),
     ...(unchecked !== null && countOf("history/answers-checked", unchecked)),
   };
+}
+
+function hasReadAfterFewWrites({ model, calls, failed }: ParsedHistory): boolean {
+  const isRead = ({ op }: Call<unknown>) => model.effect?.(op) === "reads";
+  const writes = calls.filter((call) => !isRead(call));
+  const follows = (read: Call<unknown>, write: Call<unknown>) =>
+    read.invokedAt > write.invokedAt && model.partition?.(read.op) === model.partition?.(write.op);
+  const reads = calls.filter((call) => isRead(call) && Number.isFinite(call.returnedAt));
+  return writes.length + failed < WRITES_MIN && writes.some((write) => reads.some((read) => follows(read, write)));
 }
 
 export function countTransactionObservations({

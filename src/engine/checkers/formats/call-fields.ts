@@ -110,6 +110,7 @@ export class CallFields {
 export function areEqual(one: Edn | null, two: Edn | null): boolean {
   if (one === two) return true;
   if (one === null || two === null) return false;
+  if (one.kind === "whole" && two.kind === "whole") return one.text === two.text;
   if (one.kind === "string" && two.kind === "string") return one.value === two.value;
   if (one.kind === "keyword" && two.kind === "keyword") return one.name === two.name;
   return printEdn(one) === printEdn(two);

@@ -17,6 +17,7 @@ import { unterminatedLine } from "./text.ts";
 import { TimestampReader } from "./timestamps.ts";
 
 const EXAMPLE = "{:process 0, :type :invoke, :f :read, :value nil}";
+const FIELD_NAMES = ["type", "f", "value", "process", "time", "index", "key", "error"] as const;
 
 /**
  * Reads a history in EDN. Each event is a map with `:process`, `:type` and `:f`, and with `:key`, `:value` and `:error`
@@ -81,8 +82,9 @@ function readMap(
   };
   const repeats: HistoryError[] = [];
   for (const [key, value] of entries) {
-    if (key.kind !== "keyword" || !Object.hasOwn(fields, key.name)) continue;
-    const name = key.name as keyof EventFields;
+    // Comparing with each name is faster than using a new string as the name of a property.
+    const name = key.kind === "keyword" ? FIELD_NAMES.find((known) => known === key.name) : undefined;
+    if (name === undefined) continue;
     if (fields[name] !== null) repeats.push(historyError(line, name, "expected it once in this map, not again"));
     fields[name] = value;
   }

@@ -109,7 +109,7 @@ export class EdnReader {
         if (char !== undefined && this.#depth === 0) throw this.#expected(`a form, not ${char}, which closes nothing`);
         return null;
       }
-      if (!this.#text.startsWith("#_", this.#at)) return this.#formFrom(char);
+      if (char !== "#" || this.#text[this.#at + 1] !== "_") return this.#formFrom(char);
       this.#at += 2;
       const line = this.#line;
       if (this.#inner() === null) throw this.#expected("a form after #_", line);

@@ -1,5 +1,6 @@
 import { truncate } from "../../narration/text.ts";
 import { type Edn, type Notation, printEdn } from "./edn.ts";
+import { DIGITS_EXACT } from "./json-objects.ts";
 import type { TimestampReader } from "./timestamps.ts";
 
 /** The start of a call (`invoke`), or its outcome. */
@@ -70,7 +71,7 @@ export function processNameOf(value: Edn | null): string | null {
  * verdict would be about something that never happened. Jepsen writes -1 for events that it has not numbered yet.
  */
 export class IndexOrderCheck {
-  #last: { readonly index: bigint; readonly line: number } | null = null;
+  #last: { readonly index: number | bigint; readonly line: number } | null = null;
 
   /** Whether some event so far has had an index. The lines are then in order, whatever their times. */
   get isUsed(): boolean {
@@ -84,8 +85,8 @@ export class IndexOrderCheck {
   breach(value: Edn | null, line: number): string | null {
     if (value === null || value.kind === "nil") return null;
     if (value.kind !== "whole") return `expected an integer, not ${formatValue(value, "edn")}`;
-    const index = BigInt(value.text);
-    if (index < 0n) return null;
+    const index = integerOf(value.text);
+    if (index < 0) return null;
     const last = this.#last;
     this.#last = { index, line };
     return last === null || index > last.index
@@ -114,7 +115,7 @@ export function decodeEvent(
   const disorder = indexes.breach(index, line);
   if (disorder !== null) errors.push(historyError(line, "index", disorder));
   const hasTime = !indexes.isUsed && !isNil(timestamp);
-  const time = hasTime ? clock.at(textOfTime(timestamp!)) : null;
+  const time = hasTime ? clock.at(plainTime(timestamp!)) : null;
   if (hasTime && time === null) reject("time", `expected ${clock.accepted}, or an index on each event`, timestamp);
   const caller = processNameOf(process);
   if (caller === null) reject("process", "expected an integer or a string", process);
@@ -130,9 +131,15 @@ export function decodeEvent(
   return [{ line, process: caller, type: typeName, f: name, key, value, hasReason, time, call: null }];
 }
 
-function textOfTime(value: Edn): string | null {
-  if (value.kind === "whole" || value.kind === "fraction") return value.text;
-  if (value.kind === "tagged" && value.tag === "inst") return textOfTime(value.value);
+/** Returns an integer as a number if that is exact, because a BigInt is much slower. */
+function integerOf(text: string): number | bigint {
+  return text.length <= DIGITS_EXACT ? Number(text) : BigInt(text);
+}
+
+function plainTime(value: Edn): string | number | bigint | null {
+  if (value.kind === "whole") return integerOf(value.text);
+  if (value.kind === "fraction") return value.text;
+  if (value.kind === "tagged" && value.tag === "inst") return plainTime(value.value);
   return value.kind === "string" ? value.value : null;
 }
 

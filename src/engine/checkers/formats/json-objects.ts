@@ -25,7 +25,8 @@ export interface JsonObject {
  * character unescaped.
  */
 export const LONG_NUMBER = "\0";
-const DIGITS_EXACT = 15;
+/** Every integer with at most this many digits is exact as a JavaScript number. */
+export const DIGITS_EXACT = 15;
 const TOKENS = /"(?:[^"\\]|\\.)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
 
 const [FEED, QUOTE, BACKSLASH, OPEN, CLOSE] = [10, 34, 92, 123, 125];

@@ -22,7 +22,12 @@ export class TimestampReader {
 
   /** Parses a timestamp, relative to the first one. Returns null if the value is not a timestamp of the same form. */
   at(value: unknown): number | null {
-    const number = typeof value === "number" ? value : typeof value === "string" ? numberOf(value) : null;
+    const number =
+      typeof value === "number" || typeof value === "bigint"
+        ? value
+        : typeof value === "string"
+          ? numberOf(value)
+          : null;
     const date = number === null && typeof value === "string" ? DATE.exec(value) : null;
     const time = date === null ? number : nanosecondsOf(date);
     if (time === null || (typeof time === "number" && !Number.isFinite(time))) return null;

@@ -7,13 +7,6 @@ import { type Edn, type Notation, printEdn } from "./edn.ts";
 import { type HistoryError, isNil } from "./events.ts";
 
 const OUTCOMES: Readonly<Record<string, TransactionOutcome>> = { ok: "committed", fail: "aborted", info: "unknown" };
-const KINDS: Readonly<Record<string, "read" | "write" | "append">> = {
-  r: "read",
-  read: "read",
-  w: "write",
-  write: "write",
-  append: "append",
-};
 
 /**
  * Collects calls whose values are transactions into a transaction log. A transaction is a list of `[:r key value]`, and
@@ -178,7 +171,9 @@ function isAnswerTo(asked: Edn, answered: Edn): boolean {
 
 function kindOf(f: Edn | undefined): RecordedOperation["kind"] | null {
   const name = f?.kind === "keyword" ? f.name : f?.kind === "string" ? f.value.replace(/^:/, "") : "";
-  return Object.hasOwn(KINDS, name) ? KINDS[name]! : null;
+  if (name === "r" || name === "read") return "read";
+  if (name === "w" || name === "write") return "write";
+  return name === "append" ? "append" : null;
 }
 
 function itemsOf(value: Edn | null): readonly Edn[] | null {
