@@ -10,7 +10,7 @@ type Calls = readonly CallRecord[];
 const SAMPLE = historySample(sampleSize({ quick: 100, full: 1000 }));
 
 const endOf = ({ type, end }: CallRecord) => (type === "ok" ? end : Number.POSITIVE_INFINITY);
-const elementsOf = ({ op, type, value }: CallRecord) =>
+const elementsOf = ({ op, type, value }: CallRecord): unknown[] =>
   type === "ok" && op !== "add" && op !== "enqueue" ? [value ?? []].flat() : [];
 
 /** Whether some order of the calls explains for one element which reads have found it. */

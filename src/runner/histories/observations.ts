@@ -47,13 +47,17 @@ export function countOrderObservations(history: ParsedHistory): ObligationCounts
   };
 }
 
-function hasReadAfterFewWrites({ model, calls, failed }: ParsedHistory): boolean {
+function hasReadAfterFewWrites({ model, calls, operations }: ParsedHistory): boolean {
   const isRead = ({ op }: Call<unknown>) => model.effect?.(op) === "reads";
   const writes = calls.filter((call) => !isRead(call));
   const follows = (read: Call<unknown>, write: Call<unknown>) =>
     read.invokedAt > write.invokedAt && model.partition?.(read.op) === model.partition?.(write.op);
   const reads = calls.filter((call) => isRead(call) && Number.isFinite(call.returnedAt));
-  return writes.length + failed < WRITES_MIN && writes.some((write) => reads.some((read) => follows(read, write)));
+  // The calls that had no effect are not in `calls`. They count as writes here, because they may be failed ones.
+  return (
+    writes.length + operations - calls.length < WRITES_MIN &&
+    writes.some((write) => reads.some((read) => follows(read, write)))
+  );
 }
 
 export function countTransactionObservations({
