@@ -9,6 +9,12 @@ type Calls = readonly CallRecord[];
 
 const SAMPLE = historySample(sampleSize({ quick: 100, full: 1000 }));
 
+/**
+ * Stands for a pass or an undecided verdict. If a value is enqueued twice and comes out once, the checker does not
+ * assume that a dequeue without an answer took the first copy, only to count the second one as checked.
+ */
+const NO_VIOLATION = "linearizable|unknown";
+
 const endOf = ({ type, end }: CallRecord) => (type === "ok" ? end : Number.POSITIVE_INFINITY);
 const elementsOf = ({ op, type, value }: CallRecord): unknown[] =>
   type === "ok" && op !== "add" && op !== "enqueue" ? [value ?? []].flat() : [];
@@ -65,7 +71,10 @@ function judgeQueue(calls: Calls): string {
       call.type === "info" ? [{ call }] : elementsOf(call).map((element) => ({ call, element })),
     );
   if (!search(enqueues, takers, false)) return "notLinearizable";
-  return search(enqueues, takers, true) ? "linearizable" : "unknown";
+  if (!search(enqueues, takers, true)) return "unknown";
+  const hasRepeats = new Set(enqueues.map(({ value }) => value)).size < enqueues.length;
+  const answered = takers.filter(({ call }) => call.type === "ok");
+  return hasRepeats && !search(enqueues, answered, true) ? NO_VIOLATION : "linearizable";
 }
 
 /** Calls with arbitrary answers, few values and long overlaps, which no system with one fault would produce. */
@@ -96,9 +105,11 @@ test.each([
     const effective = calls.filter(({ type }) => type !== "fail");
     const verdicts = [...groupBy(effective, ({ key }) => key).values()].map(judge);
     if (effective.flatMap(elementsOf).length === 0) verdicts.push("unknown");
-    const expected = ["notLinearizable", "unknown"].find((verdict) => verdicts.includes(verdict)) ?? "linearizable";
-    seen.add(expected);
-    expect(verdictOfText(model, jsonLines(calls)), jsonLines(calls)).toBe(expected);
+    const expected =
+      ["notLinearizable", "unknown", NO_VIOLATION].find((verdict) => verdicts.includes(verdict)) ?? "linearizable";
+    const verdict = verdictOfText(model, jsonLines(calls));
+    seen.add(verdict);
+    expect(expected.split("|"), jsonLines(calls)).toContain(verdict);
   });
   fc.assert(property, SAMPLE);
   expect(seen.size).toBe(3);
