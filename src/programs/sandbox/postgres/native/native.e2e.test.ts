@@ -151,7 +151,11 @@ describe.skipIf(!hasPostgres)("a real Postgres", () => {
       return world.process("db").state.exports;
     });
     const failed = { rows: [], postgresProbeError: 'relation "stock" does not exist' };
-    expect(seen).toEqual([...[2, 2, 7].map((count) => ({ rows: [{ count }] })), failed]);
+    const afterLock = [{ rows: [{ count: 2 }] }, { rows: [{ count: 7 }] }, failed];
+    expect(seen).toEqual([
+      { rows: [{ count: 2 }] },
+      ...afterLock.map((one) => ({ ...one, postgresProbeMisses: ["lock"] })),
+    ]);
     expect(lines()).toEqual(["locked"]);
   });
 
