@@ -1,7 +1,7 @@
 import type { PodDisruptionBudget } from "../../../models/machinery/kinds/index.ts";
 import { displayName } from "../cluster/driver/names.ts";
 import { findingsAbout } from "./application/findings.ts";
-import { guessesIn } from "./application/guesses.ts";
+import { guessesIn } from "./application/guesses/listing.ts";
 import { applicationOf, type DescribedManifests } from "./application/index.ts";
 import { type ModelledState, subjectsToMeasure } from "./experiment.ts";
 import { type Incident, whyNoTarget } from "./incidents.ts";

@@ -8,8 +8,8 @@ import type { Container, Deployment, KubeObject } from "../../../models/machiner
 import { matchesLabels, selectorOf } from "../../../models/machinery/selectors.ts";
 import { OUT_OF_SERVICE_TAINT, UNREACHABLE_TAINT } from "../../../models/machinery/well-known.ts";
 import { podSpecOf } from "../cluster/manifests/index.ts";
+import { surgesInRollouts } from "./application/guesses/replication.ts";
 import type { Program } from "./application/index.ts";
-import { surgesInRollouts } from "./application/replication.ts";
 import { containersOf, podLabelsOf } from "./application/selection.ts";
 import type { Incident } from "./incidents.ts";
 import { SILENT_NODES } from "./phases.ts";

@@ -6,12 +6,12 @@ import type { ObjectName } from "../cluster/driver/names.ts";
 import { displayName, objectNameOf } from "../cluster/driver/names.ts";
 import { type EntryPoint, Reachability, type RoutedCluster } from "../cluster/driver/reachability.ts";
 import { podsByWorkload } from "../cluster/driver/workloads.ts";
+import { bringsWorkTo } from "./application/guesses/service-roles.ts";
 import { type Application, withoutNeeds } from "./application/index.ts";
 import { RequestPaths } from "./application/request-paths.ts";
 import { serviceKey } from "./application/selection.ts";
 import { runsOnce } from "./application/simulation.ts";
 import type { FailureFigures, ServiceFigures, WorkloadFigures } from "./result.ts";
-import { bringsWorkTo } from "./service-roles.ts";
 import type { Trial } from "./trial.ts";
 import { failuresOf } from "./worst.ts";
 

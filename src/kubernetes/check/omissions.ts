@@ -3,7 +3,8 @@
 import type { KubeObject, Service } from "../../../models/machinery/kinds/index.ts";
 import { hasBackends } from "../cluster/driver/ingress.ts";
 import { displayName, displayNameOf } from "../cluster/driver/names.ts";
-import { clientPortsOf, serviceKey } from "./application/selection.ts";
+import { clientPortsOf } from "./application/guesses/service-roles.ts";
+import { serviceKey } from "./application/selection.ts";
 import { type ModelledState, subjectsToMeasure } from "./experiment.ts";
 import { declaredPortsOf } from "./findings/ports.ts";
 import type { MeasuredSubjects } from "./meter.ts";

@@ -3,7 +3,7 @@
 import type { EndpointSlice, Service } from "../../../models/machinery/kinds/index.ts";
 import { hasBackends } from "../cluster/driver/ingress.ts";
 import { type EntryPoint, type ObjectSource, type Reachability, slicesOf } from "../cluster/driver/reachability.ts";
-import { clientPortsOf } from "./application/selection.ts";
+import { clientPortsOf } from "./application/guesses/service-roles.ts";
 
 /**
  * Returns the names of the ports that count for a Service: those for clients that answer, or else all that answer. The

@@ -3,10 +3,10 @@ import { matchesLabels, selectorOf } from "../../../../models/machinery/selector
 import { displayNameOf, objectNameOf } from "../../cluster/driver/names.ts";
 import { desiredPodCount } from "../../cluster/manifests/index.ts";
 import type { Finding } from "../result.ts";
-import { knownProgramOf } from "./known-programs.ts";
-import { surgesInRollouts } from "./replication.ts";
+import { knownProgramOf } from "./guesses/known-programs.ts";
+import { surgesInRollouts } from "./guesses/replication.ts";
+import { allowedStartSeconds } from "./guesses/timing.ts";
 import { containersOf, fieldOfContainer, podLabelsOf } from "./selection.ts";
-import { allowedStartSeconds } from "./timing.ts";
 import type { Program } from "./types.ts";
 
 /**

@@ -2,12 +2,14 @@ import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { hasBackends } from "../../cluster/driver/ingress.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
-import { inferNeeds, providersIn } from "./dependencies.ts";
-import { inferEndpointDelay } from "./endpoint-delay.ts";
-import { inferQuorum, inferScalable, inferSingle, quorumOf } from "./replication.ts";
-import { containersOf, fieldOfContainer, isForMetrics } from "./selection.ts";
+import { inferNeeds, providersIn } from "./guesses/dependencies.ts";
+import { inferEndpointDelay } from "./guesses/endpoint-delay.ts";
+import { inferQuorum, inferScalable, inferSingle, quorumOf } from "./guesses/replication.ts";
+import { isForMetrics } from "./guesses/service-roles.ts";
+import { inferPreStop, inferShutdown, inferStart } from "./guesses/timing.ts";
+import { awaitedHosts } from "./guesses/waits.ts";
+import { containersOf, fieldOfContainer } from "./selection.ts";
 import { type Configured, settingsOf } from "./settings.ts";
-import { inferPreStop, inferShutdown, inferStart } from "./timing.ts";
 import type {
   Application,
   DescribedManifests,
@@ -18,7 +20,6 @@ import type {
   StatedValues,
   Statement,
 } from "./types.ts";
-import { awaitedHosts } from "./waits.ts";
 
 export type * from "./types.ts";
 

@@ -2,7 +2,8 @@ import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { backendsOf, hasBackends } from "../../cluster/driver/ingress.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import type { EntryPoint } from "../../cluster/driver/reachability.ts";
-import { isForMetrics, serviceKey } from "./selection.ts";
+import { isForMetrics } from "./guesses/service-roles.ts";
+import { serviceKey } from "./selection.ts";
 import type { Application, Provider } from "./types.ts";
 
 /** The share of requests that get an answer, and the workloads that cause the others to fail. */

@@ -30,45 +30,6 @@ export function serviceKey({ metadata }: KubeObject): string {
   return `${metadata.namespace ?? "default"}/${metadata.name}`;
 }
 
-const MONITORING =
-  /metrics(?!-?(service|server|api))|exporter|prometheus-?(port|scrape)|servicemonitor|monitoring|telemetry/;
-const DIAGNOSTICS = /health|probe|pprof|profiling/;
-/**
- * Matches the names of Services that only expose metrics. The last alternative matches the names that Kubebuilder
- * generates.
- */
-const SCRAPED_NAME = /-(metrics|exporter)$|(manager|controller|operator)-metrics-(service|svc)$/;
-
-/** Returns whether a Service exists only to be scraped for metrics. */
-export function isForMetrics({ metadata, spec: { ports = [] } }: Service): boolean {
-  // Grafana's charts call the port for all requests `http-metrics`.
-  if (metadata.name.endsWith("-gateway") && ports.some(({ port }) => port === 80)) return false;
-  const names = ports
-    .map(({ name, targetPort }) => name || String(targetPort))
-    .filter((name) => MONITORING.test(name) || !DIAGNOSTICS.test(name));
-  return SCRAPED_NAME.test(metadata.name) || (names.length > 0 && names.every((name) => MONITORING.test(name)));
-}
-
-const DIAGNOSTIC_PORT = /^(https?-)?(healthz?|health-?check|probes?|pprof|profiling)(-port)?$/;
-
-/** Returns whether a Service has only ports for health checks or profiling. */
-export function isForDiagnostics({ spec: { ports = [] } }: Service): boolean {
-  return ports.length > 0 && ports.every(({ name, targetPort }) => DIAGNOSTIC_PORT.test(name || String(targetPort)));
-}
-
-/** Matches port names that suggest monitoring, unless the port comes first, as it does for Prometheus itself. */
-const SIDE_PORT = /(^|-)(prom|prometheus|stats|jmx|debug)($|-)/;
-
-/** Returns the ports of a Service without those for metrics, health checks and profiling. */
-export function clientPortsOf(service: Service): NonNullable<Service["spec"]["ports"]> {
-  return (service.spec.ports ?? []).filter((port, i) => {
-    // Grafana's charts call their main port `http-metrics`.
-    if (i === 0 && port.name === "http-metrics") return true;
-    const alone = { ...service, spec: { ports: [port] } };
-    return !isForMetrics(alone) && !isForDiagnostics(alone) && (i === 0 || !SIDE_PORT.test(port.name ?? ""));
-  });
-}
-
 export function containersOf(workload: KubeObject): readonly Container[] {
   return podSpecOf(workload)?.containers ?? [];
 }

@@ -8,8 +8,8 @@ import { BROKEN_REGISTRY, NEW_VERSION, NEW_VERSION_START_MS, ORDINARY } from "..
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import type { ProgramSetup } from "../../cluster/driver/sizing.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
+import { allowedStartSeconds } from "./guesses/timing.ts";
 import { containersOf } from "./selection.ts";
-import { allowedStartSeconds } from "./timing.ts";
 import type { Application, Duration, Fact, Program } from "./types.ts";
 
 /** The durations of a container's start, shutdown and preStop hook, in milliseconds. 0 means the default behaviour. */

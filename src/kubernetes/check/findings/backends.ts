@@ -5,7 +5,7 @@ import { hasBackends, ingressFindings } from "../../cluster/driver/ingress.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
 import { podSpecFieldOf } from "../../cluster/manifests/pod-specs.ts";
-import { localHostsIn, providersNamedIn, wrongPortsIn } from "../application/dependencies.ts";
+import { localHostsIn, providersNamedIn, wrongPortsIn } from "../application/guesses/dependencies.ts";
 import { containersOf, selects } from "../application/selection.ts";
 import { settingsOf } from "../application/settings.ts";
 import { referencesIn } from "../references.ts";

@@ -6,10 +6,10 @@ import { joinNames } from "../../../engine/narration/text.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { podSpecFieldOf, podSpecOf } from "../../cluster/manifests/pod-specs.ts";
-import { knownProgramOf } from "../application/known-programs.ts";
-import { singleNodeClaimsOf } from "../application/replication.ts";
+import { knownProgramOf } from "../application/guesses/known-programs.ts";
+import { singleNodeClaimsOf } from "../application/guesses/replication.ts";
+import { localDataOf } from "../application/guesses/storage.ts";
 import { containersOf } from "../application/selection.ts";
-import { localDataOf } from "../application/storage.ts";
 import { SHARE_DISK_OR_NODE } from "../deciding-fields.ts";
 import { finding, type Rule } from "./context.ts";
 

@@ -2,12 +2,12 @@
 import type { Container, KubeObject, Probe } from "../../../../models/machinery/kinds/index.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { desiredPodCount, podSpecOf } from "../../cluster/manifests/index.ts";
-import { isProxy } from "../application/dependencies.ts";
+import { isProxy } from "../application/guesses/dependencies.ts";
+import { checksOtherMembers, knownProgramOf } from "../application/guesses/known-programs.ts";
+import { allowedStartSeconds, TELLING_DELAY_SECONDS } from "../application/guesses/timing.ts";
 import type { Program } from "../application/index.ts";
-import { checksOtherMembers, knownProgramOf } from "../application/known-programs.ts";
 import { containersOf } from "../application/selection.ts";
 import { findSetting, type Setting, settingsOf } from "../application/settings.ts";
-import { allowedStartSeconds, TELLING_DELAY_SECONDS } from "../application/timing.ts";
 import type { Severity } from "../result.ts";
 import { besides, type Context, finding, type Rule, runningContainersOf } from "./context.ts";
 

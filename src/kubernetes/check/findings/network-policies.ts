@@ -3,7 +3,7 @@ import { matchesLabels, selectorOf } from "../../../../models/machinery/selector
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
 import { podMetadataOf } from "../../cluster/manifests/pod-specs.ts";
-import { isForMetrics } from "../application/selection.ts";
+import { isForMetrics } from "../application/guesses/service-roles.ts";
 import type { Finding } from "../result.ts";
 import { besides, type Context, finding, isBuiltIn, type Rule } from "./context.ts";
 import { declaredPortsOf } from "./ports.ts";

@@ -8,7 +8,7 @@ import { HOSTNAME_LABEL } from "../../../../models/machinery/well-known.ts";
 import { pluralize } from "../../../engine/narration/numbers.ts";
 import { desiredPodCount } from "../../cluster/manifests/index.ts";
 import { podMetadataOf, podSpecFieldOf, podSpecOf } from "../../cluster/manifests/pod-specs.ts";
-import { volumesOf } from "../application/replication.ts";
+import { volumesOf } from "../application/guesses/replication.ts";
 import { finding, ofKind, type Rule } from "./context.ts";
 import { declaredPortsOf } from "./ports.ts";
 

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import type { KubeObject, Service } from "../../../../models/machinery/kinds/index.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
+import { isForMetrics } from "../application/guesses/service-roles.ts";
 import { applicationOf } from "../application/index.ts";
-import { isForMetrics } from "../application/selection.ts";
 import { isKeptApart } from "../deciding-fields.ts";
 import type { Context } from "./context.ts";
 import { RULES } from "./index.ts";

@@ -9,7 +9,7 @@ import {
 } from "../../../../models/machinery/well-known.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
-import { surgesInRollouts } from "../application/replication.ts";
+import { surgesInRollouts } from "../application/guesses/replication.ts";
 import { DRAINS, includesIncident, PLANNED, START } from "../expectations.ts";
 import { isStandIn } from "../input/rollouts.ts";
 import { SILENT_NODES } from "../phases.ts";

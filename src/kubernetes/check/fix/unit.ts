@@ -12,15 +12,15 @@ import { matchesLabels, selectorOf } from "../../../../models/machinery/selector
 import { backendService, backendsOf, hasBackends } from "../../cluster/driver/ingress.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { desiredPodCount, podSpecOf } from "../../cluster/manifests/index.ts";
-import { servicesNeededBy } from "../application/dependencies.ts";
+import { servicesNeededBy } from "../application/guesses/dependencies.ts";
+import { autoscalerOf, looksLikeStore } from "../application/guesses/replication.ts";
+import { hasDisk, localDataOf, startsEmpty } from "../application/guesses/storage.ts";
 import { applicationOf, type Program, type Statement } from "../application/index.ts";
-import { autoscalerOf, looksLikeStore } from "../application/replication.ts";
 import { selects } from "../application/selection.ts";
-import { hasDisk, localDataOf, startsEmpty } from "../application/storage.ts";
 import { isStandIn } from "../input/rollouts.ts";
 import type { Shortfall } from "./needs.ts";
 
-export { singleNodeClaimOf } from "../application/replication.ts";
+export { singleNodeClaimOf } from "../application/guesses/replication.ts";
 
 /** A workload with all the objects and facts that affect how long its services are down. */
 export interface ServedWorkload {

@@ -2,8 +2,8 @@ import type { KubeObject, StatefulSet } from "../../../../models/machinery/kinds
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { hooksOf, isRecreatedByUpgrades } from "../../cluster/manifests/hooks.ts";
 import { type ManifestFile, type Manifests, readInstallation } from "../../cluster/manifests/index.ts";
-import { imageNameOf, knownProgramOf } from "../application/known-programs.ts";
-import { volumesOf } from "../application/replication.ts";
+import { imageNameOf, knownProgramOf } from "../application/guesses/known-programs.ts";
+import { volumesOf } from "../application/guesses/replication.ts";
 import { containersOf } from "../application/selection.ts";
 import { contentsOf } from "../application/settings.ts";
 import { besides, finding } from "../findings/context.ts";

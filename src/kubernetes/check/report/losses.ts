@@ -3,11 +3,11 @@
 import type { Service } from "../../../../models/machinery/kinds/index.ts";
 import { entryPointName } from "../../cluster/driver/ingress.ts";
 import { displayName, displayNameOf, type ObjectName } from "../../cluster/driver/names.ts";
-import { isForDiagnostics, isForMetrics, isForOnePod } from "../application/selection.ts";
+import { isForDiagnostics, isForMetrics, isForPeers, isOnlyForNames } from "../application/guesses/service-roles.ts";
+import { isForOnePod } from "../application/selection.ts";
 import { HANDOVER_SECONDS, includesIncident, isPlanned } from "../expectations.ts";
 import type { ServedWorkload } from "../fix/unit.ts";
 import type { IncidentResult, ServiceFigures, WorkloadFigures } from "../result.ts";
-import { isForPeers, isOnlyForNames } from "../service-roles.ts";
 import { downtimeOf, failuresOf, ownFiguresOf, subjectName, worseFirst } from "../worst.ts";
 import { parseDisplayName, WEIGHTS } from "./draft.ts";
 

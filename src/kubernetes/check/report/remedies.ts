@@ -3,7 +3,7 @@
 import { EXCLUDE_FROM_LOAD_BALANCERS } from "../../../../models/machinery/well-known.ts";
 import { entryPointName } from "../../cluster/driver/ingress.ts";
 import { displayName } from "../../cluster/driver/names.ts";
-import { isRecreated, STRATEGY_SAYS_SINGLE } from "../application/replication.ts";
+import { isRecreated, STRATEGY_SAYS_SINGLE } from "../application/guesses/replication.ts";
 import { RELEASE_LOST_NODES } from "../deciding-fields.ts";
 import { HANDOVER_SECONDS, includesIncident, isOfNodes } from "../expectations.ts";
 import { MAY_RUN_TWICE, overlapsInRollouts } from "../fix/changes.ts";

@@ -1,12 +1,13 @@
 /** Infers which Services a program depends on from the host names in its settings. */
-import type { Container, KubeObject, Service } from "../../../../models/machinery/kinds/index.ts";
-import { groupBy } from "../../../engine/simulator/collections.ts";
-import { displayNameOf } from "../../cluster/driver/names.ts";
-import { podSpecOf } from "../../cluster/manifests/index.ts";
+import type { Container, KubeObject, Service } from "../../../../../models/machinery/kinds/index.ts";
+import { groupBy } from "../../../../engine/simulator/collections.ts";
+import { displayNameOf } from "../../../cluster/driver/names.ts";
+import { podSpecOf } from "../../../cluster/manifests/index.ts";
+import { containersOf, selects, serviceKey, servingIndexOf } from "../selection.ts";
+import { type Configured, lineOf, possibleSettingsOf, type Setting } from "../settings.ts";
+import type { Application, Dependency, Fact, Program, Provider } from "../types.ts";
 import { BROKER_PORTS, imageNameOf, isMonitoring, isScraper, knownProgramOf, STORE_PORTS } from "./known-programs.ts";
-import { containersOf, isForMetrics, selects, serviceKey, servingIndexOf } from "./selection.ts";
-import { type Configured, lineOf, possibleSettingsOf, type Setting } from "./settings.ts";
-import type { Application, Dependency, Fact, Program, Provider } from "./types.ts";
+import { isForMetrics } from "./service-roles.ts";
 
 /** Returns the Services that select at least one workload, by `namespace/name`. */
 export function providersIn(

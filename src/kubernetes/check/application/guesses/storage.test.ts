@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import type { KubeObject } from "../../../../../models/machinery/kinds/index.ts";
 import { localDataOf } from "./storage.ts";
 
 const accessModes = ["ReadWriteOnce"];

@@ -5,11 +5,11 @@ import type {
   PersistentVolumeClaim,
   StatefulSet,
   StorageClass,
-} from "../../../../models/machinery/kinds/index.ts";
-import { classOfClaim, classOfVolume, hasClass } from "../../../../models/machinery/storage-class.ts";
-import { NO_PROVISIONER } from "../../../../models/machinery/well-known.ts";
-import { allowsManyNodes } from "../../cluster/driver/disks.ts";
-import { isDefaultClass } from "../../cluster/manifests/infrastructure.ts";
+} from "../../../../../models/machinery/kinds/index.ts";
+import { classOfClaim, classOfVolume, hasClass } from "../../../../../models/machinery/storage-class.ts";
+import { NO_PROVISIONER } from "../../../../../models/machinery/well-known.ts";
+import { allowsManyNodes } from "../../../cluster/driver/disks.ts";
+import { isDefaultClass } from "../../../cluster/manifests/infrastructure.ts";
 import { volumesOf, writtenFolderOf } from "./replication.ts";
 
 /** Data that stays on the node on which it was written. */

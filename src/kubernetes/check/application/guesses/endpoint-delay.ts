@@ -1,6 +1,6 @@
-import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { INGRESS_CLASS_ANNOTATION } from "../../../../models/machinery/well-known.ts";
-import type { Fact } from "./types.ts";
+import type { KubeObject } from "../../../../../models/machinery/kinds/index.ts";
+import { INGRESS_CLASS_ANNOTATION } from "../../../../../models/machinery/well-known.ts";
+import type { Fact } from "../types.ts";
 
 /**
  * The assumed time for which an ingress controller in the cluster keeps using old endpoints after they have changed,

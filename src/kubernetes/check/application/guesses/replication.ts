@@ -1,18 +1,18 @@
 /** Infers whether the pods of a workload form a quorum, or cannot work together at all. */
-import { scaledValue } from "../../../../models/machinery/int-or-string.ts";
+import { scaledValue } from "../../../../../models/machinery/int-or-string.ts";
 import type {
   Deployment,
   HorizontalPodAutoscaler,
   KubeObject,
   PersistentVolumeClaim,
-} from "../../../../models/machinery/kinds/index.ts";
-import { allowsManyNodes } from "../../cluster/driver/disks.ts";
-import { displayNameOf } from "../../cluster/driver/names.ts";
-import { desiredPodCount, podSpecOf } from "../../cluster/manifests/index.ts";
+} from "../../../../../models/machinery/kinds/index.ts";
+import { allowsManyNodes } from "../../../cluster/driver/disks.ts";
+import { displayNameOf } from "../../../cluster/driver/names.ts";
+import { desiredPodCount, podSpecOf } from "../../../cluster/manifests/index.ts";
+import { containersOf } from "../selection.ts";
+import { type Configured, findSetting } from "../settings.ts";
+import type { Fact, Quorum } from "../types.ts";
 import { imageNameOf, isMonitoring, knownProgramOf, STORE_PORTS } from "./known-programs.ts";
-import { containersOf } from "./selection.ts";
-import { type Configured, findSetting } from "./settings.ts";
-import type { Fact, Quorum } from "./types.ts";
 
 /** Matches settings that are typical of programs built on Raft, and so suggest a quorum. */
 const VOTES = /^-*(\w+_)?(initial[-_]cluster|bootstrap[-_]expect|raft[-_.](peers|join|port|addr\w*|bind\w*))=/i;

@@ -1,4 +1,4 @@
-import type { Container, Probe } from "../../../../models/machinery/kinds/index.ts";
+import type { Container, Probe } from "../../../../../models/machinery/kinds/index.ts";
 
 /** Built-in knowledge about a well-known program, such as etcd or Postgres. */
 interface KnownProgram {

@@ -3,12 +3,12 @@
  * the measured downtime.
  */
 
-import { joinNames } from "../../../engine/narration/text.ts";
-import { entryPointName } from "../../cluster/driver/ingress.ts";
-import { displayName, type ObjectName, objectNameOf } from "../../cluster/driver/names.ts";
-import { includesTarget } from "../expectations.ts";
-import type { Guess, IncidentResult } from "../result.ts";
-import type { Application, Fact, Program } from "./types.ts";
+import { joinNames } from "../../../../engine/narration/text.ts";
+import { entryPointName } from "../../../cluster/driver/ingress.ts";
+import { displayName, type ObjectName, objectNameOf } from "../../../cluster/driver/names.ts";
+import { includesTarget } from "../../expectations.ts";
+import type { Guess, IncidentResult } from "../../result.ts";
+import type { Application, Fact, Program } from "../types.ts";
 
 export function guessesIn(
   { programs, endpointDelays }: Application,

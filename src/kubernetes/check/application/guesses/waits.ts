@@ -1,11 +1,11 @@
 /** Finds the hosts for which the init containers of a pod wait, as in `until nc -z db 5432; do sleep 1; done`. */
 
-import type { Container, KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { podSpecOf } from "../../cluster/manifests/index.ts";
+import type { Container, KubeObject } from "../../../../../models/machinery/kinds/index.ts";
+import { podSpecOf } from "../../../cluster/manifests/index.ts";
+import { fieldOfContainer } from "../selection.ts";
+import { settingsOf } from "../settings.ts";
+import type { Fact } from "../types.ts";
 import { imageNameOf } from "./known-programs.ts";
-import { fieldOfContainer } from "./selection.ts";
-import { settingsOf } from "./settings.ts";
-import type { Fact } from "./types.ts";
 
 /** Matches a program that fails or blocks until a host answers, or the network redirection of bash. */
 const WAIT_COMMAND =
